@@ -12,6 +12,7 @@ import { linearizable } from '../../src/checker/linearizable/linearizable.ts';
 import type { History } from '../../src/history/history.ts';
 import { beginningWith } from '../../src/model/beginning.ts';
 import { modelByName, models } from '../../src/model/catalogue.ts';
+import { textsIn, thrownWith } from '../checked-text.ts';
 import { historyKinds, samples } from '../checker/linearizable/histories.ts';
 import { written } from '../checker/linearizable/operations.ts';
 import { explainable } from '../checker/linearizable/oracle.ts';
@@ -67,9 +68,9 @@ test('every model has a beginning of its own choice or says that it has none', (
   expect(() => beginningWith(modelByName('mutex'), 3)).toThrow(
     expect.objectContaining({ code: 'NO_SUCH_BEGINNING', message: expect.stringMatching(/mutex .*3:/) }),
   );
-  expect(() => beginningWith(modelByName('set'), 3)).toThrow(
-    expect.objectContaining({ code: 'NO_SUCH_BEGINNING', hint: 'the initial value must be the list of its elements' }),
-  );
+  expect(
+    thrownWith(() => beginningWith(modelByName('set'), 3), { code: 'NO_SUCH_BEGINNING' }).hint,
+  ).toMatchInlineSnapshot(`"the initial value must be the list of its elements"`);
 });
 
 test('a program says the initial value, and a counterexample shows it', () => {
@@ -79,8 +80,12 @@ test('a program says the initial value, and a counterexample shows it', () => {
   ];
   const judged = (value: unknown) => check(read(value), modelByName('register'), { initial: 0 });
   expect(judged(0).validity).toBe('valid');
-  expect(judged(null)).toMatchObject({
-    validity: 'invalid',
-    anomalies: [{ evidence: { starts: ['the value is 0'] } }],
-  });
+  const result = judged(null);
+  expect(result).toMatchObject({ validity: 'invalid', anomalies: [{ evidence: {} }] });
+  expect(textsIn(result, 'starts')).toMatchInlineSnapshot(`
+    [
+      "the value is 0",
+      0,
+    ]
+  `);
 });

@@ -43,6 +43,6 @@ describe.each([1, 3])('on %d nodes', nodes => {
       { ...episode(nodes, { f: 'enqueue' }, dequeue), liveness: 'waived' },
       store(() => () => 1),
     );
-    expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('still had messages');
+    expect(() => expect(history).toPassCheckers('at-least-once')).toThrowErrorMatchingSnapshot();
   });
 });

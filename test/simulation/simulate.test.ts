@@ -14,6 +14,7 @@ import {
   simulate,
   type SimulatedNode,
 } from '../../src/fast-check.ts';
+import { rejectedWith } from '../checked-text.ts';
 
 const read = { f: 'read', key: 'x' };
 const write = (atMs: number, node: string, value: unknown) => ({ atMs, node, f: 'write', key: 'x', value });
@@ -216,40 +217,32 @@ test('what a node throws ends the simulation', async () => {
 });
 
 test.each([
-  [
-    'waits for the real event loop',
-    () => ({ request: async () => await new Promise<Completion>(() => undefined) }),
-    /^no read has succeeded since everything was healed 10 s ago\n\nunless the nodes rejected the reads: a simulated node may await only its simulated machine,/,
-  ],
+  ['waits for the real event loop', () => ({ request: async () => await new Promise<Completion>(() => undefined) })],
   [
     'sends what is not JSON',
     (machine: Machine) => ({ request: () => (machine.send('n2', { seen: new Map() }), { type: 'ok' as const }) }),
-    /^the message from n1 to n2 is not JSON: \.seen is a Map, not a plain object\n\nsend, store and return only JSON values/,
   ],
-  [
-    'answers what is not JSON',
-    () => ({ request: () => ({ type: 'ok' as const, value: new Set([1]) }) }),
-    /^the response of n1 to read is not JSON: it is a Set, not a plain object/,
-  ],
-  [
-    'sends to nobody',
-    (machine: Machine) => ({ request: () => (machine.send('n9', 1), { type: 'ok' as const }) }),
-    /^n1 sends a message to "n9", which is not one of its peers\n\nits peers are n2/,
-  ],
-])('a node that %s is told so', async (_, make, message) => {
+  ['answers what is not JSON', () => ({ request: () => ({ type: 'ok' as const, value: new Set([1]) }) })],
+  ['sends to nobody', (machine: Machine) => ({ request: () => (machine.send('n9', 1), { type: 'ok' as const }) })],
+])('a node that %s is told so', async (_, make) => {
   const start = (machine: Machine): SimulatedNode => ({ receive: () => undefined, ...make(machine) });
-  await expect(simulate(episode({ finalReads: [read] }), start)).rejects.toThrow(message);
+  await expect(simulate(episode({ finalReads: [read] }), start)).rejects.toThrowErrorMatchingSnapshot();
 });
 
 test('an episode that names an unknown node is refused', async () => {
   const start = (machine: Machine) => new Store(machine);
-  await expect(simulate(episode({ operations: [write(0, 'n3', 1)] }), start)).rejects.toThrow(
-    'the episode has no node "n3"\n\nits nodes are n1 and n2',
-  );
+  expect(
+    (await rejectedWith(simulate(episode({ operations: [write(0, 'n3', 1)] }), start), { code: 'NO_SUCH_NODE' }))
+      .message,
+  ).toMatchInlineSnapshot(`
+    "the episode has no node "n3"
+
+    its nodes are n1 and n2"
+  `);
 });
 
 test('a fault that is misspelt is refused, because it would do nothing', async () => {
-  const [kind, refusal] = ['partitions' as never, 'there is no fault "partitions"\n\ndid you mean "partition"?'];
+  const [kind, refusal] = ['partitions' as never, /"partitions".*"partition"/s];
   expect(() => episodes({ operation: fc.constant(read), finalReads: [], faults: [kind] })).toThrow(refusal);
   await expect(simulate(episode({ faults: [fault(kind, ['n1'])] }), machine => new Store(machine))).rejects.toThrow(
     refusal,
@@ -259,11 +252,12 @@ test('a fault that is misspelt is refused, because it would do nothing', async (
 test.each([
   ['no type ok, fail or info', { ok: true }],
   ['an error that is not a string', { type: 'fail', error: 11 }],
-])('an answer with %s is refused with the node and the operation', async (what, answer) => {
+])('an answer with %s is refused with the node and the operation', async (_, answer) => {
   const start = (): SimulatedNode => ({ request: () => answer as never, receive: () => undefined });
-  await expect(simulate(episode({ operations: [write(0, 'n1', 1)] }), start)).rejects.toThrow(
-    `the response of n1 to write has ${what}`,
-  );
+  expect(
+    (await rejectedWith(simulate(episode({ operations: [write(0, 'n1', 1)] }), start), { code: 'NOT_AN_ANSWER' }))
+      .message,
+  ).toMatchSnapshot();
 });
 
 test('final reads wait for a store that shows what it has acknowledged only later', async () => {

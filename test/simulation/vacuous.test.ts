@@ -39,7 +39,7 @@ test('a healthy store passes, although an episode is empty', async () => {
 test('a failure is not shrunk to an episode that tests nothing', async () => {
   const { counterexample, errorInstance } = await check({ start: store(queue, 'lossy') });
   expect(counterexample?.[0].operations).toHaveLength(2);
-  expect((errorInstance as Error).message).toContain('Acknowledged writes were lost');
+  expect((errorInstance as Error).message.split('\n')[0]).toMatchInlineSnapshot(`"Acknowledged writes were lost"`);
 });
 
 test('an episode is not left out because a node gives no response to its final reads', async () => {
@@ -48,7 +48,11 @@ test('an episode is not left out because a node gives no response to its final r
     return { ...node, request: (...asked) => (machine.id === 'n2' ? { type: 'info' } : node.request(...asked)) };
   };
   const { errorInstance } = await check({ start });
-  expect((errorInstance as Error).message).toContain('n2 never responded to a final dequeue');
+  expect((errorInstance as Error).message).toMatchInlineSnapshot(`
+    "Too little was tested
+
+    → at-least-once: n2 never responded to a final dequeue, so it is not known which messages were lost"
+  `);
 });
 
 test.each<[string, Data, ClientRequest, ClientRequest]>([
@@ -85,7 +89,12 @@ test('a healthy queue passes, although a dequeue without an answer may have take
   const property = fc.property(fc.boolean(), isChecked => {
     if (isChecked) expect(history).toPassCheckers('at-least-once');
   });
-  expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('without a response may have');
+  expect(() => expect(history).toPassCheckers('at-least-once')).toThrowErrorMatchingInlineSnapshot(`
+    [Error: Too little was tested
+
+    → at-least-once: 1 acknowledged message went undelivered, but 1 dequeue without a response may have
+      taken messages]
+  `);
   fc.assert(property, { numRuns: 10, examples: [[true]] });
 });
 
@@ -115,5 +124,9 @@ test('reads that succeed beside changes that are refused do not show that nothin
     { seed: 1, nodes: 1, operations, faults: [], finalReads: [dequeue], liveness: 'waived' },
     refusing,
   );
-  expect(() => expect(history).toPassCheckers('at-least-once')).toThrow('no write succeeded');
+  expect(() => expect(history).toPassCheckers('at-least-once')).toThrowErrorMatchingInlineSnapshot(`
+    [Error: No enqueue succeeded: 1 × failed, and no error was recorded
+
+    → at-least-once: no write succeeded, so nothing could be lost]
+  `);
 });

@@ -68,8 +68,20 @@ test('a history in which nothing succeeded never passes', () => {
 });
 
 test('only a history that is wrong fulfils the opposite, not one that shows nothing', () => {
-  expect(messageOf(() => expect([]).not.toBeLinearizable('register'))).toContain('Too little was tested');
-  expect(messageOf(() => expect([]).not.toPassCheckers('set'))).toContain('Too little was tested');
+  expect(messageOf(() => expect([]).not.toBeLinearizable('register'))).toMatchInlineSnapshot(`
+    "Too little was tested
+
+    → availability: the history has no operations
+    → coverage: no operation was attempted"
+  `);
+  expect(messageOf(() => expect([]).not.toPassCheckers('set'))).toMatchInlineSnapshot(`
+    "Too little was tested
+
+    → availability: the history has no operations
+    → coverage: no operation was attempted
+    → set: no final read succeeded, so lost elements cannot be found; end the history with a read that
+      begins after the last change"
+  `);
 });
 
 test('an operation that the model does not know is an error that says what it knows', () => {
@@ -85,16 +97,47 @@ test('a checker that judges by a model is given one, and a mistake in the call i
   const stale = [...write, ...readOf(null)];
   expect(stale).not.toBeLinearizable('register');
   expect(stale).toPassCheckers('sequential', { model: 'register' });
-  expect(() => expect(stale).toPassCheckers('sequential')).toThrow("{ model: 'register' }");
-  expect(() => expect(stale).toPassCheckers({ model: 'register' } as never)).toThrow('name a checker');
-  expect(() => expect(stale).toPassCheckers('set', ['causal'] as never)).toThrow('name a checker');
-  expect(() => expect(stale).toPassCheckers('convergence', { model: 'register' })).toThrow('Stale reads');
-  expect(() => expect(stale).toPassCheckers('causal', { model: 'register' }, 5 as never)).toThrow('name a checker');
+  const unrecognised = stale.map(event => ({ ...event, f: 'brew' }));
+  expect(() => expect(unrecognised).toPassCheckers('sequential')).toThrow("{ model: 'register' }");
+  expect(() => expect(stale).toPassCheckers({ model: 'register' } as never)).toThrowErrorMatchingInlineSnapshot(
+    `[TypeError: name a checker (npx ordeal list checkers), or several, and optionally a { model } after them]`,
+  );
+  expect(() => expect(stale).toPassCheckers('set', ['causal'] as never)).toThrowErrorMatchingInlineSnapshot(
+    `[TypeError: name a checker (npx ordeal list checkers), or several, and optionally a { model } after them]`,
+  );
+  expect(() => expect(stale).toPassCheckers('convergence', { model: 'register' })).toThrowErrorMatchingInlineSnapshot(`
+    [Error: Stale reads or lost writes
+
+    process 1 returned null at event 3.
+    process 0 had already acknowledged write 1 at event 1.
+    The history does not show whether what was missing was lost or only delayed.
+
+    expected: 1 (write 1 #0, acknowledged at event 1)
+    got:      null (#1 on process 1)
+
+    process 0  ├ #0 write 1 ┤
+    process 1                 ├ #1 read -> null ┤
+
+    longest valid order of the counterexample, from any state:
+      #0 write 1        the value is 1
+    ✗ #1 read -> null   invalid: the value is 1]
+  `);
+  expect(() =>
+    expect(stale).toPassCheckers('causal', { model: 'register' }, 5 as never),
+  ).toThrowErrorMatchingInlineSnapshot(
+    `[TypeError: name a checker (npx ordeal list checkers), or several, and optionally a { model } after them]`,
+  );
   const initial = { model: 'register', initial: 5 };
-  expect(() => expect(stale).toPassCheckers('sequential', initial)).toThrow('name a checker');
+  expect(() => expect(stale).toPassCheckers('sequential', initial)).toThrowErrorMatchingInlineSnapshot(
+    `[TypeError: name a checker (npx ordeal list checkers), or several, and optionally a { model } after them]`,
+  );
   // @ts-expect-error Vitest does not check types.
-  expect(() => expect(stale).toBeLinearizable('register', initial)).toThrow('takes only a model');
-  expect(() => expect(undefined).toBeLinearizable('register')).toThrow('this is not a history');
+  expect(() => expect(stale).toBeLinearizable('register', initial)).toThrowErrorMatchingInlineSnapshot(
+    `[TypeError: toBeLinearizable takes only a model]`,
+  );
+  expect(() => expect(undefined).toBeLinearizable('register')).toThrowErrorMatchingInlineSnapshot(
+    `[TypeError: this is not a history: write await simulate(...)]`,
+  );
 });
 
 test('other checkers are asked for by their names', () => {

@@ -5,16 +5,15 @@ import { expect, test } from 'vitest';
 import { defaultBudget } from '../../src/checker/checker.ts';
 import { bank } from '../../src/workloads/bank/checker.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
+import { textsIn, thrownWith, withFields } from '../checked-text.ts';
 import { history } from '../history/build.ts';
 import { Story } from '../checker/story.ts';
-import { explanations, verdictOf } from '../checker/verdicts.ts';
+import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 
-function judged(text: string) {
-  const result = bank.check(history(text, { workload: 'bank' }), defaultBudget);
+function judged(text: string, fields: object) {
+  const result = withFields(bank.check(history(text, { workload: 'bank' }), defaultBudget), fields);
   return [result.summary, ...(result.validity === 'invalid' ? result.anomalies.map(each => each.explanation) : [])];
 }
-
-const onlyTotals = '; only totals were checked, so lost transfers may have gone unnoticed';
 
 const transfer = `
   p0@n1 invoke transfer - [0,1,5]
@@ -26,45 +25,70 @@ test('every read must see the same total, also one that sees no transfer at all'
     p1@n2 invoke read - [0,1,2]
     p1 ok ${balances}
   `;
-  expect(judged(transfer + read('[0,0,0]') + read('[-5,5,0]'))).toEqual([
-    '2 reads of all accounts after 1 transfer, and the total is always 0',
-  ]);
-  expect(judged(transfer + read('[-5,0,0]') + read('[-5,"5",0]'))).toEqual([
-    '1 wrong total and 1 malformed response',
-    'n2 (#1) returned the balances [-5,0,0]. They add up to -5, although every transfer leaves the total at 0.',
-    'n2 (#2) returned the balances [-5,"5",0], which is not a list of numbers.',
-  ]);
+  expect(judged(transfer + read('[0,0,0]') + read('[-5,5,0]'), { validity: 'valid' })).toMatchInlineSnapshot(`
+    [
+      "2 reads of all accounts after 1 transfer, and the total is always 0",
+    ]
+  `);
+  expect(
+    judged(transfer + read('[-5,0,0]') + read('[-5,"5",0]'), {
+      anomalies: [{ kind: 'wrong-total' }, { violation: 'malformed-answer' }],
+    }),
+  ).toMatchInlineSnapshot(`
+    [
+      "1 wrong total and 1 malformed response",
+      "n2 (#1) returned the balances [-5,0,0]. They add up to -5, although every transfer leaves the total at 0.",
+      "n2 (#2) returned the balances [-5,"5",0], which is not a list of numbers.",
+    ]
+  `);
 });
 
 test('without a transfer, nothing was tested', () => {
-  expect(judged('p0@n1 invoke read - [0]\np0 ok [0]')).toEqual([
-    'no transfer succeeded, or the accounts were never read',
-  ]);
+  expect(judged('p0@n1 invoke read - [0]\np0 ok [0]', { validity: 'unknown' })).toMatchInlineSnapshot(`
+    [
+      "no transfer succeeded, or the accounts were never read",
+    ]
+  `);
 });
 
 test('a read must return every account that it names', () => {
-  expect(judged(`${transfer}p1@n2 invoke read - [0,1]\np1 ok []`)).toEqual([
-    '1 malformed response',
-    'n2 (#1) returned the balances [], although the request was for 2 accounts.',
-  ]);
+  expect(
+    judged(`${transfer}p1@n2 invoke read - [0,1]\np1 ok []`, { anomalies: [{ violation: 'malformed-answer' }] }),
+  ).toMatchInlineSnapshot(`
+    [
+      "1 malformed response",
+      "n2 (#1) returned the balances [], although the request was for 2 accounts.",
+    ]
+  `);
 });
 
 test('the bank of another tool keeps its total, in a list or by account', () => {
   const told = (...outputs: readonly unknown[]) => {
     const story = new Story('').run(null, 'transfer');
     for (const output of outputs) story.run(null, 'read', { output });
-    return explanations(bank, story.foreign());
+    return story.foreign();
   };
-  expect(
-    [told([50, 50], { a: 45, b: 55 }), told([50, 50], [45, 50]), told([-5, 5], []), told([50, 50])].flat(),
-  ).toEqual([
-    `2 reads of all accounts after 1 transfer, and the total is always 100${onlyTotals}`,
-    '#2 returned the balances [45,50]. They add up to 95, although #1 found a total of 100, which no transfer changes.',
-    '#2 returned the balances [], although #1 had found 2 accounts.',
-    'the accounts were read only once, so there is no total to compare with',
+  const histories = [told([50, 50], { a: 45, b: 55 }), told([50, 50], [45, 50]), told([-5, 5], []), told([50, 50])];
+  expect(histories.map(each => shortVerdict(bank, each))).toEqual([
+    'valid',
+    'wrong-total',
+    'malformed-answer',
+    'unknown no-data',
   ]);
-  expect(() => told([0.5, 0.5])).toThrow('read (#1) returned [0.5,0.5], which the checker bank cannot add up');
-  expect(() => told([Number.MAX_SAFE_INTEGER, 1])).toThrow('which the checker bank cannot add up');
+  expect(histories.flatMap(each => explanations(bank, each))).toMatchInlineSnapshot(`
+    [
+      "2 reads of all accounts after 1 transfer, and the total is always 100; only totals were checked, so lost transfers may have gone unnoticed",
+      "#2 returned the balances [45,50]. They add up to 95, although #1 found a total of 100, which no transfer changes.",
+      "#2 returned the balances [], although #1 had found 2 accounts.",
+      "the accounts were read only once, so there is no total to compare with",
+    ]
+  `);
+  expect(
+    thrownWith(() => verdictOf(bank, told([0.5, 0.5])), { code: 'UNSUPPORTED_OPERATION' }).message,
+  ).toMatchInlineSnapshot(`"read (#1) returned [0.5,0.5], which the checker bank cannot add up"`);
+  expect(
+    thrownWith(() => verdictOf(bank, told([Number.MAX_SAFE_INTEGER, 1])), { code: 'UNSUPPORTED_OPERATION' }).message,
+  ).toMatchInlineSnapshot(`"read (#1) returned [9007199254740991,1], which the checker bank cannot add up"`);
 });
 
 test('transfers that name their accounts in an unknown way do not cancel out', () => {
@@ -95,29 +119,29 @@ function bankOf(steps: string): Story {
   return story;
 }
 
-function titles(seen: ReturnType<Story['history']>): string {
+function kindsFound(seen: ReturnType<Story['history']>): string {
   const result = verdictOf(bank, seen);
   return (
     diagnose(seen, [result])
-      .findings.map(({ title }) => title)
+      .findings.map(({ signature }) => signature.split(':')[0])
       .join(', ') || result.validity
   );
 }
 
 test.each([
-  ['ok [0,1,5]; n1 [-5,5]; final; n1 [0,0]; n2 [0,0]', 'Acknowledged writes were lost'],
-  ['ok [0,1,5]; ok [0,1,2]; info [1,0,1]; final; n1 [-5,5]; n2 [-5,5]', 'Wrong count'],
-  ['ok [0,1,5]; fail [0,1,2]; final; n1 [-7,7]; n2 [-7,7]', 'Wrong count'],
+  ['ok [0,1,5]; n1 [-5,5]; final; n1 [0,0]; n2 [0,0]', 'lost-write'],
+  ['ok [0,1,5]; ok [0,1,2]; info [1,0,1]; final; n1 [-5,5]; n2 [-5,5]', 'wrong-count'],
+  ['ok [0,1,5]; fail [0,1,2]; final; n1 [-7,7]; n2 [-7,7]', 'wrong-count'],
   ['ok [0,1,5]; n1 [-5,5]; n1 [0,0]; final; n1 [0,0]; n1 [-5,5]; n2 [-5,5]', 'valid'],
   ['ok [0,1,5]; info [0,1,2]; info [1,0,1]; final; n1 [-4,4]; n2 [-4,4]', 'valid'],
   ['ok [0,1,5]; ok [1,0,5]; final; n1 [0,0]; n2 [0,0]', 'valid'],
   ['ok [0,1,5]; final; n1 [-5,5]; n2 [0,0]', 'unknown'],
   ['ok [0,1,5]; final; n2 [0,0]', 'unknown'],
   ['ok [0,1,5]; info [1,0,5]; final; n1 [0,0]; n2 [0,0]', 'unknown'],
-  ['ok [0,1,5]; n1 [-5,0]; final; n1 [-5,5]; n2 [-5,5]', 'Read skew'],
-  ['ok [0,1,5]; n1 [-5,0]; n2 [0,0]; final; n1 [-5,0]; n2 [-5,0]', 'Money appeared or vanished'],
-])('only the final reads of all replicas show what is gone: %s', (steps, title) => {
-  expect(titles(bankOf(steps).history())).toBe(title);
+  ['ok [0,1,5]; n1 [-5,0]; final; n1 [-5,5]; n2 [-5,5]', 'read-skew'],
+  ['ok [0,1,5]; n1 [-5,0]; n2 [0,0]; final; n1 [-5,0]; n2 [-5,0]', 'wrong-total'],
+])('only the final reads of all replicas show what is gone: %s', (steps, kind) => {
+  expect(kindsFound(bankOf(steps).history())).toBe(kind);
 });
 
 test.each([
@@ -125,29 +149,29 @@ test.each([
   ['n1 [50,50]; ok [0,1,5]; n1 [45,55]; n1 [50,50]', 'unknown'],
   ['n1 [50,50]; ok [0,1,5]; ok [1,0,5]; n1 [50,50]', 'valid'],
   ['n1 [50,50]; ok {"from":0,"to":1,"amount":5}; ok {"from":1,"to":0,"amount":5}; n1 [50,50]', 'valid'],
-  ['n1 [50,50]; ok [0,1,5]; n1 [45,50]; n1 [45,55]', 'Read skew'],
-])('without final reads, forgotten transfers neither pass nor fail: %s', (steps, title) => {
-  expect(titles(bankOf(steps).foreign())).toBe(title);
+  ['n1 [50,50]; ok [0,1,5]; n1 [45,50]; n1 [45,55]', 'read-skew'],
+])('without final reads, forgotten transfers neither pass nor fail: %s', (steps, kind) => {
+  expect(kindsFound(bankOf(steps).foreign())).toBe(kind);
 });
 
 test.each([
-  ['ok [0,1,5]; ok [0,1,2]; final; n1 [-5,5]; n2 [-5,5]', 'Wrong count'],
-  ['ok [0,1,5]; final; n1 [0,5]; n2 [0,5]', 'Money appeared or vanished'],
+  ['ok [0,1,5]; ok [0,1,2]; final; n1 [-5,5]; n2 [-5,5]', 'wrong-count'],
+  ['ok [0,1,5]; final; n1 [0,5]; n2 [0,5]', 'wrong-total'],
   ['ok [9,0,100]; ok [0,1,5]; final; n1 [95,5]; n2 [95,5]', 'valid'],
-  ['ok [9,0,100]; ok [0,1,5]; final; n1 [100,0]; n2 [100,0]', 'Wrong count'],
-])('a workload with the operations of bank begins empty too, and may pay in from outside: %s', (steps, title) => {
-  expect(titles(bankOf(steps).history({ workload: 'small-bank', operationsOf: 'bank' }))).toBe(title);
+  ['ok [9,0,100]; ok [0,1,5]; final; n1 [100,0]; n2 [100,0]', 'wrong-count'],
+])('a workload with the operations of bank begins empty too, and may pay in from outside: %s', (steps, kind) => {
+  expect(kindsFound(bankOf(steps).history({ workload: 'small-bank', operationsOf: 'bank' }))).toBe(kind);
 });
 
 test.each([
   ['n1 [50,50]; ok [0,1,5]; ok [0,1,2]; n1 [45,55]', 'unknown'],
   ['n1 [50,50]; ok [0,1,5]; ok [0,1,2]; n1 [45,55]; n1 [43,57]', 'valid'],
-  ['n1 [50,50]; ok [0,1,5]; n1 [40,60]; n1 [45,55]', 'Wrong count'],
-  ['n1 {"0":50,"1":50}; ok [0,1,5]; n1 {"0":55,"1":45}', 'Wrong count'],
+  ['n1 [50,50]; ok [0,1,5]; n1 [40,60]; n1 [45,55]', 'wrong-count'],
+  ['n1 {"0":50,"1":50}; ok [0,1,5]; n1 {"0":55,"1":45}', 'wrong-count'],
   ['ok [0,1,5]; n1 [45,55]; ok [0,1,2]; n1 [50,50]; n1 [43,57]', 'valid'],
   ['ok [0,1,5]; n1 [45,55]; ok [0,1,2]; ok [0,1,1]; n1 [43,57]', 'unknown'],
-])('the balances of another tool are compared with its transfers: %s', (steps, title) => {
-  expect(titles(bankOf(steps).foreign())).toBe(title);
+])('the balances of another tool are compared with its transfers: %s', (steps, kind) => {
+  expect(kindsFound(bankOf(steps).foreign())).toBe(kind);
 });
 
 test.each([
@@ -159,20 +183,31 @@ test.each([
   const seen = bankOf(steps).foreign();
   expect(
     explanations(bank, seen)
-      .map(each => each.split(' returned')[0])
+      .map(each => /n\d \(#\d+\)/.exec(each)?.[0])
       .join(', '),
   ).toBe(blamed);
   // What looks like a torn first read may as well be the last one before money appeared for good.
-  expect(titles(seen)).toBe('Money appeared or vanished');
+  expect(kindsFound(seen)).toBe('wrong-total');
 });
 
 test('an impossible balance is shown with the transfers of its account, or with their number', () => {
   const told = (count: number) => bankOf(`${'ok [0,1,1]; '.repeat(count)}info [1,0,2]; final; n1 [0,0]; n2 [0,0]`);
-  expect(explanations(bank, told(3).history())).toEqual([
-    'In the end, n1 (#4) and n2 (#5) say that account 0 holds 0. That is impossible: what was acknowledged (3 transfers) leaves it at -3, ' +
-      'and operations with an unknown outcome (1 transfer) cannot make up the difference.',
-  ]);
-  expect(bank.check(told(30).history(), defaultBudget)).toMatchObject({
-    anomalies: [{ operations: [31, 32], explanation: expect.stringMatching(/ 31 more operations are needed/) }],
+  expect(
+    explanations(bank, told(3).history(), {
+      anomalies: [{ kind: 'impossible-balance', operations: [0, 1, 2, 3, 4, 5] }],
+    }),
+  ).toMatchInlineSnapshot(`
+    [
+      "In the end, n1 (#4) and n2 (#5) say that account 0 holds 0. That is impossible: what was acknowledged (3 transfers) leaves it at -3, and operations with an unknown outcome (1 transfer) cannot make up the difference.",
+    ]
+  `);
+  const result = bank.check(told(30).history(), defaultBudget);
+  expect(result).toMatchObject({
+    anomalies: [{ signature: 'bank:impossible-balance:forgotten', operations: [31, 32] }],
   });
+  expect(textsIn(result, 'explanation')).toMatchInlineSnapshot(`
+    [
+      "In the end, n1 (#31) and n2 (#32) say that account 0 holds 0. That is impossible: what was acknowledged (30 transfers) leaves it at -30, and operations with an unknown outcome (1 transfer) cannot make up the difference. 31 more operations are needed to show this, and are omitted.",
+    ]
+  `);
 });

@@ -2,6 +2,7 @@ import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { counter } from '../../src/workloads/g-counter/checker.ts';
 import { RunningSums } from '../../src/workloads/shared/running-sums.ts';
+import { textsIn, thrownWith } from '../checked-text.ts';
 import { Story } from '../checker/story.ts';
 import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 
@@ -17,42 +18,63 @@ const ending = (story: Story, output: unknown) =>
 
 describe('final reads', () => {
   test('the sum of all acknowledged additions is valid', () => {
-    expect(verdictOf(counter, ending(added([3, -5, 4]), 2))).toEqual({
+    const result = verdictOf(counter, ending(added([3, -5, 4]), 2));
+    expect(result).toEqual({
       checker: 'counter',
       validity: 'valid',
-      summary: '3 acknowledged additions, accounted for in 1 final read',
+      summary: expect.any(String),
       stats: { additions: 3, unknown: 0, reads: 1, 'final reads': 1 },
     });
+    expect(result.summary).toMatchInlineSnapshot(`"3 acknowledged additions, accounted for in 1 final read"`);
   });
 
   test('a lost addition is explained by the sums', () => {
-    expect(verdictOf(counter, ending(added([3, 4]), 3))).toMatchObject({
-      summary: '1 impossible total',
-      anomalies: [
-        {
-          kind: 'impossible-total',
-          signature: 'counter:impossible-total:below',
-          explanation:
-            'The final read of n1 (#2) is 3. That is impossible: what was acknowledged (2 additions) comes to 7, and no other can have happened.',
-          operations: [2, 0, 1],
-        },
-      ],
+    const result = verdictOf(counter, ending(added([3, 4]), 3));
+    expect(result).toMatchObject({
+      validity: 'invalid',
+      anomalies: [{ kind: 'impossible-total', signature: 'counter:impossible-total:below', operations: [2, 0, 1] }],
     });
+    expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
+      [
+        "1 impossible total",
+        "The final read of n1 (#2) is 3. That is impossible: what was acknowledged (2 additions) comes to 7, and no other can have happened.",
+      ]
+    `);
   });
 
   test('each addition of unknown outcome may count or not', () => {
     for (const value of [1, 4, 5, 8]) expect(shortVerdict(counter, ending(added([1], [3, 4]), value))).toBe('valid');
-    expect(explanations(counter, ending(added([1], [3, 4]), 6))).toEqual([
-      'The final read of n1 (#3) is 6. That is impossible: what was acknowledged (1 addition) comes to 1, ' +
-        'and operations with an unknown outcome (2 additions) can only add any subset of 3 and 4.',
-      'n1 (#3) responded to a read with 6, but no subset of the 3 additions that had begun by then adds up to that.',
-    ]);
-    expect(explanations(counter, ending(added([1], [3]), 0))).toEqual([
-      'The final read of n1 (#2) is 0. That is impossible: what was acknowledged (1 addition) comes to 1, ' +
-        'and operations with an unknown outcome (1 addition) can only add 0 or 3.',
-    ]);
-    expect(explanations(counter, ending(added([1], [3, 3, 3, 3, 3, 3]), 20)).at(0)).toContain(
-      'operations with an unknown outcome (6 additions) can only add something from 0 to 18.',
+    expect(
+      explanations(counter, ending(added([1], [3, 4]), 6), {
+        anomalies: [
+          { kind: 'impossible-total', operations: [3, 0, 1, 2] },
+          { kind: 'impossible-read', operations: [3, 0, 1, 2] },
+        ],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "The final read of n1 (#3) is 6. That is impossible: what was acknowledged (1 addition) comes to 1, and operations with an unknown outcome (2 additions) can only add any subset of 3 and 4.",
+        "n1 (#3) responded to a read with 6, but no subset of the 3 additions that had begun by then adds up to that.",
+      ]
+    `);
+    expect(
+      explanations(counter, ending(added([1], [3]), 0), {
+        anomalies: [{ kind: 'impossible-total', operations: [2, 0, 1] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "The final read of n1 (#2) is 0. That is impossible: what was acknowledged (1 addition) comes to 1, and operations with an unknown outcome (1 addition) can only add 0 or 3.",
+      ]
+    `);
+    expect(
+      explanations(counter, ending(added([1], [3, 3, 3, 3, 3, 3]), 20), {
+        anomalies: [
+          { kind: 'impossible-total', operations: [7, 0, 1, 2, 3, 4, 5, 6] },
+          { kind: 'impossible-read', operations: [7, 0, 1, 2, 3, 4, 5, 6] },
+        ],
+      }).at(0),
+    ).toMatchInlineSnapshot(
+      `"The final read of n1 (#7) is 20. That is impossible: what was acknowledged (1 addition) comes to 1, and operations with an unknown outcome (6 additions) can only add something from 0 to 18."`,
     );
   });
 
@@ -60,10 +82,12 @@ describe('final reads', () => {
     const story = added([1]).phase('final-reads');
     story.run('n1', 'read', { output: 9 }).run('n2', 'read', { output: 9 }).run('n3', 'read', { output: 8 });
     const totals = explanations(counter, story.ofNodesAsked()).slice(0, 2);
-    expect(totals.map(text => text.split('.')[0])).toEqual([
-      'The final reads of n1 (#1) and n2 (#2) are 9',
-      'The final read of n3 (#3) is 8',
-    ]);
+    expect(totals.map(text => text.split('.')[0])).toMatchInlineSnapshot(`
+      [
+        "The final reads of n1 (#1) and n2 (#2) are 9",
+        "The final read of n3 (#3) is 8",
+      ]
+    `);
   });
 
   test('an addition that failed must not count', () => {
@@ -94,9 +118,13 @@ describe('final reads', () => {
   });
 
   test('without a final read the result is unknown', () => {
-    expect(explanations(counter, added([1]).ofNodesAsked())).toEqual([
-      'no final read succeeded, so lost additions cannot be found',
-    ]);
+    expect(
+      explanations(counter, added([1]).ofNodesAsked(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "no final read succeeded, so lost additions cannot be found",
+      ]
+    `);
   });
 });
 
@@ -110,22 +138,38 @@ describe('earlier reads', () => {
 
   test('are never out of the range of the additions that had begun', () => {
     const early = new Story('g-counter').run('n1', 'read', { output: 3 }).run('n1', 'add', { input: 3 });
-    expect(explanations(counter, ending(early, 3))).toEqual([
-      'n1 (#0) responded to a read with 3, but nothing had been added by then.',
-    ]);
+    expect(
+      explanations(counter, ending(early, 3), { anomalies: [{ kind: 'impossible-read', operations: [0] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#0) responded to a read with 3, but nothing had been added by then.",
+      ]
+    `);
     expect(shortVerdict(counter, ending(added([1]).run('n2', 'read', { output: -1 }), 1))).toBe('impossible-read');
   });
 
   test('are a multiple of the common divisor of all additions', () => {
-    expect(explanations(counter, ending(added([4, 6]).run('n2', 'read', { output: 7 }), 10))).toEqual([
-      'n2 (#2) responded to a read with 7, but no subset of the 2 additions that had begun by then adds up to that.',
-    ]);
+    expect(
+      explanations(counter, ending(added([4, 6]).run('n2', 'read', { output: 7 }), 10), {
+        anomalies: [{ kind: 'impossible-read', operations: [2, 0, 1] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n2 (#2) responded to a read with 7, but no subset of the 2 additions that had begun by then adds up to that.",
+      ]
+    `);
   });
 
   test('an answer that is not a number is reported', () => {
-    expect(explanations(counter, ending(added([1]).run('n2', 'read', { output: [1] }), 1))).toEqual([
-      'n2 (#1) responded to a read with [1], which is not a number.',
-    ]);
+    expect(
+      explanations(counter, ending(added([1]).run('n2', 'read', { output: [1] }), 1), {
+        anomalies: [{ kind: 'malformed-answer', operations: [1] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n2 (#1) responded to a read with [1], which is not a number.",
+      ]
+    `);
   });
 
   test('fractions are judged with a tolerance for the order of the additions', () => {
@@ -135,9 +179,9 @@ describe('earlier reads', () => {
 
   test('a history of another workload is refused', () => {
     const story = new Story('g-set').run('n1', 'add', { input: 'x' });
-    expect(() => shortVerdict(counter, story.ofNodesAsked())).toThrow(
-      'the amount to add is "x" (#0), which is not a number',
-    );
+    expect(
+      thrownWith(() => shortVerdict(counter, story.ofNodesAsked()), { code: 'UNSUPPORTED_OPERATION' }).message,
+    ).toMatchInlineSnapshot(`"the amount to add is "x" (#0), which is not a number"`);
   });
 });
 
@@ -180,5 +224,9 @@ test('in the history of another tool, the last read after all additions is the f
 
 test('a final read without a node is named by its number alone', () => {
   const story = added([1]).phase('final-reads').run(null, 'read', { output: 0 });
-  expect(explanations(counter, story.ofNodesAsked())[0]).toMatch(/^The final read #1 is 0\./);
+  expect(
+    explanations(counter, story.ofNodesAsked(), { anomalies: [{ kind: 'impossible-total', operations: [1, 0] }] })[0],
+  ).toMatchInlineSnapshot(
+    `"The final read #1 is 0. That is impossible: what was acknowledged (1 addition) comes to 1, and no other can have happened."`,
+  );
 });

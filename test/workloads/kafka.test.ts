@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { kafka } from '../../src/workloads/kafka/checker.ts';
+import { textsIn, thrownWith } from '../checked-text.ts';
 import { Story, type Told } from '../checker/story.ts';
 import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 
@@ -49,12 +50,14 @@ describe('a correct log', () => {
       .poll('n1', 0, three)
       .phase('final-reads')
       .run('n2', 'poll', { input: { a: 0 }, output: { a: three } });
-    expect(verdictOf(kafka, logs.ofNodesAsked())).toEqual({
+    const result = verdictOf(kafka, logs.ofNodesAsked());
+    expect(result).toEqual({
       checker: 'kafka',
       validity: 'valid',
-      summary: '3 acknowledged messages in 1 log, none lost or moved in 2 polls',
+      summary: expect.any(String),
       stats: { logs: 1, sends: 3, polls: 2, commits: 0 },
     });
+    expect(result.summary).toMatchInlineSnapshot(`"3 acknowledged messages in 1 log, none lost or moved in 2 polls"`);
   });
 
   test('may lag, may leave out a log without news, may use offsets sparsely, and may start in between', () => {
@@ -76,38 +79,43 @@ describe('a correct log', () => {
   });
 
   test('without an answered poll the result is unknown', () => {
-    expect(explanations(kafka, threeSent().history())).toEqual([
-      'no poll succeeded, so the contents of the logs are unknown',
-    ]);
+    expect(
+      explanations(kafka, threeSent().history(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "no poll succeeded, so the contents of the logs are unknown",
+      ]
+    `);
   });
 });
 
 describe('messages that are missing', () => {
   test('lost-write: a poll went past an acknowledged offset, and no poll ever returned it', () => {
     const logs = threeSent().poll('n2', 0, [three[0] as [number, string], three[2] as [number, string]]);
-    expect(verdictOf(kafka, logs.history())).toMatchObject({
-      summary: '1 lost write',
-      anomalies: [
-        {
-          kind: 'lost-write',
-          key: 'a',
-          signature: 'kafka:lost-write',
-          explanation:
-            'send a "y" (#1) was acknowledged by n2 at 0.300 s with offset 4. ' +
-            'n2 (#3) was polled for the log a from offset 0 and returned messages up to 5, without 4; no poll ever returned it.',
-          operations: [1, 3, 2],
-        },
-      ],
+    const result = verdictOf(kafka, logs.history());
+    expect(result).toMatchObject({
+      validity: 'invalid',
+      anomalies: [{ kind: 'lost-write', key: 'a', signature: 'kafka:lost-write', operations: [1, 3, 2] }],
     });
+    expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
+      [
+        "1 lost write",
+        "send a "y" (#1) was acknowledged by n2 at 0.300 s with offset 4. n2 (#3) was polled for the log a from offset 0 and returned messages up to 5, without 4; no poll ever returned it.",
+      ]
+    `);
   });
 
   test('skipped-message: another poll returned it', () => {
     const logs = threeSent()
       .poll('n1', 0, three)
       .poll('n2', 0, [three[0] as [number, string], three[2] as [number, string]]);
-    expect(explanations(kafka, logs.history())).toEqual([
-      'The log a holds "y" at offset 4: so n2 (#1), and n1 (#3) returned it. n2 (#4) was polled for the log a from offset 0 and returned messages up to 5, but skipped it.',
-    ]);
+    expect(
+      explanations(kafka, logs.history(), { anomalies: [{ kind: 'skipped-message', operations: [1, 3, 4, 2] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "The log a holds "y" at offset 4: so n2 (#1), and n1 (#3) returned it. n2 (#4) was polled for the log a from offset 0 and returned messages up to 5, but skipped it.",
+      ]
+    `);
   });
 
   test('skipped-message: a log may not grow where a consumer has read past', () => {
@@ -116,10 +124,13 @@ describe('messages that are missing', () => {
       .poll('n2', 0, [[5, 'z']])
       .send('y', 4, { node: 'n2' })
       .poll('n2', 4, three.slice(1));
-    expect(explanations(kafka, logs.history())).toEqual([
-      'The log a holds "y" at offset 4: so n2 (#2), and n2 (#3) returned it. n2 (#1) was polled for the log a from offset 0 and returned messages up to 5, ' +
-        'but skipped it. A consumer never returns to an offset that it has read past, so a log may only grow at its end.',
-    ]);
+    expect(
+      explanations(kafka, logs.history(), { anomalies: [{ kind: 'skipped-message', operations: [2, 3, 1, 0] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "The log a holds "y" at offset 4: so n2 (#2), and n2 (#3) returned it. n2 (#1) was polled for the log a from offset 0 and returned messages up to 5, but skipped it. A consumer never returns to an offset that it has read past, so a log may only grow at its end.",
+      ]
+    `);
   });
 
   test('a poll that starts after the offset, or ends before it, has skipped nothing', () => {
@@ -133,10 +144,13 @@ describe('messages that are missing', () => {
   test('unseen-message: every final poll ends before it', () => {
     const logs = threeSent().poll('n1', 4, three.slice(1)).phase('final-reads');
     logs.poll('n1', 0, three.slice(0, 2)).poll('n1', 5, []).poll('n2', 5, []);
-    expect(explanations(kafka, logs.history())).toEqual([
-      'send a "z" (#2) was acknowledged by n1 at 0.500 s with offset 5, but in the end it is missing from the log a: ' +
-        'n1 (#5) has nothing from offset 5 on and n2 (#6) has nothing from offset 5 on. n1 (#3) had returned "z".',
-    ]);
+    expect(
+      explanations(kafka, logs.history(), { anomalies: [{ kind: 'unseen-message', operations: [2, 5, 6] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "send a "z" (#2) was acknowledged by n1 at 0.500 s with offset 5, but in the end it is missing from the log a: n1 (#5) has nothing from offset 5 on and n2 (#6) has nothing from offset 5 on. n1 (#3) had returned "z".",
+      ]
+    `);
   });
 
   test('only the last final poll of each node counts, and each must have every message', () => {
@@ -165,9 +179,11 @@ describe('messages that are missing', () => {
 
   test('a store may limit the size of its answers, so only an empty one shows the end', () => {
     const cut = () => threeSent().phase('final-reads').poll('n1', 0, three.slice(0, 2));
-    expect(explanations(kafka, cut().history())).toEqual([
-      'the final polls end before 1 acknowledged message, but were not continued until one was empty, so a loss is not certain',
-    ]);
+    expect(explanations(kafka, cut().history(), { validity: 'unknown', reason: 'no-data' })).toMatchInlineSnapshot(`
+      [
+        "the final polls end before 1 acknowledged message, but were not continued until one was empty, so a loss is not certain",
+      ]
+    `);
     expect(shortVerdict(kafka, cut().poll('n1', 5, three.slice(2)).poll('n1', 6, []).ofNodesAsked())).toBe('valid');
     expect(shortVerdict(kafka, cut().poll('n1', 5, []).ofNodesAsked())).toBe('unseen-message');
   });
@@ -193,18 +209,25 @@ describe('offsets', () => {
       .send('x', 0)
       .send('y', 0, { node: 'n2' })
       .poll('n1', 0, [[0, 'y']]);
-    expect(explanations(kafka, logs.history())).toEqual([
-      'In the log a, offset 0 holds different messages: "x" by n1 (#0) and "y" by n2 (#1). ' +
-        'send a "x" (#0) was acknowledged by n1 at 0.100 s, but the last poll of that offset, n1 (#2), has "y" in its place.',
-    ]);
+    expect(
+      explanations(kafka, logs.history(), { anomalies: [{ kind: 'inconsistent-offset', operations: [0, 1, 2] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "In the log a, offset 0 holds different messages: "x" by n1 (#0) and "y" by n2 (#1). send a "x" (#0) was acknowledged by n1 at 0.100 s, but the last poll of that offset, n1 (#2), has "y" in its place.",
+      ]
+    `);
     const polled = new Logs()
       .send('x', null)
       .send('y', null)
       .poll('n1', 0, [[0, 'x']])
       .poll('n2', 0, [[0, 'y']]);
-    expect(explanations(kafka, polled.history())).toEqual([
-      'In the log a, offset 0 holds different messages: "x" by n1 (#2) and "y" by n2 (#3).',
-    ]);
+    expect(
+      explanations(kafka, polled.history(), { anomalies: [{ kind: 'inconsistent-offset', operations: [0, 2, 1, 3] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "In the log a, offset 0 holds different messages: "x" by n1 (#2) and "y" by n2 (#3).",
+      ]
+    `);
   });
 
   test('an acknowledged message is lost if the last polls have another in its place, and it has not moved', () => {
@@ -247,9 +270,15 @@ describe('offsets', () => {
       [0, 'x'],
       [1, 'x'],
     ];
-    expect(explanations(kafka, new Logs().send('x', 0).poll('n2', 0, twice).history())).toEqual([
-      'In the log a, "x" is at 2 offsets: 0 by n1 (#0) and 1 by n2 (#1). It was sent once.',
-    ]);
+    expect(
+      explanations(kafka, new Logs().send('x', 0).poll('n2', 0, twice).history(), {
+        anomalies: [{ kind: 'duplicate-message', operations: [0, 1] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "In the log a, "x" is at 2 offsets: 0 by n1 (#0) and 1 by n2 (#1). It was sent once.",
+      ]
+    `);
     expect(shortVerdict(kafka, new Logs().send('x', 0).send('x', null).holding({ a: twice }))).toBe('valid');
   });
 
@@ -259,17 +288,32 @@ describe('offsets', () => {
       [4, 'y'],
       [0, 'x'],
     ]);
-    expect(explanations(kafka, logs.history())).toEqual([
-      'n1 (#3) responded to a poll of the log a with offset 5 and then 4.',
-      'n1 (#3) was polled for the log a from offset 1 and returned offset 0.',
-    ]);
+    expect(
+      explanations(kafka, logs.history(), {
+        anomalies: [
+          { kind: 'nonmonotonic-poll', operations: [3] },
+          { kind: 'below-start', operations: [3] },
+        ],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#3) responded to a poll of the log a with offset 5 and then 4.",
+        "n1 (#3) was polled for the log a from offset 1 and returned offset 0.",
+      ]
+    `);
   });
 
   test('those of one process increase from send to send', () => {
     const logs = new Logs().send('x', 7, { process: 3 }).send('y', 5, { process: 3 }).send('z', 6, { process: 4 });
-    expect(explanations(kafka, logs.poll('n1', 0, []).history())).toEqual([
-      'Process 3 sent to the log a twice, one after the other, and the offsets do not increase: 7 (#0), then 5 (#1).',
-    ]);
+    expect(
+      explanations(kafka, logs.poll('n1', 0, []).history(), {
+        anomalies: [{ kind: 'nonmonotonic-send', operations: [0, 1] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "Process 3 sent to the log a twice, one after the other, and the offsets do not increase: 7 (#0), then 5 (#1).",
+      ]
+    `);
   });
 });
 
@@ -283,11 +327,21 @@ describe('messages that appear', () => {
       .send('late', 1)
       .send('failed', null, { outcome: 'fail', error: 'busy' })
       .poll('n2', 2, [[2, 'failed']]);
-    expect(explanations(kafka, logs.history())).toEqual([
-      'n1 (#0) responded to a poll of the log a with "never", which was never sent there.',
-      'n1 (#0) responded to a poll of the log a with "late", but it was not sent before send a "late" (#1), which began later.',
-      'n2 (#3) responded to a poll of the log a with "failed", but send a "failed" (#2) failed (busy): it certainly did not take effect.',
-    ]);
+    expect(
+      explanations(kafka, logs.history(), {
+        anomalies: [
+          { kind: 'phantom-message', operations: [0] },
+          { kind: 'phantom-message', operations: [0, 1] },
+          { kind: 'phantom-message', operations: [3, 2] },
+        ],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#0) responded to a poll of the log a with "never", which was never sent there.",
+        "n1 (#0) responded to a poll of the log a with "late", but it was not sent before send a "late" (#1), which began later.",
+        "n2 (#3) responded to a poll of the log a with "failed", but send a "failed" (#2) failed (busy): it certainly did not take effect.",
+      ]
+    `);
   });
 
   test('a phantom at a high offset does not make other messages skipped', () => {
@@ -301,17 +355,30 @@ describe('messages that appear', () => {
       .run('n1', 'poll', { input: { a: 0 }, output: [] })
       .run('n2', 'poll', { input: { a: 0 }, output: { a: ['x'] } })
       .run('n3', 'poll', { input: { a: 0 }, output: { b: [] } });
-    expect(explanations(kafka, logs.history())).toEqual([
-      'n1 (#0) acknowledged a send with "first", which is not an offset.',
-      'n1 (#1) responded to a poll with [], which names no logs.',
-      'n2 (#2) responded to a poll of a with something other than pairs of offset and message.',
-      'n3 (#3) responded to a poll with the log b, which was not requested.',
-    ]);
+    expect(
+      explanations(kafka, logs.history(), {
+        anomalies: [
+          { kind: 'malformed-answer', operations: [0] },
+          { kind: 'malformed-answer', operations: [1] },
+          { kind: 'malformed-answer', operations: [2] },
+          { kind: 'malformed-answer', operations: [3] },
+        ],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#0) acknowledged a send with "first", which is not an offset.",
+        "n1 (#1) responded to a poll with [], which names no logs.",
+        "n2 (#2) responded to a poll of a with something other than pairs of offset and message.",
+        "n3 (#3) responded to a poll with the log b, which was not requested.",
+      ]
+    `);
   });
 
   test('a history of another workload is refused', () => {
     const history = new Story('x').run('n1', 'poll', { input: [1], output: {} }).history();
-    expect(() => shortVerdict(kafka, history)).toThrow('poll [1] (#0) names no offsets, such as {"a": 3}');
+    expect(
+      thrownWith(() => shortVerdict(kafka, history), { code: 'UNSUPPORTED_OPERATION' }).message,
+    ).toMatchInlineSnapshot(`"poll [1] (#0) names no offsets, such as {"a": 3}"`);
   });
 });
 
@@ -320,14 +387,24 @@ describe('committed offsets', () => {
 
   test('a commit that was acknowledged is listed afterwards', () => {
     expect(shortVerdict(kafka, logs().commit(4).list('n2', 4).commit(5).list('n3', 5).holding())).toBe('valid');
-    expect(explanations(kafka, logs().commit(4).list('n2', 0).history())).toEqual([
-      'commit_offsets {"a":4} (#4) was acknowledged by n1 at 0.900 s, so offset 4 of the log a is committed. ' +
-        'n2 (#5), queried later, lists 0, and no client has committed a lower offset since.',
-    ]);
-    expect(explanations(kafka, logs().commit(4).list('n2', null).history())).toEqual([
-      'commit_offsets {"a":4} (#4) was acknowledged by n1 at 0.900 s, so offset 4 of the log a is committed. ' +
-        'n2 (#5), queried later, does not list the log, and no client has committed a lower offset since.',
-    ]);
+    expect(
+      explanations(kafka, logs().commit(4).list('n2', 0).history(), {
+        anomalies: [{ kind: 'lost-commit', operations: [4, 5] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "commit_offsets {"a":4} (#4) was acknowledged by n1 at 0.900 s, so offset 4 of the log a is committed. n2 (#5), queried later, lists 0, and no client has committed a lower offset since.",
+      ]
+    `);
+    expect(
+      explanations(kafka, logs().commit(4).list('n2', null).history(), {
+        anomalies: [{ kind: 'lost-commit', operations: [4, 5] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "commit_offsets {"a":4} (#4) was acknowledged by n1 at 0.900 s, so offset 4 of the log a is committed. n2 (#5), queried later, does not list the log, and no client has committed a lower offset since.",
+      ]
+    `);
   });
 
   test('a store may keep the greatest or the latest commit, but no other', () => {
@@ -357,17 +434,30 @@ describe('committed offsets', () => {
 
   test('no greater offset is listed than was asked for, except the next one', () => {
     expect(shortVerdict(kafka, logs().list('n1', 0).commit(4).list('n1', 5).holding())).toBe('valid');
-    expect(explanations(kafka, logs().list('n1', 1).commit(4).list('n1', 6).history())).toEqual([
-      'n1 (#4) lists 1 as the committed offset of the log a, but no commit had been requested.',
-      'n1 (#6) lists 6 as the committed offset of the log a, but the greatest offset requested by then is 4.',
-    ]);
+    expect(
+      explanations(kafka, logs().list('n1', 1).commit(4).list('n1', 6).history(), {
+        anomalies: [
+          { kind: 'phantom-commit', operations: [4] },
+          { kind: 'phantom-commit', operations: [6] },
+        ],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#4) lists 1 as the committed offset of the log a, but no commit had been requested.",
+        "n1 (#6) lists 6 as the committed offset of the log a, but the greatest offset requested by then is 4.",
+      ]
+    `);
   });
 
   test('a malformed answer is reported', () => {
     const story = logs().run('n1', 'list_committed_offsets', { input: ['a'], output: { a: 'all' } });
-    expect(explanations(kafka, story.history())).toEqual([
-      'n1 (#4) listed committed offsets as {"a":"all"}, which is not a map from log to offset.',
-    ]);
+    expect(
+      explanations(kafka, story.history(), { anomalies: [{ kind: 'malformed-answer', operations: [4] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#4) listed committed offsets as {"a":"all"}, which is not a map from log to offset.",
+      ]
+    `);
   });
 });
 
@@ -377,16 +467,24 @@ test('without phases, the polls after the last send are the final ones', () => {
     'valid',
     'unseen-message',
   ]);
-  expect(explanations(kafka, sent().send('y', 1).foreign())).toEqual([
-    'no final poll of the log a succeeded, so lost messages cannot be found; end the history with a poll that begins after the last change',
-  ]);
+  expect(
+    explanations(kafka, sent().send('y', 1).foreign(), { validity: 'unknown', reason: 'no-data' }),
+  ).toMatchInlineSnapshot(`
+    [
+      "no final poll of the log a succeeded, so lost messages cannot be found; end the history with a poll that begins after the last change",
+    ]
+  `);
 });
 
 test('the history of another tool does not pass with a message that no poll has returned', () => {
   const sent = () => new Logs().send('x', 0);
-  expect(explanations(kafka, sent().poll('n1', 5, []).foreign())).toEqual([
-    'no poll returned the message at offset 0 of the log a, so it may be lost; end the history with a poll from there that begins after the last change',
-  ]);
+  expect(
+    explanations(kafka, sent().poll('n1', 5, []).foreign(), { validity: 'unknown', reason: 'no-data' }),
+  ).toMatchInlineSnapshot(`
+    [
+      "no poll returned the message at offset 0 of the log a, so it may be lost; end the history with a poll from there that begins after the last change",
+    ]
+  `);
   const consumed = sent()
     .poll('n1', 0, [[0, 'x']])
     .send('y', 1)
@@ -401,10 +499,11 @@ test('a poll that begins behind a message does not hide its loss, whichever node
       .poll('n1', 0, [[0, 'x']])
       .poll('n1', 0, []);
   for (const node of ['n1', 'n2']) {
-    expect(explanations(kafka, lost().poll(node, 1, []).foreign())).toEqual([
-      'send a "x" (#0) was acknowledged by n1 at 0.100 s with offset 0, but in the end it is missing from the log a: ' +
-        'n1 (#2) has nothing from offset 0 on. n1 (#1) had returned "x".',
-    ]);
+    expect(
+      explanations(kafka, lost().poll(node, 1, []).foreign(), {
+        anomalies: [{ kind: 'unseen-message', operations: [0, 2] }],
+      }),
+    ).toMatchSnapshot();
     const found = lost().poll(node, 0, [[0, 'x']]);
     expect(shortVerdict(kafka, found.poll(node, 1, []).foreign())).toBe(node === 'n1' ? 'valid' : 'unknown no-data');
   }

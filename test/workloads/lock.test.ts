@@ -5,6 +5,7 @@ import { lock } from '../../src/workloads/lock/checker.ts';
 import type { History } from '../../src/history/history.ts';
 import type { ProcessId } from '../../src/base/names.ts';
 import type { Model } from '../../src/model/model.ts';
+import { thrownWith } from '../checked-text.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { explainable } from '../checker/linearizable/oracle.ts';
 import { Story } from '../checker/story.ts';
@@ -23,17 +24,23 @@ const told = (...steps: readonly (readonly [process: number, token: number | 're
 
 describe('locks', () => {
   test('one holder after the other, with tokens that grow', () => {
-    expect(verdictOf(lock, told([1, 1], [1, 'release'], [2, 5], [2, 'release'], [1, 6]))).toMatchObject({
-      validity: 'valid',
-      summary: '1 lock, held 3 times by one client at a time, with increasing tokens',
-    });
+    const result = verdictOf(lock, told([1, 1], [1, 'release'], [2, 5], [2, 'release'], [1, 6]));
+    expect(result).toMatchObject({ validity: 'valid' });
+    expect(result.summary).toMatchInlineSnapshot(
+      `"1 lock, held 3 times by one client at a time, with increasing tokens"`,
+    );
   });
 
   test('two clients that both release the lock successfully had it at once', () => {
-    expect(explanations(lock, told([1, 1], [2, 2], [2, 'release'], [1, 'release']))).toEqual([
-      'n2 (#1) gave the lock to process 2 by 0.300 s, while process 1 held it: it had got it from n1 (#0) by 0.100 s, and released it ' +
-        'only after 0.600 s (#3).',
-    ]);
+    expect(
+      explanations(lock, told([1, 1], [2, 2], [2, 'release'], [1, 'release']), {
+        anomalies: [{ kind: 'two-holders', operations: [0, 1, 3, 2] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n2 (#1) gave the lock to process 2 by 0.300 s, while process 1 held it: it had got it from n1 (#0) by 0.100 s, and released it only after 0.600 s (#3).",
+      ]
+    `);
   });
 
   test('a client that is told that it has lost the lock had it for a moment only: leases run out', () => {
@@ -45,10 +52,19 @@ describe('locks', () => {
   });
 
   test('a token that is not greater is reported, also when no two clients had the lock at once', () => {
-    expect(explanations(lock, told([1, 4], [1, 'release'], [2, 4], [2, 'release'], [3, 3]))).toEqual([
-      'The token 4 was given twice: by n1 (#0) and by n2 (#2).',
-      'n3 (#4) gave the lock with the token 3, which is not greater than 4, the token that n2 (#2) gave before.',
-    ]);
+    expect(
+      explanations(lock, told([1, 4], [1, 'release'], [2, 4], [2, 'release'], [3, 3]), {
+        anomalies: [
+          { kind: 'old-token', operations: [0, 2] },
+          { kind: 'old-token', operations: [2, 4] },
+        ],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "The token 4 was given twice: by n1 (#0) and by n2 (#2).",
+        "n3 (#4) gave the lock with the token 3, which is not greater than 4, the token that n2 (#2) gave before.",
+      ]
+    `);
   });
 
   test('a holder remains one whatever it does before the release that succeeds', () => {
@@ -68,17 +84,20 @@ describe('locks', () => {
         .run('n2', 'release', { process: 2 })
         .history();
     expect(shortVerdict(lock, renewed('fail'))).toBe('valid');
-    expect(explanations(lock, renewed('ok'))).toEqual([
-      'n2 (#1) gave the lock to process 2 by 0.300 s, while process 1 held it: it had got it from n1 (#0) by 0.100 s, and renewed it ' +
-        'after 0.400 s (#2).',
-    ]);
+    expect(
+      explanations(lock, renewed('ok'), { anomalies: [{ kind: 'two-holders', operations: [0, 1, 2, 3] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n2 (#1) gave the lock to process 2 by 0.300 s, while process 1 held it: it had got it from n1 (#0) by 0.100 s, and renewed it after 0.400 s (#2).",
+      ]
+    `);
   });
 
   test('the history of another tool is refused if its lock has no tokens at all', () => {
     const story = new Story('lock').run('n1', 'acquire', { process: 1 }).run('n1', 'release', { process: 1 });
-    expect(() => shortVerdict(lock, story.foreign())).toThrow(
-      'the checker lock needs fencing tokens, but no acquire returned one',
-    );
+    expect(
+      thrownWith(() => shortVerdict(lock, story.foreign()), { code: 'UNSUPPORTED_OPERATION' }).message,
+    ).toMatchInlineSnapshot(`"the checker lock needs fencing tokens, but no acquire returned one"`);
     expect(shortVerdict(lock, story.history())).toBe('malformed-answer');
   });
 
@@ -97,9 +116,13 @@ describe('locks', () => {
     const history = new Story('lock')
       .run('n1', 'acquire', { process: 1, output: 'mine' })
       .run('n1', 'release', { process: 1 });
-    expect(explanations(lock, history.history())).toEqual([
-      'n1 (#0) gave the lock with the token "mine", which is not a number.',
-    ]);
+    expect(
+      explanations(lock, history.history(), { anomalies: [{ kind: 'malformed-answer', operations: [0] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#0) gave the lock with the token "mine", which is not a number.",
+      ]
+    `);
   });
 
   test('without a release that succeeded the result is unknown', () => {
@@ -193,14 +216,24 @@ test('with its tokens, a lock is refused exactly where no order of the operation
 
 test('without a node, it is the acquire that gave the lock', () => {
   const story = new Story('lock').run(null, 'acquire', { output: 2 }).run(null, 'acquire', { output: 1 });
-  expect(explanations(lock, story.history())).toEqual([
-    'acquire #1 gave the lock with the token 1, which is not greater than 2, the token that acquire #0 gave before.',
-  ]);
+  expect(
+    explanations(lock, story.history(), { anomalies: [{ kind: 'old-token', operations: [0, 1] }] }),
+  ).toMatchInlineSnapshot(`
+    [
+      "acquire #1 gave the lock with the token 1, which is not greater than 2, the token that acquire #0 gave before.",
+    ]
+  `);
 });
 
 test('of two acquires at the same time with the same token, neither is said to be the first', () => {
   const story = new Story('lock');
   const slow = story.begin('n1', 'acquire');
   story.run('n2', 'acquire', { output: 7 }).end(slow, { output: 7 });
-  expect(explanations(lock, story.history())).toEqual(['The token 7 was given twice: by n1 (#0) and by n2 (#1).']);
+  expect(
+    explanations(lock, story.history(), { anomalies: [{ kind: 'old-token', operations: [0, 1] }] }),
+  ).toMatchInlineSnapshot(`
+    [
+      "The token 7 was given twice: by n1 (#0) and by n2 (#1).",
+    ]
+  `);
 });

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { overwritten } from '../../src/workloads/lww-map/checker.ts';
+import { textsIn, withFields } from '../checked-text.ts';
 import { Story, type Told } from '../checker/story.ts';
 import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 
@@ -35,38 +36,42 @@ describe('a value that a node knew and has overwritten', () => {
       .get('n1', null)
       .put('n1', 3)
       .get('n1', 3);
-    expect(verdictOf(overwritten, story.history())).toEqual({
+    const result = verdictOf(overwritten, story.history());
+    expect(result).toEqual({
       checker: 'overwritten',
       validity: 'valid',
-      summary: '2 overwritten values, none of which came back',
+      summary: expect.any(String),
       stats: { gets: 3, overwrites: 2, keys: 1 },
     });
+    expect(result.summary).toMatchInlineSnapshot(`"2 overwritten values, none of which came back"`);
   });
 
   test('resurrected: known from a get, removed, and back', () => {
     const story = new Register().put('n1', 5).get('n2', 5).remove('n2').get('n2', 5);
-    expect(verdictOf(overwritten, story.history())).toMatchObject({
-      summary: '1 resurrected value',
-      anomalies: [
-        {
-          kind: 'resurrected',
-          key: 'x',
-          signature: 'overwritten:resurrected',
-          explanation:
-            'n2 (#1) responded to get x with 5, so n2 knew it. Then remove x (#2) was acknowledged by n2 at 0.500 s, so the value is gone. ' +
-            'But n2 (#3), which began later, responded to get x with 5 again.',
-          operations: [0, 1, 2, 3],
-        },
-      ],
+    const result = verdictOf(overwritten, story.history());
+    expect(result).toMatchObject({
+      validity: 'invalid',
+      anomalies: [{ kind: 'resurrected', key: 'x', signature: 'overwritten:resurrected', operations: [0, 1, 2, 3] }],
     });
+    expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
+      [
+        "1 resurrected value",
+        "n2 (#1) responded to get x with 5, so n2 knew it. Then remove x (#2) was acknowledged by n2 at 0.500 s, so the value is gone. But n2 (#3), which began later, responded to get x with 5 again.",
+      ]
+    `);
   });
 
   test('dropped-newer-write: put, overwritten, and back in the final read', () => {
     const story = new Register().put('n1', 1).put('n1', 2).phase('final-reads');
-    expect(explanations(overwritten, story.get('n1', 1).history())).toEqual([
-      'put x 1 (#0) was acknowledged by n1 at 0.100 s. Then put x 2 (#1) was acknowledged by n1 at 0.300 s, so the newer value counts. ' +
-        'But n1 (#2), which began later, responded to get x with 1 again.',
-    ]);
+    expect(
+      explanations(overwritten, story.get('n1', 1).history(), {
+        anomalies: [{ kind: 'dropped-newer-write', operations: [0, 1, 2] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "put x 1 (#0) was acknowledged by n1 at 0.100 s. Then put x 2 (#1) was acknowledged by n1 at 0.300 s, so the newer value counts. But n1 (#2), which began later, responded to get x with 1 again.",
+      ]
+    `);
   });
 
   test('the last writer of another node may win over both', () => {
@@ -159,7 +164,11 @@ describe('a value that a node knew and has overwritten', () => {
       .get('n2', 1)
       .remove('n2')
       .get('n2', 1);
-    expect(verdictOf(overwritten, story.history()).summary).toBe('1 resurrected value and 1 dropped newer write');
+    expect(
+      withFields(verdictOf(overwritten, story.history()), {
+        anomalies: [{ kind: 'resurrected' }, { kind: 'dropped-newer-write' }],
+      }).summary,
+    ).toMatchInlineSnapshot(`"1 resurrected value and 1 dropped newer write"`);
   });
 
   test('keys are independent', () => {
@@ -171,14 +180,30 @@ describe('a value that a node knew and has overwritten', () => {
 describe('values that appear', () => {
   test('a phantom was never put, was put later, or its put failed', () => {
     const story = new Register().get('n1', 7).get('n1', 8).put('n2', 8).put('n3', 9, { outcome: 'fail' }).get('n2', 9);
-    expect(explanations(overwritten, story.history())).toEqual([
-      'n1 (#0) responded to get x with 7, which was never put there.',
-      'n1 (#1) responded to get x with 8, but it was not put before put x 8 (#2), which began later.',
-      'n2 (#4) responded to get x with 9, but put x 9 (#3) failed: it certainly did not take effect.',
-    ]);
+    expect(
+      explanations(overwritten, story.history(), {
+        anomalies: [
+          { kind: 'phantom-value', operations: [0] },
+          { kind: 'phantom-value', operations: [1, 2] },
+          { kind: 'phantom-value', operations: [4, 3] },
+        ],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#0) responded to get x with 7, which was never put there.",
+        "n1 (#1) responded to get x with 8, but it was not put before put x 8 (#2), which began later.",
+        "n2 (#4) responded to get x with 9, but put x 9 (#3) failed: it certainly did not take effect.",
+      ]
+    `);
   });
 
   test('without an answered get the result is unknown', () => {
-    expect(explanations(overwritten, new Register().put('n1', 1).history())).toEqual(['no get succeeded']);
+    expect(
+      explanations(overwritten, new Register().put('n1', 1).history(), { validity: 'unknown', reason: 'no-data' }),
+    ).toMatchInlineSnapshot(`
+      [
+        "no get succeeded",
+      ]
+    `);
   });
 });

@@ -5,6 +5,7 @@ import { stalenessOf } from '../../src/checker/measure/staleness/staleness.ts';
 import { restore } from '../../src/workloads/restored-set/checker.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import type { History } from '../../src/history/history.ts';
+import { textsIn, thrownWith } from '../checked-text.ts';
 import { Story } from '../checker/story.ts';
 import { explanations, verdictOf } from '../checker/verdicts.ts';
 
@@ -41,10 +42,13 @@ test('each way of getting it wrong is explained', () => {
 });
 
 test('a restore that failed is neither a pass nor a loss', () => {
-  expect(verdictOf(restore, ending([4], { tookEffect: false, evidence: 'the backup is damaged' }))).toMatchObject({
-    validity: 'unknown',
-    detail: 'fault #2 (restore n1) failed: the backup is damaged',
-  });
+  const result = verdictOf(restore, ending([4], { tookEffect: false, evidence: 'the backup is damaged' }));
+  expect(result).toMatchObject({ reason: 'no-data', validity: 'unknown' });
+  expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+    [
+      "fault #2 (restore n1) failed: the backup is damaged",
+    ]
+  `);
 });
 
 test('what a restore has discarded makes no read stale', () => {
@@ -64,7 +68,9 @@ test('a correct store is never blamed, however additions overlap with several ba
 
 test('a workload that would take a restore for a loss is refused', () => {
   const request = { system: 'redis', nemesis: ['backup-and-restore'] };
-  expect(() => makePlan(request)).toThrow('the fault restore discards data on purpose');
+  expect(thrownWith(() => makePlan(request), { code: 'CONFLICTING_FLAGS' }).message).toMatchInlineSnapshot(
+    `"the fault restore discards data on purpose, which the workload g-set would report as a violation"`,
+  );
   expect(makePlan({ ...request, workload: 'restored-set' }).schedule[1]?.kind).toBe('restore');
 });
 

@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { set } from '../../src/workloads/g-set/checker.ts';
+import { textsIn, withFields } from '../checked-text.ts';
 import { Story } from '../checker/story.ts';
 import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 
@@ -14,14 +15,14 @@ function ending(...finals: readonly (readonly unknown[])[]): Story {
 
 describe('acknowledged elements', () => {
   test.each([
-    [2, 11, 0, 'after 2 additions, none of the next 11 was acknowledged'],
-    [2, 10, 0, undefined],
-    [20, 100, 0, undefined],
-    [20, 100, 20, undefined],
-    [20, 100, 21, 'after 20 additions, none of the next 121 was acknowledged'],
+    [2, 11, 0, 'unknown'],
+    [2, 10, 0, 'valid'],
+    [20, 100, 0, 'valid'],
+    [20, 100, 20, 'valid'],
+    [20, 100, 21, 'unknown'],
   ])(
     'show nothing about lost updates if append gets stuck: %d, then %d fail, %d are refused',
-    (ok, failed, refused, detail) => {
+    (ok, failed, refused, validity) => {
       const story = new Story('append').phase('main');
       const elements = Array.from({ length: ok + failed + refused }, (_, at) => at);
       for (const input of elements) {
@@ -36,7 +37,7 @@ describe('acknowledged elements', () => {
         .phase('final-reads')
         .run('n1', 'read', { output: elements.slice(0, ok) });
       for (const header of [{}, { workload: 'short-list', operationsOf: 'append' }]) {
-        expect((verdictOf(set, story.ofNodesAsked(header)) as { detail?: string }).detail?.split(';')[0]).toBe(detail);
+        expect(explanations(set, story.ofNodesAsked(header), { validity })).toMatchSnapshot();
       }
     },
   );
@@ -44,10 +45,13 @@ describe('acknowledged elements', () => {
   test('a run without any shows nothing', () => {
     const story = new Story('g-set').run('n1', 'add', { input: 1, outcome: 'fail' });
     story.phase('final-reads').run('n1', 'read', { output: [] });
-    expect(verdictOf(set, story.ofNodesAsked())).toMatchObject({
-      validity: 'unknown',
-      detail: 'no write succeeded, so nothing could be lost',
-    });
+    const result = verdictOf(set, story.ofNodesAsked());
+    expect(result).toMatchObject({ reason: 'no-data', validity: 'unknown' });
+    expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+      [
+        "no write succeeded, so nothing could be lost",
+      ]
+    `);
     expect(verdictOf(set, story.foreign()).validity).toBe('unknown');
   });
 
@@ -56,9 +60,10 @@ describe('acknowledged elements', () => {
     expect(result).toEqual({
       checker: 'set',
       validity: 'valid',
-      summary: '2 acknowledged elements, all of them in 3 final reads',
+      summary: expect.any(String),
       stats: { elements: 2, reads: 3, 'final reads': 3 },
     });
+    expect(result.summary).toMatchInlineSnapshot(`"2 acknowledged elements, all of them in 3 final reads"`);
   });
 
   test('one that no final read has is lost', () => {
@@ -67,7 +72,7 @@ describe('acknowledged elements', () => {
       checker: 'set',
       remainder: 'valid',
       validity: 'invalid',
-      summary: '1 lost element',
+      summary: expect.any(String),
       stats: { elements: 2, reads: 3, 'final reads': 3, 'lost-element': 1 },
       anomalies: [
         {
@@ -75,18 +80,29 @@ describe('acknowledged elements', () => {
           key: null,
           signature: 'set:lost-element:everywhere',
           violation: 'lost-write',
-          explanation:
-            'add 2 (#1) was acknowledged by n2 at 0.400 s, but the final reads of n1 (#2), n2 (#3) and n3 (#4) lack 2.',
+          explanation: expect.any(String),
           operations: [1, 2, 3, 4],
         },
       ],
     });
+    expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
+      [
+        "1 lost element",
+        "add 2 (#1) was acknowledged by n2 at 0.400 s, but the final reads of n1 (#2), n2 (#3) and n3 (#4) lack 2.",
+      ]
+    `);
   });
 
   test('one that only some final reads have is reported too', () => {
-    expect(explanations(set, ending([1, 2], [1], [1, 2]).ofNodesAsked())).toEqual([
-      'add 2 (#1) was acknowledged by n2 at 0.400 s, but the final read of n2 (#3) lacks 2. Only n1 (#2) and n3 (#4) have it.',
-    ]);
+    expect(
+      explanations(set, ending([1, 2], [1], [1, 2]).ofNodesAsked(), {
+        anomalies: [{ kind: 'unreplicated-element', operations: [1, 3, 2, 4] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "add 2 (#1) was acknowledged by n2 at 0.400 s, but the final read of n2 (#3) lacks 2. Only n1 (#2) and n3 (#4) have it.",
+      ]
+    `);
   });
 
   test('only the last final read of a node counts', () => {
@@ -115,9 +131,13 @@ describe('acknowledged elements', () => {
         .ofNodesAsked();
     expect(shortVerdict(set, story([]))).toBe('unknown no-data');
     expect(shortVerdict(set, story([1, 2]))).toBe('unknown no-data');
-    expect(explanations(set, story([3]))).toEqual([
-      'n1 (#3) responded to a read with 3 among the elements, but add 3 (#2) failed (no leader): it certainly did not take effect.',
-    ]);
+    expect(
+      explanations(set, story([3]), { anomalies: [{ kind: 'phantom-element', operations: [3, 2] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#3) responded to a read with 3 among the elements, but add 3 (#2) failed (no leader): it certainly did not take effect.",
+      ]
+    `);
   });
 
   test('an addition that was acknowledged after the final read was asked is not missed in it', () => {
@@ -133,11 +153,13 @@ describe('acknowledged elements', () => {
     const story = new Story('g-set').run('n1', 'add', { input: 1 });
     const early = story.begin('n2', 'read');
     story.phase('final-reads').end(early, { output: [] });
-    expect(verdictOf(set, story.ofNodesAsked())).toMatchObject({
-      validity: 'unknown',
-      reason: 'no-data',
-      detail: 'no final read succeeded, so lost elements cannot be found',
-    });
+    const result = verdictOf(set, story.ofNodesAsked());
+    expect(result).toMatchObject({ validity: 'unknown', reason: 'no-data' });
+    expect(textsIn(result, 'detail')).toMatchInlineSnapshot(`
+      [
+        "no final read succeeded, so lost elements cannot be found",
+      ]
+    `);
   });
 
   test('the additions of a workload of your own may have any name', () => {
@@ -149,16 +171,24 @@ describe('acknowledged elements', () => {
 describe('elements that appear', () => {
   test('one that was never added is a phantom, also in earlier reads', () => {
     const story = new Story('g-set').run('n1', 'read', { output: [9] });
-    expect(explanations(set, story.ofNodesAsked())).toEqual([
-      'n1 (#0) responded to a read with 9 among the elements, which was never added.',
-    ]);
+    expect(
+      explanations(set, story.ofNodesAsked(), { anomalies: [{ kind: 'phantom-element', operations: [0] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#0) responded to a read with 9 among the elements, which was never added.",
+      ]
+    `);
   });
 
   test('one that was only added later is a phantom', () => {
     const story = new Story('g-set').run('n1', 'read', { output: [9] }).run('n2', 'add', { input: 9 });
-    expect(explanations(set, story.ofNodesAsked())).toEqual([
-      'n1 (#0) responded to a read with 9 among the elements, but it was not added before add 9 (#1), which began later.',
-    ]);
+    expect(
+      explanations(set, story.ofNodesAsked(), { anomalies: [{ kind: 'phantom-element', operations: [0, 1] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#0) responded to a read with 9 among the elements, but it was not added before add 9 (#1), which began later.",
+      ]
+    `);
   });
 
   test('one whose addition overlaps the read is not a phantom', () => {
@@ -182,7 +212,17 @@ describe('elements that appear', () => {
   test('each phantom is explained once, at most five of a kind, and all are counted', () => {
     const story = ending([1, 2, 3, 4, 5, 6, 7, 8, 9], [1, 2, 3, 4, 5, 6, 7, 8, 9]);
     const result = verdictOf(set, story.ofNodesAsked());
-    expect(result.summary).toBe('7 phantom elements');
+    expect(
+      withFields(result, {
+        anomalies: [
+          { kind: 'phantom-element' },
+          { kind: 'phantom-element' },
+          { kind: 'phantom-element' },
+          { kind: 'phantom-element' },
+          { kind: 'phantom-element' },
+        ],
+      }).summary,
+    ).toMatchInlineSnapshot(`"7 phantom elements"`);
     expect(result.stats).toMatchObject({ 'phantom-element': 7 });
     expect(result.validity === 'invalid' && result.anomalies.length).toBe(5);
   });
@@ -190,9 +230,15 @@ describe('elements that appear', () => {
 
 describe('duplicates', () => {
   test('an element twice in one answer is reported', () => {
-    expect(explanations(set, ending([1, 2, 1], [1, 2], [1, 2]).ofNodesAsked())).toEqual([
-      'n1 (#2) responded to a read with a list that holds 1 2 times.',
-    ]);
+    expect(
+      explanations(set, ending([1, 2, 1], [1, 2], [1, 2]).ofNodesAsked(), {
+        anomalies: [{ kind: 'duplicated-element', operations: [2, 0] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n1 (#2) responded to a read with a list that holds 1 2 times.",
+      ]
+    `);
   });
 
   test('a message that was broadcast twice may be seen twice, and not three times', () => {
@@ -204,14 +250,23 @@ describe('duplicates', () => {
         .run('n1', 'read', { output: Array.from({ length: times }, () => 'a') })
         .ofNodesAsked();
     expect(shortVerdict(set, story(2))).toBe('valid');
-    expect(verdictOf(set, story(3))).toMatchObject({ summary: '1 duplicated element' });
+    const result = verdictOf(set, story(3));
+    expect(result).toMatchObject({
+      validity: 'invalid',
+      anomalies: [{ kind: 'duplicated-element', operations: [2, 0] }],
+    });
+    expect(result.summary).toMatchInlineSnapshot(`"1 duplicated element"`);
   });
 
   test('an answer that is not a list is reported, and otherwise ignored', () => {
     const story = ending([1, 2]).run('n2', 'read', { output: 'busy' });
-    expect(explanations(set, story.ofNodesAsked())).toEqual([
-      'n2 (#3) responded to a read with "busy", which is not a list.',
-    ]);
+    expect(
+      explanations(set, story.ofNodesAsked(), { anomalies: [{ kind: 'malformed-answer', operations: [3] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n2 (#3) responded to a read with "busy", which is not a list.",
+      ]
+    `);
   });
 });
 
@@ -223,10 +278,13 @@ describe('elements that vanish', () => {
       .run('n2', 'read', { output: [1] })
       .phase('final-reads');
     story.run('n1', 'read', { output: [] }).run('n2', 'read', { output: [] });
-    expect(explanations(set, story.ofNodesAsked())).toEqual([
-      'n2 (#1) responded to a read with 1 among the elements, so it had been added. ' +
-        'Nothing is ever removed, and no node can have forgotten it since, but no final read has it: not that of n1 (#2) and n2 (#3).',
-    ]);
+    expect(
+      explanations(set, story.ofNodesAsked(), { anomalies: [{ kind: 'vanished-element', operations: [0, 1, 2, 3] }] }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n2 (#1) responded to a read with 1 among the elements, so it had been added. Nothing is ever removed, and no node can have forgotten it since, but no final read has it: not that of n1 (#2) and n2 (#3).",
+      ]
+    `);
   });
 
   test.each([
@@ -273,10 +331,15 @@ describe('elements that vanish', () => {
       .ofNodesAsked();
 
   test('a node must return a message in every read after the first one that has it', () => {
-    expect(explanations(set, andEnd(broadcast().run('n2', 'read', { output: [] })))).toEqual([
-      'n2 (#1) responded to a read with 1 among the elements; its later response (#2) lacks it. ' +
-        'Nothing is ever removed, and n2 cannot have forgotten it.',
-    ]);
+    expect(
+      explanations(set, andEnd(broadcast().run('n2', 'read', { output: [] })), {
+        anomalies: [{ kind: 'vanished-element', operations: [0, 1, 2] }],
+      }),
+    ).toMatchInlineSnapshot(`
+      [
+        "n2 (#1) responded to a read with 1 among the elements; its later response (#2) lacks it. Nothing is ever removed, and n2 cannot have forgotten it.",
+      ]
+    `);
   });
 
   test('a node of a g-set may answer from another replica, so only final reads count', () => {
@@ -297,7 +360,8 @@ describe('elements that vanish', () => {
     expect(shortVerdict(set, andEnd(restarted))).toBe('unknown no-data');
     const other = broadcast();
     other.endFault(other.beginFault('kill', ['n1'])).run('n2', 'read', { output: [] });
-    expect(shortVerdict(set, andEnd(other))).toBe('vanished-element');
+    other.phase('final-reads').run('n2', 'read', { output: [1] });
+    expect(shortVerdict(set, other.history())).toBe('vanished-element');
   });
 });
 
@@ -315,8 +379,10 @@ describe('in the history of another tool', () => {
     const story = added()
       .run('n1', 'read', { output: [1] })
       .run('n1', 'add', { input: 3, outcome: 'info' });
-    expect(explanations(set, story.foreign())).toEqual([
-      'no final read succeeded, so lost elements cannot be found; end the history with a read that begins after the last change',
-    ]);
+    expect(explanations(set, story.foreign(), { validity: 'unknown', reason: 'no-data' })).toMatchInlineSnapshot(`
+      [
+        "no final read succeeded, so lost elements cannot be found; end the history with a read that begins after the last change",
+      ]
+    `);
   });
 });

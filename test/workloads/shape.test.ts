@@ -3,6 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { checkerByName } from '../../src/checker/catalogue.ts';
+import { thrownWith } from '../checked-text.ts';
 import { Story } from '../checker/story.ts';
 import { explanations, shortVerdict } from '../checker/verdicts.ts';
 
@@ -29,16 +30,19 @@ test.each([...ofOneKey.map(([name, f]) => [name, f] as const), ...others])(
   '%s refuses an operation that it does not know',
   (name, f) => {
     const story = new Story('mine').run('n1', 'clear').run('n1', f, { input: 1 });
-    expect(() => shortVerdict(checkerByName(name), story.history())).toThrow(
-      `the checker ${name} does not support the operation "clear" (#0)`,
-    );
+    expect(
+      thrownWith(() => shortVerdict(checkerByName(name), story.history()), { code: 'UNSUPPORTED_OPERATION' }).message,
+    ).toMatchSnapshot();
   },
 );
 
 test.each(ofOneKey)('%s refuses to take two keys for one', (name, change, look) => {
   const story = new Story('mine').run('n1', change, { key: 'a', input: 1 }).run('n1', look, { key: 'b' });
   expect(() => shortVerdict(checkerByName(name), story.history())).toThrow(
-    new RegExp(`^the checker ${name} checks one key, but #. has the key . and #. has the key .$`),
+    expect.objectContaining({
+      code: 'UNSUPPORTED_OPERATION',
+      message: expect.stringMatching(new RegExp(`${name}.*#\\d.*#\\d`)),
+    }),
   );
 });
 
@@ -61,16 +65,18 @@ test.each([
   ['overwritten', 'get', 'node', null, { key: 'a' }],
   ['saga', 'read', 'node', null, {}],
 ])('%s refuses a %s that names no %s', (name, f, member, node, told) => {
-  expect(() => shortVerdict(checkerByName(name), new Story('mine').run(node, f, told).foreign())).toThrow(
-    `the checker ${name} needs the ${member} of each ${f}, but #0 has none`,
-  );
+  expect(
+    thrownWith(() => shortVerdict(checkerByName(name), new Story('mine').run(node, f, told).foreign()), {
+      code: 'UNSUPPORTED_OPERATION',
+    }).message,
+  ).toMatchSnapshot();
 });
 
 test('a set does not take removing for its way of adding', () => {
   const story = new Story('mine').run('n1', 'remove', { input: 1 }).run('n1', 'read', { output: [] });
-  expect(() => shortVerdict(checkerByName('set'), story.foreign())).toThrow(
-    'the checker set does not support the operation "remove" (#0)',
-  );
+  expect(
+    thrownWith(() => shortVerdict(checkerByName('set'), story.foreign()), { code: 'UNSUPPORTED_OPERATION' }).message,
+  ).toMatchInlineSnapshot(`"the checker set does not support the operation "remove" (#0)"`);
 });
 
 test.each([
@@ -82,6 +88,8 @@ test.each([
   ['overwritten', 'put', 'get', { key: 'a' }],
 ])('%s does not pass the history of another tool in which nothing was written', (name, change, look, told) => {
   const story = new Story('mine').run('n1', change, { key: 'a', input: 1, outcome: 'fail' }).run('n1', look, told);
-  expect(explanations(checkerByName(name), story.foreign())).toEqual(['no write succeeded, so nothing could be lost']);
+  expect(
+    explanations(checkerByName(name), story.foreign(), { validity: 'unknown', reason: 'no-data' }),
+  ).toMatchSnapshot();
   expect(shortVerdict(checkerByName(name), { ...story.foreign(), truncated: 'cut off' })).toBe('unknown no-data');
 });

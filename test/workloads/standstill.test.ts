@@ -1,5 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { checkerByName } from '../../src/checker/catalogue.ts';
+import { textAfter } from '../checked-text.ts';
 import { Story, type Told } from '../checker/story.ts';
 import { verdictOf } from '../checker/verdicts.ts';
 
@@ -17,10 +18,10 @@ function begun(workload: string, f: string): Story {
 }
 
 describe.each([
-  { workload: 'append', checker: 'set', f: 'add', noun: 'additions', end: upTo(20) },
-  { workload: 'cas-counter', checker: 'cas-counter', f: 'increment', noun: 'increments', end: 20 },
-  { workload: 'lock', checker: 'lock', f: 'acquire', noun: 'acquires', end: null },
-])('a store that stops accepting changes in $workload', ({ workload, checker, f, noun, end }) => {
+  { workload: 'append', checker: 'set', f: 'add', end: upTo(20) },
+  { workload: 'cas-counter', checker: 'cas-counter', f: 'increment', end: 20 },
+  { workload: 'lock', checker: 'lock', f: 'acquire', end: null },
+])('a store that stops accepting changes in $workload', ({ workload, checker, f, end }) => {
   function judged(count: number, told: Told, { isCut = false, recovers = false } = {}): string {
     const story = begun(workload, f);
     const fault = isCut ? story.beginFault('partition', ['n1']) : null;
@@ -33,13 +34,11 @@ describe.each([
   }
 
   test('does not pass if it refuses more than it has accepted', () => {
-    expect(judged(21, refused)).toContain(`unknown: after 20 ${noun}, none of the next 21 was acknowledged`);
+    expect(textAfter('unknown', judged(21, refused))).toMatchSnapshot();
   });
 
   test.each([refused, { outcome: 'fail' }, { outcome: 'info' }] as const)('passes with a note otherwise: %o', told => {
-    expect(judged(11, told)).toMatch(
-      new RegExp(`^valid: .*; but none of the last 11 ${noun} was acknowledged, 11 of them outside of any fault$`),
-    );
+    expect(textAfter('valid', judged(11, told))).toMatchSnapshot();
   });
 
   test('gets no note for a few failures, for those during a fault, or if it recovers', () => {
@@ -62,7 +61,9 @@ test('a lock that was released must not be refused for ever, and the sentence co
   const story = begun('lock', 'acquire').run('n1', 'acquire', { key: 'held', output: 21 });
   for (const _ of upTo(30)) story.run('n2', 'acquire', refused).run('n2', 'acquire', { ...refused, key: 'held' });
   const { validity, summary } = verdictOf(checkerByName('lock'), story.ofNodesAsked());
-  expect(`${validity}: ${summary}`).toContain('unknown: after 21 acquires, none of the next 60 was acknowledged');
+  expect(textAfter('unknown', `${validity}: ${summary}`)).toMatchInlineSnapshot(
+    `"after 21 acquires, none of the next 60 was acknowledged; see how they ended, and whether the store can compare such values"`,
+  );
 });
 
 test('a hold that ran out does not excuse refusals after a later one was released', () => {

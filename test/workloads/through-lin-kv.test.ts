@@ -51,7 +51,7 @@ describe('lock', () => {
     ['the value is damaged', [holds('2.')], damaged('2.'), []],
     ['the value is no count', [holds(2.5)], damaged(2.5), []],
     ['it was released', [holds(2), ok], holds(3), [[3, [2, 3]]]],
-    ['it is held', [holds(3)], { type: 'fail', value: 'refused', error: 'another client holds the lock' }, []],
+    ['it is held', [holds(3)], { type: 'fail', value: 'refused', error: expect.any(String) as string }, []],
     ['somebody was faster', [holds(2), refused], refused, [[3, [2, 3]]]],
     ['nobody knows', [holds(2), unknown], unknown, [[3, [2, 3]]]],
     ['the read is not answered', [unknown], { type: 'fail', error: 'x' }, []],

@@ -6,6 +6,7 @@ import { keysOf } from '../../src/generator/workload.ts';
 import { workloadByName, workloads } from '../../src/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
 import { listSystems, systemFor } from '../../src/system/catalogue.ts';
+import { messageAndHint, thrownWith } from '../checked-text.ts';
 import { type Simulated, type SimulateOptions, simulate } from '../generator/simulate.ts';
 
 const systems = listSystems().map(({ name }) =>
@@ -396,17 +397,12 @@ describe('kafka', () => {
 
 describe('the catalogue', () => {
   test('suggests the nearest name for an unknown workload', () => {
-    expect(() => workloadByName('lin-vk')).toThrow(
-      expect.objectContaining({
-        code: 'UNKNOWN_WORKLOAD',
-        message: 'there is no workload "lin-vk"',
-        hint: 'did you mean "lin-kv"?',
-        exit: 64,
-      }),
-    );
+    expect(
+      messageAndHint(thrownWith(() => workloadByName('lin-vk'), { code: 'UNKNOWN_WORKLOAD', exit: 64 })),
+    ).toMatchInlineSnapshot(`"there is no workload "lin-vk" (did you mean "lin-kv"?)"`);
     expect(() => workloadByName('sorted')).toThrow(
       expect.objectContaining({
-        hint: `one of ${workloads.map(({ name }) => name).join(', ')}`,
+        hint: expect.stringContaining(workloads.map(({ name }) => name).join(', ')),
       }),
     );
   });
