@@ -10,6 +10,8 @@ import { casCounter } from '../../src/workloads/cas-counter/checker.ts';
 import { set } from '../../src/workloads/g-set/checker.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { inOneLine } from '../../src/diagnosis/words.ts';
+import type { Finding } from '../../src/diagnosis/finding.ts';
+import { textsIn, withFields } from '../checked-text.ts';
 import { history } from '../history/build.ts';
 
 /** A line is `request -> answer` on n1, `n2 request -> answer`, or a phase or a fault. */
@@ -27,8 +29,17 @@ function findingsIn(lines: readonly string[], checkers: readonly Checker[], node
 function worst(model: string, lines: readonly string[], nodes?: string[]) {
   const [finding] = findingsIn(lines, [consistent(['linearizable'], { model })], nodes);
   const { sentences = [], operations = [] } = finding?.cases[0] ?? {};
-  return { title: finding?.title, signature: finding?.signature, sentences, cited: operations.map(({ id }) => id) };
+  return {
+    kind: finding?.signature.split(':')[0],
+    title: finding?.title,
+    signature: finding?.signature,
+    sentences,
+    cited: operations.map(({ id }) => id),
+  };
 }
+
+/** The kind of a finding, and its number of cases. */
+const counted = ({ signature, cases, leftOut }: Finding) => [signature.split(':')[0], cases.length + leftOut];
 
 const append = (value: number): string => `txn x [["append","x",${value}]] -> [["append","x",${value}]]`;
 const list = (found: string): string => `txn x [["r","x",null]] -> [["r","x",${found}]]`;
@@ -46,128 +57,150 @@ describe.each([
 ])('a write that a read of a %s lacks', (model, written, lacking, having) => {
   test('is only late if a later read has it, and otherwise may be lost, under another signature', () => {
     const [late, unclear] = [having, lacking].map(last => worst(model, [written, lacking, `n2 ${last}`]));
-    expect([late?.title, unclear?.title]).toEqual(['Stale reads', 'Stale reads or lost writes']);
     expect([late?.signature, unclear?.signature]).toEqual(['stale-read:test', 'stale-or-lost:test']);
   });
 
   test('is not known to be lost while a replica has not answered', () => {
-    expect(worst(model, [written, 'phase final-reads', lacking]).title).toBe('Stale reads or lost writes');
+    expect(worst(model, [written, 'phase final-reads', lacking]).kind).toBe('stale-or-lost');
   });
 
   test('is lost if no replica has it in the end, and the kill in between is named', () => {
-    const { title, sentences } = worst(model, [written, ...kill, 'phase final-reads', lacking, `n2 ${lacking}`]);
-    expect([title, sentences[1]]).toEqual([
-      'Acknowledged writes were lost',
-      'Then came fault #1 (kill n1), at 0.002 s.',
-    ]);
+    const { kind, title, sentences } = worst(model, [written, ...kill, 'phase final-reads', lacking, `n2 ${lacking}`]);
+    expect(kind).toBe('lost-write');
+    expect([title, sentences[1]]).toMatchSnapshot();
   });
 });
 
 test('what may have been removed or replaced is not called lost', () => {
   const removed = ['add x 1 -> true', 'read x -> []', 'remove x 1 -> true', 'phase final-reads', 'read x -> []'];
   const replaced = ['append x "a"', 'get x -> ""', 'put x "b"', 'phase final-reads', 'get x -> "b"'];
-  expect([worst('set', removed, ['n1']).title, worst('kv', replaced, ['n1']).title]).toEqual([
-    'Stale reads or lost writes',
-    'Stale reads or lost writes',
+  expect([worst('set', removed, ['n1']).kind, worst('kv', replaced, ['n1']).kind]).toEqual([
+    'stale-or-lost',
+    'stale-or-lost',
   ]);
 });
 
 test('what the only node lacks after a kill is lost, unless it is found again', () => {
   const lines = ['write x 1', ...kill, 'read x -> null'];
-  expect(worst('register', [...lines, 'write x 2', 'read x -> 2'], ['n1'])).toMatchObject({
-    title: 'Acknowledged writes were lost',
-    sentences: [
-      'n1 acknowledged write 1 on key x at 0.001 s.',
-      'Then came fault #1 (kill n1), at 0.002 s.',
-      'The only replica returned null at 0.005 s, as if nothing had ever been written.',
-    ],
-  });
-  expect(worst('register', [...lines, 'read x -> 1'], ['n1'])).toMatchObject({
-    title: 'Stale reads',
-    sentences: expect.arrayContaining(['In between came fault #1 (kill n1), at 0.002 s.']) as unknown,
-  });
+  const result = worst('register', [...lines, 'write x 2', 'read x -> 2'], ['n1']);
+  expect(result).toMatchObject({ signature: 'lost-write:test' });
+  expect(textsIn(result, 'title', 'sentences')).toMatchInlineSnapshot(`
+    [
+      "Acknowledged writes were lost",
+      "n1 acknowledged write 1 on key x at 0.001 s.",
+      "Then came fault #1 (kill n1), at 0.002 s.",
+      "The only replica returned null at 0.005 s, as if nothing had ever been written.",
+    ]
+  `);
+  const actual = worst('register', [...lines, 'read x -> 1'], ['n1']);
+  expect(actual).toMatchObject({ signature: 'stale-read:test' });
+  expect(textsIn(actual, 'title', 'sentences')).toMatchInlineSnapshot(`
+    [
+      "Stale reads",
+      "n1 returned null for key x at 0.005 s.",
+      "n1 had already acknowledged write 1 on key x at 0.001 s.",
+      "When the read began, null had been out of date for 0.003 s.",
+      "In between came fault #1 (kill n1), at 0.002 s.",
+    ]
+  `);
 });
 
 test('the age of a stale value names the write from which it counts', () => {
   const { sentences } = worst('register', ['write x 1', 'write x 2', 'write x 3', 'n2 read x -> 1', 'read x -> 3']);
-  expect(sentences.at(-1)).toBe(
-    'When the read began, 1 had been out of date for 0.003 s, since write 2 (#1) at 0.003 s.',
+  expect(sentences.at(-1)).toMatchInlineSnapshot(
+    `"When the read began, 1 had been out of date for 0.003 s, since write 2 (#1) at 0.003 s."`,
   );
 });
 
 test('lists that begin anew have lost their appends, and only elements that changed places are in the wrong order', () => {
   const anew = [append(1), list('[1]'), append(2), list('[2]')];
-  expect(worst('list-append', [...anew, 'phase final-reads', list('[2]')], ['n1'])).toMatchObject({
-    title: 'Acknowledged writes were lost',
-    sentences: [
-      'n1 acknowledged append 1 (#0) on key x at 0.001 s.',
-      'In the end, no replica has 1: see the final read of n1 (#4).',
-    ],
-  });
-  expect(worst('list-append', anew).title).toBe('Acknowledged writes were lost');
-  expect(worst('list-append', [append(1), append(2), list('[1,2]'), list('[2,1]')]).title).toBe('Wrong order');
+  const result = worst('list-append', [...anew, 'phase final-reads', list('[2]')], ['n1']);
+  expect(result).toMatchObject({ signature: 'lost-write:test' });
+  expect(textsIn(result, 'title', 'sentences')).toMatchInlineSnapshot(`
+    [
+      "Acknowledged writes were lost",
+      "n1 acknowledged append 1 (#0) on key x at 0.001 s.",
+      "In the end, no replica has 1: see the final read of n1 (#4).",
+    ]
+  `);
+  expect(worst('list-append', anew).kind).toBe('lost-write');
+  expect(worst('list-append', [append(1), append(2), list('[1,2]'), list('[2,1]')]).kind).toBe('wrong-order');
 });
 
 test('the order of two appends comes with the read that shows it', () => {
-  const { title, sentences, cited } = worst('list-append', [append(1), `n2 ${append(2)}`, `n3 ${list('[2]')}`]);
-  expect([title, sentences[0], cited]).toEqual([
-    'Stale reads or lost writes',
-    '#0 had returned before #1 was called; but #1, which appended 2 to x, must come before #0, which appended 1 to x, because #2 read [2] from x, ' +
-      'which has only the first. So neither can have come first.',
-    [0, 1, 2],
-  ]);
+  const { kind, sentences, cited } = worst('list-append', [append(1), `n2 ${append(2)}`, `n3 ${list('[2]')}`]);
+  expect([kind, cited]).toEqual(['stale-or-lost', [0, 1, 2]]);
+  expect(sentences[0]).toMatchInlineSnapshot(
+    `"#0 had returned before #1 was called; but #1, which appended 2 to x, must come before #0, which appended 1 to x, because #2 read [2] from x, which has only the first. So neither can have come first."`,
+  );
 });
 
 test('transactions that keep to no level do not even keep to the weakest', () => {
   const seen = history('p0 invoke txn - [["r","x",null]]\np0 ok [["r","x",[7]]]');
-  expect(consistent(['serializable'], { model: 'list-append' }).check(seen, defaultBudget).summary).toBe(
-    '1 transaction satisfies no isolation level, not even read-uncommitted (phantom); required: serializable',
+  expect(
+    withFields(consistent(['serializable'], { model: 'list-append' }).check(seen, defaultBudget), {
+      anomalies: [{ kind: 'phantom' }],
+    }).summary,
+  ).toMatchInlineSnapshot(
+    `"1 transaction satisfies no isolation level, not even read-uncommitted (phantom); required: serializable"`,
   );
 });
 
 test('values that look the same when they are cut are shown where they differ', () => {
   const [one, other] = ['1', '2'].map(end => `"${'a'.repeat(70)}${end}"`);
-  expect(worst('kv', [`put x ${one}`, `put x ${other}`, `get x -> ${one}`]).sentences).toContain(
-    'The values share a prefix and then differ: #1 has …aaaaaaaa2", and #2 has …aaaaaaaa1".',
-  );
+  expect(worst('kv', [`put x ${one}`, `put x ${other}`, `get x -> ${one}`]).sentences).toMatchInlineSnapshot(`
+    [
+      "Key x: Process 1 on n1: get -> "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa… (#2, 0.004 s to 0.005 s). That is impossible: put "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa… (#1, by process 1 on n1) had been acknowledged at 0.003 s, before this get began, and from then on every value is "aaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaaa….",
+      "The history does not show whether what was missing was lost or only delayed.",
+      "The values share a prefix and then differ: #1 has …aaaaaaaa2", and #2 has …aaaaaaaa1".",
+    ]
+  `);
 });
 
 test('replicas that differ after transactions are shown by key, the shortest first, with the reads of that one', () => {
   const read = (key: string, found: string): string => list(found).replaceAll(/\bx\b/g, key);
   const lines = [read('x', '[1,2,3]'), read('y', 'null'), `n2 ${read('x', '[4]')}`, `n2 ${read('y', '[1]')}`];
-  expect(findingsIn(['phase final-reads', ...lines], [convergence])[0]?.cases[0]).toMatchObject({
-    sentences: [
-      'The final states of the replicas differ:',
-      '- the read of key y: n1 says null; n2 says [1]',
-      '- the read of key x: n1 says [1,2,3]; n2 says [4]',
-    ],
-    operations: [{ id: 1 }, { id: 3 }],
-  });
+  const result = findingsIn(['phase final-reads', ...lines], [convergence])[0]?.cases[0];
+  expect(result).toMatchObject({ operations: [{ id: 1 }, { id: 3 }] });
+  expect(textsIn(result, 'sentences')).toMatchInlineSnapshot(`
+    [
+      "The final states of the replicas differ:",
+      "- the read of key y: n1 says null; n2 says [1]",
+      "- the read of key x: n1 says [1,2,3]; n2 says [4]",
+    ]
+  `);
 });
 
 test('elements that no replica has are counted apart from those that some have, and none twice', () => {
   const added = Array.from({ length: 15 }, (_, element) => `add - ${element}`);
   const lines = [...added, 'phase final-reads', 'read -> []', 'n2 read -> [0,1,2,3,4,5,6]'];
-  expect(findingsIn(lines, [set, convergence]).map(inOneLine)).toEqual([
-    'Acknowledged writes were lost (8 cases)',
-    'Replicas did not converge (7 cases)',
+  expect(findingsIn(lines, [set, convergence]).map(counted)).toEqual([
+    ['lost-write', 8],
+    ['not-converged', 7],
   ]);
 });
 
 test('an element is not called lost while a replica that may have it is silent; the signature is the same', () => {
   const lines = ['n2 add - 1', 'phase final-reads', 'read -> []'];
-  expect(findingsIn(lines, [set])).toMatchObject([
-    {
-      title: 'Acknowledged writes are missing on the replicas that responded',
-      signature: 'lost-write:g-set',
-      cases: [{ sentences: [expect.any(String), 'n2 never responded to a final read, and may still have it.'] }],
-    },
-  ]);
+  const result = findingsIn(lines, [set]);
+  expect(result).toMatchObject([{ signature: 'lost-write:g-set', cases: [{}] }]);
+  expect(textsIn(result, 'title', 'sentences')).toMatchInlineSnapshot(`
+    [
+      "Acknowledged writes are missing on the replicas that responded",
+      "add 1 (#0) was acknowledged by n2 at 0.001 s, but the final read of n1 (#1) lacks 1.",
+      "n2 never responded to a final read, and may still have it.",
+    ]
+  `);
 });
 
 test('an operation that failed is not counted as one without an answer', () => {
   const { errors } = diagnose(history('p0 invoke write x 1\np0 info\np1 invoke read x\np1 fail'), []);
-  expect(errors.map(({ text }) => text)).toEqual(['no response, and no error', 'failed, and no error was recorded']);
+  expect(errors.map(({ text }) => text)).toMatchInlineSnapshot(`
+    [
+      "no response, and no error",
+      "failed, and no error was recorded",
+    ]
+  `);
 });
 
 test('keys are counted only if all of them are known', () => {
@@ -176,15 +209,24 @@ test('keys are counted only if all of them are known', () => {
     for (const key of keys) flaws.add('swapped', () => ({ key, explanation: '', operations: [] }));
     return diagnose(history(''), [flaws.result({ stats: {}, summary: '' })]).findings.map(inOneLine);
   };
-  expect([said([0, 0, 1]), said([0, 0, 0, 0, 0, 1, 2])]).toEqual([['Wrong order (2 keys)'], ['Wrong order (7 cases)']]);
+  expect([said([0, 0, 1]), said([0, 0, 0, 0, 0, 1, 2])]).toMatchInlineSnapshot(`
+    [
+      [
+        "Wrong order (2 keys)",
+      ],
+      [
+        "Wrong order (7 cases)",
+      ],
+    ]
+  `);
 });
 
 test('each violation of one kind of finding is shown and counted, however many of the other come first', () => {
   const failed = [7, 8, 9, 10, 11, 12].map(element => `p0@n1 invoke add - ${element}\np0 fail\n`).join('');
   const seen = history(`${failed}p0@n1 invoke read\np0 ok [0,1,2,3,4,5,6,7,8,9,10,11,12]`, { workload: 'g-set' });
-  expect(diagnose(seen, [set.check(seen, defaultBudget)]).findings.map(inOneLine)).toEqual([
-    'A read returned a write that was not committed (6 cases)',
-    'A read returned a value that was never written (7 cases)',
+  expect(diagnose(seen, [set.check(seen, defaultBudget)]).findings.map(counted)).toEqual([
+    ['dirty-read', 6],
+    ['phantom', 7],
   ]);
 });
 
@@ -198,22 +240,35 @@ test('increments that no replica has in the end are lost writes, the greatest fi
     'read -> 1',
   ];
   const findings = findingsIn([...lines, 'n2 read -> 1'], [casCounter]);
-  expect(findings.map(inOneLine)).toEqual(['Acknowledged writes were lost (2 cases)', 'Lost update']);
-  expect(findings[0]?.cases[0].sentences).toEqual([
-    'increment (#3) was acknowledged by n1 at 0.007 s with the number 3, but in the end the counter is at most 1: see the final reads of n1 (#4) and n2 (#5).',
+  expect(findings.map(counted)).toEqual([
+    ['lost-write', 2],
+    ['lost-update', 1],
   ]);
+  expect(findings.map(inOneLine)).toMatchInlineSnapshot(`
+    [
+      "Acknowledged writes were lost (2 cases)",
+      "Lost update",
+    ]
+  `);
+  expect(findings[0]?.cases[0].sentences).toMatchInlineSnapshot(`
+    [
+      "increment (#3) was acknowledged by n1 at 0.007 s with the number 3, but in the end the counter is at most 1: see the final reads of n1 (#4) and n2 (#5).",
+    ]
+  `);
   // n2 is silent, and may still have them.
-  expect(findingsIn(lines, [casCounter]).map(({ title }) => title)).toEqual([
-    'Lost update',
-    'Stale reads or lost writes',
+  expect(findingsIn(lines, [casCounter]).map(({ signature }) => signature.split(':')[0])).toEqual([
+    'lost-update',
+    'stale-or-lost',
   ]);
 });
 
 test('a fault is placed between the operations, or before them', () => {
   const [add, end] = ['add - 1', ['phase final-reads', 'read -> []']] as const;
   const said = (...lines: string[]) => findingsIn(lines, [set], ['n1'])[0]?.cases[0].sentences.at(-1);
-  expect([said(add, ...kill, ...end), said(...kill, add, ...end)]).toEqual([
-    'Between #0 and #1 came fault #1 (kill n1).',
-    'Before that came fault #1 (kill n1).',
-  ]);
+  expect([said(add, ...kill, ...end), said(...kill, add, ...end)]).toMatchInlineSnapshot(`
+    [
+      "Between #0 and #1 came fault #1 (kill n1).",
+      "Before that came fault #1 (kill n1).",
+    ]
+  `);
 });

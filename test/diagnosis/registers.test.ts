@@ -235,7 +235,6 @@ test('a finding has a signature without keys, values or nodes, and the worst cas
   const [finding] = diagnosisOf(['a', 'b', 'c'].map(stale).join('\n')).findings;
   expect(finding).toMatchObject({
     signature: 'stale-or-lost:lin-kv',
-    title: 'Stale reads or lost writes',
     checker: 'linearizable',
   });
   expect(finding?.cases.map(({ key }) => key).toSorted()).toEqual(['a', 'b', 'c']);

@@ -89,8 +89,10 @@ test('the scope of several runs counts only faults that took effect, and service
     { ...recordWith([], [kill]), untouched: ['proxy', 'etcd'] },
     { ...recordWith([], [pause], 0), untouched: ['etcd'] },
   ];
-  expect(scopeInWords(runs)).toEqual([
-    'tested: lin-kv under kill',
-    'not tested: faults (pause); workloads (g-set); services without requests or faults (etcd). Run: COMMAND',
-  ]);
+  expect(scopeInWords(runs)).toMatchInlineSnapshot(`
+    [
+      "tested: lin-kv under kill",
+      "not tested: faults (pause); workloads (g-set); services without requests or faults (etcd). Run: COMMAND",
+    ]
+  `);
 });

@@ -4,6 +4,7 @@ import type { CheckResult } from '../../src/checker/checker.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
 import { conclude } from '../../src/legacy/outcome.ts';
 import type { RunFacts } from '../../src/run/run.ts';
+import { textAfter } from '../checked-text.ts';
 
 const calm: RunFacts = { errors: [], crashed: null, interrupted: false, skipped: [] };
 const early: RunFacts = { ...calm, endedEarly: 'no order explains read -> 3 (#7, event 12)' };
@@ -11,6 +12,7 @@ const early: RunFacts = { ...calm, endedEarly: 'no order explains read -> 3 (#7,
 function judged(validity: CheckResult['validity']): Judgement {
   const rest = { anomalies: [], reason: 'timeout', detail: 'too hard' };
   return {
+    header: {},
     results: [{ checker: 'linearizable', validity, summary: 'a sentence', stats: {}, ...rest }],
     diagnosis: { findings: [], unexplained: 0, errors: [] },
     coverage: { functions: {} },
@@ -29,8 +31,8 @@ describe('a run that was ended early', () => {
   });
 
   test('reports a bug in ordeal when the whole history can be explained', () => {
-    expect(verdictOf(early, 'valid')).toBe(
-      'error 70: THIS IS A BUG IN ORDEAL, not in your system; please report it with the history: the run was stopped because no order explains read -> 3 (#7, event 12), but its history is linearizable',
+    expect(textAfter('error 70', verdictOf(early, 'valid'))).toMatchInlineSnapshot(
+      `"THIS IS A BUG IN ORDEAL, not in your system; please report it with the history: the run was stopped because no order explains read -> 3 (#7, event 12), but its history is linearizable"`,
     );
   });
 

@@ -8,6 +8,7 @@ import { decideSuite } from '../../src/outcome/suite.ts';
 import { parseThreshold } from '../../src/outcome/thresholds.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
 import type { RunFacts } from '../../src/run/run.ts';
+import { textAfter } from '../checked-text.ts';
 
 const valid: CheckResult = { checker: 'a', validity: 'valid', summary: 'all is well', stats: {} };
 const invalid: CheckResult = {
@@ -85,7 +86,9 @@ describe('the verdict of a run', () => {
 
   test('is never a pass when the run was interrupted, and the exit code is 130', () => {
     expect(verdictOf([invalid], { interrupted: true })).toBe('fail 130: b: one anomaly');
-    expect(verdictOf([valid], { interrupted: true })).toBe('unknown 130: the run was interrupted');
+    expect(textAfter('unknown 130', verdictOf([valid], { interrupted: true }))).toMatchInlineSnapshot(
+      `"the run was interrupted"`,
+    );
   });
 
   test('is limit when nothing is wrong, but a threshold was crossed', () => {
@@ -148,15 +151,18 @@ test('the headline of a vacuous run names only an error that explains it', () =>
   const headline = (count: number, ...functions: string[]) =>
     conclude(
       {
+        header: {},
         results: [nothing],
         coverage: { functions: { add: { asked: 96, ok: 0 }, read: { asked: 50, ok: 45 } } },
         diagnosis: { findings: [], errors: [{ text: 'no\nquorum', count, functions }] },
       },
       null,
     ).title;
-  expect([headline(90, 'add'), headline(19, 'add'), headline(90, 'add', 'read')]).toEqual([
-    'No add succeeded: 90 × no quorum',
-    'No add succeeded',
-    'No add succeeded',
-  ]);
+  expect([headline(90, 'add'), headline(19, 'add'), headline(90, 'add', 'read')]).toMatchInlineSnapshot(`
+    [
+      "No add succeeded: 90 × no quorum",
+      "No add succeeded",
+      "No add succeeded",
+    ]
+  `);
 });

@@ -7,7 +7,6 @@ import { availability } from '../../src/checker/measure/availability.ts';
 import { coverageOf } from '../../src/checker/measure/coverage.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import type { History } from '../../src/history/history.ts';
-import type { Judgement } from '../../src/judge/judging.ts';
 import { conclude } from '../../src/legacy/outcome.ts';
 import type { Report } from '../../src/report/data.ts';
 import { historyReport, type ReportSource } from '../../src/report/report.ts';
@@ -33,7 +32,7 @@ export function reportOf(
     history: seen,
     results,
     diagnosis,
-    verdict: conclude({ results, diagnosis, coverage: coverageOf(seen) } as unknown as Judgement, null),
+    verdict: conclude({ header: seen.header, results, diagnosis, coverage: coverageOf(seen) }, null),
     reproduce: 'ordeal run --plan .ordeal/latest/plan.json',
     ...source,
   });

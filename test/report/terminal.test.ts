@@ -115,7 +115,11 @@ test('the outcome of an acknowledged write is not called unknown, although the p
   const writes = [1, 1, 2, 2].map((value, process) => `p${process} invoke write x ${value}`);
   const reads = [1, 2, 1, 2, 1].map(value => `p4 invoke read x\np4 ok ${value}`);
   const printed = report([...writes, ...reads, 'p0 ok', 'p1 ok', 'p2 ok', 'p3 ok'].join('\n'));
-  expect(printed).toContain('#0 write 1 (or later, or never)   the value is 1');
+  expect(printed.match(/#0 write 1 .*/g)).toMatchInlineSnapshot(`
+    [
+      "#0 write 1 (or later, or never)   the value is 1",
+    ]
+  `);
 });
 
 test('a node that died is named after the violation', () => {
@@ -144,7 +148,11 @@ test('a pass says so when it has missed a planted bug', () => {
   const [planted, sound] = [makePlan({ system: 'toy', bug: ['lost-write'] }), makePlan({ system: 'toy' })];
   const run = (verdict: 'pass' | 'fail', findings: readonly unknown[] = []) =>
     [{ verdict }, { diagnosis: { findings } } as Judgement] as const;
-  expect(missedBug(planted, ...run('pass'))).toEqual([expect.stringContaining('did not hit the planted bug')]);
+  expect(missedBug(planted, ...run('pass'))).toMatchInlineSnapshot(`
+    [
+      "note: this run did not hit the planted bug; try a longer --time-limit, or --runs 5",
+    ]
+  `);
   expect([...missedBug(planted, ...run('fail')), ...missedBug(sound, ...run('pass'))]).toEqual([]);
   expect(missedBug(planted, ...run('pass', ['one in quarantine']))).toEqual([]);
 });

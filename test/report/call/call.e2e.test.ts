@@ -122,13 +122,13 @@ print(json.dumps([suite.attrib] + [[one.attrib, [[child.tag, child.attrib, child
       [
         [
           'skipped',
-          { message: 'Acknowledged writes were lost, quarantined until 2027-01-31', type: 'quarantine' },
+          { message: expect.stringMatching(`^${finding.title}.*2027-01-31`), type: 'quarantine' },
           quarantined.reasons[0],
         ],
         [
           'system-out',
           {},
-          'verdict: pass\nseed: 1\nquarantined until 2027-01-31: Acknowledged writes were lost\nfiles: /runs/1',
+          expect.stringMatching(`^verdict: pass\nseed: 1\n.*2027-01-31: ${finding.title}\nfiles: /runs/1$`),
         ],
       ],
     ],
@@ -148,7 +148,20 @@ test('JUnit XML has the form that Jenkins asks for, and each name once', () => {
 
 test('JUnit XML says what was expected of a run that should have failed', () => {
   const lucky: CallRun = { ...good, expected: 'fail', asExpected: false, exit: 1 };
-  expect(junitXml(callOf(lucky))).toContain('message="expected fail, but it passed"');
+  expect(junitXml(callOf(lucky))).toMatchInlineSnapshot(`
+    "<?xml version="1.0" encoding="UTF-8"?>
+    <testsuites name="ordeal" tests="1" failures="1" errors="0" time="30.000">
+      <testsuite name="ordeal" tests="1" failures="1" errors="0" time="30.000" skipped="0" timestamp="2026-12-24T00:00:00">
+        <testcase name="good" classname="etcd.lin-kv" time="12.500">
+          <failure message="expected fail, but it passed" type="pass"></failure>
+          <system-out>verdict: pass
+    seed: 1
+    files: /runs/1</system-out>
+        </testcase>
+      </testsuite>
+    </testsuites>
+    "
+  `);
 });
 
 test('GitHub gets an annotation for each finding, in one line that cannot contain a command', () => {
@@ -166,7 +179,7 @@ test('GitHub takes ten annotations of a level, so the last one counts the rest',
     .trimEnd()
     .split('\n');
   expect(lines).toHaveLength(10);
-  expect(lines.at(-1)).toBe('::error title=6 more findings::See the job summary.');
+  expect(lines.at(-1)).toMatchInlineSnapshot(`"::error title=6 more findings::See the job summary."`);
 });
 
 test('as Markdown, several runs are a table, followed by those that did not come out as expected', () => {
@@ -208,13 +221,15 @@ test('the track record replaces the rows of its own cases, and keeps all other t
     formatted,
     callOf({ ...again, name: 't10/good' }, { ...again, name: 't2/good', verdict: 'error' }),
   );
-  expect(third).toBe(`# Runs
+  expect(third).toMatchInlineSnapshot(`
+    "# Runs
 
-| case | system | workload | faults | expected | as expected | a run takes | last tried |
-| --- | --- | --- | --- | --- | --- | --- | --- |
-| t2/good | etcd | lin-kv | kill-one | pass | 1 of 2 | 20 s | 2026-12-24 |
-| t10/good | etcd | lin-kv | kill-one | pass | 0 of 1 | 20 s | 2026-12-24 |
+    | case | system | workload | faults | expected | as expected | a run takes | last tried |
+    | --- | --- | --- | --- | --- | --- | --- | --- |
+    | t2/good | etcd | lin-kv | kill-one | pass | 1 of 2 | 20 s | 2026-12-24 |
+    | t10/good | etcd | lin-kv | kill-one | pass | 0 of 1 | 20 s | 2026-12-24 |
 
-The end.
-`);
+    The end.
+    "
+  `);
 });

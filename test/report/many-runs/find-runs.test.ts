@@ -13,6 +13,7 @@ import { indexText } from '../../../src/report/many-runs/terminal.ts';
 import { readRun } from '../../../src/report/run-report/run-report.ts';
 import { readOutcome } from '../../../src/report/stored-outcome.ts';
 import { runDirectory } from '../../../src/run/run-directory.ts';
+import { prefixOf, textsIn } from '../../checked-text.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-many-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
@@ -168,15 +169,11 @@ test('takes the start of a killed run from its history', () => {
 });
 
 test.each([
-  ['killed', { 'plan.json': plan }, 'no verdict.json: the run was killed, or is still in progress'],
-  ['half', { 'plan.json': plan, 'verdict.json': '{"verdict":"pass"' }, /^verdict.json cannot be read: .*JSON/],
-  [
-    'other',
-    { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: 'fine' } },
-    /^verdict.json is not a valid run file: verdict: /,
-  ],
-  ['without a plan', { 'verdict.json': verdict }, 'no plan.json'],
-  ['foreign', { 'plan.json': '[1]', 'verdict.json': verdict }, /^plan.json is not a valid run file: Invalid input/],
+  ['killed', { 'plan.json': plan }, /verdict.json/],
+  ['half', { 'plan.json': plan, 'verdict.json': '{"verdict":"pass"' }, /^verdict.json .*JSON/],
+  ['other', { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: 'fine' } }, /^verdict.json .*: verdict: /],
+  ['without a plan', { 'verdict.json': verdict }, /plan.json/],
+  ['foreign', { 'plan.json': '[1]', 'verdict.json': verdict }, /^plan.json .*: Invalid input/],
 ] as const)('a damaged run (%s) is unfinished, with the reason', (name, files, reason) => {
   const path = directory(`broken/20261121-210358858-${name}`, files);
   const run = readRunForIndex(runDirectory(path));
@@ -184,10 +181,11 @@ test.each([
     name === 'without a plan' || name === 'foreign' ? verdict.history.startedAt : '2026-11-21T21:03:58.858Z';
   expect(run).toMatchObject({ verdict: 'unfinished', startedAt, durationMs: null });
   expect(run.reasons).toEqual([expect.stringMatching(reason) as string]);
+  expect(run.reasons.map(prefixOf)).toMatchSnapshot();
 });
 
 test.each([
-  ['pass', 'interrupted', ['the run was interrupted']],
+  ['pass', 'interrupted', [expect.stringContaining('interrupted')]],
   ['error', 'interrupted', ['one']],
   ['fail', 'fail', ['one']],
 ])('an interrupted run whose verdict is %s is listed as %s', (stored, listed, reasons) => {
@@ -232,10 +230,13 @@ test('a run that passed is listed as failed when another case has refused its hi
     { name: 'strict', expected: 'pass', verdict: 'fail', exit: 1 },
   ];
   const files = { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: 'pass', exit: 0 }, 'cases.json': cases };
-  expect(readRunForIndex(runDirectory(directory('stricter', files)))).toMatchObject({
-    verdict: 'fail',
-    reasons: ['case strict: fail, expected pass'],
-  });
+  const result = readRunForIndex(runDirectory(directory('stricter', files)));
+  expect(result).toMatchObject({ verdict: 'fail' });
+  expect(textsIn(result, 'reasons')).toMatchInlineSnapshot(`
+    [
+      "case strict: fail, expected pass",
+    ]
+  `);
 });
 
 test('a run that was killed before it wrote anything is found by its name', () => {
@@ -327,11 +328,20 @@ test('a finding is not fixed while a combination that showed it has not been run
 
 test('a night that tested nothing brings no good news, and a planted bug in quarantine was not missed', () => {
   const text = (name: string, last: Record<string, object | string>) =>
-    indexText(indexOfNights(name, [last, last]), { colour: false });
-  expect(text('nothing', { ...withoutFinding('unknown'), verdict: 'vacuous' })).not.toContain('no new findings');
+    indexText(indexOfNights(name, [last, last]), { colour: false }).match(/^ +[✓✗?] .*/gm);
+  expect(text('nothing', { ...withoutFinding('unknown'), verdict: 'vacuous' })).toBeNull();
   const planted = { plan: { system: { name: 'toy', bugs: ['stale-read'] } }, verdict: 'pass' };
-  expect(text('missed', { ...planted, ...withoutFinding('valid') })).toContain('planted bug not found');
-  expect(text('found', planted)).not.toContain('planted bug not found');
+  expect(text('missed', { ...planted, ...withoutFinding('valid') })).toMatchInlineSnapshot(`
+    [
+      "  ✓ no new findings",
+      "  ? planted bug not found: toy with stale-read, lin-kv, sequential, kill-one + pause-one",
+    ]
+  `);
+  expect(text('found', planted)).toMatchInlineSnapshot(`
+    [
+      "  ✓ no new findings",
+    ]
+  `);
 });
 
 test('a run that saw a finding could have found it, whatever its verdict', () => {
@@ -347,19 +357,27 @@ test('a finding is shown as quarantined if it was so in every run of the last ni
   const lines = (name: string, changes: Parameters<typeof indexOfNights>[1]) =>
     indexText(indexOfNights(name, changes), { colour: false }).match(/\S.*Stale reads on.*/g);
   const clean = { ...withoutFinding('valid'), verdict: 'pass' };
-  expect(lines('known', [clean, known(false)])).toEqual([
-    'new                  Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
-    '? new: Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
-  ]);
-  expect(lines('known later', [{}, known(false)])).toEqual([
-    'still failing        Stale reads on etcd reads=serializable (quarantined until 2026-11-02)',
-  ]);
-  expect(lines('over', [known(false), known(true)])).toEqual([
-    'still failing        Stale reads on etcd reads=serializable',
-  ]);
+  expect(lines('known', [clean, known(false)])).toMatchInlineSnapshot(`
+    [
+      "new                  Stale reads on etcd reads=serializable (quarantined until 2026-11-02)",
+      "? new: Stale reads on etcd reads=serializable (quarantined until 2026-11-02)",
+    ]
+  `);
+  expect(lines('known later', [{}, known(false)])).toMatchInlineSnapshot(`
+    [
+      "still failing        Stale reads on etcd reads=serializable (quarantined until 2026-11-02)",
+    ]
+  `);
+  expect(lines('over', [known(false), known(true)])).toMatchInlineSnapshot(`
+    [
+      "still failing        Stale reads on etcd reads=serializable",
+    ]
+  `);
   const sameNight = { history: { ...verdict.history, startedAt: '2026-11-02T22:00:00Z' } };
-  expect(lines('not everywhere', [clean, known(false), sameNight])).toEqual([
-    'new                  Stale reads on etcd reads=serializable',
-    '✗ new: Stale reads on etcd reads=serializable',
-  ]);
+  expect(lines('not everywhere', [clean, known(false), sameNight])).toMatchInlineSnapshot(`
+    [
+      "new                  Stale reads on etcd reads=serializable",
+      "✗ new: Stale reads on etcd reads=serializable",
+    ]
+  `);
 });

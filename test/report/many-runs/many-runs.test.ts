@@ -33,10 +33,12 @@ test('a first night that still goes on is not last night, one run gives no rate,
   const died = { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv' };
   const index = indexOf([{ ...run, findings: [died, ...run.findings] }]);
   expect(lastNightTitle({ ...index, madeAt: '2026-11-22T05:10:00Z' })).toBe('Since 21 Nov, 12:00 UTC');
-  expect(index.findings.map(found => `${found.signature}: ${chanceInWords(found)}`)).toEqual([
-    'stale-read:lin-kv: one run is too few to estimate a rate',
-    'node-died:lin-kv: one run is too few to estimate a rate',
-  ]);
+  expect(index.findings.map(found => `${found.signature}: ${chanceInWords(found)}`)).toMatchInlineSnapshot(`
+    [
+      "stale-read:lin-kv: one run is too few to estimate a rate",
+      "node-died:lin-kv: one run is too few to estimate a rate",
+    ]
+  `);
 });
 
 test('a finding is new if it was first seen last night, after tests without it', () => {
@@ -62,8 +64,10 @@ test('a finding is new if it was first seen last night, after tests without it',
       { seen: 1, tested: 2 },
     ],
   });
-  expect(statusInWords(found)).toBe('first seen in the latest nightly run, after 2.0 h (2 runs) without it');
-  expect(frequencyInWords(found)).toBe('1 of 4 runs in 4.0 h, 0.3 per hour');
+  expect(statusInWords(found)).toMatchInlineSnapshot(
+    `"first seen in the latest nightly run, after 2.0 h (2 runs) without it"`,
+  );
+  expect(frequencyInWords(found)).toMatchInlineSnapshot(`"1 of 4 runs in 4.0 h, 0.3 per hour"`);
 });
 
 test('a finding is a first look if no night tested for it before, and back if it was absent between', () => {
@@ -88,8 +92,8 @@ test('a finding that is no longer seen says how often it would have been seen at
     { at: '2026-11-21T22:00', hours: 5.2 },
   ]);
   expect(quiet.status).toBe('quiet');
-  expect(statusInWords(quiet)).toBe(
-    'not seen since, in 7.2 h (2 runs); at the earlier rate it would have been seen about 7.2 times',
+  expect(statusInWords(quiet)).toMatchInlineSnapshot(
+    `"not seen since, in 7.2 h (2 runs); at the earlier rate it would have been seen about 7.2 times"`,
   );
   const untested = finding([
     { at: '2026-11-18T20:00', found: [staleRead] },
@@ -104,7 +108,7 @@ test('the same anomaly on two systems is two findings, and less than an hour has
     told({ at: '2026-11-21T21:00', about: 'redis, lin-kv, none', found: [staleRead], hours: 0.1 }),
   ]);
   expect(findings.map(({ system }) => system).toSorted()).toEqual(['etcd', 'redis']);
-  expect(frequencyInWords(findings[0] as IndexFinding)).toBe('1 of 1 run in 6 min');
+  expect(frequencyInWords(findings[0] as IndexFinding)).toMatchInlineSnapshot(`"1 of 1 run in 6 min"`);
 });
 
 test('a median is unusual if it is 1.5 times as bad as in each of at least three nights before', () => {
@@ -210,7 +214,16 @@ test('Markdown has the same facts, and foreign text cannot be markup', () => {
 test('a run that did not pass last night is listed with all its reasons', () => {
   const reasons = ['the machine was too busy', 'n1 did not get ready'];
   const index = indexOf([told({ at: '2026-11-21T22:00', verdict: 'unknown', reasons })]);
-  expect(indexText(index, { colour: false })).toContain('kill-one: the machine was too busy; n1 did not get ready\n');
+  expect(indexText(index, { colour: false })).toMatchInlineSnapshot(`
+    "
+    1 run in 1 night, 0 s tested: 1 unknown
+
+    not passed in the latest nightly run
+      1?                   toy, lin-kv, kill-one: the machine was too busy; n1 did not get ready
+
+    UNKNOWN Since 21 Nov, 12:00 UTC: 1 run, 1 unknown.
+    "
+  `);
 });
 
 test('control characters are shown and do not reach the terminal', () => {
@@ -222,7 +235,13 @@ test('control characters are shown and do not reach the terminal', () => {
 
 test('says how many nights since the last one had no runs', () => {
   const text = indexText(indexOf([told({ at: '2026-11-18T22:00' })]), { colour: false });
-  expect(text).toContain('Nightly run of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.');
+  expect(text).toMatchInlineSnapshot(`
+    "
+    1 run in 1 night, 60 min tested: 1 pass
+
+    PASS Nightly run of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.
+    "
+  `);
 });
 
 test('a failure decides the verdict of the night unless its case expected it', () => {

@@ -34,13 +34,15 @@ test('shards of last night that did not come back, or not to their end, are name
     madeAt: `${at}:00.000Z`,
     shardRecords,
   });
-  expect([index.verdict, ...newsLines(index, []).map(({ text }) => text)]).toEqual([
-    'unknown',
-    'shards 2 and 4 of 5 did not report results (seed a)',
-    'shard 3 of 5 did not finish (seed a)',
-    'shard 2 of 2 did not report results (seed noon)',
-    'no shard had time for redis (seed short)',
-  ]);
+  expect(index.verdict).toBe('unknown');
+  expect(newsLines(index, []).map(({ text }) => text)).toMatchInlineSnapshot(`
+    [
+      "shards 2 and 4 of 5 did not report results (seed a)",
+      "shard 3 of 5 did not finish (seed a)",
+      "shard 2 of 2 did not report results (seed noon)",
+      "no shard had time for redis (seed short)",
+    ]
+  `);
 });
 
 test('the last run counts once, also where its link has become a copy', () => {
@@ -70,5 +72,21 @@ test('a finding is fixed when it has stayed away for longer than chance explains
   const after = (length: number) => indexOf([...before, ...Array.from({ length }, () => told({ at }))]);
   expect([after(6), after(7)].map(({ findings }) => findings[0]?.status)).toEqual(['quiet', 'fixed']);
   expect(after(7).markdown).toContain('fixed: Stale reads on toy');
-  expect(after(7).markdown).toContain('probably in 24 to 76 % of such runs; first found after 60 min');
+  expect(after(7).markdown).toMatchInlineSnapshot(`
+    "## PASS: 17 runs in 2 nights, 17 h tested
+
+    ✅ Latest nightly run, 21 Nov: 7 runs, 7 pass.
+
+    Total: 5 fail, 12 pass.
+
+    - ✅ no new findings
+    - ✅ fixed: Stale reads on toy
+
+    ### Findings
+
+    |  | finding | frequency | seen |  |
+    | --- | --- | --- | --- | --- |
+    | fixed | Stale reads on toy | 5 of 17 runs in 17 h, 0.3 per hour; probably in 24 to 76 % of such runs; first found after 60 min (1 run) | 2026-11-20 23:01 to 2026-11-20 23:09 | not seen since, in 7.0 h (7 runs); at the earlier rate it would have been seen about 3.5 times |
+    "
+  `);
 });

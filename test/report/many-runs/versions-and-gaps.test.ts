@@ -108,5 +108,7 @@ test('a workload without a leader is tested for both roles at once, and its gaps
 
 test('a workload that was carried out by the operations of another one counts as tested', () => {
   const [tested] = testedAfter({ workload: 'cas-counter', hits: [{ kind: 'pause', role: 'follower' }] });
-  expect(tested && testedInWords(tested)).toMatch(/^tested in 1 of 18 combinations/);
+  expect(tested && testedInWords(tested)).toMatchInlineSnapshot(
+    `"tested in 1 of 18 combinations; none with the workloads lin-kv and g-set; none with the faults kill and restart-loop"`,
+  );
 });

@@ -5,14 +5,14 @@ import { expect, test } from 'vitest';
 import { differenceWords, elementsOf } from '../../../../src/report/viewer/run/convergence/list-answer.ts';
 
 test.each([
-  ['[1,2,3]', '[1,2,3,4,9]', 'lacks 4 and 9'],
-  ['[1,2,3,4]', '[1,2]', 'also has 3 and 4'],
-  ['[1,1,2]', '[1,2,2]', 'lacks 2; also has 1'],
-  ['[2,1]', '[1,2]', 'the same elements in another order'],
-  ['[]', '[1,2,3,4,5,6,7]', 'lacks 1, 2, 3, 4, 5 and 2 more'],
-  ['[1]', '7', ''],
-])('%s compared with %s: %s', (own, usual, words) => {
-  expect(differenceWords(own, usual)).toBe(words);
+  ['[1,2,3]', '[1,2,3,4,9]'],
+  ['[1,2,3,4]', '[1,2]'],
+  ['[1,1,2]', '[1,2,2]'],
+  ['[2,1]', '[1,2]'],
+  ['[]', '[1,2,3,4,5,6,7]'],
+  ['[1]', '7'],
+])('%s compared with %s', (own, usual) => {
+  expect(differenceWords(own, usual)).toMatchSnapshot();
 });
 
 test('the order of the fields of an object does not matter', () => {

@@ -46,11 +46,13 @@ describe('the bars', () => {
     `,
       { model: 'log' },
     );
-    expect(words(drawn)).toEqual([
-      '#0 append "a": at any time, or never',
-      '#1 append "b": at any time, or never',
-      '#2 read → ["b","a","b"]',
-    ]);
+    expect(words(drawn)).toMatchInlineSnapshot(`
+      [
+        "#0 append "a": at any time, or never",
+        "#1 append "b": at any time, or never",
+        "#2 read → ["b","a","b"]",
+      ]
+    `);
     expect(drawn.bars.map(({ end, mayBeEarlier, mayBeLater }) => [end !== null, mayBeEarlier, mayBeLater])).toEqual([
       [true, true, true],
       [false, true, true],
@@ -62,7 +64,12 @@ describe('the bars', () => {
     const drawn = barsOfStory('p0 invoke add - 1\n p0 ok\n p1 invoke add - 2\n p1 ok\n p2 invoke read -\n p2 ok [2]', {
       model: 'set',
     });
-    expect(words(drawn)).toEqual(['#0 add 1', '#2 contains 1 → false: part of read → [2]']);
+    expect(words(drawn)).toMatchInlineSnapshot(`
+      [
+        "#0 add 1",
+        "#2 contains 1 → false: part of read → [2]",
+      ]
+    `);
   });
 
   test('are the cited operations if the checker did not search for an order', () => {

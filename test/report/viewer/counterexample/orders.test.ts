@@ -64,5 +64,11 @@ test('a start is only assumed if there are several possible ones', () => {
     startOf({ anyStart: true }, order(0, 0, 0)),
     startOf({ anyStart: true }, started),
     startOf({ anyStart: false }, started),
-  ]).toEqual(['any state', 'the lock is free (assumed)', 'the lock is free']);
+  ]).toMatchInlineSnapshot(`
+    [
+      "any state",
+      "the lock is free (assumed)",
+      "the lock is free",
+    ]
+  `);
 });

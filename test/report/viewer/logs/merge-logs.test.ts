@@ -48,8 +48,18 @@ test('a gap in a log is shown at its place, also if it covers the whole time ran
   ]);
   const texts = (from: number, to: number): readonly string[] =>
     chooseLines(entries, { ...all, from, to }).shown.map(({ text }) => text);
-  expect(texts(0, 100)).toEqual(['a', '1,204 lines of this log not in the report', 'b']);
-  expect(texts(40, 50)).toEqual(['1,204 lines of this log not in the report']);
+  expect(texts(0, 100)).toMatchInlineSnapshot(`
+    [
+      "a",
+      "1,204 lines of this log not in the report",
+      "b",
+    ]
+  `);
+  expect(texts(40, 50)).toMatchInlineSnapshot(`
+    [
+      "1,204 lines of this log not in the report",
+    ]
+  `);
   expect(texts(91, 100)).toEqual([]);
 });
 
