@@ -8,6 +8,7 @@ import { expect, onTestFinished, test } from 'vitest';
 import { closingText, statusLines } from '../../src/cli/run/episodes-text.ts';
 import type { CallRun } from '../../src/report/call/call.ts';
 import { onlyShard } from '../../src/session/episodes/draw.ts';
+import { withSnapshot } from '../messages.ts';
 
 test('the report of the shortest failure is named only if it could be written', () => {
   const directory = mkdtempSync(join(tmpdir(), 'ordeal-test-'));
@@ -22,7 +23,10 @@ test('the report of the shortest failure is named only if it could be written', 
   } as CallRun;
   const drawing = { cases: [], seed: '1', count: 1, shard: onlyShard };
   const text = () => closingText([failed], { drawing, out: directory, elapsedMs: 1000, repeated: 0 });
-  expect(text()).toMatch(/shortest: .*ordeal-test-\w+\/ \(its report could not be written\)\n/);
+  const line = text()
+    .split('\n')
+    .find(each => each.includes('shortest: '));
+  expect(withSnapshot(line?.replace(/\S*ordeal-test-\w+/, 'RUN'))).toMatch(/RUN\/ \(.+\)$/);
   writeFileSync(join(directory, 'report.html'), '');
   expect(text()).toMatch(/shortest: .*ordeal-test-\w+\/report\.html\n/);
 });

@@ -59,7 +59,7 @@ async function askedIfReady({ described: { ready } }: DescribedChoice): Promise<
   await using server = createServer((message, response) => response.end(void (path = message.url ?? '')));
   const endpoint = await endpointOf(server);
   const context = { endpoint: () => endpoint, clock: systemClock() } as unknown as NodeContext<unknown>;
-  expect(await isReady({ ...ready, status: [204] }, context)).toContain(`${path} responds with status 200`);
+  expect(await isReady({ ...ready, status: [204] }, context)).toEqual(mentioning(path, 200));
   return path;
 }
 

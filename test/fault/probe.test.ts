@@ -135,31 +135,27 @@ describe('a heal', () => {
 
 describe('clients that are cut off', () => {
   const cases = [
-    { direction: 'in', rules: ['@clients>n2'], words: 'no request reaches n2' },
-    { direction: 'out', rules: ['n2>@clients'], words: 'no response from n2 reaches clients' },
-    { direction: 'both', rules: ['@clients>n2', 'n2>@clients'], words: 'clients | n2' },
+    { direction: 'in', rules: ['@clients>n2'] },
+    { direction: 'out', rules: ['n2>@clients'] },
+    { direction: 'both', rules: ['@clients>n2', 'n2>@clients'] },
   ];
 
-  test.each(cases)(
-    'in direction $direction cuts $rules, and no link between nodes',
-    async ({ direction, rules, words }) => {
-      const { cluster, clock, links } = scene();
-      const fault = prepare({ kind: 'cut-clients', cluster, clock, links, parameters: { direction } });
-      await clock.run(fault.begin());
-      expect(fault.description).toBe(words);
-      expect(cluster.rules.map(({ from, to, cut }) => `${from}>${to} ${cut}`)).toEqual(
-        rules.map(rule => `${rule} true`),
-      );
-      for (const rule of cluster.rules) cluster.bump(rule, { sent: 2, dropped: 2 });
-      const count = rules.length;
-      expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
-        tookEffect: true,
-        evidence: mentioning(2 * count, count, '0 ms'),
-      });
-      await clock.run(fault.end());
-      expect(cluster.rules).toEqual([]);
-    },
-  );
+  test.each(cases)('in direction $direction cuts $rules, and no link between nodes', async ({ direction, rules }) => {
+    const { cluster, clock, links } = scene();
+    const fault = prepare({ kind: 'cut-clients', cluster, clock, links, parameters: { direction } });
+    await clock.run(fault.begin());
+    expect(fault.description).toEqual(mentioning('n2'));
+    expect(fault.description).toMatchSnapshot('description');
+    expect(cluster.rules.map(({ from, to, cut }) => `${from}>${to} ${cut}`)).toEqual(rules.map(rule => `${rule} true`));
+    for (const rule of cluster.rules) cluster.bump(rule, { sent: 2, dropped: 2 });
+    const count = rules.length;
+    expect(withSnapshot(await fault.effect(), 'evidence')).toEqual({
+      tookEffect: true,
+      evidence: mentioning(2 * count, count, '0 ms'),
+    });
+    await clock.run(fault.end());
+    expect(cluster.rules).toEqual([]);
+  });
 
   test('are cut off in both directions by default, from one node or from all', () => {
     const { contradiction, defaultTarget, impossible, needs, schema } = faultKind('cut-clients');

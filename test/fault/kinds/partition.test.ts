@@ -139,7 +139,11 @@ describe('shapes of partitions', () => {
   test('one-way without a direction takes either, depending on the seed', () => {
     const context = { nodes: named(3), targets: ['n2'] };
     const drawn = seeds.map(seed => shapes['one-way'].cut({ ...context, random: Random.fromSeed(seed) }).description);
-    expect([...new Set(drawn)].toSorted()).toEqual(['n2 receives from no node', 'no node receives from n2']);
+    const directed = (['in', 'out'] as const).map(
+      direction => shapes['one-way'].cut({ ...context, direction, random: Random.fromSeed(1) }).description,
+    );
+    expect([...new Set(drawn)].toSorted()).toEqual(directed.toSorted());
+    expect(directed.join('; ')).toMatchInlineSnapshot(`"n2 receives from no node; no node receives from n2"`);
   });
 
   test('the description of a cut says everything that is needed to draw it', () => {

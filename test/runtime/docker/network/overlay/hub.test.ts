@@ -5,6 +5,7 @@ import { Hub } from '../../../../../src/runtime/docker/network/overlay/hub/hub.t
 import { FakeClock } from '../../../../fake-clock.ts';
 import { packetOf } from './packets.ts';
 import { counters, members, n1n2, n1n3, n2n1, World } from './world.ts';
+import { mentioning, thrownBy, withSnapshot } from '../../../../messages.ts';
 
 describe('a hub without rules', () => {
   test('forwards each packet at once and unchanged', () => {
@@ -234,27 +235,28 @@ describe('rules', () => {
     expect(world.log).toEqual(['15 n2 x', '15 n2 x']);
   });
 
-  test.each<[string, LinkRule]>([
-    ['the overlay has no member "@clients"', { from: '@clients', to: 'n1', cut: true }],
-    ['the overlay has no member "n4"', { from: 'n1', to: 'n4', cut: true }],
-    ['the overlay has no link from n1 to itself', { from: 'n1', to: 'n1', cut: true }],
-    ['a probability must be between 0 and 1, not 2', { ...n1n2, loss: 2 }],
-  ])('are refused: %s', (message, rule) => {
-    expect(() => new World().apply(rule)).toThrow(message);
+  test.each<[string, string, LinkRule]>([
+    ['from clients', '@clients', { from: '@clients', to: 'n1', cut: true }],
+    ['unknown member', 'n4', { from: 'n1', to: 'n4', cut: true }],
+    ['loop', 'n1', { from: 'n1', to: 'n1', cut: true }],
+    ['loss above 1', '2', { ...n1n2, loss: 2 }],
+  ])('are refused: %s', (_, datum, rule) => {
+    const error = thrownBy(() => new World().apply(rule));
+    expect(withSnapshot(error, 'message')).toMatchObject({ message: mentioning(datum) });
   });
 });
 
 test.each([
-  ['an overlay needs a member', []],
-  ['n2: 10.99.4.2 is not in the same /24 as the others', [members[0], { ...members[1], overlay: '10.99.4.2' }]],
-  ['n2: the address 10.99.3.1 is taken', [members[0], { ...members[1], overlay: '10.99.3.1' }]],
-  ['n2: 10.99.3.255 is not the address of one node', [members[0], { ...members[1], overlay: '10.99.3.255' }]],
-  ['the overlay has two members "n1"', [members[0], { ...members[1], name: 'n1' }]],
-  ['n2: 172.30.0.11:10099 is taken', [members[0], { ...members[1], address: '172.30.0.11' }]],
-])('members that cannot be are refused: %s', (message, wrong) => {
+  ['none', ['member'], []],
+  ['other subnet', ['n2', '10.99.4.2'], [members[0], { ...members[1], overlay: '10.99.4.2' }]],
+  ['duplicate address', ['n2', '10.99.3.1'], [members[0], { ...members[1], overlay: '10.99.3.1' }]],
+  ['broadcast address', ['n2', '10.99.3.255'], [members[0], { ...members[1], overlay: '10.99.3.255' }]],
+  ['duplicate name', ['n1'], [members[0], { ...members[1], name: 'n1' }]],
+  ['duplicate endpoint', ['n2', '172.30.0.11:10099'], [members[0], { ...members[1], address: '172.30.0.11' }]],
+])('members that cannot be are refused: %s', (_, data, wrong) => {
   const make = (): Hub =>
     new Hub({ members: wrong, clock: new FakeClock(), random: Random.fromSeed('x'), send: () => undefined });
-  expect(make).toThrow(message);
+  expect(withSnapshot(thrownBy(make), 'message')).toMatchObject({ message: mentioning(...data) });
 });
 
 function isSorted(texts: readonly string[]): boolean {
