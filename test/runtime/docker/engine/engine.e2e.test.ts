@@ -157,8 +157,8 @@ describe('DOCKER_HOST', () => {
   ])('%s is refused with examples of an address', value => {
     vi.stubEnv('DOCKER_HOST', value);
     const error = thrown(() => locateEngine(clock));
-    expect(printed(error)).toContain('BAD_DOCKER_HOST 64: DOCKER_HOST is "');
-    expect(error.hint).toMatch(/^write unix:|^passwords are not supported: use a key$/);
+    expect(printed(error)).toEqual(startingWith('BAD_DOCKER_HOST 64:', 'DOCKER_HOST'));
+    expect(withSnapshot(error.hint)).toEqual(mentioning(value.includes('secret') ? 'key' : 'unix:'));
     expect(printed(error)).not.toContain('secret');
   });
 
@@ -276,7 +276,6 @@ describe('an engine that cannot be used is reported with the reason and what to 
   test('the socket does not exist, or is an ordinary file', async () => {
     const path = join(folder, 'no.sock');
     vi.stubEnv('DOCKER_HOST', `unix://${path}`);
-    const unixHead = head.replace('tcp', 'unix');
     expect(withSnapshot(await failure(path))).toEqual(startingWith('DOCKER_UNAVAILABLE 69:'));
     writeFileSync(path, '');
     expect(await failure(path)).toMatch(/: (nothing is listening there|this file is not a socket)\n/);
