@@ -2,6 +2,7 @@
  * Chooses the store among the services of a project, and divides it into the nodes that get clients and the groups behind them.
  * A cluster that another one depends on, such as etcd below Patroni, is its coordinator and gets only faults.
  */
+import { isDeepStrictEqual } from 'node:util';
 import { groupBy } from '../../base/group-by.ts';
 import { settingIn } from '../../client/signature.ts';
 import { type Candidate, stemOf } from './candidates.ts';
@@ -84,7 +85,14 @@ function familyOf(candidate: Candidate, all: Family): string {
   if (known && known.by !== 'port') return known.product.family;
   // Numbered services belong together, even if each has a build of its own.
   const twins = all.filter(({ name }) => stemOf(name) !== '' && stemOf(name) === stemOf(candidate.name));
-  const recognised = twins.find(twin => twin.known && twin.known.by !== 'port')?.known;
+  // A service that crashed could not be greeted, so it goes with those of its image that were.
+  const greeted = all.filter(
+    other =>
+      candidate.stays === false &&
+      other.known?.by === 'greeting' &&
+      isDeepStrictEqual(other.service.container.image, service.container.image),
+  );
+  const recognised = [...twins, ...greeted].find(twin => twin.known && twin.known.by !== 'port')?.known;
   if (recognised) return recognised.product.family;
   const { image } = (twins[0]?.service ?? service).container;
   // The images of one store's roles tend to share a prefix: vendor/store-meta and vendor/store-data.
