@@ -17,6 +17,7 @@ import { Random } from '../../src/base/random.ts';
 import { repeatUntil, systemClock, withDeadline } from '../../src/base/time.ts';
 import type { Client } from '../../src/client/client.ts';
 import { tryFaults } from '../../src/cli/doctor/doctor-trial.ts';
+import { resolverFor } from '../../src/client/resolver.ts';
 import { workloadByName } from '../../src/workloads/catalogue.ts';
 import type { Invocation } from '../../src/history/event.ts';
 import { testClient } from '../../src/run/self-test/self-test.ts';
@@ -57,7 +58,7 @@ export function storeContract(store: DockerDescription): void {
     const surroundings = (workload: string) => ({
       nodes,
       endpoint: cluster.endpoint.bind(cluster),
-      nodeAt: cluster.nodeAt.bind(cluster),
+      nodeAt: resolverFor(cluster.identities, address => cluster.nodeAt(address)),
       settings,
       connection: store.connection ?? {},
       workload,
