@@ -70,8 +70,26 @@ function examplesOf({ classes, length, class: classOf, ...subhistory }: Subhisto
     if (subhistory.return[position]! > last[own]!) last[own] = subhistory.return[position]!;
   }
   return Array.from(classes.example, (position, id) => {
-    const operation = subhistory.operation(position);
-    return { ...operation, id, return: operation.outcome === 'info' ? Infinity : last[id]! };
+    // Spreading an object with floating-point fields is slow.
+    const { process, node, f, key, input, outcome, output, error, errorCode, call, callTime, returnTime } =
+      subhistory.operation(position);
+    const end = outcome === 'info' ? Infinity : last[id]!;
+    return {
+      id,
+      process,
+      node,
+      f,
+      key,
+      input,
+      outcome,
+      output,
+      error,
+      errorCode,
+      call,
+      return: end,
+      callTime,
+      returnTime,
+    };
   });
 }
 
