@@ -1,6 +1,5 @@
 import { afterEach, describe, expect, test } from 'vitest';
 import { type Clock, systemClock } from '../../../src/base/time.ts';
-import { DefiniteError } from '../../../src/client/client.ts';
 import { openConnection } from '../../../src/client/redis/connection.ts';
 import { mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
 import { type Script, type ScriptedServer, scriptedServer } from './scripted-server.ts';
