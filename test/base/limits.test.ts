@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { firstIssueOnly, jsonExcess, limits } from '../../src/base/limits.ts';
 import { readLimited } from '../../src/base/read-limited.ts';
 import { parseYaml } from '../../src/config/yaml/document.ts';
-import { readForeign } from '../../src/history/read/foreign/foreign.ts';
+import { ForeignReader } from '../../src/history/read/foreign/foreign.ts';
 import { EdnOperations } from '../../src/history/read/foreign/edn/edn.ts';
 import { trimLog } from '../../src/runtime/log-limit.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
@@ -87,7 +87,9 @@ test('an EDN history on one line may be split at any byte', () => {
   const operation = (type: string) => `#op{:process 10, :type :${type}, :f :write, :value ["é" -1.5 nil #{\\a} ##Inf]}`;
   const bytes = Buffer.from(`[${operation('invoke')} ${operation('ok')}] ; {:comment\n`);
   const read = (...blocks: { bytes: Buffer; final: boolean; partial?: true }[]) => {
-    const { operations, truncated } = readForeign('a.edn', blocks, 'no', EdnOperations);
+    const reader = new ForeignReader({ independent: 'no' }, { hasKeyField: false });
+    reader.read('a.edn', blocks, EdnOperations);
+    const { operations, truncated } = reader.history();
     return { operations: [...operations], truncated };
   };
   const whole = read({ bytes, final: true });
