@@ -53,6 +53,8 @@ export function unconditionalProbe({ writes, finalReads, nodes, send }: EpisodeP
     },
     async rewrite(writer, fresh, earlier) {
       if (!ownerOf(earlier) || ownerOf(earlier)?.probe.isConsumed) return true;
+      // A test may inspect its nodes afterwards, so a loss that no final read has seen must not be overwritten.
+      if (!finalReads.some(read => covers(read, earlier))) return true;
       const { type } = await writer.send(withNewValue(earlier, fresh) ?? earlier);
       return type === 'ok' || (type === 'fail' && (await writer.send(earlier)).type === 'ok');
     },

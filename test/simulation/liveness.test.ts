@@ -120,7 +120,8 @@ test.each([
     { atMs: 0, node: 'n2', f: 'write', key: 'y', value: 2 },
     { atMs: 900, node: 'n1', ...read },
   ];
-  const history = await simulate({ seed: 1, nodes: 2, faults: [], operations, finalReads: [read] }, machine => ({
+  const finalReads = [read, { f: 'read', key: 'y' }];
+  const history = await simulate({ seed: 1, nodes: 2, faults: [], operations, finalReads }, machine => ({
     receive: () => undefined,
     request({ f, key, value }) {
       if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
