@@ -61,10 +61,14 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const tooSmall = new Map(Array.from(notGreater(increments), ([before, increment]) => [increment, before]));
   // Only a read shows the number that an increment of unknown outcome has taken.
   const greatest = greatestGiven([...increments, ...reads]);
-  for (const increment of increments) {
+  const overtaken = increments.flatMap(increment => {
     const seen = greatest(increment.call);
     const before = tooSmall.get(increment) ?? (seen && numberOf(seen) >= numberOf(increment) ? seen : null);
-    if (before === null || gone.has(increment)) continue;
+    return before === null ? [] : [{ before, increment }];
+  });
+  const unreported = overtaken.filter(({ increment }) => !gone.has(increment));
+  // One lost update is always reported, so that a quarantine of lost writes cannot hide it.
+  for (const { before, increment } of unreported.length > 0 ? unreported : overtaken.slice(0, 1)) {
     const explain = before.f === 'increment' && numberOf(before) === numberOf(increment) ? twice : older;
     flaws.add('lost-increment', () => explain(before, increment));
   }

@@ -135,6 +135,9 @@ test.for(definitions)(
         passed += Number(alone.passes);
         for (const other of defects.filter(({ found }) => found.every(one => !known.found.includes(one)))) {
           if (calls.some((call, at) => call !== known.changed[at] && call !== other.changed[at])) continue;
+          // Once a loss is proven, reads that may be stale or lost count as its symptoms.
+          const provesLoss = known.found.some(one => one.startsWith('lost-write:'));
+          if (provesLoss && other.found.every(one => one.startsWith('stale-or-lost:'))) continue;
           // The second defect must not depend on the very responses that the first one replaces.
           const rest = other.changed.map((call, at) =>
             calls[at] === known.changed[at] ? call : { ...call, outcome: 'info' as const },
