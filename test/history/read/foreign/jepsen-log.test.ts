@@ -65,7 +65,7 @@ describe('a log of Jepsen', () => {
       const text = etcd.slice(0, length);
       const history = readText(text, { ...optional, format: 'jepsen-log' });
       const whole = text.split('\n').length - 1;
-      const hasEnd = /[\])]$/.test(text) ? 1 : 0;
+      const hasEnd = /[\])]$|\tnil$/.test(text) ? 1 : 0;
       expect(history.eventCount).toBe(whole + hasEnd);
     }
     expect(someText(readText(etcd.trimEnd(), optional).truncated)).toMatchInlineSnapshot(
