@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import { gzipSync } from 'node:zlib';
 import { describe, expect, test } from 'vitest';
 import { scratchDirectory } from '../history/files.ts';
-import { mentioning, withSnapshot } from '../messages.ts';
+import { mentioning, startingWith, withSnapshot } from '../messages.ts';
 
 const main = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
 
@@ -44,16 +44,16 @@ describe('ordeal check', () => {
         for (const how of ['file', 'stdin'] as const) {
           const { exit, said } = check(content, ['--model', 'register'], how);
           expect(exit).toBe(1);
-          expect(said).toMatch(/linearizable: (the history|1 of 1 key) is not linearizable/);
+          expect(said).toEqual(startingWith('✗ linearizable:'));
         }
       }
     }
   });
 
   test('reads a file as it is told to', () => {
-    expect(check(inTuples, ['--model', 'register', '--independent', 'no']).said).toMatch(
-      /the history is not linearizable/,
-    );
+    const whole = check(inTuples, ['--model', 'register', '--independent', 'no']);
+    expect(withSnapshot(whole, 'said').exit).toBe(1);
+    expect(whole.said).not.toBe(check(inTuples, ['--model', 'register']).said);
     expect(check(inEdn, ['--model', 'register', '--format', 'edn']).exit).toBe(1);
     expect(check(inEdn, ['--model', 'register', '--format', 'jsonl'])).toMatchObject({ exit: 64 });
     expect(withSnapshot(check(inEdn, ['--model', 'register', '--format', 'eden']), 'said')).toEqual({
@@ -111,9 +111,9 @@ describe('ordeal check with several histories', () => {
       return [status, verdicts.map(line => line.trim()), stderr.match(/(?<=at: ).*/g)];
     };
     expect(run('broken', 'good', 'odd')).toEqual([64, ['PASS good'], ['broken:1:20 (key type)', 'odd:2']]);
-    expect(run('broken', 'stale', 'good')).toEqual([
+    expect(withSnapshot(run('broken', 'stale', 'good'))).toEqual([
       1,
-      ['FAIL Stale reads or lost writes', 'PASS good', expect.stringMatching(/^FAIL 1 of 3 /)],
+      [startingWith('FAIL'), 'PASS good', expect.stringMatching(/^FAIL 1 of 3 /)],
       ['broken:1:20 (key type)'],
     ]);
   });

@@ -5,6 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 const node = (name: string) => `node ${fileURLToPath(new URL(`nodes/${name}.mjs`, import.meta.url))}`;
@@ -15,14 +16,15 @@ const history = [
 ];
 
 describe('bad input', () => {
-  test.each([
+  // Rows with a list of data also compare the whole error with a snapshot.
+  test.each<[string, string[], number, string | string[]]>([
     ['an unknown command', ['rnu'], 64, '"run"'],
     ['an unknown flag', ['run', '--time-limits', '3s'], 64, "unknown option '--time-limits'"],
     ['an unknown workload', ['run', '--workload', 'lin-kw'], 64, '"lin-kv"'],
     ['an unknown nemesis', ['run', '--nemesis', 'partition-halfs'], 64, '"partition-halves"'],
     ['an unknown bug', ['run', 'toy', '--bug', 'stale-reads'], 64, '"stale-read"'],
     ['an unknown system', ['run', 'toi'], 64, '"toy"'],
-    ['a compose file', ['run', 'services.yaml'], 64, 'this is a compose file, not an ordeal configuration'],
+    ['a compose file', ['run', 'services.yaml'], 64, ['INVALID_CONFIGURATION', 'services.yaml']],
     [
       'a workload that the bug cannot have',
       ['run', 'toy', '--bug', 'stale-read', '--workload', 'g-set'],
@@ -30,8 +32,8 @@ describe('bad input', () => {
       'stale-read',
     ],
     ['a time without a unit', ['run', '--timeout', '15'], 64, '500ms, 15s, 2m'],
-    ['a latency of hours', ['run', '--latency', 'constant:1000h'], 64, 'at most 10s'],
-    ['text instead of a number', ['run', '--rate', 'fast'], 64, 'an integer'],
+    ['a latency of hours', ['run', '--latency', 'constant:1000h'], 64, ['BAD_LATENCY', '10s']],
+    ['text instead of a number', ['run', '--rate', 'fast'], 64, ['--rate', 'fast']],
     ['an unknown key in a nemesis', ['run', '--nemesis', 'my.yaml'], 64, 'my.yaml:5:5'],
     ['a missing nemesis', ['run', '--nemesis', 'gone.yaml'], 64, 'gone.yaml'],
     ['a missing plan', ['run', '--plan', 'gone.json'], 64, 'gone.json'],
@@ -39,13 +41,13 @@ describe('bad input', () => {
       'a plan and a configuration',
       ['run', 'cases.yaml', '--plan', 'gone.json'],
       64,
-      'option: cases.yaml cannot be combined',
+      ['CONFLICTING_FLAGS', 'cases.yaml'],
     ],
     [
       'a plan and a system',
       ['run', 'toy', '--plan', 'gone.json', '--set', 'a=b'],
       64,
-      '--set, a system cannot be combined',
+      ['CONFLICTING_FLAGS', '--set', 'system'],
     ],
     ['a missing binary', ['run', '--bin', './no-such-node'], 64, 'no-such-node'],
     [
@@ -56,22 +58,27 @@ describe('bad input', () => {
     ],
     ['a node that prints garbage', ['run', '--bin', node('babbles'), '--workload', 'echo'], 64, 'Starting up!'],
     ['an unknown key in a configuration', ['run', 'typo.yaml'], 64, 'typo.yaml:2:1'],
-    ['a value of the wrong type', ['run', 'type.yaml'], 64, '"many" is not an integer from 1 to 99'],
+    ['a value of the wrong type', ['run', 'type.yaml'], 64, ['INVALID_CONFIGURATION', '"many"', '1', '99']],
     ['a compose file that is not there', ['run', 'compose.yaml'], 64, 'gone.yml'],
     ['an unknown case', ['run', 'cases.yaml', '--case', 'god'], 64, '"good"'],
     ['an unknown threshold', ['run', '--threshold', 'latency_p9 < 1s'], 64, '"latency_p99"'],
-    ['a threshold that nothing can cross', ['run', '--threshold', 'recovery > 1s'], 64, 'recovery needs < or <='],
+    [
+      'a threshold that nothing can cross',
+      ['run', '--threshold', 'recovery > 1s'],
+      64,
+      ['BAD_THRESHOLD', 'recovery', '<='],
+    ],
     ['an unknown reporter', ['run', '--reporter', 'junti'], 64, '"junit"'],
     ['two reporters on one output', ['run', '--json', '--reporter', 'markdown'], 64, '--reporter json=FILE'],
-    ['a file for a reporter that has none', ['run', '--reporter', 'github=x.txt'], 64, 'github does not write a file'],
+    ['a file for a reporter that has none', ['run', '--reporter', 'github=x.txt'], 64, ['CONFLICTING_FLAGS', 'github']],
     ['a quarantine without an owner', ['run', '--quarantine', 'known.yaml'], 64, 'known.yaml:1:3'],
-    ['regressions without a folder', ['run', '--regressions', '', '--dry-run'], 64, 'It must not be empty'],
-    ['a small plan without a folder', ['minimise', 'latest', '--regressions', ''], 64, 'It must not be empty'],
+    ['regressions without a folder', ['run', '--regressions', '', '--dry-run'], 64, ['--regressions']],
+    ['a small plan without a folder', ['minimise', 'latest', '--regressions', ''], 64, ['--regressions']],
     ['a malformed history', ['check', 'bad.jsonl', '--model', 'register'], 64, 'bad.jsonl:2:'],
     ['a missing history', ['check', 'gone.jsonl', '--model', 'register'], 64, 'gone.jsonl'],
     ['a history below a file', ['check', 'good.jsonl/x', '--model', 'register'], 64, 'good.jsonl/x'],
     ['a run below a file', ['minimise', 'good.jsonl/x'], 64, 'good.jsonl/x'],
-    ['a recording that is a directory', ['record', '--out', '.', '--', 'true'], 64, '--out names the file'],
+    ['a recording that is a directory', ['record', '--out', '.', '--', 'true'], 64, ['UNUSABLE_PATH', '--out']],
     ['a recording below a file', ['record', '--out', 'good.jsonl/x', '--', 'true'], 64, 'good.jsonl'],
     ['an unknown model', ['check', 'good.jsonl', '--model', 'registre'], 64, '"register"'],
     ['an unknown checker', ['check', 'good.jsonl', '--checker', 'linear'], 64, 'linear'],
@@ -79,7 +86,7 @@ describe('bad input', () => {
     ['an endpoint without an address', ['client', '--endpoint', '6379', '--', 'cat'], 64, '6379=127.0.0.1:6379'],
     ['a store that is not there', ['client', '--endpoint', '80=127.0.0.1:1', '--', 'cat'], 64, 'start your store'],
     ['operations that the model does not know', ['check', 'good.jsonl', '--model', 'queue'], 64, 'write'],
-  ])('%s', async (_, flags, exit, words) => {
+  ])('%s', async (_, flags, exit, data) => {
     using workplace = new Workplace();
     writeFileSync(join(workplace.out, 'my.yaml'), program);
     writeFileSync(join(workplace.out, 'typo.yaml'), 'system: toy\nworkloud: lin-kv\n');
@@ -91,7 +98,8 @@ describe('bad input', () => {
     writeFileSync(join(workplace.out, 'bad.jsonl'), `${history.join('\n')}\n`);
     writeFileSync(join(workplace.out, 'good.jsonl'), `${history[0]}\n`);
     const ended = await workplace.ordeal(...flags);
-    expect(ended.stderr).toContain(words);
+    if (typeof data === 'string') expect(ended.stderr).toContain(data);
+    else expect(withSnapshot(ended.stderr)).toEqual(mentioning(...data));
     expect(ended.exit, ended.stderr).toBe(exit);
     expect(ended.stderr).not.toMatch(/^\s+at .*\.js:\d+/m);
   });

@@ -4,7 +4,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { mentioning } from '../messages.ts';
+import { mentioning, startingWith, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 test('--dry-run shows the faults of each case with their times, and runs nothing', async () => {
@@ -21,15 +21,17 @@ test('--dry-run shows the faults of each case with their times, and runs nothing
 });
 
 test.each([
-  [['--nemesis', 'none'], 'nemesis'],
-  [['--time-limit', '2s', '--nemesis', 'none'], 'nemesis and time-limit'],
+  [['--nemesis', 'none'], ['nemesis']],
+  [
+    ['--time-limit', '2s', '--nemesis', 'none'],
+    ['nemesis', 'time-limit'],
+  ],
   [['--rate', '5'], null],
 ])('flags that replace what a matrix varies are told of: %j', async (flags, choices) => {
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'mine.yaml'), 'matrix: {nemesis: [kill-one, pause-one], time-limit: [3s, 4s]}\n');
   const { exit, stderr } = await workplace.ordeal('run', 'mine.yaml', '--dry-run', ...flags);
-  const note = `note: the flags override options that distinguish some cases: ${choices}`;
-  expect([exit, stderr]).toEqual([0, choices === null ? '' : note]);
+  expect([exit, withSnapshot(stderr)]).toEqual([0, choices === null ? '' : startingWith('note:', ...choices)]);
 });
 
 test('a workload that the system cannot run is refused as by a run', async () => {
@@ -39,19 +41,20 @@ test('a workload that the system cannot run is refused as by a run', async () =>
 });
 
 test.each([
-  ['toy --nemesis power-loss', 69, 'this cluster lacks power (only nodes in Docker have it)'],
-  ['toy --nemesis power-loss --episodes 2', 69, 'this cluster lacks power'],
-  ['toy --nemesis kill-lone-primary', 69, 'cannot report the state primary-alone'],
-  ['toy --bug lost-write --workload g-set', 64, 'the bug lost-write is in the raft store'],
-  ['redis --nemesis rolling-upgrade', 69, 'lacks upgrade (no other version is known'],
-  ['etcd --nemesis move-shards', 69, 'lacks move-shards (the store has no shards'],
-  ['etcd --nemesis corrupt', 69, 'available with --network overlay'],
-  ['etcd --nemesis corrupt --network overlay', 0, ''],
+  ['toy --nemesis power-loss', 69, ['FAULT_UNAVAILABLE', 'power', 'Docker']],
+  ['toy --nemesis power-loss --episodes 2', 69, ['FAULT_UNAVAILABLE', 'power']],
+  ['toy --nemesis kill-lone-primary', 69, ['FAULT_UNAVAILABLE', 'primary-alone']],
+  ['toy --bug lost-write --workload g-set', 64, ['BUG_OF_ANOTHER_STORE', 'lost-write', 'raft']],
+  ['redis --nemesis rolling-upgrade', 69, ['FAULT_UNAVAILABLE', 'upgrade']],
+  ['etcd --nemesis move-shards', 69, ['FAULT_UNAVAILABLE', 'move-shards']],
+  ['etcd --nemesis corrupt', 69, ['FAULT_UNAVAILABLE', '--network overlay']],
+  ['etcd --nemesis corrupt --network overlay', 0, []],
   // Only a run can tell whether this machine can do these.
-  ['etcd --nemesis power-loss', 0, ''],
-  ['etcd --nemesis slow-links', 0, ''],
-])('what a system lacks on any machine is refused as by a run: %s', async (line, code, message) => {
+  ['etcd --nemesis power-loss', 0, []],
+  ['etcd --nemesis slow-links', 0, []],
+])('what a system lacks on any machine is refused as by a run: %s', async (line, code, data) => {
   using workplace = new Workplace();
   const { exit, stderr } = await workplace.ordeal('run', ...line.split(' '), '--dry-run');
-  expect([exit, stderr]).toEqual([code, expect.stringContaining(message)]);
+  expect([exit, stderr]).toEqual([code, mentioning(...data)]);
+  if (code !== 0) withSnapshot(stderr.split('\n')[0]);
 });

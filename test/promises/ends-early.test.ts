@@ -9,6 +9,7 @@ import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
 import { readHistory } from '../../src/history/read/read.ts';
 import type { RunFacts } from '../../src/run/run.ts';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 describe('--bail', () => {
@@ -48,7 +49,7 @@ describe('--bail', () => {
     writeFileSync(quarantine, `- {${entry}, reason: r, issue: i, owner: o, expires: 2999-01-01}`);
     const flags = ['--bug', 'stale-read', '--nemesis', 'none', '--time-limit', '1s', '--quarantine', quarantine];
     const { stderr } = await workplace.ordeal('run', 'toy', ...flags, '--bail');
-    expect(stderr).toContain('--bail has no effect: with a quarantine');
+    expect(withSnapshot(stderr.match(/--bail.*/g))).toEqual([mentioning('quarantine')]);
     expect(workplace.json('verdict.json')).not.toHaveProperty('facts.endedEarly');
   });
 });

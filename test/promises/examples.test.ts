@@ -6,6 +6,7 @@ import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { mentioning, startingWith, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 const example = fileURLToPath(new URL('../../examples/node.py', import.meta.url));
@@ -52,16 +53,18 @@ test('a client that takes a lost connection for a fail is shown with the exchang
   expect(exit).toBe(1);
   const [, broken = ''] = stdout.split('✗ ');
   expect(
-    broken
-      .replaceAll(/\d{5,}/g, 'N')
-      .replace(/"error": "[^"]+"/, '"error": …')
-      .split('\n')
-      .slice(0, 5),
+    withSnapshot(
+      broken
+        .replaceAll(/\d{5,}/g, 'N')
+        .replace(/"error": "[^"]+"/, '"error": …')
+        .split('\n')
+        .slice(0, 5),
+    ),
   ).toEqual([
-    'it reports info if the connection drops during a request: cas returned fail, but the operation took effect',
+    mentioning('info', 'cas', 'fail'),
     '    ordeal  {"type":"invoke","id":2,"f":"cas","key":N,"value":[N,N]}',
     '    store   POST /kv/N {"from": N, "to": N} -> 204',
-    '    store   has responded; the connection drops before the response arrives',
+    startingWith('    store'),
     '    client  {"type": "fail", "error": …, "id": 2}',
   ]);
 });

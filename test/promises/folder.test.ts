@@ -2,6 +2,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { shortRegisters, Workplace } from './ordeal.ts';
 
 function workplaceWith(files: Readonly<Record<string, string>>): Workplace {
@@ -27,7 +28,7 @@ test('every case is run, by the name of its file and its own, and the record has
   const record = readFileSync(join(workplace.out, 'record.md'), 'utf8');
   expect(record.match(/^\| t\S+/gm)).toEqual(['| t2', '| t10/strong', '| t10/weak']);
   const { stdout: chosen } = await workplace.ordeal('run', 'gate', '--case', 't10', '--dry-run');
-  expect(chosen).toContain('t10/weak (rechecks the history of t10/strong)');
+  expect(withSnapshot(chosen.match(/^t10\/weak.*/gm))).toEqual([mentioning('t10/weak', 't10/strong')]);
   expect(chosen).not.toContain('t2');
 });
 

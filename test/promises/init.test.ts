@@ -5,6 +5,7 @@ import { copyFileSync, existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 const example = fileURLToPath(new URL('../../examples/node.py', import.meta.url));
@@ -30,7 +31,7 @@ test('a file that is there is kept, unless it is forced', async () => {
   const before = readFileSync(file, 'utf8');
   copyFileSync(example, join(workplace.out, 'node.py'));
   const refused = await workplace.ordeal('init');
-  expect([refused.exit, refused.stderr]).toEqual([64, expect.stringContaining('--force replaces it')]);
+  expect([refused.exit, withSnapshot(refused.stderr)]).toEqual([64, mentioning('FILE_EXISTS', '--force')]);
   expect(readFileSync(file, 'utf8')).toBe(before);
   expect((await workplace.ordeal('init', '--force')).exit).toBe(0);
   expect(readFileSync(file, 'utf8')).toContain('bin: python3 node.py');

@@ -7,6 +7,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
 import { readHistory } from '../../src/history/read/read.ts';
+import { anyMessage, withSnapshot } from '../messages.ts';
 import { type Ending, end } from './endings.ts';
 import { entry, shortRegisters, shortRun, Workplace } from './ordeal.ts';
 
@@ -25,7 +26,7 @@ describe('a run that is ended early', () => {
     await running;
     expect(await workplace.survivors()).toEqual([]);
     const history = readHistory(workplace.latest('history.jsonl'));
-    expect(history.truncated).toContain('no closing line');
+    expect(history.truncated).toEqual(anyMessage);
     const next = await workplace.ordeal(...shortRun);
     expect(next.exit, next.stdout + next.stderr).toBe(0);
   });
@@ -40,7 +41,8 @@ describe('a run that is ended early', () => {
     const { exitCode, stdout } = await running;
     expect(exitCode).toBe(130);
     expect(stdout).toContain('linearizable');
-    expect(stdout).toContain('interrupted: only the partial history was checked');
+    expect(withSnapshot(stdout.match(/interrupted:.*/g))).toHaveLength(1);
+    expect(workplace.json('verdict.json')).toMatchObject({ facts: { interrupted: true } });
     expect(existsSync(workplace.latest('verdict.json'))).toBe(true);
     expect(readHistory(workplace.latest('history.jsonl')).truncated).toBeNull();
     expect(await workplace.survivors()).toEqual([]);
@@ -128,7 +130,7 @@ describe('a run that is ended early', () => {
       running.kill('SIGUSR2');
       const { exitCode, stderr } = await running;
       expect(exitCode).toBe(70);
-      expect(stderr).toMatch(/This is a bug in ordeal.*\nError: stray\n/);
+      expect(withSnapshot(stderr.match(/.+(?=\nError: stray\n)/g))).toHaveLength(1);
       expect(await workplace.survivors()).toEqual([]);
     },
   );

@@ -6,6 +6,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { limits } from '../../src/base/limits.ts';
 import { liveSequences } from '../live-sequences.ts';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { entry, shortRun, Workplace } from './ordeal.ts';
 
 const node = fileURLToPath(new URL('unruly-node.mjs', import.meta.url));
@@ -57,7 +58,7 @@ test.each([
   const flags = command.split(' ');
   writeFileSync(join(workplace.out, flags.at(-1) as string), `${beginning}[${'{},'.repeat(count)}0]`);
   const { exitCode, stderr } = await capped(workplace, flags);
-  expect([exitCode, stderr]).toEqual([64, expect.stringContaining('more than the limit')]);
+  expect([exitCode, withSnapshot(stderr)]).toEqual([64, mentioning('limit')]);
 });
 
 test.each([

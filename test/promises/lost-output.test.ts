@@ -5,6 +5,7 @@ import { closeSync, existsSync, openSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { execa } from 'execa';
 import { describe, expect, test } from 'vitest';
+import { mentioning, startingWith, withSnapshot } from '../messages.ts';
 import { entry, shortRun, Workplace } from './ordeal.ts';
 
 const staleRead = fileURLToPath(new URL('../../histories/dirty-read.jsonl', import.meta.url));
@@ -49,7 +50,7 @@ describe('on a full disk', () => {
     using workplace = new Workplace();
     const limited = ['-c', 'ulimit -f 100; exec "$@"', 'sh', process.execPath, entry, ...shortRun];
     const { exitCode, stdout } = await execa('bash', [...limited, '--out', workplace.out], { reject: false });
-    expect(stdout).toMatch(/report: could not be written: .*the file has reached the maximum size/);
+    expect(withSnapshot(stdout.match(/report: .*/g))).toEqual([mentioning('size')]);
     expect(exitCode).toBe(0);
     expect(existsSync(workplace.latest('report.html'))).toBe(false);
   });
@@ -58,6 +59,6 @@ describe('on a full disk', () => {
 test('a shell that allows too few open files is named as the cause', async () => {
   const limited = ['-c', 'ulimit -n 40; exec "$@"', 'sh', process.execPath, entry, ...shortRun];
   const { exitCode, stderr } = await execa('bash', limited, { reject: false });
-  expect(stderr).toContain('error HOST_LIMIT: too many files are open\n');
+  expect(withSnapshot(stderr.match(/^error .*/gm))).toEqual([startingWith('error HOST_LIMIT:')]);
   expect(exitCode).toBe(69);
 });

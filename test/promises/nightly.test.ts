@@ -11,7 +11,7 @@ import { violations } from '../../src/checker/violations.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { keepPlan } from '../../src/session/regressions.ts';
 import type { Plan } from '../../src/run/plan.ts';
-import { mentioning } from '../messages.ts';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 test.concurrent('a failure of an episode is kept, run first by the next call, and made smaller', async () => {
@@ -166,19 +166,31 @@ test.concurrent('a node that is replayed gives the answers that it gave in the r
     '-c',
     `python3 ${program}; exit 3`,
   );
-  expect([crashing.exit, crashing.stderr]).toEqual([1, expect.stringContaining('with exit code 3')]);
+  expect([crashing.exit, crashing.stderr]).toEqual([1, mentioning('code 3')]);
   const missing = await workplace.ordeal('replay', 'latest', '--node', 'n0', '--', 'no-such-program');
   expect([missing.exit, missing.stderr]).toEqual([64, mentioning('CANNOT_START:', 'no-such-program')]);
 });
 
-test.concurrent.each([
-  [['--shard', '1/2'], '--shard applies only to episodes'],
-  [['--shard', '1/2', '--episodes', '4'], '--shard requires --seed'],
-  [['--shard', '0/2', '--episodes', '4'], 'It must have the form 2/8'],
-  [['--for', '2'], 'It must be a number and a unit'],
-  [['--episodes', '2', '--runs', '2'], 'cannot be used with'],
-])('run %j is refused', async (flags, words) => {
+test.each([
+  [
+    ['--shard', '1/2'],
+    ['CONFLICTING_FLAGS', '--shard', 'episodes'],
+  ],
+  [
+    ['--shard', '1/2', '--episodes', '4'],
+    ['CONFLICTING_FLAGS', '--shard', '--seed'],
+  ],
+  [
+    ['--shard', '0/2', '--episodes', '4'],
+    ['--shard', '0/2'],
+  ],
+  [
+    ['--for', '2'],
+    ['--for', '2'],
+  ],
+  [['--episodes', '2', '--runs', '2'], ['--runs']],
+])('run %j is refused', async (flags, data) => {
   using workplace = new Workplace();
   const { exit, stderr } = await workplace.ordeal('run', ...flags);
-  expect([exit, stderr]).toEqual([64, expect.stringContaining(words)]);
+  expect([exit, withSnapshot(stderr)]).toEqual([64, mentioning(...data)]);
 });

@@ -6,6 +6,7 @@ import { join } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { transformSync } from 'esbuild';
 import { describe, expect, test } from 'vitest';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 const example = fileURLToPath(new URL('../../examples/max-register/', import.meta.url));
@@ -35,13 +36,10 @@ describe("a module of the user's own", () => {
 
     renameSync(join(workplace.out, 'mine.mjs'), join(workplace.out, 'moved.mjs'));
     const gone = await workplace.ordeal(...repeat);
-    expect([gone.exit, gone.stderr]).toEqual([64, expect.stringContaining('CANNOT_IMPORT: cannot import mine.mjs')]);
+    expect([gone.exit, gone.stderr]).toEqual([64, mentioning('CANNOT_IMPORT:', 'mine.mjs')]);
     writeFileSync(join(workplace.out, 'mine.mjs'), 'export const other = 1;\n');
     const other = await workplace.ordeal(...repeat);
-    expect([other.exit, other.stderr]).toEqual([
-      64,
-      expect.stringContaining('mine.mjs exports no system "memory-store"'),
-    ]);
+    expect([other.exit, other.stderr]).toEqual([64, mentioning('mine.mjs', 'system', '"memory-store"')]);
   });
 
   test('that starts a run when it is imported is refused', async () => {
@@ -50,6 +48,6 @@ describe("a module of the user's own", () => {
     const script = `import { planRun, runAndJudge } from ${JSON.stringify(library)};\nawait runAndJudge(await planRun({}));\n`;
     writeFileSync(join(workplace.out, 'script.mjs'), script);
     const { exit, stderr } = await workplace.ordeal('run', '--workload', 'script.mjs');
-    expect([exit, stderr]).toEqual([64, expect.stringContaining('the module starts a run when it is imported')]);
+    expect([exit, withSnapshot(stderr)]).toEqual([64, mentioning('CANNOT_IMPORT:', 'script.mjs')]);
   });
 });

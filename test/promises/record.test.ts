@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
+import { anyMessage, mentioning, startingWith, withSnapshot } from '../messages.ts';
 import { entry, Workplace } from './ordeal.ts';
 
 /** A recording in which nothing can be judged. */
@@ -72,10 +73,7 @@ test.each(['SIGTERM', 'SIGHUP'] as const)(
     await once(running, 'exit');
     expect(workplace.processes()).toEqual([]);
     const { exitCode, stdout } = await running;
-    expect([exitCode, stdout]).toEqual([
-      130,
-      expect.stringContaining('interrupted: the command may not have finished'),
-    ]);
+    expect([exitCode, withSnapshot(stdout.match(/interrupted: .*/g))]).toEqual([130, [anyMessage]]);
   },
 );
 
@@ -111,13 +109,13 @@ test('a call that records nothing says that the recording is an earlier one', as
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'last'), 'kept');
   const { stderr } = await workplace.ordeal('record', '--out', 'last', '--', 'true');
-  expect(stderr).toContain('no transaction was recorded; last is the recording of an earlier invocation');
+  expect(withSnapshot(stderr)).toEqual(mentioning('NOTHING_RECORDED:', 'last'));
 });
 
 test('a call that is interrupted before any transaction says so', async () => {
   using workplace = new Workplace();
   const { exit, stderr } = await workplace.ordeal('record', '--', 'sh', '-c', 'kill -INT $PPID');
-  expect([exit, stderr]).toEqual([130, expect.stringContaining('was recorded before the interruption')]);
+  expect([exit, withSnapshot(stderr)]).toEqual([130, mentioning('NOTHING_RECORDED:')]);
 });
 
 test('a command that was killed does not look interrupted', async () => {
@@ -136,9 +134,9 @@ test('the verdict on an application has nothing about faults and availability', 
   });
   writeFileSync(join(workplace.out, 'recording.jsonl'), `${lines.join('\n')}\n`);
   const { exit, stdout } = await workplace.ordeal('check', 'recording.jsonl');
-  expect([exit, ...stdout.trim().split('\n')]).toEqual([
+  expect([exit, ...withSnapshot(stdout).trim().split('\n')]).toEqual([
     0,
-    '✓ application: 2 transactions without a lost update or write skew (0 of 2 statements not seen)',
+    startingWith('✓ application:', 2, 0, 2),
     '',
     'PASS recording.jsonl',
   ]);

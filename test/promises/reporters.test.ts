@@ -3,18 +3,26 @@ import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import type { CallResult } from '../../src/report/call/call.ts';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 
 test('a mistake in the configuration is an error in JUnit XML and in JSON', async () => {
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'typo.yaml'), 'system: toy\nworkloud: lin-kv\n');
   const { exit, stdout } = await workplace.ordeal('run', 'typo.yaml', '--reporter', 'junit', '--json');
-  const reasons = ['unknown key "workloud"', 'at: typo.yaml:2:1 (key workloud)', 'hint: did you mean "workload"?'];
+  const reasons = (JSON.parse(stdout) as CallResult).runs[0]?.reasons ?? [];
+  expect(withSnapshot(reasons)).toEqual([
+    mentioning('"workloud"'),
+    mentioning('typo.yaml:2:1', 'workloud'),
+    mentioning('"workload"'),
+  ]);
   expect(exit).toBe(64);
-  expect(JSON.parse(stdout)).toMatchObject({ exit: 64, runs: [{ verdict: 'not run', exit: 64, reasons }] });
+  expect(JSON.parse(stdout)).toMatchObject({ exit: 64, runs: [{ verdict: 'not run', exit: 64 }] });
   const junit = readFileSync(join(workplace.out, 'junit.xml'), 'utf8').replaceAll('&quot;', '"');
   expect(junit).toContain('tests="1" failures="0" errors="1"');
-  expect(junit).toContain(`<error message="The run could not start" type="not run">${reasons.join('\n')}</error>`);
+  expect(withSnapshot(/<error [^]*<\/error>/.exec(junit)?.[0])).toContain(
+    ` type="not run">${reasons.join('\n')}</error>`,
+  );
 });
 
 test('a run whose nodes did not start has a directory with their logs', async () => {
@@ -28,7 +36,7 @@ test('a run whose nodes did not start has a directory with their logs', async ()
 test('a file that cannot be written is noticed before the run', async () => {
   using workplace = new Workplace();
   const { exit, stderr } = await workplace.ordeal('run', '--reporter', 'junit=gone/junit.xml');
-  expect([exit, stderr]).toEqual([64, expect.stringContaining('its folder does not exist\n   at: gone/junit.xml')]);
-  expect((await workplace.ordeal('run', '--reporter', 'junit=.')).stderr).toContain('it is a directory');
+  expect([exit, withSnapshot(stderr)]).toEqual([64, mentioning('CANNOT_WRITE_REPORT', 'at: gone/junit.xml')]);
+  expect(withSnapshot(await workplace.ordeal('run', '--reporter', 'junit=.'), 'stderr').exit).toBe(64);
   expect(existsSync(join(workplace.out, 'runs'))).toBe(false);
 });

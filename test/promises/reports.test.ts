@@ -7,6 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import type { Report } from '../../src/report/data.ts';
 import { decodeReport } from '../../src/report/page/decode.ts';
+import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 import { type Ended, shortRun, Workplace } from './ordeal.ts';
 
 /** One run that fails. A test that changes its files has a copy. */
@@ -68,11 +69,11 @@ describe('the report of a run', () => {
     utimesSync(workplace.latest('history.jsonl'), longAgo, longAgo);
     const { exit, stdout, stderr } = await workplace.ordeal('report', 'latest');
     expect(exit, stderr).toBe(0);
-    expect(stderr).toContain('no verdict yet, checking the recorded history');
+    expect(withSnapshot(stderr.replaceAll(/runs\/[^\s:]+/g, 'RUN'))).toEqual(anyMessage);
     expect(stdout.trim()).toMatch(/^runs\/.*\/report\.html$/);
     const { data } = await unpack(workplace.latest('report.html'));
     expect(data.verdict).toMatchObject({ verdict: 'error', exit: 130 });
-    expect(data.verdict.reasons[0]).toBe('the run was killed, or ended with an error, before it was checked');
+    expect(withSnapshot(data.verdict.reasons[0])).toEqual(anyMessage);
     expect(data.verdict.reasons.join()).not.toContain('BUG');
     expect(data.truncated).not.toBeNull();
   });
@@ -82,7 +83,7 @@ describe('the report of a run', () => {
     // A directory is in the place of the page.
     const does = `require('node:fs').mkdirSync('latest/report.html', { recursive: true })`;
     const { exitCode, stdout } = await workplace.startWith({ prints: 'writing the report', does }, ...shortRun);
-    expect(stdout).toMatch(/report: +could not be written: cannot write the report: it is a directory/);
+    expect(withSnapshot(stdout.match(/report: .*/g))).toEqual([mentioning('directory')]);
     expect(exitCode).toBe(0);
     expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'pass' });
   });

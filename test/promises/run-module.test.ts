@@ -9,6 +9,7 @@ import { text } from 'node:stream/consumers';
 import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { expect, test } from 'vitest';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { entry, Workplace } from './ordeal.ts';
 
 const library = pathToFileURL(fileURLToPath(new URL('../../dist/index.js', import.meta.url))).href;
@@ -56,7 +57,7 @@ test('a module that waits for what cannot happen is an error with a sentence', a
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'run.mjs'), 'await new Promise(() => {});');
   const { exit, stderr } = await workplace.ordeal('run', 'run.mjs');
-  expect([exit, stderr]).toEqual([70, expect.stringContaining('is waiting for a promise that can never settle')]);
+  expect([exit, withSnapshot(stderr.split(/\n +at /)[0])]).toEqual([70, mentioning('promise')]);
 });
 
 test.each([
@@ -70,5 +71,5 @@ test.each([
   );
   const { exit, stderr } = await workplace.ordeal('run', 'run.mjs');
   expect([exit, stderr]).toEqual([70, expect.stringMatching(shown)]);
-  expect(stderr).toContain('unless it comes from one of your modules');
+  expect(withSnapshot(stderr.split('\n')[0])).toEqual(mentioning('modules'));
 });

@@ -12,6 +12,7 @@ import { runDirectory } from '../../src/run/run-directory.ts';
 import { drawEpisode, searchFor } from '../../src/session/episodes/draw.ts';
 import { recordedBehaviour } from '../../src/session/audit/recorded-behaviour.ts';
 import { Workplace } from '../promises/ordeal.ts';
+import { startingWith, withSnapshot } from '../messages.ts';
 
 const nodes = ['n1', 'n2', 'n3'];
 
@@ -51,10 +52,10 @@ test('an episode shows what happened to its nodes, errors, kinds of log lines an
     directory.messages,
     ...['n1', 'c1', 'n3'].map(from => ({ from, to: 'n2', arrived: 1, body: { type: `of-${from}` } })),
   );
-  expect([...recordedBehaviour(directory, nodes).features]).toEqual([
+  expect(withSnapshot([...recordedBehaviour(directory, nodes).features])).toEqual([
     'node: leads',
     'node: leads, pause',
-    'partition of 1 with the leader during pause of 1 with the leader',
+    startingWith('partition', 1, 'leader', 'pause', 1, 'leader'),
     'node: pause, partition',
     'info: no response within # ms',
     'log: # follows # in term #',

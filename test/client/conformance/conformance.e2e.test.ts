@@ -10,6 +10,7 @@ import type { TrialOptions } from '../../../src/client/conformance/session.ts';
 import { tryProgram } from '../../../src/client/conformance/trials.ts';
 import { LocalClientProcesses } from '../../../src/runtime/processes/client-processes.ts';
 import { scratchDirectory } from '../../history/files.ts';
+import { withSnapshot } from '../../messages.ts';
 import { binaryStore } from './binary-store.ts';
 
 const example = readFileSync(new URL('../../../examples/clients/client.py', import.meta.url), 'utf8');
@@ -35,9 +36,33 @@ function withBug(text: string, replacement: string): readonly string[] {
   return ['python3', path];
 }
 
+/** Short names for the rules, in the order of the judgements. */
+const rules = [
+  'ready',
+  'clean-output',
+  'one-response',
+  'endpoints',
+  'writes',
+  'reads',
+  'refused-cas',
+  'ok-after-response',
+  'ok-took-effect',
+  'fail-had-no-effect',
+  'info-after-cut',
+  'no-retry',
+  'exits',
+];
+
 function inState(state: Judgement['state'], judgements: readonly Judgement[]): readonly string[] {
-  return judgements.filter(judgement => judgement.state === state).map(({ promise }) => promise);
+  expect(judgements).toHaveLength(rules.length);
+  return rules.filter((_, index) => judgements[index]?.state === state);
 }
+
+test('each rule has a description', () => {
+  expect(withSnapshot(judgeProgram([]).map(({ promise }, index) => `${rules[index]}: ${promise}`))).toHaveLength(
+    rules.length,
+  );
+});
 
 const put = '        status, _ = ask("PUT", path, {"value": value})\n';
 const say = '    print(json.dumps(answer), flush=True)\n';
@@ -45,39 +70,14 @@ const doubt = '"fail" if message["f"] == "read" else "info"';
 
 describe('with the store of ordeal', () => {
   test.each<[string, string, string, readonly string[]]>([
-    ['logs on standard output', put, `        print("writing")\n${put}`, ['standard output contains only responses']],
-    [
-      'logs before it is ready',
-      'import sys\n',
-      'import sys\nprint("hi")\n',
-      ['standard output contains only responses'],
-    ],
-    [
-      'answers twice',
-      say,
-      say + say.replace('answer)', '{**answer, "type": "ok"})'),
-      ['each operation gets one response, with its id'],
-    ],
-    ['never says ready', say, '', ['it reports ready within 5 s']],
-    ['crashes', put, '        raise ValueError\n', ['each operation gets one response, with its id']],
-    [
-      'returns text for a number',
-      'found["value"]',
-      'str(found["value"])',
-      ['a read returns the stored value, and null for a missing key'],
-    ],
-    [
-      'takes a refusal for an empty key',
-      'if status == 404',
-      'if status != 200',
-      ['a read returns the stored value, and null for a missing key'],
-    ],
-    [
-      'does not say that a cas was refused',
-      ', "value": "refused"',
-      '',
-      ['a refused cas is fail, with the value "refused"'],
-    ],
+    ['logs on standard output', put, `        print("writing")\n${put}`, ['clean-output']],
+    ['logs before it is ready', 'import sys\n', 'import sys\nprint("hi")\n', ['clean-output']],
+    ['answers twice', say, say + say.replace('answer)', '{**answer, "type": "ok"})'), ['one-response']],
+    ['never says ready', say, '', ['ready']],
+    ['crashes', put, '        raise ValueError\n', ['one-response']],
+    ['returns text for a number', 'found["value"]', 'str(found["value"])', ['reads']],
+    ['takes a refusal for an empty key', 'if status == 404', 'if status != 200', ['reads']],
+    ['does not say that a cas was refused', ', "value": "refused"', '', ['refused-cas']],
     [
       'says ok before the store has answered',
       put,
@@ -87,15 +87,10 @@ describe('with the store of ordeal', () => {
         sending.join(0.5)
         status = 204
 `,
-      ['it reports ok only after the store has responded', 'it reports ok only if the operation took effect'],
+      ['ok-after-response', 'ok-took-effect'],
     ],
-    [
-      'takes every error for a fail',
-      '"info")',
-      '"fail")',
-      ['it reports fail only if the operation did not take effect'],
-    ],
-    ['says fail after a cut', doubt, '"fail"', ['it reports info if the connection drops during a request']],
+    ['takes every error for a fail', '"info")', '"fail")', ['fail-had-no-effect']],
+    ['says fail after a cut', doubt, '"fail"', ['info-after-cut']],
     [
       'repeats a request',
       put,
@@ -104,13 +99,13 @@ describe('with the store of ordeal', () => {
         except ConnectionResetError:
             status, _ = ask("PUT", path, {"value": value})
 `,
-      ['no request is retried'],
+      ['no-retry'],
     ],
     [
       'goes on when its input ends',
       'for line in sys.stdin:',
       'import atexit, time\natexit.register(time.sleep, 30)\nfor line in sys.stdin:',
-      ['it exits when its input ends'],
+      ['exits'],
     ],
   ])('a program that %s is caught', async (_, text, replacement, broken) => {
     expect(inState('broken', await judged(withBug(text, replacement)))).toEqual(broken);
@@ -121,7 +116,7 @@ describe('with a store of the user', () => {
   test('a program that says fail after a cut is caught, and nothing else stays open', async () => {
     using store = await ReferenceStore.listen(() => undefined);
     const judgements = await judged(withBug(doubt, '"fail"'), { 8080: store.address });
-    const broken = ['it reports info if the connection drops during a request'];
+    const broken = ['info-after-cut'];
     expect([inState('broken', judgements), inState('unproven', judgements)]).toEqual([broken, []]);
   });
 
@@ -129,24 +124,14 @@ describe('with a store of the user', () => {
     using store = await ReferenceStore.listen(() => undefined);
     const { host, port } = store.address;
     const program = withBug('message["endpoints"]["8080"]', `"${host}:${port}"`);
-    const broken = ['it connects to the endpoints given in hello'];
+    const broken = ['endpoints'];
     expect(inState('broken', await judged(program, { 8080: store.address }))).toEqual(broken);
   });
 
   test.each([
-    ['that is right', 'careful', [], ['no request is retried']],
-    [
-      'that says fail after a cut',
-      'careless',
-      ['it reports info if the connection drops during a request'],
-      ['no request is retried'],
-    ],
-    [
-      'that is cut before it can ask',
-      'greeted',
-      [],
-      ['it reports info if the connection drops during a request', 'no request is retried'],
-    ],
+    ['that is right', 'careful', [], ['no-retry']],
+    ['that says fail after a cut', 'careless', ['info-after-cut'], ['no-retry']],
+    ['that is cut before it can ask', 'greeted', [], ['info-after-cut', 'no-retry']],
   ])('of a program %s, only what can be seen in a binary protocol is judged', async (_, mode, broken, unproven) => {
     await using store = await binaryStore(mode === 'greeted' ? '!' : '');
     const judgements = await judged(['python3', binaryClient, mode], { 7000: store.address });

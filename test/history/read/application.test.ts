@@ -1,6 +1,7 @@
 /** A recording of an application, as the operations that every checker for transactions can judge. */
 import { expect, test } from 'vitest';
 import { reads, recording, updates } from '../../checker/application/recording.ts';
+import { mentioning } from '../../messages.ts';
 
 const given = { given: ['free'] };
 
@@ -32,7 +33,7 @@ test('each transaction becomes one operation, with what it read first and what i
       ],
     ],
     ['txn', 1, 'ok', [['w', 'events 1', '702']]],
-    ['txn', 2, 'fail', [['w', 'events 1', 'deleted by transaction 2']]],
+    ['txn', 2, 'fail', [['w', 'events 1', mentioning('deleted', 2)]]],
   ]);
 });
 
@@ -54,7 +55,7 @@ test('two transactions that delete the same version leave different values', () 
     ['T2', 'commit'],
   );
   expect(Array.from(operations, ({ input }) => input)).toEqual([
-    [['w', 'events 1', 'deleted by transaction 0']],
-    [['w', 'events 1', 'deleted by transaction 1']],
+    [['w', 'events 1', mentioning('deleted', 0)]],
+    [['w', 'events 1', mentioning('deleted', 1)]],
   ]);
 });

@@ -200,7 +200,7 @@ function assertWellFormed(recorder: FakeRecorder, wild: Wild): void {
     const begun = recorder.events[open.get(event.process) as number];
     expect(event.time - (begun?.time as number)).toBeLessThanOrEqual(timeoutMs * nanosPerMs);
     const asked = wild.asked.has(`${event.process} ${begun?.index}`);
-    expect(asked).toBe(!event.error?.startsWith('could not connect'));
+    expect(asked).toBe(event.errorCode !== 'unreachable');
     open.delete(event.process);
   }
   expect([...open]).toEqual([]);

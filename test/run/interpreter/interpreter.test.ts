@@ -109,16 +109,18 @@ describe('recording', () => {
       },
       'info at once',
     ],
-    ['no completion', async () => undefined as unknown as Completion, 'info the client returned no outcome'],
-    [
-      'an unknown outcome',
-      async () => ({ type: 'maybe' }) as unknown as Completion,
-      'info the client returned no outcome',
-    ],
   ])('%s', async (_title, answer, recorded) => {
     const { clock, recorder, start } = bench(answer);
     const result = await clock.run(start({ generator: reads(1) }));
     expect(recorder.lines).toEqual(['0 ms  p0 n1 read x', `0 ms  p0 ${recorded}`]);
+    expect(clock.waiting).toBe(0);
+    expect(result).toMatchObject({ operations: 1 });
+  });
+
+  test.each([undefined, { type: 'maybe' }])('the completion %j is recorded as info', async completion => {
+    const { clock, recorder, start } = bench(async () => completion as unknown as Completion);
+    const result = await clock.run(start({ generator: reads(1) }));
+    expect(withSnapshot(recorder.lines)).toEqual(['0 ms  p0 n1 read x', startingWith('0 ms  p0 info')]);
     expect(clock.waiting).toBe(0);
     expect(result).toMatchObject({ operations: 1 });
   });

@@ -10,7 +10,7 @@ import { fieldOf } from '../../../src/config/yaml/field.ts';
 import { parseYaml } from '../../../src/config/yaml/document.ts';
 import { linKv } from '../../../src/workloads/lin-kv/workload.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
-import { startingWith, withSnapshot } from '../../messages.ts';
+import { mentioning, startingWith, withSnapshot } from '../../messages.ts';
 import { FakeRecorder } from '../interpreter/fake-recorder.ts';
 
 const values = new Map<string, number>();
@@ -171,7 +171,7 @@ test.each<[string, Partial<typeof right>, string]>([
 test('a text where a number was written comes with the way to convert it, and so does an empty answer', async () => {
   const quoted = { read: right.read.replace('kv', 'quoted').replace('$.value', 'body') };
   const advice = "value: {body: '(\\d+)'}";
-  expect(await told(quoted)).toContain(`client.functions.read returns a string; ${advice} takes the first number`);
+  expect(withSnapshot((await told(quoted)).split('\n').at(-1))).toEqual(mentioning('client.functions.read', advice));
   expect(await told({ read: quoted.read.replace('value: body', advice) })).toBe('fine');
 
   const empty = { read: right.read.replace('kv', 'empty').replace('$.value', 'body') };

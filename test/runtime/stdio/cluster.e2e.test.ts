@@ -11,7 +11,7 @@ import { processStatus } from '../../../src/runtime/processes/process-group.ts';
 import type { StdioCluster } from '../../../src/runtime/stdio/cluster.ts';
 import { type Body, type Message, parseMessage } from '../../../src/runtime/stdio/message.ts';
 import { NotDeliveredError } from '../../../src/runtime/stdio/network/endpoint.ts';
-import { anyMessage, mentioning, rejectionOf, withSnapshot } from '../../messages.ts';
+import { anyMessage, mentioning, rejectionOf, startingWith, withSnapshot } from '../../messages.ts';
 import { processesWith } from '../processes.ts';
 import { nodeCommand, nodePath, startCluster, workplace, type Workplace } from './fixture.ts';
 
@@ -394,13 +394,13 @@ describe('a node', () => {
     for (const dest of ['x'.repeat(1000), 'a', 'b', 'c', 'd', 'e', 'f', 'g', 'g'])
       client.rpc('n1', { type: 'write-to', dest }).catch(() => undefined);
     await client.rpc('n1', { type: 'echo' });
-    expect(cluster.remarks().map(remark => remark.replace(/, which does not exist.*/, ''))).toEqual([
-      '2 messages from n1 went to "g"',
-      expect.stringMatching(/^1 message from n1 went to "x{50,60}…$/),
-      '1 message from n1 went to "a"',
-      '1 message from n1 went to "b"',
-      '1 message from n1 went to "c"',
-      '3 more messages from the nodes had no recipient',
+    expect(withSnapshot(cluster.remarks())).toEqual([
+      startingWith(2, 'n1', '"g"'),
+      expect.stringMatching(/^1 .*\bn1 .*"x{50,60}…/),
+      startingWith(1, 'n1', '"a"'),
+      startingWith(1, 'n1', '"b"'),
+      startingWith(1, 'n1', '"c"'),
+      startingWith(3),
     ]);
   });
 
@@ -412,9 +412,7 @@ describe('a node', () => {
       .endpoint()
       .rpc('n1', { type: 'print', text })
       .catch(() => undefined);
-    await expect
-      .poll(() => cluster.remarks(), patience)
-      .toEqual([expect.stringMatching(/^1 message from n1 to lin-kv had more than 1000 levels and got no response/)]);
+    await expect.poll(() => cluster.remarks(), patience).toEqual([startingWith(1, 'n1', 'lin-kv', 1000)]);
   });
 
   test('may send a service a key of nearly 1000 levels', async () => {

@@ -5,6 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { type Episode, type Machine, type PlannedFault, simulate } from '../../../src/fast-check.ts';
 import type { Operation } from '../../../src/history/operation.ts';
 import { toyNode } from '../../../src/system/toy/simulated.ts';
+import { mentioning, withSnapshot } from '../../messages.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];
 
@@ -51,9 +52,7 @@ describe('without faults', () => {
   test('changes of state are logged, but not single messages', async () => {
     const { log } = await calm;
     const plain = log.map(line => line.replace(/^[\d.]+ n\d+: /, '').replaceAll(/n\d+/g, 'n'));
-    expect(new Set(plain)).toEqual(
-      new Set(['is a candidate for term 1', 'votes for n in term 1', 'leads term 1', 'follows n in term 1']),
-    );
+    expect(withSnapshot([...new Set(plain)].toSorted())).toEqual(Array.from({ length: 4 }, () => mentioning('term 1')));
     expect(log.length).toBeLessThan(20);
   });
 });

@@ -270,8 +270,6 @@ describe('an engine that cannot be used is reported with the reason and what to 
     vi.stubEnv('DOCKER_HOST', `tcp://${address}`);
     return address;
   };
-  const head = 'DOCKER_UNAVAILABLE 69: no Docker Engine at tcp://ADDRESS: ';
-  const tls = '\nif it requires TLS, set DOCKER_TLS_VERIFY=1, and DOCKER_CERT_PATH to the folder of its certificates';
 
   test('the socket does not exist, or is an ordinary file', async () => {
     const path = join(folder, 'no.sock');
@@ -350,7 +348,9 @@ describe('an engine that cannot be used is reported with the reason and what to 
 
   test('it requires TLS', async () => {
     const body = 'Client sent an HTTP request to an HTTPS server.\n';
-    expect(await failure(at(await answering(body, 400)))).toBe(`${head}it requires TLS${tls}`);
+    expect(withSnapshot(await failure(at(await answering(body, 400))))).toEqual(
+      startingWith('DOCKER_UNAVAILABLE 69:', 'tcp://ADDRESS', 'DOCKER_TLS_VERIFY=1', 'DOCKER_CERT_PATH'),
+    );
   });
 
   test.each(['1.40', '1.9', '0.99'])('its API version %s is too old', async ApiVersion => {
@@ -399,7 +399,8 @@ describe('an engine that cannot be used is reported with the reason and what to 
     });
     const address = at(await listen(server));
     vi.stubEnv('DOCKER_TLS', '1');
-    expect(await failure(address)).toMatch(/: it does not accept our certificate, or requires one \(\w+\)\n/);
+    const text = (await failure(address)).replace(/\(\w+\)\n/, '(CODE)\n');
+    expect(withSnapshot(text)).toEqual(startingWith('DOCKER_UNAVAILABLE 69:', '(CODE)'));
   });
 
   test('it does not use TLS although that was requested', async () => {

@@ -8,7 +8,7 @@ import { systemClock } from '../../../../../src/base/time.ts';
 import type { OverlayMember } from '../../../../../src/runtime/docker/network/overlay/member.ts';
 import { OverlayNetwork } from '../../../../../src/runtime/docker/network/overlay/overlay-network.ts';
 import { FakeClock } from '../../../../fake-clock.ts';
-import { mentioning, rejectionOf, thrownBy, withSnapshot } from '../../../../messages.ts';
+import { anyMessage, mentioning, rejectionOf, thrownBy, withSnapshot } from '../../../../messages.ts';
 import { kernelAnswer, packetOf, textOf } from './packets.ts';
 
 const loopback = '127.0.0.1';
@@ -136,13 +136,15 @@ describe('a broken hub thread', () => {
     OverlayNetwork.start({ ...options, clock, entry, members, gateway: how });
 
   test.each([
-    ['breaks', 'the overlay network thread failed: no luck any more'],
-    ['ends', 'the thread of the overlay network has ended'],
-  ])('because it %s is told of, and nobody waits for it', async (how, sentence) => {
+    ['breaks', mentioning('no luck any more')],
+    ['ends', anyMessage],
+  ])('because it %s is told of, and nobody waits for it', async (how, expected) => {
     await using network = await start(how);
-    await expect(network.apply([])).rejects.toThrow(sentence);
-    expect(await network.lost).toBe(sentence);
-    await expect(network.apply([])).rejects.toThrow(sentence);
+    const first = await rejectionOf(network.apply([]));
+    const reason = await network.lost;
+    expect(withSnapshot(reason)).toEqual(expected);
+    expect(first).toMatchObject({ message: mentioning(reason) });
+    await expect(network.apply([])).rejects.toThrow(reason);
   });
 
   test.each([['breaks before'], ['ends before']])('because it %s it listens does not become a network', async how => {
