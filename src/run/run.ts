@@ -289,11 +289,8 @@ async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   const [errors, notReady] = [[...nemesis.errors], [...nemesis.notReady]];
   const isHealed = errors.length + notReady.length === 0;
   const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
-  const {
-    agreed = false,
-    stalled,
-    unsettled = [],
-  } = !signal.aborted && isHealed ? await converge(acts, used, tests) : {};
+  const canSettle = !signal.aborted && isHealed;
+  const { agreed = false, stalled, unsettled = [] } = canSettle ? await converge(acts, used, tests) : {};
   notReady.push(...unsettled);
   // Messages are reported per operation, so those of the probe must not count.
   const traffic = open.traffic?.();
