@@ -50,22 +50,16 @@ export const etcd = {
   ...etcdProtocol,
   summary: 'etcd 3.4: keys and locks, replicated by Raft',
   claims: ({ lock }) => ({
-    except: [
-      {
-        guarantees: ['durability', 'integrity', 'convergence'],
-        under: ['corrupt-file'],
-        reason: 'corruption checks are off by default, and an operator must restore a damaged member',
-      },
-      ...(lock === 'fenced'
+    except:
+      lock === 'fenced'
         ? []
         : [
             {
               guarantees: ['durability'],
               workloads: ['locked-set'],
               reason: 'a lease can expire while its holder still writes; use lock=fenced',
-            } as const,
-          ]),
-    ],
+            },
+          ],
   }),
   tuning: { 'snapshot-count': ['10', '1000'], 'catch-up-entries': ['10'], 'batch-limit': ['10'], 'batch-ms': ['1'] },
   expected: {
