@@ -8,19 +8,21 @@ import { storeOf, toyBugs } from '../../build/system/toy/bugs.js';
 import { allPairs } from '../pairs/pairs.mjs';
 
 const folder = new URL('../../test/toggles/', import.meta.url);
-const healthy = [
-  'toy',
-  'redis',
-  'memcached',
-  'postgres',
-  'mariadb',
-  'etcd',
-  'memcached-ring',
-  'redis-cluster',
-  'consul',
-  'mongodb',
-  'postgres-two-phase',
-];
+const redis = { image: 'newest/redis:8.8.0' };
+/** The newest release where a setting offers it. `bench/night/images.sh` makes the Redis image. */
+const healthy = {
+  toy: {},
+  memcached: {},
+  mariadb: {},
+  consul: {},
+  mongodb: {},
+  redis,
+  'redis-cluster': redis,
+  postgres: { version: '18.6' },
+  etcd: { version: '3.7.4' },
+  nats: { version: '2.15.3' },
+  zookeeper: { version: '3.9.6' },
+};
 
 export async function allCases() {
   const files = readdirSync(folder).toSorted((one, other) => one.localeCompare(other, 'en', { numeric: true }));
@@ -28,7 +30,12 @@ export async function allCases() {
     ...toyBugs.map(planted),
     ...(await Promise.all(files.map(toggle))),
     ...allPairs().flatMap(pair),
-    ...healthy.map(system => ({ group: 'healthy', name: system, seconds: 600, configuration: { system } })),
+    ...Object.entries(healthy).map(([system, settings]) => ({
+      group: 'healthy',
+      name: system,
+      seconds: 600,
+      configuration: { system, settings },
+    })),
   ];
 }
 
