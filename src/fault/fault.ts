@@ -75,6 +75,8 @@ export interface FaultAuditTraits {
   readonly variants?: readonly FaultVariant[];
   /** Whether it must be the only fault of its episode. @default true if it destroys data */
   readonly isExclusive?: boolean;
+  /** Whether a cluster keeps working under it, so that it can last for a whole episode behind other faults. @default false */
+  readonly isMild?: boolean;
   /** A kind that must be injected before this one. */
   readonly after?: string;
   /** Further variants that a recorded run reveals, such as its crash points. Called after every episode; each is tried once. */

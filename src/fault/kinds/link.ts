@@ -28,6 +28,7 @@ export const loss = linkFault({
 export const delay = linkFault({
   name: 'delay',
   summary: 'delays every message by a fixed time and a random jitter',
+  audit: { isMild: true },
   schema: z.strictObject({
     delayMs: milliseconds.min(1).default(100),
     jitterMs: milliseconds.default(50),
@@ -41,6 +42,7 @@ export const delay = linkFault({
 export const duplicate = linkFault({
   name: 'duplicate',
   summary: 'delivers messages twice with a given probability',
+  audit: { isMild: true },
   schema: z.strictObject({ probability: probability.default(0.3) }),
   needs: 'duplicate',
   effect: 'duplicated',
@@ -51,7 +53,7 @@ export const duplicate = linkFault({
 export const reorder = linkFault({
   name: 'reorder',
   summary: 'holds messages back with a given probability, so that later ones overtake them',
-  audit: { rank: 3 },
+  audit: { rank: 3, isMild: true },
   schema: z.strictObject({
     probability: probability.default(0.3),
     withinMs: milliseconds.min(1).default(50),

@@ -67,10 +67,10 @@ test('the first stage crashes a lone node, isolates a leader for long, and pairs
     );
 });
 
-test('swarms often have one node, and never overlap two node faults', () => {
+test('swarms often have one node, and overlap two node faults only as an aligned pair', () => {
   const swarms = draw(new Planner(etcd.space, seeded), singleCount + 100).slice(singleCount);
   expect(swarms.filter(({ nodes }) => nodes === 1).length).toBeGreaterThan(8);
-  for (const { schedule } of swarms) {
+  for (const { schedule } of swarms.filter(({ moves }) => moves.every(({ alignment }) => !alignment))) {
     const own = schedule.filter(({ kind }) => ['kill', 'pause', 'power-loss'].includes(kind));
     expect(own.filter(({ beginMs }, at) => beginMs < (own[at - 1]?.endMs ?? 0))).toEqual([]);
   }

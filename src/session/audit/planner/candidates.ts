@@ -43,9 +43,10 @@ export function randomEpisode(space: Space, lead: string | null, random: Random)
 export function variationOf(episode: Episode, space: Space, random: Random): Episode {
   const setup =
     random.chance(0.3) && episode.valueBytes === null ? { ...episode, load: random.pick(space.loads) } : episode;
-  const kept = episode.moves.filter(move => space.moves.includes(move));
-  if (kept.length < episode.moves.length)
-    return layOut(setup, outermost(episode), { space, random, atOnce: 1, keepsAll: true });
+  const own = episode.moves.slice(0, episode.moves.length - (episode.background?.length ?? 0));
+  const kept = own.filter(move => space.moves.includes(move));
+  if (kept.length < own.length || episode.background)
+    return layOut(setup, outermost(own), { space, random, atOnce: 1, keepsAll: true });
   if (!kept.every(canMix)) return layOut(setup, kept.slice(-1), { space, random, atOnce: 1 });
   const mixable = space.moves.filter(move => canMix(move) && fits(move, setup));
   const added = mixable.length === 0 ? [] : [pickVariant(pickKind(mixable, random), random)];
@@ -54,7 +55,7 @@ export function variationOf(episode: Episode, space: Space, random: Random): Epi
 }
 
 /** Without the faults that others bring along. */
-function outermost({ moves }: Episode): readonly Move[] {
+function outermost(moves: readonly Move[]): readonly Move[] {
   return moves.filter((move, at) => moves[at - 1]?.during !== move && moves[at + 1]?.after !== move);
 }
 

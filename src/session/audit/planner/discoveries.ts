@@ -48,7 +48,7 @@ export class Discoveries {
         queue.filter(each => !batch.includes(each)),
       );
       const moves = batch.map(({ move }) => move);
-      const setup = { ...first.setup, stretch: space.slower };
+      const setup = { ...first.setup, stretch: space.slower, background: [] };
       const episode = layOut(setup, moves, { space, random, atOnce: 1, keepsAll: true });
       if (allows(episode)) return episode;
     }

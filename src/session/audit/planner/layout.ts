@@ -3,7 +3,7 @@
  */
 import type { Random } from '../../../base/random.ts';
 import type { ScheduledFault } from '../../../fault/fault.ts';
-import type { Episode, Move, Setup, Space } from './space.ts';
+import type { Alignment, Episode, Move, Setup, Space } from './space.ts';
 
 export interface LayoutOptions {
   readonly space: Pick<Space, 'slower' | 'spacing'>;
@@ -14,6 +14,8 @@ export interface LayoutOptions {
   /** Whether a fault follows before the cluster has recovered from the last. */
   readonly hasNoRests?: boolean;
 }
+
+type Timed = Omit<ScheduledFault, 'id'>;
 
 const withoutFaultsMs = 2_500;
 /** How long a fault waits for a state of the system. */
@@ -34,7 +36,7 @@ export function layOut(setup: Setup, wanted: readonly Move[], options: LayoutOpt
   const lanes = Array.from({ length: atOnce }, (_, lane) => marginMs + (lane === 0 ? 0 : gapMs()));
   const moves: Move[] = [];
   const schedule: ScheduledFault[] = [];
-  const timed = (move: Move, beginMs: number, waitsMs = patienceMs * slower): Omit<ScheduledFault, 'id'> => {
+  const timed = (move: Move, beginMs: number, waitsMs = patienceMs * slower): Timed => {
     const forMs = Math.max(50, Math.round(setup.stretch * random.integer(move.forMs.low, move.forMs.high)));
     const when = move.when && { when: { state: move.when, forMs } };
     return { beginMs, endMs: beginMs + forMs + (when ? waitsMs : 0), kind: move.kind, ...move.aim, ...when };
@@ -54,12 +56,39 @@ export function layOut(setup: Setup, wanted: readonly Move[], options: LayoutOpt
     const outer = timed(move, beginMs);
     const lengthMs = outer.endMs - beginMs;
     const inner = move.during && timed(move.during, beginMs + Math.min(marginMs, Math.round(lengthMs / 2)), lengthMs);
-    const endMs = Math.max(outer.endMs, inner ? inner.endMs + 100 : 0);
-    schedule.push({ id: schedule.length + 1, ...outer, endMs });
-    if (inner) schedule.push({ id: schedule.length + 1, ...inner });
+    const faults = inner ? aligned({ outer, inner }, move.alignment) : [outer];
+    for (const fault of faults) schedule.push({ id: schedule.length + 1, ...fault });
     moves.push(move, ...(move.during ? [move.during] : []));
-    lanes[lanes.indexOf(freeMs)] = endMs + gapMs();
+    lanes[lanes.indexOf(freeMs)] = Math.max(...faults.map(({ endMs }) => endMs)) + gapMs();
   }
   const timeLimitMs = Math.max(withoutFaultsMs, ...schedule.map(({ endMs }) => endMs + marginMs));
+  for (const move of setup.background ?? []) {
+    schedule.push({ id: schedule.length + 1, ...timed(move, marginMs), endMs: timeLimitMs - Math.round(marginMs / 2) });
+    moves.push(move);
+  }
   return { ...setup, moves, schedule, timeLimitMs };
+}
+
+/** `inner` comes with a begin in the first half of `outer`. */
+function aligned(
+  { outer, inner }: Record<'outer' | 'inner', Timed>,
+  alignment: Alignment | undefined,
+): readonly Timed[] {
+  const lengthMs = inner.endMs - inner.beginMs;
+  switch (alignment) {
+    case undefined:
+      return [{ ...outer, endMs: Math.max(outer.endMs, inner.endMs + 100) }, inner];
+    case 'same-begin':
+      return [outer, { ...inner, beginMs: outer.beginMs, endMs: outer.endMs + Math.ceil(lengthMs / 2) }];
+    case 'same-end':
+      // The first fault has its whole length to take effect alone.
+      return [
+        { ...outer, endMs: outer.endMs + Math.ceil(lengthMs / 2) },
+        { ...inner, beginMs: outer.endMs, endMs: outer.endMs + Math.ceil(lengthMs / 2) },
+      ];
+    case 'across-end': {
+      const beginMs = Math.max(outer.beginMs + 1, outer.endMs - Math.ceil(lengthMs / 4));
+      return [outer, { ...inner, beginMs, endMs: beginMs + lengthMs }];
+    }
+  }
 }

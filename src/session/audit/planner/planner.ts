@@ -5,7 +5,8 @@
  * 2. `pairs`: swarms that cover untried pairs of workload, fault, cluster size, load and tuning.
  * 3. `focus`: half of the episodes vary one that showed rare behaviour; the others go on covering pairs.
  *
- * In every stage, a share of the episodes goes through the variants that earlier ones have discovered.
+ * In every stage, a share of the episodes goes through the variants that earlier ones have discovered. Another share overlaps pairs of
+ * faults, once the most revealing ones have been tried alone.
  */
 import { present } from '../../../base/assert.ts';
 import type { Random } from '../../../base/random.ts';
@@ -14,6 +15,7 @@ import { Coverage } from './coverage.ts';
 import { Discoveries } from './discoveries.ts';
 import { Novelty } from './novelty.ts';
 import { inOrder, type Opening, type OpeningContext } from './opening.ts';
+import { Overlaps } from './overlaps.ts';
 import { scenariosOf } from './scenarios.ts';
 import { faultSingles, workloadSingles } from './singles.ts';
 import { type Episode, hasOwnFaults, type Move, type Space } from './space.ts';
@@ -40,6 +42,7 @@ export class Planner {
   readonly discoveries = new Discoveries();
   private readonly coverage = new Coverage();
   private readonly novelty = new Novelty();
+  private readonly overlaps = new Overlaps();
   private readonly avoided: Region[] = [];
   private drawn = 0;
   private stale = 0;
@@ -58,7 +61,12 @@ export class Planner {
     const random = this.random.fork(this.drawn++);
     const context = { space: this.space, random, allows: (each: Episode) => this.allows(each) };
     const discovered = this.drawn % (this.stage === 'singles' ? 5 : 3) === 0 ? this.discoveries.next(context) : null;
-    const episode = discovered ?? this.nextOpening(context) ?? this.nextVariation(random) ?? this.nextSwarm(random);
+    const episode =
+      discovered ??
+      this.nextOverlap(context) ??
+      this.nextOpening(context) ??
+      this.nextVariation(random) ??
+      this.nextSwarm(random);
     if (episode) this.coverage.add(episode);
     return episode;
   }
@@ -97,6 +105,11 @@ export class Planner {
     }
     if (this.stage === 'singles') this.stage = 'pairs';
     return null;
+  }
+
+  private nextOverlap(context: OpeningContext): Episode | null {
+    if (this.space.followsNemesis || this.openings[0]?.rank === 1) return null;
+    return this.drawn % (this.stage === 'singles' ? 4 : 2) === 0 ? this.overlaps.next(context) : null;
   }
 
   private nextVariation(random: Random): Episode | null {

@@ -6,7 +6,7 @@ import { present } from '../../../base/assert.ts';
 import { usualSetup } from './candidates.ts';
 import { layOut } from './layout.ts';
 import { chunksOf, generalRank, inTurns, kindsIn, type Opening, revealingSetup, workloadFor } from './opening.ts';
-import { canMix, fits, type Move, type Setup, type Space } from './space.ts';
+import { canMix, fits, isOutage, type Move, type Setup, type Space } from './space.ts';
 
 interface Scenario {
   readonly moves: readonly Move[];
@@ -101,9 +101,7 @@ function procedures({ moves }: Space): readonly Scenario[] {
 }
 
 function outagesOf({ moves }: Space, target: string): readonly Move[] {
-  return moves.filter(
-    move => ['partition', 'pause'].includes(move.family) && canMix(move) && move.aim.target === target,
-  );
+  return moves.filter(move => isOutage(move) && canMix(move) && move.aim.target === target);
 }
 
 /** As long as the longest stretch makes a typical fault. */

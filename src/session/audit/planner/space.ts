@@ -50,15 +50,22 @@ export interface Move extends NamedFault, Pick<FaultStep, 'forMs' | 'when'> {
   /** Whether it must be the only fault of its episode, apart from `after`. */
   readonly isExclusive?: boolean;
   readonly after?: Move;
-  /** Begins after this one, and ends before it. */
+  /** Overlaps this one. */
   readonly during?: Move;
+  /** @default `during` begins after this one, and ends before it */
+  readonly alignment?: Alignment;
   /** Whether its targets may lose their memory or their data. */
   readonly crashes?: boolean;
+  /** See `FaultAuditTraits`. */
+  readonly isMild?: boolean;
   /** See `FaultNames`. */
   readonly alsoInjects?: string;
   /** Whether a claim has an exception for it. It would then hide violations that other kinds cause. */
   readonly isExcepted?: boolean;
 }
+
+/** The second of two faults begins with the first and outlasts it, ends with it, or begins shortly before it ends. */
+export type Alignment = 'same-begin' | 'same-end' | 'across-end';
 
 export interface Spacing {
   /** How many faults may be active at once. */
@@ -67,7 +74,7 @@ export interface Spacing {
   restMs(earlier: Pick<NamedFault, 'kind'>, later: Pick<NamedFault, 'kind'>): number;
 }
 
-/** Everything about an episode but its faults. */
+/** Everything about an episode but the faults that come and go. */
 export interface Setup {
   readonly workload: WorkloadChoice;
   readonly nodes: number;
@@ -76,6 +83,8 @@ export interface Setup {
   readonly keys: number | null;
   readonly valueBytes: number | null;
   readonly tuning: Readonly<Record<string, string>>;
+  /** Faults that last as long as all the others. They come last in an episode's `moves`. */
+  readonly background?: readonly Move[];
 }
 
 export interface Episode extends Setup, Timetable {
@@ -88,8 +97,13 @@ export function fits({ nodeCounts, workloads, during }: Move, setup: Pick<Setup,
   return isPossible && (!during || fits(during, setup));
 }
 
-export function nameOf({ kind, aim, when }: Move): string {
-  return JSON.stringify([kind, aim, when]);
+export function nameOf({ kind, aim, when, during, alignment }: Move): string {
+  return JSON.stringify([kind, aim, when]) + (during && alignment ? alignment + nameOf(during) : '');
+}
+
+/** Whether its targets are out of reach, but keep their memory. */
+export function isOutage({ family }: Move): boolean {
+  return family === 'partition' || family === 'pause';
 }
 
 export function canMix({ isExclusive, isExcepted }: Move): boolean {

@@ -77,12 +77,13 @@ export function scheduledMoves(schedule: readonly ScheduledFault[], own: readonl
 function traitsOf(
   kind: FaultKind,
   parameters: Parameters,
-): Pick<Move, 'kind' | 'family' | 'alsoInjects' | 'rank' | 'isExclusive' | 'crashes'> {
-  const { rank = 2, isExclusive = kind.forgets === 'disk' } = kind.audit ?? {};
+): Pick<Move, 'kind' | 'family' | 'alsoInjects' | 'rank' | 'isExclusive' | 'crashes' | 'isMild'> {
+  const { rank = 2, isExclusive = kind.forgets === 'disk', isMild = false } = kind.audit ?? {};
   return {
     ...namesOf(kind, parameters),
     rank,
     isExclusive,
+    isMild,
     crashes: kind.forgets !== 'nothing',
   };
 }
