@@ -17,6 +17,7 @@ import {
   unknownHeader,
 } from '../../src/history/event.ts';
 import type { History } from '../../src/history/history.ts';
+import { noObservations } from '../../src/history/liveness.ts';
 
 export interface Told {
   readonly key?: Key;
@@ -74,6 +75,11 @@ export class Story {
 
   phase(name: PhaseName): this {
     return this.push({ type: 'phase', name });
+  }
+
+  /** Ends the liveness phase. */
+  probed(): this {
+    return this.push({ type: 'liveness', probe: { status: 'probed', readFunctions: [], ...noObservations } });
   }
 
   /** Its id, for `endFault`. Recorded as the nemesis does; a kind that is not in the catalogue says less. */

@@ -24,6 +24,7 @@ const both: Told = ['ok', { send }, { offsets: [0, 0] }];
 const second: Told = ['ok', { send: [['a', 3]] }, { offsets: [5] }];
 const consume = { send: [], consume: true };
 const consumes = (...entry: number[]): Told => ['ok', consume, { offsets: [], consumed: { a: [entry] } }];
+const consumesB: Told = ['ok', consume, { offsets: [], consumed: { b: [[0, 2]] } }];
 const [a, b] = [[[0, 1]], [[0, 2]]];
 const longer = { a: [...a, [5, 3]], b };
 
@@ -36,7 +37,8 @@ test.each<[string, string, Told[], object]>([
   ['the group always fails', 'unknown', [both, ['fail', consume]], { a, b }],
   ['a group offset is lost', 'consumed-twice', [both, consumes(0, 1), consumes(0, 1)], { a, b }],
   ['an abort moves the group', 'never-consumed', [both, ['fail', consume], second, consumes(5, 3)], longer],
-  ['an unknown outcome moves the group', 'valid', [both, ['info', consume], second, consumes(5, 3)], longer],
+  ['an unknown outcome moves the group', 'valid', [both, ['info', consume], second, consumes(5, 3), consumesB], longer],
+  ['the group lags, and no drain follows', 'unknown', [both, consumes(0, 1)], { a, b }],
 ])('%s: %s', (_, expected, transactions, final) => {
   const story = new Story('kafka-txn', ['n1']);
   for (const [outcome, input, output] of transactions)

@@ -6,16 +6,20 @@
  */
 import { countWhile } from '../../base/bisect.ts';
 import { groupBy } from '../../base/group-by.ts';
+import type { PhaseName } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Answer, type Copies, subjectName } from './standings.ts';
 
-/** In order of invocation; empty when the phase was never reached. */
+/** In order of invocation; empty when the phase was never reached. A drain that follows is not part of it. */
 export function finalOperations(history: History): readonly Operation[] {
   const { operations } = history;
-  const begin = phaseStart(history, 'final-reads')?.index ?? Infinity;
-  const first = countWhile(operations.length, id => operations.get(id).call < begin);
-  return Array.from({ length: operations.length - first }, (_, at) => operations.get(first + at));
+  const countBefore = (phase: PhaseName): number => {
+    const begin = phaseStart(history, phase)?.index ?? Infinity;
+    return countWhile(operations.length, id => operations.get(id).call < begin);
+  };
+  const first = countBefore('final-reads');
+  return Array.from({ length: Math.max(0, countBefore('liveness') - first) }, (_, at) => operations.get(first + at));
 }
 
 /** For each node and each final read, the last operation that was answered as `counts` asks. */

@@ -17,6 +17,7 @@ import type { Stage } from '../stage.ts';
 import type { Activity } from './activity.ts';
 import { declaredProbe } from './declared-probe.ts';
 import { defaultProbe } from './default-probe.ts';
+import { runDrain } from './drain.ts';
 import { Promptness } from './promptness.ts';
 
 export interface LivenessOptions extends Stage, Pick<PlannedRun, 'system'> {
@@ -32,10 +33,27 @@ export async function checkLiveness(options: LivenessOptions): Promise<Pick<Prom
   const { workload, safety, recorder, signal } = options;
   recorder.phase('liveness');
   const readFunctions = readFunctionsOf(workload, safety.keys);
+  await drainBacklog(options);
   const promptness = new Promptness(options.clock, options.plan.convergenceDeadlineMs);
   const { status, ...observations } = await observe(options, readFunctions, promptness);
   if (!signal.aborted) recorder.liveness({ status, readFunctions, ...observations });
   return promptness;
+}
+
+async function drainBacklog(options: LivenessOptions): Promise<void> {
+  const { plan, workload, activity, isHealed } = options;
+  const last = [...activity.lastSuccess.values()].toSorted((a, b) => b.index - a.index).at(0);
+  if (!workload.drain || plan.liveness === 'waived' || !isHealed || last === undefined) return;
+  await runDrain(options, {
+    drain: workload.drain(),
+    nodes: startingWith(last.node, plan.nodes),
+    firstProcess: activity.nextProcess,
+    deadlineMs: deadlines(options).writeDeadlineMs,
+  });
+}
+
+function startingWith(first: NodeName | null, nodes: readonly NodeName[]): readonly NodeName[] {
+  return nodes.toSorted((a, b) => Number(b === first) - Number(a === first));
 }
 
 async function observe(
@@ -70,7 +88,7 @@ async function observe(
   let fresh = activity.greatestNumber;
   const probing: ProbeOptions = {
     probe,
-    nodes: plan.nodes.toSorted((a, b) => Number(b === last.node) - Number(a === last.node)),
+    nodes: startingWith(last.node, plan.nodes),
     visibility: isShared ? 'every-node' : 'some-node',
     readers: servingNodes(options, isShared),
     // Where the workload also reads, a node that served clients may be a read-only replica.

@@ -17,16 +17,16 @@ interface Reads {
   readonly skipped: ReadonlyMap<Message, Operation>;
 }
 
-/** Returns the number of committed messages that were neither read nor shown to be gone. */
+/** Returns the committed messages that were neither read nor shown to be gone. */
 export function judgeAtomicity(
   { committed, views }: Observations,
   { finals, skipped }: Reads,
   flaws: Flaws<AtomicityKind>,
-): number {
+): readonly Message[] {
   const viewsOf = groupBy(views, ({ operation }) => operation.id);
   const has = (read: Operation, message: Message): boolean =>
     viewsOf.get(read.id)?.some(({ messages }) => messages.has(message)) ?? false;
-  let unread = 0;
+  const unread: Message[] = [];
   for (const transaction of committed) {
     const { operation, messages } = transaction;
     // A transaction of unknown outcome may commit between two final reads.
@@ -44,7 +44,7 @@ export function judgeAtomicity(
       if (without && holder)
         flaws.add(lacking ? 'unreplicated-message' : 'skipped-message', () => missed(message, { without, holder }));
       else if (without) gone.set(message, without);
-      else if (!holder) unread++;
+      else if (!holder) unread.push(message);
     }
     const kept = messages.find(message => !gone.has(message) && message.reader);
     if (gone.size > 0) flaws.add(kept ? 'torn-transaction' : 'lost-transaction', () => loss(transaction, gone, kept));

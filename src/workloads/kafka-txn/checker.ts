@@ -3,10 +3,12 @@ import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { Flaws, Kind } from '../../checker/flaws/flaws.ts';
 import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { consumerFunctions } from '../kafka/operations.ts';
 import { finalAnswers, isUnmarked, nothingWritten } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { type AtomicityKind, judgeAtomicity } from './atomicity.ts';
+import { type BacklogKind, drainingIn, judgeBacklog } from './backlog.ts';
 import { type ConsumptionKind, judgeCycles, judgeGroup } from './consumption.ts';
 import { isAnswered, observe, type ReadKind } from './observations.ts';
 import { operationTypes, requestOf } from './operations.ts';
@@ -26,7 +28,12 @@ const kinds = {
   'phantom-message': { noun: 'phantom message', violation: 'phantom' },
   'nonmonotonic-poll': { noun: 'nonmonotonic poll', violation: 'wrong-order' },
   'nonmonotonic-send': { noun: 'nonmonotonic send', violation: 'wrong-order' },
-} satisfies Record<ReadKind | OrderKind | AtomicityKind | ConsumptionKind, Kind>;
+  'stalled-group': {
+    noun: 'stalled log',
+    violation: 'write-not-visible',
+    title: 'The consumer group stopped consuming',
+  },
+} satisfies Record<ReadKind | OrderKind | AtomicityKind | ConsumptionKind | BacklogKind, Kind>;
 
 export const checker: Checker = workloadChecker({
   name: 'kafka-txn',
@@ -44,25 +51,36 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const finals = finalAnswers(history, ['read', 'poll'], read => read.f === 'read' && isAnswered(read));
   judgeOffsets(observed, logs, flaws);
   judgeCycles(observed, flaws);
-  const unread = judgeAtomicity(observed, { finals, skipped: skippedMessages(observed, logs) }, flaws);
+  const isDraining = drainingIn(history);
+  const isEarly = ({ operation }: { readonly operation: Operation }): boolean => !isDraining(operation);
+  // The markers of the drain follow the final reads.
+  const unread = judgeAtomicity(observed, { finals, skipped: skippedMessages(observed, logs) }, flaws).filter(
+    ({ sender }) => !isDraining(sender),
+  ).length;
   const isCommitted = new Set(committed);
   const uncertain = transactions
     .filter(one => finals.length === 0 || one.messages.length === 0 || isCommitted.has(one))
     .map(({ operation }) => operation)
     .filter(one => one.outcome !== 'fail' && !isAnswered(one) && requestOf(one).consume);
-  const consumed = judgeGroup(observed, { logs, uncertain }, flaws);
+  const { consumed, positions } = judgeGroup(observed, { logs, uncertain }, flaws);
+  const backlog = judgeBacklog(history, { transactions, logs, positions }, flaws);
   const aborted = transactions.filter(({ operation }) => operation.outcome === 'fail').length;
-  const written = committed.filter(({ operation, messages }) => operation.outcome === 'ok' && messages.length > 0);
+  const written = committed
+    .filter(isEarly)
+    .filter(({ operation, messages }) => operation.outcome === 'ok' && messages.length > 0);
   const noEnd = finals.length === 0 && !isUnmarked(history) ? 'no final read succeeded' : null;
-  const hasGroup = transactions.some(({ operation }) => requestOf(operation).consume);
-  const idleGroup = hasGroup && consumed === 0 ? 'the consumer group never consumed a message' : null;
+  const hasGroup = transactions.filter(isEarly).some(({ operation }) => requestOf(operation).consume);
+  const isIdle = hasGroup && !observed.views.filter(isEarly).some(({ isConsumed }) => isConsumed);
+  const idleGroup = isIdle ? 'the consumer group consumed no message before the final reads' : null;
+  const isWaived = history.liveness?.probe.status === 'waived';
+  const lag = backlog > 0 ? `the consumer group did not reach ${countOf(backlog, 'committed message')}` : null;
   const group = consumed > 0 ? `${countOf(consumed, 'message')} consumed exactly once` : 'consumer groups not tested';
   return {
     stats: { committed: committed.length, aborted, consumed },
-    summary: `${countOf(committed.length, 'committed transaction')} complete, ${aborted} aborted and never read; ${group}`,
+    summary: `${countOf(committed.length, 'committed transaction')} complete, ${aborted} aborted and never read; ${group}${lag ? `; ${lag}` : ''}`,
     missing:
       unread > 0
         ? `no read reached ${countOf(unread, 'committed message')}, which may be lost or behind an open transaction`
-        : (noEnd ?? nothingWritten(written.length) ?? idleGroup),
+        : (noEnd ?? nothingWritten(written.length) ?? idleGroup ?? (isWaived ? null : lag)),
   };
 }

@@ -15,12 +15,20 @@ import { entriesBetween, type Logs } from './order.ts';
 
 export type ConsumptionKind = 'consumed-twice' | 'never-consumed' | 'circular-reads';
 
+export interface Progress {
+  /** The number of messages. */
+  readonly consumed: number;
+  /** For each log, the offset after the last message that the group is known to have consumed. */
+  readonly positions: ReadonlyMap<string, number>;
+}
+
 /** `uncertain`: consumers that may have committed without reporting what they consumed, in call order. Each explains one gap per log. */
 export function judgeGroup(
   { views }: Observations,
   { logs, uncertain }: { readonly logs: Logs; readonly uncertain: readonly Operation[] },
   flaws: Flaws<ConsumptionKind>,
-): number {
+): Progress {
+  const positions = new Map<string, number>();
   const consumers = new Map<Message, Operation>();
   const consumed = views.filter(({ isConsumed }) => isConsumed).toSorted((one, other) => one.from - other.from);
   for (const [key, batches] of groupBy(consumed, ({ log }) => log)) {
@@ -48,8 +56,9 @@ export function judgeGroup(
         }));
       }
     }
+    positions.set(key, position);
   }
-  return consumers.size;
+  return { consumed: consumers.size, positions };
 }
 
 export function judgeCycles({ views, transactions }: Observations, flaws: Flaws<ConsumptionKind>): void {

@@ -50,7 +50,7 @@ export function isBatches(value: unknown): value is Batches {
   return isJsonObject(value) && Object.values(value).every(batch => isBatch(batch ?? []));
 }
 
-function isResult(value: unknown, { send, consume }: Request): boolean {
+export function isResult(value: unknown, { send, consume }: Request): value is Result {
   if (!isJsonObject(value)) return false;
   const { offsets, consumed, polls = [] } = value;
   return (

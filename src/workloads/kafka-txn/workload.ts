@@ -14,6 +14,7 @@ import type { BuiltInWorkload } from '../built-in.ts';
 import { advanced, keys, type Positions } from '../kafka/workload.ts';
 import { adapter } from './adapter.ts';
 import { checker } from './checker.ts';
+import { drain } from './drain.ts';
 import { isBatches, type Request } from './operations.ts';
 
 const mostMessages = 4;
@@ -51,6 +52,7 @@ export const kafkaTxn: BuiltInWorkload = {
   },
   finalReads: () => [read],
   accounts,
+  drain,
   probe,
   adapter,
   ownCheckers: [checker],

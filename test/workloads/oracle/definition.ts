@@ -33,6 +33,8 @@ export interface Store {
   apply(request: Request, at: { node: string; isFresh: boolean }): Json;
   /** Receives each response, to continue a read that comes in parts. */
   finalReads?(): Generator<Request, void>;
+  /** The requests of the liveness phase. */
+  drain?: Request[];
   /** Called before each request. Returns the kind of a fault that has just happened at the node. */
   fault?(serial: number, node: string): string | false;
 }
@@ -55,7 +57,7 @@ export interface Definition {
 
 export type Trace = ReturnType<typeof traceOf>;
 
-export function traceOf({ operations, phases, faults, header: { nodes } }: History) {
+export function traceOf({ operations, phases, faults, liveness, header: { nodes } }: History) {
   const ops: Op[] = [...operations];
   const all = (...names: string[]) => ops.filter(op => names.includes(op.f));
   const ok = (...names: string[]) => all(...names).filter(op => op.outcome === 'ok');
@@ -68,6 +70,8 @@ export function traceOf({ operations, phases, faults, header: { nodes } }: Histo
     all,
     ok,
     isFinal,
+    isDraining: (op: Op) => op.call > (phases.find(({ name }) => name === 'liveness')?.index ?? Infinity),
+    isProbed: liveness !== undefined,
     last,
     /** Those that may have taken effect. */
     tried: (...names: string[]) => all(...names).filter(op => op.outcome !== 'fail'),

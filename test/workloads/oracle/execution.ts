@@ -5,10 +5,12 @@ import { type Call, type Definition, rejected } from './definition.ts';
 
 export const nodes = ['n1', 'n2'];
 export const finalsAt = 100;
+const drainsAt = 1000;
 
 export interface Execution {
   calls: Call[];
   faults: { kind: string; node: string; from: number; to: number }[];
+  drain?: 'ended' | 'interrupted' | undefined;
 }
 
 /** Request n takes effect at time n, inside an interval of random width. One of unknown outcome may take effect after its timeout. */
@@ -45,14 +47,22 @@ export function execute(definition: Definition, random: Random): Execution {
       }
     }
   }
-  return { calls: calls.filter(call => definition.isPossible?.(call, calls) ?? true), faults };
+  for (const [at, request] of (store.drain ?? []).entries()) {
+    const [node, from] = [random.pick(nodes), drainsAt + 1 + at];
+    const output = store.apply(request, { node, isFresh: true });
+    calls.push({ ...request, node, outcome: 'ok', output, from, to: from + 0.5 });
+  }
+  const drain = store.drain && random.pick(['ended', 'ended', 'interrupted'] as const);
+  return { calls: calls.filter(call => definition.isPossible?.(call, calls) ?? true), faults, drain };
 }
 
-export function record({ calls, faults }: Execution, workload: string, { marksFinalReads = true } = {}): Story {
+export function record({ calls, faults, drain }: Execution, workload: string, { marksFinalReads = true } = {}): Story {
   const story = new Story(workload, nodes);
   const events: [time: number, action: () => unknown][] = marksFinalReads
     ? [[finalsAt, () => story.phase('final-reads')]]
     : [];
+  if (marksFinalReads && drain) events.push([drainsAt, () => story.phase('liveness')]);
+  if (marksFinalReads && drain === 'ended') events.push([2 * drainsAt, () => story.probed()]);
   const idle: number[] = [];
   for (const [at, call] of calls.entries()) {
     let process = at;

@@ -81,6 +81,28 @@ function isAtomic(trace: Trace, op: Op): boolean {
     );
 }
 
+const consumersIn = (trace: Trace) => trace.all('transact').filter(op => op.input.consume);
+const markersOf = (trace: Trace) => trace.ok('transact').filter(op => trace.isDraining(op) && sends(op).length > 0);
+
+/** Whether the group reported this message or a later one. A message without a known offset need not exist. */
+function isReached(trace: Trace, sender: Op, at: number): boolean {
+  const [log, message] = sends(sender)[at];
+  const offset =
+    sender.outcome === 'ok'
+      ? sender.output.offsets[at]
+      : readers(trace)
+          .flatMap(op => batch(op, log))
+          .find(entry => entry[1] === message)?.[0];
+  return offset === undefined || trace.ok('transact').some(op => batch(op, log).some(entry => entry[0] >= offset));
+}
+
+const isConsumed = (trace: Trace, sender: Op) => sends(sender).every((_, at) => isReached(trace, sender, at));
+
+/** A drain that ended by itself has reached its markers. */
+const isDrained = (trace: Trace) =>
+  !trace.isProbed ||
+  markersOf(trace).every(marker => isConsumed(trace, marker) || !consumersIn(trace).some(op => precedes(marker, op)));
+
 function canBeOrdered(left: Op[]): boolean {
   const first = left.findIndex(op => !left.some(other => readsFrom(op, other)));
   return left.length === 0 || (first >= 0 && canBeOrdered(left.toSpliced(first, 1)));
@@ -98,6 +120,10 @@ export const kafkaTxn: Definition = {
         return { f: 'transact', input: { send, consume: random.chance(0.5) } };
       },
       apply: ({ f, input }) => state({ f, key: null, value: input }).value,
+      drain: [
+        { f: 'transact', input: { send: names.map((log, at) => [log, -1 - at]) } },
+        { f: 'transact', input: { send: [], consume: true } },
+      ],
       *finalReads() {
         yield { f: 'read', input: names };
       },
@@ -106,20 +132,22 @@ export const kafkaTxn: Definition = {
   allows(trace) {
     const tried = trace.tried('transact');
     if (!readers(trace).every(isWellFormed) || !canBeOrdered(trace.ok('transact'))) return false;
+    if (!isDrained(trace)) return false;
     if (readers(trace).some(reader => tried.some(op => precedes(reader, op) && readsFrom(reader, op)))) return false;
     return subsets(tried.filter(op => op.outcome === 'info')).some(aborted => {
       const committed = tried.filter(op => !aborted.includes(op));
       return committed.every(op => isAtomic(trace, op)) && names.every(name => explainsLog(trace, committed, name));
     });
   },
-  proves: trace =>
-    trace.allRespond('read') &&
-    trace.ok('transact').length > 0 &&
-    (!trace.all('transact').some(op => op.input.consume) ||
-      trace.ok('transact').some(op =>
-        Object.values(op.output.consumed ?? {})
-          .flat()
-          .some(Boolean),
-      )) &&
-    trace.tried('transact').every(op => new Set(sends(op).map(sent => isRead(trace, sent))).size === 1),
+  proves(trace) {
+    const early = (ops: Op[]) => ops.filter(op => !trace.isDraining(op));
+    const consumesAny = (op: Op) => names.some(log => batch(op, log).length > 0);
+    return (
+      trace.allRespond('read') &&
+      early(trace.ok('transact')).some(op => sends(op).length > 0) &&
+      (early(consumersIn(trace)).length === 0 || early(trace.ok('transact')).some(consumesAny)) &&
+      (consumersIn(trace).length === 0 || trace.tried('transact').every(op => isConsumed(trace, op))) &&
+      early(trace.tried('transact')).every(op => new Set(sends(op).map(sent => isRead(trace, sent))).size <= 1)
+    );
+  },
 };
