@@ -8,6 +8,12 @@ import { isJsonObject, type JsonObject } from '../base/json-object.ts';
 const formerConstants = new Map<unknown, JsonObject>([
   ['etcd', { 'snapshot-count': '10000' }],
   ['redis', { 'rewrite-after': '64mb' }],
+  ['redis-sentinel', { 'rewrite-after': '64mb' }],
+  ['redis-cluster', { 'rewrite-after': '64mb' }],
+  ['consul', { maintenance: 'vendor' }],
+  ['zookeeper', { maintenance: 'vendor' }],
+  ['mongodb', { maintenance: 'vendor' }],
+  ['postgres', { maintenance: 'vendor' }],
 ]);
 
 /** Takes a plan that has not been validated yet, and leaves whatever is malformed to the schema. */
@@ -18,7 +24,8 @@ export function upgradePlan(plan: unknown): unknown {
 
 function upgradeSystem(system: JsonObject): unknown {
   if ('described' in system) return updateAt(system, ['described', 'client'], upgradeClient);
-  return updateAt(system, ['settings'], settings => ({ ...formerConstants.get(system['name']), ...settings }));
+  const former = formerConstants.get(system['name']);
+  return former ? updateAt({ settings: {}, ...system }, ['settings'], stored => ({ ...former, ...stored })) : system;
 }
 
 export function upgradeClient(client: JsonObject): unknown {

@@ -7,6 +7,7 @@ import { spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
+import { storesOf } from './containers.mjs';
 import { namesOf, readJson } from './names.mjs';
 import { signaturesOf } from './signatures.mjs';
 
@@ -48,6 +49,7 @@ function run(name, exit, flags, store) {
 const names = namesOf(root);
 saveTable('names.json', names);
 saveTable('signatures.json', signaturesOf(root));
+saveTable('stores.json', await storesOf(root, names['list systems']));
 run('passing', 0, '-w g-set -n pause.yaml --timeout 300ms', 'node store.mjs');
 run('lost-element', 1, '-w g-set -n none', 'node store.mjs lossy');
 run('lost-register', 1, '-w lin-kv -n pause.yaml', 'node store.mjs lossy');

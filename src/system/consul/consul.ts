@@ -6,9 +6,11 @@ import { packageFile } from '../../base/package-files.ts';
 import { consulProtocol, leaderMissing, takeSnapshot } from '../../client/consul/consul.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { chosenImage, imageSetting } from '../docker/version.ts';
+import { maintenanceSetting } from '../docker/maintenance-setting.ts';
 
 const settings = consulProtocol.settings.extend({
   image: imageSetting({ program: 'consul', example: 'hashicorp/consul:1.20', builtIn: 'Consul 1.7 from conda-forge' }),
+  maintenance: maintenanceSetting('a snapshot after 100 log entries'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -39,7 +41,7 @@ export const consul = {
   },
 } satisfies DockerDescription<typeof settings>;
 
-function pod({ node, nodes, needs, settings: { image } }: PodContext<Settings>): NodeSpec {
+function pod({ node, nodes, needs, settings: { image, maintenance } }: PodContext<Settings>): NodeSpec {
   const configuration = {
     server: true,
     bootstrap_expect: nodes.length,
@@ -53,8 +55,7 @@ function pod({ node, nodes, needs, settings: { image } }: PodContext<Settings>):
     performance: { raft_multiplier: 1, rpc_hold_timeout: '500ms' },
     // A server that is killed for a moment remains a member.
     autopilot: { cleanup_dead_servers: false },
-    raft_snapshot_threshold: 100,
-    raft_snapshot_interval: '1s',
+    ...(maintenance === 'frequent' && { raft_snapshot_threshold: 100, raft_snapshot_interval: '1s' }),
     ...(needs?.has('snapshot-transfer') && { raft_trailing_logs: 1 }),
     disable_update_check: true,
   };

@@ -7,9 +7,11 @@ import { ask, helloOf, mongodbPort, mongodbProtocol } from '../../client/mongodb
 import { atFirstNode, type ClusterContext } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { chosenImage, imageSetting } from '../docker/version.ts';
+import { maintenanceSetting } from '../docker/maintenance-setting.ts';
 
 const settings = mongodbProtocol.settings.extend({
   image: imageSetting({ program: 'mongod', example: 'mongo:8', builtIn: 'MongoDB 8.3 from conda-forge' }),
+  maintenance: maintenanceSetting('a checkpoint every 3 s'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -37,14 +39,14 @@ export const mongodb = {
 const replicaSet = 'ordeal';
 const dataPath = '/data';
 
-function pod({ settings: { image } }: PodContext<Settings>): NodeSpec {
+function pod({ settings: { image, maintenance } }: PodContext<Settings>): NodeSpec {
   const flags = {
     replSet: replicaSet,
     bind_ip: '0.0.0.0',
     dbpath: dataPath,
     wiredTigerCacheSizeGB: '0.25',
     // Seconds between checkpoints, instead of 60.
-    syncdelay: '3',
+    ...(maintenance === 'frequent' && { syncdelay: '3' }),
     oplogSize: '50',
     // Otherwise the log takes 200 MB from the beginning.
     wiredTigerEngineConfigString: 'log=(file_max=16MB)',

@@ -10,6 +10,7 @@ import { countOf } from '../../base/text.ts';
 import { postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { imageSetting } from '../docker/version.ts';
+import { maintenanceSetting } from '../docker/maintenance-setting.ts';
 import { server } from './server.ts';
 import { versionSetting } from './versions.ts';
 
@@ -22,6 +23,7 @@ const settings = postgresProtocol.settings.extend({
   buffers: z.enum(['16MB', '1MB']).default('16MB').describe('the size of the page cache (shared_buffers)'),
   image: imageSetting({ program: 'postgres', example: 'postgres:18', builtIn: 'PostgreSQL from Debian' }),
   version: versionSetting,
+  maintenance: maintenanceSetting('a vacuum after 20 dead rows'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -57,10 +59,17 @@ export const postgres = {
   maintenance: { thresholds: { vacuum: ['vacuum of table "postgres.public.'] } },
 } satisfies DockerDescription<typeof settings>;
 
+const frequentVacuum = {
+  autovacuum_naptime: '2s',
+  autovacuum_vacuum_threshold: 20,
+  autovacuum_vacuum_scale_factor: 0,
+  log_autovacuum_min_duration: 0,
+};
+
 function pod({
   node,
   nodes,
-  settings: { image, version, standby, lock, buffers, 'synchronous-commit': synchronous },
+  settings: { image, version, standby, lock, buffers, maintenance, 'synchronous-commit': synchronous },
 }: PodContext<Settings>): NodeSpec {
   const [first] = nodes;
   const expected = standby === 'on' ? 2 : 1;
@@ -80,10 +89,7 @@ function pod({
     parameters: {
       synchronous_commit: synchronous,
       shared_buffers: buffers,
-      autovacuum_naptime: '2s',
-      autovacuum_vacuum_threshold: 20,
-      autovacuum_vacuum_scale_factor: 0,
-      log_autovacuum_min_duration: 0,
+      ...(maintenance === 'frequent' && frequentVacuum),
     },
   });
 }

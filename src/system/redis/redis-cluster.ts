@@ -20,11 +20,17 @@ import {
   image,
   imageSetting,
   persistenceSetting,
+  rewriteDirectives,
+  rewriteSetting,
   serverDirectives,
   tornLog,
 } from './settings.ts';
 
-const settings = redisClusterProtocol.settings.extend({ persistence: persistenceSetting, image: imageSetting });
+const settings = redisClusterProtocol.settings.extend({
+  persistence: persistenceSetting,
+  image: imageSetting,
+  'rewrite-after': rewriteSetting,
+});
 
 const leastNodes = 3;
 const slotCount = 16_384;
@@ -53,7 +59,7 @@ export const redisCluster = {
       );
     }
     const directives = [
-      'auto-aof-rewrite-min-size 4kb',
+      ...rewriteDirectives(chosen['rewrite-after']),
       ...serverDirectives(chosen.persistence),
       'cluster-enabled yes',
       `cluster-config-file ${nodesFile}`,

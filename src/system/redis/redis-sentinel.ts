@@ -17,7 +17,17 @@ import { primaryAddress, primaryMisses, primaryName, sentinelMisses } from '../.
 import type { ContainerSpec } from '../../runtime/docker/spec.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { replicatedMaintenance } from './maintenance.ts';
-import { asFile, dataPath, image, imageSetting, persistenceSetting, serverDirectives, tornLog } from './settings.ts';
+import {
+  asFile,
+  dataPath,
+  image,
+  imageSetting,
+  persistenceSetting,
+  rewriteDirectives,
+  rewriteSetting,
+  serverDirectives,
+  tornLog,
+} from './settings.ts';
 import { startSentinel } from './start-sentinel.ts';
 
 const settings = redisSentinelProtocol.settings.extend({
@@ -31,6 +41,7 @@ const settings = redisSentinelProtocol.settings.extend({
     .describe('milliseconds without a response before a primary is replaced (down-after-milliseconds)'),
   persistence: persistenceSetting,
   image: imageSetting,
+  'rewrite-after': rewriteSetting,
 });
 
 type Settings = z.output<typeof settings>;
@@ -85,7 +96,7 @@ function pod(context: PodContext<Settings>): NodeSpec {
   const minReplicas = chosen['min-replicas'];
   const directives = [
     ...serverDirectives(chosen.persistence),
-    'auto-aof-rewrite-min-size 4kb',
+    ...rewriteDirectives(chosen['rewrite-after']),
     `replica-announce-ip ${node.peerAddress}`,
     // Otherwise the first synchronisation starts after a delay of five seconds.
     'repl-diskless-sync-delay 0',

@@ -14,6 +14,8 @@ import {
   image,
   imageSetting,
   persistenceSetting,
+  rewriteDirectives,
+  rewriteSetting,
   serverDirectives,
   tornLog,
 } from './settings.ts';
@@ -21,10 +23,7 @@ import {
 const settings = redisProtocol.settings.extend({
   persistence: persistenceSetting,
   image: imageSetting,
-  'rewrite-after': z
-    .enum(['64mb', '4kb'])
-    .default('4kb')
-    .describe('the smallest log that is rewritten (auto-aof-rewrite-min-size)'),
+  'rewrite-after': rewriteSetting,
   'restore-as': z
     .enum(['auto', 'dump.rdb'])
     .default('auto')
@@ -48,12 +47,10 @@ export const redis = {
   pod({ nodes, settings: chosen }) {
     requireSingleNode(nodes, { name: 'redis', cluster: 'redis-sentinel' });
     const asLog = chosen['restore-as'] === 'auto' && chosen.persistence.startsWith('aof');
-    const rewriting =
-      chosen['rewrite-after'] === '64mb' ? [] : [`auto-aof-rewrite-min-size ${chosen['rewrite-after']}`];
     return {
       image: image(chosen.image),
       entrypoint: ['redis-server'],
-      command: asArguments([...serverDirectives(chosen.persistence), ...rewriting]),
+      command: asArguments([...serverDirectives(chosen.persistence), ...rewriteDirectives(chosen['rewrite-after'])]),
       data: { path: dataPath },
       backup: {
         take: `redis-cli -e SAVE && cp ${dataPath}/dump.rdb $ORDEAL_BACKUP`,

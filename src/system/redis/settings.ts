@@ -1,5 +1,5 @@
 /**
- * Settings that `redis` and `redis-sentinel` share: the image, and how data is persisted.
+ * Settings that the Redis stores share: the image, and how data is persisted.
  */
 import { z } from 'zod';
 import type { ClaimException } from '../../base/claims.ts';
@@ -20,6 +20,16 @@ export const persistenceSetting = z
   );
 
 export type Persistence = z.output<typeof persistenceSetting>;
+
+export const rewriteSetting = z
+  .enum(['64mb', '4kb'])
+  .default('4kb')
+  .describe('the smallest log that is rewritten (auto-aof-rewrite-min-size)');
+
+/** 64mb is the default of Redis. */
+export function rewriteDirectives(size: z.output<typeof rewriteSetting>): readonly string[] {
+  return size === '64mb' ? [] : [`auto-aof-rewrite-min-size ${size}`];
+}
 
 export const dataPath = '/data';
 

@@ -8,8 +8,8 @@ import type { NodeName } from '../../base/names.ts';
 import { packageFile } from '../../base/package-files.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import { askMember, modeIn, zooKeeperPort, zooKeeperProtocol } from '../../client/zookeeper/zookeeper.ts';
-import type { NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
+import { maintenanceSetting } from '../docker/maintenance-setting.ts';
 
 const ports = { client: zooKeeperPort, peers: 2888, election: 3888 };
 const dataPath = '/data';
@@ -20,6 +20,7 @@ const settings = zooKeeperProtocol.settings.extend({
     .regex(/^\d+\.\d+\.\d+$/, 'must be a version, such as 3.8.6')
     .default('3.8.6')
     .describe('any version from 3.8 on, from Maven Central'),
+  maintenance: maintenanceSetting('a snapshot after 200 transactions'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -61,7 +62,9 @@ const classPath = [
   ...['zookeeper', 'slf4j-log4j12', 'log4j-1.2'].map(jar => `/usr/share/java/${jar}.jar`),
 ];
 
-function pod({ node, nodes, needs, settings: { version } }: PodContext<Settings>): NodeSpec {
+function pod(context: PodContext<Settings>): NodeSpec {
+  const { node, nodes } = context;
+  const { version } = context.settings;
   return {
     image: {
       name: 'zookeeper',
@@ -74,7 +77,7 @@ function pod({ node, nodes, needs, settings: { version } }: PodContext<Settings>
       JAVA_OPTIONS: '-Xmx192m -XX:+UseSerialGC -XX:TieredStopAtLevel=1 -Dzookeeper.preAllocSize=1024',
       CLASS_PATH: classPath.join(':'),
     },
-    files: { '/zookeeper/zoo.cfg': configuration(nodes, needs), '/zookeeper/log4j.properties': logging },
+    files: { '/zookeeper/zoo.cfg': configuration(context), '/zookeeper/log4j.properties': logging },
     data: { path: dataPath },
     // The variant for programs with several threads.
     faketimeLibrary: '/usr/local/lib/libfaketimeMT.so.1',
@@ -82,7 +85,7 @@ function pod({ node, nodes, needs, settings: { version } }: PodContext<Settings>
 }
 
 /** With ticks of 500 ms a leader that is cut off gives up after 2 s (syncLimit), and another one leads 0.6 s later. */
-function configuration(nodes: readonly NodeAddress[], needs: PodContext<Settings>['needs']): string {
+function configuration({ nodes, needs, settings: { maintenance } }: PodContext<Settings>): string {
   return [
     'tickTime=500',
     'initLimit=20',
@@ -92,7 +95,7 @@ function configuration(nodes: readonly NodeAddress[], needs: PodContext<Settings
     'admin.enableServer=false',
     '4lw.commands.whitelist=srvr',
     'maxClientCnxns=0',
-    'snapCount=200',
+    ...(maintenance === 'frequent' ? ['snapCount=200'] : []),
     ...(needs?.has('snapshot-transfer') ? ['forceSnapshotSync=true'] : []),
     // The network between the members (the overlay) may come up later than the server.
     'quorumListenOnAllIPs=true',

@@ -49,7 +49,7 @@ describe('a node', () => {
   const pod = zooKeeper.pod({
     node,
     nodes,
-    settings: { reads: 'sync', version: '3.8.0' },
+    settings: zooKeeper.settings.parse({ version: '3.8.0' }),
     workload: 'lin-kv',
     random: Random.fromSeed(1),
   });

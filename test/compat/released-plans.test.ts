@@ -1,0 +1,90 @@
+/**
+ * A plan of a release tests the configuration that it tested then. If this fails after you tuned a store, make the change a
+ * setting and give its former value in `src/legacy/config-plan.ts`. List it here only if it cannot affect such a plan.
+ */
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { afterAll, describe, expect, test } from 'vitest';
+import { Random } from '../../src/base/random.ts';
+import { loadPlan } from '../../src/config/plan/load-plan.ts';
+import { descriptionOf } from '../../src/system/catalogue.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+import { containersOf } from './containers.mjs';
+import { readJson, recorded, releases } from './releases.ts';
+
+type Settings = Record<string, string>;
+type Containers = Record<string, string[]>;
+
+/** Settings that a release lacked, and whose default is what it did. */
+const unchangedDefaults: Record<string, Settings> = {
+  etcd: {
+    adds: 'plain',
+    version: 'image',
+    'upgrade-to': 'none',
+    'catch-up-entries': 'auto',
+    'batch-limit': '10000',
+    'batch-ms': '100',
+  },
+  zookeeper: { version: '3.8.6' },
+  redis: { 'restore-as': 'auto' },
+  'redis-sentinel': { 'down-after': '1000' },
+  kafka: { isolation: 'read-committed', 'end-txn': 'once' },
+  postgres: { reads: 'any', buffers: '16MB', version: 'image' },
+  mariadb: { 'log-size': '16M' },
+  galera: { 'log-size': '16M' },
+};
+
+/** Lines of the containers that differ without effect. */
+const harmless: Record<string, RegExp> = {
+  // The defaults of etcd.
+  etcd: /^"backend-batch-(limit":10000|interval":100000000)$/,
+  // The log format, and a folder for downloaded versions.
+  zookeeper: /^(log4j\.appender\.console\.layout\.ConversionPattern|CLASS_PATH)=/,
+  'redis-sentinel': /^echo "start-sentinel:/,
+  // `pass` and `password` are synonyms.
+  nats: /^accounts \{ \$SYS /,
+  // No released workload has transactions or joins a group.
+  kafka: /^(transaction\.|group\.initial\.rebalance\.delay\.ms=)/,
+};
+
+const directory = mkdtempSync(join(tmpdir(), 'ordeal-plan-'));
+afterAll(() => rmSync(directory, { recursive: true }));
+const template = readJson(recorded('1.0.0', 'plans/etcd.json'));
+
+const storesOf = (release: string): Record<string, { settings: Settings; containers: Containers }> =>
+  readJson(recorded(release, 'stores.json'));
+
+function replayed(name: string, settings: Settings | undefined, version = 1): Settings {
+  const plan = join(directory, 'plan.json');
+  writeFileSync(plan, JSON.stringify({ ...template, version, system: { name, bugs: [], settings } }));
+  return (loadPlan({ plan }).system as { settings?: Settings }).settings ?? {};
+}
+
+describe.each(releases)('a plan of %s', release => {
+  test.each(Object.entries(storesOf(release)))('for %s keeps its configuration', (name, { settings, containers }) => {
+    const store = descriptionOf({ name, bugs: [] })!;
+    const upgraded = replayed(name, settings);
+    const effective = (all: Containers) =>
+      Object.entries(all).map(([key, lines]) => [key, lines.filter(line => !harmless[name]?.test(line))]);
+    // 0.1.0 gave etcd as flags what 1.0.0 wrote into a file.
+    const expected = name === 'etcd' && release === '0.1.0' ? storesOf('1.0.0')[name]!.containers : containers;
+    expect(effective(containersOf(store, upgraded, Random))).toEqual(effective(expected));
+    expect(store.settings.parse(upgraded)).toEqual({ ...unchangedDefaults[name], ...upgraded });
+  });
+});
+
+test('an upgrade keeps every stored setting, and leaves a current plan alone', () => {
+  const plans = fc.constantFrom(...Object.keys(storesOf('1.0.0'))).chain(name => {
+    const today = descriptionOf({ name, bugs: [] })!.settings.parse({}) as Settings;
+    return fc.tuple(fc.constant(name), fc.subarray(Object.entries(today)).map(Object.fromEntries));
+  });
+  fc.assert(
+    fc.property(plans, ([name, stored]) => {
+      expect(replayed(name, stored)).toEqual({ ...replayed(name, undefined), ...stored });
+      expect(replayed(name, stored, 2)).toEqual(stored);
+    }),
+    { numRuns: fuzzRuns(500) },
+  );
+});
