@@ -2,6 +2,8 @@
  * Stores of the catalogue keep the contract of a store. `ORDEAL_STORES=all`, or names such as `etcd,nats`, takes these instead of those that
  * are drawn.
  */
+import { expect, test } from 'vitest';
+import { planRun, runAndJudge } from '../../src/index.ts';
 import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
 import { drawn, isCompiled, sourceOf } from './drawn.ts';
 import { storeContract } from './store-contract.ts';
@@ -13,3 +15,15 @@ const candidates = stores
   .map(({ name }) => ({ name, source: sourceOf(name) }));
 const taken = drawn(candidates, { count: 4, named });
 for (const store of stores) if (taken.includes(store.name)) storeContract(store);
+
+// Only in Kafka's turn, because its image takes minutes to build.
+if (taken.includes('kafka')) {
+  test('a real broker passes kafka-txn, and its consumer group is drained', { timeout: 600_000 }, async () => {
+    const request = { system: 'kafka', workload: 'kafka-txn', nodes: 1, nemesis: [], seed: '1', concurrency: '4' };
+    const planned = await planRun({ ...request, timeLimit: '8s' });
+    const { verdict, judgement } = await runAndJudge(planned, { out: '.ordeal/stores', keep: 'failures' });
+    expect(verdict.verdict, verdict.reasons.join('\n')).toBe('pass');
+    const { stats } = judgement.results.find(({ checker }) => checker === 'kafka-txn')!;
+    for (const name of ['committed', 'aborted', 'consumed']) expect(stats[name], name).toBeGreaterThan(0);
+  });
+}
