@@ -142,6 +142,8 @@ export interface Fault {
 export interface Effect {
   readonly tookEffect: boolean;
   readonly evidence: string;
+  /** The milder kind that it amounted to, such as `power-loss` for a torn write with nothing to tear. It counts as that kind. */
+  readonly actedAs?: string;
   /** Replaces the fault's description, where only the outcome tells what it did. */
   readonly description?: string;
   /** What the fault chose while it ran. The saved plan gets these parameters, so that a replay chooses the same. */

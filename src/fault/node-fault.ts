@@ -56,14 +56,17 @@ export function nodeFault({ context, strike, measure, undo, ...stated }: NodeFau
   };
 }
 
-/** A fault took effect when it did on any of its targets. The evidence names each. */
+/** A fault took effect when it did on any of its targets, and was milder only if it was on all of those. The evidence names each. */
 export async function effectOnAll(
   names: readonly string[],
   effectOn: (name: string) => Effect | Promise<Effect>,
 ): Promise<Effect> {
   const effects = await Promise.all(names.map(async name => ({ name, ...(await effectOn(name)) })));
+  const effective = effects.filter(({ tookEffect }) => tookEffect);
+  const actedAs = effective[0]?.actedAs;
   return {
-    tookEffect: effects.some(({ tookEffect }) => tookEffect),
+    tookEffect: effective.length > 0,
+    ...(actedAs && effective.every(effect => effect.actedAs === actedAs) && { actedAs }),
     evidence: effects.map(({ name, evidence }) => `${name}: ${evidence}`).join('; '),
   };
 }

@@ -94,6 +94,8 @@ export interface FaultRecord {
   readonly damaged?: readonly NodeName[];
   /** Whether the fault was seen to take effect. Missing in the `begin` event. */
   readonly tookEffect?: boolean;
+  /** The milder kind as which it took effect, such as `power-loss` for a torn write with nothing to tear. */
+  readonly actedAs?: string;
   /** @deprecated Use `tookEffect`. */
   readonly bit?: boolean;
   /** What shows that it took effect: `312 messages dropped`, `pid 71 became 94`. */
@@ -103,6 +105,11 @@ export interface FaultRecord {
    * is that of the system. Missing in the `begin` event, and where no node was changed.
    */
   readonly releasedAt?: Nanos;
+}
+
+/** The kind that the fault counts as in coverage and claims. */
+export function actualKind({ kind, actedAs }: Pick<FaultRecord, 'kind' | 'actedAs'>): string {
+  return actedAs ?? kind;
 }
 
 /** `fault #3 (kill n2)`: how sentences name a fault. */

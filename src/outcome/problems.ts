@@ -10,6 +10,7 @@ import { showError } from '../checker/measure/frequent-error.ts';
 import { dependsOnTime, guaranteeOf, nodeDied } from '../checker/violations.ts';
 import type { Finding } from '../diagnosis/finding.ts';
 import { signaturesOf } from '../diagnosis/signature.ts';
+import { actualKind } from '../history/event.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { RunFacts } from '../run/run.ts';
 import { abortedBy, harnessProblem, type Problem, type RunRecord, type ViolationProblem } from './record.ts';
@@ -115,7 +116,7 @@ function faultsBeforeFirstCase(
     .filter(({ operations }) => operations.some(({ part }) => part === 'wrong'))
     .map(({ operations }) => operations.reduce((last, { id }) => Math.max(last, returns.get(id) ?? Infinity), 0));
   const end = Math.min(...ends);
-  return [...new Set(faults.filter(({ begin }) => begin < end).map(({ fault }) => fault.kind))];
+  return [...new Set(faults.filter(({ begin }) => begin < end).map(({ fault }) => actualKind(fault)))];
 }
 
 function undiagnosed({ results, diagnosis: { findings, unexplained } }: Checked): readonly Problem[] {

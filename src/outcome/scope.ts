@@ -13,7 +13,7 @@ export interface NamedFault extends FaultNames {
 export interface RunScope {
   readonly system: string;
   readonly workload: string;
-  /** The kinds that began, and how often each took effect. */
+  /** The kinds that began, and how often each took effect. A fault that acted as a milder kind counts as that. */
   readonly faults: readonly (NamedFault & { readonly effective: number })[];
   /** What the system supports on a host without restrictions. */
   readonly applicable: { readonly workloads: readonly string[]; readonly faults: readonly NamedFault[] };

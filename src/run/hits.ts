@@ -5,7 +5,7 @@
  * one that hits all nodes.
  */
 import type { NodeName } from '../base/names.ts';
-import type { HistoryEvent, HitRole } from '../history/event.ts';
+import { actualKind, type HistoryEvent, type HitRole } from '../history/event.ts';
 
 export interface Hit {
   readonly kind: string;
@@ -28,7 +28,8 @@ export class Hits {
     if (event.type === 'role') this.leaders[event.leads ? 'add' : 'delete'](event.node);
     this.hasLeader ||= this.leaders.size > 0;
     if (event.type !== 'fault') return;
-    const { id, kind, targets, tookEffect } = event.fault;
+    const { id, targets, tookEffect } = event.fault;
+    const kind = actualKind(event.fault);
     if (event.phase === 'begin') this.begun.set(id, this.rolesOf(targets));
     else if (tookEffect) for (const role of this.begun.get(id) ?? []) this.hits.set(`${kind} ${role}`, { kind, role });
   }

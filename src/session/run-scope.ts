@@ -8,6 +8,7 @@ import { orElse } from '../base/or-else.ts';
 import { shellWord } from '../base/text.ts';
 import { namesOf } from '../fault/family.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
+import { actualKind } from '../history/event.ts';
 import type { FaultWindow } from '../history/history.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import type { RunScope } from '../outcome/scope.ts';
@@ -30,8 +31,8 @@ export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): R
   );
   const parameters = new Map(plan.schedule.map(fault => [fault.id, fault.parameters]));
   const namesIn = ({ fault }: FaultWindow): FaultNames =>
-    orElse(() => namesOf(faultKind(fault.kind, faults), parameters.get(fault.id)), {
-      kind: fault.kind,
+    orElse(() => namesOf(faultKind(actualKind(fault), faults), parameters.get(fault.id)), {
+      kind: actualKind(fault),
       family: 'custom' as const,
     });
   const hit = new Set(windows.flatMap(({ fault }) => fault.targets));

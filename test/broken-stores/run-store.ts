@@ -27,6 +27,8 @@ interface Options extends RunRequest {
   readonly faultsMs?: readonly (readonly [number, number])[];
   /** Damages the files of n1 instead of pausing it, after which its process exits or keeps running. */
   readonly damaged?: 'exits' | 'runs';
+  /** Tears writes on all nodes instead: the number of unsynced pages that each node has in turn. */
+  readonly unsyncedPages?: readonly number[];
   readonly signal?: AbortSignal;
 }
 
@@ -38,16 +40,17 @@ export async function runStore(store: Store, options: Options) {
     reference,
     speaks,
     damaged,
+    unsyncedPages,
     faultsMs = [[400, 500]],
     signal = new AbortController().signal,
     ...request
   } = options;
   const planned = await planRun({ bin: 'in-memory', ...defaults, ...request });
   const { workload } = planned;
-  const kind = damaged ? 'corrupt-file' : 'pause';
+  const kind = damaged ? 'corrupt-file' : unsyncedPages ? 'torn-write' : 'pause';
   const schedule = [
     ...(workload.checkers.includes('restore') ? backupAndRestore : []),
-    ...faultsMs.map(([beginMs, endMs]) => ({ beginMs, endMs, kind, target: 'n1' })),
+    ...faultsMs.map(([beginMs, endMs]) => ({ beginMs, endMs, kind, target: unsyncedPages ? 'all' : 'n1' })),
   ].map((fault, at) => ({ ...fault, id: at + 1, parameters: damaged ? { mode: 'flip' } : {} }));
   const plan = { ...planned.plan, nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`), schedule };
   const clock = new FakeClock();
@@ -67,8 +70,9 @@ export async function runStore(store: Store, options: Options) {
     clientIsKnown: true,
     open: async () => ({
       ...disposable,
-      cluster: Object.assign(new FakeCluster(plan.nodes).with('backups', 'damage'), {
+      cluster: Object.assign(new FakeCluster(plan.nodes).with('backups', 'damage', 'power'), {
         detectsDamage: damaged === 'exits',
+        unsyncedPages: [...(unsyncedPages ?? [])],
       }),
       connect: async node => ({
         ...disposable,
@@ -88,8 +92,8 @@ export async function runStore(store: Store, options: Options) {
   const directory = createRunDirectory(out, plan);
   const facts = await clock.run(run({ ...planned, plan, system, directory, clock, signal, onEvent }));
   const policy = { ...defaultPolicy, thresholds: plan.thresholds ?? [] };
-  const { judgement, verdict } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();
+  const { judgement, verdict, record } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();
   const liveness = judgement.results.find(({ checker }) => checker === 'liveness');
   const violations = judgement.diagnosis.findings.map(({ violation }) => violation);
-  return { ...verdict, violations, liveness, judgement, directory };
+  return { ...verdict, violations, liveness, judgement, directory, record, facts };
 }

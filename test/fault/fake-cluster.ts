@@ -125,6 +125,8 @@ export class FakeCluster implements Cluster {
   damage?: DamageControl;
   /** Whether nodes with damaged files exit when they are started. */
   detectsDamage = false;
+  /** What the next torn writes find. */
+  unsyncedPages: number[] = [];
   stalls?: StallControl;
   /** Nodes whose disks stand still. */
   readonly stalled = new Set<NodeName>();
@@ -422,7 +424,11 @@ export class FakeCluster implements Cluster {
 
   private powerControl(): PowerControl {
     return {
-      tear: async node => ({ isLost: await this.power!.lose(node), unsyncedPages: 3, keptPages: 1, files: ['log'] }),
+      tear: async node => {
+        const unsyncedPages = this.unsyncedPages.shift() ?? 3;
+        const isLost = await this.power!.lose(node);
+        return { isLost, unsyncedPages, keptPages: Math.min(unsyncedPages, 1), files: unsyncedPages ? ['log'] : [] };
+      },
       lose: async node => {
         if (this.state(node).status !== 'dead') throw new Error(`${node} is not dead`);
         this.powerless.add(node);

@@ -104,6 +104,7 @@ export const anyDrafts: fc.Arbitrary<readonly EventDraft[]> = fc.array(choice, {
         ...record,
         tookEffect: made.tookEffect,
         evidence: 'pid 71 became 94',
+        actedAs: 'power-loss',
         releasedAt: 7,
         cutFrom: 3,
         cutUntil: 6,

@@ -18,6 +18,7 @@ import { describeFault, isForeign } from '../../history/event.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { commandKind } from '../../history/own-tests/test-command.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
+import { milderFaults } from '../../history/milder-faults.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type OldFaultCounts, oldEffectStat, withOldCounts } from '../../legacy/checker-coverage.ts';
 import type { Checker, CheckResult } from '../checker.ts';
@@ -175,6 +176,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     notes: [
       ...(isExcused ? lacks : []),
       ...(history.operations.length > 0 && undrawn.length > 0 ? [`${enumerate(undrawn)} was never attempted`] : []),
+      ...milderFaults(history.faults.map(({ fault }) => fault)),
       ...(faults.withEffect > 0 && faults.withoutEffect.length > 0
         ? [`no effect: ${enumerate(faults.withoutEffect)}`]
         : []),

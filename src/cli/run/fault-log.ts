@@ -4,6 +4,7 @@
 import { groupBy } from '../../base/group-by.ts';
 import { enumerate } from '../../base/text.ts';
 import { describeFault, type FaultRecord, type HistoryEvent } from '../../history/event.ts';
+import { milderFaults } from '../../history/milder-faults.ts';
 
 export interface FaultLog {
   onEvent(event: HistoryEvent): void;
@@ -36,7 +37,8 @@ export function faultLog({ verbose, write }: FaultLogOptions): FaultLog {
 }
 
 function endLine(fault: FaultRecord): string {
-  const effect = fault.tookEffect ? 'took effect' : 'had NO effect';
+  const only = fault.actedAs === undefined ? '' : ` only as ${fault.actedAs}`;
+  const effect = fault.tookEffect ? `took effect${only}` : 'had NO effect';
   return `fault #${fault.id} ended: ${describeFault(fault)}; it ${effect}: ${fault.evidence ?? 'no evidence'}`;
 }
 
@@ -46,5 +48,6 @@ function summaryLine(faults: readonly FaultRecord[]): string {
     .toSorted(([, left], [, right]) => right.length - left.length)
     .map(([kind, { length }]) => `${length} ${kind}`);
   const effective = faults.filter(({ tookEffect }) => tookEffect).length;
-  return `faults: ${faults.length} injected (${enumerate(kinds, kinds.length)}), ${effective} took effect`;
+  const counts = `faults: ${faults.length} injected (${enumerate(kinds, kinds.length)}), ${effective} took effect`;
+  return [counts, ...milderFaults(faults)].join('; ');
 }

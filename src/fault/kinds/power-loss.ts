@@ -52,8 +52,8 @@ export function powerFailure(context: FaultContext, lose: (node: NodeName) => Pr
       await loss;
     },
     async measure(node, process) {
-      const { tookEffect = false, evidence: data = 'unsynced writes survived' } = (await losses.get(node)) ?? {};
-      return { tookEffect, evidence: `${deathOf(process).evidence}, ${data}` };
+      const loss = (await losses.get(node)) ?? { tookEffect: false, evidence: 'unsynced writes survived' };
+      return { ...loss, evidence: `${deathOf(process).evidence}, ${loss.evidence}` };
     },
     async undo(node) {
       await losses.get(node)?.catch(() => power.restore(node));

@@ -3,7 +3,7 @@ import { present } from '../../base/assert.ts';
 import { countOf, enumerate } from '../../base/text.ts';
 import type { TornWrites } from '../../runtime/storage.ts';
 import type { Effect, FaultKind } from '../fault.ts';
-import { powerFailure } from './power-loss.ts';
+import { powerFailure, powerLoss } from './power-loss.ts';
 
 export const tornWrite: FaultKind = {
   name: 'torn-write',
@@ -28,7 +28,8 @@ export const tornWrite: FaultKind = {
 
 export function tornEffect({ isLost, unsyncedPages, keptPages, files }: TornWrites): Effect {
   if (!isLost) return { tookEffect: false, evidence: 'unsynced writes survived' };
-  if (unsyncedPages === 0) return { tookEffect: true, evidence: 'lost power with no unsynced page' };
+  if (unsyncedPages === 0)
+    return { tookEffect: true, actedAs: powerLoss.name, evidence: 'lost power with no unsynced page to tear' };
   const evidence = `${keptPages} of ${countOf(unsyncedPages, 'unsynced page')} survived in ${enumerate(files)}`;
   return { tookEffect: true, evidence };
 }

@@ -14,7 +14,16 @@ export function eventsOf(history: History): readonly HistoryEvent[] {
   for (const { fault: given, begin, beginTime, end, endTime } of history.faults) {
     const fault = upgradeFaultRecord(given);
     const isOpen = end === Infinity;
-    const { tookEffect: _, evidence: _1, releasedAt: _2, cutFrom: _3, cutUntil: _4, damaged: _5, ...begun } = fault;
+    const {
+      tookEffect: _,
+      evidence: _1,
+      releasedAt: _2,
+      cutFrom: _3,
+      cutUntil: _4,
+      damaged: _5,
+      actedAs: _6,
+      ...begun
+    } = fault;
     // The `end` event has what was measured. Without one, the `begin` event keeps it.
     events.push({ index: begin, time: beginTime, type: 'fault', phase: 'begin', fault: isOpen ? fault : begun });
     if (!isOpen) events.push({ index: end, time: endTime, type: 'fault', phase: 'end', fault });

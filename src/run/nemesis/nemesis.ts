@@ -199,7 +199,8 @@ export class RunningNemesis implements AsyncDisposable {
     const cut = groups && { cutFrom, cutUntil: clock.now() };
     if (effect.parameters) this.chosen.set(id, effect.parameters);
     const outcome = effect.description && { description: noted(effect.description) };
-    let measured = { ...record, ...cut, ...outcome, tookEffect: effect.tookEffect, evidence: effect.evidence };
+    const { tookEffect, actedAs, evidence } = effect;
+    let measured = { ...record, ...cut, ...outcome, tookEffect, ...(actedAs && { actedAs }), evidence };
     this.open.set(id, { record: measured, holds });
     if (!(await this.undo(fault, planned))) return false;
     if (failure === null && fault.effectAfterEnd && !this.options.signal.aborted)
