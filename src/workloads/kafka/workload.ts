@@ -93,7 +93,7 @@ function from(offset: (key: string) => number): Positions {
 }
 
 /** The positions after a poll. The answer may be malformed; anything that is not a list of messages is ignored. */
-export function advanced(positions: Positions, polled: unknown, logs = keys): Positions {
+export function advanced(positions: Positions, polled: unknown, logs: readonly string[] = keys): Positions {
   if (typeof polled !== 'object' || polled === null) return positions;
   let result = positions;
   for (const key of logs) {
