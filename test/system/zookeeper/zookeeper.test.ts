@@ -49,7 +49,7 @@ describe('a node', () => {
   const pod = zooKeeper.pod({
     node,
     nodes,
-    settings: { reads: 'sync', version: '3.8.0' },
+    settings: zooKeeper.settings.parse({ version: '3.8.0' }),
     workload: 'lin-kv',
     random: Random.fromSeed(1),
   });
@@ -88,7 +88,7 @@ describe('a node', () => {
 
 describe('settings', () => {
   test('have defaults and descriptions', () => {
-    expect(zooKeeper.settings.parse({})).toEqual({ reads: 'sync', version: '3.8.6' });
+    expect(zooKeeper.settings.parse({})).toEqual({ reads: 'sync', version: '3.8.6', maintenance: 'frequent' });
     expect(() => zooKeeper.settings.parse({ reads: 'majority' })).toThrow();
     expect(() => zooKeeper.settings.parse({ read: 'sync' })).toThrow();
     for (const setting of Object.values(zooKeeper.settings.shape)) expect(setting.description).toMatch(/^[a-z].{20,}/);
