@@ -5,7 +5,7 @@ import type { Random } from '../../base/random.ts';
 import { folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
 import type { Invocation } from '../../history/event.ts';
-import type { Select, Statement } from '../../history/select.ts';
+import { type Select, type Statement, widestRange } from '../../history/select.ts';
 
 const blockKeys = 6;
 const blockTransactions = 24;
@@ -18,8 +18,24 @@ export function rangeTransactions(random: Random): Generator<Invocation> {
   });
 }
 
+/**
+ * A long run reads only a sample of its keys in the end. Whether a query rightly omitted a row depends on the order of the row's
+ * appends, so each read also selects the rows between its key and the previous one.
+ */
+export function finalTransactions(keys: readonly number[]): readonly Invocation[] {
+  const sorted = keys.toSorted((one, other) => one - other);
+  return sorted.map((key, at) => {
+    const first = (sorted[at - 1] ?? -1) + 1;
+    const between = Array.from({ length: Math.ceil((key - first) / widestRange) }, (_, part): Select => {
+      const from = first + part * widestRange;
+      return ['select', { from, to: Math.min(from + widestRange, key) - 1 }, null];
+    });
+    return { f: 'txn', key, value: [...compareWithIndex(key), ...between] };
+  });
+}
+
 /** Reads a row from the table, from the index, and from the table again. */
-export function compareWithIndex(key: number): readonly Statement[] {
+function compareWithIndex(key: number): readonly Statement[] {
   return [
     ['r', key, null],
     ['select', { from: key, to: key, minLength: 1 }, null],

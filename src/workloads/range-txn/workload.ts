@@ -5,7 +5,7 @@ import { sameValue } from '../../model/value.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { mixed, mixedPlaces } from '../shared/transactions/shapes.ts';
 import { transactional } from '../shared/transactions/transactional.ts';
-import { compareWithIndex, rangeTransactions } from './generate.ts';
+import { finalTransactions, rangeTransactions } from './generate.ts';
 
 const lists = transactional('append', mixedPlaces, mixed);
 
@@ -17,7 +17,7 @@ export const rangeTxn: BuiltInWorkload = {
   main: ({ random }) => rangeTransactions(random),
   keysOf: invocation => statementsOf(invocation).flatMap(([f, key]) => (f === 'select' ? [] : [key])),
   selfTest: { isRecorded: false, trials },
-  finalReads: keys => keys.map(key => ({ f: 'txn', key, value: compareWithIndex(Number(key)) })),
+  finalReads: keys => finalTransactions(keys.map(Number)),
 };
 
 function trials(round: number): readonly Trial[] {
