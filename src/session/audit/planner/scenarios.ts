@@ -81,15 +81,15 @@ function designedPairs(space: Space): readonly Scenario[] {
     .toSorted((one, other) => one.turn - other.turn);
 }
 
-/** Crashes at full load, each before the cluster has recovered from the last. */
+/** Crashes at full load, each before the cluster has recovered from the last. A lone node restarts sooner, so it gets more. */
 function crashStorm(space: Space): readonly Scenario[] {
   const kinds = kindsIn(space.moves.filter(move => move.crashes && move.rank === 1 && canMix(move) && !move.when));
   const setup = { tuning: boldestTuning(space), load: present(space.loads.at(-1)), stretch: 1 / 3 };
-  return kinds.slice(0, 1).map(variants => ({
-    moves: inTurns([variants.slice(0, 1), variants], 5),
-    setup,
-    hasNoRests: true,
-  }));
+  return kinds.slice(0, 1).flatMap(variants => {
+    const storm = { moves: inTurns([variants.slice(0, 1), variants], 5), setup, hasNoRests: true };
+    const lone = { ...storm, moves: inTurns([variants.slice(0, 1)], 20), setup: { ...setup, nodes: 1 } };
+    return space.nodeCounts.indexOf(1) > 0 ? [storm, lone] : [storm];
+  });
 }
 
 /** The further variants of procedures that need an episode each, such as an upgrade that is rolled back. */
