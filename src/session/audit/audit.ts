@@ -18,6 +18,7 @@ import { Planner } from './planner/planner.ts';
 import type { Episode } from './planner/space.ts';
 import { PointCoverage } from './point-coverage.ts';
 import { recordedBehaviour } from './recorded-behaviour.ts';
+import { ShrinkQueue } from './shrink-queue.ts';
 import { planEpisode, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
 import { attributedTo, tallyEpisode, tallyFindings } from './tally.ts';
@@ -38,9 +39,6 @@ export interface AuditOptions {
   readonly onNotice: (sentence: string) => void;
 }
 
-/** The part of the remaining time that one finding may take, and its upper bound. */
-const shrinkShare = 1 / 3;
-const longestShrinkMs = 300_000;
 /** In a row. */
 const mostFailedStarts = 3;
 
@@ -55,7 +53,6 @@ export class Audit {
   private readonly startedSizes = new Set<number>();
   private readonly points = new PointCoverage();
   private readonly strikes = new Map<string, number>();
-  private investigations: Promise<void> = Promise.resolve();
   private failedStarts = 0;
   private nextNumber: number;
 
@@ -90,6 +87,7 @@ export class Audit {
     const overtime = new AbortController();
     unwanted.addEventListener('abort', () => (this.record.episodes > 0 ? overtime.abort() : undefined));
     const running: Promise<void>[] = [];
+    const queue = new ShrinkQueue<Lead>(options, (lead, budgetMs) => this.shrink(lead, { ...options, budgetMs }));
     try {
       while (!unwanted.aborted && this.nextNumber <= options.mostEpisodes) {
         const next = await this.draw();
@@ -110,22 +108,24 @@ export class Audit {
               );
             },
           };
-          const done = options.pool
-            .run(pooled, unwanted)
-            .then(outcome => (outcome ? this.take(outcome, each.planned, options) : undefined));
+          const done = options.pool.run(pooled, unwanted).then(outcome => {
+            const lead = outcome && this.take(outcome, each.planned, options);
+            queue.add(lead ? [lead] : [], { hasBreadth: this.planner.stage !== 'singles' });
+          });
           void done.catch(() => this.stop.abort()).then(hasTurn);
           running.push(done);
         });
       }
     } finally {
       await Promise.allSettled(running);
-      await this.investigations;
+      await queue.finish();
     }
     await Promise.all(running);
   }
 
-  private take(outcome: CaseOutcome, planned: PlannedRun, options: AuditOptions): void {
-    if (this.isUnsupportedSize(outcome, options)) return;
+  /** Returns what should be shrunk. */
+  private take(outcome: CaseOutcome, planned: PlannedRun, options: AuditOptions): Lead | null {
+    if (this.isUnsupportedSize(outcome, options)) return null;
     const { record } = this;
     record.seconds = Math.round(options.elapsedMs() / 100) / 10;
     tallyEpisode(record, outcome);
@@ -137,7 +137,7 @@ export class Audit {
     options.onOutcome(outcome, findings);
     this.noteTrouble(outcome, options);
     const [first] = findings;
-    if (!first) return;
+    if (!first) return null;
     // The same defect often shows under several workloads.
     const isKnown = record.findings.some(
       other =>
@@ -148,10 +148,9 @@ export class Audit {
     );
     const { workload, kinds, status } = first;
     // A finding that does not fail the audit must not keep it from testing the other guarantees.
-    if (status === 'observed' || (status === 'quarantined' && kinds.length === 0)) return;
+    if (status === 'observed' || (status === 'quarantined' && kinds.length === 0)) return null;
     this.planner.noteFinding(isKnown && kinds.length > 0 ? { kinds } : { workload, kinds });
-    if (status === 'violated' && !isKnown)
-      this.investigations = this.investigations.then(() => this.shrink({ planned, outcome, findings }, options));
+    return status === 'violated' && !isKnown ? { planned, outcome, findings } : null;
   }
 
   /** A cluster size that the audit chose, and with which the system has never started, is a gap rather than an error. */
@@ -184,13 +183,12 @@ export class Audit {
     if (strikes === 2 && !hasWorked) this.planner.avoid(region);
   }
 
-  private async shrink(lead: Lead, options: AuditOptions): Promise<void> {
-    const { trials: pool, signal, timeIsUp: budget } = options;
+  private async shrink(lead: Lead, options: AuditOptions & { readonly budgetMs: number }): Promise<void> {
+    const { trials: pool, signal, timeIsUp: budget, budgetMs } = options;
     if (budget.aborted) return;
     const finding = present(lead.findings[0]);
     this.shrinking = finding.title;
     try {
-      const budgetMs = Math.min(longestShrinkMs, shrinkShare * options.leftMs());
       const plan = await investigate(lead, { pool, signal, budget, budgetMs });
       if (!plan) return;
       const needed = (lead.outcome.run?.record?.scope?.faults ?? []).filter(({ kind }) =>
