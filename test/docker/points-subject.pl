@@ -1,6 +1,7 @@
 # A store in miniature. Each UDP message is an id and steps; it prints the id and the outcome of each step.
 use IO::Handle;
 use IO::Socket::INET;
+use POSIX ();
 $| = 1;
 $SIG{TERM} = sub { exit 42 };
 chdir '/data';
@@ -11,6 +12,11 @@ my %steps = (
   sync => sub { file($_[0])->sync },
   rename => sub { delete $open{$_[0]}; rename($_[0], $_[1]) },
   unlink => sub { delete $open{$_[0]}; unlink($_[0]) },
+  # These leave the descriptors open, under their first names.
+  move => sub { rename($_[0], $_[1]) },
+  remove => sub { unlink($_[0]) },
+  mkdir => sub { mkdir($_[0]) },
+  redirect => sub { POSIX::dup2(fileno(file($_[1])), fileno(file($_[0]))) },
   exit => sub { exit $_[0] },
 );
 my $socket = IO::Socket::INET->new(LocalPort => 7000, Proto => 'udp');

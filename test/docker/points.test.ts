@@ -61,6 +61,24 @@ describe('a wrapped node', () => {
     ]);
   });
 
+  test.each([
+    ['is renamed', 'write ra x,move ra rb,write ra x', 'rb'],
+    ['is replaced under the same number', 'write sb x,write sa x,redirect sa sb,write sa x', 'sb'],
+    ['becomes a folder', 'write ta x,sync ta,unlink ta,mkdir ta,sync ta', 'ta/'],
+  ])('follows a descriptor whose file %s', async (_, steps, file) => {
+    const last = steps.lastIndexOf(',');
+    await perform(steps.slice(0, last));
+    await points.arm('n1', { nth: 1, action: eio });
+    expect(await perform(steps.slice(last + 1))).toBe('5');
+    expect(await points.disarm('n1')).toMatchObject({ at: { path: file } });
+  });
+
+  test('ignores a file that was deleted while it is open', async () => {
+    await points.arm('n1', { call: 'write', nth: 2, action: eio });
+    expect(await perform('write u x,remove u,write u x')).toBe('ok ok ok');
+    expect(await points.disarm('n1')).toBeNull();
+  });
+
   test('creates files with its own user and umask', async () => {
     await perform('write owned x');
     expect(await inData("stat --printf '%u %g %a' owned")).toBe('1000 1000 640');

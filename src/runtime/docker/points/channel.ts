@@ -10,6 +10,9 @@ import type { HolderShell } from '../pod/holder-shell.ts';
 /** In the node and in its holder. */
 export const controlFolder = '/ordeal-points';
 
+/** Run in the holder before the node's first start. */
+export const createChannel = `install -m 666 /dev/null ${controlFolder}/journal && ${announce(0)} && chmod 644 ${controlFolder}/revision`;
+
 export interface Sighting extends Pick<Point, 'call' | 'file'> {
   readonly type: 'seen';
   readonly phase: number;
@@ -35,6 +38,7 @@ export class Channel {
   private trapId = 0;
   private hit: TrapHit | null = null;
   private readBytes = 0;
+  private revision = 0;
 
   constructor(shell: HolderShell, onSeen: (sighting: Sighting) => void) {
     this.shell = shell;
@@ -83,8 +87,13 @@ export class Channel {
 
   private async send(): Promise<void> {
     const orders = [this.phase, ...(this.trap ? [this.trapId, ...wordsOf(this.trap)] : [])].join(' ');
-    await this.shell.run(`ln -sfn ${shellWord(orders)} ${controlFolder}/orders`);
+    await this.shell.run(`ln -sfn ${shellWord(orders)} ${controlFolder}/orders && ${announce(++this.revision)}`);
   }
+}
+
+/** The wrapper maps these eight bytes, so the file must never be truncated or replaced. */
+function announce(revision: number): string {
+  return `printf %08x ${revision} 1<>${controlFolder}/revision`;
 }
 
 function wordsOf({ call, file = '*', nth, action }: Trap): readonly (string | number)[] {

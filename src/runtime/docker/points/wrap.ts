@@ -9,7 +9,7 @@ import { type GivenFile, type GiveOptions, giveFile } from '../container/give-fi
 import { ensureImage, type ImageOptions } from '../engine/image.ts';
 import type { PodParts } from '../pod/pod.ts';
 import type { PodSpec } from '../spec.ts';
-import { controlFolder } from './channel.ts';
+import { controlFolder, createChannel } from './channel.ts';
 
 const wrapper: GivenFile = {
   image: { name: 'wrapper', build: { directory: packageFile('src/runtime/docker/points/wrapper') } },
@@ -60,7 +60,7 @@ export async function installWrapper(
 ): Promise<string | null> {
   const containers = new Map<string, Docker.Container>();
   for (const { node, holder, container, upgraded } of nodes.filter(({ isWrapped }) => isWrapped)) {
-    await holder.shell.run(`install -m 666 /dev/null ${controlFolder}/journal`);
+    await holder.shell.run(createChannel);
     containers.set(node.name, container);
     if (upgraded) containers.set(`${node.name} (upgraded)`, upgraded);
   }

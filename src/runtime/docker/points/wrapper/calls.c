@@ -71,15 +71,6 @@ ssize_t read_memory(pid_t thread, __u64 address, void *into, size_t bytes) {
   return length;
 }
 
-static bool path_of_descriptor(pid_t thread, int fd, char *path) {
-  char name[64];
-  sprintf(name, "/proc/%d/fd/%d", thread, fd);
-  ssize_t length = readlink(name, path, PATH_MAX - 1);
-  if (length < 0) return false;
-  path[length] = 0;
-  return true;
-}
-
 static bool path_of_mapping(pid_t thread, __u64 address, char *path) {
   char line[PATH_MAX];
   sprintf(line, "/proc/%d/maps", thread);
@@ -157,6 +148,32 @@ static void pattern_of(const char *path, char *pattern) {
   *pattern = 0;
 }
 
+struct file { char path[PATH_MAX], name[NAME_BYTES], pattern[NAME_BYTES]; bool is_folder; unsigned long removals; };
+
+// Counts renames and unlinks, after which a path may name another kind of file.
+static unsigned long removals;
+
+// NULL unless it is an existing file or folder in the data folder. If the path was just read from a descriptor, the file
+// exists, or the path would end with " (deleted)". Then a regular file that was seen lately needs no system call.
+static const struct file *data_file(const char *data, const char *path, bool is_open) {
+  static struct file recent[16];
+  static size_t turn;
+  const char *inside = relative_to(data, path);
+  if (!inside) return NULL;
+  for (const struct file *file = recent; is_open && file < recent + COUNT(recent); file++) {
+    if (file->removals == removals && !file->is_folder && !strcmp(file->path, path)) return file;
+  }
+  struct stat status;
+  if (lstat(path, &status) || S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode)) return NULL;
+  struct file *file = &recent[turn++ % COUNT(recent)];
+  strcpy(file->path, path);
+  file->is_folder = S_ISDIR(status.st_mode);
+  file->removals = removals;
+  copy_name(file->name, inside, file->is_folder);
+  pattern_of(file->name, file->pattern);
+  return file;
+}
+
 // False unless the call is on an existing file or folder in the data folder.
 bool describe(const struct seccomp_notif *request, const char *data, struct call *call) {
   const struct known *kind = known;
@@ -171,14 +188,15 @@ bool describe(const struct seccomp_notif *request, const char *data, struct call
     : kind->form == MAPPING ? path_of_mapping(request->pid, arguments[0], path)
     : path_argument(request, kind->form, 0, path);
   if (!found && has_descriptor && errno == EACCES) record_unreadable();
-  const char *inside = found ? relative_to(data, path) : NULL;
-  struct stat file;
-  if (!inside || lstat(path, &file) || S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode)) return false;
-  copy_name(call->path, inside, S_ISDIR(file.st_mode));
-  pattern_of(call->path, call->pattern);
+  const struct file *file = found ? data_file(data, path, has_descriptor) : NULL;
+  if (!file) return false;
+  strcpy(call->path, file->name);
+  strcpy(call->pattern, file->pattern);
   call->to[0] = 0;
-  if (!strcmp(kind->name, "rename") && path_argument(request, kind->form, 1, path)) {
-    copy_name(call->to, relative_to(data, path) ?: path, S_ISDIR(file.st_mode));
+  bool renames = !strcmp(kind->name, "rename");
+  if (renames && path_argument(request, kind->form, 1, path)) {
+    copy_name(call->to, relative_to(data, path) ?: path, file->is_folder);
   }
+  if (renames || !strcmp(kind->name, "unlink")) removals++;
   return true;
 }

@@ -1,9 +1,11 @@
 // Answers the intercepted calls according to the harness's orders.
 //
-// The orders are the target of the symbolic link `orders`, written by ../channel.ts. A link is replaced atomically, is read
-// by one system call, and survives a restart of the node.
+// The orders are the target of the symbolic link `orders`, written by ../channel.ts. A link is replaced atomically and
+// survives a restart of the node. The harness then changes the file `revision`, which is mapped here, so that unchanged
+// orders cost no system call.
 #include "wrapper.h"
 #include <fnmatch.h>
+#include <sys/mman.h>
 #include <time.h>
 
 // Linux 6.6 can switch directly between the caller and the wrapper, which makes a round trip several times cheaper.
@@ -17,6 +19,7 @@ struct orders {
 };
 
 static int listener, control;
+static const volatile __u64 *revision;
 // Guards everything below, the journal and unsynced.c.
 static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
 static struct orders orders;
@@ -24,14 +27,23 @@ static int matches, injections;
 static bool is_hit, is_dying, awaits_next;
 static struct call previous, unsynced_rename;
 
+static void map_revision(void) {
+  int fd = openat(control, "revision", O_RDONLY);
+  if (fd < 0 || (revision = mmap(NULL, sizeof *revision, PROT_READ, MAP_SHARED, fd, 0)) == MAP_FAILED) fail("revision");
+  close(fd);
+}
+
 static void read_orders(void) {
-  static char last[2 * NAME_BYTES];
-  char text[sizeof last];
+  static __u64 last;
+  // is_trapped relies on the journal being written first.
+  __sync_synchronize();
+  __u64 current = __atomic_load_n(revision, __ATOMIC_ACQUIRE);
+  if (current == last) return;
+  char text[2 * NAME_BYTES];
   ssize_t length = readlinkat(control, "orders", text, sizeof text - 1);
   if (length < 0) return;
   text[length] = 0;
-  if (!strcmp(text, last)) return;
-  strcpy(last, text);
+  last = current;
   struct orders next = {0};
   sscanf(text, "%d %d %15s %d %d %d %d %d %15s %511[^\n]", &next.phase, &next.trap, next.action, &next.nth, &next.error,
     &next.wait_ms, &next.count, &next.discards, next.call, next.glob);
@@ -143,6 +155,7 @@ static void handle(const struct seccomp_notif *request, const struct call *call)
 void supervise(int given_listener, const char *data, int given_control) {
   listener = given_listener;
   control = given_control;
+  map_revision();
   ioctl(listener, SET_LISTENER_FLAGS, SYNC_WAKE_UP);
   for (;;) {
     struct seccomp_notif request = {0};

@@ -12,6 +12,7 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/ioctl.h>
+#include <sys/param.h>
 #include <sys/stat.h>
 #include <sys/syscall.h>
 #include <unistd.h>
@@ -54,6 +55,9 @@ void record_seen(int phase, const struct call *call);
 void record_call(const char *type, int trap, const struct call *call);
 void record_injected(int trap, long discarded_bytes);
 void record_unreadable(void);
+
+// open-files.c
+bool path_of_descriptor(pid_t thread, int fd, char *path);
 
 // traps.c
 _Noreturn void supervise(int listener, const char *data, int control);
