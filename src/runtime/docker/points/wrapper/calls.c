@@ -5,6 +5,7 @@
 #include <linux/filter.h>
 #include <stddef.h>
 #include <sys/prctl.h>
+#include <sys/uio.h>
 
 #if defined(__x86_64__)
 #define ARCHITECTURE AUDIT_ARCH_X86_64
@@ -62,11 +63,17 @@ int install_filter(void) {
 }
 
 ssize_t read_memory(pid_t thread, __u64 address, void *into, size_t bytes) {
+  // A string may end just before an unmapped page, and only whole parts are certain to be transferred.
+  size_t first = MIN(bytes, 4096 - address % 4096);
+  struct iovec local = {into, bytes}, remote[] = {{(void *)address, first}, {(void *)(address + first), bytes - first}};
+  ssize_t length = process_vm_readv(thread, &local, 1, remote, COUNT(remote), 0);
+  if (length >= 0) return length;
+  // A container's own seccomp profile may forbid that call.
   char name[64];
   sprintf(name, "/proc/%d/mem", thread);
   int memory = open(name, O_RDONLY);
   if (memory < 0) return -1;
-  ssize_t length = pread(memory, into, bytes, address);
+  length = pread(memory, into, bytes, address);
   close(memory);
   return length;
 }
@@ -84,6 +91,15 @@ static bool path_of_mapping(pid_t thread, __u64 address, char *path) {
   return found;
 }
 
+// As realpath, which makes a system call for each component.
+static bool resolve_folder(const char *given, char *path) {
+  int folder = open(given, O_PATH | O_DIRECTORY);
+  if (folder < 0) return false;
+  bool found = path_of_descriptor(WRAPPER_PID, folder, path);
+  close(folder);
+  return found;
+}
+
 // The first or second path of the call. Links are resolved except in the last component, as rename and unlink do.
 static bool path_argument(const struct seccomp_notif *request, enum form form, int which, char *path) {
   const __u64 *arguments = request->data.args;
@@ -96,7 +112,7 @@ static bool path_argument(const struct seccomp_notif *request, enum form form, i
   else sprintf(joined, "/proc/%d/fd/%d/%s", request->pid, folder, given);
   char *last = strrchr(joined, '/');
   *last = 0;
-  return realpath(joined, parent) && snprintf(path, PATH_MAX, "%s/%s", parent[1] ? parent : "", last + 1) < PATH_MAX;
+  return resolve_folder(joined, parent) && snprintf(path, PATH_MAX, "%s/%s", parent[1] ? parent : "", last + 1) < PATH_MAX;
 }
 
 // NULL for a path outside the data folder.

@@ -23,12 +23,22 @@ static bool is_free(pid_t thread, int fd) {
   return lstat(path, &link) && errno == ENOENT;
 }
 
+// The kernel hands out the lowest free number. With room below ours, no other thread gets ours meanwhile.
+static bool has_room_below(pid_t thread) {
+  char path[64];
+  struct stat folder;
+  sprintf(path, "/proc/%d/fd", thread);
+  // From Linux 6.2, the size is the number of descriptors.
+  if (!stat(path, &folder) && folder.st_size > 0 && folder.st_size <= FIRST_DATA_FD / 2) return true;
+  for (int fd = FIRST_DATA_FD / 2; fd < FIRST_DATA_FD; fd += 32) if (!is_free(thread, fd)) return false;
+  return true;
+}
+
 static int free_number(pid_t thread) {
   static unsigned turn;
   // A program that has closed a standard stream expects that number.
   for (int fd = 0; fd <= STDERR_FILENO; fd++) if (is_free(thread, fd)) return -1;
-  // The kernel hands out the lowest free number. With room below ours, no other thread gets ours meanwhile.
-  for (int fd = FIRST_DATA_FD / 2; fd < FIRST_DATA_FD; fd += 32) if (!is_free(thread, fd)) return -1;
+  if (!has_room_below(thread)) return -1;
   for (int tries = 0; tries < DATA_FDS; tries++) {
     int fd = FIRST_DATA_FD + turn++ % DATA_FDS;
     if (is_free(thread, fd)) return fd;
@@ -49,11 +59,11 @@ static int open_as(pid_t thread, const char *path, int flags, mode_t mode) {
   fclose(status);
   if (found < 3) return -1;
   umask(mask);
-  setfsgid(group);
-  setfsuid(user);
+  gid_t own_group = setfsgid(group);
+  uid_t own_user = setfsuid(user);
   int fd = open(path, flags, mode);
-  setfsuid(geteuid());
-  setfsgid(getegid());
+  if (own_user != user) setfsuid(own_user);
+  if (own_group != group) setfsgid(own_group);
   return fd;
 }
 

@@ -76,7 +76,7 @@ int main(int count, char **arguments) {
   errno = EINVAL;
   if (count < 5) fail("the container has no command");
   // end_container relies on this.
-  if (getpid() != 1) fail("must be the first process of a container");
+  if (getpid() != WRAPPER_PID) fail("must be the first process of a container");
   if (!realpath(arguments[1], data)) fail(arguments[1]);
   if ((control = open(arguments[2], O_PATH | O_CLOEXEC)) < 0) fail(arguments[2]);
   open_journal(control);

@@ -152,10 +152,20 @@ static void handle(const struct seccomp_notif *request, const struct call *call)
   start_thread(inject_later, delayed);
 }
 
+// Callers often hold a lock while they wait for us. From Linux 6.12, a thread that asks for a short time slice runs sooner
+// after it is woken. That needs no privilege and gives it no larger share.
+static void ask_for_short_slices(void) {
+  struct { __u32 size, policy; __u64 flags; __s32 nice; __u32 priority; __u64 runtime_ns, deadline_ns, period_ns; } wishes;
+  if (syscall(SYS_sched_getattr, 0, &wishes, sizeof wishes, 0)) return;
+  wishes.runtime_ns = 100000;
+  syscall(SYS_sched_setattr, 0, &wishes, 0);
+}
+
 void supervise(int given_listener, const char *data, int given_control) {
   listener = given_listener;
   control = given_control;
   map_revision();
+  ask_for_short_slices();
   ioctl(listener, SET_LISTENER_FLAGS, SYNC_WAKE_UP);
   for (;;) {
     struct seccomp_notif request = {0};

@@ -17,6 +17,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
+#define WRAPPER_PID 1
 #define NAME_BYTES 512
 #define FIRST_DATA_FD 512
 #define COUNT(array) (sizeof(array) / sizeof *(array))
