@@ -70,8 +70,8 @@ export class Pod implements Disposable {
   private slowestStartMs = 0;
   private readonly options: PodOptions;
   private readonly inTurn = turns();
-  /** The harness has killed the process, so its death is expected. */
-  private killed = true;
+  /** Whether the death of the latest process is expected. Each has its own, because a death may be reported after a restart. */
+  private process = { isKilled: true };
   /** Further reasons why its death would be no surprise: a fault takes away what it needs. */
   private readonly excuses = new Set<string>();
   /** Excuses that no longer hold, but are still accepted for a moment: how to cancel their timers. */
@@ -120,7 +120,7 @@ export class Pod implements Disposable {
     if (!this.excuses.has(reason)) return;
     const { clock, ready } = this.options;
     const isKnown = async (): Promise<boolean> => {
-      if ((await this.inspect()).status === 'dead') return (this.killed = true);
+      if ((await this.inspect()).status === 'dead') return (this.process.isKilled = true);
       return (await withDeadline({ clock, deadlineMs: oneAnswerMs, what: this.name }, ready).catch(String)) === null;
     };
     await repeatUntil({ clock, withinMs: noticedWithinMs, everyMs: 200 }, isKnown, Boolean);
@@ -154,7 +154,7 @@ export class Pod implements Disposable {
 
   terminate(graceMs: number): Promise<void> {
     return this.inTurn(async () => {
-      this.killed = true;
+      this.process.isKilled = true;
       await this.signal('SIGTERM');
       if (!(await this.diesWithin(graceMs))) await this.killNow();
     });
@@ -194,7 +194,7 @@ export class Pod implements Disposable {
   }
 
   private async killNow(): Promise<void> {
-    this.killed = true;
+    this.process.isKilled = true;
     await this.signal('SIGKILL');
     if (!(await this.diesWithin(deathMs))) throw new Error(`still running ${deathMs / 1000} s after SIGKILL`);
   }
@@ -215,7 +215,7 @@ export class Pod implements Disposable {
     const { log, beside } = this.options;
     log.mark('start');
     await log.follow(this.container);
-    this.killed = false;
+    this.process = { isKilled: false };
     this.stopped = false;
     await unless([304], this.container.start()).catch((cause: Error) => {
       const hint = 'check that the command is right and that the image contains it';
@@ -229,20 +229,19 @@ export class Pod implements Disposable {
 
   /** Resolves with a sentence when the process that was just started has ended. */
   private watch(): Promise<string> {
+    const watched = this.process;
     const ended = this.container
       .wait({ condition: 'not-running', abortSignal: this.closed.signal })
       .then(async ({ StatusCode }: { StatusCode: number }) => {
         const { log, onTrouble, spec } = this.options;
         const wasTrapped = this.wasTrapped?.().catch(() => false);
-        // The node may be started again before its log has ended.
-        const wasKilled = this.killed;
         await log.ended();
         log.mark(`ended, exit code ${StatusCode}`);
         const advice =
           StatusCode === 0 ? ' (a container stops when its program daemonises; a one-off job cannot be a node)' : '';
         const sentence = `${this.name} exited with code ${StatusCode}${advice}: ${log.lastWords()}`;
         const isOver = spec.mayEnd === true && StatusCode === 0;
-        const isExpected = wasKilled || this.killed || this.isDamaged || this.excuses.size > 0 || isOver;
+        const isExpected = watched.isKilled || this.isDamaged || this.excuses.size > 0 || isOver;
         if (!isExpected && !(await wasTrapped)) onTrouble(sentence);
         return sentence;
       });
