@@ -17,6 +17,7 @@ import { Audit } from '../../session/audit/audit.ts';
 import { type Subject, subjectOf } from '../../session/audit/subject.ts';
 import { survey } from '../../session/audit/survey/survey.ts';
 import { onlyShard } from '../../session/episodes/draw.ts';
+import type { SharedTest } from '../../session/episodes/shard-identity.ts';
 import { readRequest } from '../run/read-request.ts';
 import { regressionsOf } from '../run/regressions.ts';
 import { type PlannedWork, requestIn, type RunFlags, runWork } from '../run/run-session.ts';
@@ -38,7 +39,7 @@ export async function auditSession(target: string | undefined, flags: AuditFlags
   return await runWork(() => planAudits(target, flags), { for: usualBudgetMs, ...shared, target });
 }
 
-async function planAudits(target: string | undefined, flags: AuditFlags): Promise<PlannedWork> {
+export async function planAudits(target: string | undefined, flags: AuditFlags): Promise<PlannedWork> {
   const {
     bin,
     set,
@@ -96,7 +97,16 @@ async function planAudits(target: string | undefined, flags: AuditFlags): Promis
   );
   const first =
     flags.regressions === undefined ? [] : [await regressionsOf(flags.regressions, shard, file.quarantines)];
-  return { works: [...first, { plans: plans.flat(), ...auditWork(pending, flags) }], isSingle: false, seed };
+  const main = { plans: plans.flat(), shared: sharedTest(file, subjects, flags), ...auditWork(pending, flags) };
+  return { works: [...first, main], isSingle: false, seed };
+}
+
+function sharedTest({ cases }: RunFile, subjects: readonly Subject[], { fault, workload }: AuditFlags): SharedTest {
+  return {
+    caseNames: cases?.map(({ name }) => name) ?? [],
+    plans: subjects.map(({ base, claims, request: { nemesis = [] } }) => ({ ...base.plan, claims, nemesis })),
+    search: [fault?.toSorted(), workload?.toSorted(), subjects.map(each => [each.tuning, each.request.consistency])],
+  };
 }
 
 /** Cases that differ only in their faults need one audit. Those that are expected to fail must be named with `--case`. */

@@ -18,7 +18,8 @@ import { requirePossible } from '../../run/run.ts';
 import { callResult, refusedCall } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
 import { onlyShard } from '../../session/episodes/draw.ts';
-import { beginShard, selectionOf } from '../../session/episodes/shard-record.ts';
+import { shardIdentity } from '../../session/episodes/shard-identity.ts';
+import { beginShard } from '../../session/episodes/shard-record.ts';
 import { keepAndTell } from '../../session/regressions.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { usesColour } from '../screen.ts';
@@ -131,9 +132,11 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
     },
   };
   // Regression plans come first, and differ between shards.
-  const cases = [...new Set(works.at(-1)?.plans.map(({ name }) => name))].toSorted();
-  const selection = selectionOf(target ?? '', flags);
-  const endShard = flags.shard && beginShard(out, { seed: present(seed), cases, selection, ...flags.shard });
+  const main = present(works.at(-1));
+  const cases = [...new Set(main.plans.map(({ name }) => name))].toSorted();
+  const endShard =
+    flags.shard &&
+    beginShard(out, { seed: present(seed), cases, ...shardIdentity(present(main.shared), target), ...flags.shard });
   for (const work of works) await work.prepare?.(untimed);
   const budget = systemClock();
   using time = signalAfter(budget, flags.for);
@@ -148,7 +151,7 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   if (!signal.aborted && runs.every(({ directory }) => directory !== null))
     endShard?.({ withoutTurn: missed, runs: runs.map(({ directory }) => basename(present(directory))) });
   const ending = { interrupted: signal.aborted };
-  const audits = works.at(-1)?.audits?.();
+  const audits = main.audits?.();
   const seconds = Math.round(clock.now() / nanosPerMs) / 1000;
   const call = callResult(runs, { startedAt, seconds, ...ending, ...(audits && { audits }) });
   reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])]);
@@ -166,7 +169,7 @@ export interface PlannedWork {
   readonly seed: string | undefined;
 }
 
-async function planWork(target: string | undefined, flags: WorkFlags): Promise<PlannedWork> {
+export async function planWork(target: string | undefined, flags: WorkFlags): Promise<PlannedWork> {
   const { profile, case: names = [], runs = 1, regressions, jobs, ...others } = flags;
   const { dryRun: _, episodes, for: forMs, shard, learn, ...choices } = others;
   const hasEpisodes = episodes !== undefined || forMs !== undefined;

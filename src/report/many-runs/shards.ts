@@ -14,10 +14,12 @@ const recordSchema = z.object({
   /** From 1 to `count`. */
   index: z.int().positive(),
   count: z.int().positive().max(10_000),
-  /** The sorted names of the cases that all shards share. */
+  /** The sorted names of the cases. A default name may depend on the machine. */
   cases: z.array(z.string()).optional(),
-  /** A digest of the target and flags that chose them. */
+  /** A digest of what is tested, the same on every machine. */
   selection: z.string().optional(),
+  /** A digest of paths, addresses and pace, which may differ between the shards of one invocation. */
+  variant: z.string().optional(),
   startedAt: z.iso.datetime(),
   /** False while it runs, and when it was killed or interrupted. */
   hasEnded: z.boolean(),
@@ -32,9 +34,14 @@ export function isShardRecord(name: string): boolean {
   return /^shard-\d+-of-\d+-.*\.json$/.test(name);
 }
 
-/** Shards belong together if they have the same key. One seed, such as a build number, often serves several configurations. */
-export function invocationOf({ seed, count, cases = [], selection }: ShardRecord): string {
-  return JSON.stringify([seed, count, cases, selection]);
+/** One seed, such as a build number, often serves several configurations. */
+function testOf({ seed, count, cases = [], selection }: ShardRecord): string {
+  return JSON.stringify([seed, count, selection ?? cases]);
+}
+
+/** Records with the same key and index are attempts at the same shard. */
+export function variantOf(record: ShardRecord): string {
+  return JSON.stringify([testOf(record), record.variant]);
 }
 
 export function readShardRecord(file: string): ShardRecord | null {
@@ -60,7 +67,7 @@ const fates = { absent: 'did not report results', unfinished: 'did not finish', 
 export function missingShards(files: readonly string[], { names, since }: MergedRuns): readonly string[] {
   const read = files.map(file => readJsonFile(file, recordSchema));
   const records = read.flatMap(({ value }) => value ?? []);
-  const calls = [...groupBy(records, invocationOf).values()];
+  const calls = [...groupBy(records, testOf).values()].flatMap(invocationsIn);
   const missing = calls.flatMap(call => {
     if (since && isEarlier(call, since)) return [];
     const [{ seed, cases }] = call as [ShardRecord];
@@ -72,6 +79,15 @@ export function missingShards(files: readonly string[], { names, since }: Merged
   return since && records.length > 0 ? missing : [...missing, ...read.flatMap(({ problem }) => problem ?? [])];
 }
 
+/** A variant with all its shards is an invocation. The other variants complete each other. */
+function invocationsIn(test: readonly ShardRecord[]): readonly (readonly ShardRecord[])[] {
+  const isWhole = (own: readonly ShardRecord[]): boolean =>
+    new Set(own.map(({ index }) => index)).size === own[0]?.count;
+  const variants = [...groupBy(test, variantOf).values()];
+  const others = variants.filter(own => !isWhole(own)).flat();
+  return [...variants.filter(isWhole), ...(others.length > 0 ? [others] : [])];
+}
+
 function isEarlier(call: readonly ShardRecord[], { night, seeds }: LastNight): boolean {
   const beganEarlier = call.every(({ startedAt }) => (nightOf(startedAt) ?? '') < night);
   return beganEarlier && !seeds.some(each => each.startsWith(`${call[0]?.seed}-`));
@@ -80,11 +96,17 @@ function isEarlier(call: readonly ShardRecord[], { night, seeds }: LastNight): b
 function gapsIn(call: readonly ShardRecord[], names: ReadonlySet<string>): readonly string[] {
   const [{ count, withoutTurn = [] }] = call as [ShardRecord];
   const all = Array.from({ length: count }, (_, at) => at + 1);
+  const byIndex = groupBy(call, ({ index }) => index);
+  const shardsAt = (index: number): readonly (readonly ShardRecord[])[] => [
+    ...groupBy(byIndex.get(index) ?? [], variantOf).values(),
+  ];
+  // Two variants of one shard show that there were two invocations, so every shard must be there twice.
+  const invocations = Math.max(1, ...all.map(index => shardsAt(index).length));
   const byFate = groupBy(all, (index): string => {
-    const own = call.filter(record => record.index === index);
-    if (own.length === 0) return 'absent';
-    if (!own.some(({ hasEnded }) => hasEnded)) return 'unfinished';
-    return own.every(({ runs = [] }) => runs.every(name => names.has(name))) ? 'complete' : 'partial';
+    const shards = shardsAt(index);
+    if (shards.length < invocations) return 'absent';
+    if (!shards.every(attempts => attempts.some(({ hasEnded }) => hasEnded))) return 'unfinished';
+    return shards.flat().every(({ runs = [] }) => runs.every(name => names.has(name))) ? 'complete' : 'partial';
   });
   const gaps = Object.entries(fates).flatMap(([fate, words]) => {
     const which = byFate.get(fate)?.map(String);
