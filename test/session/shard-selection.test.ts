@@ -5,9 +5,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 import { type AuditFlags, planAudits } from '../../src/cli/audit/audit-session.ts';
-import { type PlannedWork, planWork, type RunFlags } from '../../src/cli/run/run-session.ts';
+import { identityOf, type PlannedWork, planWork, type RunFlags } from '../../src/cli/run/run-session.ts';
 import { missingShards, type ShardRecord } from '../../src/report/many-runs/shards.ts';
-import { shardIdentity } from '../../src/session/episodes/shard-identity.ts';
 import { beginShard } from '../../src/session/episodes/shard-record.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { scratchDirectory } from '../history/files.ts';
@@ -37,18 +36,15 @@ function checkout(configuration: string, file = 'a.yaml'): string {
   return join(folder, file);
 }
 
-function identityOf({ works }: PlannedWork, target: string): Identity {
-  const { plans, shared } = present(works.at(-1));
-  return { cases: plans.map(({ name }) => name), ...shardIdentity(present(shared), target) };
-}
+const identityIn = ({ works }: PlannedWork, target: string): Identity => identityOf(present(works.at(-1)), target);
 
 async function ofRun(target: string, flags: Partial<RunFlags> = {}): Promise<Identity> {
-  return identityOf(await planWork(target, { seed: '1', episodes: 2, ...flags }), target);
+  return identityIn(await planWork(target, { seed: '1', episodes: 2, ...flags }), target);
 }
 
 async function ofAudit(target: string, index: number, flags: Partial<AuditFlags> = {}): Promise<Identity> {
   const shard = { index, count: 2 };
-  return identityOf(await planAudits(target, { seed: '1', out: scratchDirectory(), shard, ...flags }), target);
+  return identityIn(await planAudits(target, { seed: '1', out: scratchDirectory(), shard, ...flags }), target);
 }
 
 function gaps(shards: readonly (Identity & Pick<ShardRecord, 'index' | 'count'>)[]): readonly string[] {

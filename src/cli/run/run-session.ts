@@ -13,6 +13,7 @@ import type { RunRequest } from '../../config/request.ts';
 import { parseSettings } from '../../config/settings.ts';
 import { decideSuite } from '../../outcome/suite.ts';
 import type { CallRun } from '../../report/call/call.ts';
+import type { ShardRecord } from '../../report/many-runs/shards.ts';
 import { suiteLine } from '../../report/terminal/terminal.ts';
 import { requirePossible } from '../../run/run.ts';
 import { callResult, refusedCall } from '../../session/call-result.ts';
@@ -133,10 +134,7 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   };
   // Regression plans come first, and differ between shards.
   const main = present(works.at(-1));
-  const cases = [...new Set(main.plans.map(({ name }) => name))].toSorted();
-  const endShard =
-    flags.shard &&
-    beginShard(out, { seed: present(seed), cases, ...shardIdentity(present(main.shared), target), ...flags.shard });
+  const endShard = flags.shard && beginShard(out, { seed: present(seed), ...identityOf(main, target), ...flags.shard });
   for (const work of works) await work.prepare?.(untimed);
   const budget = systemClock();
   using time = signalAfter(budget, flags.for);
@@ -159,6 +157,13 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   const suite = decideSuite(runs, ending);
   stream.write(suiteLine(suite, { colour: usesColour() }));
   return suite.exit;
+}
+
+export function identityOf(
+  { plans, shared }: Work,
+  target: string | undefined,
+): Pick<ShardRecord, 'cases' | 'selection' | 'variant'> {
+  return { cases: [...new Set(plans.map(({ name }) => name))].toSorted(), ...shardIdentity(present(shared), target) };
 }
 
 export interface PlannedWork {
