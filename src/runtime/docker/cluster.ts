@@ -1,107 +1,52 @@
 /**
- * A cluster in Docker. Each node is a pod (`pod/`), and `assembly.ts` creates the parts.
+ * A cluster in Docker. Each node is a pod (`pod/`), and `launch.ts` creates the parts.
  *
  * How it can mislead: the `address` of a node is that of its container, which only a Linux host with the engine on it
  * can reach. Elsewhere clients use published ports, as `endpoint` tells them.
  */
-import { randomBytes } from 'node:crypto';
-import { join } from 'node:path';
 import type Docker from 'dockerode';
+import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
-import { compiledFile } from '../../base/package-files.ts';
-import type { Random } from '../../base/random.ts';
 import type {
-  AvailableFaults,
   Capability,
   Cluster,
   ClusterGroup,
   MemberControl,
   Node,
-  NodeGroup,
   ProcessControl,
   ShardControl,
 } from '../cluster.ts';
 import type { RuntimeEnvironment } from '../environment.ts';
-import type { MaintenanceControl, MaintenanceOffer } from '../maintenance.ts';
+import type { MaintenanceControl } from '../maintenance.ts';
 import { LocalClientProcesses } from '../processes/client-processes.ts';
-import { type Reaper, startReaper } from '../processes/start-reaper.ts';
-import { type AssemblyOptions, assemble, type Parts } from './assembly.ts';
-import { attach } from './attach/attach.ts';
+import { endpointOf, type Identity, identitiesOf, nodeAt, placeOf } from './addresses.ts';
 import { groupedCapabilities } from './capabilities.ts';
+import type { ClusterOptions } from './cluster-options.ts';
 import { ContainerFiles } from './container/container-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from './container/give-file.ts';
-import { connectEngine, type Engine, lossOf, refusalOf } from './engine/engine.ts';
-import { removeDockerLeftovers, removeRun } from './leftovers.ts';
+import { lossOf } from './engine/engine.ts';
+import { launch, type Made } from './launch.ts';
+import { removeRun } from './leftovers.ts';
 import { DirectNetwork } from './network/direct/direct-network.ts';
-import { type KernelCapabilities, kernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import type { Peer } from './network/direct/rules.ts';
-import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
-import { startOverlay } from './network/overlay/start-overlay.ts';
 import { twoNetworks } from './network/two-networks.ts';
 import { backupControl } from './pod/backups.ts';
 import { Commands } from './pod/commands.ts';
 import { clockControl, diskControl, excusedMembers, resourceControl, versionControl } from './pod/controls.ts';
-import type { Holder } from './pod/holder.ts';
 import { listeners } from './pod/open-ports.ts';
 import { Pod } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
-import { canMount, stallControl } from './pod/real-disk.ts';
+import { processControl } from './pod/process-control.ts';
+import { stallControl } from './pod/real-disk.ts';
 import { mountedDisk } from './pod/volumes.ts';
 import { DockerPoints } from './points/points.ts';
-import { whyNoWrapper } from './points/wrap.ts';
-import type { Endpoint, NetworkKind, NetworkWishes, PodSpec } from './spec.ts';
+import type { Endpoint } from './spec.ts';
 import { startInOrder } from './start-order.ts';
 import { damageControl, markInstalled } from './storage/damage.ts';
 import { shellOf, syncVolume } from './storage/scripts.ts';
 
-type ForAssembly = Pick<AssemblyOptions, 'nodes' | 'pod' | 'support' | 'reach' | 'directory' | 'clock' | 'onNote'>;
-
-export interface DockerClusterOptions extends NetworkWishes, ForAssembly {
-  /** The compose project whose running containers are the nodes. Then nothing is created from `pod` and `support`. */
-  readonly attach?: string | undefined;
-  /** Null when clients may use the node; otherwise what is missing. Asked after every start, until it is null. */
-  readonly ready: (node: NodeName, cluster: DockerCluster, signal: AbortSignal) => Promise<string | null>;
-  /** @default 'direct' */
-  readonly network?: NetworkKind | undefined;
-  /** What the faults of the run need: some of it is there only if it was prepared. @default nothing */
-  readonly needs?: ReadonlySet<Capability>;
-  /** Faults that are not offered for this store, each with the reason. */
-  readonly without?: Readonly<Partial<Record<Capability, string>>>;
-  /** How parts of the data are moved from node to node. Left out when the store cannot do that. */
-  readonly shards?: ((cluster: DockerCluster) => ShardControl) | undefined;
-  readonly random: Random;
-  /** Ends the start. It has no effect once the cluster has started. */
-  readonly signal?: AbortSignal;
-  readonly onProgress?: (sentence: string) => void;
-  /** Called before the nodes start. May throw, which ends the start. */
-  readonly onCapabilities?: (available: AvailableFaults) => void;
-  /** How nodes leave the store and join it. Left out when that is not known. */
-  readonly membership?: ((cluster: DockerCluster) => MemberControl) | undefined;
-  readonly maintenance?: (cluster: DockerCluster) => MaintenanceControl;
-  readonly maintained?: ReadonlyMap<NodeName, MaintenanceOffer>;
-  /** The nodes to which `membership` applies. @default all */
-  readonly replaceable?: readonly NodeName[];
-  /** @default all nodes have one role and get faults */
-  readonly groups?: readonly NodeGroup[] | undefined;
-  /** Called when all containers exist and none has started. */
-  readonly onCreated?: (cluster: DockerCluster) => Promise<void>;
-  /** How long a node may take to get ready, at first and after each fault. @default 60_000 */
-  readonly readyDeadlineMs?: number | undefined;
-}
-
-interface Made {
-  readonly engine: Engine;
-  readonly run: string;
-  readonly reaper: Reaper;
-  readonly parts: Parts;
-  readonly overlay: OverlayNetwork | null;
-  readonly kernel: KernelCapabilities;
-  readonly realDisks: boolean;
-}
-
-const onRealDisk: readonly Capability[] = ['stall', 'power'];
-const noNode: KernelCapabilities = { available: [], missing: new Map() };
+export type DockerClusterOptions = ClusterOptions<DockerCluster>;
 
 export class DockerCluster implements Cluster {
   /** Those that faults may hit. Clients may use others as well. */
@@ -139,57 +84,21 @@ export class DockerCluster implements Cluster {
   private closing: Promise<void> | null = null;
 
   /** Rejects with an `OrdealError` that says what did not start, and why; then nothing is left of the cluster. */
-  static async start(options: DockerClusterOptions): Promise<DockerCluster> {
-    options.signal?.throwIfAborted();
-    const engine = await connectEngine(options.clock);
-    const run = randomBytes(4).toString('hex');
-    const failed = new AbortController();
-    const signal = options.signal ? AbortSignal.any([options.signal, failed.signal]) : failed.signal;
-    // From now on the run is removed even if this process is killed.
-    const reaper = startReaper(compiledFile('runtime/docker/reaper.js'), run);
-    const cleanedUp = removeDockerLeftovers(engine.docker).catch(() => undefined);
-    let overlay: OverlayNetwork | null = null;
-    try {
-      // The network of a run that was killed may still have the addresses.
-      if (options.fixedAddresses) await cleanedUp;
-      const realDisks = onRealDisk.some(name => options.needs?.has(name)) && canMount(engine);
-      const upgrades = options.needs?.has('upgrade') ?? false;
-      const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, upgrades };
-      const wantsWrapper = options.needs?.has('points') && options.attach === undefined;
-      const noWrapper = wantsWrapper ? await whyNoWrapper({ ...common, docker: engine.docker }) : undefined;
-      const parts =
-        options.attach === undefined
-          ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null })
-          : await attach(options.attach, common);
-      if (options.network === 'overlay') overlay = await startOverlay(parts, options);
-      const [first] = parts.nodes;
-      const kernel = first ? await kernelCapabilities(first.holder.shell) : noNode;
-      const without = { ...options.without, ...(noWrapper && { points: noWrapper }) };
-      const cluster = new DockerCluster(
-        { ...options, without },
-        { engine, run, reaper, parts, overlay, kernel, realDisks },
-      );
+  static start(options: DockerClusterOptions): Promise<DockerCluster> {
+    return launch(options, async (made, signal) => {
+      const cluster = new DockerCluster(options, made);
       options.onCapabilities?.(cluster);
       await cluster.network.apply([]);
       await options.onCreated?.(cluster);
       await cluster.startAll(signal);
       signal.throwIfAborted();
       return cluster;
-    } catch (error) {
-      // Ends whatever still waits for a container.
-      failed.abort(error);
-      await overlay?.[Symbol.asyncDispose]();
-      // If the engine is gone, the reaper tries again when this process has ended.
-      const lost = await removeRun(engine.docker, run).then(() => void reaper.kill('SIGKILL'), lossOf);
-      options.signal?.throwIfAborted();
-      // Without an engine anything fails, each thing in its own words.
-      throw lost ?? refusalOf(error);
-    }
+    });
   }
 
   private constructor(options: DockerClusterOptions, made: Made) {
-    const { engine, parts, overlay, kernel, realDisks } = made;
-    const { clock, without = {}, readyDeadlineMs = 60_000, onProgress: onLate = () => undefined } = options;
+    const { engine, parts, overlay, kernel, realDisks, without } = made;
+    const { clock, readyDeadlineMs = 60_000, onProgress: onLate = () => undefined } = options;
     this.made = made;
     this.readyDeadlineMs = readyDeadlineMs;
     this.run = made.run;
@@ -257,29 +166,22 @@ export class DockerCluster implements Cluster {
 
   /** Where a client reaches this port of the node. */
   endpoint(name: NodeName, port: number): Endpoint {
-    const { parts, engine } = this.made;
-    const place = this.placeOf(name);
-    if (parts.direct) return { host: place.peer.address, port, proxied: false };
-    return { host: engine.host, port: place.published(`${port}/tcp`), proxied: true };
+    return endpointOf(this.made, name, port);
   }
 
   /** The addresses of the node: another object as soon as it may have got others. */
   peerOf(name: NodeName): Peer {
-    return this.placeOf(name).peer;
+    return placeOf(this.made.parts, name).peer;
   }
 
   /** Every node with what is known of its names and ports. */
-  get identities(): readonly (Partial<PodSpec> & { readonly name: NodeName })[] {
-    const { nodes, spared } = this.made.parts;
-    const others = [...(spared?.keys() ?? [])].map(name => ({ name }));
-    return [...nodes.map(({ node, spec }) => ({ ...spec, name: node.name })), ...others];
+  get identities(): readonly Identity[] {
+    return identitiesOf(this.made.parts);
   }
 
   /** The node with this address, in the containers' network or in the overlay; null when no node has it. */
   nodeAt(address: string): NodeName | null {
-    const { nodes, spared = new Map() } = this.made.parts;
-    const found = nodes.find(({ node, holder }) => [holder.peer.address, node.peerAddress].includes(address));
-    return found?.node.name ?? [...spared.values()].find(({ peer }) => peer.address === address)?.peer.name ?? null;
+    return nodeAt(this.made.parts, address);
   }
 
   /** Gives a file to all containers, before they start. Returns those that did not get it, each with the reason. */
@@ -345,11 +247,6 @@ export class DockerCluster implements Cluster {
     await this.network.apply([]);
   }
 
-  private placeOf(name: NodeName): Pick<Holder, 'peer' | 'published'> {
-    const place = this.pods.get(name)?.parts.holder ?? this.made.parts.spared?.get(name);
-    return present(place, `there is no node ${name}`);
-  }
-
   private containerOf(name: NodeName): Docker.Container {
     const support = this.made.parts.support.find(other => other.name === name);
     return support?.container ?? this.pod(name).container;
@@ -358,15 +255,4 @@ export class DockerCluster implements Cluster {
   private pod(name: NodeName): Pod {
     return present(this.pods.get(name), `there is no node ${name}`);
   }
-}
-
-function processControl(find: (name: NodeName) => Pod, points: DockerPoints | undefined): ProcessControl {
-  return {
-    kill: name => find(name).kill(),
-    terminate: (name, graceMs) => find(name).terminate(graceMs),
-    start: name => (points && find(name).parts.isWrapped ? points.start(name) : find(name).start()),
-    pause: (name, what) => find(name).pause(what),
-    resume: name => find(name).resume(),
-    inspect: name => find(name).inspect(),
-  };
 }

@@ -1,0 +1,73 @@
+/** Creates the parts of a cluster, and removes them all if it does not start. */
+import { randomBytes } from 'node:crypto';
+import { compiledFile } from '../../base/package-files.ts';
+import type { Capability } from '../cluster.ts';
+import { type Reaper, startReaper } from '../processes/start-reaper.ts';
+import { assemble, type Parts } from './assembly.ts';
+import { attach } from './attach/attach.ts';
+import type { ClusterOptions } from './cluster-options.ts';
+import { connectEngine, type Engine, lossOf, refusalOf } from './engine/engine.ts';
+import { removeDockerLeftovers, removeRun } from './leftovers.ts';
+import { type KernelCapabilities, kernelCapabilities } from './network/direct/kernel-capabilities.ts';
+import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
+import { startOverlay } from './network/overlay/start-overlay.ts';
+import { canMount } from './pod/real-disk.ts';
+import { whyNoWrapper } from './points/wrap.ts';
+
+export interface Made {
+  readonly engine: Engine;
+  readonly run: string;
+  readonly reaper: Reaper;
+  readonly parts: Parts;
+  readonly overlay: OverlayNetwork | null;
+  readonly kernel: KernelCapabilities;
+  readonly realDisks: boolean;
+  /** Faults that are not offered, each with the reason. */
+  readonly without: Readonly<Partial<Record<Capability, string>>>;
+}
+
+const onRealDisk: readonly Capability[] = ['stall', 'power'];
+const noNode: KernelCapabilities = { available: [], missing: new Map() };
+
+/** `start` makes a running cluster of the parts, and owns them once it has resolved. */
+export async function launch<Started>(
+  options: ClusterOptions<Started>,
+  start: (made: Made, signal: AbortSignal) => Promise<Started>,
+): Promise<Started> {
+  options.signal?.throwIfAborted();
+  const engine = await connectEngine(options.clock);
+  const run = randomBytes(4).toString('hex');
+  const failed = new AbortController();
+  const signal = options.signal ? AbortSignal.any([options.signal, failed.signal]) : failed.signal;
+  // From now on the run is removed even if this process is killed.
+  const reaper = startReaper(compiledFile('runtime/docker/reaper.js'), run);
+  const cleanedUp = removeDockerLeftovers(engine.docker).catch(() => undefined);
+  let overlay: OverlayNetwork | null = null;
+  try {
+    // The network of a run that was killed may still have the addresses.
+    if (options.fixedAddresses) await cleanedUp;
+    const realDisks = onRealDisk.some(name => options.needs?.has(name)) && canMount(engine);
+    const upgrades = options.needs?.has('upgrade') ?? false;
+    const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, upgrades };
+    const wantsWrapper = options.needs?.has('points') && options.attach === undefined;
+    const noWrapper = wantsWrapper ? await whyNoWrapper({ ...common, docker: engine.docker }) : undefined;
+    const parts =
+      options.attach === undefined
+        ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null })
+        : await attach(options.attach, common);
+    if (options.network === 'overlay') overlay = await startOverlay(parts, options);
+    const [first] = parts.nodes;
+    const kernel = first ? await kernelCapabilities(first.holder.shell) : noNode;
+    const without = { ...options.without, ...(noWrapper && { points: noWrapper }) };
+    return await start({ engine, run, reaper, parts, overlay, kernel, realDisks, without }, signal);
+  } catch (error) {
+    // Ends whatever still waits for a container.
+    failed.abort(error);
+    await overlay?.[Symbol.asyncDispose]();
+    // If the engine is gone, the reaper tries again when this process has ended.
+    const lost = await removeRun(engine.docker, run).then(() => void reaper.kill('SIGKILL'), lossOf);
+    options.signal?.throwIfAborted();
+    // Without an engine anything fails, each thing in its own words.
+    throw lost ?? refusalOf(error);
+  }
+}
