@@ -9,7 +9,7 @@ import type { Problem, RunRecord } from '../outcome/record.ts';
 import { type Decision, decideRun } from '../outcome/run.ts';
 import type { Threshold } from '../outcome/thresholds.ts';
 import type { Verdict } from '../outcome/verdict.ts';
-import type { RunFacts } from '../run/run.ts';
+import type { RunFacts } from '../run/facts.ts';
 
 interface OldVerdict extends Omit<Verdict, 'cause'> {
   readonly facts: Pick<RunFacts, 'crashed'>;

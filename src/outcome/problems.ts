@@ -11,7 +11,7 @@ import { dependsOnTime, guaranteeOf, nodeDied } from '../checker/violations.ts';
 import type { Finding } from '../diagnosis/finding.ts';
 import { signaturesOf } from '../diagnosis/signature.ts';
 import type { Judgement } from '../judge/judging.ts';
-import type { RunFacts } from '../run/run.ts';
+import type { RunFacts } from '../run/facts.ts';
 import { abortedBy, harnessProblem, type Problem, type RunRecord, type ViolationProblem } from './record.ts';
 import { crossedThresholds, type Threshold } from './thresholds.ts';
 

@@ -20,7 +20,7 @@ import type { OperationColumns } from '../history/columns/columns.ts';
 import type { PhaseName } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Plan } from '../run/plan.ts';
-import type { RunFacts } from '../run/run.ts';
+import type { RunFacts } from '../run/facts.ts';
 import type { RuntimeEnvironment } from '../runtime/environment.ts';
 
 export interface Report {

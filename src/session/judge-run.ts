@@ -23,7 +23,7 @@ import { whySkipped } from '../history/skipped-fault.ts';
 import { judge, type JudgeRequest } from '../judge/judge.ts';
 import { openFaults } from '../run/nemesis/ledger.ts';
 import type { PlannedRun } from '../run/plan.ts';
-import type { RunFacts } from '../run/run.ts';
+import type { RunFacts } from '../run/facts.ts';
 import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { scopeOf } from './run-scope.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';

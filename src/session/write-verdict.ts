@@ -11,7 +11,7 @@ import { decideRun, type Decision } from '../outcome/run.ts';
 import type { Verdict } from '../outcome/verdict.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { StoredVerdict } from '../report/run-report/run-report.ts';
-import type { RunFacts } from '../run/run.ts';
+import type { RunFacts } from '../run/facts.ts';
 import { makeOutput, type RunDirectory, writeJson } from '../run/run-directory.ts';
 import { verdictRecord } from './verdict-record.ts';
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../../src/history/event.ts';
-import type { RunFacts } from '../../src/run/run.ts';
+import type { RunFacts } from '../../src/run/facts.ts';
 import { Workplace } from '../promises/ordeal.ts';
 
 const configured = {

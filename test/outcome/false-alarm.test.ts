@@ -3,7 +3,7 @@ import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
 import { conclude } from '../../src/legacy/outcome.ts';
-import type { RunFacts } from '../../src/run/run.ts';
+import type { RunFacts } from '../../src/run/facts.ts';
 import { textAfter } from '../checked-text.ts';
 
 const calm: RunFacts = { errors: [], crashed: null, interrupted: false, skipped: [] };

@@ -7,7 +7,7 @@ import { conclude } from '../../src/legacy/outcome.ts';
 import { decideSuite } from '../../src/outcome/suite.ts';
 import { parseThreshold } from '../../src/outcome/thresholds.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
-import type { RunFacts } from '../../src/run/run.ts';
+import type { RunFacts } from '../../src/run/facts.ts';
 import { textAfter } from '../checked-text.ts';
 
 const valid: CheckResult = { checker: 'a', validity: 'valid', summary: 'all is well', stats: {} };

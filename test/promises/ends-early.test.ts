@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
 import { readHistory } from '../../src/history/read/read.ts';
-import type { RunFacts } from '../../src/run/run.ts';
+import type { RunFacts } from '../../src/run/facts.ts';
 import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
 

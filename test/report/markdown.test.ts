@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { makePlan } from '../../src/config/plan/plan.ts';
-import type { RunFacts } from '../../src/run/run.ts';
+import type { RunFacts } from '../../src/run/facts.ts';
 import { reportOfStory, staleRead } from '../page/reports.ts';
 
 test('the summary has the same facts as the terminal', () => {

@@ -12,7 +12,7 @@ import { conclude } from '../../src/legacy/outcome.ts';
 import { modelByName } from '../../src/model/catalogue.ts';
 import { missedBug } from '../../src/report/terminal/remarks.ts';
 import { textReport } from '../../src/report/terminal/terminal.ts';
-import type { RunFacts } from '../../src/run/run.ts';
+import type { RunFacts } from '../../src/run/facts.ts';
 import { history } from '../history/build.ts';
 
 function report(text: string, facts: RunFacts | null = null): string {

@@ -11,7 +11,7 @@ import { historyReport as currentHistoryReport, type ReportSource } from '../../
 import * as current from '../../report/run-report/run-report.ts';
 import { redactedReport } from '../../session/write-report.ts';
 import { textReport as currentTextReport, type TextReport } from '../../report/terminal/terminal.ts';
-import type { RunFacts as CurrentFacts } from '../../run/run.ts';
+import type { RunFacts as CurrentFacts } from '../../run/facts.ts';
 import { conclude as decide } from '../outcome.ts';
 import { diagnoseResults, upgradeResult } from '../report-results.ts';
 import { type OldVerdict, upgradeSkipped, upgradeVerdict } from '../report-verdict.ts';

@@ -8,7 +8,9 @@ import {
   interpret as interpretCurrent,
 } from '../../run/interpreter/interpreter.ts';
 import type { Plan } from '../../run/plan.ts';
-import { type RunFacts as CurrentFacts, type RunOptions as CurrentOptions, run as runCurrent } from '../../run/run.ts';
+import type { RunFacts as CurrentFacts } from '../../run/facts.ts';
+import type { RunOptions as CurrentOptions } from '../../run/run-options.ts';
+import { run as runCurrent } from '../../run/run.ts';
 import { type RunDirectory, runDirectory } from '../../run/run-directory.ts';
 import * as catalogue from '../../workloads/catalogue.ts';
 import { boundCopy } from '../base-objects.ts';

@@ -8,7 +8,7 @@ import { countOf, cut } from '../../base/text.ts';
 import { nodeDied } from '../../checker/violations.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import type { Scoped } from '../../outcome/scope.ts';
-import type { Reach } from '../../run/run.ts';
+import type { Reach } from '../../run/facts.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { runAgain, runSystem } from '../commands.ts';
 import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict } from '../run-report/stored.ts';

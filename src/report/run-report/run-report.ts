@@ -20,7 +20,7 @@ import type { Operation } from '../../history/operation.ts';
 import { readHistory } from '../../history/read/read.ts';
 import { whySkipped } from '../../history/skipped-fault.ts';
 import type { Plan } from '../../run/plan.ts';
-import type { RunFacts } from '../../run/run.ts';
+import type { RunFacts } from '../../run/facts.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import type { RuntimeEnvironment } from '../../runtime/environment.ts';
 import { foundAnomalies } from '../anomalies.ts';

@@ -4,7 +4,7 @@
 import type { Verdict } from '../../outcome/verdict.ts';
 import type { Judgement } from '../../judge/judging.ts';
 import type { Plan } from '../../run/plan.ts';
-import type { RunFacts } from '../../run/run.ts';
+import type { RunFacts } from '../../run/facts.ts';
 
 export function remarksOn({ endedEarly, interrupted, notes = [] }: RunFacts): readonly string[] {
   return [

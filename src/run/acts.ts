@@ -1,0 +1,171 @@
+/**
+ * The two acts of a run on a system that has started. First *safety*: anything may break, and no answer may be wrong. Then
+ * *convergence*: everything is healed, the replicas catch up, and final reads show whether they agree. Last, a new write shows
+ * that the store still works.
+ */
+import { throwWithNotes } from '../base/errors.ts';
+import type { ProcessId } from '../base/names.ts';
+import type { Random } from '../base/random.ts';
+import type { Leadership } from '../checker/convergence/leadership.ts';
+import type { SelfTest } from '../generator/trial.ts';
+import type { Recorder } from '../history/record/recorder.ts';
+import type { OpenSystem } from '../system/system.ts';
+import { askedOperations, carryOutBy } from './carried-out.ts';
+import { damagedIn, damageNotes } from './damaged.ts';
+import type { RunFacts } from './facts.ts';
+import { finalReads, replicaOf } from './final-reads.ts';
+import type { Activity } from './liveness/activity.ts';
+import { checkLiveness } from './liveness/liveness.ts';
+import type { MisconfigurationWatch } from './misconfiguration-watch.ts';
+import { Ledger } from './nemesis/ledger.ts';
+import { type NemesisOptions, RunningNemesis } from './nemesis/nemesis.ts';
+import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
+import { savePoints } from './nemesis/points.ts';
+import { slackOf } from './nemesis/schedule-time.ts';
+import { leaderCandidates } from './nemesis/scopes.ts';
+import { OwnTestsRun } from './own-tests.ts';
+import { padValues } from './padded-values.ts';
+import { Roles } from './roles.ts';
+import type { RunOptions } from './run-options.ts';
+import { type SafetyOutcome, safetyAct } from './safety-act.ts';
+import { testClient } from './self-test/self-test.ts';
+import { neverSettled, settle } from './settle.ts';
+
+interface Acts extends RunOptions {
+  readonly recorder: Recorder;
+  readonly open: OpenSystem;
+  readonly random: Random;
+  readonly activity: Activity;
+  readonly leadership: Leadership;
+  readonly misconfiguration: MisconfigurationWatch;
+}
+
+/** A fault that waits for a state of the replicas needs their answers at once. */
+const replicaMs = 400;
+
+export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
+  const { plan, workload, open, recorder, clock, enough, misconfiguration } = given;
+  const died = new AbortController();
+  let crashed: string | null = null;
+  void open.cluster.crashed.then(sentence => {
+    crashed = sentence;
+    died.abort(new Error(sentence));
+  });
+  const signal = AbortSignal.any([given.signal, died.signal, misconfiguration.signal, ...(enough ? [enough] : [])]);
+  const acts = { ...given, signal };
+
+  const notes = leaderNote(plan, open);
+  for (const note of notes) acts.onNotice?.(note);
+  notes.push(...(open.notes ?? []));
+  const { carryOut, selfTest } = askedOperations(workload, acts.system);
+  const tests = open.tests ? new OwnTestsRun({ ...acts, tests: open.tests }) : null;
+  const firstProcess = await checkClient(acts, selfTest);
+  await tests?.first();
+  if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes);
+  if (carryOut) carryOutBy(carryOut, open);
+  recorder.phase('main');
+  using ledger = new Ledger(acts.directory.ledger);
+  let answer: () => void = () => undefined;
+  using roles = watchRoles(acts);
+  await using nemesis = new RunningNemesis({
+    schedule: plan.schedule,
+    slackMs: slackOf(plan),
+    ownKinds: acts.faults,
+    cluster: open.cluster,
+    answered: new Promise(resolve => (answer = resolve)),
+    ...leaderQuestions(acts, roles),
+    recorder,
+    ledger,
+    clock,
+    random: acts.random.fork('nemesis'),
+    signal,
+  });
+  if (open.tests) {
+    answer();
+    open.tests.onQuiet = durationMs => nemesis.quiet(durationMs);
+  }
+  const safety = tests
+    ? null
+    : await safetyAct({ ...acts, signal: endOfMain(acts, nemesis), firstProcess, onAnswer: answer });
+  await tests?.main();
+
+  recorder.phase('heal');
+  await nemesis.heal();
+  notes.push(...nemesis.unrecordedEffects(), ...(await savePoints(acts, nemesis.chosen)));
+  const [errors, notReady, skipped] = [[...nemesis.errors], [...nemesis.notReady], [...nemesis.skipped]];
+  const isHealed = errors.length + notReady.length === 0;
+  const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
+  const canSettle = !signal.aborted && isHealed;
+  const { agreed = false, stalled, unsettled = [] } = canSettle ? await converge(acts, used, tests) : {};
+  notReady.push(...unsettled);
+  // Messages are reported per operation, so those of the probe must not count.
+  const traffic = open.traffic?.();
+  const stuck = safety && !signal.aborted && (await checkLiveness({ ...acts, safety, isHealed, agreed })).isStuck;
+  await tests?.collect();
+  if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
+  notes.push(...skippedNote(skipped, plan.schedule.length), ...(tests?.notes ?? []), ...(await damageNotes(acts)));
+  if (!isHealed) notes.push('there were no final reads, because not everything could be healed');
+  return {
+    errors,
+    ...(notReady.length > 0 ? { notReady } : {}),
+    ...(stalled && { stalled }),
+    ...(stuck && { stuck }),
+    crashed,
+    skipped,
+    ...(traffic && { traffic }),
+    ...(notes.length > 0 ? { notes } : {}),
+  };
+}
+
+function leaderQuestions({ plan, open, clock, signal }: Acts, roles: Roles | null): Partial<NemesisOptions> {
+  const leadsAlone = open.leadsAlone?.bind(open);
+  const askingReplicas = { open, clock, signal, deadlineMs: replicaMs };
+  return {
+    ...(roles && { primaries: () => roles.ask(), onChange: () => void roles.ask() }),
+    ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
+    ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, askingReplicas) } }),
+  };
+}
+
+function endOfMain({ plan, signal, wrapUp = signal }: Acts, nemesis: RunningNemesis): AbortSignal {
+  return AbortSignal.any([signal, wrapUp, plan.isElastic ? nemesis.signalAt(plan.timeLimitMs) : signal]);
+}
+
+function watchRoles({ open, recorder, clock }: Acts): Roles | null {
+  if (!open.role) return null;
+  const { cluster, roleDeadlineMs: deadlineMs } = open;
+  const recorded = leaderCandidates(cluster);
+  return new Roles({ cluster, recorded, role: open.role.bind(open), recorder, clock, deadlineMs });
+}
+
+/** The second act. `unsettled` says what is missing if the nodes never worked together again. */
+async function converge(
+  acts: Acts,
+  { nextProcess, ...used }: Pick<SafetyOutcome, 'keys' | 'accounts' | 'nextProcess'>,
+  tests: OwnTestsRun | null,
+): Promise<{ readonly agreed: boolean; readonly stalled: boolean; readonly unsettled: readonly string[] }> {
+  acts.recorder.phase('settle');
+  const lacking = await settle(acts, acts.plan.convergenceDeadlineMs);
+  const end = await finalReads({ ...acts, ...used, firstProcess: nextProcess, damaged: damagedIn(acts) });
+  const agreed = end === 'agreed';
+  if (!agreed && !acts.signal.aborted) acts.misconfiguration.requireLogins(damagedIn(acts));
+  const unsettled = agreed && lacking !== null ? await neverSettled(acts) : [];
+  await tests?.last();
+  return { agreed, stalled: end === 'stalled', unsettled };
+}
+
+/** Returns the number of the next process. Throws when the client does not understand the system. */
+async function checkClient({ plan, system, open, ...acts }: Acts, test: SelfTest | null): Promise<ProcessId> {
+  if (system.clientIsKnown === true || test === null) return 0;
+  acts.recorder.phase('warmup');
+  const { nodes, operationTimeoutMs, convergenceDeadlineMs } = plan;
+  return await testClient({
+    ...acts,
+    test,
+    nodes,
+    operationTimeoutMs,
+    convergenceDeadlineMs,
+    connect: open.connect.bind(open),
+    connectInVain: open.connectInVain?.bind(open),
+  }).catch((error: unknown) => throwWithNotes(open.notes ?? [], error));
+}

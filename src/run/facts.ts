@@ -1,0 +1,48 @@
+/** What a run hands to the outcome and the reports. These fields are stored, so they must stay compatible. */
+import type { SkippedFault } from '../history/skipped-fault.ts';
+import type { Crossings } from '../runtime/maintenance.ts';
+import type { Traffic } from '../system/system.ts';
+import type { Hit } from './hits.ts';
+
+/** What is known of a run besides its history. Part of `verdict.json`. */
+export interface RunFacts {
+  /** What went wrong in the harness or the faults, in sentences: a fault that could not be undone. */
+  readonly errors: readonly string[];
+  /** Describes each node, or the cluster, that did not recover from the faults. */
+  readonly notReady?: readonly string[];
+  /** Set when a node died and no fault had killed it; says which, with the last lines of its log. */
+  readonly crashed: string | null;
+  readonly interrupted: boolean;
+  /** Why the run ended before its time limit; absent when it did not. */
+  readonly endedEarly?: string;
+  /** Evidence that the host was overloaded. Monitored only in parallel runs. */
+  readonly starved?: string;
+  /** Set when the replicas responded promptly but kept the same disagreement, which overload does not explain. */
+  readonly stalled?: boolean;
+  /** Likewise, when the nodes responded promptly throughout a long liveness probe. */
+  readonly stuck?: boolean;
+  /** Faults of the schedule that never began. */
+  readonly skipped: readonly SkippedFault[];
+  /** Services that got neither a request nor a fault that took effect. */
+  readonly untouched?: readonly string[];
+  /** How often the store crossed each of its maintenance thresholds. Missing if it declares none. */
+  readonly crossings?: Crossings;
+  /** Notes to show with the verdict, if any. */
+  readonly notes?: readonly string[];
+  /** Missing for systems whose nodes do not talk through the harness. */
+  readonly traffic?: Traffic;
+  /** The model of the operations that the tests of the system have recorded; missing when they have not. */
+  readonly model?: string;
+  /** Missing when the run did not get to its end. */
+  readonly reach?: Reach;
+}
+
+/** Which workloads and faults were possible in a run, and which faults took effect. */
+export interface Reach {
+  readonly workloads: readonly string[];
+  /** Those of the cluster. */
+  readonly capabilities: readonly string[];
+  /** Whether nodes report leadership. */
+  readonly tellsRoles: boolean;
+  readonly hits: readonly Hit[];
+}

@@ -1,0 +1,28 @@
+/** What a run is given: its plan, where it records, what ends it early, and whom it tells. */
+import type { Clock } from '../base/time.ts';
+import type { HistoryEvent } from '../history/event.ts';
+import type { PlannedRun } from './plan.ts';
+import type { RunDirectory } from './run-directory.ts';
+
+export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
+  readonly directory: RunDirectory;
+  readonly clock: Clock;
+  /** Aborted by the user: the clients stop, everything is healed, and what was recorded is kept. */
+  readonly signal: AbortSignal;
+  /** Aborted when the verdict is certain: as `signal`, but the run does not count as interrupted. */
+  readonly enough?: AbortSignal;
+  /** Ends the main phase early. Healing, final reads and checks follow as usual. */
+  readonly wrapUp?: AbortSignal | undefined;
+  /** Called with every event that was recorded, for live progress. */
+  readonly onEvent?: (event: HistoryEvent) => void;
+  /** Called instead of rejecting when the run was complete and only stopping it failed, so that its facts survive. */
+  readonly onStopError?: (error: unknown) => void;
+  /** Returns evidence that the host has been overloaded so far, or null. */
+  readonly starvation?: () => string | null;
+  /** See `RecorderOptions`. */
+  readonly onLines?: ((lines: string) => void) | undefined;
+  /** Called with what takes long before the first event, such as building an image. */
+  readonly onProgress?: (sentence: string) => void;
+  /** Called with what a user should not miss. */
+  readonly onNotice?: (sentence: string) => void;
+}
