@@ -5,6 +5,7 @@
 #include <linux/filter.h>
 #include <stddef.h>
 #include <sys/prctl.h>
+#include <sys/uio.h>
 
 #if defined(__x86_64__)
 #define ARCHITECTURE AUDIT_ARCH_X86_64
@@ -62,22 +63,19 @@ int install_filter(void) {
 }
 
 ssize_t read_memory(pid_t thread, __u64 address, void *into, size_t bytes) {
+  // A string may end just before an unmapped page, and only whole parts are certain to be transferred.
+  size_t first = MIN(bytes, 4096 - address % 4096);
+  struct iovec local = {into, bytes}, remote[] = {{(void *)address, first}, {(void *)(address + first), bytes - first}};
+  ssize_t length = process_vm_readv(thread, &local, 1, remote, COUNT(remote), 0);
+  if (length >= 0) return length;
+  // A container's own seccomp profile may forbid that call.
   char name[64];
   sprintf(name, "/proc/%d/mem", thread);
   int memory = open(name, O_RDONLY);
   if (memory < 0) return -1;
-  ssize_t length = pread(memory, into, bytes, address);
+  length = pread(memory, into, bytes, address);
   close(memory);
   return length;
-}
-
-static bool path_of_descriptor(pid_t thread, int fd, char *path) {
-  char name[64];
-  sprintf(name, "/proc/%d/fd/%d", thread, fd);
-  ssize_t length = readlink(name, path, PATH_MAX - 1);
-  if (length < 0) return false;
-  path[length] = 0;
-  return true;
 }
 
 static bool path_of_mapping(pid_t thread, __u64 address, char *path) {
@@ -93,6 +91,15 @@ static bool path_of_mapping(pid_t thread, __u64 address, char *path) {
   return found;
 }
 
+// As realpath, which makes a system call for each component.
+static bool resolve_folder(const char *given, char *path) {
+  int folder = open(given, O_PATH | O_DIRECTORY);
+  if (folder < 0) return false;
+  bool found = path_of_descriptor(WRAPPER_PID, folder, path);
+  close(folder);
+  return found;
+}
+
 // The first or second path of the call. Links are resolved except in the last component, as rename and unlink do.
 static bool path_argument(const struct seccomp_notif *request, enum form form, int which, char *path) {
   const __u64 *arguments = request->data.args;
@@ -105,7 +112,7 @@ static bool path_argument(const struct seccomp_notif *request, enum form form, i
   else sprintf(joined, "/proc/%d/fd/%d/%s", request->pid, folder, given);
   char *last = strrchr(joined, '/');
   *last = 0;
-  return realpath(joined, parent) && snprintf(path, PATH_MAX, "%s/%s", parent[1] ? parent : "", last + 1) < PATH_MAX;
+  return resolve_folder(joined, parent) && snprintf(path, PATH_MAX, "%s/%s", parent[1] ? parent : "", last + 1) < PATH_MAX;
 }
 
 // NULL for a path outside the data folder.
@@ -157,6 +164,32 @@ static void pattern_of(const char *path, char *pattern) {
   *pattern = 0;
 }
 
+struct file { char path[PATH_MAX], name[NAME_BYTES], pattern[NAME_BYTES]; bool is_folder; unsigned long removals; };
+
+// Counts renames and unlinks, after which a path may name another kind of file.
+static unsigned long removals;
+
+// NULL unless it is an existing file or folder in the data folder. If the path was just read from a descriptor, the file
+// exists, or the path would end with " (deleted)". Then a regular file that was seen lately needs no system call.
+static const struct file *data_file(const char *data, const char *path, bool is_open) {
+  static struct file recent[16];
+  static size_t turn;
+  const char *inside = relative_to(data, path);
+  if (!inside) return NULL;
+  for (const struct file *file = recent; is_open && file < recent + COUNT(recent); file++) {
+    if (file->removals == removals && !file->is_folder && !strcmp(file->path, path)) return file;
+  }
+  struct stat status;
+  if (lstat(path, &status) || S_ISFIFO(status.st_mode) || S_ISSOCK(status.st_mode)) return NULL;
+  struct file *file = &recent[turn++ % COUNT(recent)];
+  strcpy(file->path, path);
+  file->is_folder = S_ISDIR(status.st_mode);
+  file->removals = removals;
+  copy_name(file->name, inside, file->is_folder);
+  pattern_of(file->name, file->pattern);
+  return file;
+}
+
 // False unless the call is on an existing file or folder in the data folder.
 bool describe(const struct seccomp_notif *request, const char *data, struct call *call) {
   const struct known *kind = known;
@@ -171,14 +204,15 @@ bool describe(const struct seccomp_notif *request, const char *data, struct call
     : kind->form == MAPPING ? path_of_mapping(request->pid, arguments[0], path)
     : path_argument(request, kind->form, 0, path);
   if (!found && has_descriptor && errno == EACCES) record_unreadable();
-  const char *inside = found ? relative_to(data, path) : NULL;
-  struct stat file;
-  if (!inside || lstat(path, &file) || S_ISFIFO(file.st_mode) || S_ISSOCK(file.st_mode)) return false;
-  copy_name(call->path, inside, S_ISDIR(file.st_mode));
-  pattern_of(call->path, call->pattern);
+  const struct file *file = found ? data_file(data, path, has_descriptor) : NULL;
+  if (!file) return false;
+  strcpy(call->path, file->name);
+  strcpy(call->pattern, file->pattern);
   call->to[0] = 0;
-  if (!strcmp(kind->name, "rename") && path_argument(request, kind->form, 1, path)) {
-    copy_name(call->to, relative_to(data, path) ?: path, S_ISDIR(file.st_mode));
+  bool renames = !strcmp(kind->name, "rename");
+  if (renames && path_argument(request, kind->form, 1, path)) {
+    copy_name(call->to, relative_to(data, path) ?: path, file->is_folder);
   }
+  if (renames || !strcmp(kind->name, "unlink")) removals++;
   return true;
 }
