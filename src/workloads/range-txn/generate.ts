@@ -19,19 +19,19 @@ export function rangeTransactions(random: Random): Generator<Invocation> {
 }
 
 /**
- * A long run reads only a sample of its keys in the end. Whether a query rightly omitted a row depends on the order of the row's
- * appends, so each read also selects the rows between its key and the previous one.
+ * A long run has only a sample of its keys here. Whether a query rightly omitted a row depends on the order of the row's appends,
+ * so one more transaction selects all rows.
  */
 export function finalTransactions(keys: readonly number[]): readonly Invocation[] {
-  const sorted = keys.toSorted((one, other) => one - other);
-  return sorted.map((key, at) => {
-    const first = (sorted[at - 1] ?? -1) + 1;
-    const between = Array.from({ length: Math.ceil((key - first) / widestRange) }, (_, part): Select => {
-      const from = first + part * widestRange;
-      return ['select', { from, to: Math.min(from + widestRange, key) - 1 }, null];
-    });
-    return { f: 'txn', key, value: [...compareWithIndex(key), ...between] };
+  const count = Math.max(-1, ...keys) + blockKeys;
+  const everything = Array.from({ length: Math.ceil(count / widestRange) }, (_, part): Select => {
+    const from = part * widestRange;
+    return ['select', { from, to: Math.min(from + widestRange, count) - 1 }, null];
   });
+  return [
+    ...keys.map(key => ({ f: 'txn', key, value: compareWithIndex(key) })),
+    { f: 'txn', key: null, value: everything },
+  ];
 }
 
 /** Reads a row from the table, from the index, and from the table again. */
