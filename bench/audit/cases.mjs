@@ -3,6 +3,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
+import { isNamedBy } from '../../build/outcome/policy.js';
 import { subjectOf } from '../../build/session/audit/subject.js';
 import { storeOf, toyBugs } from '../../build/system/toy/bugs.js';
 import { allPairs } from '../pairs/pairs.mjs';
@@ -70,17 +71,22 @@ async function toggle(file) {
     };
   });
   const { claims } = await subjectOf('', { system: good.system, settings: good.settings });
-  const seconds = bad.system === 'etcd' && bad.settings.version ? 1200 : 600;
+  const isOldEtcd = bad.system === 'etcd' && bad.settings.version !== undefined;
   return {
     group: 'toggles',
     name: file.replace('.yaml', ''),
-    seconds,
+    seconds: isOldEtcd ? 1200 : 600,
     configuration: { ...bad, claims },
-    ...(bad.system === 'etcd' && { findingIn: outsideStreams }),
+    ...(bad.system === 'etcd' && { findingIn: outsideStreams(isOldEtcd ? cases[0].expect.anomaly : undefined) }),
   };
 }
 
-/** Old etcd releases also have watch and lease bugs, which no toggle is about. */
-function outsideStreams({ verdict, cause, record }) {
-  return verdict === 'fail' && !['watch', 'lease'].includes(record.scope.workload) ? { signature: cause } : undefined;
+/** Old etcd releases also have watch bugs, lease bugs and panics, which no toggle is about. */
+function outsideStreams(anomaly) {
+  return ({ verdict, record }) =>
+    verdict === 'fail' && !['watch', 'lease'].includes(record.scope.workload)
+      ? record.problems.find(
+          problem => problem.kind === 'violation' && (!anomaly || isNamedBy({ anomaly: [anomaly] }, problem)),
+        )
+      : undefined;
 }
