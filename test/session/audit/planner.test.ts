@@ -67,6 +67,15 @@ test('the first stage crashes a lone node, isolates a leader for long, and pairs
     );
 });
 
+test('each fault kind meets a workload that was designed for it before any second-rank episode', () => {
+  const early = opening.slice(
+    0,
+    opening.findIndex(({ moves }) => moves.some(({ alignment }) => alignment)),
+  );
+  const met = early.flatMap(episode => kindsOf(episode).filter(kind => episode.workload.faults.includes(kind)));
+  expect(met).toEqual(expect.arrayContaining(['maintenance', 'snapshot-transfer', 'disk-stall', 'pause-clients']));
+});
+
 test('swarms often have one node, and overlap two node faults only as an aligned pair', () => {
   const swarms = draw(new Planner(etcd.space, seeded), singleCount + 100).slice(singleCount);
   expect(swarms.filter(({ nodes }) => nodes === 1).length).toBeGreaterThan(8);

@@ -108,7 +108,7 @@ export class Planner {
   }
 
   private nextOverlap(context: OpeningContext): Episode | null {
-    if (this.space.followsNemesis || this.openings[0]?.rank === 1) return null;
+    if (this.space.followsNemesis || (this.openings[0]?.rank ?? 2) < 2) return null;
     return this.drawn % (this.stage === 'singles' ? 4 : 2) === 0 ? this.overlaps.next(context) : null;
   }
 

@@ -14,6 +14,8 @@ interface Scenario {
   readonly workload?: string;
   readonly setup?: Partial<Setup>;
   readonly hasNoRests?: boolean;
+  /** @default by its turn */
+  readonly rank?: number;
 }
 
 /** The sorts of scenario take turns. Those after the first few of a sort wait for the last rank. */
@@ -66,16 +68,23 @@ function duringOutage(space: Space): readonly Scenario[] {
   ].filter(({ moves }) => moves.length > 0);
 }
 
-/** Each workload under the faults that it was designed for, the last of them long. */
+/**
+ * Each workload under the faults that it was designed for, the last of them long. No other episode is likely to bring the two
+ * together, so the first pair of each kind comes before everything of the second rank.
+ */
 function designedPairs(space: Space): readonly Scenario[] {
+  const kinds = new Set<string>();
   return space.workloads
+    .toSorted((one, other) => one.rank - other.rank || Number(other.keepsEveryWrite) - Number(one.keepsEveryWrite))
     .flatMap(workload =>
       workload.faults.flatMap((name, turn) => {
         const own = space.moves.filter(move => move.kind === name && fits(move, usualSetup(space, workload)));
         const [first, second = first] = own;
         if (!first || !second) return [];
         const moves = first.isExclusive ? [first] : [first, prolonged(second, space)];
-        return { turn, workload: workload.name, moves, setup: { tuning: boldestTuning(space) } };
+        const early = !kinds.has(name) && { rank: 1.5 };
+        kinds.add(name);
+        return { turn, workload: workload.name, moves, setup: { tuning: boldestTuning(space) }, ...early };
       }),
     )
     .toSorted((one, other) => one.turn - other.turn);
@@ -114,9 +123,10 @@ function boldestTuning({ tuning }: Space): Setup['tuning'] {
   return Object.fromEntries(Object.entries(tuning).map(([name, values]) => [name, present(values[0])]));
 }
 
-function openingOf({ moves, workload: name, setup: changes, hasNoRests = false }: Scenario, turn: number): Opening {
+function openingOf(scenario: Scenario, turn: number): Opening {
+  const { moves, workload: name, setup: changes, hasNoRests = false, rank = turn < 3 ? 2 : 3 } = scenario;
   return {
-    rank: turn < 3 ? 2 : 3,
+    rank,
     episode({ space, random, allows }) {
       const nodes = changes?.nodes ?? present(space.nodeCounts[0]);
       const workload = name
