@@ -15,7 +15,7 @@ import { survey } from '../../../src/session/audit/survey/survey.ts';
 const spaceOf = async (request = {}) => (await survey(await subjectOf('', { seed: '1', ...request }), {})).space;
 const spaces = await Promise.all([{}, { system: 'etcd' }, { system: 'nats' }].map(spaceOf));
 
-function draw(space, seed: number, allows = (_: Episode) => true) {
+function draw(space, seed: number, allows: (episode: Episode) => boolean = () => true) {
   const overlaps = new Overlaps();
   return Array.from({ length: 6 }, (_, at) => overlaps.next({ space, random: Random.fromSeed(seed).fork(at), allows }));
 }

@@ -69,26 +69,22 @@ export function layOut(setup: Setup, wanted: readonly Move[], options: LayoutOpt
   return { ...setup, moves, schedule, timeLimitMs };
 }
 
-/** `inner` comes with a begin in the first half of `outer`. */
+/** Moves the edges of two faults so that they overlap as `alignment` says. */
 function aligned(
   { outer, inner }: Record<'outer' | 'inner', Timed>,
   alignment: Alignment | undefined,
 ): readonly Timed[] {
+  if (!alignment) return [{ ...outer, endMs: Math.max(outer.endMs, inner.endMs + 100) }, inner];
   const lengthMs = inner.endMs - inner.beginMs;
-  switch (alignment) {
-    case undefined:
-      return [{ ...outer, endMs: Math.max(outer.endMs, inner.endMs + 100) }, inner];
-    case 'same-begin':
-      return [outer, { ...inner, beginMs: outer.beginMs, endMs: outer.endMs + Math.ceil(lengthMs / 2) }];
-    case 'same-end':
-      // The first fault has its whole length to take effect alone.
-      return [
-        { ...outer, endMs: outer.endMs + Math.ceil(lengthMs / 2) },
-        { ...inner, beginMs: outer.endMs, endMs: outer.endMs + Math.ceil(lengthMs / 2) },
-      ];
-    case 'across-end': {
-      const beginMs = Math.max(outer.beginMs + 1, outer.endMs - Math.ceil(lengthMs / 4));
-      return [outer, { ...inner, beginMs, endMs: beginMs + lengthMs }];
-    }
+  if (alignment === 'across-end') {
+    const beginMs = Math.max(outer.beginMs + 1, outer.endMs - Math.ceil(lengthMs / 4));
+    return [outer, { ...inner, beginMs, endMs: beginMs + lengthMs }];
   }
+  const endMs = outer.endMs + Math.ceil(lengthMs / 2);
+  if (alignment === 'same-begin') return [outer, { ...inner, beginMs: outer.beginMs, endMs }];
+  // The first fault acts alone for its usual length, and is then extended.
+  return [
+    { ...outer, endMs },
+    { ...inner, beginMs: outer.endMs, endMs },
+  ];
 }
