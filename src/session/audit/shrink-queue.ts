@@ -7,7 +7,7 @@ export interface Budget {
   readonly elapsedMs: () => number;
 }
 
-/** Of the whole budget at its end, and of the remaining time before that. */
+/** Shrinking starts at the latest when this share of the budget is left. Earlier, a finding gets this share of the remaining time. */
 const shrinkShare = 1 / 3;
 const longestShrinkMs = 300_000;
 /** The last runs must end in time. */
@@ -17,7 +17,8 @@ export class ShrinkQueue<T> {
   private readonly budget: Budget;
   private readonly shrink: (item: T, budgetMs: number) => Promise<void>;
   private readonly held: T[] = [];
-  private released = 0;
+  /** How many findings were released and have not had their turn. */
+  private waiting = 0;
   private done: Promise<void> = Promise.resolve();
 
   constructor(budget: Budget, shrink: (item: T, budgetMs: number) => Promise<void>) {
@@ -39,9 +40,9 @@ export class ShrinkQueue<T> {
 
   private release(): void {
     for (const item of this.held.splice(0)) {
-      this.released++;
+      this.waiting++;
       this.done = this.done.then(() => {
-        const share = Math.min(usableShare / this.released--, this.isLate() ? 1 : shrinkShare);
+        const share = Math.min(usableShare / this.waiting--, this.isLate() ? 1 : shrinkShare);
         return this.shrink(item, Math.min(longestShrinkMs, share * this.budget.leftMs()));
       });
     }

@@ -19,7 +19,7 @@ export function rangeTransactions(random: Random): Generator<Invocation> {
 }
 
 /**
- * A long run has only a sample of its keys here. Whether a query rightly omitted a row depends on the order of the row's appends,
+ * After a long run, `keys` is only a sample. Whether a query correctly omitted a row depends on the order of the row's appends,
  * so one more transaction selects all rows.
  */
 export function finalTransactions(keys: readonly number[]): readonly Invocation[] {

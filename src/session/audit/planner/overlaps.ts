@@ -28,7 +28,7 @@ const hitsLeader = ({ aim }: Move): boolean => aim.target === 'primaries';
 const hitsMany = ({ aim }: Move): boolean => aim.target === 'all' || aim.target === 'majority';
 const interrupts = (move: Move): boolean => isOutage(move) || move.crashes === true;
 
-/** For which two faults each alignment makes a difference. */
+/** Which pairs of faults are worth running with each alignment. */
 const suits: Readonly<Record<Alignment, (first: Move, second: Move, space: Space) => boolean>> = {
   // Both hit the same leader, which then leaves the first fault and is still in the second.
   'same-begin': (first, second, { spacing }) =>
@@ -79,7 +79,7 @@ export class Overlaps {
     return episodes.find(allows) ?? null;
   }
 
-  /** The likelier ones come first, and yield once they have been tried. */
+  /** A weighted choice in which a move loses weight each time it is picked. */
   private pick(pool: readonly Weighted[], random: Random): Move {
     const triesOf = (move: Move): number => this.tries.get(nameOf(move)) ?? 0;
     const { move } = pickWeighted(pool, each => each.weight / (1 + triesOf(each.move)), random);
@@ -98,7 +98,7 @@ function setupFor(space: Space, random: Random): Setup | null {
   return nodes > 1 ? { ...usual, nodes, load: space.loads.length > 1 ? 'crowded' : 'usual' } : null;
 }
 
-/** Faults that know the leader interact most. Otherwise a kind lists its best variant first. */
+/** Variants that target the leader get the full weight of their kind. The others get less the later they are listed. */
 function usableMoves({ moves }: Space, setup: Setup): readonly Weighted[] {
   const usable = moves.filter(move => move.rank < 3 && canMix(move) && !move.when && !move.after && fits(move, setup));
   return kindsIn(usable).flatMap(variants =>
