@@ -67,6 +67,14 @@ test('a group passes if the response with the end of the logs is lost', async ()
   expect(losses).toBeLessThan(0);
 });
 
+test('a group passes if one node accepts messages but hangs when it consumes', async () => {
+  let stuck: string | undefined;
+  const responds: Group['responds'] = ({ phase, node }) =>
+    phase === 'liveness' && (stuck ??= node) === node ? null : undefined;
+  expect((await runStore(withGroup({ responds }), { workload })).verdict).toBe('pass');
+  expect(stuck).toBeDefined();
+});
+
 test('a group passes however slowly it advances, unless it stops', { timeout: 600_000 }, async () => {
   const groups = fc.record({
     seed: fc.nat().map(String),

@@ -22,7 +22,7 @@ export interface DrainOptions {
 
 /** After an attempt without progress. */
 const pauseMs = 100;
-/** After so many failures in a row, the next node is asked. However short the deadline, each node gets these attempts. */
+/** After so many failures without progress, the next node is asked. However short the deadline, each node gets these attempts. */
 const mostFailures = 3;
 
 export async function runDrain(stage: Stage, { drain, nodes, firstProcess, deadlineMs }: DrainOptions): Promise<void> {
@@ -34,9 +34,10 @@ export async function runDrain(stage: Stage, { drain, nodes, firstProcess, deadl
     idle.waitedMs >= deadlineMs && idle.attempts >= mostFailures * nodes.length ? null : drain.next();
 
   function take(completion: CompletionEvent): void {
-    failures = completion.type === 'ok' ? 0 : failures + 1;
+    if (completion.type !== 'ok') failures++;
     if (drain.take(completion)) {
       idle = { attempts: 0, waitedMs: 0 };
+      failures = 0;
       return;
     }
     // A stall of this machine does not use up the deadline.
