@@ -90,6 +90,7 @@ test.each<[string, string, Partial<RunFlags>]>([
   [toy, etcd, {}],
   [toy, `${toy}cases: [{name: other}]`, {}],
   [toy, toy, { profile: 'gate' }],
+  [toy, `${toy}overlap: false`, {}],
   [toy, toy, { bug: ['stale-read'] }],
   [toy, toy, { workload: 'g-set' }],
   [toy, toy, { nemesis: ['none'] }],
@@ -106,6 +107,8 @@ test('shards of an audit merge only with those of the same audit', async () => {
   const first = await ofAudit(checkout(toy), 1);
   expect(halves(first, await ofAudit(checkout(toy), 2, { slower: 2 }))).toEqual([]);
   expect(halves(first, await ofAudit('toy', 2, { fault: ['kill'] }))).toHaveLength(2);
+  expect(halves(first, await ofAudit('toy', 2, { nodes: 5 }))).toHaveLength(2);
+  expect(halves(first, await ofAudit(checkout(`${toy}overlap: false`), 2))).toHaveLength(2);
   expect(halves(first, await ofRun('toy'))).toHaveLength(2);
 });
 

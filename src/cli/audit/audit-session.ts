@@ -105,7 +105,11 @@ function sharedTest({ cases }: RunFile, subjects: readonly Subject[], { fault, w
   return {
     caseNames: cases?.map(({ name }) => name) ?? [],
     plans: subjects.map(({ base, claims, request: { nemesis = [] } }) => ({ ...base.plan, claims, nemesis })),
-    search: [fault?.toSorted(), workload?.toSorted(), subjects.map(each => [each.tuning, each.request.consistency])],
+    search: [
+      fault?.toSorted(),
+      workload?.toSorted(),
+      subjects.map(({ tuning, request }) => [tuning, request.consistency, request.nodes, request.overlap]),
+    ],
   };
 }
 

@@ -44,7 +44,7 @@ export function shardIdentity(
 
 function splitPlan(plan: Plan, root: string): Split {
   const { pace, others } = splitPace(plan);
-  // The schedule follows from the rest.
+  // The schedule follows from the rest and from `search`.
   const { version: _version, schedule: _schedule, system, nemesis, imports, attach, ...rest } = others;
   const { tested, local } = splitSystem(system, root);
   return {
