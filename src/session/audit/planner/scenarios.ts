@@ -18,6 +18,9 @@ interface Scenario {
   readonly rank?: number;
 }
 
+/** After the most revealing faults alone, and before everything of the second rank. */
+const earlyRank = 1.5;
+
 /** The sorts of scenario take turns. Those after the first few of a sort wait for the last rank. */
 export function scenariosOf(space: Space): readonly Opening[] {
   if (space.followsNemesis) return [];
@@ -27,14 +30,18 @@ export function scenariosOf(space: Space): readonly Opening[] {
     .map(({ scenario, turn }) => openingOf(scenario, turn));
 }
 
-/** A leader stays away until even a slow failure detector has replaced it. */
+/** A leader stays away until even a slow failure detector has replaced it. Until then, a store may not have failed over at all. */
 function longOutages(space: Space): readonly Scenario[] {
   const [outage] = outagesOf(space, 'primaries');
   if (!outage) return [];
   const best = space.workloads.toSorted((one, other) => generalRank(one) - generalRank(other)).slice(0, 2);
   return best
     .toSorted((one, other) => Number(other.keepsEveryWrite) - Number(one.keepsEveryWrite))
-    .map(({ name }) => ({ workload: name, moves: [prolonged(outage, space)] }));
+    .map(({ name }, at) => ({
+      workload: name,
+      moves: [prolonged(outage, space)],
+      ...(at === 0 && { rank: earlyRank }),
+    }));
 }
 
 /** No replica repairs what a single node loses in a crash. The window is narrow, so brief crashes are repeated. */
@@ -70,7 +77,7 @@ function duringOutage(space: Space): readonly Scenario[] {
 
 /**
  * Each workload under the faults that it was designed for, the last of them long. No other episode is likely to bring the two
- * together, so the first pair of each kind comes before everything of the second rank.
+ * together, so the first pair of each kind comes early.
  */
 function designedPairs(space: Space): readonly Scenario[] {
   const kinds = new Set<string>();
@@ -82,7 +89,7 @@ function designedPairs(space: Space): readonly Scenario[] {
         const [first, second = first] = own;
         if (!first || !second) return [];
         const moves = first.isExclusive ? [first] : [first, prolonged(second, space)];
-        const early = !kinds.has(name) && { rank: 1.5 };
+        const early = !kinds.has(name) && { rank: earlyRank };
         kinds.add(name);
         return { turn, workload: workload.name, moves, setup: { tuning: boldestTuning(space) }, ...early };
       }),
@@ -101,12 +108,15 @@ function crashStorm(space: Space): readonly Scenario[] {
   });
 }
 
-/** The further variants of procedures that need an episode each, such as an upgrade that is rolled back. */
+/**
+ * The further variants of procedures that need an episode each, such as an upgrade that is rolled back. No other episode includes
+ * them, so the longest comes early.
+ */
 function procedures({ moves }: Space): readonly Scenario[] {
   return kindsIn(moves.filter(({ family, isExclusive }) => family === 'maintenance' && isExclusive))
     .flatMap(variants => variants.slice(1))
     .toSorted((one, other) => other.forMs.high - one.forMs.high)
-    .map(move => ({ moves: [move], setup: { load: 'usual' } }));
+    .map((move, at) => ({ moves: [move], setup: { load: 'usual' }, ...(at === 0 && { rank: earlyRank }) }));
 }
 
 function outagesOf({ moves }: Space, target: string): readonly Move[] {
