@@ -146,6 +146,8 @@ export interface Effect {
   readonly evidence: string;
   /** The milder kind that it amounted to, such as `power-loss` for a torn write with nothing to tear. It counts as that kind. */
   readonly actedAs?: string;
+  /** The kind that `FaultAuditTraits.alsoInjects` names, if that took effect too. Only then do its exceptions apply. */
+  readonly alsoInjected?: string;
   /** Replaces the fault's description, where only the outcome tells what it did. */
   readonly description?: string;
   /** What the fault chose while it ran. The saved plan gets these parameters, so that a replay chooses the same. */

@@ -64,9 +64,11 @@ export async function effectOnAll(
   const effects = await Promise.all(names.map(async name => ({ name, ...(await effectOn(name)) })));
   const effective = effects.filter(({ tookEffect }) => tookEffect);
   const actedAs = effective[0]?.actedAs;
+  const alsoInjected = effective.find(effect => effect.alsoInjected)?.alsoInjected;
   return {
     tookEffect: effective.length > 0,
     ...(actedAs && effective.every(effect => effect.actedAs === actedAs) && { actedAs }),
+    ...(alsoInjected && { alsoInjected }),
     evidence: effects.map(({ name, evidence }) => `${name}: ${evidence}`).join('; '),
   };
 }

@@ -96,6 +96,8 @@ export interface FaultRecord {
   readonly tookEffect?: boolean;
   /** The milder kind as which it took effect, such as `power-loss` for a torn write with nothing to tear. */
   readonly actedAs?: string;
+  /** A second kind that took effect with it, such as `torn-write` for a crash point that tore a write. */
+  readonly alsoInjected?: string;
   /** @deprecated Use `tookEffect`. */
   readonly bit?: boolean;
   /** What shows that it took effect: `312 messages dropped`, `pid 71 became 94`. */

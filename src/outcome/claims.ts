@@ -8,7 +8,7 @@ import type { ClaimException, Claims, Guarantee } from '../base/claims.ts';
 import { enumerate } from '../base/text.ts';
 import { guaranteeOf } from '../checker/violations.ts';
 import type { Problem, RunRecord } from './record.ts';
-import type { NamedFault } from './scope.ts';
+import type { NamedFault, TriedFault } from './scope.ts';
 
 export interface Conditions {
   readonly workload: string;
@@ -44,18 +44,28 @@ export function ambiguities(record: RunRecord, claims: Claims | undefined): read
   if (!claims || !scope) return [];
   return [...unclaimedProblems(record, claims)].flatMap(([problem, { reason }]) => {
     const guarantee = guaranteeAtStake(problem);
+    const isCovered = (fault: NamedFault): boolean =>
+      !guarantee || exceptionFor(claims, guarantee, { ...scope, faults: [fault] }) !== undefined;
+    const covered = scope.faults.filter(fault => fault.effective > 0 && isCovered(fault));
     const others = scope.faults
-      .filter(
-        fault => guarantee && fault.effective > 0 && !exceptionFor(claims, guarantee, { ...scope, faults: [fault] }),
-      )
+      .filter(fault => fault.effective > 0 && !isCovered(fault) && !covered.some(full => includes(full, fault)))
       .map(({ kind }) => kind);
     if (others.length === 0) return [];
     const messages = [
-      `${problem.title ?? problem.messages[0]}: an exception may explain this (${reason}), but it does not cover ${enumerate(others)}`,
+      `${problem.title ?? problem.messages[0]}: an exception may explain this (${reason}), but it does not cover ${enumerate([...new Set(others)])}`,
       'inject these faults in separate cases, or use --for or ordeal audit, which keep them apart',
     ];
     return { kind: 'undecided', code: 'ambiguous-claim', title: 'A violation may be inside the claims', messages };
   });
+}
+
+/**
+ * Whether `full` did all that `milder` did, and more: a tear includes the power loss that found nothing to tear. No plan can keep
+ * the two apart. But a node that never came back points to the fault that it last had.
+ */
+function includes(full: TriedFault, milder: TriedFault): boolean {
+  const isFuller = full.kind === milder.plannedAs || (full.kind === milder.kind && full.alsoInjects !== undefined);
+  return isFuller && full.family === milder.family && (full.isUnended === true || !milder.isUnended);
 }
 
 export function unclaimedProblems(

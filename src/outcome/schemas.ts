@@ -38,7 +38,13 @@ const scope = z.object({
   system: text,
   workload: text,
   faults: z.array(
-    fault.extend({ effective: z.number(), alsoInjects: text.exactOptional(), isMinority: z.boolean().exactOptional() }),
+    fault.extend({
+      effective: z.number(),
+      alsoInjects: text.exactOptional(),
+      isMinority: z.boolean().exactOptional(),
+      plannedAs: text.exactOptional(),
+      isUnended: z.boolean().exactOptional(),
+    }),
   ),
   applicable: z.object({ workloads: texts, faults: z.array(fault) }),
   command: text.nullable(),

@@ -10,11 +10,25 @@ export interface NamedFault extends FaultNames {
   readonly isMinority?: boolean;
 }
 
+/** Faults of a run that claims cannot tell apart. */
+export interface TriedFault extends NamedFault {
+  /** How many of them took effect. */
+  readonly effective: number;
+  /** The kind in the plan, if they acted only as the milder `kind`. */
+  readonly plannedAs?: string;
+  /** Set if they were never undone, as when their nodes did not recover. */
+  readonly isUnended?: boolean;
+}
+
+export function plannedKind({ kind, plannedAs }: TriedFault): string {
+  return plannedAs ?? kind;
+}
+
 export interface RunScope {
   readonly system: string;
   readonly workload: string;
-  /** The kinds that began, and how often each took effect. A fault that acted as a milder kind counts as that. */
-  readonly faults: readonly (NamedFault & { readonly effective: number })[];
+  /** The faults that began. One that acted as a milder kind counts as that. */
+  readonly faults: readonly TriedFault[];
   /** What the system supports on a host without restrictions. */
   readonly applicable: { readonly workloads: readonly string[]; readonly faults: readonly NamedFault[] };
   /** Audits the system. Null if it cannot be audited from the command line. */

@@ -8,6 +8,7 @@ import type { ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { Leadership } from '../checker/convergence/leadership.ts';
 import type { SelfTest } from '../generator/trial.ts';
+import type { FaultRecord } from '../history/event.ts';
 import type { Recorder } from '../history/record/recorder.ts';
 import type { OpenSystem } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
@@ -91,7 +92,8 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
 
   recorder.phase('heal');
   await nemesis.heal();
-  notes.push(...nemesis.unrecordedEffects(), ...(await savePoints(acts, nemesis.chosen)));
+  const unended = nemesis.unended();
+  notes.push(...unended.map(effectNote), ...(await savePoints(acts, nemesis.chosen)));
   const [errors, notReady, skipped] = [[...nemesis.errors], [...nemesis.notReady], [...nemesis.skipped]];
   const isHealed = errors.length + notReady.length === 0;
   const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
@@ -108,6 +110,7 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   return {
     errors,
     ...(notReady.length > 0 ? { notReady } : {}),
+    ...(unended.length > 0 && { unended }),
     ...(stalled && { stalled }),
     ...(stuck && { stuck }),
     crashed,
@@ -115,6 +118,10 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
     ...(traffic && { traffic }),
     ...(notes.length > 0 ? { notes } : {}),
   };
+}
+
+function effectNote({ id, kind, description, evidence }: FaultRecord): string {
+  return `fault #${id} (${kind}): ${description} (${evidence})`;
 }
 
 function leaderQuestions({ plan, open, clock, signal }: Acts, roles: Roles | null): Partial<NemesisOptions> {

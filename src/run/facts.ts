@@ -1,4 +1,5 @@
 /** What a run hands to the outcome and the reports. These fields are stored, so they must stay compatible. */
+import type { FaultRecord } from '../history/event.ts';
 import type { SkippedFault } from '../history/skipped-fault.ts';
 import type { Crossings } from '../runtime/maintenance.ts';
 import type { Traffic } from '../system/system.ts';
@@ -10,6 +11,8 @@ export interface RunFacts {
   readonly errors: readonly string[];
   /** Describes each node, or the cluster, that did not recover from the faults. */
   readonly notReady?: readonly string[];
+  /** The storage faults whose nodes did not recover, with what was measured. They have no `end` event. */
+  readonly unended?: readonly FaultRecord[];
   /** Set when a node died and no fault had killed it; says which, with the last lines of its log. */
   readonly crashed: string | null;
   readonly interrupted: boolean;

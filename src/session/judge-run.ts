@@ -64,7 +64,11 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
   const notes = [...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)];
   const results = [...judged.results, ...messagesOf(found, sumOf(judged.availability.total))];
   const thresholds = policy.thresholds.map(text => parseThreshold(text, planned.checkers));
-  const scope = scopeOf(planned, judged.faults);
+  const faults = judged.faults.map(window => ({
+    ...window,
+    fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
+  }));
+  const scope = scopeOf(planned, faults);
   return cause => {
     const error = cause ?? rejection;
     // Nodes die and go silent when the host fails under them. What they returned before still counts.
@@ -76,7 +80,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
       ...(hasHostFailed && { crashed: null, stalled: false, stuck: false }),
     };
     const own = {
-      ...recordOf({ ...judged, results }, facts, thresholds),
+      ...recordOf({ ...judged, faults, results }, facts, thresholds),
       scope,
       ...(hasHostFailed && { disturbed: error.message }),
     };

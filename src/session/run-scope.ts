@@ -2,16 +2,15 @@
  * Collects the scope of a run for its record.
  */
 import { present } from '../base/assert.ts';
-import type { FaultNames } from '../base/claims.ts';
 import { groupBy } from '../base/group-by.ts';
 import { orElse } from '../base/or-else.ts';
 import { shellWord } from '../base/text.ts';
-import { namesOf } from '../fault/family.ts';
+import { familyOf } from '../fault/family.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
 import { actualKind } from '../history/event.ts';
 import type { FaultWindow } from '../history/history.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
-import type { RunScope } from '../outcome/scope.ts';
+import type { RunScope, TriedFault } from '../outcome/scope.ts';
 import { ordealCommand } from '../report/commands.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { bestCapabilities } from './audit/survey/capabilities.ts';
@@ -30,11 +29,13 @@ export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): R
       whyImpossible(move, planned) === null,
   );
   const parameters = new Map(plan.schedule.map(fault => [fault.id, fault.parameters]));
-  const namesIn = ({ fault }: FaultWindow): FaultNames =>
-    orElse(() => namesOf(faultKind(actualKind(fault), faults), parameters.get(fault.id)), {
-      kind: actualKind(fault),
-      family: 'custom' as const,
-    });
+  const namesIn = ({ fault, end }: FaultWindow): Omit<TriedFault, 'effective'> => ({
+    kind: actualKind(fault),
+    family: orElse(() => familyOf(faultKind(actualKind(fault), faults), parameters.get(fault.id)), 'custom' as const),
+    ...(fault.alsoInjected && { alsoInjects: fault.alsoInjected }),
+    ...(fault.actedAs && { plannedAs: fault.kind }),
+    ...(end === Infinity && { isUnended: true }),
+  });
   const hit = new Set(windows.flatMap(({ fault }) => fault.targets));
   const groups = plan.groups ?? [plan];
   const isMinority = groups.every(({ nodes }) => 2 * nodes.filter(node => hit.has(node)).length < nodes.length);

@@ -29,6 +29,8 @@ interface Options extends RunRequest {
   readonly damaged?: 'exits' | 'runs';
   /** Tears writes on all nodes instead: the number of unsynced pages that each node has in turn. */
   readonly unsyncedPages?: readonly number[];
+  /** Whether the nodes stay down after the last fault. */
+  readonly neverRecovers?: boolean;
   readonly signal?: AbortSignal;
 }
 
@@ -41,6 +43,7 @@ export async function runStore(store: Store, options: Options) {
     speaks,
     damaged,
     unsyncedPages,
+    neverRecovers,
     faultsMs = [[400, 500]],
     signal = new AbortController().signal,
     ...request
@@ -58,7 +61,12 @@ export async function runStore(store: Store, options: Options) {
   const respond = store(backed);
   const reads = readFunctionsOf(workload, [0]);
   const moment = { hit: false, phase: 'start' as PhaseName };
+  const cluster = Object.assign(new FakeCluster(plan.nodes).with('backups', 'damage', 'power'), {
+    detectsDamage: damaged === 'exits',
+    unsyncedPages: [...(unsyncedPages ?? [])],
+  });
   const onEvent = (event: HistoryEvent) => {
+    if (neverRecovers && event.type === 'fault' && event.fault.id === schedule.length) cluster.staysDead = true;
     if (event.type === 'fault') backed.onFault(event);
     if (event.type === 'fault' && event.fault.kind === kind) moment.hit = true;
     if (event.type === 'phase') moment.phase = event.name;
@@ -70,10 +78,7 @@ export async function runStore(store: Store, options: Options) {
     clientIsKnown: true,
     open: async () => ({
       ...disposable,
-      cluster: Object.assign(new FakeCluster(plan.nodes).with('backups', 'damage', 'power'), {
-        detectsDamage: damaged === 'exits',
-        unsyncedPages: [...(unsyncedPages ?? [])],
-      }),
+      cluster,
       connect: async node => ({
         ...disposable,
         invoke: async invocation =>
@@ -91,7 +96,11 @@ export async function runStore(store: Store, options: Options) {
   onTestFinished(() => rmSync(out, { recursive: true, force: true }));
   const directory = createRunDirectory(out, plan);
   const facts = await clock.run(run({ ...planned, plan, system, directory, clock, signal, onEvent }));
-  const policy = { ...defaultPolicy, thresholds: plan.thresholds ?? [] };
+  const policy = {
+    ...defaultPolicy,
+    thresholds: plan.thresholds ?? [],
+    ...(request.claims && { claims: request.claims }),
+  };
   const { judgement, verdict, record } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();
   const liveness = judgement.results.find(({ checker }) => checker === 'liveness');
   const violations = judgement.diagnosis.findings.map(({ violation }) => violation);

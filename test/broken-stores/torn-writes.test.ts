@@ -33,3 +33,19 @@ test.each([
   expect(record.scope?.faults).toMatchObject([{ kind, family: 'power-loss', effective: 1 }]);
   expect(record.problems[0]).toMatchObject({ faultsBefore: [kind] });
 });
+
+test('an exception for torn writes excuses nodes that stay down only if their last fault tore a write', async () => {
+  const claims = { except: [{ guarantees: ['recovery'], under: ['torn-write'], reason: 'needs a repair' }] } as const;
+  const property = fc.asyncProperty(fc.array(fc.boolean(), { minLength: 1, maxLength: 3 }), async tears => {
+    const { verdict, record } = await runStore(healthy, {
+      ...{ workload: 'g-set', claims, neverRecovers: true },
+      faultsMs: tears.map((_, at) => [100 + 250 * at, 200 + 250 * at] as const),
+      unsyncedPages: tears.flatMap(isTorn => [0, Number(isTorn), 0]),
+    });
+    const kind = tears.at(-1) ? 'torn-write' : 'power-loss';
+    expect(record.scope?.faults.filter(({ isUnended }) => isUnended)).toMatchObject([{ kind, effective: 1 }]);
+    // An excused run still has no final reads.
+    expect(verdict).toBe(tears.at(-1) ? 'vacuous' : 'unknown');
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(30, 6), examples: [[[false]], [[false, true]], [[true, false]]] });
+});

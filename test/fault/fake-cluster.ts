@@ -1,6 +1,7 @@
 /**
  * A cluster in memory that follows the contract, and misbehaves where a test tells it to.
  */
+import { OrdealError } from '../../src/base/errors.ts';
 import type { NodeName } from '../../src/base/names.ts';
 import type {
   BackupControl,
@@ -125,6 +126,8 @@ export class FakeCluster implements Cluster {
   damage?: DamageControl;
   /** Whether nodes with damaged files exit when they are started. */
   detectsDamage = false;
+  /** Whether a dead process exits again as soon as it is started. */
+  staysDead = false;
   /** What the next torn writes find. */
   unsyncedPages: number[] = [];
   stalls?: StallControl;
@@ -577,6 +580,7 @@ export class FakeCluster implements Cluster {
 
   private async change(deed: Call, node: NodeName, next: (state: ProcessState) => ProcessState): Promise<void> {
     await this.before(deed, node);
+    if (deed === 'start' && this.staysDead) throw new OrdealError(`${node} exited`, { code: 'NODE_EXITED' });
     const state = this.state(node);
     this.states.set(node, next(state));
     if (deed !== 'start' || state.status === 'dead') this.log.push(`${deed} ${node}`);

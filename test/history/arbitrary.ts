@@ -105,6 +105,7 @@ export const anyDrafts: fc.Arbitrary<readonly EventDraft[]> = fc.array(choice, {
         tookEffect: made.tookEffect,
         evidence: 'pid 71 became 94',
         actedAs: 'power-loss',
+        alsoInjected: 'torn-write',
         releasedAt: 7,
         cutFrom: 3,
         cutUntil: 6,

@@ -118,11 +118,13 @@ test('the scope of several runs counts only faults that took effect, and service
   `);
 });
 
-test('an exception for torn writes covers only the crash points that tear, also in a stored record', async () => {
+test('an exception for torn writes covers only the crash points that tore a write, also in a stored record', async () => {
   const planned = await planRun({ system: 'redis' });
   const point = { kind: 'crash-point', target: 'one', beginMs: 0, endMs: 1 };
-  const schedule = ['keep', 'lose', 'tear'].map((unsynced, id) => ({ ...point, id, parameters: { unsynced } }));
-  const windows = schedule.map(fault => ({ fault: { ...fault, targets: ['n1'] } }));
+  const schedule = ['keep', 'lose', 'tear', 'tear'].map((unsynced, id) => ({ ...point, id, parameters: { unsynced } }));
+  const windows = schedule.map(fault => ({
+    fault: { ...fault, targets: ['n1'], ...(fault.id === 3 && { alsoInjected: 'torn-write' }) },
+  }));
   const scope = scopeOf({ ...planned, plan: { ...planned.plan, schedule } }, windows as never);
   const except = [{ guarantees: ['recovery'], under: ['torn-write'], reason: '' }] as const;
   const stored = recordSchema.parse({ end: 'complete', problems: [], scope });

@@ -75,8 +75,11 @@ async function awaitDeath(context: FaultContext, node: NodeName, { holdMs, unsyn
   if (unsynced === 'keep') return { tookEffect, evidence: death };
   const power = present(cluster.power, 'the cluster has the capability power');
   const torn = unsynced === 'tear' ? await power.tear?.(node, random.fork('tear', node)) : undefined;
-  const loss = torn
-    ? tornEffect(torn).evidence
-    : `unsynced writes ${(await power.lose(node)) ? 'were discarded' : 'survived'}`;
-  return { tookEffect, evidence: `${death}, ${loss}` };
+  if (!torn) {
+    const loss = (await power.lose(node)) ? 'were discarded' : 'survived';
+    return { tookEffect, evidence: `${death}, unsynced writes ${loss}` };
+  }
+  const tear = tornEffect(torn);
+  const hasTorn = tear.tookEffect && tear.actedAs === undefined;
+  return { tookEffect, ...(hasTorn && { alsoInjected: tornWrite.name }), evidence: `${death}, ${tear.evidence}` };
 }

@@ -22,6 +22,7 @@ export function eventsOf(history: History): readonly HistoryEvent[] {
       cutUntil: _4,
       damaged: _5,
       actedAs: _6,
+      alsoInjected: _7,
       ...begun
     } = fault;
     // The `end` event has what was measured. Without one, the `begin` event keeps it.

@@ -111,10 +111,10 @@ export class RunningNemesis implements AsyncDisposable {
     return this.heal();
   }
 
-  /** What storage faults did to nodes that never recovered. The history lacks it, because those faults have no end. */
-  unrecordedEffects(): readonly string[] {
-    return [...this.open.values()].flatMap(({ holds, record: { id, kind, description, evidence, tookEffect } }) =>
-      holds === 'disk' && tookEffect ? `fault #${id} (${kind}): ${description} (${evidence})` : [],
+  /** The storage faults whose nodes never recovered, with their effects. The history lacks those, because these faults have no end. */
+  unended(): readonly FaultRecord[] {
+    return [...this.open.values()].flatMap(({ holds, record }) =>
+      holds === 'disk' && record.tookEffect ? record : [],
     );
   }
 
@@ -199,8 +199,9 @@ export class RunningNemesis implements AsyncDisposable {
     const cut = groups && { cutFrom, cutUntil: clock.now() };
     if (effect.parameters) this.chosen.set(id, effect.parameters);
     const outcome = effect.description && { description: noted(effect.description) };
-    const { tookEffect, actedAs, evidence } = effect;
-    let measured = { ...record, ...cut, ...outcome, tookEffect, ...(actedAs && { actedAs }), evidence };
+    const { tookEffect, actedAs, alsoInjected, evidence } = effect;
+    const kinds = { ...(actedAs && { actedAs }), ...(alsoInjected && { alsoInjected }) };
+    let measured = { ...record, ...cut, ...outcome, tookEffect, ...kinds, evidence };
     this.open.set(id, { record: measured, holds });
     if (!(await this.undo(fault, planned))) return false;
     if (failure === null && fault.effectAfterEnd && !this.options.signal.aborted)

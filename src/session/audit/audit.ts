@@ -6,6 +6,7 @@
 import { rmSync } from 'node:fs';
 import { present } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
+import { plannedKind } from '../../outcome/scope.ts';
 import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
 import type { AuditFinding, AuditRecord } from '../../report/audit/schema.ts';
 import { planSize } from '../../report/audit/words.ts';
@@ -191,8 +192,8 @@ export class Audit {
     try {
       const plan = await investigate(lead, { pool, signal, budget, budgetMs });
       if (!plan) return;
-      const needed = (lead.outcome.run?.record?.scope?.faults ?? []).filter(({ kind }) =>
-        plan.schedule.some(fault => fault.kind === kind),
+      const needed = (lead.outcome.run?.record?.scope?.faults ?? []).filter(each =>
+        plan.schedule.some(fault => fault.kind === plannedKind(each)),
       );
       if (plan.schedule.length < lead.planned.plan.schedule.length) Object.assign(finding, attributedTo(needed));
       finding.rate = { failed: plan.failure.failed, runs: plan.failure.runs };

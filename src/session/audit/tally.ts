@@ -8,7 +8,7 @@ import { guaranteeOf } from '../../checker/violations.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { exceptionFor } from '../../outcome/claims.ts';
 import type { ViolationProblem } from '../../outcome/record.ts';
-import type { NamedFault } from '../../outcome/scope.ts';
+import { type NamedFault, plannedKind } from '../../outcome/scope.ts';
 import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
 import type { AuditFinding, AuditRecord } from '../../report/audit/schema.ts';
 import { planSize } from '../../report/audit/words.ts';
@@ -83,8 +83,8 @@ export function tallyFindings(record: AuditRecord, outcome: CaseOutcome): readon
     if (known) known.episodes++;
     if (known) return [];
     const suspects = suspectsOf(outcome, signature);
-    const suspected = begun.filter(({ kind }) =>
-      plan.schedule.some(fault => fault.kind === kind && suspects.includes(fault.id)),
+    const suspected = begun.filter(each =>
+      plan.schedule.some(fault => fault.kind === plannedKind(each) && suspects.includes(fault.id)),
     );
     const finding: AuditFinding = {
       ...{ signature, title, status, guarantee: guaranteeOf(id), workload: plan.workload },
