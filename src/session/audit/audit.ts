@@ -151,7 +151,7 @@ export class Audit {
     // A finding that does not fail the audit must not keep it from testing the other guarantees.
     if (status === 'observed' || (status === 'quarantined' && kinds.length === 0)) return null;
     this.planner.noteFinding(isKnown && kinds.length > 0 ? { kinds } : { workload, kinds });
-    return status === 'violated' && !isKnown ? { planned, outcome, findings } : null;
+    return status === 'violated' && !isKnown ? { planned, outcome, findings, signature: first.signature } : null;
   }
 
   /** A cluster size that the audit chose, and with which the system has never started, is a gap rather than an error. */

@@ -17,16 +17,18 @@ export interface Lead {
   readonly outcome: CaseOutcome;
   /** The new findings of the episode. The first one is shrunk. */
   readonly findings: readonly AuditFinding[];
+  /** That of the first finding. */
+  readonly signature: string;
 }
 
 export type ShrunkPlan = Plan & { readonly failure: KnownFailure };
 
 /** Saves the result beside the plan of the episode. Null if there was no time for a repetition. */
 export async function investigate(
-  { planned, outcome, findings }: Lead,
+  { planned, outcome, findings, signature }: Lead,
   options: Pick<MinimiseOptions, 'pool' | 'budget' | 'budgetMs' | 'signal'>,
 ): Promise<ShrunkPlan | null> {
-  const { signature, title } = present(findings[0]);
+  const { title } = present(findings[0]);
   // The saved schedule also has the points that faults chose while they ran.
   const saved = orElse(() => loadPlan({ plan: runDirectory(present(outcome.directory)).plan }).schedule, []);
   const schedule = planned.plan.schedule.map((fault, at) => ({

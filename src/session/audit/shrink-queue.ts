@@ -1,7 +1,16 @@
 /**
  * Decides when the findings of an audit are shrunk, and for how long. Breadth comes first: an early, harmless finding must not
  * use the time in which a severe one would be found.
+ *
+ * Until a finding is shrunk, the faults that it needs are unknown, so the same defect is found again under others. Of those with one
+ * signature, only the first gets a turn. The others stay in the audit's record, unshrunk.
  */
+import { signaturesOf } from '../../diagnosis/signature.ts';
+
+export interface Queued {
+  readonly signature: string;
+}
+
 export interface Budget {
   readonly leftMs: () => number;
   readonly elapsedMs: () => number;
@@ -13,10 +22,12 @@ const longestShrinkMs = 300_000;
 /** The last runs must end in time. */
 const usableShare = 0.9;
 
-export class ShrinkQueue<T> {
+export class ShrinkQueue<T extends Queued> {
   private readonly budget: Budget;
   private readonly shrink: (item: T, budgetMs: number) => Promise<void>;
   private readonly held: T[] = [];
+  /** The signatures of the findings that wait or are being shrunk. */
+  private readonly open = new Set<string>();
   /** How many findings were released and have not had their turn. */
   private waiting = 0;
   private done: Promise<void> = Promise.resolve();
@@ -28,7 +39,11 @@ export class ShrinkQueue<T> {
 
   /** Called after every episode. `hasBreadth`: every workload and fault kind has had its turn. */
   add(items: readonly T[], { hasBreadth }: { readonly hasBreadth: boolean }): void {
-    this.held.push(...items);
+    for (const item of items) {
+      if (signaturesOf(item).some(signature => this.open.has(signature))) continue;
+      this.open.add(item.signature);
+      this.held.push(item);
+    }
     if (hasBreadth || this.isLate()) this.release();
   }
 
@@ -41,9 +56,10 @@ export class ShrinkQueue<T> {
   private release(): void {
     for (const item of this.held.splice(0)) {
       this.waiting++;
-      this.done = this.done.then(() => {
+      this.done = this.done.then(async () => {
         const share = Math.min(usableShare / this.waiting--, this.isLate() ? 1 : shrinkShare);
-        return this.shrink(item, Math.min(longestShrinkMs, share * this.budget.leftMs()));
+        await this.shrink(item, Math.min(longestShrinkMs, share * this.budget.leftMs()));
+        this.open.delete(item.signature);
       });
     }
   }
