@@ -2,8 +2,10 @@
  * The matrix of an audit, merged over shards and compared with the audit before.
  */
 import { expect, test } from 'vitest';
+import { auditMarkdown } from '../../src/report/audit/markdown.ts';
 import { latestAudits } from '../../src/report/audit/merge.ts';
 import type { StoredAudit } from '../../src/report/audit/schema.ts';
+import { auditText } from '../../src/report/audit/terminal.ts';
 import { auditRecord, lostWrites } from './audit-records.ts';
 
 function cellsOf(...records: readonly StoredAudit[]) {
@@ -38,4 +40,23 @@ test('a later audit replaces an earlier one, even with the same seed, and shows 
     'durability pause': { state: 'held', was: 'violated', episodes: 1 },
     'recovery pause': { state: 'held', was: null },
   });
+});
+
+test('only a violation that was not shrunk has the command that shrinks it', () => {
+  const unshrunk = {
+    ...lostWrites,
+    kinds: ['kill'],
+    run: 'r2',
+    rate: null,
+    plan: { size: '2 faults', isShrunk: false },
+  };
+  const reports = latestAudits([
+    auditRecord({ findings: [lostWrites, unshrunk, { ...unshrunk, status: 'observed' }] }),
+  ]);
+  const command = 'npx ordeal minimise out/runs/r2';
+  expect(reports[0]?.findings.map(({ shrinkCommand }) => shrinkCommand)).toEqual([undefined, command, undefined]);
+  for (const text of [...reports.map(auditText), ...reports.map(auditMarkdown)]) {
+    expect(text).toContain('seen in 1 episode, not repeated or shrunk; 2 faults');
+    expect(text).toContain(`\n${text.startsWith('#') ? '' : '  '}${command}\n`);
+  }
 });

@@ -5,7 +5,15 @@ import { guaranteeNames } from '../../base/claims.ts';
 import { markdownBlock, markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
-import { auditHeadline, evidenceInWords, findingInWords, reproductionInWords, rowsOf, sectionsOf } from './words.ts';
+import {
+  auditHeadline,
+  commandsOf,
+  evidenceInWords,
+  findingInWords,
+  reproductionInWords,
+  rowsOf,
+  sectionsOf,
+} from './words.ts';
 
 export function auditMarkdown(audit: AuditReport): string {
   const rows = rowsOf(audit).map(({ label, cells, untested }) => [
@@ -22,7 +30,7 @@ export function auditMarkdown(audit: AuditReport): string {
     ...audit.findings.flatMap(finding => [
       `**${markdownLine(findingInWords(finding))}**; ${markdownLine(reproductionInWords(finding))}`,
       '',
-      markdownBlock(finding.command),
+      markdownBlock(commandsOf(finding).join('\n')),
       '',
     ]),
     ...sectionsOf(audit).flatMap(({ title, lines }) => [

@@ -6,9 +6,9 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { sum } from '../../base/sum.ts';
-import { runAgain } from '../commands.ts';
+import { ordealCommand, runAgain } from '../commands.ts';
 import { matrixOf } from './matrix.ts';
-import type { AuditRecord, AuditReport, StoredAudit } from './schema.ts';
+import type { AuditFinding, AuditRecord, AuditReport, StoredAudit } from './schema.ts';
 
 /** The latest audit of each system. */
 export function latestAudits(records: readonly StoredAudit[]): AuditReport[] {
@@ -34,12 +34,7 @@ function shardsOfFirst(records: readonly StoredAudit[]): readonly StoredAudit[] 
 
 function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline']): AuditReport {
   const { out: _, ...first } = present(shards.at(-1));
-  const findings = shards.flatMap(({ out, findings: own }) =>
-    own.map(finding => {
-      const plan = join(out, 'runs', finding.run, finding.plan.isShrunk ? 'minimal-plan.json' : 'plan.json');
-      return { ...finding, command: runAgain(shownPath(plan)) };
-    }),
-  );
+  const findings = shards.flatMap(({ out, findings: own }) => own.map(finding => withCommands(finding, out)));
   const merged = {
     ...first,
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
@@ -66,6 +61,15 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
   };
   const { held: _held, shard: _shard, ...report } = merged;
   return { ...report, cells: matrixOf(merged) };
+}
+
+function withCommands(finding: AuditFinding, out: string): AuditReport['findings'][number] {
+  const run = join(out, 'runs', finding.run);
+  const { isShrunk } = finding.plan;
+  const command = runAgain(shownPath(join(run, isShrunk ? 'minimal-plan.json' : 'plan.json')));
+  // `ordeal minimise` takes only a run that failed.
+  if (isShrunk || finding.status !== 'violated') return { ...finding, command };
+  return { ...finding, command, shrinkCommand: ordealCommand('minimise', shownPath(run)) };
 }
 
 /** The first item with each key, with the counters of all. */

@@ -57,7 +57,12 @@ export const auditRecordSchema = z.object({
 });
 
 export const auditReportSchema = auditRecordSchema.omit({ held: true, shard: true }).extend({
-  findings: z.array(finding.extend({ command: text.describe('runs the smallest plan') })),
+  findings: z.array(
+    finding.extend({
+      command: text.describe('runs the smallest plan'),
+      shrinkCommand: text.exactOptional().describe('shrinks the plan of a violation that the audit did not shrink'),
+    }),
+  ),
   cells: z.array(
     z.object({
       ...place,

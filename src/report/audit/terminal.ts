@@ -5,7 +5,15 @@ import { guaranteeNames } from '../../base/claims.ts';
 import { showCount } from '../../base/text.ts';
 import { showForeign } from '../format.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
-import { auditHeadline, findingInWords, reproductionInWords, rowsOf, sectionsOf, stateMarks } from './words.ts';
+import {
+  auditHeadline,
+  commandsOf,
+  findingInWords,
+  reproductionInWords,
+  rowsOf,
+  sectionsOf,
+  stateMarks,
+} from './words.ts';
 
 export function auditText(audit: AuditReport): string {
   const rows = rowsOf(audit).map(({ label, cells, untested }) => {
@@ -17,7 +25,7 @@ export function auditText(audit: AuditReport): string {
     '',
     `${stateMarks[finding.status === 'observed' ? 'not claimed' : 'violated']} ${findingInWords(finding)}`,
     `  ${reproductionInWords(finding)}`,
-    `  ${finding.command}`,
+    ...commandsOf(finding).map(command => `  ${command}`),
   ]);
   const sections = sectionsOf(audit).flatMap(({ title, lines }) => ['', title, ...lines.map(line => `  ${line}`)]);
   const lines = [

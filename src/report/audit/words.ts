@@ -53,7 +53,11 @@ export function findingInWords({ title, workload, kinds, status }: AuditFinding)
 }
 
 export function reproductionInWords({ rate, plan, episodes }: AuditFinding): string {
-  return `${rate ? `fails in ${rate.failed} of ${countOf(rate.runs, 'run')}` : `seen in ${countOf(episodes, 'episode')}, not repeated`}; ${plan.size}`;
+  return `${rate ? `fails in ${rate.failed} of ${countOf(rate.runs, 'run')}` : `seen in ${countOf(episodes, 'episode')}, not repeated or shrunk`}; ${plan.size}`;
+}
+
+export function commandsOf({ command, shrinkCommand }: AuditReport['findings'][number]): readonly string[] {
+  return shrinkCommand === undefined ? [command] : [command, shrinkCommand];
 }
 
 export function planSize({ schedule, nodes, concurrency, timeLimitMs }: Plan): string {

@@ -7,6 +7,7 @@ import { defaultPolicy } from '../../../src/outcome/policy.ts';
 import type { Plan } from '../../../src/run/plan.ts';
 import { crashOf } from '../../../src/outcome/problems.ts';
 import { decideRun } from '../../../src/outcome/run.ts';
+import { latestAudits } from '../../../src/report/audit/merge.ts';
 import { Audit } from '../../../src/session/audit/audit.ts';
 import type { ShrunkPlan } from '../../../src/session/audit/investigate.ts';
 import { subjectOf } from '../../../src/session/audit/subject.ts';
@@ -17,7 +18,17 @@ import { scopeOf } from '../../../src/session/run-scope.ts';
 import { Workplace } from '../../promises/ordeal.ts';
 import { auditRecord } from '../../report/audit-records.ts';
 
-async function auditWith(fails: (plan: Plan) => boolean, claims: Claims = strongClaims) {
+interface Circumstances {
+  readonly claims?: Claims;
+  readonly mostEpisodes?: number;
+  /** Ctrl-C at the first finding. */
+  readonly isInterrupted?: boolean;
+}
+
+async function auditWith(
+  fails: (plan: Plan) => boolean,
+  { claims = strongClaims, mostEpisodes = 30, isInterrupted = false }: Circumstances = {},
+) {
   using place = new Workplace();
   const run = async ({ name, planned }: PooledCase): Promise<CaseOutcome> => {
     const { plan } = planned;
@@ -44,7 +55,8 @@ async function auditWith(fails: (plan: Plan) => boolean, claims: Claims = strong
     found,
     auditRecord({ faults: found.faults, claims: subject.claims, held: [], episodes: 0 }),
   );
-  const { signal } = new AbortController();
+  const interrupt = new AbortController();
+  const { signal } = interrupt;
   const shrunk: ShrunkPlan[] = [];
   await audit.run({
     ...{
@@ -54,9 +66,9 @@ async function auditWith(fails: (plan: Plan) => boolean, claims: Claims = strong
       timeIsUp: signal,
       leftMs: () => 900_000,
       elapsedMs: () => 0,
-      mostEpisodes: 30,
+      mostEpisodes,
     },
-    onOutcome: () => undefined,
+    onOutcome: (_, news) => (isInterrupted && news.length > 0 ? interrupt.abort() : undefined),
     onShrunk: plan => shrunk.push(plan),
     onNotice: sentence => expect.unreachable(sentence),
   });
@@ -64,7 +76,9 @@ async function auditWith(fails: (plan: Plan) => boolean, claims: Claims = strong
 }
 
 test('behaviour outside the claims does not end the search', async () => {
-  const { audit } = await auditWith(() => true, { except: [{ guarantees: ['durability'], reason: 'a cache' }] });
+  const { audit } = await auditWith(() => true, {
+    claims: { except: [{ guarantees: ['durability'], reason: 'a cache' }] },
+  });
   expect(audit.record).toMatchObject({ episodes: 30, findings: [{ status: 'observed' }] });
 });
 
@@ -80,4 +94,25 @@ test('a finding is shrunk, gets a rate, and is not hunted again', async () => {
     'consistency',
     'integrity',
   ]);
+});
+
+test('a signature that the first pass finds under several faults is shrunk once, and counts against each', async () => {
+  const fails = ({ schedule }: Plan): boolean => schedule.some(({ kind }) => kind === 'kill' || kind === 'pause');
+  const { audit, shrunk } = await auditWith(fails, { mostEpisodes: 12 });
+  expect(shrunk).toHaveLength(1);
+  const [report] = latestAudits([{ ...audit.record, out: 'out' }]);
+  const violated = report?.cells.filter(({ state }) => state === 'violated').map(({ family }) => family);
+  expect(violated).toEqual(expect.arrayContaining(['crash', 'pause']));
+  expect(report?.findings.filter(({ shrinkCommand }) => shrinkCommand === undefined)).toHaveLength(1);
+});
+
+test('Ctrl-C in the first pass leaves a finding unshrunk, with the command that shrinks it', async () => {
+  const { audit, shrunk } = await auditWith(plan => plan.schedule.length > 0, { isInterrupted: true });
+  expect([audit.planner.stage, shrunk]).toEqual(['singles', []]);
+  const [finding] = latestAudits([{ ...audit.record, out: 'out' }])[0]?.findings ?? [];
+  expect(finding).toMatchObject({
+    rate: null,
+    plan: { isShrunk: false },
+    shrinkCommand: `npx ordeal minimise out/runs/${finding?.run}`,
+  });
 });

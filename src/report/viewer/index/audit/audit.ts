@@ -5,6 +5,7 @@ import { guarantees } from '../../../../base/claims.ts';
 import type { AuditCell, AuditReport } from '../../../audit/schema.ts';
 import {
   auditHeadline,
+  commandsOf,
   evidenceInWords,
   findingInWords,
   reproductionInWords,
@@ -61,7 +62,7 @@ function auditPart(report: AuditReport, data: IndexData): HTMLElement {
     element('div', { class: 'scroll-x' }, element('table', {}, head, element('tbody', {}, ...rows))),
     ...report.findings.flatMap(finding => [
       element('h4', {}, runLink(findingInWords(finding), finding.run, data), detail(reproductionInWords(finding))),
-      element('p', { class: 'actions' }, ...command(finding.command)),
+      ...commandsOf(finding).map(text => element('p', { class: 'actions' }, ...command(text))),
     ]),
     ...sectionsOf(report).flatMap(({ title, lines }) => [
       element('h4', {}, showForeign(title, 300)),
