@@ -3,6 +3,7 @@
  */
 import { InvalidArgumentError, Option } from 'commander';
 import { parseDurationMs } from '../base/duration.ts';
+import { perShard } from './per-shard.ts';
 
 export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
   return [...earlier, value];
@@ -24,7 +25,7 @@ export function wholeNumber(low: number, high: number): (text: string) => number
 
 export function jobsOption(): Option {
   const description = 'number of parallel runs (default: as many as CPUs and memory allow)';
-  return new Option('--jobs <count>', description).argParser(wholeNumber(1, 256));
+  return perShard(new Option('--jobs <count>', description).argParser(wholeNumber(1, 256)));
 }
 
 export function durationMs(text: string): number {

@@ -52,7 +52,7 @@ export function loadOwnTests(folder: string): RunFile {
   });
   const described: DescribedSystem = { ...containers, client: { type: 'own-tests' }, workloads: [] };
   const choice = environment.storedByName({ name: nameOf(compose), bugs: [], described });
-  return { request: { described: { choice, nodes, notices } }, cases: null };
+  return { request: { described: { choice, nodes, notices } }, cases: null, written: environment.written };
 }
 
 /** Here labels have an effect, so nobody is told otherwise. */

@@ -82,6 +82,8 @@ export interface RunFile {
   readonly request: RunRequest;
   /** Null when the file describes a single run. */
   readonly cases: readonly RunCase[] | null;
+  /** What the user wrote, before paths and defaults are resolved, as JSON. The shards of one job have it in common. */
+  readonly written: readonly unknown[];
 }
 
 export interface RunFileOptions {
@@ -123,10 +125,12 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   const publicNames = optional(members, 'public', oneOrMore)?.map(someTextOf);
   const environment = new UserEnvironment(options.environment, publicNames);
   // The path contains what HOME and PWD do.
-  environment.show(`${resolve(file)}\n${content}`);
+  environment.show(resolve(file));
+  environment.showFile(content);
   for (const [name, value] of Object.entries(options.environment)) {
     if (value && spellingsOf({ name, value }).some(([form]) => computed.includes(inJsonText(form))))
-      environment.lookup(name);
+      // A short value may be there by chance.
+      environment.perShard(() => environment.lookup(name));
   }
   const context: FileContext = { directory: dirname(resolve(file)), environment };
   const profile = profileOf(top, options.profile, context);
@@ -143,7 +147,7 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
     );
   }
   const cases = [...ofList, ...ofMatrix];
-  return { request, cases: cases.length > 0 ? cases : null };
+  return { request, cases: cases.length > 0 ? cases : null, written: environment.written };
 }
 
 function namesSystem({ request: { system, described, bin } }: RunCase): boolean {

@@ -31,9 +31,11 @@ export function loadRunFolder(folder: string, options: RunFileOptions): RunFile 
       hint: 'ordeal init writes one; its name ends in .yaml. A folder of test templates needs its compose file',
     });
   }
+  const loaded = files.map(name => [parse(name).name, loadRunFile(join(folder, name), options)] as const);
   return {
     request: {},
-    cases: files.flatMap(name => casesIn(loadRunFile(join(folder, name), options), parse(name).name)),
+    cases: loaded.flatMap(([name, file]) => casesIn(file, name)),
+    written: loaded.map(([name, { written }]) => [name, written]),
   };
 }
 

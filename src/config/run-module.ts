@@ -23,7 +23,12 @@ export async function importRunFile(file: string, options: RunFileOptions): Prom
   const value = await importDefault(file);
   if (!isJsonObject(value) || isOwnObject(value)) return null;
   const computed = inJson(value, file);
-  return readRunFile(documentOf(value, file), { ...options, content: readFileSync(file, 'utf8'), computed });
+  const read = readRunFile(documentOf(value, file), { ...options, content: readFileSync(file, 'utf8'), computed });
+  // The same text may compute other values.
+  const named = JSON.stringify(value, (_, member: unknown) =>
+    isOwnObject(member) ? [member.name, member.module] : member,
+  );
+  return { ...read, written: [...read.written, JSON.parse(named)] };
 }
 
 /** Without the user's own objects. */

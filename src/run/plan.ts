@@ -115,19 +115,6 @@ export interface PlannedRun {
   readonly notices?: readonly string[];
 }
 
-type Pace = Pick<
-  Plan,
-  'concurrency' | 'rate' | 'latency' | 'timeLimitMs' | 'slower' | 'operationTimeoutMs' | 'convergenceDeadlineMs'
->;
-
-/** The pace is what users adapt to a machine without meaning another test. */
-export function splitPace(plan: Plan): { readonly pace: Pace; readonly others: Omit<Plan, keyof Pace> } {
-  const { concurrency, rate, latency, timeLimitMs, slower, operationTimeoutMs, convergenceDeadlineMs, ...others } =
-    plan;
-  const times = { timeLimitMs, ...(slower && { slower }), operationTimeoutMs, convergenceDeadlineMs };
-  return { pace: { concurrency, rate, latency, ...times }, others };
-}
-
 /** `toy with stale-read`: the system of a plan, for people. */
 export function describeSystem({ system }: Plan): string {
   if ('command' in system) return hideInOwnWords(system.command.join(' '));

@@ -39,9 +39,11 @@ describe('a configuration that a module exports', () => {
   test('says the same as one in YAML', async () => {
     const inYaml = parseRunFile(JSON.stringify(configuration), 'x.yaml', { environment: {}, profile: 'gate' });
     const inModule = await read(`export default ${JSON.stringify(configuration)}`, { profile: 'gate' });
-    const withoutPlaces = (value: unknown): unknown =>
-      JSON.parse(JSON.stringify(value, (key, member: unknown) => (key === 'places' ? undefined : member)));
-    expect(withoutPlaces(inModule)).toEqual(withoutPlaces(inYaml));
+    const meaningOf = (value: unknown): unknown =>
+      JSON.parse(
+        JSON.stringify(value, (key, member: unknown) => (key === 'places' || key === 'written' ? undefined : member)),
+      );
+    expect(meaningOf(inModule)).toEqual(meaningOf(inYaml));
     expect(inModule?.request.timeLimit).toBe('5s');
   });
 

@@ -61,17 +61,18 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
 test.concurrent('a shard that is interrupted leaves results that merge, and the report names it and the one that is missing', async () => {
   using workplace = new Workplace();
   const flags = ['run', '--nodes', '1', '--nemesis', 'none', '--time-limit', '2s', '--seed', 'a', '--jobs', '1'];
-  const first = await workplace.ordeal(...flags, '--episodes', '3', '--shard', '1/3');
+  const first = await workplace.ordeal(...flags, '--episodes', '5', '--shard', '3/3');
   expect(first.exit, first.stdout + first.stderr).toBe(0);
-  const second = workplace.start(...flags, '--for', '1h', '--shard', '2/3');
+  const second = workplace.start(...flags, '--episodes', '5', '--shard', '2/3');
   const runs = async () => readdirSync(join(workplace.out, 'runs')).length;
-  await repeatUntil({ clock: systemClock(), withinMs: 120_000, everyMs: 100 }, runs, count => count >= 3);
+  // The first shard had one episode, and this one is interrupted in the first of its two.
+  await repeatUntil({ clock: systemClock(), withinMs: 120_000, everyMs: 100 }, runs, count => count >= 2);
   second.kill('SIGINT');
   expect((await second).exitCode).toBe(130);
   const { exit, stdout } = await workplace.ordeal('report', '.', '--exit-code');
   expect(exit).not.toBe(0);
   expect(stdout).toContain(
-    '? shard 3 of 3 did not report results (seed a)\n  ? shard 2 of 3 did not finish (seed a)\n',
+    '? shard 1 of 3 did not report results (seed a)\n  ? shard 2 of 3 did not finish (seed a)\n',
   );
   expect(workplace.processes()).toEqual([]);
 });

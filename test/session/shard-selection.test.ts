@@ -1,12 +1,16 @@
-/** Shards of one test merge from any machine, and a shard of another test never stands in for a lost one. */
+/** Shards of one job merge from any machine, and a shard of another job never stands in for a lost one. */
 import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { afterEach, expect, test, vi } from 'vitest';
 import { present } from '../../src/base/assert.ts';
+import { subcommand as audit } from '../../src/cli/audit/audit.ts';
 import { type AuditFlags, planAudits } from '../../src/cli/audit/audit-session.ts';
-import { identityOf, type PlannedWork, planWork, type RunFlags } from '../../src/cli/run/run-session.ts';
+import { jobFlagsOf } from '../../src/cli/per-shard.ts';
+import { subcommand as run } from '../../src/cli/run/run.ts';
+import { identityOf, planWork, type RunFlags } from '../../src/cli/run/run-session.ts';
 import { missingShards, type ShardRecord } from '../../src/report/many-runs/shards.ts';
+import { shardIdentity } from '../../src/session/episodes/shard-identity.ts';
 import { beginShard } from '../../src/session/episodes/shard-record.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { scratchDirectory } from '../history/files.ts';
@@ -23,28 +27,33 @@ const companions: Files = {
   'conf/store.conf': '',
   'conf/kv.proto': 'syntax = "proto3"; message M { string key = 1; } service Kv { rpc Get(M) returns (M); }',
   'compose.yaml': 'services:\n  n1: {build: ., volumes: ["./conf:/conf:ro"]}\n',
+  'versions.yaml': 'services:\n  n1: {image: "store:${N}"}\n',
   'faults/own.yaml': 'hypothesis: It survives.\nsteps:\n  - {fault: kill, for: 1s}\n',
 };
 
 /** Returns the path of the configuration in a new checkout. */
-function checkout(configuration: string, file = 'a.yaml'): string {
-  const folder = scratchDirectory();
-  for (const [name, text] of Object.entries({ ...companions, [file]: configuration })) {
+function checkout(configuration: string, file = 'a.yaml', folder = scratchDirectory()): string {
+  for (const [name, text] of Object.entries({ ...companions, [file]: configuration.replaceAll('CHECKOUT', folder) })) {
     mkdirSync(dirname(join(folder, name)), { recursive: true });
     writeFileSync(join(folder, name), text);
   }
   return join(folder, file);
 }
 
-const identityIn = ({ works }: PlannedWork, target: string): Identity => identityOf(present(works.at(-1)), target);
+const home = process.cwd();
+afterEach(() => {
+  process.chdir(home);
+  vi.unstubAllEnvs();
+});
 
-async function ofRun(target: string, flags: Partial<RunFlags> = {}): Promise<Identity> {
-  return identityIn(await planWork(target, { seed: '1', episodes: 2, ...flags }), target);
+async function ofRun(target: string | undefined, flags: Partial<RunFlags> = {}): Promise<Identity> {
+  const all = { seed: '1', episodes: 2, ...flags };
+  return identityOf(await planWork(target, all), { command: 'run', target, flags: jobFlagsOf(run, all) });
 }
 
 async function ofAudit(target: string, index: number, flags: Partial<AuditFlags> = {}): Promise<Identity> {
-  const shard = { index, count: 2 };
-  return identityIn(await planAudits(target, { seed: '1', out: scratchDirectory(), shard, ...flags }), target);
+  const all = { seed: '1', episodes: 2, out: scratchDirectory(), shard: { index, count: 2 }, ...flags };
+  return identityOf(await planAudits(target, all), { command: 'audit', target, flags: jobFlagsOf(audit, all) });
 }
 
 function gaps(shards: readonly (Identity & Pick<ShardRecord, 'index' | 'count'>)[]): readonly string[] {
@@ -65,6 +74,7 @@ test.each([
   toy,
   `${toy}nemesis: faults/own.yaml`,
   'bin: node ./conf/store.conf',
+  'bin: node CHECKOUT/conf/store.conf',
   described('build: .'),
   described('compose: compose.yaml, nodes: [n1]'),
   'system: {image: store, ports: [1], workloads: [lin-kv], client: {command: node ./conf/store.conf}}',
@@ -73,21 +83,102 @@ test.each([
   expect(halves(await ofRun(checkout(text)), await ofRun(checkout(text, 'b.yaml')))).toEqual([]);
 });
 
-test.each<Partial<RunFlags>>([
-  { jobs: 4, for: 60_000 },
-  { slower: 2, timeout: '5s', rate: 10, concurrency: '3', timeLimit: '1m', convergeWithin: '1m' },
-  { nodes: 5, workload: 'lin-kv' },
-])('a shard with %j is part of the same test', async flags => {
-  expect(halves(await ofRun('toy'), await ofRun(checkout(toy), flags))).toEqual([]);
+test('a module may compute paths into its checkout, but no other values that differ', async () => {
+  const text = 'export default { bin: `node ${import.meta.dirname}/node.js`, rate: Number(process.env.PACE) };';
+  const at = (pace: string): Promise<Identity> => {
+    vi.stubEnv('PACE', pace);
+    return ofRun(checkout(text, 'a.mjs'));
+  };
+  const first = await at('10');
+  expect(halves(first, await at('10'))).toEqual([]);
+  expect(halves(first, await at('20'))).toHaveLength(2);
 });
 
-test('each shard may have its own running store', async () => {
-  const at = (host: string): Promise<Identity> => ofRun(checkout(described(`endpoints: {n1: "${host}:6379"}`)));
-  expect(halves(await at('one.invalid'), await at('two.invalid'))).toEqual([]);
+test('the folder of a configuration counts within a checkout, and that of the checkout does not', async () => {
+  const parent = scratchDirectory();
+  process.chdir(parent);
+  for (const name of ['a', 'b']) checkout(described('build: .'), 'ordeal.yaml', join(parent, name));
+  const both = async (): Promise<readonly string[]> =>
+    halves(await ofRun('a/ordeal.yaml'), await ofRun(join(parent, 'b/ordeal.yaml')));
+  expect(await both()).toHaveLength(2);
+  for (const name of ['a', 'b']) mkdirSync(join(name, '.git'));
+  expect(await both()).toEqual([]);
+});
+
+test('a variable may give each shard its own running store, but not its own image', async () => {
+  const at = (number: string, text: string): Promise<Identity> => {
+    vi.stubEnv('N', number);
+    return ofRun(checkout(text));
+  };
+  const store = described('endpoints: ["store-${N}.invalid:6379"], connection: {database: "${N}"}');
+  expect(halves(await at('1', store), await at('2', store))).toEqual([]);
+  const image = described('compose: versions.yaml, nodes: [n1]');
+  expect(halves(await at('1', image), await at('1', image))).toEqual([]);
+  expect(halves(await at('1', image), await at('2', image))).toHaveLength(2);
+});
+
+test('a secret counts by its name', async () => {
+  const text =
+    'export default { system: { client: "redis", image: "s", connection: { password: process.env.WORD } } };';
+  const at = (password: string): Promise<Identity> => {
+    vi.stubEnv('WORD', password);
+    return ofRun(checkout(text, 'a.mjs'));
+  };
+  expect(halves(await at('first-password'), await at('second-password'))).toEqual([]);
+});
+
+test('shards have the same identity exactly if they differ only in their checkout and in per-shard flags', () => {
+  const perShard = [
+    'shard',
+    'jobs',
+    'retryErrors',
+    'out',
+    'quiet',
+    'verbose',
+    'json',
+    'reporter',
+    'explain',
+    'baseline',
+  ];
+  const checkouts = [scratchDirectory(), scratchDirectory()];
+  const values = fc.constantFrom(
+    '1',
+    '2',
+    'a/node',
+    'b/node',
+    '/opt/a/node',
+    '/opt/b/node',
+    'x CHECKOUT/a/node',
+    'x CHECKOUT/b/node',
+  );
+  const commands = [run, audit].map(command => {
+    const names = fc.constantFrom(...command.options.map(option => option.attributeName()), 'futureFlag');
+    return fc.tuple(fc.constant(command), fc.dictionary(names, values), names);
+  });
+  const machine = fc.constantFrom(...checkouts);
+  fc.assert(
+    fc.property(fc.oneof(...commands), values, machine, machine, ([command, flags, name], value, here, there) => {
+      const selectionOf = (written: Files, folder: string): string => {
+        process.chdir(folder);
+        const given = Object.entries(written).map(([key, text]) => [key, text.replace('CHECKOUT', process.cwd())]);
+        const own = jobFlagsOf(command, Object.fromEntries(given));
+        return shardIdentity({ command: command.name(), target: 'toy', flags: own, configuration: [] }, []).selection;
+      };
+      const isExempt = perShard.includes(name) && command.options.some(option => option.attributeName() === name);
+      const isSame = selectionOf(flags, here) === selectionOf({ ...flags, [name]: value }, there);
+      expect(isSame).toBe(isExempt || flags[name] === value);
+      expect(selectionOf(flags, here)).toBe(selectionOf(flags, there));
+    }),
+    { numRuns: fuzzRuns(1_000, 300) },
+  );
 });
 
 test.each<[string, string, Partial<RunFlags>]>([
   [toy, etcd, {}],
+  ['bin: node a/node.js', 'bin: node b/node.js', {}],
+  [described('endpoints: [one.invalid:1]'), described('endpoints: [two.invalid:1]'), {}],
+  [toy, toy, { rate: 10 }],
+  [toy, toy, { learn: true }],
   [toy, `${toy}cases: [{name: other}]`, {}],
   [toy, toy, { profile: 'gate' }],
   [toy, `${toy}overlap: false`, {}],
@@ -105,11 +196,12 @@ test.each<[string, string, Partial<RunFlags>]>([
 
 test('shards of an audit merge only with those of the same audit', async () => {
   const first = await ofAudit(checkout(toy), 1);
-  expect(halves(first, await ofAudit(checkout(toy), 2, { slower: 2 }))).toEqual([]);
-  expect(halves(first, await ofAudit('toy', 2, { fault: ['kill'] }))).toHaveLength(2);
-  expect(halves(first, await ofAudit('toy', 2, { nodes: 5 }))).toHaveLength(2);
+  expect(halves(first, await ofAudit(checkout(toy), 2, { jobs: 4 }))).toEqual([]);
+  expect(halves(first, await ofAudit(checkout(toy), 2, { slower: 2 }))).toHaveLength(2);
+  expect(halves(first, await ofAudit(checkout(toy), 2, { fault: ['kill'] }))).toHaveLength(2);
+  expect(halves(first, await ofAudit(checkout(toy), 2, { nodes: 5 }))).toHaveLength(2);
   expect(halves(first, await ofAudit(checkout(`${toy}overlap: false`), 2))).toHaveLength(2);
-  expect(halves(first, await ofRun('toy'))).toHaveLength(2);
+  expect(halves(first, await ofRun(checkout(toy)))).toHaveLength(2);
 });
 
 test('a configuration that looks like another checkout does not hide a lost shard', async () => {

@@ -17,7 +17,6 @@ import { Audit } from '../../session/audit/audit.ts';
 import { type Subject, subjectOf } from '../../session/audit/subject.ts';
 import { survey } from '../../session/audit/survey/survey.ts';
 import { onlyShard } from '../../session/episodes/draw.ts';
-import type { SharedTest } from '../../session/episodes/shard-identity.ts';
 import { readRequest } from '../run/read-request.ts';
 import { regressionsOf } from '../run/regressions.ts';
 import { type PlannedWork, requestIn, type RunFlags, runWork } from '../run/run-session.ts';
@@ -97,20 +96,8 @@ export async function planAudits(target: string | undefined, flags: AuditFlags):
   );
   const first =
     flags.regressions === undefined ? [] : [await regressionsOf(flags.regressions, shard, file.quarantines)];
-  const main = { plans: plans.flat(), shared: sharedTest(file, subjects, flags), ...auditWork(pending, flags) };
-  return { works: [...first, main], isSingle: false, seed };
-}
-
-function sharedTest({ cases }: RunFile, subjects: readonly Subject[], { fault, workload }: AuditFlags): SharedTest {
-  return {
-    caseNames: cases?.map(({ name }) => name) ?? [],
-    plans: subjects.map(({ base, claims, request: { nemesis = [] } }) => ({ ...base.plan, claims, nemesis })),
-    search: [
-      fault?.toSorted(),
-      workload?.toSorted(),
-      subjects.map(({ tuning, request }) => [tuning, request.consistency, request.nodes, request.overlap]),
-    ],
-  };
+  const main = { plans: plans.flat(), ...auditWork(pending, flags) };
+  return { works: [...first, main], isSingle: false, seed, configuration: file.written };
 }
 
 /** Cases that differ only in their faults need one audit. Those that are expected to fail must be named with `--case`. */

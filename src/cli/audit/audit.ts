@@ -4,6 +4,7 @@
 import { Command, Option } from 'commander';
 import { present } from '../../base/assert.ts';
 import { collect, durationMs, somePath, wholeNumber } from '../flag-values.ts';
+import { jobFlagsOf, perShard } from '../per-shard.ts';
 import { configurationHere, subcommand as run } from '../run/run.ts';
 import { type AuditFlags, auditSession } from './audit-session.ts';
 
@@ -56,13 +57,18 @@ group('Checks:', 'consistency', 'converge-within', 'quarantine').addOption(
   ]),
 );
 group('Output:', 'out', 'quiet', 'json', 'reporter')
-  .option(
-    '--baseline <path>',
-    'the output directory or audit-*.json of an earlier audit to compare with (default: the last one in --out)',
-    somePath,
+  .addOption(
+    perShard(
+      new Option(
+        '--baseline <path>',
+        'the output directory or audit-*.json of an earlier audit to compare with (default: the last one in --out)',
+      ).argParser(somePath),
+    ),
   )
   .addOption(new Option('--dry-run', 'print the first episodes without running them').conflicts(['json', 'reporter']))
   .addHelpText('after', examples)
   .action(async (named: string | undefined, flags: AuditFlags) => {
-    process.exitCode = await auditSession(named ?? configurationHere(flags), flags);
+    const target = named ?? configurationHere(flags);
+    const given = { command: 'audit', target, flags: jobFlagsOf(subcommand, flags) };
+    process.exitCode = await auditSession(target, { ...flags, given });
   });

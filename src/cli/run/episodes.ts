@@ -42,11 +42,6 @@ export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Wo
   const drawn = flags.dryRun ? episodeNumbers({ shard, count: flags.episodes ?? shownInDryRun * shard.count }) : null;
   return {
     plans: drawn ? await Promise.all(Array.from(drawn, number => drawEpisode(drawing, number))) : plans,
-    shared: {
-      caseNames: file.cases?.map(({ name }) => name) ?? [],
-      plans: plans.map(({ planned }) => planned.plan),
-      search: drawing.cases.map(({ request }) => request.overlap ?? null),
-    },
     async run(context) {
       const runs = await runShown(drawing, flags, context);
       // What one shard has no time for, another one may have run.

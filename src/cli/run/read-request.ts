@@ -32,11 +32,21 @@ export async function readRequest(target: string | undefined, { over, profile, n
   if (file === null) {
     const flag = profile !== undefined ? 'profile' : names.length > 0 ? 'case' : null;
     if (flag !== null) throw nothingToChoose(flag, `--${flag} requires a configuration file`);
-    return { request: { ...over, ...(target === undefined ? {} : { system: target }) }, cases: null, quarantines };
+    return {
+      request: { ...over, ...(target === undefined ? {} : { system: target }) },
+      cases: null,
+      written: [],
+      quarantines,
+    };
   }
-  const { request, cases } = file;
+  const { request, cases, written } = file;
   if (cases === null && names.length > 0) throw nothingToChoose('case', `${target} has no cases`);
-  return { request: override(request, over), cases: cases && overridden(chosen(cases, names), over), quarantines };
+  return {
+    request: override(request, over),
+    cases: cases && overridden(chosen(cases, names), over),
+    written,
+    quarantines,
+  };
 }
 
 /** Tells when the flags make cases alike, because their names still say that they differ. */

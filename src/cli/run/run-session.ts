@@ -19,7 +19,7 @@ import { requirePossible } from '../../run/run.ts';
 import { callResult, refusedCall } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
 import { onlyShard } from '../../session/episodes/draw.ts';
-import { shardIdentity } from '../../session/episodes/shard-identity.ts';
+import { shardIdentity, type WrittenJob } from '../../session/episodes/shard-identity.ts';
 import { beginShard } from '../../session/episodes/shard-record.ts';
 import { keepAndTell } from '../../session/regressions.ts';
 import { onInterrupt } from '../interrupt.ts';
@@ -49,6 +49,8 @@ interface WorkFlags extends ChoiceFlags, EpisodeFlags {
   readonly jobs?: number;
 }
 
+export type CommandLine = Omit<WrittenJob, 'configuration'>;
+
 export interface RunFlags extends WorkFlags {
   readonly explain?: boolean;
   readonly bail?: boolean;
@@ -58,6 +60,8 @@ export interface RunFlags extends WorkFlags {
   readonly json?: boolean;
   readonly reporter?: readonly string[];
   readonly retryErrors?: number;
+  /** The command line as the user gave it. Required with `shard`. */
+  readonly given?: CommandLine;
 }
 
 /** `target`: what stands after `ordeal run`. Rejects with an `OrdealError` when nothing could be run. */
@@ -75,6 +79,7 @@ export async function runSession(
     json: _json,
     reporter: _reporter,
     retryErrors: _retries,
+    given: _given,
     ...others
   } = flags;
   return await runWork(() => planWork(target, others), { ...flags, target, onOutcome });
@@ -100,12 +105,13 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   } = flags;
   const asked = chosenReporters(json ? ['json', ...reporter] : reporter);
   const startedAt = wallTime();
-  const { works, isSingle, seed } = await prepare().catch((thrown: unknown) => {
+  const prepared = await prepare().catch((thrown: unknown) => {
     const error = explained(thrown);
     // A CI service shows only what a reporter has written.
     if (error instanceof OrdealError) reportCall(refusedCall(error, target ?? 'toy', startedAt), asked);
     throw error;
   });
+  const { works, isSingle, seed } = prepared;
   const plans = works.flatMap(work => work.plans);
   for (const notice of new Set(plans.flatMap(({ planned }) => planned.notices ?? [])))
     process.stderr.write(`${notice}\n`);
@@ -132,9 +138,9 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
       return flags.regressions === undefined ? '' : keepAndTell(flags.regressions, outcome);
     },
   };
-  // Regression plans come first, and differ between shards.
-  const main = present(works.at(-1));
-  const endShard = flags.shard && beginShard(out, { seed: present(seed), ...identityOf(main, target), ...flags.shard });
+  const endShard =
+    flags.shard &&
+    beginShard(out, { seed: present(seed), ...identityOf(prepared, present(flags.given)), ...flags.shard });
   for (const work of works) await work.prepare?.(untimed);
   const budget = systemClock();
   using time = signalAfter(budget, flags.for);
@@ -149,7 +155,7 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   if (!signal.aborted && runs.every(({ directory }) => directory !== null))
     endShard?.({ withoutTurn: missed, runs: runs.map(({ directory }) => basename(present(directory))) });
   const ending = { interrupted: signal.aborted };
-  const audits = main.audits?.();
+  const audits = works.at(-1)?.audits?.();
   const seconds = Math.round(clock.now() / nanosPerMs) / 1000;
   const call = callResult(runs, { startedAt, seconds, ...ending, ...(audits && { audits }) });
   reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])]);
@@ -160,13 +166,19 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
 }
 
 export function identityOf(
-  { plans, shared }: Work,
-  target: string | undefined,
+  { works, configuration }: PlannedWork,
+  given: CommandLine,
 ): Pick<ShardRecord, 'cases' | 'selection' | 'variant'> {
-  return { cases: [...new Set(plans.map(({ name }) => name))].toSorted(), ...shardIdentity(present(shared), target) };
+  // Regression plans come first, and differ between shards.
+  const { plans } = present(works.at(-1));
+  const identity = shardIdentity(
+    { ...given, configuration },
+    plans.map(({ planned }) => planned.plan),
+  );
+  return { cases: [...new Set(plans.map(({ name }) => name))].toSorted(), ...identity };
 }
 
-export interface PlannedWork {
+export interface PlannedWork extends Pick<WrittenJob, 'configuration'> {
   readonly works: readonly Work[];
   /** Whether the call is one run. */
   readonly isSingle: boolean;
@@ -187,7 +199,12 @@ export async function planWork(target: string | undefined, flags: WorkFlags): Pr
   const { seed } = file.request;
   const first =
     regressions === undefined ? [] : [await regressionsOf(regressions, shard ?? onlyShard, file.quarantines)];
-  return { works: [...first, main], isSingle: !hasEpisodes && file.cases === null && runs === 1, seed };
+  return {
+    works: [...first, main],
+    isSingle: !hasEpisodes && file.cases === null && runs === 1,
+    seed,
+    configuration: file.written,
+  };
 }
 
 export function requestIn({ set, checker, threshold, ...choices }: ChoiceFlags): RunRequest {

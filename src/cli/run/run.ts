@@ -8,6 +8,7 @@ import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
 import type { Shard } from '../../session/episodes/draw.ts';
 import { collect, durationMs, jobsOption, somePath, wholeNumber } from '../flag-values.ts';
+import { jobFlagsOf, perShard } from '../per-shard.ts';
 import { reporters } from './reporters.ts';
 import { type RunFlags, runSession } from './run-session.ts';
 import { watchSession } from './watch.ts';
@@ -57,7 +58,7 @@ history.jsonl, verdict.json and the node logs are in the same directory.
 A seed repeats the random choices (operations, faults, targets), not the timing of the machine.
 `;
 
-export const subcommand = new Command('run')
+export const subcommand: Command = new Command('run')
   .description(
     'Starts a system, runs a workload while injecting network and node faults, heals it, and checks the recorded history.',
   )
@@ -78,10 +79,13 @@ export const subcommand = new Command('run')
   .option('--case <name>', 'run only this case of the configuration; repeatable', collect)
   .option('--watch', 'rerun when the configuration or your program changes, failed cases first')
   .option('--runs <count>', 'number of repetitions, each with a different seed', wholeNumber(1, 10_000))
-  .option(
-    '--retry-errors <count>',
-    'retry a run that ended in a harness error (exit codes 69 and 70); a run that found a violation is never retried',
-    wholeNumber(1, 10),
+  .addOption(
+    perShard(
+      new Option(
+        '--retry-errors <count>',
+        'retry a run that ended in a harness error (exit codes 69 and 70); a run that found a violation is never retried',
+      ).argParser(wholeNumber(1, 10)),
+    ),
   )
   .option('-s, --seed <text>', 'repeat the random choices of an earlier run (default: a new seed, which is printed)')
   .option('--plan <file>', 'repeat an earlier run from its plan.json')
@@ -162,7 +166,14 @@ export const subcommand = new Command('run')
       "combine the faults of the nemesis with the audit's planner; finds rare bugs sooner",
     ).conflicts('dryRun'),
   )
-  .option('--shard <i/n>', 'run every n-th episode, starting with the i-th; all shards need the same --seed', shardIn)
+  .addOption(
+    perShard(
+      new Option(
+        '--shard <i/n>',
+        'run every n-th episode, starting with the i-th; all shards need the same --seed',
+      ).argParser(shardIn),
+    ),
+  )
   .addOption(jobsOption())
   .addOption(
     new Option(
@@ -179,25 +190,31 @@ export const subcommand = new Command('run')
       'reporter',
     ]),
   )
-  .option('--explain', 'print the value and source of each option')
-  .option('--out <directory>', 'output directory for runs', '.ordeal')
-  .option('-q, --quiet', 'print only the result')
+  .addOption(perShard(new Option('--explain', 'print the value and source of each option')))
+  .addOption(perShard(new Option('--out <directory>', 'output directory for runs').default('.ordeal')))
+  .addOption(perShard(new Option('-q, --quiet', 'print only the result')))
   .addOption(
-    new Option(
-      '--verbose',
-      'also print when each fault begins and ends (not for episodes or regression plans)',
-    ).conflicts('quiet'),
+    perShard(
+      new Option(
+        '--verbose',
+        'also print when each fault begins and ends (not for episodes or regression plans)',
+      ).conflicts('quiet'),
+    ),
   )
-  .option('--json', 'print the result as JSON, and everything else on standard error')
-  .option(
-    '--reporter <name[=file]>',
-    `also report the result as: ${Object.keys(reporters).join(', ')} (ordeal list reporters); repeatable`,
-    collect,
+  .addOption(perShard(new Option('--json', 'print the result as JSON, and everything else on standard error')))
+  .addOption(
+    perShard(
+      new Option(
+        '--reporter <name[=file]>',
+        `also report the result as: ${Object.keys(reporters).join(', ')} (ordeal list reporters); repeatable`,
+      ).argParser(collect),
+    ),
   )
   .addHelpText('after', examples)
   .action(async (named: string | undefined, { watch, ...flags }: RunFlags & { readonly watch?: boolean }) => {
     const target = named ?? configurationHere(flags);
-    process.exitCode = await (watch ? watchSession : runSession)(target, flags);
+    const given = { command: 'run', target, flags: jobFlagsOf(subcommand, flags) };
+    process.exitCode = await (watch ? watchSession : runSession)(target, { ...flags, given });
   });
 
 function forEpisodes(flags: string, description: string): Option {

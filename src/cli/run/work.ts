@@ -8,7 +8,6 @@ import type { RunFile } from '../../config/run-file.ts';
 import type { AuditReport } from '../../report/audit/schema.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import type { CaseOutcome, PlannedCase } from '../../session/cases.ts';
-import type { SharedTest } from '../../session/episodes/shard-identity.ts';
 import type { PoolOptions } from '../../session/pool/pool.ts';
 import type { RunRequest } from '../../config/request.ts';
 import type { ChosenReporter } from './reporters.ts';
@@ -16,8 +15,6 @@ import type { ChosenReporter } from './reporters.ts';
 export interface Work {
   /** For `--dry-run`, and so that a mistake shows before the first run. */
   readonly plans: readonly ShownPlan[];
-  /** Set if the work can be sharded. */
-  readonly shared?: SharedTest;
   /** Runs before the time of `--for` starts to count. */
   prepare?(context: WorkContext): Promise<void>;
   run(context: WorkContext): Promise<readonly CallRun[]>;

@@ -69,7 +69,8 @@ function composeOf({ top, members, name: given, lookup }: Model, project: Projec
   } = project;
   const name = given === undefined || hide(given) !== given ? basename(directory) : given;
   const isProject = (word: string): boolean =>
-    word === projectName(given ?? name) || word === (lookup('COMPOSE_PROJECT_NAME') ?? projectName(name));
+    word === projectName(given ?? name) ||
+    word === (environment.perShard(() => lookup('COMPOSE_PROJECT_NAME')) ?? projectName(name));
   const volumes = entriesIfAny(members.get('volumes'));
   const networks = declaredNetworks(members.get('networks'));
   const context = {

@@ -31,7 +31,7 @@ export function fallbackModel(project: Project): Model {
   const { file, directory, environment, namedAt = { file } } = project;
   const text = readText(file, `the compose file ${basename(file)}`, { code: 'CANNOT_READ_COMPOSE', place: namedAt });
   rejectOtherFiles(project);
-  environment.show(text);
+  environment.showFile(text);
   const lookup = lookupIn(project.variableFiles, environment);
   const top = fieldOf(parseYaml(text, file, { merge: true, isCompose: true }), 'INVALID_COMPOSE');
   const name = optional(entriesOf(top), 'name', field => someTextOf(interpolated(field, lookup)));

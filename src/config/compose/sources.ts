@@ -35,7 +35,7 @@ export function sourcesOf({ files, directory, environment, variableFiles, namedA
     if (sources.has(key)) return;
     const failure = { code: 'CANNOT_READ_COMPOSE', place: namedAt ?? { file } };
     const text = readText(file, `the compose file ${basename(file)}`, failure);
-    environment.show(text);
+    environment.showFile(text);
     const document = parseYaml(text, file, { merge: true, isCompose: true, anyTags: true });
     sources.set(key, { ...context, top: fieldOf(document, 'INVALID_COMPOSE') });
   };

@@ -59,7 +59,7 @@ const ambient = /^(HOME|PATH|PWD|USER|TMPDIR|_|ORDEAL_(NODE|HOST|PORT))$/;
 export function variablesIn(script: string, environment: UserEnvironment): DescribedEndpoints['variables'] {
   const names = new Set(Array.from(script.matchAll(/\$\{?([a-z_]\w*)/gi), ([, name = '']) => name));
   return [...names].flatMap(name => {
-    const value = ambient.test(name) ? undefined : environment.lookup(name);
+    const value = ambient.test(name) ? undefined : environment.perShard(() => environment.lookup(name));
     return value === undefined ? [] : { name, isSecret: environment.secrets.some(secret => secret.value === value) };
   });
 }

@@ -67,7 +67,7 @@ export function connectionOf(
     const written = textOf(field);
     // A module may have inserted a secret itself, and its dollar signs start no variable.
     if (context.environment.secrets.some(({ value }) => value === written)) return written;
-    return substituted(onlyInBraces(written), lookup, field);
+    return context.environment.perShard(() => substituted(onlyInBraces(written), lookup, field));
   };
   return withoutUndefined({
     user: optional(members, 'user', read) || undefined,

@@ -116,7 +116,8 @@ function addressesOf(field: Field, context: FileContext): DescribedEndpoints['ad
 
 /** Errors do not repeat the text, which may be a URL with a password. */
 function addressOf(field: Field, { environment }: FileContext): string {
-  const address = substituted(someTextOf(field), environment.lookup, field);
+  // Each shard needs a store of its own.
+  const address = environment.perShard(() => substituted(someTextOf(field), environment.lookup, field));
   if (/[/@]/.test(address))
     throw invalidValue(field, 'must be host:port, not a URL', 'put the user, password, database and tls in connection');
   const { port = 1 } = parseAdvertised(address);

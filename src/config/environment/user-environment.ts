@@ -6,6 +6,7 @@
  * up their values when the plan is run.
  */
 import { existsSync } from 'node:fs';
+import { isAbsolute } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { readLimited } from '../../base/read-limited.ts';
 import { type Secret, shortestSecret } from '../../base/secrets/search.ts';
@@ -42,6 +43,8 @@ export class UserEnvironment {
   private clear = '';
   private readonly taken: Taken[] = [];
   private readonly read = new Map<string, string>();
+  private readonly inputs = new Set<string>();
+  private isPerShard = false;
 
   constructor(variables: Variables, publicNames: readonly string[] = []) {
     // Without a prototype, so that `constructor` is a name like any other.
@@ -53,6 +56,29 @@ export class UserEnvironment {
 
   get secrets(): readonly Secret[] {
     return this.taken;
+  }
+
+  /** The files that were read, and the variables that are neither secret nor per shard, as `NAME=value`. */
+  get written(): readonly string[] {
+    // The two readers of compose files meet them in different orders.
+    return [...this.inputs].toSorted();
+  }
+
+  /** Like `show`, for the text of a configuration or compose file. */
+  showFile(text: string): void {
+    this.show(text);
+    this.inputs.add(text.replaceAll('\r\n', '\n'));
+  }
+
+  /** The variables that the task looks up may differ between the shards of one job. */
+  perShard<T>(task: () => T): T {
+    const before = this.isPerShard;
+    this.isPerShard = true;
+    try {
+      return task();
+    } finally {
+      this.isPerShard = before;
+    }
   }
 
   /** What stands in this text anybody may see, so it is no secret. */
@@ -120,9 +146,16 @@ export class UserEnvironment {
     return value.length >= shortestSecret && !this.clear.includes(value) && !this.publicNames.includes(variable);
   }
 
+  /** Whether a path such as `HOME` is a secret depends on where the configuration lies, so it must be declared public. */
+  private isInput(variable: string, value: string): boolean {
+    if (this.isPerShard) return false;
+    return isAbsolute(value) ? this.publicNames.includes(variable) : !this.isSecret(variable, value);
+  }
+
   /** Returns the value, which comes from this file if one is given. Throws `SECRET_TOO_LONG`. */
   take(variable: string, value: string | undefined, source?: Omit<Source, 'variable'>): string | undefined {
     if (source && value !== undefined && !this.read.has(variable)) this.read.set(variable, value);
+    if (value !== undefined && this.isInput(variable, value)) this.inputs.add(`${variable}=${value}`);
     if (value === undefined || !this.isSecret(variable, value) || this.taken.some(other => other.value === value))
       return value;
     if (Buffer.byteLength(value + this.taken.map(other => other.value).join('')) > mostBytes) {

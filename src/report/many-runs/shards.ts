@@ -16,9 +16,9 @@ const recordSchema = z.object({
   count: z.int().positive().max(10_000),
   /** The sorted names of the cases. A default name may depend on the machine. */
   cases: z.array(z.string()).optional(),
-  /** A digest of what is tested, the same on every machine. */
+  /** A digest of the command line and the configuration, the same on every machine. */
   selection: z.string().optional(),
-  /** A digest of paths, addresses and pace, which may differ between the shards of one invocation. */
+  /** A digest of the checkout and the addresses of a running store, which may differ between the shards of one invocation. */
   variant: z.string().optional(),
   startedAt: z.iso.datetime(),
   /** False while it runs, and when it was killed or interrupted. */
