@@ -150,7 +150,7 @@ export function unsupportedNodes(message: string, hint = 'omit --nodes'): Ordeal
   return new OrdealError(message, { code: 'UNSUPPORTED_NODES', hint });
 }
 
-/** `cluster` names the system that has several nodes of the same store. */
+/** `cluster` names the system that has several nodes of the same store, or of the same protocol. */
 export function requireSingleNode(
   nodes: readonly NodeAddress[],
   { name, cluster }: Record<'name' | 'cluster', string>,

@@ -2,7 +2,7 @@
  * FerretDB 1: a server that speaks MongoDB's protocol and keeps its documents in SQLite. docs/stores/ferretdb.md says what passes and what fails.
  */
 import { mongodbProtocol } from '../../client/mongodb/mongodb.ts';
-import type { DockerDescription } from '../docker/description.ts';
+import { type DockerDescription, requireSingleNode } from '../docker/description.ts';
 
 /** The program of FerretDB's authors does not start when it is compiled outside of their repository. */
 const main = `package main
@@ -40,13 +40,16 @@ export const ferretdb = {
     breaks: { finds: 'lost additions', workload: 'g-counter', nemesis: 'none' },
   },
   defaults: () => ({ workload: 'g-set', nodes: 1, nemesis: ['kill-one'] }),
-  pod: () => ({
-    image: {
-      name: 'ferretdb',
-      go: { name: 'ferretdb', path: 'github.com/FerretDB/FerretDB/ferretdb', version: '1.24.2', main },
-    },
-    entrypoint: ['ferretdb'],
-    command: [],
-    data: { path: '/data' },
-  }),
+  pod: ({ nodes }) => {
+    requireSingleNode(nodes, { name: 'ferretdb', cluster: 'mongodb' });
+    return {
+      image: {
+        name: 'ferretdb',
+        go: { name: 'ferretdb', path: 'github.com/FerretDB/FerretDB/ferretdb', version: '1.24.2', main },
+      },
+      entrypoint: ['ferretdb'],
+      command: [],
+      data: { path: '/data' },
+    };
+  },
 } satisfies DockerDescription<typeof mongodbProtocol.settings>;

@@ -64,8 +64,8 @@ export async function survey(subject: Subject, options: SurveyOptions): Promise<
 /** A plan for each cluster size that the system accepts. */
 async function clustersOf(subject: Subject, usual: PlannedRun): Promise<readonly PlannedRun[]> {
   const isFixed = subject.request.nodes !== undefined || !bestCapabilities(usual)?.capabilities.size;
-  // Copies of a single custom server would not form a cluster.
-  const most = subject.request.described ? usual.plan.nodes.length : 5;
+  // Copies of a single server, or further copies of a configured one, would not form a cluster.
+  const most = subject.request.described || usual.plan.nodes.length === 1 ? usual.plan.nodes.length : 5;
   const counts = isFixed ? [] : [3, 1, 5].filter(count => count !== usual.plan.nodes.length && count <= most);
   const others = await Promise.all(
     counts.map(nodes => planFor(subject, usual.plan.workload, { nodes }).catch(noneIfRefused)),
