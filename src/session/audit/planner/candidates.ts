@@ -24,10 +24,15 @@ export function usualSetup({ nodeCounts, loads, stretches }: Space, workload: Wo
 }
 
 /** A swarm: a few kinds, each injected several times. `lead` is one of them, if the setup allows it. */
-export function randomEpisode(space: Space, lead: string | null, random: Random): Episode {
+export function randomEpisode(
+  space: Space,
+  { lead, isLong }: { readonly lead: string | null; readonly isLong: boolean },
+  random: Random,
+): Episode {
   const own = space.moves.filter(({ kind }) => kind === lead);
   const suited = space.workloads.filter(({ name }) => own[0]?.workloads?.includes(name) ?? true);
-  const setup = randomSetup({ ...space, workloads: suited.length > 0 ? suited : space.workloads }, random);
+  const stretches = isLong ? [Math.max(...space.stretches)] : space.stretches;
+  const setup = randomSetup({ ...space, stretches, workloads: suited.length > 0 ? suited : space.workloads }, random);
   const variants = own.filter(move => fits(move, setup));
   if (variants.length === 0) return layOut(setup, [], { space, random, atOnce: 1 });
   const first = pickVariant(variants, random);

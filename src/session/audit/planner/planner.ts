@@ -33,6 +33,7 @@ const candidates = 12;
 /** The second stage ends after so many episodes in a row without a new pair of workload and fault family. */
 const stalePairs = 8;
 const mostDraws = 50;
+const longShare = 0.15;
 
 export class Planner {
   stage: Stage = 'singles';
@@ -118,14 +119,18 @@ export class Planner {
     return unusual && this.best(() => variationOf(unusual, this.space, random), 3);
   }
 
-  /** The leading kind and the size are drawn first, because a lone kind or node would never cover as many pairs as a swarm. */
+  /**
+   * The leading kind, the size and whether faults are long are drawn first. A lone kind or node would never cover as many pairs as a
+   * swarm, and long faults never as many per second.
+   */
   private nextSwarm(random: Random): Episode | null {
     const { space } = this;
     for (let draw = 1; draw <= mostDraws && space.workloads.length > 0; draw++) {
       const lead =
         space.moves.length === 0 || draw === mostDraws ? null : present(pickKind(space.moves, random)[0]).kind;
       const nodeCounts = [pickNodes(space, lead, random.fork('nodes', draw))];
-      const episode = this.best(() => randomEpisode({ ...space, nodeCounts }, lead, random), candidates);
+      const isLong = random.fork('long', draw).chance(longShare);
+      const episode = this.best(() => randomEpisode({ ...space, nodeCounts }, { lead, isLong }, random), candidates);
       if (!episode || ((lead !== null || episode.workload.needsFault) && episode.moves.length === 0)) continue;
       this.stale = this.coverage.hasNewPair(episode) ? 0 : this.stale + 1;
       if (this.stale >= stalePairs) this.stage = 'focus';
