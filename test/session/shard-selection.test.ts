@@ -131,6 +131,8 @@ test('shards have the same identity exactly if they differ only in their checkou
   const perShard = [
     'shard',
     'jobs',
+    'for',
+    'attach',
     'retryErrors',
     'out',
     'quiet',

@@ -37,10 +37,13 @@ function group(title: string, ...shared: readonly string[]): Command {
 
 group('What to audit:', 'bin', 'set', 'bug', 'profile', 'case', 'seed');
 group('Budget:', 'jobs', 'shard', 'regressions', 'retry-errors')
-  .option(
-    '--for <duration>',
-    'start episodes until this time has passed, not counting image builds (default: 10m)',
-    durationMs,
+  .addOption(
+    perShard(
+      new Option(
+        '--for <duration>',
+        'start episodes until this time has passed, not counting image builds (default: 10m)',
+      ).argParser(durationMs),
+    ),
   )
   .option('--episodes <count>', 'start at most this many episodes per system, over all shards', wholeNumber(1, 1e6))
   .option('--bail', 'stop at the first violation of a claim, without shrinking it');

@@ -68,9 +68,13 @@ export const subcommand: Command = new Command('run')
   )
   .optionsGroup('What to run:')
   .option('--bin <command>', 'a custom node: a command that speaks the Maelstrom protocol on stdin and stdout')
-  .option(
-    '--attach <project>',
-    'test a running compose project instead of starting one; faults affect only containers labelled ordeal.faults=true',
+  .addOption(
+    perShard(
+      new Option(
+        '--attach <project>',
+        'test a running compose project instead of starting one; faults affect only containers labelled ordeal.faults=true',
+      ),
+    ),
   )
   .option('--nodes <count>', 'number of nodes (default: depends on the system, mostly 5)', wholeNumber(1, 99))
   .option('--set <key=value>', 'a setting of the system (ordeal list systems); repeatable', collect)
@@ -159,7 +163,9 @@ export const subcommand: Command = new Command('run')
       'number of episodes: runs of a few seconds, each with one to three faults',
     ).argParser(wholeNumber(1, 1e6)),
   )
-  .addOption(forEpisodes('--for <duration>', 'start episodes until this time has passed').argParser(durationMs))
+  .addOption(
+    perShard(forEpisodes('--for <duration>', 'start episodes until this time has passed').argParser(durationMs)),
+  )
   .addOption(
     new Option(
       '--learn',

@@ -31,7 +31,9 @@ export function shardIdentity(
   const { folder, portable } = checkoutOf(written.configuration.length > 0 ? target : undefined);
   // The text of a configuration says more than its name, but its paths begin at its folder.
   const job = mapTexts({ ...written, target: folder ?? target }, portable);
-  const addresses = plans.map(({ system }) => ('described' in system ? system.described.endpoints?.addresses : null));
+  const addresses = plans.map(
+    ({ system, attach }) => attach ?? ('described' in system ? system.described.endpoints?.addresses : null),
+  );
   return {
     selection: digest(hideIn(job)),
     variant: digest([relative('.', target ?? '.'), [...new Set(addresses.map(canonicalJson))].toSorted()]),
