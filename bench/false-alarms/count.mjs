@@ -15,7 +15,9 @@ const verdicts = process.argv
 const counts = {};
 for (const { verdict, record } of verdicts) {
   const { system, workload, faults } = record.scope;
-  const kinds = faults.filter(({ effective }) => effective > 0).map(({ kind }) => kind);
+  const kinds = faults
+    .filter(({ effective }) => effective > 0)
+    .flatMap(({ kind, alsoInjects = [] }) => [kind].concat(alsoInjects));
   for (const name of new Set([workload, ...kinds])) {
     const row = (counts[`${system}: ${name}`] ??= {});
     row[verdict] = (row[verdict] ?? 0) + 1;
