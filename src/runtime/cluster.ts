@@ -7,6 +7,7 @@ import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { CommandControl } from './command-result.ts';
 import type { MaintenanceControl } from './maintenance.ts';
+import type { SpareControl } from './spares.ts';
 import type { DamageControl, TornWrites } from './storage.ts';
 import type { PointControl } from './points.ts';
 
@@ -56,6 +57,8 @@ export const allCapabilities = [
   'upgrade',
   /** Nodes can leave the store's cluster, and join it as new members. */
   'members',
+  /** The cluster can be founded without some of its nodes, which join later. */
+  'spares',
   /** The store can be backed up and restored. */
   'backup',
   'clock',
@@ -324,6 +327,8 @@ export interface Cluster extends AsyncDisposable {
   readonly versions?: VersionControl;
   /** Present with the capability `members`, which also brings `disks`. */
   readonly membership?: MemberControl;
+  /** Present if the cluster was founded without some of its nodes, which needs the capability `spares`. */
+  readonly spares?: SpareControl;
   /** Present with the capability `backup`. */
   readonly backups?: BackupControl;
   /** Present with the capability `clock`. */

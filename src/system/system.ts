@@ -78,6 +78,8 @@ export interface OpenOptions {
   readonly signal: AbortSignal;
   /** What the faults of the run need: some of it is there only if it was prepared. @default nothing */
   readonly needs?: ReadonlySet<Capability>;
+  /** Nodes without which the cluster is founded, in groups that have the capability `spares`. @default none */
+  readonly spares?: readonly NodeName[];
   /** Called when it is known what faults can do here, if possible before the nodes start. May throw, which ends the start. */
   readonly onCapabilities?: (available: AvailableFaults) => void;
   /** Called with a sentence about what takes long: an image is built, a node is waited for. */

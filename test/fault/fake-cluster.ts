@@ -27,6 +27,7 @@ import type {
 import type { PointControl, Trap } from '../../src/runtime/points.ts';
 import { fakePoints } from './fake-points.ts';
 import type { CommandControl, CommandResult } from '../../src/runtime/command-result.ts';
+import { type SpareControl, spareControl } from '../../src/runtime/spares.ts';
 import type { DamageControl } from '../../src/runtime/storage.ts';
 
 type Call =
@@ -94,7 +95,7 @@ const bringing: Readonly<Record<Control, readonly Capability[]>> = {
   power: ['power'],
   versions: ['upgrade'],
   backups: ['backup'],
-  membership: ['members'],
+  membership: ['members', 'spares'],
   clocks: ['clock'],
   commands: ['exec'],
   clients: ['pause-clients'],
@@ -146,6 +147,7 @@ export class FakeCluster implements Cluster {
   readonly upgraded = new Set<NodeName>();
   imageOf = (name: string) => ({ name, digest: `digest of ${name}` });
   membership?: MemberControl;
+  spares?: SpareControl;
   /** Nodes that are no members of the store's cluster. */
   readonly removed = new Set<NodeName>();
   backups?: BackupControl;
@@ -245,6 +247,18 @@ export class FakeCluster implements Cluster {
   with(...controls: readonly Control[]): this {
     for (const control of controls) this.add(control);
     this.capabilities = new Set([...this.capabilities, ...controls.flatMap(control => bringing[control])]);
+    return this;
+  }
+
+  /** As if the cluster had been founded without these nodes. */
+  withSpares(spares: readonly NodeName[]): this {
+    for (const node of spares) {
+      this.die(node);
+      this.entries.set(node, 0);
+      this.removed.add(node);
+      this.withoutReplicas.add(node);
+    }
+    this.spares = spareControl(spares, { membership: this.membership!, processes: this.processes });
     return this;
   }
 

@@ -79,7 +79,7 @@ function commandIn(field: Field, otherKeys: readonly string[]): string | null {
 function membershipOf(field: Field, group: Members): DescribedMembership {
   if (!group.has('data'))
     throw invalidValue(field, 'needs the folder that a replaced member loses', 'set data next to membership');
-  const steps = membersOf(field, ['list', 'drain', 'stop-first', 'remove', 'files', 'add', 'replicate']);
+  const steps = membersOf(field, ['list', 'drain', 'stop-first', 'remove', 'files', 'add', 'replicate', 'spares']);
   return {
     list: commandOf(required(steps, field, 'list', 'a command that prints the names or addresses of the members')),
     remove: commandOf(required(steps, field, 'remove', 'a command that removes $ORDEAL_MEMBER from the cluster')),
@@ -89,6 +89,7 @@ function membershipOf(field: Field, group: Members): DescribedMembership {
       files: optional(steps, 'files', filesOf),
       add: optional(steps, 'add', commandOf),
       replicate: optional(steps, 'replicate', commandOf),
+      spares: optional(steps, 'spares', booleanOf),
     }),
   };
 }

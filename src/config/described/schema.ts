@@ -142,6 +142,7 @@ const traits = {
       files: texts.exactOptional(),
       add: nodeCommand.exactOptional(),
       replicate: nodeCommand.exactOptional(),
+      spares: z.boolean().exactOptional(),
     })
     .exactOptional(),
 };

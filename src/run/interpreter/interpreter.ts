@@ -32,6 +32,8 @@ export interface InterpreterOptions extends ConnectionOptions {
   readonly threads: number;
   /** Thread t works with `nodes[t % nodes.length]`. */
   readonly nodes: readonly NodeName[];
+  /** The threads of a node begin only once this holds. It must hold for the first node. @default always */
+  readonly takesClients?: (node: NodeName) => boolean;
   readonly recorder: OperationRecorder;
   /** The time from the invocation to the answer, including the time to connect. */
   readonly operationTimeoutMs: number;
@@ -66,6 +68,9 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   }
 }
 
+/** How often the nodes that take no clients yet are looked at. */
+const waitingPollNanos = 20 * nanosPerMs;
+
 /** One of the concurrent clients. Its process changes after every `info`. */
 interface Thread {
   readonly index: number;
@@ -91,8 +96,10 @@ class Interpretation {
   private readonly threads: readonly Thread[];
   private generator: Generator<Invocation>;
   /** Free threads, the longest free one first. Threads for which the generator is done are in neither list. */
-  private readonly idle: Thread[];
+  private readonly idle: Thread[] = [];
   private resting: Thread[] = [];
+  /** Threads whose node takes no clients yet. They do not keep the loop from ending. */
+  private waiting: readonly Thread[];
   private inFlight = 0;
   private operations = 0;
   /** The earliest deadline of the operations in flight, or a time before it. */
@@ -114,7 +121,7 @@ class Interpretation {
       const process = firstProcess + index;
       return { index, node, connection, process, operation: null, failuresInARow: 0, restsUntil: 0 };
     });
-    this.idle = [...this.threads];
+    this.waiting = this.threads;
     options.signal?.addEventListener('abort', this.wake);
   }
 
@@ -123,12 +130,14 @@ class Interpretation {
       const now = this.options.clock.now();
       this.endOverdue(now);
       this.endRests(now);
+      this.endWaits();
       const askAgain = this.ask(now);
       const nobodyToAsk = this.isAborted() || (this.idle.length === 0 && this.resting.length === 0);
       if (this.inFlight === 0 && nobodyToAsk) return this.result();
 
       let wakeAt = soonest(askAgain, this.nextDeadline);
       for (const thread of this.resting) wakeAt = soonest(wakeAt, thread.restsUntil);
+      if (this.waiting.length > 0) wakeAt = soonest(wakeAt, now + waitingPollNanos);
       assert(this.inFlight > 0 || wakeAt !== null, 'the generator waits for an event, but no operation is in flight');
       if (wakeAt !== null) this.wakeUp.set(wakeAt);
       await new Promise<void>(resolve => (this.resume = resolve));
@@ -242,6 +251,13 @@ class Interpretation {
     if (this.resting.length === 0) return;
     this.idle.push(...this.resting.filter(thread => thread.restsUntil <= now));
     this.resting = this.resting.filter(thread => thread.restsUntil > now);
+  }
+
+  private endWaits(): void {
+    if (this.waiting.length === 0) return;
+    const ready = this.waiting.filter(({ node }) => this.options.takesClients?.(node) ?? true);
+    this.idle.push(...ready);
+    this.waiting = this.waiting.filter(thread => !ready.includes(thread));
   }
 
   private endOverdue(now: Nanos): void {

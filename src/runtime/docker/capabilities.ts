@@ -18,6 +18,8 @@ export interface CapabilityOptions {
   readonly realDisks: boolean;
   /** Whether it is known how nodes leave the store and join it. */
   readonly members: boolean;
+  /** Whether the cluster forms without some of its nodes. @default false */
+  readonly spares?: boolean;
   /** Whether the store can move parts of its data. */
   readonly hasShards: boolean;
   readonly offers?: readonly MaintenanceOffer[];
@@ -31,12 +33,14 @@ const needsData = 'the store has no data folder on a volume of its own';
 const needsRealDisk =
   'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own';
 
-export interface GroupedOptions extends Omit<CapabilityOptions, 'specs' | 'members' | 'offers'> {
+export interface GroupedOptions extends Omit<CapabilityOptions, 'specs' | 'members' | 'spares' | 'offers'> {
   /** The nodes that faults may hit. */
   readonly specs: ReadonlyMap<NodeName, PodSpec>;
   readonly groups: readonly NodeGroup[] | undefined;
   /** The nodes that can leave the store and join it. */
   readonly replaceable: readonly NodeName[];
+  /** The nodes of the groups that can be founded without some of them. */
+  readonly growable?: readonly NodeName[] | undefined;
   readonly maintained?: ReadonlyMap<NodeName, MaintenanceOffer> | undefined;
 }
 
@@ -45,6 +49,7 @@ export function groupedCapabilities({
   specs,
   groups,
   replaceable,
+  growable = [],
   maintained,
   ...options
 }: GroupedOptions): Available & AvailableFaults {
@@ -55,6 +60,7 @@ export function groupedCapabilities({
       ...options,
       specs: nodes.flatMap(node => specs.get(node) ?? []),
       members: nodes.some(node => replaceable.includes(node)),
+      spares: nodes.some(node => growable.includes(node)),
       offers: offersOf(nodes),
       hasShards: options.hasShards && hasClients,
     });
@@ -67,7 +73,7 @@ export function groupedCapabilities({
 }
 
 export function clusterCapabilities(options: CapabilityOptions): Available {
-  const { specs, kernel, overlay, realDisks, members, hasShards, offers = [], without } = options;
+  const { specs, kernel, overlay, realDisks, members, spares = false, hasShards, offers = [], without } = options;
   const all = (part: keyof PodSpec): boolean => specs.every(spec => spec[part] !== undefined);
   /** For each: whether the cluster has it, and otherwise why not. */
   const conditions: readonly (readonly [Capability, boolean, string])[] = [
@@ -84,6 +90,7 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
       members && all('data'),
       'the system does not define how a node leaves and rejoins the cluster: set membership and data',
     ],
+    ['spares', spares, 'the system is not known to form without some of its nodes: set membership.spares'],
     ['backup', all('backup') && all('data'), 'the system does not define a backup procedure or a data directory'],
     [
       'clock',

@@ -34,6 +34,10 @@ export interface ClusterOptions<Started> extends NetworkWishes, ForAssembly {
   readonly maintained?: ReadonlyMap<NodeName, MaintenanceOffer>;
   /** The nodes to which `membership` applies. @default all */
   readonly replaceable?: readonly NodeName[];
+  /** The nodes of the groups that can be founded without some of them. @default none */
+  readonly growable?: readonly NodeName[];
+  /** Nodes that are created, but not started until they join. Needs `membership`. @default none */
+  readonly spares?: readonly NodeName[];
   /** @default all nodes have one role and get faults */
   readonly groups?: readonly NodeGroup[] | undefined;
   /** Called when all containers exist and none has started. */

@@ -20,6 +20,7 @@ import type {
 import type { RuntimeEnvironment } from '../environment.ts';
 import type { MaintenanceControl } from '../maintenance.ts';
 import { LocalClientProcesses } from '../processes/client-processes.ts';
+import { type SpareControl, spareControl } from '../spares.ts';
 import { endpointOf, type Identity, identitiesOf, nodeAt, placeOf } from './addresses.ts';
 import { groupedCapabilities } from './capabilities.ts';
 import type { ClusterOptions } from './cluster-options.ts';
@@ -33,7 +34,14 @@ import type { Peer } from './network/direct/rules.ts';
 import { twoNetworks } from './network/two-networks.ts';
 import { backupControl } from './pod/backups.ts';
 import { Commands } from './pod/commands.ts';
-import { clockControl, diskControl, excusedMembers, resourceControl, versionControl } from './pod/controls.ts';
+import {
+  clockControl,
+  diskControl,
+  excusedMembers,
+  excusedSpares,
+  resourceControl,
+  versionControl,
+} from './pod/controls.ts';
 import { listeners } from './pod/open-ports.ts';
 import { Pod } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
@@ -42,7 +50,7 @@ import { stallControl } from './pod/real-disk.ts';
 import { mountedDisk } from './pod/volumes.ts';
 import { DockerPoints } from './points/points.ts';
 import type { Endpoint } from './spec.ts';
-import { startInOrder } from './start-order.ts';
+import { requireIndependent, startInOrder } from './start-order.ts';
 import { damageControl, markInstalled } from './storage/damage.ts';
 import { shellOf, syncVolume } from './storage/scripts.ts';
 
@@ -64,6 +72,7 @@ export class DockerCluster implements Cluster {
   readonly versions;
   readonly points?: DockerPoints;
   readonly membership?: MemberControl;
+  readonly spares?: SpareControl;
   readonly clocks;
   readonly commands: Commands;
   readonly files: ContainerFiles;
@@ -97,7 +106,7 @@ export class DockerCluster implements Cluster {
   }
 
   private constructor(options: DockerClusterOptions, made: Made) {
-    const { engine, parts, overlay, kernel, realDisks, without } = made;
+    const { engine, parts, overlay } = made;
     const { clock, readyDeadlineMs = 60_000, onProgress: onLate = () => undefined } = options;
     this.made = made;
     this.readyDeadlineMs = readyDeadlineMs;
@@ -138,6 +147,10 @@ export class DockerCluster implements Cluster {
     this.power = powerControl(diskOf, name => shellOf(find(name)));
     this.versions = versionControl(find);
     if (options.membership) this.membership = excusedMembers(find, options.membership(this));
+    if (this.membership && options.spares?.length) {
+      const { membership, processes } = this;
+      this.spares = excusedSpares(find, spareControl(options.spares, { membership, processes }));
+    }
     this.clocks = clockControl(find);
     const container = (name: NodeName): Docker.Container => this.containerOf(name);
     this.commands = new Commands({ find, container, clock });
@@ -147,17 +160,7 @@ export class DockerCluster implements Cluster {
     if (options.shards) this.shards = options.shards(this);
     const maintenance = options.maintenance?.(this);
     if (maintenance) this.maintenance = this.points?.observing(maintenance) ?? maintenance;
-    const available = groupedCapabilities({
-      specs: new Map(faulted.map(({ node, spec }) => [node.name, spec])),
-      groups: options.groups,
-      kernel,
-      overlay: overlay !== null,
-      realDisks,
-      replaceable: options.membership ? (options.replaceable ?? options.nodes) : [],
-      maintained: options.maintained,
-      hasShards: options.shards !== undefined,
-      without: { ...without, ...parts.without },
-    });
+    const available = availableFaults(options, made, faulted);
     this.capabilities = available.capabilities;
     this.missing = available.missing;
     this.tasks = available.tasks ?? [];
@@ -240,8 +243,13 @@ export class DockerCluster implements Cluster {
   }
 
   private async startAll(signal: AbortSignal): Promise<void> {
-    const nodes = [...this.pods.values()].map(pod => pod.firstStart(signal));
-    await startInOrder([...this.made.parts.support, ...nodes]);
+    const spares = [...(this.spares?.pending.keys() ?? [])];
+    const nodes = [...this.pods.values()]
+      .filter(({ name }) => !spares.includes(name))
+      .map(pod => pod.firstStart(signal));
+    const first = [...this.made.parts.support, ...nodes];
+    requireIndependent(first, spares);
+    await startInOrder(first);
     await Promise.all(nodes.map(node => node.reached('healthy')));
     // Only now are the addresses of supporting containers known, so that the rules do not take them for clients.
     await this.network.apply([]);
@@ -255,4 +263,23 @@ export class DockerCluster implements Cluster {
   private pod(name: NodeName): Pod {
     return present(this.pods.get(name), `there is no node ${name}`);
   }
+}
+
+function availableFaults(
+  options: DockerClusterOptions,
+  { parts, overlay, kernel, realDisks, without }: Made,
+  faulted: Made['parts']['nodes'],
+): ReturnType<typeof groupedCapabilities> {
+  return groupedCapabilities({
+    specs: new Map(faulted.map(({ node, spec }) => [node.name, spec])),
+    groups: options.groups,
+    kernel,
+    overlay: overlay !== null,
+    realDisks,
+    replaceable: options.membership ? (options.replaceable ?? options.nodes) : [],
+    growable: options.growable,
+    maintained: options.maintained,
+    hasShards: options.shards !== undefined,
+    without: { ...without, ...parts.without },
+  });
 }

@@ -2,6 +2,7 @@
  * Starts things that depend on each other: each as soon as its dependencies have reached the required condition.
  */
 import { present } from '../../base/assert.ts';
+import { OrdealError } from '../../base/errors.ts';
 import type { DependencyCondition } from './spec.ts';
 
 export interface Startable {
@@ -26,4 +27,16 @@ export async function startInOrder(all: readonly Startable[]): Promise<void> {
     await one.start();
   }
   await Promise.all([...byName.values()].map(({ started }) => started));
+}
+
+/** Throws `DEPENDS_ON_SPARE` if any of them would wait for a node that starts only when it joins. */
+export function requireIndependent(all: readonly Startable[], spares: readonly string[]): void {
+  for (const { name, dependsOn } of all) {
+    const spare = spares.find(node => node in dependsOn);
+    if (spare === undefined) continue;
+    throw new OrdealError(`${name} depends on ${spare}, which is a spare and starts only when it joins`, {
+      code: 'DEPENDS_ON_SPARE',
+      hint: `remove ${spare} from its depends_on; the last nodes of a group are its spares`,
+    });
+  }
 }

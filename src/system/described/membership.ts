@@ -19,12 +19,14 @@ export interface DescribedMembership {
   readonly files?: Readonly<Record<string, string>>;
   readonly add?: Command;
   readonly replicate?: Command;
+  /** Whether the cluster forms when only its first nodes run, which a fixed list of peers prevents. */
+  readonly spares?: boolean;
 }
 
 type Context = MemberContext<unknown>;
 
 export function commandMembership(described: DescribedMembership): Membership<unknown> {
-  const { list, drain, stopsFirst = false, remove, files, add, replicate } = described;
+  const { list, drain, stopsFirst = false, remove, files, add, replicate, spares = false } = described;
   const run = async (command: Command | undefined, context: Context, member: NodeAddress): Promise<void> => {
     if (command === undefined) return;
     await context.run(command, { ORDEAL_MEMBER: member.name, ORDEAL_MEMBER_ADDRESS: member.peerAddress });
@@ -41,6 +43,7 @@ export function commandMembership(described: DescribedMembership): Membership<un
   };
   return {
     answerMs: 10_000,
+    allowsSpares: spares,
     stopsFirst,
     has,
     drain: (context, member) => run(drain, context, member),

@@ -50,7 +50,7 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   readonly readyDeadlineMs?: number | undefined;
   /** Like `ready`, for the cluster as a whole: it has a leader, the replicas are connected. */
   formed?(context: ClusterContext<z.output<S>>): Promise<string | null>;
-  /** How an operator lets a node leave and join. Left out: `replace-member` and `resize` are not available. */
+  /** How an operator lets a node leave and join. Left out: `replace-member`, `resize` and `grow` are not available. */
   readonly membership?: Membership<z.output<S>>;
   readonly maintenance?: Maintenance<z.output<S>>;
   /** Whether it acknowledges work that it does later, so that its nodes may agree on an old state. @default false */
@@ -96,6 +96,8 @@ export interface ProbeContext<S = Readonly<Record<string, unknown>>> extends Nod
 export interface Membership<S> {
   /** Why no member can be replaced with these settings; null when one can. */
   impossible?(settings: S): string | null;
+  /** Whether the cluster forms when only its first nodes run. @default true */
+  readonly allowsSpares?: boolean;
   /** How long one node may take for one step. @default 2_000 */
   readonly answerMs?: number;
   has(context: MemberContext<S>, member: NodeAddress): Promise<boolean>;
@@ -113,7 +115,7 @@ export interface Membership<S> {
 }
 
 export interface MemberContext<S> extends NodeContext<S> {
-  /** The nodes that have left the cluster, apart from the member that the step is about. */
+  /** The nodes that have left the cluster or not joined it yet, apart from the member that the step is about. */
   readonly absent: readonly NodeName[];
   /** Runs a command in the node, and returns what it printed. Rejects when it fails. */
   readonly run: (command: Command, environment?: Readonly<Record<string, string>>) => Promise<string>;
@@ -134,7 +136,7 @@ export type NodeSpec = Omit<PodSpec, 'ports'>;
 
 export interface PodContext<S> {
   readonly node: NodeAddress;
-  /** The nodes of its group in order, including this one. */
+  /** The nodes of its group in order, including this one. Its first start omits the spares that join after it. */
   readonly nodes: readonly NodeAddress[];
   readonly settings: S;
   readonly workload: string;

@@ -100,9 +100,9 @@ async function open(description: DockerDescription, settings: Settings, options:
       if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
   }).catch((error: unknown) => throwWithNotes(notes, error));
-  const unprepared = preparation(description, signal => contextOf(cluster, signal));
+  const unprepared = preparation(description, signal => ofMembers(cluster, contextOf(cluster, signal)));
   const missing = async (signal: AbortSignal, absent: readonly NodeName[] = []): Promise<string | null> => {
-    const asked = { ...contextOf(cluster, signal), nodes: nodes.filter(node => !absent.includes(node)), absent };
+    const asked = ofMembers(cluster, { ...contextOf(cluster, signal), absent });
     return (await description.formed?.(asked)) ?? (await groups.formed(cluster, asked));
   };
   let tests: RunningTests | null = null;
@@ -141,6 +141,12 @@ async function open(description: DockerDescription, settings: Settings, options:
     ...(replica && attach === undefined && { replica: async node => await replica({ ...context, node }) }),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
+}
+
+/** Leaves out the absent nodes, and the spares that have not joined. */
+function ofMembers({ spares }: DockerCluster, context: ClusterContext<Settings>): ClusterContext<Settings> {
+  const nodes = context.nodes.filter(node => !context.absent?.includes(node) && !spares?.pending.has(node));
+  return { ...context, nodes };
 }
 
 function contextsFor(

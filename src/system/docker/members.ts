@@ -4,16 +4,18 @@ import type { NodeName } from '../../base/names.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { MemberControl } from '../../runtime/cluster.ts';
 import type { DockerCluster, DockerClusterOptions } from '../../runtime/docker/cluster.ts';
-import { findFaketime } from '../../runtime/docker/spec.ts';
+import { findFaketime, type NodeAddress } from '../../runtime/docker/spec.ts';
 import type { OpenOptions } from '../system.ts';
-import type { DockerDescription, PodContext } from './description.ts';
+import type { DockerDescription, NodeSpec, PodContext } from './description.ts';
 import { declaredGroups, groupsOf, groupWith } from './groups.ts';
 import { memberControl } from './membership.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
 
 export interface Members
-  extends Required<Pick<DockerClusterOptions, 'nodes' | 'groups' | 'replaceable' | 'maintained' | 'pod'>> {
+  extends Required<
+    Pick<DockerClusterOptions, 'nodes' | 'groups' | 'replaceable' | 'growable' | 'spares' | 'maintained' | 'pod'>
+  > {
   /** To be called once the pods are made. */
   readonly control: (
     cluster: DockerCluster,
@@ -24,15 +26,22 @@ export interface Members
 export function membersOf(
   description: DockerDescription,
   settings: Settings,
-  { nodes, workload, random, needs }: Pick<OpenOptions, 'nodes' | 'workload' | 'random' | 'needs'>,
+  options: Pick<OpenOptions, 'nodes' | 'workload' | 'random' | 'needs' | 'spares'>,
 ): Members {
+  const { nodes, workload, random, needs } = options;
   const groups = groupsOf(description, settings, nodes);
+  const growable = groups.flatMap(({ membership, nodes: own }) =>
+    membership && membership.allowsSpares !== false ? own : [],
+  );
+  const spares = growable.filter(node => options.spares?.includes(node));
   const pods = new Map<NodeName, PodContext<Settings>>();
   const clocks = description.isCustom && needs?.has('clock') ? { faketimeLibrary: findFaketime } : {};
   return {
     nodes: groups.flatMap(group => group.nodes),
     groups: declaredGroups(groups),
     replaceable: groups.flatMap(group => (group.membership ? group.nodes : [])),
+    growable,
+    spares,
     maintained: new Map(
       groups.flatMap(({ nodes: own, maintenance: { tasks = {}, transfer } = {} }) =>
         own.map(node => [node, { tasks: Object.keys(tasks), transfersSnapshots: transfer !== undefined }]),
@@ -43,13 +52,24 @@ export function membersOf(
       const peers = all.filter(({ name }) => group.nodes.includes(name));
       const context = { node, nodes: peers, settings, workload, needs, random: random.fork('pod', node.name) };
       pods.set(node.name, context);
-      return { ...clocks, ...description.pod(context), ports: group.ports?.(node.name) ?? [] };
+      const first = firstPeers(context, spares);
+      const spec = description.pod({ ...context, nodes: first });
+      // A backup is restored when every spare has joined.
+      const { backup } = first.length < peers.length ? description.pod(context) : spec;
+      const named = description.isCustom && growable.includes(node.name) && withPeers(spec, first);
+      return { ...clocks, ...spec, ...named, ...(backup && { backup }), ports: group.ports?.(node.name) ?? [] };
     },
     control(cluster, context) {
       const controls = groups.map(
         ({ membership, nodes: peers }) =>
           membership &&
-          memberControl({ membership, cluster, pods, context: signal => ({ ...context(signal), nodes: peers }) }),
+          memberControl({
+            membership,
+            cluster,
+            pods,
+            spares: spares.filter(node => peers.includes(node)),
+            context: signal => ({ ...context(signal), nodes: peers }),
+          }),
       );
       const of = (node: NodeName): MemberControl =>
         present(controls[groups.indexOf(groupWith(node, groups))], `${node} can be replaced`);
@@ -61,4 +81,15 @@ export function membersOf(
       };
     },
   };
+}
+
+/** The members when the node first starts: the founders, and for a spare also those before it, and itself. */
+function firstPeers({ node, nodes }: PodContext<Settings>, spares: readonly NodeName[]): readonly NodeAddress[] {
+  const own = nodes.findIndex(({ name }) => name === node.name);
+  return nodes.filter(({ name }, index) => index <= own || !spares.includes(name));
+}
+
+/** For nodes that cannot use placeholders, as in a compose file. */
+function withPeers({ environment }: NodeSpec, peers: readonly NodeAddress[]): Pick<NodeSpec, 'environment'> {
+  return { environment: { ...environment, ORDEAL_PEERS: peers.map(({ name }) => name).join(' ') } };
 }

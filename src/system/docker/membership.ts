@@ -28,6 +28,8 @@ interface MemberOptions {
   readonly context: (signal: AbortSignal) => ClusterContext<Settings>;
   /** How each node was made. */
   readonly pods: ReadonlyMap<NodeName, PodContext<Settings>>;
+  /** Nodes that are no members at first. */
+  readonly spares?: readonly NodeName[];
 }
 
 /** A step is tried for as long as so many answers may take, but not begun again after a minute. */
@@ -36,11 +38,11 @@ const longestStepMs = 60_000;
 const everyMs = 500;
 const graceMs = 10_000;
 
-export function memberControl({ membership, cluster, context, pods }: MemberOptions): MemberControl {
+export function memberControl({ membership, cluster, context, pods, spares = [] }: MemberOptions): MemberControl {
   const { answerMs = 2_000 } = membership;
   const podOf = (node: NodeName) => present(pods.get(node), `${node} is a node`);
   const replacements = new Map<NodeName, number>();
-  const left = new Set<NodeName>();
+  const left = new Set<NodeName>(spares);
   const absentBesides = (member: NodeName): readonly NodeName[] => [...left].filter(node => node !== member);
 
   const contextOf = (node: NodeName, signal: AbortSignal): Omit<MemberContext<Settings>, 'absent'> => ({

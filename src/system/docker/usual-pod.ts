@@ -21,11 +21,12 @@ export function dryCluster(
   store: DockerDescription,
   settings: Readonly<Record<string, unknown>>,
   options: DryOptions,
-): Pick<GroupedOptions, 'specs' | 'groups' | 'replaceable' | 'maintained'> {
+): Pick<GroupedOptions, 'specs' | 'groups' | 'replaceable' | 'growable' | 'maintained'> {
   const {
     nodes: names,
     groups,
     replaceable,
+    growable,
     maintained,
     pod,
   } = membersOf(store, settings, { ...options, random: Random.fromSeed('usual') });
@@ -33,7 +34,13 @@ export function dryCluster(
     const address = `10.0.0.${index + 1}`;
     return { name, address, peerAddress: address };
   });
-  return { specs: new Map(nodes.map(node => [node.name, pod(node, nodes)])), groups, replaceable, maintained };
+  return {
+    specs: new Map(nodes.map(node => [node.name, pod(node, nodes)])),
+    groups,
+    replaceable,
+    growable,
+    maintained,
+  };
 }
 
 /** The capabilities, devices and security options that any of its containers asks for. */

@@ -689,3 +689,16 @@ describe('the real clock', () => {
     expect(clock.now()).toBeGreaterThanOrEqual(50 * nanosPerMs);
   });
 });
+
+test.each([
+  [200, ['open n1 p0', 'open n2 p1']],
+  [Infinity, ['open n1 p0']],
+])('a node that takes clients from %d ms on gets none before, and does not delay the end', async (fromMs, opened) => {
+  const { clock, log, start } = bench(() => sleep(clock, 10).then(() => ({ type: 'ok' })));
+  const takesClients = (node: string): boolean => node === 'n1' || clock.now() >= fromMs * nanosPerMs;
+  const running = start({ generator: reads(40), threads: 2, nodes: ['n1', 'n2'], takesClients });
+  await clock.until(190);
+  expect(log).toEqual(['open n1 p0']);
+  expect(await clock.run(running)).toMatchObject({ operations: 40 });
+  expect(log.filter(line => line.startsWith('open'))).toEqual(opened);
+});

@@ -31,6 +31,7 @@ test('what is missing has a reason, and the overlay is named where it would help
     power: mentioning('root'),
     upgrade: mentioning('upgrade-to'),
     members: expect.stringContaining('membership'),
+    spares: mentioning('membership.spares'),
     backup: mentioning('backup'),
     clock: expect.stringContaining('faketime'),
     maintenance: mentioning('maintenance.tasks'),

@@ -49,6 +49,7 @@ const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {
   power: 'the data of a running cluster is not touched',
   upgrade: 'the containers of a running cluster are not replaced',
   members: 'the data of a running cluster is not touched',
+  spares: 'the cluster was founded before the run',
   backup: 'the data of a running cluster is not touched',
   maintenance: 'the data of a running cluster is not touched',
   'snapshot-transfer': 'the data of a running cluster is not touched',

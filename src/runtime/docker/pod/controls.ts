@@ -10,6 +10,7 @@ import type { NodeName } from '../../../base/names.ts';
 import { wallMs } from '../../../base/time.ts';
 import { turns } from '../../../base/turns.ts';
 import type { ClockControl, DiskControl, MemberControl, ResourceControl, VersionControl } from '../../cluster.ts';
+import type { SpareControl } from '../../spares.ts';
 import { unless } from '../engine/engine.ts';
 import { holderClock, holderData } from './holder.ts';
 import type { Pod } from './pod.ts';
@@ -136,6 +137,19 @@ export function excusedMembers(find: Find, members: MemberControl): MemberContro
       await members.add(node);
       removed.delete(node);
       excuse(node, false);
+    },
+  };
+}
+
+/** A spare may exit when it cannot reach the members. That is reported as a start that failed, which can be tried again. */
+export function excusedSpares(find: Find, spares: SpareControl): SpareControl {
+  return {
+    ...spares,
+    async join(node) {
+      if (!spares.pending.has(node)) return;
+      find(node).excuse('spare', true);
+      await spares.join(node);
+      find(node).excuse('spare', false);
     },
   };
 }

@@ -76,6 +76,7 @@ export class Pod implements Disposable {
   private readonly excuses = new Set<string>();
   /** Excuses that no longer hold, but are still accepted for a moment: how to cancel their timers. */
   private readonly lifted = new Map<string, () => void>();
+  private hasRun = false;
   private wasReady = false;
   /** The main process was stopped by SIGSTOP. */
   private stopped = false;
@@ -134,7 +135,7 @@ export class Pod implements Disposable {
       name: this.name,
       dependsOn: this.options.spec.dependsOn ?? {},
       start: async () => {
-        await this.startProcess(() => runPostStart({ ...this.options, name: this.name, signal }));
+        await this.startProcess(signal);
         ready = this.inTurn(() => this.getReady(signal));
       },
       reached: condition => (condition === 'started' ? Promise.resolve() : ready),
@@ -143,7 +144,7 @@ export class Pod implements Disposable {
 
   start(signal?: AbortSignal): Promise<void> {
     return this.inTurn(async () => {
-      if ((await this.inspect()).status === 'dead') await this.startProcess();
+      if ((await this.inspect()).status === 'dead') await this.startProcess(signal);
       await this.getReady(signal);
     });
   }
@@ -211,7 +212,7 @@ export class Pod implements Disposable {
     );
   }
 
-  private async startProcess(postStart?: () => Promise<void>): Promise<void> {
+  private async startProcess(signal?: AbortSignal): Promise<void> {
     const { log, beside } = this.options;
     log.mark('start');
     await log.follow(this.container);
@@ -223,7 +224,9 @@ export class Pod implements Disposable {
       throw new OrdealError(message, { code: 'NODE_NOT_STARTED', hint, cause });
     });
     this.starting = this.watch();
-    await postStart?.();
+    const isFirst = !this.hasRun;
+    this.hasRun = true;
+    if (isFirst) await runPostStart({ ...this.options, name: this.name, signal });
     await Promise.all(beside.map(container => unless([304], container.start())));
   }
 
