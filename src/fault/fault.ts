@@ -34,6 +34,8 @@ export interface FaultKind extends Importable {
   readonly forgets: Forgettable;
   /** Whether its targets may stay damaged. Then, over the whole run, faults destroy data only on a minority. @default false */
   readonly leavesDamage?: boolean;
+  /** Whether it lets a spare join. Its target is then the next spare, and the cluster is founded without that. @default false */
+  readonly addsMember?: boolean;
   /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are rejected. */
   readonly judgedBy?: string;
   /** Whether the cluster must be made for the fault, or is another one afterwards. Then it serves one run only. @default false */
@@ -71,6 +73,8 @@ export interface FaultAuditTraits {
   readonly alsoInjects?: (parameters: Parameters) => string | null;
   /** 1 for cheap faults that often reveal bugs, 3 for those that seldom do. @default 2 */
   readonly rank?: 1 | 2 | 3;
+  /** Whether its first episode comes after all others of its rank. @default false */
+  readonly isLast?: boolean;
   /** Ways to inject it, the most revealing first. @default the default target and parameters */
   readonly variants?: readonly FaultVariant[];
   /** Whether it must be the only fault of its episode. @default true if it destroys data */

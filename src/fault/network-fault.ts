@@ -46,7 +46,7 @@ export function networkFault(options: NetworkFaultOptions): Fault {
   return {
     description,
     targets,
-    ...(groups && { groups }),
+    ...(groups && { groups: withoutFalseMajority(groups, cluster) }),
     async begin() {
       const wasOpen = cuts.length > 0 ? await network.probe?.(cuts) : [];
       stray = cuts.filter((link, index) => wasOpen?.[index] !== true && hasNoRule(link));
@@ -117,4 +117,16 @@ function measure(counted: readonly Counted[], effect: NetworkFaultOptions['effec
   const links = countOf(hits.length, 'link');
   if (sent === 0) return { tookEffect: false, evidence: `nothing was sent on ${links}` };
   return { tookEffect: false, evidence: `none of ${countOf(sent, 'message')} on ${links} was ${effect}` };
+}
+
+/** The diagnosis takes a side with most of the nodes for the majority. So a side lists its spares only if it is one without them. */
+function withoutFalseMajority(
+  sides: NonNullable<Fault['groups']>,
+  { nodes, spares }: FaultContext['cluster'],
+): NonNullable<Fault['groups']> {
+  const memberCount = nodes.length - (spares?.pending.size ?? 0);
+  return sides.map(side => {
+    const members = side.filter(node => !spares?.pending.has(node));
+    return 2 * members.length > memberCount ? side : members;
+  });
 }

@@ -31,6 +31,7 @@ import type { RunOptions } from './run-options.ts';
 import { type SafetyOutcome, safetyAct } from './safety-act.ts';
 import { testClient } from './self-test/self-test.ts';
 import { neverSettled, settle } from './settle.ts';
+import { joinSpares, takesClients } from './spares.ts';
 
 interface Acts extends RunOptions {
   readonly recorder: Recorder;
@@ -91,10 +92,10 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   await tests?.main();
 
   recorder.phase('heal');
-  await nemesis.heal();
+  const { errors, notReady } = await heal(acts, nemesis);
   const unended = nemesis.unended();
   notes.push(...unended.map(effectNote), ...(await savePoints(acts, nemesis.chosen)));
-  const [errors, notReady, skipped] = [[...nemesis.errors], [...nemesis.notReady], [...nemesis.skipped]];
+  const skipped = [...nemesis.skipped];
   const isHealed = errors.length + notReady.length === 0;
   const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
   const canSettle = !signal.aborted && isHealed;
@@ -145,6 +146,13 @@ function watchRoles({ open, recorder, clock }: Acts): Roles | null {
   return new Roles({ cluster, recorded, role: open.role.bind(open), recorder, clock, deadlineMs });
 }
 
+/** Undoes every fault, and then lets the remaining spares join. Returns what failed. */
+async function heal(acts: Acts, nemesis: RunningNemesis): Promise<Record<'errors' | 'notReady', string[]>> {
+  await nemesis.heal();
+  const { errors, notReady } = nemesis.errors.length + nemesis.notReady.length === 0 ? await joinSpares(acts) : nemesis;
+  return { errors: [...errors], notReady: [...notReady] };
+}
+
 /** The second act. `unsettled` says what is missing if the nodes never worked together again. */
 async function converge(
   acts: Acts,
@@ -165,11 +173,11 @@ async function converge(
 async function checkClient({ plan, system, open, ...acts }: Acts, test: SelfTest | null): Promise<ProcessId> {
   if (system.clientIsKnown === true || test === null) return 0;
   acts.recorder.phase('warmup');
-  const { nodes, operationTimeoutMs, convergenceDeadlineMs } = plan;
+  const { operationTimeoutMs, convergenceDeadlineMs } = plan;
   return await testClient({
     ...acts,
     test,
-    nodes,
+    nodes: plan.nodes.filter(node => takesClients({ open }, node)),
     operationTimeoutMs,
     convergenceDeadlineMs,
     connect: open.connect.bind(open),

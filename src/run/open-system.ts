@@ -2,6 +2,7 @@
 import type { Random } from '../base/random.ts';
 import { withDeadline } from '../base/time.ts';
 import { requireStates } from '../fault/awaited-state.ts';
+import { sparesOf } from '../fault/founders.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
 import type { OpenSystem } from '../system/system.ts';
 import { workloads } from '../workloads/catalogue.ts';
@@ -29,6 +30,7 @@ export async function openSystem(options: RunOptions, random: Random): Promise<O
       topology: plan.topology,
       ...(options.onProgress ? { onProgress: options.onProgress } : {}),
       needs: capabilitiesFor(plan.schedule, options.faults),
+      spares: sparesOf(plan, options.faults),
       onCapabilities: available => requireCapabilities(plan.schedule, available, options.faults),
       signal: stop,
     });

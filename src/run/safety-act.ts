@@ -16,6 +16,7 @@ import { isWrite, readFunctionsOf } from '../workloads/writes.ts';
 import { declaredProbe } from './liveness/declared-probe.ts';
 import { slackOf } from './nemesis/schedule-time.ts';
 import type { PlannedRun } from './plan.ts';
+import { takesClients } from './spares.ts';
 import { askClients, type Stage } from './stage.ts';
 
 export interface SafetyOptions extends Stage, Pick<PlannedRun, 'system'> {
@@ -52,6 +53,7 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
   const nextProcess = await askClients(options, {
     generator: timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced),
     threads: concurrency,
+    takesClients: node => takesClients(options, node),
     signal,
     firstProcess,
     onEvent(event) {

@@ -3,9 +3,11 @@
  */
 import { present } from '../base/assert.ts';
 import { groupBy } from '../base/group-by.ts';
+import type { NodeName } from '../base/names.ts';
 import { orElse } from '../base/or-else.ts';
 import { shellWord } from '../base/text.ts';
 import { familyOf } from '../fault/family.ts';
+import { sparesOf } from '../fault/founders.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
 import { actualKind } from '../history/event.ts';
 import type { FaultWindow } from '../history/history.ts';
@@ -36,9 +38,14 @@ export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): R
     ...(fault.actedAs && { plannedAs: fault.kind }),
     ...(end === Infinity && { isUnended: true }),
   });
-  const hit = new Set(windows.flatMap(({ fault }) => fault.targets));
+  const harmful = windows.filter(({ fault }) => !orElse(() => faultKind(fault.kind, faults).addsMember, false));
+  const hit = new Set(harmful.flatMap(({ fault }) => fault.targets));
+  // A fault may have struck before any spare had joined.
+  const spares: readonly NodeName[] = orElse(() => sparesOf(plan, faults), []);
   const groups = plan.groups ?? [plan];
-  const isMinority = groups.every(({ nodes }) => 2 * nodes.filter(node => hit.has(node)).length < nodes.length);
+  const isMinority = groups.every(
+    ({ nodes }) => 2 * nodes.filter(node => hit.has(node)).length < nodes.filter(node => !spares.includes(node)).length,
+  );
   return {
     system: describeSystem(plan),
     workload: plan.workload,

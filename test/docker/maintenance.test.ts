@@ -18,7 +18,15 @@ const configured = {
   },
 };
 const both = ['maintenance', 'snapshot-transfer'];
+const growThenResize = fileURLToPath(new URL('grow-then-resize.yaml', import.meta.url));
 const long = { 'time-limit': '15s' };
+
+interface Case {
+  readonly name: string;
+  readonly nemesis: readonly string[];
+  /** The kinds that must take effect. @default those named like the nemeses */
+  readonly kinds?: readonly string[];
+}
 
 const quick = [
   { name: 'a configured store', system: configured, nemesis: ['maintenance'], 'time-limit': '3s' },
@@ -42,12 +50,19 @@ const slow = [
   })),
   ...['redis-sentinel', 'consul'].map(system => ({ name: system, system, nemesis: both, ...long })),
   { name: 'zookeeper', system: 'zookeeper', nemesis: ['snapshot-transfer'], ...long },
-  { name: 'five etcd members', system: 'etcd', nodes: 5, nemesis: ['resize'], ...long },
+  {
+    name: 'five etcd members',
+    system: 'etcd',
+    nodes: 5,
+    nemesis: [growThenResize],
+    kinds: ['grow', 'resize'],
+    ...long,
+  },
 ];
 
-test.each(process.env['ORDEAL_MAINTENANCE'] === 'all' ? [...quick, ...slow] : quick)(
+test.each<Case>(process.env['ORDEAL_MAINTENANCE'] === 'all' ? [...quick, ...slow] : quick)(
   '$name passes $nemesis, which takes effect',
-  async ({ name, ...run }) => {
+  async ({ name, kinds, ...run }) => {
     using workplace = new Workplace();
     const file = join(workplace.out, 'ordeal.yaml');
     writeFileSync(file, JSON.stringify(run));
@@ -58,7 +73,7 @@ test.each(process.env['ORDEAL_MAINTENANCE'] === 'all' ? [...quick, ...slow] : qu
       .split('\n')
       .map(line => JSON.parse(line) as HistoryEvent)
       .flatMap(event => (event.type === 'fault' && event.fault.tookEffect ? [event.fault.kind] : []));
-    expect(new Set(effective)).toEqual(new Set(run.nemesis));
+    expect(new Set(effective)).toEqual(new Set(kinds ?? run.nemesis));
     const { crossings } = (workplace.json('verdict.json') as { facts: RunFacts }).facts;
     // In other stores, the tasks can keep a threshold from being reached.
     if (quick.some(each => each.name === name)) expect(Object.values(crossings ?? {}).map(Math.sign)).toEqual([1]);

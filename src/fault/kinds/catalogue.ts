@@ -20,6 +20,7 @@ import { diskFull } from './disk-full.ts';
 import { diskStall } from './disk-stall.ts';
 import { exec } from './exec.ts';
 import { flap } from './flap.ts';
+import { grow } from './grow.ts';
 import { ioError } from './io-error.ts';
 import { bandwidth, corrupt, delay, duplicate, loss, reorder } from './link.ts';
 import { maintenance } from './maintenance.ts';
@@ -71,6 +72,7 @@ export const faultKinds: readonly FaultKind[] = [
   maintenance,
   snapshotTransfer,
   resize,
+  grow,
 ];
 
 const defaults = {

@@ -16,6 +16,7 @@ import { inspectAll, isStoppedByDamage } from '../../fault/node-state.ts';
 import { asksPrimaries, onlyRunning, resolveTarget } from '../../fault/target.ts';
 import { upgradeFault } from '../../legacy/fault.ts';
 import type { Cluster, ProcessState } from '../../runtime/cluster.ts';
+import { amongMembers, type MemberScope } from './among-members.ts';
 import { DamageBudget } from './damage-budget.ts';
 import { deadlines } from './heal.ts';
 import { type ActiveFault, changesNodes, inTheWay, nameOf, takesDown } from './overlap.ts';
@@ -148,17 +149,15 @@ export class Admission {
     const { cluster, random } = this.options;
     let answer: AdmittedFault | string = 'no node group supports this fault';
     for (const scope of random.fork('group', planned.id).shuffle(eligibleScopes(planned, kind, cluster))) {
-      answer = this.chooseIn(
-        scope.map(({ nodes }) => nodes),
-        choice,
-      );
+      const members = amongMembers(scope, { planned, kind, cluster, active: [...this.active.values()] });
+      answer = typeof members === 'string' ? members : this.chooseIn(members, choice);
       if (typeof answer !== 'string') break;
     }
     return answer;
   }
 
   private chooseIn(
-    scope: readonly (readonly NodeName[])[],
+    { scope, joining }: MemberScope,
     { planned, kind, primaries, states }: Choice,
   ): AdmittedFault | string {
     const members = scope.flat();
@@ -168,7 +167,7 @@ export class Admission {
     const harmed = changesNodes(kind.holds) ? [...this.active.values()] : [];
     const down = takesDown(kind.holds) ? harmed.filter(({ holds }) => takesDown(holds)) : [];
     const stopped = takesDown(kind.holds) ? members.filter(node => isStoppedByDamage(states.get(node))) : [];
-    const busy = [...harmed.flatMap(({ nodes }) => nodes), ...stopped];
+    const busy = [...harmed.flatMap(({ nodes }) => nodes), ...stopped, ...joining];
     const request = { kind, target, scope };
     const isUnsuited = (node: NodeName): number =>
       Number(busy.includes(node) || primaries.includes(node) !== (target === 'primaries'));
@@ -180,11 +179,13 @@ export class Admission {
     const chosen = resolveTarget(target, {
       nodes: members,
       busy: new Set([...busy, ...spared]),
-      down: new Set([...down.flatMap(({ nodes }) => nodes), ...stopped].filter(node => members.includes(node))),
+      down: new Set(
+        [...down.flatMap(({ nodes }) => nodes), ...stopped, ...joining].filter(node => members.includes(node)),
+      ),
       primaries,
       random: random.fork('targets'),
     });
-    const { targets, note } = onlyRunning(chosen, states);
+    const { targets, note } = kind.addsMember ? chosen : onlyRunning(chosen, states);
     if (targets.length === 0 && stopped.length > 0) return `${stopped.join(' ')} stayed down with damaged files`;
     if (targets.length === 0 ? spared.length > 0 && busy.length === 0 : !this.budget.allows(request, targets))
       return 'no further node may lose data in this run';

@@ -183,15 +183,19 @@ export function largerAgain(plan: Plan, whole: Plan): readonly PlanStep[] {
 const patienceMs = 2_000;
 
 /** Not smaller, but perhaps more certain: a fault hits whoever leads, or waits for an event instead of its time. */
-export function surerPlans({ plan, system }: PlannedRun): readonly PlanStep[] {
+export function surerPlans({ plan, system, faults }: PlannedRun): readonly PlanStep[] {
   const changed = (fault: ScheduledFault, change: Partial<ScheduledFault>): Plan => ({
     ...plan,
     schedule: plan.schedule.map(other => (other === fault ? { ...fault, ...change } : other)),
     timeLimitMs: plan.timeLimitMs + (change.when ? patienceMs : 0),
   });
   const states: readonly AwaitedState[] = system.states ?? ['new-primary', 'primary-ahead'];
+  const rolesFor = (fault: ScheduledFault): readonly string[] =>
+    (fault.target === 'one' && states.length > 0 ? ['primaries', 'followers'] : []).filter(
+      target => faultKind(fault.kind, faults).contradiction({ ...fault, target }) === null,
+    );
   return plan.schedule.flatMap((fault, at) => [
-    ...(fault.target === 'one' && states.length > 0 ? ['primaries', 'followers'] : []).map(target => ({
+    ...rolesFor(fault).map(target => ({
       words: `fault #${fault.id} hits ${target}`,
       plan: changed(fault, { target }),
     })),

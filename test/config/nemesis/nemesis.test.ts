@@ -331,6 +331,7 @@ describe('the nemeses that come with the package', () => {
     'wipe-one',
   ];
   const slowest = [
+    'grow',
     'kill-lone-primary',
     'mixed-with-rests',
     'replace-member',
@@ -355,11 +356,15 @@ describe('the nemeses that come with the package', () => {
     }
   });
 
-  test.each(names)('%s opens with its hypothesis and fits a run of 3 s with 3 nodes', name => {
+  test.each(names)('%s opens with its hypothesis and fits a run of 3 s with 3 founders', name => {
     const nemesis = nemesisByName(name);
     expect(nemesis.hypothesis.length).toBeGreaterThan(40);
     expect(() =>
-      scheduleOf(nemesis, { random: Random.fromSeed(1), timeLimitMs: 3000, nodes: nodes.slice(0, 3) }),
+      scheduleOf(nemesis, {
+        random: Random.fromSeed(1),
+        timeLimitMs: 3000,
+        nodes: nodes.slice(0, name === 'grow' ? 4 : 3),
+      }),
     ).not.toThrow();
   });
 

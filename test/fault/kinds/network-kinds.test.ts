@@ -11,11 +11,13 @@ import { everything, prepare } from '../prepare.ts';
 const nodes = ['n1', 'n2', 'n3'];
 
 describe('every kind of fault', () => {
-  /** As `ordeal doctor` tries them. */
-  const cases: { kind: string; parameters?: Parameters }[] = faultKinds.map(({ name, trial }) => ({
-    kind: name,
-    ...trial,
-  }));
+  /** As `ordeal doctor` tries them. A new member is never undone; see `grow.test.ts`. */
+  const cases: { kind: string; parameters?: Parameters }[] = faultKinds
+    .filter(({ addsMember }) => !addsMember)
+    .map(({ name, trial }) => ({
+      kind: name,
+      ...trial,
+    }));
 
   test.each(cases)('$kind touches nothing before it begins', ({ kind, parameters = {} }) => {
     const cluster = everything();

@@ -56,6 +56,14 @@ test.each([1, 3])('with %i shards, the first stage tries every workload and faul
   expect(new Set(episodes.map(({ workload }) => workload))).toEqual(new Set(etcd.space.workloads));
 });
 
+test('growth ends the first stage, and leaves the episodes before it as they are', () => {
+  const moves = etcd.space.moves.filter(({ kind }) => kind !== 'grow');
+  const without = firstStage(new Planner({ ...etcd.space, moves }, seeded));
+  const at = opening.findIndex(episode => kindsOf(episode).includes('grow'));
+  expect(opening[at]).toMatchObject({ nodes: 5, schedule: [{ kind: 'grow' }] });
+  expect([at, opening.slice(0, without.length)]).toEqual([opening.length - 1, without]);
+});
+
 test('the first stage crashes a lone node, isolates a leader for long, and pairs workloads with their faults', () => {
   expect(opening.filter(({ nodes }) => nodes === 1).flatMap(kindsOf)).toEqual(
     expect.arrayContaining(['kill', 'power-loss', 'disk-stall']),
@@ -128,7 +136,7 @@ test('a workload that fails without faults still meets those that it was designe
 });
 
 test('the most revealing faults come first, and later episodes vary every dimension', () => {
-  const episodes = draw(new Planner(etcd.space, seeded), singleCount + 100);
+  const episodes = draw(new Planner(etcd.space, seeded), singleCount + 150);
   expect(episodes.slice(0, 10).flatMap(kindsOf)).toEqual(
     expect.arrayContaining(['partition', 'kill', 'pause', 'power-loss']),
   );

@@ -1,0 +1,60 @@
+/**
+ * Grows the cluster beyond the size at which it was founded: a spare, which has never run, becomes a member and stays one.
+ *
+ * The schedule decides which nodes are spares (`fault/founders.ts`), and they join in order.
+ *
+ * How it can mislead: a store may refuse a new member while other faults last. The spare then joins with the next such fault, or
+ * after healing.
+ */
+import { present } from '../../base/assert.ts';
+import type { Fault, FaultContext, FaultKind } from '../fault.ts';
+
+export const fewestFounders = 3;
+
+export const grow: FaultKind = {
+  name: 'grow',
+  summary: 'adds a node that was never a member; the cluster is founded without it',
+  audit: { family: 'maintenance', rank: 3, isLast: true, isExclusive: true, variants: [{ forMs: 8_000 }] },
+  holds: 'process',
+  forgets: 'nothing',
+  addsMember: true,
+  needsFreshCluster: true,
+  needs: () => ['members', 'spares'],
+  contradiction: ({ target }) => (target === 'one' ? null : 'grow adds the next spare, so its target must be one'),
+  impossible: (_, nodeCount) =>
+    nodeCount > fewestFounders
+      ? null
+      : `grow needs ${fewestFounders + 1} nodes: ${fewestFounders} founders and a spare`,
+  whyNothing: 'every node is a member already',
+  prepare: growth,
+};
+
+/** Stores refuse a new member for some seconds after the last change, or after they have formed. */
+const patienceMs = 30_000;
+
+function growth({ cluster, targets }: FaultContext): Fault | null {
+  const { spares, readyDeadlineMs = 0 } = cluster;
+  const node = present(targets[0]);
+  if (!spares?.pending.has(node)) return null;
+  const membership = present(cluster.membership, 'the cluster has the capability members');
+  return {
+    description: `${node} joins`,
+    targets: [node],
+    // The time of one start to get ready, and that of another for its replicas.
+    patienceMs: patienceMs + 2 * readyDeadlineMs,
+    restartsAtEnd: 2,
+    begin: () => spares.join(node),
+    async effect() {
+      if (!spares.wasAdded(node))
+        return { tookEffect: false, evidence: `${node}: the founders listed it as a member before it was added` };
+      const [isMember, { status, pid }] = await Promise.all([membership.has(node), cluster.processes.inspect(node)]);
+      const listed = isMember ? 'not listed before, now a member' : 'still not listed as a member';
+      const process = status === 'running' ? `runs as pid ${pid}` : status;
+      return { tookEffect: isMember && status === 'running', evidence: `${node}: ${listed}, ${process}` };
+    },
+    async end() {
+      // A member that does not run weakens the cluster.
+      if (spares.wasAdded(node)) await spares.join(node);
+    },
+  };
+}
