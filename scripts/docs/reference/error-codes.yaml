@@ -32,6 +32,7 @@ CLUSTER_NOT_FORMED: The nodes started but did not form a cluster in time. See `n
 COMPOSE_REQUIRED: The project uses override files, `include` or another [feature that needs Docker Compose](../guides/docker.md#compose-support).
 CONFLICTING_FLAGS: The given flags or configuration keys cannot be combined, or one requires another.
 DANGEROUS_VOLUME: A mount would give a container control of the host. Mount only the directories that it needs.
+DEPENDS_ON_SPARE: A service depends on a node that starts only when the cluster [grows](../guides/maintenance.md#growth). Remove that dependency.
 DISK_UNAVAILABLE: A file-backed disk could not be created. It needs root, e2fsprogs and util-linux.
 DOCKER_LOST: Docker stopped responding during the run. When it is back, run `ordeal doctor --clean`.
 DOCKER_REFUSED: Docker rejected a request to start the nodes. The message gives its reason.

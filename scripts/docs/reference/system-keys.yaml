@@ -7,7 +7,7 @@ data-size: Size of the volume at `data` (default `256m`).
 formed: Command that exits with 0 on the first node when the cluster works as a whole. Awaited at startup and after healing.
 faketime: Path of libfaketime in the image, or `true` to search for it. By default, only runs that request clock faults search for it. It does not affect Go or statically linked programs.
 maintenance: "[Maintenance](../guides/maintenance.md#your-own-store): `tasks` (commands by name), `thresholds` (log texts by name) and `snapshot-transfer` (`log`, optionally `command`)."
-membership: "[Commands that replace a member](../guides/maintenance.md#member-replacement): `list` and `remove`; optionally `drain` and `stop-first: true` before removal, `files` and `add` before the restart, and `replicate` after it."
+membership: "[Commands that replace a member](../guides/maintenance.md#member-replacement): `list` and `remove`; optionally `drain` and `stop-first: true` before removal, `files` and `add` before the restart, and `replicate` after it. `spares: true` lets the cluster [grow](../guides/maintenance.md#growth)."
 client: "Required. A [protocol](clients.md), an [HTTP](../guides/http-clients.md) or [gRPC client](../guides/grpc-clients.md), or `{command: [...]}` for a [client program](../client-protocol.md)."
 connection: 'How clients log in: `user`, `password`, `database` and `tls` (`true`, or `ca`, `cert`, `key`, `server-name`, `insecure`).'
 data: "Data directory inside each node, for disk faults. With `compose`, it can differ by node: `{a: /data}`."
