@@ -8,7 +8,6 @@
  */
 import type { NodeName } from '../base/names.ts';
 import { turns } from '../base/turns.ts';
-import type { MemberControl, ProcessControl } from './cluster.ts';
 
 export type SpareState = 'waiting' | 'joining' | 'serving';
 
@@ -21,9 +20,12 @@ export interface SpareControl {
   join(node: NodeName): Promise<void>;
 }
 
+type Step<T = void> = (node: NodeName) => Promise<T>;
+
+/** The parts of a `Cluster` by which a node joins. */
 interface Controls {
-  readonly membership: MemberControl;
-  readonly processes: Pick<ProcessControl, 'start'>;
+  readonly membership: { readonly has: Step<boolean>; readonly add: Step; readonly replicate: Step };
+  readonly processes: { readonly start: Step };
 }
 
 export function spareControl(spares: readonly NodeName[], { membership, processes }: Controls): SpareControl {
