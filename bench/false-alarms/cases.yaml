@@ -7,6 +7,6 @@ rate: 50
 cases:
   - {name: watch, system: etcd, settings: {version: 3.7.4}, workload: watch, nemesis: ./snapshot-and-maintenance.yaml, time-limit: 4s}
   - {name: lease, system: etcd, settings: {version: 3.7.4}, workload: lease, nemesis: ./one-damaged-file.yaml, time-limit: 3s, converge-within: 5s}
-  - {name: etcd-txn, system: etcd, settings: {version: 3.7.4}, workload: list-append, nemesis: resize, time-limit: 10s}
+  - {name: etcd-txn, system: etcd, settings: {version: 3.7.4}, nodes: 4, workload: list-append, nemesis: ./grow-and-shrink.yaml, rate: 30, time-limit: 15s}
   - {name: range-txn, system: etcd, settings: {version: 3.7.4}, nodes: 1, workload: range-txn, nemesis: ./storage.yaml, rate: 30, time-limit: 15s}
   - {name: kafka-txn, system: kafka, workload: kafka-txn, nemesis: cut-clients, slower: 1, time-limit: 4s}

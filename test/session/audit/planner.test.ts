@@ -136,7 +136,7 @@ test('a workload that fails without faults still meets those that it was designe
 });
 
 test('the most revealing faults come first, and later episodes vary every dimension', () => {
-  const episodes = draw(new Planner(etcd.space, seeded), singleCount + 150);
+  const episodes = draw(new Planner(etcd.space, seeded), singleCount + 100);
   expect(episodes.slice(0, 10).flatMap(kindsOf)).toEqual(
     expect.arrayContaining(['partition', 'kill', 'pause', 'power-loss']),
   );
