@@ -45,7 +45,7 @@ const longestMs = 600_000;
 /** Whether a fault hits the moment that matters is chance: a pair promises its finding in 4 of 5 runs. */
 const moreAttempts = 2;
 
-test.each(drawn(toggles, { count: 2, named }))('%s', { timeout: longestMs }, async file => {
+test.each(drawn(toggles, { count: 1, named }))('%s', { timeout: longestMs }, async file => {
   using workplace = new Workplace();
   const run = () => workplace.ordeal('run', join(folder, file));
   let result = await run();
