@@ -8,7 +8,6 @@ import type { ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { Leadership } from '../checker/convergence/leadership.ts';
 import type { SelfTest } from '../generator/trial.ts';
-import type { FaultRecord } from '../history/event.ts';
 import type { Recorder } from '../history/record/recorder.ts';
 import type { OpenSystem } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
@@ -41,6 +40,8 @@ interface Acts extends RunOptions {
   readonly leadership: Leadership;
   readonly misconfiguration: MisconfigurationWatch;
 }
+
+type Healing = Record<'errors' | 'notReady', string[]> & Pick<RunFacts, 'skipped' | 'unended'>;
 
 /** A fault that waits for a state of the replicas needs their answers at once. */
 const replicaMs = 400;
@@ -92,10 +93,8 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   await tests?.main();
 
   recorder.phase('heal');
-  const { errors, notReady } = await heal(acts, nemesis);
-  const unended = nemesis.unended();
-  notes.push(...unended.map(effectNote), ...(await savePoints(acts, nemesis.chosen)));
-  const skipped = [...nemesis.skipped];
+  const { errors, notReady, ...healing } = await heal(acts, nemesis);
+  notes.push(...effectNotes(healing), ...(await savePoints(acts, nemesis.chosen)));
   const isHealed = errors.length + notReady.length === 0;
   const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
   const canSettle = !signal.aborted && isHealed;
@@ -106,23 +105,22 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   const stuck = safety && !signal.aborted && (await checkLiveness({ ...acts, safety, isHealed, agreed })).isStuck;
   await tests?.collect();
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
-  notes.push(...skippedNote(skipped, plan.schedule.length), ...(tests?.notes ?? []), ...(await damageNotes(acts)));
+  notes.push(
+    ...skippedNote(healing.skipped, plan.schedule.length),
+    ...(tests?.notes ?? []),
+    ...(await damageNotes(acts)),
+  );
   if (!isHealed) notes.push('there were no final reads, because not everything could be healed');
   return {
     errors,
     ...(notReady.length > 0 ? { notReady } : {}),
-    ...(unended.length > 0 && { unended }),
+    ...healing,
     ...(stalled && { stalled }),
     ...(stuck && { stuck }),
     crashed,
-    skipped,
     ...(traffic && { traffic }),
     ...(notes.length > 0 ? { notes } : {}),
   };
-}
-
-function effectNote({ id, kind, description, evidence }: FaultRecord): string {
-  return `fault #${id} (${kind}): ${description} (${evidence})`;
 }
 
 function leaderQuestions({ plan, open, clock, signal }: Acts, roles: Roles | null): Partial<NemesisOptions> {
@@ -147,10 +145,20 @@ function watchRoles({ open, recorder, clock }: Acts): Roles | null {
 }
 
 /** Undoes every fault, and then lets the remaining spares join. Returns what failed. */
-async function heal(acts: Acts, nemesis: RunningNemesis): Promise<Record<'errors' | 'notReady', string[]>> {
+async function heal(acts: Acts, nemesis: RunningNemesis): Promise<Healing> {
   await nemesis.heal();
   const { errors, notReady } = nemesis.errors.length + nemesis.notReady.length === 0 ? await joinSpares(acts) : nemesis;
-  return { errors: [...errors], notReady: [...notReady] };
+  const unended = nemesis.unended();
+  return {
+    errors: [...errors],
+    notReady: [...notReady],
+    skipped: [...nemesis.skipped],
+    ...(unended.length > 0 && { unended }),
+  };
+}
+
+function effectNotes({ unended = [] }: Pick<Healing, 'unended'>): readonly string[] {
+  return unended.map(({ id, kind, description, evidence }) => `fault #${id} (${kind}): ${description} (${evidence})`);
 }
 
 /** The second act. `unsettled` says what is missing if the nodes never worked together again. */
