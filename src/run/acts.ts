@@ -105,11 +105,8 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   const stuck = safety && !signal.aborted && (await checkLiveness({ ...acts, safety, isHealed, agreed })).isStuck;
   await tests?.collect();
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
-  notes.push(
-    ...skippedNote(healing.skipped, plan.schedule.length),
-    ...(tests?.notes ?? []),
-    ...(await damageNotes(acts)),
-  );
+  notes.push(...skippedNote(healing.skipped, plan.schedule.length));
+  notes.push(...(tests?.notes ?? []), ...(await damageNotes(acts)));
   if (!isHealed) notes.push('there were no final reads, because not everything could be healed');
   return {
     errors,
