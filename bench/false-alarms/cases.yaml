@@ -9,4 +9,4 @@ cases:
   - {name: lease, system: etcd, settings: {version: 3.7.4}, workload: lease, nemesis: ./one-damaged-file.yaml, time-limit: 3s, converge-within: 5s}
   - {name: etcd-txn, system: etcd, settings: {version: 3.7.4}, nodes: 4, workload: list-append, nemesis: ./grow-and-shrink.yaml, rate: 30, time-limit: 15s}
   - {name: range-txn, system: etcd, settings: {version: 3.7.4}, nodes: 1, workload: range-txn, nemesis: ./storage.yaml, rate: 30, time-limit: 15s}
-  - {name: kafka-txn, system: kafka, workload: kafka-txn, nemesis: cut-clients, slower: 1, time-limit: 4s}
+  - {name: kafka-txn, system: kafka, nodes: 1, workload: kafka-txn, concurrency: 4, nemesis: cut-clients, time-limit: 12s}
