@@ -1,5 +1,5 @@
 #!/bin/sh
-# Makes the images of night.yaml that no system builds itself: Redis and PostgreSQL as conda-forge has them. Needs micromamba.
+# Makes the images of newest releases that no system builds itself: Redis, PostgreSQL and Valkey as conda-forge has them. Needs micromamba.
 set -eu
 
 # The programs are installed under the same path as in the image, because they know where they are.
@@ -12,3 +12,4 @@ image() {
 
 image newest/redis:8.8.0 redis-server=8.8.0 'ENTRYPOINT ["redis-server"]'
 image newest/postgres:18.6 postgresql=18.6 'RUN useradd postgres'
+image newest/valkey:9.1.0 valkey-server=9.1.0 'ENTRYPOINT ["valkey-server"]'
