@@ -34,6 +34,8 @@ export interface FaultKind extends Importable {
   readonly forgets: Forgettable;
   /** Whether its targets may stay damaged. Then, over the whole run, faults destroy data only on a minority. @default false */
   readonly leavesDamage?: boolean;
+  /** By how much a timer that a node sets during the fault may fire late afterwards. @default 0 */
+  readonly delaysTimersMs?: (parameters: Parameters) => number;
   /** Whether it lets a spare join. Its target is then the next spare, and the cluster is founded without that. @default false */
   readonly addsMember?: boolean;
   /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are rejected. */

@@ -31,6 +31,8 @@ interface Options extends RunRequest {
   readonly unsyncedPages?: readonly number[];
   /** Whether the nodes stay down after the last fault. */
   readonly neverRecovers?: boolean;
+  /** Moves the clock of n1 by so much instead. */
+  readonly offsetMs?: number;
   readonly signal?: AbortSignal;
 }
 
@@ -44,24 +46,29 @@ export async function runStore(store: Store, options: Options) {
     damaged,
     unsyncedPages,
     neverRecovers,
+    offsetMs,
     faultsMs = [[400, 500]],
     signal = new AbortController().signal,
     ...request
   } = options;
   const planned = await planRun({ bin: 'in-memory', ...defaults, ...request });
   const { workload } = planned;
-  const kind = damaged ? 'corrupt-file' : unsyncedPages ? 'torn-write' : 'pause';
+  const kind = damaged ? 'corrupt-file' : unsyncedPages ? 'torn-write' : offsetMs ? 'clock' : 'pause';
   const schedule = [
     ...(workload.checkers.includes('restore') ? backupAndRestore : []),
     ...faultsMs.map(([beginMs, endMs]) => ({ beginMs, endMs, kind, target: unsyncedPages ? 'all' : 'n1' })),
-  ].map((fault, at) => ({ ...fault, id: at + 1, parameters: damaged ? { mode: 'flip' } : {} }));
+  ].map((fault, at) => ({
+    ...fault,
+    id: at + 1,
+    parameters: damaged ? { mode: 'flip' } : offsetMs ? { offsetMs } : {},
+  }));
   const plan = { ...planned.plan, nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`), schedule };
   const clock = new FakeClock();
   const backed = withBackups(reference ?? referenceFor(workload));
   const respond = store(backed);
   const reads = readFunctionsOf(workload, [0]);
   const moment = { hit: false, phase: 'start' as PhaseName };
-  const cluster = Object.assign(new FakeCluster(plan.nodes).with('backups', 'damage', 'power'), {
+  const cluster = Object.assign(new FakeCluster(plan.nodes).with('backups', 'damage', 'power', 'clocks'), {
     detectsDamage: damaged === 'exits',
     unsyncedPages: [...(unsyncedPages ?? [])],
   });

@@ -39,6 +39,11 @@ export const clock: FaultKind = {
   needs: () => ['clock'],
   contradiction: ({ parameters: { offsetMs, direction } }) =>
     Number(offsetMs) < 0 && direction !== undefined ? 'a negative offset already has a direction' : null,
+  // The end of a jump forward is a jump back.
+  delaysTimersMs(parameters) {
+    const { offsetMs, direction } = schema.parse(parameters);
+    return direction === 'back' ? 0 : Math.max(0, offsetMs);
+  },
   prepare(context, parameters) {
     const { offsetMs, direction = 'forward' } = schema.parse(parameters);
     const way = direction === 'random' ? context.random.pick(['forward', 'back'] as const) : direction;

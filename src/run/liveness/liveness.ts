@@ -3,6 +3,7 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { messageOf } from '../../client/client.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { probeEarlierWrites } from '../../generator/earlier-writes.ts';
 import { type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
 import type { Invocation } from '../../history/event.ts';
@@ -20,7 +21,7 @@ import { defaultProbe } from './default-probe.ts';
 import { runDrain } from './drain.ts';
 import { Promptness } from './promptness.ts';
 
-export interface LivenessOptions extends Stage, Pick<PlannedRun, 'system'> {
+export interface LivenessOptions extends Stage, Pick<PlannedRun, 'system' | 'faults'> {
   readonly activity: Activity;
   readonly safety: SafetyOutcome;
   readonly isHealed: boolean;
@@ -118,9 +119,23 @@ async function observe(
 }
 
 /** As long as the final reads wait for a silent node. Replicas that have just missed that deadline get no second write. */
-function deadlines({ plan, agreed }: LivenessOptions): Pick<ProbeOptions, 'writeDeadlineMs' | 'checkDeadlinesMs'> {
+function deadlines(options: LivenessOptions): Pick<ProbeOptions, 'writeDeadlineMs' | 'checkDeadlinesMs'> {
+  const { plan, agreed } = options;
   const { convergenceDeadlineMs: unitMs } = plan;
-  return { writeDeadlineMs: 3 * unitMs, checkDeadlinesMs: agreed ? [unitMs, 2 * unitMs] : [unitMs] };
+  return {
+    writeDeadlineMs: 3 * unitMs + lateTimersMs(options),
+    checkDeadlinesMs: agreed ? [unitMs, 2 * unitMs] : [unitMs],
+  };
+}
+
+/** A store may free a lock or a lease only when such a timer fires. One that stalls for longer than this has not recovered. */
+function lateTimersMs({ plan, faults }: LivenessOptions): number {
+  const longestMs = 120_000;
+  const delays = plan.schedule.map(({ kind, parameters }) => faultKind(kind, faults).delaysTimersMs?.(parameters) ?? 0);
+  return Math.min(
+    longestMs,
+    delays.reduce((most, delay) => Math.max(most, delay), 0),
+  );
 }
 
 function servingNodes({ plan, workload, activity, open }: LivenessOptions, isShared: boolean): readonly NodeName[] {
