@@ -1,5 +1,5 @@
 # Short runs of storage and maintenance faults, and of the workloads that go with them, on releases without known bugs.
-# Every run of a case has each of its fault kinds.
+# Every run of a case is planned with each of its fault kinds.
 #
 #     npx ordeal run bench/false-alarms/cases.yaml --case watch --runs 100 --out DIR
 #     node bench/false-alarms/count.mjs DIR
@@ -10,3 +10,4 @@ cases:
   - {name: etcd-txn, system: etcd, settings: {version: 3.7.4}, nodes: 4, workload: list-append, nemesis: ./grow-and-shrink.yaml, rate: 30, time-limit: 15s}
   - {name: range-txn, system: etcd, settings: {version: 3.7.4}, nodes: 1, workload: range-txn, nemesis: ./storage.yaml, rate: 30, time-limit: 15s}
   - {name: kafka-txn, system: kafka, nodes: 1, workload: kafka-txn, concurrency: 4, nemesis: cut-clients, time-limit: 12s}
+  - {name: torn-write, system: postgres, settings: {version: '18.6'}, workload: g-set, nemesis: ./one-torn-write.yaml, rate: 300, time-limit: 2500ms}
