@@ -50,8 +50,9 @@ test.each([1, 3])('with %i shards, the first stage tries every workload and faul
   const episodes = Array.from({ length: count }, (_, at) =>
     firstStage(new Planner(etcd.space, seeded, { index: at + 1, count })),
   ).flat();
-  // Each shard counts the turns of its overlaps by itself.
-  expect(Math.abs(episodes.length - singleCount)).toBeLessThan(count);
+  // Each shard adds overlaps of its own.
+  const divided = (all: Episode[]) => all.filter(each => !each.background && !each.moves.some(move => move.alignment));
+  expect(divided(episodes)).toHaveLength(divided(opening).length);
   expect(new Set(episodes.flatMap(kindsOf))).toEqual(etcdKinds);
   expect(new Set(episodes.map(({ workload }) => workload))).toEqual(new Set(etcd.space.workloads));
 });
