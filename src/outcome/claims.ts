@@ -60,8 +60,8 @@ export function ambiguities(record: RunRecord, claims: Claims | undefined): read
 }
 
 /**
- * Whether `full` did all that `milder` did, and more: a tear includes the power loss that found nothing to tear. No plan can keep
- * the two apart. But a node that never came back points to the fault that it last had.
+ * Whether `milder` adds no ambiguity beside `full`: a torn write includes a plain power loss, and no plan can keep the two apart.
+ * The exception is a plain loss from which the nodes never recovered.
  */
 function includes(full: TriedFault, milder: TriedFault): boolean {
   const isFuller = full.kind === milder.plannedAs || (full.kind === milder.kind && full.alsoInjects !== undefined);

@@ -68,7 +68,7 @@ export async function interpret(options: InterpreterOptions): Promise<Interprete
   }
 }
 
-/** How often the nodes that take no clients yet are looked at. */
+/** How often to check whether a node has begun to take clients. */
 const waitingPollNanos = 20 * nanosPerMs;
 
 /** One of the concurrent clients. Its process changes after every `info`. */

@@ -128,7 +128,7 @@ function deadlines(options: LivenessOptions): Pick<ProbeOptions, 'writeDeadlineM
   };
 }
 
-/** A store may free a lock or a lease only when such a timer fires. One that stalls for longer than this has not recovered. */
+/** How late the faults may have made a timer that frees a lock or a lease. Capped, because an offset can be a whole day. */
 function lateTimersMs({ plan, faults }: LivenessOptions): number {
   const longestMs = 120_000;
   const delays = plan.schedule.map(({ kind, parameters }) => faultKind(kind, faults).delaysTimersMs?.(parameters) ?? 0);

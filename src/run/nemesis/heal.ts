@@ -153,7 +153,7 @@ async function giveBack(node: NodeName, options: HealOptions): Promise<readonly 
 /** Returns whether the node runs or is excused. A damaged node gets one more start, as a supervisor would give it. */
 async function startAgain(node: NodeName, options: HealOptions, { errors, notReady }: Failures): Promise<boolean> {
   const { processes, spares } = options.cluster;
-  // It may start only as a member; see `run/spares.ts`.
+  // A spare is started when it joins; see `run/spares.ts`.
   if (spares?.pending.has(node)) return true;
   const ask = within(options, deadlines.askMs, `state of ${node}`);
   const inspect = (): Promise<ProcessState> => processes.inspect(node);

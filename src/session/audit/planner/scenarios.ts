@@ -30,7 +30,7 @@ export function scenariosOf(space: Space): readonly Opening[] {
     .map(({ scenario, turn }) => openingOf(scenario, turn));
 }
 
-/** A leader stays away until even a slow failure detector has replaced it. Until then, a store may not have failed over at all. */
+/** A leader stays away until even a slow failure detector has replaced it. One comes early, since short outages may cause no failover. */
 function longOutages(space: Space): readonly Scenario[] {
   const [outage] = outagesOf(space, 'primaries');
   if (!outage) return [];
