@@ -14,6 +14,7 @@ import { askedOperations, carryOutBy } from './carried-out.ts';
 import { damagedIn, damageNotes } from './damaged.ts';
 import type { RunFacts } from './facts.ts';
 import { finalReads, replicaOf } from './final-reads.ts';
+import { type GraceMs, graceForLateTimers } from './late-timers.ts';
 import type { Activity } from './liveness/activity.ts';
 import { checkLiveness } from './liveness/liveness.ts';
 import type { MisconfigurationWatch } from './misconfiguration-watch.ts';
@@ -48,13 +49,8 @@ const replicaMs = 400;
 
 export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   const { plan, workload, open, recorder, clock, enough, misconfiguration } = given;
-  const died = new AbortController();
-  let crashed: string | null = null;
-  void open.cluster.crashed.then(sentence => {
-    crashed = sentence;
-    died.abort(new Error(sentence));
-  });
-  const signal = AbortSignal.any([given.signal, died.signal, misconfiguration.signal, ...(enough ? [enough] : [])]);
+  const died = crashOf(open);
+  const signal = AbortSignal.any([given.signal, died, misconfiguration.signal, ...(enough ? [enough] : [])]);
   const acts = { ...given, signal };
 
   const notes = leaderNote(plan, open);
@@ -94,15 +90,16 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
 
   recorder.phase('heal');
   const { errors, notReady, ...healing } = await heal(acts, nemesis);
+  const healed = { ...acts, graceMs: graceForLateTimers(acts, clock) };
   notes.push(...effectNotes(healing), ...(await savePoints(acts, nemesis.chosen)));
   const isHealed = errors.length + notReady.length === 0;
   const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
   const canSettle = !signal.aborted && isHealed;
-  const { agreed = false, stalled, unsettled = [] } = canSettle ? await converge(acts, used, tests) : {};
+  const { agreed = false, stalled, unsettled = [] } = canSettle ? await converge(healed, used, tests) : {};
   notReady.push(...unsettled);
   // Messages are reported per operation, so those of the probe must not count.
   const traffic = open.traffic?.();
-  const stuck = safety && !signal.aborted && (await checkLiveness({ ...acts, safety, isHealed, agreed })).isStuck;
+  const stuck = safety && !signal.aborted && (await checkLiveness({ ...healed, safety, isHealed, agreed })).isStuck;
   await tests?.collect();
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
   notes.push(...skippedNote(healing.skipped, plan.schedule.length));
@@ -114,10 +111,17 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
     ...healing,
     ...(stalled && { stalled }),
     ...(stuck && { stuck }),
-    crashed,
+    crashed: died.aborted ? (died.reason as Error).message : null,
     ...(traffic && { traffic }),
     ...(notes.length > 0 ? { notes } : {}),
   };
+}
+
+/** Aborts when a node exits unexpectedly. The reason says which and how. */
+function crashOf({ cluster }: Acts['open']): AbortSignal {
+  const died = new AbortController();
+  void cluster.crashed.then(sentence => died.abort(new Error(sentence)));
+  return died.signal;
 }
 
 function leaderQuestions({ plan, open, clock, signal }: Acts, roles: Roles | null): Partial<NemesisOptions> {
@@ -160,7 +164,7 @@ function effectNotes({ unended = [] }: Pick<Healing, 'unended'>): readonly strin
 
 /** The second act. `unsettled` says what is missing if the nodes never worked together again. */
 async function converge(
-  acts: Acts,
+  acts: Acts & { readonly graceMs: GraceMs },
   { nextProcess, ...used }: Pick<SafetyOutcome, 'keys' | 'accounts' | 'nextProcess'>,
   tests: OwnTestsRun | null,
 ): Promise<{ readonly agreed: boolean; readonly stalled: boolean; readonly unsettled: readonly string[] }> {

@@ -33,6 +33,7 @@ import type { Completion, Invocation, InvokeEvent } from '../history/event.ts';
 import type { OpenSystem } from '../system/system.ts';
 import { stoppedByDamage } from './damaged.ts';
 import { isFailure } from './interpreter/backoff.ts';
+import type { GraceMs } from './late-timers.ts';
 import { deadlines } from './nemesis/heal.ts';
 import { askClients, type Stage } from './stage.ts';
 import { StallWatch } from './stall-watch.ts';
@@ -49,6 +50,8 @@ export interface FinalReadsOptions extends Stage {
   readonly leadership?: Leadership;
   /** Returns evidence that the host is overloaded, or null. Replicas that differ then get more time. */
   readonly starvation?: () => string | null;
+  /** @default the deadlines start at once */
+  readonly graceMs?: GraceMs;
 }
 
 /** `stalled`: the replicas differ, and not for lack of CPU time; see `stall-watch.ts`. */
@@ -98,7 +101,8 @@ export async function finalReads(options: FinalReadsOptions): Promise<FinalReads
     if (unfinished.size > 0 && isLate()) break;
     const missingBefore = missing;
     missing = unansweredReads(standings, wanted);
-    const roundMs = Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
+    const isEarly = (options.graceMs?.() ?? 0) > 0 && (missing > 0 || !plan.mayDiverge);
+    const roundMs = isEarly ? 0 : Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
     waitedMs = missing < missingBefore ? 0 : waitedMs + roundMs;
     lookedAt = clock.now();
     stall.see(standings, {

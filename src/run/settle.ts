@@ -6,6 +6,7 @@
 import type { NodeName } from '../base/names.ts';
 import { repeatUntil, sleep, withDeadline } from '../base/time.ts';
 import { damagedIn, stoppedByDamage } from './damaged.ts';
+import type { GraceMs } from './late-timers.ts';
 import { deadlines } from './nemesis/heal.ts';
 import type { Stage } from './stage.ts';
 
@@ -31,8 +32,9 @@ export async function settle(
 }
 
 /** For a system that had not settled before its final reads: a sentence if it does not after them either. */
-export async function neverSettled(healed: Stage): Promise<readonly string[]> {
-  const missing = await settle(healed, secondChance * healed.plan.convergenceDeadlineMs, damagedIn(healed));
+export async function neverSettled(healed: Stage & { readonly graceMs: GraceMs }): Promise<readonly string[]> {
+  const withinMs = healed.graceMs() + secondChance * healed.plan.convergenceDeadlineMs;
+  const missing = await settle(healed, withinMs, damagedIn(healed));
   if (missing === null) return [];
   return [
     `the cluster did not recover after healing: ${missing}. See their logs; if they only need longer, raise --converge-within`,

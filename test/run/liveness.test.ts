@@ -1,6 +1,5 @@
 /** The liveness phase of a run, in simulated time. `test/broken-stores` crosses all workloads with all defects. */
 import { readFileSync, writeFileSync } from 'node:fs';
-import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import type { Checker } from '../../src/checker/checker.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
@@ -19,7 +18,6 @@ import { minimiseHistory } from '../../src/session/minimise/minimise-history.ts'
 import { workloadByName } from '../../src/workloads/catalogue.ts';
 import { runStore } from '../broken-stores/run-store.ts';
 import { brokenStores, except, healthy, type Store, unavailable } from '../broken-stores/stores.ts';
-import { fuzzRuns } from '../fuzz-runs.ts';
 
 const readOnly = brokenStores['turns read-only'];
 const linKv = { workload: 'lin-kv' };
@@ -31,18 +29,6 @@ describe('a store that stops working', () => {
     const result = await runStore(readOnly, linKv);
     expect(result).toMatchObject(stopped);
     expect(decideRun(recordOf(result.judgement, { starved: 'busy' })).got).toBe('unknown');
-  });
-
-  test('may wait for a timer that it set while its clock was ahead, and no longer', async () => {
-    const seconds = fc.constantFrom(3_000, 7_000, 11_000);
-    const property = fc.asyncProperty(seconds, seconds, fc.boolean(), async (stallMs, byMs, isAhead) => {
-      const stalls = except(({ hit, writes, nowMs }) =>
-        hit && writes && nowMs < 500 + stallMs ? unavailable : undefined,
-      );
-      const result = await runStore(stalls, { ...linKv, offsetMs: isAhead ? byMs : -byMs });
-      expect(result).toMatchObject(isAhead && stallMs <= byMs ? passed : stopped);
-    });
-    await fc.assert(property, { numRuns: fuzzRuns(30, 6), examples: [[7_000, 7_000, true]] });
   });
 
   test('is not excused by another episode', async () => {

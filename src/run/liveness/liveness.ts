@@ -3,7 +3,6 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { messageOf } from '../../client/client.ts';
-import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { probeEarlierWrites } from '../../generator/earlier-writes.ts';
 import { type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
 import type { Invocation } from '../../history/event.ts';
@@ -11,6 +10,7 @@ import { type LivenessRecord, noObservations } from '../../history/liveness.ts';
 import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
 import { damagedIn } from '../damaged.ts';
 import { notConnected } from '../interpreter/connection.ts';
+import type { GraceMs } from '../late-timers.ts';
 import type { PlannedRun } from '../plan.ts';
 import type { SafetyOutcome } from '../safety-act.ts';
 import { Asker } from '../self-test/asker.ts';
@@ -21,12 +21,13 @@ import { defaultProbe } from './default-probe.ts';
 import { runDrain } from './drain.ts';
 import { Promptness } from './promptness.ts';
 
-export interface LivenessOptions extends Stage, Pick<PlannedRun, 'system' | 'faults'> {
+export interface LivenessOptions extends Stage, Pick<PlannedRun, 'system'> {
   readonly activity: Activity;
   readonly safety: SafetyOutcome;
   readonly isHealed: boolean;
   /** Whether the final reads agreed before their deadline. */
   readonly agreed: boolean;
+  readonly graceMs: GraceMs;
 }
 
 /** A probe that was interrupted leaves no record. */
@@ -120,22 +121,12 @@ async function observe(
 
 /** As long as the final reads wait for a silent node. Replicas that have just missed that deadline get no second write. */
 function deadlines(options: LivenessOptions): Pick<ProbeOptions, 'writeDeadlineMs' | 'checkDeadlinesMs'> {
-  const { plan, agreed } = options;
-  const { convergenceDeadlineMs: unitMs } = plan;
+  const { convergenceDeadlineMs: unitMs } = options.plan;
+  const firstMs = options.graceMs() + unitMs;
   return {
-    writeDeadlineMs: 3 * unitMs + lateTimersMs(options),
-    checkDeadlinesMs: agreed ? [unitMs, 2 * unitMs] : [unitMs],
+    writeDeadlineMs: firstMs + 2 * unitMs,
+    checkDeadlinesMs: options.agreed ? [firstMs, 2 * unitMs] : [firstMs],
   };
-}
-
-/** How late the faults may have made a timer that frees a lock or a lease. Capped, because an offset can be a whole day. */
-function lateTimersMs({ plan, faults }: LivenessOptions): number {
-  const longestMs = 120_000;
-  const delays = plan.schedule.map(({ kind, parameters }) => faultKind(kind, faults).delaysTimersMs?.(parameters) ?? 0);
-  return Math.min(
-    longestMs,
-    delays.reduce((most, delay) => Math.max(most, delay), 0),
-  );
 }
 
 function servingNodes({ plan, workload, activity, open }: LivenessOptions, isShared: boolean): readonly NodeName[] {

@@ -1,0 +1,36 @@
+/** Recovery after a clock fault, in simulated time. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { runStore } from '../broken-stores/run-store.ts';
+import { except, unavailable } from '../broken-stores/stores.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+
+const isLagging = ({ node, writes }) => node === 'n3' && !writes;
+/** What the store does until its timer fires. */
+const stalls = {
+  'rejects writes': ({ writes }) => (writes ? unavailable : undefined),
+  'rejects everything': () => unavailable,
+  'has a silent replica': ({ node }) => (node === 'n3' ? null : undefined),
+  'has a replica that lacks old writes': request => (isLagging(request) ? { type: 'ok', value: [] } : undefined),
+  'has a replica that stops in the probe': request =>
+    isLagging(request) && request.phase === 'liveness' ? unavailable : undefined,
+};
+
+test.each(Object.keys(stalls))(
+  'a store that %s may wait for a timer that it set while its clock was ahead, and no longer',
+  async name => {
+    const durations = fc.constantFrom(4_000, 9_000, 14_000);
+    const property = fc.asyncProperty(durations, durations, fc.boolean(), async (stallMs, byMs, isAhead) => {
+      const store = except(request =>
+        request.hit && request.nowMs < 500 + stallMs ? stalls[name](request) : undefined,
+      );
+      const { verdict, reasons } = await runStore(store, { workload: 'g-set', offsetMs: isAhead ? byMs : -byMs });
+      expect(verdict, reasons.join('\n')).toBe(isAhead && stallMs <= byMs ? 'pass' : 'fail');
+    });
+    const examples = [
+      [9_000, 9_000, true],
+      [9_000, 4_000, true],
+    ];
+    await fc.assert(property, { numRuns: fuzzRuns(12, 4), examples });
+  },
+);
