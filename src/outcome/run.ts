@@ -98,8 +98,9 @@ function problemsThatCount(
   const counted = open.map((problem): Problem => {
     if (disturbed === undefined || !dependsOnTime(problem)) return problem;
     if (policy.isExploratory && problem.kind === 'untested') return problem;
-    const messages = [`${disturbed}, so timing-dependent checks were skipped`, ...problem.messages];
-    return { kind: 'undecided', code: 'disturbed', messages };
+    // Lists of runs show only the first message.
+    const [first = kinds[problem.kind].title, ...others] = problem.messages;
+    return { kind: 'undecided', code: 'disturbed', messages: [`${first} (inconclusive: ${disturbed})`, ...others] };
   });
   const isUnexplained = end === 'interrupted' || (end !== 'complete' && counted.length === 0);
   if (!isUnexplained) return counted;

@@ -108,3 +108,14 @@ test.each([
   const record = { problems: names.map(name => problems[name]), end: 'complete' };
   expect(decideRun(record, policies[0]).anomaly).toBe(anomaly);
 });
+
+test('on an overloaded host, the first reason still says what was observed', () => {
+  const starved = all.filter(
+    ({ record, got }) => record.disturbed && record.end === 'complete' && got.got === 'unknown',
+  );
+  holds(starved, ({ record, got: { verdict } }) =>
+    record.problems.some(({ messages }) =>
+      [messages[0], record.disturbed].every(part => verdict.reasons[0].includes(part)),
+    ),
+  );
+});
