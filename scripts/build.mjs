@@ -254,7 +254,7 @@ function writeLicences(folders) {
 /** The published package is `dist/` itself, and needs nothing else. */
 function writeManifest() {
   const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
-  for (const field of ['files', 'scripts', 'dependencies', 'devDependencies']) delete manifest[field];
+  for (const field of ['files', 'scripts', 'allowScripts', 'dependencies', 'devDependencies']) delete manifest[field];
   writeFileSync('dist/package.json', `${JSON.stringify(manifest, null, 2).replaceAll('./dist/', './')}\n`);
   const filter = path => path !== join('docs', 'images');
   for (const path of documents) cpSync(path, join('dist', path), { recursive: true, filter });
