@@ -18,7 +18,8 @@ export default defineConfig({
     hookTimeout: 60_000,
     // Two cores are what a CI machine has.
     maxWorkers: 2,
-    setupFiles: ['test/seed-properties.ts'],
+    isolate: false,
+    setupFiles: ['test/seed-properties.ts', 'test/forget-secrets.ts'],
     projects: [
       {
         extends: true,
@@ -29,8 +30,6 @@ export default defineConfig({
           testTimeout: isLong ? 600_000 : 60_000,
           include: ['test/**/*.test.ts'],
           exclude: ['**/*.e2e.test.ts', ...ownProjects],
-          isolate: false,
-          setupFiles: ['test/forget-secrets.ts'],
           sequence: { groupOrder: 0 },
         },
       },
@@ -42,8 +41,6 @@ export default defineConfig({
           include: ['test/**/*.e2e.test.ts'],
           exclude: ownProjects,
           maxWorkers: 3,
-          isolate: false,
-          setupFiles: ['test/forget-secrets.ts'],
           sequence: { groupOrder: 1 },
         },
       },
