@@ -39,7 +39,7 @@ export function useBrowser(): {
   beforeAll(async () => {
     directory = mkdtempSync(join(tmpdir(), 'ordeal-page-'));
     browser = await chromium.launch({
-      executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium',
+      executablePath: process.env['CHROMIUM'] ?? '/usr/bin/chromium-headless-shell',
       args: ['--no-sandbox', '--force-color-profile=srgb'],
     });
   });
