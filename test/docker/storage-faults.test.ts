@@ -115,8 +115,10 @@ test('after a torn write, each block is whole and no older than its last sync', 
       expect(found.length).toBeLessThanOrEqual(latest.length);
       const pages = Array.from({ length: Math.ceil(latest.length / 8) }, (_, page) => page);
       // A small ext4 has 1 KiB blocks, and the kernel may write only those of a page that are already allocated.
+      // It records the size later, so the old end of the file may cut through a new block.
+      const visible = states.map(state => state.slice(0, found.length));
       for (let block = 0; block < pages.length * 4; block++)
-        expect(states.map(state => pageOf(state, block, 2))).toContain(pageOf(found, block, 2));
+        expect(visible.map(state => pageOf(state, block, 2))).toContain(pageOf(found, block, 2));
       const differing = (state: Sectors) => pages.filter(page => pageOf(state, page) !== pageOf(found, page)).length;
       lostPages += differing(latest);
       if (differing(latest) > 0 && differing(synced) > 0) tornFiles++;
