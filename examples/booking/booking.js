@@ -6,6 +6,7 @@
  */
 import { createServer } from 'node:http';
 import { json } from 'node:stream/consumers';
+import { setTimeout as sleep } from 'node:timers/promises';
 
 export function bookingService(pool) {
   return createServer(async (request, response) => {
@@ -26,6 +27,7 @@ async function book(pool, event, { name, seats }) {
       await client.query('ROLLBACK');
       return null;
     }
+    await takePayment();
     await client.query('UPDATE events SET free = $1 WHERE id = $2', [free, event]);
     const booked = await client.query('INSERT INTO bookings (event, name, seats) VALUES ($1, $2, $3) RETURNING *', [
       event,
@@ -37,4 +39,9 @@ async function book(pool, event, { name, seats }) {
   } finally {
     client.release();
   }
+}
+
+/** Stands for a request to a payment service. */
+function takePayment() {
+  return sleep(200);
 }
