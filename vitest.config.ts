@@ -19,7 +19,7 @@ export default defineConfig({
     // Two cores are what a CI machine has.
     maxWorkers: 2,
     isolate: false,
-    setupFiles: ['test/seed-properties.ts', 'test/forget-secrets.ts'],
+    setupFiles: ['test/seed-properties.ts', 'test/forget-secrets.ts', 'test/restore-environment.ts'],
     projects: [
       {
         extends: true,
