@@ -68,6 +68,14 @@ export function useBrowser(): {
   };
 }
 
+/** Pages are drawn a frame after an action. With late frames, a test that does not wait for that fails every time. */
+const lateFramesMs = Number(process.env['ORDEAL_LATE_FRAMES_MS'] ?? 0);
+
+function delayFrames(delayMs: number): void {
+  const request = window.requestAnimationFrame.bind(window);
+  window.requestAnimationFrame = draw => window.setTimeout(() => request(draw), delayMs);
+}
+
 async function open(browser: Browser, url: string, options: OpenOptions): Promise<OpenPage> {
   const context = await browser.newContext({
     viewport: { width: options.width ?? 1280, height: options.height ?? 900 },
@@ -75,6 +83,7 @@ async function open(browser: Browser, url: string, options: OpenOptions): Promis
     permissions: ['clipboard-read', 'clipboard-write'],
   });
   const page = await context.newPage();
+  if (lateFramesMs > 0) await page.addInitScript(delayFrames, lateFramesMs);
   const complaints: string[] = [];
   page.on('request', request => {
     if (request.url().split('#')[0] !== url && !request.url().startsWith('data:'))

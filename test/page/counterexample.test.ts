@@ -218,6 +218,7 @@ describe('transactions that depend on each other in a circle', () => {
       '#1, which read nothing from y, must come before #0, which appended 1 to y',
     ]);
     await page.click('.cycle .transaction >> nth=1');
+    await settled(page);
     expect(await page.locator('.cycle .transaction.selected').count()).toBe(1);
   });
 });
