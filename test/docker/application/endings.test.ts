@@ -7,7 +7,7 @@ import { application } from '../../../src/checker/application/application.ts';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import type { RecordedTransaction } from '../../../src/history/recorded-transaction.ts';
 import { historyOf } from '../../checker/application/recording.ts';
-import { type Client, configOf, freshDriver } from './driver.ts';
+import { type Client, configOf, freshDriver, idle } from './driver.ts';
 import { type Server, startPostgres } from './server.ts';
 
 const driver = freshDriver();
@@ -36,7 +36,7 @@ beforeEach(async () => {
 });
 
 async function run(client: Client, ...statements: readonly string[]): Promise<void> {
-  for (const statement of statements) await client.query(statement).catch(() => {});
+  for (const statement of statements) await client.query(statement).catch(() => idle(client));
 }
 
 const read = (id: number): string => `select code from tickets where id = ${id}`;
