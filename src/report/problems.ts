@@ -13,7 +13,7 @@ export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData
     ...(crashed ? [crashed] : []),
     ...quarantineInWords(diagnosis.findings),
     ...errors,
-    // The reasons of a starved run that is `unknown` include them.
+    // A starved run that is `unknown` already lists these among its reasons.
     ...(starved && verdict.verdict === 'unknown' ? [] : notReady),
     ...(endedEarly === undefined ? [] : [`The run ended early: ${endedEarly}`]),
     ...(interrupted ? ['The run was interrupted. The partial history was checked.'] : []),
