@@ -4,10 +4,14 @@
  * Values flow `out` to the program (results) or `in` from it (arguments); the arguments of a callback flow the other way.
  * No field may disappear. What flows out must not become optional or wider. What flows in must not become required or
  * narrower. Exported types are checked both ways, since a program may build or read a value of any of them.
+ *
+ * Additions are not breaks: a new member of an enumeration or of a union of objects, and a new field of an object that no
+ * function takes.
  */
 export function breaksBetween(before, now) {
   const breaks = new Set();
   const seen = new Set();
+  let isReachedFromValue = true;
 
   function compare(old, current, flow, place) {
     const [sources, targets] = (flow === 'out' ? [current, old] : [old, current]).map(membersOf);
@@ -17,6 +21,7 @@ export function breaksBetween(before, now) {
       if (isPrimitive(source) && targets.some(target => target === source || target === typeOfLiteral(source)))
         continue;
       const [best] = pairs.filter(pair => likeness(...pair) > 0).toSorted((a, b) => likeness(...b) - likeness(...a));
+      if (!best && flow === 'out' && isNewMember(source, targets, sources)) continue;
       const shown = isPrimitive(source) ? source : (source.generic ?? 'another object');
       if (!best) breaks.add(`${place} ${flow === 'out' ? 'may be' : 'rejects'} ${shown}`);
       else if (source.generic) best[0].of.forEach((each, at) => compare(each, best[1].of[at], flow, place));
@@ -51,7 +56,8 @@ export function breaksBetween(before, now) {
     }
     for (const [name, { isOptional }] of others) {
       const wasRequired = fields.get(name)?.isOptional === false;
-      if (flow === 'in' && !isOptional && !wasRequired) breaks.add(`${place}.${name} is required`);
+      const isAddition = !isReachedFromValue && !fields.has(name);
+      if (flow === 'in' && !isOptional && !wasRequired && !isAddition) breaks.add(`${place}.${name} is required`);
     }
     for (const [at, call] of (before[old].calls ?? []).entries()) {
       compareCalls(call, now[current].calls[at] ?? now[current].calls[0], flow, place);
@@ -68,8 +74,10 @@ export function breaksBetween(before, now) {
     compare(old.returns, current.returns, flow, `${place}()`);
   }
 
-  for (const name of Object.keys(before).filter(key => !key.startsWith('#'))) {
+  const exported = kind => Object.keys(before).filter(key => !key.startsWith('#') && key.includes(` ${kind} `));
+  for (const name of [...exported('value'), ...exported('type')]) {
     const [, kind, place] = name.split(' ');
+    isReachedFromValue = kind === 'value';
     if (!(name in now)) breaks.add(`${name} is gone`);
     else for (const flow of kind === 'type' ? ['out', 'in'] : ['out']) compare(before[name], now[name], flow, place);
   }
@@ -78,6 +86,13 @@ export function breaksBetween(before, now) {
 
 const membersOf = type => type.union ?? [type];
 const isPrimitive = type => typeof type === 'string' && !type.startsWith('#');
+
+function isNewMember(member, old, current) {
+  const isObject = type => typeof type === 'string' && !isPrimitive(type);
+  if (isObject(member)) return old.filter(isObject).length > 1 && current.length > old.length;
+  const siblings = old.filter(each => typeOfLiteral(each) && typeOfLiteral(each) === typeOfLiteral(member));
+  return siblings.length > 0 && siblings.every(each => current.includes(each));
+}
 
 function typeOfLiteral(type) {
   if (!isPrimitive(type)) return null;

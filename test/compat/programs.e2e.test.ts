@@ -1,10 +1,10 @@
 /** Programs and scripts for each release work with the built package. */
 import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { cpSync, mkdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { namesOf } from './names.mjs';
-import { readJson, recorded, releases, repository, workspace } from './releases.ts';
+import { readJson, recorded, releases, releasesWith, repository, workspace } from './releases.ts';
 
 function node(cwd: string, exit: number, ...words: string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
@@ -91,8 +91,8 @@ test('a fault and a workload in the form of 0.1.0 run, also from the saved plan'
   }
 });
 
-test('the regression plan, the quarantine and the JSON results of 1.0.0 work', () => {
-  const cwd = workspace('1.0.0');
+test.each(releasesWith('regressions'))('the regression plan, quarantine and JSON results of %s work', release => {
+  const cwd = workspace(release);
   const commands = {
     'check-result.json': 'check runs/lost-register/history.jsonl --json',
     'run-result.json': 'run --plan runs/lost-element/plan.json --regressions regressions --json',
@@ -103,4 +103,22 @@ test('the regression plan, the quarantine and the JSON results of 1.0.0 work', (
     if (file === 'run-result.json') expect(now.runs).toMatchObject([{ verdict: 'fail' }, { verdict: 'fail' }]);
   }
   ordeal(cwd, 0, 'run --plan runs/lost-element/plan.json --quarantine known.yaml');
+});
+
+describe.each(releasesWith('audit'))('the output directories of %s', release => {
+  test('its audit still fails, and is the baseline of a new one whose result has all the old fields', () => {
+    const cwd = workspace(release);
+    expect(ordeal(cwd, 1, 'report audit --format markdown --exit-code')).toContain('durability');
+    const now = JSON.parse(ordeal(cwd, 1, 'audit lossy.yaml -w g-set --episodes 1 --bail --baseline audit --json'));
+    expect(missing(fieldsOf(readJson(cwd, 'audit-result.json')), fieldsOf(now))).toEqual([]);
+  });
+
+  test('its shards pass together, and a missing one can be run again', () => {
+    const cwd = workspace(release);
+    ordeal(cwd, 0, 'report shards --exit-code');
+    rmSync(join(cwd, 'shards/2'), { recursive: true });
+    ordeal(cwd, 2, 'report shards --exit-code');
+    ordeal(cwd, 0, 'run healthy.yaml --episodes 2 --shard 2/2 --out shards/2');
+    ordeal(cwd, 0, 'report shards --exit-code');
+  });
 });

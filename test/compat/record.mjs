@@ -1,6 +1,6 @@
 /**
- * Freezes a release: `node test/compat/record.mjs BUILT_CHECKOUT` writes `VERSION/recorded/` by running that release on
- * `inputs/`. Run it once for each release, and never edit its output.
+ * Freezes a release: `node test/compat/record.mjs BUILT_CHECKOUT [NAME]` writes `NAME/recorded/` by running that release on
+ * `inputs/`. The name defaults to the version. Run it once for each release, and never edit its output.
  */
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
@@ -13,7 +13,7 @@ import { signaturesOf } from './signatures.mjs';
 
 const root = resolve(process.argv[2]);
 const { version, bin } = readJson(root, 'package.json');
-const target = join(import.meta.dirname, version, 'recorded');
+const target = join(import.meta.dirname, process.argv[3] ?? version, 'recorded');
 const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'ordeal-record-')));
 cpSync(join(import.meta.dirname, 'inputs'), cwd, { recursive: true });
 rmSync(target, { recursive: true, force: true });
@@ -46,6 +46,12 @@ function run(name, exit, flags, store) {
   return output;
 }
 
+/** A whole output directory, without the pages that `ordeal report` makes from it. */
+function saveOutput(name) {
+  const filter = path => !/(\.html|\/latest)$/.test(path);
+  cpSync(join(cwd, name), join(target, name), { recursive: true, filter });
+}
+
 const names = namesOf(root);
 saveTable('names.json', names);
 saveTable('signatures.json', signaturesOf(root));
@@ -62,6 +68,12 @@ if (names['ordeal run'].includes('--json')) {
     run('lost-element', 1, '-w g-set -n none --regressions regressions --json', 'node store.mjs lossy'),
   );
   cpSync(join(cwd, 'regressions'), join(target, 'regressions'), { recursive: true });
+}
+if ('ordeal audit' in names) {
+  save('audit-result.json', ordeal(1, 'audit lossy.yaml -w g-set --episodes 1 --bail --out audit --json'));
+  saveOutput('audit');
+  for (const shard of [1, 2]) ordeal(0, `run healthy.yaml --episodes 2 --shard ${shard}/2 --out shards/${shard}`);
+  saveOutput('shards');
 }
 for (const system of ['http.yaml', 'command.yaml', 'etcd', 'redis', 'redis-sentinel', 'zookeeper']) {
   ordeal(69, `run ${system} --seed 1 --time-limit 8s --out ${system}.out`);

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { afterAll, describe, expect, test } from 'vitest';
+import { formatVersion } from '../../src/base/format-version.ts';
 import { Random } from '../../src/base/random.ts';
 import { loadPlan } from '../../src/config/plan/load-plan.ts';
 import { descriptionOf } from '../../src/system/catalogue.ts';
@@ -65,7 +66,7 @@ function replayed(name: string, settings: Settings | undefined, version = 1): Se
 describe.each(releases)('a plan of %s', release => {
   test.each(Object.entries(storesOf(release)))('for %s keeps its configuration', (name, { settings, containers }) => {
     const store = descriptionOf({ name, bugs: [] })!;
-    const upgraded = replayed(name, settings);
+    const upgraded = replayed(name, settings, readJson(recorded(release, 'plans/etcd.json')).version);
     const effective = (all: Containers) =>
       Object.entries(all).map(([key, lines]) => [key, lines.filter(line => !harmless[name]?.test(line))]);
     // 0.1.0 gave etcd as flags what 1.0.0 wrote into a file.
@@ -83,7 +84,7 @@ test('an upgrade keeps every stored setting, and leaves a current plan alone', (
   fc.assert(
     fc.property(plans, ([name, stored]) => {
       expect(replayed(name, stored)).toEqual({ ...replayed(name, undefined), ...stored });
-      expect(replayed(name, stored, 2)).toEqual(stored);
+      expect(replayed(name, stored, formatVersion)).toEqual(stored);
     }),
     { numRuns: fuzzRuns(500) },
   );

@@ -1,5 +1,5 @@
 /** The releases that `record.mjs` has frozen. */
-import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
+import { cpSync, existsSync, mkdtempSync, readdirSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
@@ -8,6 +8,7 @@ const here = import.meta.dirname;
 export const repository = join(here, '../..');
 export const releases = readdirSync(here).filter(name => /^\d/.test(name));
 export const recorded = (release: string, ...path: string[]) => join(here, release, 'recorded', ...path);
+export const releasesWith = (file: string) => releases.filter(release => existsSync(recorded(release, file)));
 export const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));
 
 /** A temporary copy of the inputs and of what the release made of them. */

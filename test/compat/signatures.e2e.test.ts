@@ -24,7 +24,9 @@ test('the comparison reports breaking changes, and no others', () => {
     ['(x: { a: 1 }): void', '(x: { a: 1; b: 1 }): void', '(0).b is required'],
     ['(): Promise<{ a: 1 }[]>', '(): Promise<{ a?: 1 }[]>', '().a may be undefined'],
     ['(): number', '(): Promise<number>', '() may be Promise'],
-    ['(x: (y: 1) => void): void', '(x: (y: 1 | 2) => void): void', '(0)(0) may be 2'],
+    ['(x: (y: 1) => void): void', '(x: (y: 1 | null) => void): void', '(0)(0) may be null'],
+    ['(): "a" | "b"', '(): "a" | "c"', '() may be "c"'],
+    ['(): "a" | "b"', '(): "a" | "b" | "c"', null],
     ['(x: 1): { a: string }', '(x: number, y?: 1): { a: "a"; b: 1 }', null],
   ] as const;
   const root = workspace('1.0.0');

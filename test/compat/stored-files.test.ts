@@ -54,7 +54,8 @@ describe.each(releases)('the files of %s', release => {
 
   test('evidence has the current form', () => {
     const { results } = readRun(runDirectory(recorded(release, 'runs/lost-register')));
-    const [first] = results.flatMap(result => (result.validity === 'invalid' ? result.anomalies : []));
+    const result = results.find(({ checker }) => checker === 'linearizable');
+    const [first] = result?.validity === 'invalid' ? result.anomalies : [];
     expect(first?.evidence).toMatchObject({ precedence: 'real-time', blocked: [expect.any(Number)] });
   });
 

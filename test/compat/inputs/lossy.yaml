@@ -1,0 +1,9 @@
+bin: node store.mjs lossy
+workload: g-set
+nemesis: none
+nodes: 1
+concurrency: 2
+rate: 10
+time-limit: 2s
+converge-within: 1s
+seed: '1'
