@@ -101,7 +101,7 @@ NO_ORDER: A clock fault hit a container that timestamps its own operations. Excl
 NO_PROFILES: "`--profile` needs a configuration with `profiles`."
 NO_READY_SIGNAL: No container of the test template called `setup_complete` in time.
 NO_RUNS: The directories given to `ordeal report` contain no runs.
-NO_SUBNET: Docker could not allocate the run's network. Another run may be using the same fixed subnet.
+NO_SUBNET: Docker could not allocate the run's network. Another run may be using the same fixed subnet, or all private ranges are in use.
 NO_SUCH_BEGINNING: The model or checker does not accept this initial value. Change or omit `--initial`.
 NO_SUCH_DIRECTORY: A path given to `ordeal report` is missing or is not a directory.
 NO_SUCH_NODE: A simulated episode refers to a node outside its cluster.

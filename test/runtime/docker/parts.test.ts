@@ -2,10 +2,11 @@ import { createHash } from 'node:crypto';
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test, vi } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { currentContext } from '../../../src/runtime/docker/engine/context.ts';
-import { addressesIn, chooseSubnet, fixedSubnet } from '../../../src/runtime/docker/network/subnet.ts';
+import { addressesIn, chooseSubnet, fixedSubnet, parseRange } from '../../../src/runtime/docker/network/subnet.ts';
 import type { DependencyCondition } from '../../../src/runtime/docker/spec.ts';
 import { type Startable, startInOrder } from '../../../src/runtime/docker/start-order.ts';
 import { mentioning, thrownBy, withSnapshot } from '../../messages.ts';
@@ -14,7 +15,22 @@ describe('the subnet of a run', () => {
   test('does not overlap any other subnet, wider or narrower', () => {
     const random = Random.fromSeed('subnets');
     const inside = Array.from({ length: 120 }, (_, second) => `10.${second + 128}.0.0/16`);
-    expect(chooseSubnet(random, inside).cidr).toMatch(/^10\.2(4[89]|5[0-4])\.\d+\.0\/24$/);
+    expect(chooseSubnet(random, inside).cidr).toMatch(/^10\.2(4[89]|5[0-5])\.\d+\.0\/24$/);
+  });
+
+  test('comes from another private range if an interface covers 10.0.0.0/8', () => {
+    expect(chooseSubnet(Random.fromSeed(1), ['10.1.2.3/8']).cidr).toMatch(/^172\./);
+  });
+
+  test('is free, or the search ends with an error because none is', () => {
+    const wide = ['10.1.2.3/9', '10.200.0.1/9', '172.16.0.1/13', '172.24.0.0/13', '192.168.1.7/16'];
+    const property = fc.property(fc.nat(), fc.subarray(wide, { maxLength: 4 }), (seed, taken) => {
+      const start = parseRange(chooseSubnet(Random.fromSeed(seed), taken).cidr)!.low;
+      expect(taken.map(parseRange).filter(range => range!.low <= start && start <= range!.high)).toEqual([]);
+    });
+    fc.assert(property, { numRuns: 40 });
+    for (const taken of [wide, ['0.0.0.0/0']])
+      expect(thrownBy(() => chooseSubnet(Random.fromSeed(1), taken))).toMatchObject({ code: 'NO_SUBNET', exit: 69 });
   });
 
   test('has an address for every container', () => {

@@ -7,7 +7,7 @@ import { Random } from '../../../base/random.ts';
 import { statusOf } from '../engine/engine.ts';
 import { labelsOf } from '../labels.ts';
 import type { NetworkWishes } from '../spec.ts';
-import { chooseSubnet, fixedSubnet, type Subnet } from './subnet.ts';
+import { chooseSubnet, fixedSubnet, interfaceSubnets, type Subnet } from './subnet.ts';
 
 export interface RunNetwork {
   readonly name: string;
@@ -28,7 +28,7 @@ export async function createRunNetwork(
   const taken = networks.flatMap(({ IPAM }) => (IPAM?.Config ?? []).flatMap(({ Subnet }) => Subnet ?? []));
   let refusal = '';
   for (let attempt = 0; attempt < attempts; attempt++) {
-    const chosen = chooseSubnet(random, taken);
+    const chosen = chooseSubnet(random, fixed ? [] : [...taken, ...interfaceSubnets()]);
     const subnet = fixed ? fixedSubnet(fixed, chosen) : chosen;
     // Some kernels have no IPv6. There the engine refuses the first half of the attempts, whatever the subnet.
     const withIpv6 = ipv6 && attempt < attempts / 2;

@@ -6,7 +6,9 @@
  */
 import { networkInterfaces } from 'node:os';
 import { present } from '../../../base/assert.ts';
+import { exitCode, OrdealError } from '../../../base/errors.ts';
 import type { Random } from '../../../base/random.ts';
+import { enumerate } from '../../../base/text.ts';
 import type { FixedAddresses } from '../spec.ts';
 
 export interface Subnet {
@@ -20,17 +22,29 @@ export interface Subnet {
 
 const firstHost = 10;
 
-/** `taken` holds the subnets of other networks in the form `10.1.0.0/16`. */
+/** The private ranges, in the order in which they are tried. They omit the addresses of the overlay. */
+const pools = ['10.128.0.0/9', '172.16.0.0/12', '192.168.0.0/16', '10.0.0.0/10'];
+
+/** `taken` holds the subnets that are in use, in the form `10.1.0.0/16`. Throws `NO_SUBNET` (exit 69). */
 export function chooseSubnet(random: Random, taken: readonly string[]): Subnet {
-  const own = Object.values(networkInterfaces()).flatMap(addresses => addresses ?? []);
-  const used = [...taken, ...own.map(({ cidr }) => cidr ?? '')].map(parseRange).filter(range => range !== null);
-  for (;;) {
-    const [second, third] = [random.integer(128, 254), random.integer(0, 255)];
-    const start = ((10 << 24) | (second << 16) | (third << 8)) >>> 0;
-    if (used.some(({ low, high }) => low <= start + 255 && start <= high)) continue;
-    const hex = `${second.toString(16)}:${third.toString(16)}`;
-    return { cidr: `10.${second}.${third}.0/24`, gateway: `10.${second}.${third}.1`, cidr6: `fd6f:7264:${hex}::/64` };
+  const used = taken.map(parseRange).filter(range => range !== null);
+  for (const pool of pools.map(cidr => present(parseRange(cidr)))) {
+    const all = Array.from({ length: (pool.high + 1 - pool.low) / 256 }, (_, index) => pool.low + 256 * index);
+    const free = all.filter(start => used.every(({ low, high }) => start + 255 < low || high < start));
+    if (free.length === 0) continue;
+    const start = random.pick(free);
+    const hex = `${(start >>> 16).toString(16)}:${((start >>> 8) & 255).toString(16)}`;
+    return { cidr: `${addressOf(start)}/24`, gateway: addressOf(start + 1), cidr6: `fd6f:7264:${hex}::/64` };
   }
+  throw new OrdealError(`no subnet is free: interfaces and Docker networks cover all of ${enumerate(pools)}`, {
+    code: 'NO_SUBNET',
+    hint: 'remove a Docker network with a wide subnet, or disconnect the VPN that has one',
+    exit: exitCode.unavailable,
+  });
+}
+
+export function interfaceSubnets(): readonly string[] {
+  return Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.flatMap(({ cidr }) => cidr ?? []));
 }
 
 /** The subnet that the user's file names, in which the second address is the host's, as Docker has it. */
