@@ -1,14 +1,14 @@
 /** A folder in which a command keeps files until it ends, even if it ends by a second Ctrl-C. */
-import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import { uniqueFolder } from '../base/own-folder.ts';
 
 export function temporaryFolder(purpose: string): Disposable & { readonly path: string } {
-  const path = mkdtempSync(join(tmpdir(), `ordeal-${purpose}-`));
-  const remove = (): void => rmSync(path, { recursive: true, force: true });
+  const folder = uniqueFolder(join(tmpdir(), `ordeal-${purpose}-`));
+  const remove = (): void => folder[Symbol.dispose]();
   process.once('exit', remove);
   return {
-    path,
+    path: folder.path,
     [Symbol.dispose]() {
       process.off('exit', remove);
       remove();

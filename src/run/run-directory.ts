@@ -4,21 +4,13 @@
  * `plan.json` and `host.json` are written before anything starts, `history.jsonl` grows during the run, and `verdict.json`
  * comes last. So a directory without a verdict belongs to a run that was killed, and its history can still be judged.
  */
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  renameSync,
-  rmSync,
-  statfsSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { mkdirSync, renameSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { arch, cpus, platform, release, totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { formatVersion } from '../base/format-version.ts';
 import { exitOf, explained, hostLimit, reasonOf } from '../base/host-error.ts';
+import { createOwnFolder, ownFolderAt } from '../base/own-folder.ts';
 import { ordealVersion } from '../base/package-files.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import { wallTime } from '../base/time.ts';
@@ -34,24 +26,34 @@ export function createRunDirectory(root: string, plan: Plan, { isLatest = true }
     .replace('T', '-')
     .replace(/\.(\d+)Z$/, '$1');
   const usual = `${stamp}-${plan.system.name}-${plan.workload}-${plan.seed}`.replace(/[^\w.-]/g, '_');
-  let name = usual;
-  // Repetitions of a plan may begin in the same millisecond.
-  for (let copy = 2; existsSync(join(root, 'runs', name)); copy++) name = `${usual}-${copy}`;
-  const directory = runDirectory(join(root, 'runs', name));
-  makeOutput(root, () => {
-    mkdirSync(directory.logs, { recursive: true });
+  return makeOutput(root, () => {
+    makeFolder(join(root, 'runs'));
+    const directory = runDirectory(newFolder(join(root, 'runs', usual)));
+    mkdirSync(directory.logs);
     writeJson(directory.plan, plan);
     writeJson(directory.host, { version: formatVersion, ...hostFacts() });
-    if (isLatest) pointLatest(root, join('runs', name));
+    if (isLatest) pointLatest(root, join('runs', basename(directory.path)));
+    return directory;
   });
-  return directory;
+}
+
+const mostCopies = 1_000;
+
+/** Repetitions of a plan may begin in the same millisecond, also in other processes. */
+function newFolder(usual: string, copy = 1): string {
+  try {
+    return createOwnFolder(copy === 1 ? usual : `${usual}-${copy}`).path;
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || copy === mostCopies) throw error;
+    return newFolder(usual, copy + 1);
+  }
 }
 
 /** Makes the folder that keeps the runs, and writes something into it. Errors: `OUTPUT_NOT_WRITABLE`. */
-export function makeOutput(root: string, write: () => void): void {
+export function makeOutput<T>(root: string, write: () => T): T {
   try {
     makeFolder(root);
-    write();
+    return write();
   } catch (error) {
     throw new OrdealError(`cannot write to the output directory ${root}: ${reasonOf(error)}`, {
       code: 'OUTPUT_NOT_WRITABLE',
@@ -93,10 +95,7 @@ export function runDirectory(path: string) {
 
 /** Removes everything but the plan, the verdict, and what they were made with. */
 export function removeRecordings({ path, plan, policy, verdict, host, environment, points }: RunDirectory): void {
-  for (const file of readdirSync(path).map(name => join(path, name))) {
-    if (![plan, policy, verdict, host, environment, points].includes(file))
-      rmSync(file, { recursive: true, force: true });
-  }
+  ownFolderAt(path)?.keepOnly([plan, policy, verdict, host, environment, points]);
 }
 
 /** A reader sees the whole file or none. */

@@ -1,9 +1,10 @@
 /** The part of `ordeal init` that needs an engine: the user's consent, the observation, and the run that proves the result. */
-import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
+import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
 import { exitCode, OrdealError } from '../../base/errors.ts';
+import { removeIfOwn, uniqueFolder } from '../../base/own-folder.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { systemClock } from '../../base/time.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
@@ -40,7 +41,7 @@ export async function tryProject(guessed: FoundProject): Promise<Trial> {
   const onProgress = (sentence: string): void => void process.stderr.write(`${hide(sentence)}\n`);
   using interrupt = onInterrupt(() => onProgress('interrupted: removing the containers'));
   const { signal } = interrupt;
-  const directory = mkdtempSync(join(tmpdir(), 'ordeal-init-'));
+  const directory = uniqueFolder(join(tmpdir(), 'ordeal-init-')).path;
   mkdirSync(join(directory, 'nodes'));
   const options = { directory, clock: systemClock(), signal, onProgress };
   try {
@@ -48,11 +49,11 @@ export async function tryProject(guessed: FoundProject): Promise<Trial> {
     const found = composeSystem(project);
     const failure = found.isTemplate ? null : await selfTest(found, options);
     signal.throwIfAborted();
-    if (!failure) rmSync(directory, { recursive: true });
+    if (!failure) removeIfOwn(directory);
     return { project: { ...project, isProven: !found.isTemplate && !failure }, failure };
   } catch (cause) {
     if (!signal.aborted) throw cause;
-    rmSync(directory, { recursive: true });
+    removeIfOwn(directory);
     throw new OrdealError('interrupted; nothing was written', {
       code: 'INTERRUPTED',
       exit: exitCode.interrupted,

@@ -5,13 +5,13 @@
  */
 import { writeSync } from 'node:fs';
 import { StringDecoder } from 'node:string_decoder';
-import { execa } from 'execa';
+import { execa, type ResultPromise } from 'execa';
 import { HiddenLines } from '../../base/secrets/hidden-lines.ts';
 import { hasSecrets } from '../../base/secrets/secrets.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
 import { childVariables } from './leftovers.ts';
 import { ownerOf } from './owner.ts';
-import { signalGroup } from './process-group.ts';
+import { OwnProcess } from './process-group.ts';
 import type { Program } from './program.ts';
 
 export interface ChildOptions extends Program {
@@ -21,9 +21,14 @@ export interface ChildOptions extends Program {
   readonly errors: 'ignore' | { readonly descriptor: number };
 }
 
+type Child = ResultPromise<{ stdin: 'pipe'; stdout: 'pipe'; buffer: false; reject: false }> & {
+  /** Null if it did not start. */
+  readonly own: OwnProcess | null;
+};
+
 /** Standard input and output are pipes. Never rejects: the result tells how the process ended. */
-export function startChild({ name, reaper, command: [file = '', ...rest], directory, errors }: ChildOptions) {
-  return execa(file, rest, {
+export function startChild({ name, reaper, command: [file = '', ...rest], directory, errors }: ChildOptions): Child {
+  const child = execa(file, rest, {
     ...(directory === undefined ? {} : { cwd: directory }),
     env: {
       [childVariables.name]: name,
@@ -37,6 +42,7 @@ export function startChild({ name, reaper, command: [file = '', ...rest], direct
     stdout: 'pipe',
     stderr: errors === 'ignore' ? errors : errorsTo(errors.descriptor),
   });
+  return Object.assign(child, { own: OwnProcess.spawned(child) }) as Child;
 }
 
 interface Ending {
@@ -72,7 +78,7 @@ function errorsTo(file: number) {
  * returns false then.
  */
 export async function endChild(
-  child: PromiseLike<unknown> & { readonly pid?: number; readonly stdin: { end(): unknown } },
+  child: PromiseLike<unknown> & { readonly own: OwnProcess | null; readonly stdin: { end(): unknown } },
   { clock, graceMs }: { readonly clock: Clock; readonly graceMs: number },
 ): Promise<boolean> {
   child.stdin.end();
@@ -80,7 +86,7 @@ export async function endChild(
     await withDeadline({ clock, deadlineMs: graceMs, what: 'the process' }, async () => await child);
     return true;
   } catch {
-    if (child.pid !== undefined) signalGroup(child.pid, 'SIGKILL');
+    child.own?.signalGroup('SIGKILL');
     return false;
   }
 }

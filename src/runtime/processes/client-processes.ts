@@ -16,7 +16,7 @@ import type { Clock } from '../../base/time.ts';
 import type { ClientProcesses, ProcessState } from '../cluster.ts';
 import { describeEnding, endChild, startChild } from './child.ts';
 import { LineSplitter, maxLineBytes } from './lines.ts';
-import { processState, signalGroup } from './process-group.ts';
+import { processState } from './process-group.ts';
 import { ProcessLog } from './process-log.ts';
 import type { Program } from './program.ts';
 import { ReaperLink } from './reaper-link.ts';
@@ -96,13 +96,12 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
   }
 
   async pause(name: string): Promise<void> {
-    signalGroup(present(this.running.get(name)?.pid, `no client ${name} is running`), 'SIGSTOP');
+    present(this.running.get(name)?.own, `no client ${name} is running`).signalGroup('SIGSTOP');
   }
 
   /** Does nothing when the client has ended. */
   async resume(name: string): Promise<void> {
-    const pid = this.running.get(name)?.pid;
-    if (pid !== undefined) signalGroup(pid, 'SIGCONT');
+    this.running.get(name)?.own?.signalGroup('SIGCONT');
   }
 
   async inspect(name: string): Promise<ProcessState> {
@@ -110,7 +109,7 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
-    for (const { pid } of this.running.values()) if (pid !== undefined) signalGroup(pid, 'SIGKILL');
+    for (const { own } of this.running.values()) own?.signalGroup('SIGKILL');
     await Promise.all(this.running.values());
     await this.reaper?.[Symbol.asyncDispose]();
   }

@@ -12,7 +12,7 @@ import { present } from '../../base/assert.ts';
 import { endingSignals } from '../../base/ending.ts';
 import { exitCode, OrdealError } from '../../base/errors.ts';
 import { repeatUntil, sleep, systemClock } from '../../base/time.ts';
-import { processStatus, processTree, sendSignal } from './process-group.ts';
+import { OwnProcess, processStatus } from './process-group.ts';
 
 export interface ForegroundEnding {
   /** As in a shell: 128 and its number when a signal ended the command. 130 after a signal to this process, however it ended. */
@@ -30,17 +30,17 @@ export async function runInForeground(
 ): Promise<ForegroundEnding> {
   // Unlike `spawn`, it can start `npm.cmd` on Windows.
   const { execa } = await import('execa');
-  let pid: number | undefined;
+  let own: OwnProcess | null = null;
   let isInterrupted = false;
   const passedOn: Promise<void>[] = [];
   const onSignal = (signal: NodeJS.Signals): void => {
     isInterrupted = true;
-    if (signal !== 'SIGINT' && pid !== undefined) passedOn.push(endTree(pid, signal));
+    if (signal !== 'SIGINT' && own) passedOn.push(endTree(own, signal));
   };
   for (const signal of endingSignals) process.on(signal, onSignal);
   try {
     const child = execa(program, args, { stdio: 'inherit', env, reject: false, cleanup: false });
-    pid = child.pid;
+    own = OwnProcess.spawned(child);
     const { exitCode: code, signal, cause } = await child;
     if (code === undefined && signal === undefined) throw cause;
     // A signal that came together with the end of the command may be handled after it.
@@ -60,9 +60,10 @@ export async function runInForeground(
   }
 }
 
-async function endTree(root: number, signal: NodeJS.Signals): Promise<void> {
-  const pids = await processTree(root);
-  for (const pid of pids) sendSignal(pid, signal);
+async function endTree(root: OwnProcess, signal: NodeJS.Signals): Promise<void> {
+  const tree = await root.tree();
+  for (const each of tree) each.signal(signal);
+  const pids = tree.map(({ pid }) => pid);
   const haveEnded = async () => (await Promise.all(pids.map(processStatus))).every(status => status === 'dead');
   await repeatUntil({ clock: systemClock(), withinMs: graceMs, everyMs: 20 }, haveEnded, Boolean);
 }

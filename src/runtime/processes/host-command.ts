@@ -4,15 +4,16 @@
  * The command outlives ordeal and is not reached by Ctrl-C, so that a failover is not cut off halfway. It may start a server: its
  * output goes to a file, which unlike a pipe nobody has to close, and no reaper kills what it leaves running.
  */
-import { closeSync, fstatSync, mkdtempSync, openSync, readSync, rmSync } from 'node:fs';
+import { closeSync, fstatSync, openSync, readSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { uniqueFolder } from '../../base/own-folder.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { type Clock, repeatUntil, withDeadline } from '../../base/time.ts';
 import { type CommandOptions, type CommandResult, keptCharacters } from '../command-result.ts';
-import { ownerOf, ownerState } from './owner.ts';
-import { signalGroup } from './process-group.ts';
+import { markedProcess, ownerOf, ownerState } from './owner.ts';
+import { OwnProcess } from './process-group.ts';
 
 export interface HostCommandOptions extends CommandOptions {
   readonly directory: string;
@@ -27,10 +28,10 @@ const gated = 'read -r _ && exec sh -euc "$1"';
 const readBytes = 64 * 1024;
 
 export async function runOnHost(command: string, options: HostCommandOptions): Promise<CommandResult> {
-  const folder = mkdtempSync(join(tmpdir(), 'ordeal-command-'));
-  const file = openSync(join(folder, 'output'), 'a+');
+  const folder = uniqueFolder(join(tmpdir(), 'ordeal-command-'));
+  const file = openSync(join(folder.path, 'output'), 'a+');
   using _ = { [Symbol.dispose]: () => closeSync(file) };
-  rmSync(folder, { recursive: true });
+  folder[Symbol.dispose]();
   const child = execa('sh', ['-c', gated, 'sh', command], {
     cwd: options.directory,
     env: { ...options.environment },
@@ -38,10 +39,10 @@ export async function runOnHost(command: string, options: HostCommandOptions): P
     reject: false,
     stdio: ['pipe', file as 3, file as 3],
   });
-  const { pid } = child;
-  if (pid === undefined) return { code: 127, output: `cannot start sh in ${options.directory}: ${(await child).code}` };
+  const own = OwnProcess.spawned(child);
+  if (!own) return { code: 127, output: `cannot start sh in ${options.directory}: ${(await child).code}` };
   try {
-    options.beforeStart?.(ownerOf(pid));
+    options.beforeStart?.(ownerOf(own.pid));
     child.stdin.write('\n');
   } finally {
     child.stdin.end();
@@ -49,7 +50,7 @@ export async function runOnHost(command: string, options: HostCommandOptions): P
   const code = await withDeadline({ ...options, what: 'the command' }, async () => (await child).exitCode ?? 128).catch(
     () => null,
   );
-  if (code === null) signalGroup(pid, 'SIGKILL');
+  if (code === null) own.signalGroup('SIGKILL');
   const tail = Buffer.alloc(readBytes);
   const length = readSync(file, tail, 0, readBytes, Math.max(0, fstatSync(file).size - readBytes));
   return {
@@ -70,5 +71,5 @@ export async function awaitCommand(
     () => ownerState(process),
     now => now !== 'alive',
   );
-  if (state === 'alive') signalGroup(Number(process.split(':')[1]), 'SIGKILL');
+  if (state === 'alive') markedProcess(process)?.signalGroup('SIGKILL');
 }

@@ -12,7 +12,7 @@
 import { readFileSync } from 'node:fs';
 import { orElse } from '../../base/or-else.ts';
 import { ownerState } from './owner.ts';
-import { allPids, processStatus, sendSignal } from './process-group.ts';
+import { allPids, OwnProcess, processStatus, startTime } from './process-group.ts';
 
 /** Variables in the environment of every child. */
 export const childVariables = { name: 'ORDEAL_NODE', harness: 'ORDEAL_HARNESS', reaper: 'ORDEAL_REAPER' } as const;
@@ -21,6 +21,7 @@ export interface Leftover {
   readonly pid: number;
   readonly node: string;
   readonly command: string;
+  readonly own: OwnProcess;
 }
 
 /** Those of this reaper, or else of all dead harnesses. Null where the operating system does not show the environment of processes. */
@@ -28,25 +29,26 @@ export async function findLeftovers(reaper?: string): Promise<readonly Leftover[
   if (process.platform !== 'linux') return null;
   const found: Leftover[] = [];
   for (const pid of allPids()) {
+    const own = OwnProcess.recorded(pid, startTime(pid));
     const environment = fields(pid, 'environ');
     const variable = (wanted: string): string | undefined =>
       environment.find(field => field.startsWith(`${wanted}=`))?.slice(wanted.length + 1);
     const node = variable(childVariables.name);
-    if (node === undefined) continue;
+    if (!own || node === undefined) continue;
     const isLeft = reaper
       ? variable(childVariables.reaper) === reaper
       : (await ownerState(variable(childVariables.harness) ?? '')) === 'dead';
     if (isLeft && (await processStatus(pid)) !== 'dead')
-      found.push({ pid, node, command: fields(pid, 'cmdline').join(' ') });
+      found.push({ pid, own, node, command: fields(pid, 'cmdline').join(' ') });
   }
   return found;
 }
 
 /** Sends SIGKILL to each process and to the group that it may lead. */
 export function endLeftovers(leftovers: readonly Leftover[]): void {
-  for (const { pid } of leftovers) {
-    sendSignal(-pid, 'SIGKILL');
-    sendSignal(pid, 'SIGKILL');
+  for (const { own } of leftovers) {
+    own.signalGroup('SIGKILL');
+    own.signal('SIGKILL');
   }
 }
 

@@ -8,7 +8,7 @@
 import { readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
 import { orElse } from '../../base/or-else.ts';
-import { processStatus, startTime } from './process-group.ts';
+import { OwnProcess, processStatus, startTime } from './process-group.ts';
 
 /** `host@boot@namespace:pid:start`. The start time tells the process from a later one with the same pid. */
 export function ownerOf(pid: number): string {
@@ -21,6 +21,12 @@ export async function ownerState(owner: string): Promise<'alive' | 'dead' | 'uns
   if (place !== placeOfPids()) return 'unseen';
   const isAlive = startTime(Number(pid)) === start && (await processStatus(Number(pid))) !== 'dead';
   return isAlive ? 'alive' : 'dead';
+}
+
+/** Null if a stored mark may name another process by now: it is from elsewhere, or from a system that shows no start times. */
+export function markedProcess(mark: string): OwnProcess | null {
+  const [place, pid, start] = mark.split(':');
+  return place === placeOfPids() && start ? OwnProcess.recorded(Number(pid), start) : null;
 }
 
 let known: string | null = null;

@@ -18,8 +18,49 @@ type ProcessStatus = ProcessState['status'];
 const onLinux = process.platform === 'linux';
 const hasGroups = process.platform !== 'win32';
 
-/** Returns whether the group exists and was sent the signal. */
-export function signalGroup(leader: number, signal: GroupSignal): boolean {
+/** A process that a run started, directly or not. Signals need this handle, because a pid alone may be another process's by now. */
+export class OwnProcess {
+  readonly pid: number;
+  private readonly started: string;
+
+  private constructor(pid: number, started: string) {
+    this.pid = pid;
+    this.started = started;
+  }
+
+  /** To be called in the turn of the event loop that spawned the child: until then, it keeps its pid even if it has exited. */
+  static spawned({ pid }: { readonly pid?: number | undefined }): OwnProcess | null {
+    return pid === undefined ? null : OwnProcess.recorded(pid, startTime(pid));
+  }
+
+  /** `started` is the `startTime` from when the process was known to be the run's. */
+  static recorded(pid: number, started: string): OwnProcess | null {
+    // To `kill`, 0 is our own group, and the group of 1 is every process.
+    return Number.isInteger(pid) && pid > 1 ? new OwnProcess(pid, started) : null;
+  }
+
+  /** Returns whether the process was sent the signal. */
+  signal(signal: NodeJS.Signals): boolean {
+    return !this.isReplaced() && sendSignal(this.pid, signal);
+  }
+
+  /** Returns whether the group that it leads was sent the signal. A group outlives its leader, and keeps the pid reserved. */
+  signalGroup(signal: GroupSignal): boolean {
+    return !this.isReplaced() && signalGroup(this.pid, signal);
+  }
+
+  /** The process and its descendants. A process whose parent has ended is not among them. */
+  async tree(): Promise<readonly OwnProcess[]> {
+    const pids = this.isReplaced() ? [] : await processTree(this.pid);
+    return pids.map(pid => new OwnProcess(pid, startTime(pid)));
+  }
+
+  private isReplaced(): boolean {
+    return !['', this.started].includes(startTime(this.pid));
+  }
+}
+
+function signalGroup(leader: number, signal: GroupSignal): boolean {
   const members = onLinux ? membersOf(leader) : [];
   // Parents stop first and go on last, because one that finds its child stopped may stop itself or give up.
   if (signal === 'SIGSTOP')
@@ -38,7 +79,7 @@ function stopNow(pid: number): void {
 }
 
 /** Returns whether the process exists and was sent the signal. A negative number stands for a group. */
-export function sendSignal(target: number, signal: NodeJS.Signals): boolean {
+function sendSignal(target: number, signal: NodeJS.Signals): boolean {
   // On Windows, `kill` ends only the process itself, and a node behind a wrapper would survive.
   if (!hasGroups && ['SIGKILL', 'SIGTERM', 'SIGHUP'].includes(signal))
     return spawnSync('taskkill', ['/pid', String(target), '/t', '/f'], { windowsHide: true }).status === 0;
@@ -66,8 +107,7 @@ export async function isGroupGone(leader: number): Promise<boolean> {
   return !members.some(([group, state]) => group === String(leader) && statusOf(state ?? '') !== 'dead');
 }
 
-/** The process, its children, their children and so on. A process whose parent has ended is not among them. */
-export async function processTree(root: number): Promise<readonly number[]> {
+async function processTree(root: number): Promise<readonly number[]> {
   const tree = new Set([root]);
   const all = onLinux
     ? allPids().map(pid => [pid, readStat(pid)?.parent])

@@ -13,7 +13,7 @@
  */
 import { endLeftovers, findLeftovers } from './leftovers.ts';
 import { ownerOf } from './owner.ts';
-import { signalGroup, startTime } from './process-group.ts';
+import { OwnProcess } from './process-group.ts';
 
 const mostRounds = 10;
 const watched = new Map<number, string>();
@@ -35,11 +35,7 @@ function update(line: string): void {
 }
 
 async function endAll(): Promise<void> {
-  for (const [pid, started] of watched) {
-    const current = startTime(pid);
-    const reused = started !== '' && current !== '' && current !== started;
-    if (!reused) signalGroup(pid, 'SIGKILL');
-  }
+  for (const [pid, started] of watched) OwnProcess.recorded(pid, started)?.signalGroup('SIGKILL');
   // A daemon may start another process just before it is killed.
   for (let round = 0; round < mostRounds; round++) {
     const left = await findLeftovers(ownerOf(process.pid));

@@ -6,11 +6,13 @@ import { existsSync } from 'node:fs';
 import { execa } from 'execa';
 import { assert } from '../../base/assert.ts';
 import { lastTasks } from '../../base/ending.ts';
+import { OwnProcess } from './process-group.ts';
 
 /** Resolves when the process has ended. */
 export interface Reaper extends PromiseLike<unknown> {
   readonly pid?: number;
   readonly stdin: { write(text: string): unknown; end(): unknown };
+  readonly own: OwnProcess | null;
   kill(signal: 'SIGKILL'): unknown;
 }
 
@@ -19,13 +21,14 @@ const running = new Set<Reaper>();
 /** `program` is the path of a compiled module. */
 export function startReaper(program: string, ...words: readonly string[]): Reaper {
   assert(existsSync(program), `${program} is missing: build first`);
-  const reaper = execa(process.execPath, [program, ...words], {
+  const child = execa(process.execPath, [program, ...words], {
     // In a session of its own, so that Ctrl-C does not reach it.
     detached: true,
     buffer: false,
     reject: false,
     stdio: ['pipe', 'ignore', 'ignore'],
   });
+  const reaper = Object.assign(child, { own: OwnProcess.spawned(child) });
   running.add(reaper);
   lastTasks.add(reapNow);
   void reaper.then(() => running.delete(reaper));

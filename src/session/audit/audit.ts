@@ -3,8 +3,8 @@
  *
  * One episode at a time waits for the pool, so each is chosen with nearly everything that is known.
  */
-import { rmSync } from 'node:fs';
 import { present } from '../../base/assert.ts';
+import { removeIfOwn } from '../../base/own-folder.ts';
 import { Random } from '../../base/random.ts';
 import { plannedKind } from '../../outcome/scope.ts';
 import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
@@ -163,7 +163,7 @@ export class Audit {
     const note = `not tested with a cluster of ${nodes}, which did not start: ${verdict.reasons[0]}`;
     this.record.notes.push(note);
     onNotice(note);
-    if (directory !== null) rmSync(directory, { recursive: true, force: true });
+    if (directory !== null) removeIfOwn(directory);
     return true;
   }
 

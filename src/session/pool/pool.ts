@@ -5,9 +5,9 @@
  * cluster goes first. A run that was starved, and did not pass for a reason that depends on time, is repeated. No other run starts
  * meanwhile, because the pool itself may have caused the overload.
  */
-import { rmSync } from 'node:fs';
 import { availableParallelism } from 'node:os';
 import { OrdealError } from '../../base/errors.ts';
+import { removeIfOwn } from '../../base/own-folder.ts';
 import { type Clock, every, systemClock } from '../../base/time.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
@@ -114,7 +114,7 @@ export class Pool implements AsyncDisposable {
           wrapUp: starved ? undefined : each.wrapUp,
         });
         const dropped = discard.aborted ? outcome : starved;
-        if (dropped?.directory) rmSync(dropped.directory, { recursive: true, force: true });
+        if (dropped?.directory) removeIfOwn(dropped.directory);
         if (discard.aborted) return starved;
         // A start that fails at once has not run out of time.
         const isSlowStart = outcome.end === 'not-started' && outcome.seconds > 10 && wasStarved;

@@ -6,20 +6,12 @@
  * How it can mislead: a failure may need what earlier runs have left in the cluster, such as a long log. Its plan then fails less often
  * on a fresh one. A note of the run says how many came before it.
  */
-import {
-  cpSync,
-  createReadStream,
-  createWriteStream,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  rmSync,
-  statSync,
-} from 'node:fs';
+import { cpSync, createReadStream, createWriteStream, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { removeIfOwn, uniqueFolder } from '../../base/own-folder.ts';
 import { countOf } from '../../base/text.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
 import { capabilitiesFor, faultKind } from '../../fault/kinds/catalogue.ts';
@@ -94,7 +86,7 @@ export class WarmCluster implements AsyncDisposable {
     [this.started, this.kind] = [null, null];
     if (started === null) return;
     await started.open[Symbol.asyncDispose]();
-    rmSync(started.folder, { recursive: true, force: true });
+    removeIfOwn(started.folder);
   }
 
   private async isWell(signal: AbortSignal): Promise<boolean> {
@@ -107,10 +99,10 @@ export class WarmCluster implements AsyncDisposable {
 
   private async start(system: System, options: OpenOptions): Promise<Started> {
     const { out, clock } = this.options;
-    const folder = mkdtempSync(join(out, 'cluster-'));
+    const folder = uniqueFolder(join(out, 'cluster-')).path;
     const open = await system.open({ ...options, clock, directory: folder }).catch((error: unknown) => {
       cpSync(folder, options.directory, { recursive: true });
-      rmSync(folder, { recursive: true, force: true });
+      removeIfOwn(folder);
       throw movedTo(error, { from: folder, to: options.directory });
     });
     const started: Started = { open, folder, copiedBytes: new Map(), runs: 0, hasCrashed: false };

@@ -1,8 +1,9 @@
 /** Undoes runs on shared stores that were killed, or that failed to clean up, from their ledgers. */
-import { existsSync, mkdtempSync, rmSync } from 'node:fs';
+import { existsSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { orElse } from '../../base/or-else.ts';
+import { uniqueFolder } from '../../base/own-folder.ts';
 import { type Clock, every, sleep, systemClock } from '../../base/time.ts';
 import { passwordVariable } from '../../client/declared-connection.ts';
 import { withValues } from '../../config/environment/user-environment.ts';
@@ -66,13 +67,12 @@ async function undo(ledger: StoreLedger, choice: DescribedChoice): Promise<void>
   if (!isShared(system) || system.storeId !== ledger.header.storeId)
     throw new Error('the environment now names another store; set the variables as they were for that run');
   const clock = systemClock();
-  const directory = mkdtempSync(join(tmpdir(), 'ordeal-recovery-'));
+  using logs = uniqueFolder(join(tmpdir(), 'ordeal-recovery-'));
   const stopBeating = every(clock, heartbeatMs, () => ledger.beat());
   try {
-    await system.undo(ledger, { clock, directory });
+    await system.undo(ledger, { clock, directory: logs.path });
   } finally {
     stopBeating();
-    rmSync(directory, { recursive: true, force: true });
   }
   // The run directory may be gone.
   orElse(() => closeFaults(runDirectory(ledger.header.runDirectory).ledger), undefined);

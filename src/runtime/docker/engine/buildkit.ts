@@ -6,7 +6,7 @@ import type Docker from 'dockerode';
 import { execa } from 'execa';
 import { hide } from '../../../base/secrets/secrets.ts';
 import { systemClock } from '../../../base/time.ts';
-import { signalGroup } from '../../processes/process-group.ts';
+import { OwnProcess } from '../../processes/process-group.ts';
 import { ReaperLink } from '../../processes/reaper-link.ts';
 import { archiveOf, type BuildContext } from './build-context.ts';
 
@@ -58,10 +58,10 @@ export async function buildKitOf(docker: Docker, signal: AbortSignal): Promise<B
     // The build would go on if this process were killed.
     await using reaper = new ReaperLink(systemClock());
     const building = command('docker', ['build', ...flags, '-'], { input, env, detached: true });
-    const { pid } = building;
-    if (pid !== undefined) reaper.watch(pid);
+    const own = OwnProcess.spawned(building);
+    if (own) reaper.watch(own.pid);
     // The plugin buildx would outlive the command, and hold its output open.
-    building.once('exit', () => pid && signalGroup(pid, 'SIGKILL'));
+    building.once('exit', () => own?.signalGroup('SIGKILL'));
     // No image must be built from a part of the folder.
     input.on('error', error => building.kill(error));
     const seen = new Set<string>();

@@ -5,13 +5,13 @@
  * is built only once. BuildKit builds it if the `docker` command offers that, and otherwise the engine's classic builder.
  */
 import { readFileSync } from 'node:fs';
-import { mkdtemp, rm } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { addAbortSignal, type Readable } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
+import { uniqueFolder } from '../../../base/own-folder.ts';
 import { hide } from '../../../base/secrets/secrets.ts';
 import { label } from '../labels.ts';
 import type { GoProgram, ImageSpec } from '../spec.ts';
@@ -51,14 +51,10 @@ export async function ensureImage(spec: ImageSpec, options: ImageOptions): Promi
 async function compile(name: string, program: GoProgram, options: ImageOptions): Promise<void> {
   const { docker, onProgress, signal } = options;
   onProgress(`compiling ${program.name} ${program.version} from its source, once; this may take minutes`);
-  const folder = await mkdtemp(join(tmpdir(), 'ordeal-go-'));
-  try {
-    const { Arch: architecture } = await docker.version();
-    await compileGo(program, { folder, architecture, signal });
-    await build(name, await contextOf({ directory: folder }, signal), options);
-  } finally {
-    await rm(folder, { recursive: true, force: true });
-  }
+  using folder = uniqueFolder(join(tmpdir(), 'ordeal-go-'));
+  const { Arch: architecture } = await docker.version();
+  await compileGo(program, { folder: folder.path, architecture, signal });
+  await build(name, await contextOf({ directory: folder.path }, signal), options);
 }
 
 /** False for a text that cannot be the name of an image. */

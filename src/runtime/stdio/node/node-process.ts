@@ -9,7 +9,7 @@ import type { Writable } from 'node:stream';
 import type { Nanos, NodeName } from '../../../base/names.ts';
 import { type Clock, nanosPerMs, repeatUntil, withDeadline } from '../../../base/time.ts';
 import { startChild } from '../../processes/child.ts';
-import { isGroupGone, signalGroup } from '../../processes/process-group.ts';
+import { type GroupSignal, isGroupGone } from '../../processes/process-group.ts';
 import type { ReaperLink } from '../../processes/reaper-link.ts';
 import { LineSplitter, type LineSplitterOptions, maxLineBytes } from '../../processes/lines.ts';
 
@@ -113,11 +113,16 @@ export class NodeProcess {
     return null;
   }
 
+  /** Returns whether its group exists and was sent the signal. */
+  signal(signal: GroupSignal): boolean {
+    return this.child.own?.signalGroup(signal) ?? false;
+  }
+
   /** Sends SIGKILL to the whole group and waits until it is gone. Does not count as killed if it was dead already. */
   async kill(): Promise<Ending> {
     if (this.alive && this.pid !== undefined) {
       this.killed = true;
-      signalGroup(this.pid, 'SIGKILL');
+      this.signal('SIGKILL');
     }
     return await this.gone;
   }
@@ -143,7 +148,7 @@ export class NodeProcess {
     const { clock, reaper, hasServed, onRest } = this.options;
     const wait = { clock, withinMs: groupMs, everyMs: 5 };
     const killRest = (): Promise<boolean> => {
-      signalGroup(pid, 'SIGKILL');
+      this.signal('SIGKILL');
       return isGroupGone(pid);
     };
     const groupIsGone = await repeatUntil(wait, killRest, Boolean);

@@ -16,7 +16,7 @@ import { type Clock, DeadlineError, repeatUntil, withDeadline } from '../../../b
 import { turns } from '../../../base/turns.ts';
 import type { ProcessState } from '../../cluster.ts';
 import { describeEnding } from '../../processes/child.ts';
-import { type GroupSignal, processState, signalGroup } from '../../processes/process-group.ts';
+import { type GroupSignal, processState } from '../../processes/process-group.ts';
 import type { ReaperLink } from '../../processes/reaper-link.ts';
 import { type Message, parseMessage } from '../message.ts';
 import { endedEarly, endedSentence, inBackground, notReady, notStarted, protocolBroken } from './node-errors.ts';
@@ -236,8 +236,7 @@ export class StdioNode {
 
   /** Sends a signal and waits until it took effect. Does nothing when the process is dead. */
   private async signal(signal: GroupSignal): Promise<void> {
-    const pid = this.child?.alive ? this.child.pid : undefined;
-    if (pid === undefined || !signalGroup(pid, signal)) return;
+    if (!this.child?.alive || !this.child.signal(signal)) return;
     const wanted = signal === 'SIGSTOP' ? 'paused' : 'running';
     const wait = { clock: this.options.clock, withinMs: signalDeadlineMs, everyMs: 1 };
     const isDone = ({ status }: ProcessState): boolean => status === wanted || status === 'dead';

@@ -1,0 +1,62 @@
+/**
+ * Folders that this process created, which are the only ones that it deletes recursively. A path is no proof: it may come from a
+ * stored file, and the folder may have been replaced since.
+ */
+import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { orElse } from './or-else.ts';
+
+/** Disposing of it deletes the folder. Nothing is deleted once the path names something else. */
+export interface OwnFolder extends Disposable {
+  readonly path: string;
+  /** Deletes its entries, except for these paths. */
+  keepOnly(paths: readonly string[]): void;
+}
+
+const created = new Map<string, OwnFolder>();
+
+/** Throws `EEXIST` if the path exists. */
+export function createOwnFolder(path: string): OwnFolder {
+  mkdirSync(path);
+  return register(path);
+}
+
+/** Its path is the prefix and some random characters. */
+export function uniqueFolder(prefix: string): OwnFolder {
+  return register(mkdtempSync(prefix));
+}
+
+/** Undefined unless this process created the folder. */
+export function ownFolderAt(path: string): OwnFolder | undefined {
+  return created.get(resolve(path));
+}
+
+export function removeIfOwn(path: string): void {
+  ownFolderAt(path)?.[Symbol.dispose]();
+}
+
+function register(path: string): OwnFolder {
+  const absolute = resolve(path);
+  const identity = identityOf(absolute);
+  const isSame = (): boolean => created.get(absolute) === folder && orElse(() => identityOf(absolute), '') === identity;
+  const folder: OwnFolder = {
+    path,
+    keepOnly(paths) {
+      const kept = new Set(paths.map(each => resolve(each)));
+      for (const entry of isSame() ? readdirSync(absolute).map(name => join(absolute, name)) : [])
+        if (!kept.has(entry)) rmSync(entry, { recursive: true, force: true });
+    },
+    [Symbol.dispose]() {
+      if (!isSame()) return;
+      rmSync(absolute, { recursive: true, force: true });
+      created.delete(absolute);
+    },
+  };
+  created.set(absolute, folder);
+  return folder;
+}
+
+function identityOf(path: string): string {
+  const stats = lstatSync(path, { bigint: true });
+  return [stats.dev, stats.ino, stats.isDirectory()].join();
+}
