@@ -17,8 +17,10 @@ const doubtCodes = ['field', 'line', 'value', 'key', 'outcome', 'order', 'no-ses
 
 /** An unread field that may hold keys or times. It is not stored; its doubt is. */
 export interface SuspectedField {
-  /** The result that must be confirmed with this field. If it is `invalid`, a doubt already prevents a pass. */
-  readonly questions: 'valid' | 'invalid';
+  /** The results that must be confirmed with this field. Without `valid`, a doubt already prevents a pass. */
+  readonly questions: readonly ('valid' | 'invalid')[];
+  /** The doubt that a confirmed result removes. */
+  readonly settles?: Doubt;
   readonly name: string;
   readonly role: 'key' | 'time';
   /** By event index: the key of an invocation, or the rank of a time. */

@@ -23,7 +23,7 @@ import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { fileName, readHistory } from '../history/read/read.ts';
 import { adapt } from './adapters/adapt.ts';
-import { confirmed, otherReadings } from './adapters/other-readings.ts';
+import { confirmed, otherReadings, settledHeader } from './adapters/other-readings.ts';
 import { diagnoseRemainder } from './remainder.ts';
 import type { JudgeTask, ResultStep } from './task.ts';
 import { wellFormed } from './well-formed.ts';
@@ -80,7 +80,8 @@ export function* judgingHistory(
   const hasModel = names.some(isConsistency);
   if (task.initial !== undefined && !hasModel) throw initialForNobody(task);
   const notes = [...history.notes, ...(history.header.imported?.doubts ?? []).map(({ message }) => message)];
-  yield { kind: 'loaded', facts: { ...factsOf(history, task.expectation), notes }, checkers: names };
+  const header = settledHeader(history, readings);
+  yield { kind: 'loaded', facts: { ...factsOf(history, task.expectation), header, notes }, checkers: names };
   const results = [...task.earlier];
   for (const checker of checkers.slice(results.length)) {
     const name = present(names[results.length]);

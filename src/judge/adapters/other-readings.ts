@@ -1,10 +1,11 @@
 /** Where a file can be understood in a second way, it is checked in both. A verdict stands only if they agree. */
 import { OrdealError } from '../../base/errors.ts';
+import { enumerate } from '../../base/text.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { columnsOf } from '../../history/columns/columns.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
-import type { SuspectedField } from '../../history/imported.ts';
+import type { Doubt, SuspectedField } from '../../history/imported.ts';
 import { byRecordedTimes, withTiesConcurrent } from '../../history/read/foreign/time-order.ts';
 import { eventsOf } from '../../history/write/events.ts';
 import type { JudgeTask } from '../task.ts';
@@ -17,6 +18,8 @@ export interface OtherReading {
   readonly task: JudgeTask;
   readonly message: string;
   readonly hint: string;
+  /** Set if this reading is only a guess. A valid result that it contradicts becomes unknown, for this reason. */
+  readonly settles?: Doubt | undefined;
 }
 
 export function* otherReadings(history: History, task: JudgeTask): Generator<OtherReading> {
@@ -41,11 +44,25 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
   }
   for (const field of history.suspectedFields ?? []) {
     yield {
-      questions: [field.questions],
+      questions: field.questions,
+      settles: field.settles,
       history: () => ({ ...readWith(history, field), ...(bank && { bank }) }),
       task,
       message: `the verdict depends on whether the unknown field "${field.name}" is the ${field.role}`,
       hint: field.hint,
+    };
+  }
+  const keys = history.suspectedFields?.filter(({ role }) => role === 'key') ?? [];
+  if (keys.length > 1) {
+    const message = `the ignored fields ${enumerate(keys.map(({ name }) => `"${name}"`))} may form the key`;
+    const hint = 'join them in one field if they do, or pass --ignore-field';
+    yield {
+      questions: ['valid'],
+      settles: { code: 'field', message: `${message}; ${hint}` },
+      history: () => ({ ...keys.reduce(readWith, history), ...(bank && { bank }) }),
+      task,
+      message,
+      hint,
     };
   }
   if (task.guessesInitial && (task.model === 'multi-register' || columnsOf(history.operations).values.includes(0))) {
@@ -57,6 +74,13 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
       hint: 'pass --initial 0 or --initial null',
     };
   }
+}
+
+/** The header without the doubts that `confirmed` decides. */
+export function settledHeader({ header }: History, readings: readonly OtherReading[]): History['header'] {
+  const settled = new Set(readings.map(({ settles }) => settles?.message));
+  const doubts = header.imported?.doubts?.filter(({ message }) => !settled.has(message));
+  return doubts ? { ...header, imported: { ...header.imported, doubts } } : header;
 }
 
 function readWith(history: History, { role, values }: SuspectedField): History {
@@ -77,7 +101,7 @@ export function confirmed(
   readings: readonly OtherReading[],
   check: (history: History, task: JudgeTask) => CheckResult,
 ): CheckResult {
-  for (const { questions, history, task, message, hint } of readings) {
+  for (const { questions, history, task, message, hint, settles } of readings) {
     if (!questions.includes(result.validity)) continue;
     let other: CheckResult;
     try {
@@ -85,12 +109,19 @@ export function confirmed(
     } catch (error) {
       // A reading that the checker rejects does not excuse a violation.
       if (result.validity === 'invalid' && error instanceof OrdealError) continue;
+      if (settles && error instanceof OrdealError) return undecided(result, settles);
       throw error;
     }
     if (other.validity === result.validity) continue;
+    if (settles && result.validity === 'valid') return undecided(result, settles);
     if (other.validity !== 'unknown') throw ambiguous(task, message, hint);
     if (result.validity === 'valid')
       return { ...other, levels: [], detail: `in order of time: ${other.detail}; ${hint}` };
   }
   return result;
+}
+
+function undecided({ checker, stats }: CheckResult, { message }: Doubt): CheckResult {
+  const summary = 'the verdict depends on a field that was not read';
+  return { checker, stats, summary, validity: 'unknown', reason: 'unclear', detail: message };
 }

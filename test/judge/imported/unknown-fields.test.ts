@@ -35,6 +35,32 @@ test('a store that ignores keys does not pass, wherever the keys are', { timeout
   fc.assert(property, { numRuns: fuzzRuns(100, 10) });
 });
 
+test('a field that looks like a key prevents a pass only if it changes the verdict', () => {
+  const folder = scratchDirectory();
+  const rounds = fc.array(fc.tuple(fc.nat(2), fc.boolean()), { minLength: 1, maxLength: 8 });
+  const property = fc.property(names, rounds, fc.boolean(), (name, labels, isTidy) => {
+    const text = (field: string) =>
+      jsonl(
+        labels.flatMap(([label, stays], at) => [
+          ...operation(0, 'write', at + 1, { [field]: `p${label}` }),
+          ...operation(1, 'read', at + 1, { [field]: `p${isTidy || stays || at === 0 ? label : label + 1}` }),
+        ]),
+      );
+    expect(checked(text(name), {}, folder)).toBe(checked(text('key'), {}, folder) === 'pass' ? 'pass' : 'unknown');
+    expect(checked(text('phase'), {}, folder)).toBe('pass');
+  });
+  fc.assert(property, { numRuns: fuzzRuns(200, 20) });
+});
+
+test('two fields that show a violation only as one key prevent a pass', () => {
+  const events = [
+    ...operation(0, 'write', 1, { shelf: 'a', cell: 'y' }),
+    ...operation(0, 'write', 1, { shelf: 'b', cell: 'x' }),
+    ...operation(0, 'read', 1, { shelf: 'a', cell: 'x' }),
+  ];
+  expect(checked(jsonl(events))).toBe('unknown');
+});
+
 test('a key that only completions have is not ignored', () => {
   const folder = scratchDirectory();
   const property = fc.property(names, fc.constantFrom(['a', 'b'], [70, 71]), (name, [one, other]) => {

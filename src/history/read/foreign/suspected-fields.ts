@@ -11,13 +11,14 @@ import type { Operations } from '../../history.ts';
 import type { Doubt, SuspectedField } from '../../imported.ts';
 import type { RawOperation } from './raw-operation.ts';
 
-/** Names that say who sent a request, where to, or how it went. */
+/** Names that say who sent a request, when, where to, or how it went. */
 const descriptive = new RegExp(
   `^(${[
     '(client|worker|thread|process|session|conn|connection|host|node|server|replica|leader)(id|name|addr|address)?',
     '(request|req|op|operation|trace|span|correlation|txn|tx|msg)(id|index)',
     '(latency|duration|elapsed|took|rtt|timeout|poll)(ms|us|ns|s|sec|seconds|millis|micros|nanos)?',
     'pid|tid|ip|port|attempts?|retry|retries|method|consistency|code|status|statuscode|revision|term',
+    '(test)?(phase|stage)|(is)?warmup|nemesis|fault|role|endpoint|dc|datacenter|az|rack',
     'level|logger|caller|msg|message|note|comment|debug|exception',
   ].join('|')})$`,
 );
@@ -86,7 +87,7 @@ export class SuspectedFields {
       const suspicion = (role: SuspectedField['role'], values: ReadonlyMap<number, unknown> | null) => {
         const hint = `pass --field ${role}=${name} if it is, or --ignore-field ${track.root}`;
         const doubt: Doubt = { code: 'field', message: `the ignored field "${name}" may be the ${role}; ${hint}` };
-        return { doubt, ...(values && { field: { name, role, values, hint, questions: 'invalid' as const } }) };
+        return { doubt, ...(values && { field: { name, role, values, hint, questions: ['invalid'] as const } }) };
       };
       const isOrdinal = ordinal.test(lastName(name));
       const isLate = track.late.length > 0 && track.late.length === successesOf(operations);
@@ -100,13 +101,16 @@ export class SuspectedFields {
         rest.some(({ f }) => operations.functions.length === 1 || f !== first?.f),
       );
       const isTooShort = isOnAll && !isLate && operations.length < fewOperations && !serial.test(lastName(name));
-      if (splits && (isShared || isTooShort))
-        yield suspicion('key', isShared ? new Map(calls.map(({ index, value }) => [index, value])) : null);
+      if (splits && (isShared || isTooShort)) {
+        const { doubt, field } = suspicion('key', new Map(calls.map(({ index, value }) => [index, value])));
+        const questions: SuspectedField['questions'] = isShared ? ['valid', 'invalid'] : ['valid'];
+        yield { doubt, ...(field && { field: { ...field, questions, settles: doubt } }) };
+      }
       if (order === 'lines' || !isContraryClock(track.samples)) continue;
       const clock = suspicion('time', track.isStable ? null : ranksOf(track.samples));
       if (order === 'unstated') yield clock;
       // Two clocks often differ a little, so a second one matters only if it shows a violation.
-      else if (clock.field && !isOrdinal) yield { field: { ...clock.field, questions: 'valid' } };
+      else if (clock.field && !isOrdinal) yield { field: { ...clock.field, questions: ['valid'] } };
     }
   }
 
