@@ -9,7 +9,7 @@ import { type AuditFlags, planAudits } from '../../src/cli/audit/audit-session.t
 import { jobFlagsOf } from '../../src/cli/per-shard.ts';
 import { subcommand as run } from '../../src/cli/run/run.ts';
 import { identityOf, planWork, type RunFlags } from '../../src/cli/run/run-session.ts';
-import { missingShards, type ShardRecord } from '../../src/report/many-runs/shards.ts';
+import { missingShards, type ShardRecord, shardNotes } from '../../src/report/many-runs/shards.ts';
 import { shardIdentity } from '../../src/session/episodes/shard-identity.ts';
 import { beginShard } from '../../src/session/episodes/shard-record.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
@@ -179,21 +179,43 @@ test.each<[string, string, Partial<RunFlags>]>([
   [toy, etcd, {}],
   ['bin: node a/node.js', 'bin: node b/node.js', {}],
   [described('endpoints: [one.invalid:1]'), described('endpoints: [two.invalid:1]'), {}],
-  [toy, toy, { rate: 10 }],
-  [toy, toy, { learn: true }],
   [toy, `${toy}cases: [{name: other}]`, {}],
   [toy, toy, { profile: 'gate' }],
   [toy, `${toy}overlap: false`, {}],
   [toy, toy, { bug: ['stale-read'] }],
-  [toy, toy, { workload: 'g-set' }],
-  [toy, toy, { nemesis: ['none'] }],
-  [toy, toy, { consistency: 'sequential' }],
-  [toy, toy, { threshold: ['latency_p99 < 2s'] }],
   [etcd, etcd, { set: ['reads=serializable'] }],
   [described('name: s, image: "store:1"'), described('name: s, image: "store:2"'), {}],
   [described('name: s, build: .'), described('name: s, build: other'), {}],
 ])('shard 1 of %j and shard 2 of %j with %j each miss the other half', async (one, other, flags) => {
   expect(halves(await ofRun(checkout(one)), await ofRun(checkout(other), flags))).toHaveLength(2);
+});
+
+test.each<Partial<RunFlags>>([
+  { rate: 10 },
+  { learn: true },
+  { workload: 'g-set' },
+  { nemesis: ['none'] },
+  { consistency: 'sequential' },
+  { threshold: ['latency_p99 < 2s'] },
+])('shards that differ in %j merge with a warning, but hide no lost shard', async flags => {
+  const both = [await ofRun('toy'), await ofRun('toy', flags)];
+  const out = scratchDirectory();
+  both.forEach((identity, at) => beginShard(out, { seed: '1', ...identity, index: at + 1, count: 2 })({}));
+  const files = readdirSync(out).flatMap(name => (name.startsWith('shard-') ? join(out, name) : []));
+  expect(shardNotes(files, { names: new Set(), since: null })).toEqual({
+    missingShards: [],
+    mixedShards: [expect.stringContaining(`--${Object.keys(flags)[0]} `)],
+  });
+  expect(gaps(both.map((identity, at) => ({ ...identity, index: at + 1, count: 3 })))).toHaveLength(1);
+  const twoJobs = [1, 2, 3].flatMap(index => both.map(identity => ({ ...identity, index, count: 3 })));
+  for (const one of twoJobs)
+    for (const other of twoJobs)
+      expect(gaps(twoJobs.filter(shard => shard !== one && shard !== other))).not.toEqual([]);
+});
+
+test('shards that do not merge say in what they differ', async () => {
+  const missing = halves(await ofRun('etcd'), await ofRun('etcd', { set: ['reads=serializable'] }));
+  expect(missing).toEqual([expect.stringContaining('--set'), expect.stringContaining('--set')]);
 });
 
 test('shards of an audit merge only with those of the same audit', async () => {

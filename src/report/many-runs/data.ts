@@ -31,6 +31,8 @@ export interface IndexData {
   readonly tested: readonly Tested[];
   /** Sentences about shards of last night that did not come back, or did not get to their end. */
   readonly missingShards: readonly string[];
+  /** Warnings about shards that were merged although their flags differ. */
+  readonly mixedShards?: readonly string[];
   /** The latest audit of each system. */
   readonly audits?: readonly AuditReport[];
   /** For a pass: what last night tested, and what it did not. */

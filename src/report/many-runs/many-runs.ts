@@ -18,7 +18,7 @@ import { testedBySystem } from './gaps.ts';
 import { indexMarkdown } from './markdown.ts';
 import { nightOf } from './night.ts';
 import { type ReadRun, readRunForIndex } from './read-run.ts';
-import { missingShards } from './shards.ts';
+import { shardNotes } from './shards.ts';
 import { headline } from './words.ts';
 
 export interface IndexSource {
@@ -105,7 +105,7 @@ export function indexOfRuns({
     }),
     findings,
     tested: offers ? testedBySystem(ordered, offers) : [],
-    missingShards: missingShards(shardRecords, {
+    ...shardNotes(shardRecords, {
       names: new Set(ordered.map(run => basename(run.path))),
       since: decidesAll ? null : { night, seeds: ordered.flatMap(run => (nightName(run) === night ? [run.seed] : [])) },
     }),

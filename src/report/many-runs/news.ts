@@ -22,7 +22,9 @@ const mostOutliers = 5;
 
 /** The worst first. If there is only one night, nothing is compared. */
 export function newsLines(index: IndexFacts, outliers: readonly Outlier[]): readonly NewsLine[] {
-  const shards = index.missingShards.map((text): NewsLine => ({ weight: 'doubt', text }));
+  const shards = [...index.missingShards, ...(index.mixedShards ?? [])].map(
+    (text): NewsLine => ({ weight: 'doubt', text }),
+  );
   if (index.nights.filter(night => night !== undated).length < 2) return shards;
   const found = index.findings.flatMap((finding, at): readonly NewsLine[] => {
     const text = `${statusWords[finding.status]}: ${findingTitle(finding)}`;

@@ -4,6 +4,8 @@
  *
  * `selection` is the same for all shards of a job. `variant` covers what may differ between them, but may also be all that separates
  * two jobs: the checkout and the addresses of a running store. `report/many-runs/shards.ts` uses both.
+ *
+ * Shards of `run` with different selections can still complete each other if they have the same `subject`.
  */
 import { createHash } from 'node:crypto';
 import { relative } from 'node:path';
@@ -24,18 +26,32 @@ export interface WrittenJob {
   readonly configuration: readonly unknown[];
 }
 
+/** These choose what is tested rather than how. */
+const subjectFlags = ['bin', 'bug', 'set', 'case', 'profile', 'plan'];
+
 export function shardIdentity(
   { target, ...written }: WrittenJob,
   plans: readonly Plan[],
-): Required<Pick<ShardRecord, 'selection' | 'variant'>> {
+): Required<Pick<ShardRecord, 'selection' | 'variant' | 'subject' | 'parts'>> {
   const { folder, portable } = checkoutOf(written.configuration.length > 0 ? target : undefined);
   // The text of a configuration says more than its name, but its paths begin at its folder.
   const job = mapTexts({ ...written, target: folder ?? target }, portable);
   const addresses = plans.map(
     ({ system, attach }) => attach ?? ('described' in system ? system.described.endpoints?.addresses : null),
   );
+  const redacted = hideIn(job);
+  const { flags, ...rest } = redacted;
+  const parts = [
+    ...Object.entries(rest).map(([name, value]) => [`the ${name}`, value] as const),
+    ...Object.entries(flags).map(
+      ([name, value]) => [`--${name.replaceAll(/[A-Z]/g, '-$&').toLowerCase()}`, value] as const,
+    ),
+  ];
   return {
-    selection: digest(hideIn(job)),
+    selection: digest(redacted),
+    // The shards of an audit divide one search space, which every flag changes.
+    subject: digest(written.command === 'run' ? [rest, subjectFlags.map(name => flags[name] ?? null)] : redacted),
+    parts: Object.fromEntries(parts.map(([name, value]) => [name, digest(value ?? null)])),
     variant: digest([relative('.', target ?? '.'), [...new Set(addresses.map(canonicalJson))].toSorted()]),
   };
 }

@@ -10,7 +10,7 @@ import { makeOutput, writeJson } from '../../run/run-directory.ts';
 /** Returns the function that records the end. */
 export function beginShard(
   out: string,
-  shard: Pick<ShardRecord, 'seed' | 'index' | 'count' | 'cases' | 'selection' | 'variant'>,
+  shard: Pick<ShardRecord, 'seed' | 'index' | 'count' | 'cases' | 'selection' | 'variant' | 'subject' | 'parts'>,
 ): (end: Pick<ShardRecord, 'withoutTurn' | 'runs'>) => void {
   const record: ShardRecord = { version: formatVersion, ...shard, startedAt: wallTime(), hasEnded: false };
   const file = fileFor(out, record);
