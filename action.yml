@@ -3,7 +3,7 @@ description: Injects network and node faults into a distributed store, and check
 branding: {icon: zap, color: red}
 inputs:
   run:
-    description: What follows "ordeal run" - a configuration or a built-in system, and flags. Quotes group words; nothing is expanded.
+    description: What follows "ordeal run" - a configuration or a built-in system, and flags. Quotes group words, and $NAME is expanded; no shell runs.
     default: ordeal.yaml
   audit:
     description: What follows "ordeal audit". If set, it is used instead of "run".
@@ -30,11 +30,11 @@ runs:
     - name: Images of earlier jobs
       id: cache
       if: inputs.report == ''
-      uses: actions/cache/restore@v4
+      uses: actions/cache/restore@v5
       with:
         path: ${{ steps.paths.outputs.images }}
-        key: ordeal-images
-        restore-keys: ordeal-images-
+        key: ${{ steps.paths.outputs.key-prefix }}
+        restore-keys: ${{ steps.paths.outputs.key-prefix }}
     - name: Run
       shell: bash
       run: exec node "$GITHUB_ACTION_PATH/scripts/action.mjs" run
@@ -49,13 +49,13 @@ runs:
         ORDEAL_ACTION_INPUTS: ${{ toJSON(inputs) }}
         RESTORED_KEY: ${{ steps.cache.outputs.cache-matched-key }}
     - if: always() && steps.images.outputs.key != ''
-      uses: actions/cache/save@v4
+      uses: actions/cache/save@v5
       with:
         path: ${{ steps.paths.outputs.images }}
         key: ${{ steps.images.outputs.key }}
     - name: Reports
       if: always()
-      uses: actions/upload-artifact@v4
+      uses: actions/upload-artifact@v6
       with:
         name: ${{ inputs.artifact }}
         path: ${{ inputs.report || steps.paths.outputs.out }}

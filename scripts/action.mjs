@@ -10,6 +10,7 @@ import { once } from 'node:events';
 import { appendFileSync, existsSync, mkdirSync, openSync, rmSync } from 'node:fs';
 import { constants } from 'node:os';
 import { join } from 'node:path';
+import { expandWords } from './action-words.mjs';
 
 const { env } = process;
 const root = join(import.meta.dirname, '..');
@@ -18,6 +19,8 @@ const inputs = JSON.parse(env.ORDEAL_ACTION_INPUTS);
 const out = join(env.RUNNER_TEMP, inputs.artifact);
 const result = join(out, 'result.json');
 const images = join(env.RUNNER_TEMP, 'ordeal-images.tar');
+// Neither the cache nor the tags of images tell architectures apart.
+const keyPrefix = `ordeal-images-${env.RUNNER_ARCH ?? process.arch}-`;
 const interrupted = 130;
 
 if (inputs.audit && inputs.report) reject('the inputs "audit" and "report" cannot be combined');
@@ -25,7 +28,7 @@ if (/^\.*$|["\\/:<>|*?\r\n]/.test(inputs.artifact)) reject('the input "artifact"
 process.exitCode = await { prepare, run, finish }[process.argv[2]]();
 
 async function prepare() {
-  setOutputs({ out, result, images });
+  setOutputs({ out, result, images, 'key-prefix': keyPrefix });
   if (existsSync(program)) return 0;
   // The job's NODE_ENV=production would omit the build tools.
   return await execute('npm', ['ci', '--include=dev', '--ignore-scripts=false'], { cwd: root });
@@ -34,7 +37,7 @@ async function prepare() {
 async function run() {
   if (inputs.report) return await report(inputs.report);
   const command = inputs.audit ? 'audit' : 'run';
-  const words = await wordsOf(command);
+  const words = wordsOf(command);
   mkdirSync(out, { recursive: true });
   rmSync(result, { force: true });
   // Images that fail to load are built again.
@@ -52,13 +55,10 @@ async function finish() {
   return 0;
 }
 
-async function wordsOf(input) {
-  const { splitCommand } = await import('../build/config/command.js');
-  const text = inputs[input].replaceAll('\\\n', '');
-  for (const [, name] of text.matchAll(/\$\{?([A-Za-z_]\w*)/g))
-    if (name in env) console.log(`::warning::the input "${input}" does not expand $${name}; use a workflow expression`);
+function wordsOf(input) {
+  const warn = warning => console.log(`::warning::the input "${input}": ${oneLine(warning)}`);
   try {
-    return text.trim() === '' ? [] : splitCommand(text);
+    return expandWords(inputs[input], { env, warn });
   } catch (error) {
     return reject(`the input "${input}": ${error.message}`);
   }
@@ -76,7 +76,7 @@ async function saveImages() {
   // A runner without a Docker Engine lists nothing.
   const { stdout } = spawnSync('docker', ['images', '--format', format, 'ordeal/*'], { encoding: 'utf8' });
   const built = (stdout?.match(/^[^<\n]+$/gm) ?? []).toSorted();
-  const key = `ordeal-images-${createHash('sha256').update(built.join()).digest('hex').slice(0, 16)}`;
+  const key = `${keyPrefix}${createHash('sha256').update(built.join()).digest('hex').slice(0, 16)}`;
   if (built.length === 0 || key === env.RESTORED_KEY) return;
   const names = built.map(line => line.split(' ')[0]);
   if ((await execute('docker', ['save', '--output', images, ...names])) === 0) setOutputs({ key });
@@ -107,7 +107,11 @@ function setOutputs(outputs) {
   for (const [name, value] of Object.entries(outputs)) appendFileSync(env.GITHUB_OUTPUT, `${name}=${value}\n`);
 }
 
+function oneLine(text) {
+  return text.replaceAll(/\s+/g, ' ');
+}
+
 function reject(message) {
-  console.log(`::error::${message}`);
+  console.log(`::error::${oneLine(message)}`);
   process.exit(64);
 }

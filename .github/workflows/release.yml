@@ -11,8 +11,8 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 45
     steps:
-      - uses: actions/checkout@v4.3.0
-      - uses: actions/setup-node@v4.4.0
+      - uses: actions/checkout@v5.0.0
+      - uses: actions/setup-node@v5.0.0
         with:
           node-version: '24'
       - uses: mamba-org/setup-micromamba@v2
@@ -30,8 +30,8 @@ jobs:
       REGISTRY: ${{ vars.REGISTRY }}
       IS_CANDIDATE: ${{ contains(github.ref_name, '-') }}
     steps:
-      - uses: actions/checkout@v4.3.0
-      - uses: actions/setup-node@v4.4.0
+      - uses: actions/checkout@v5.0.0
+      - uses: actions/setup-node@v5.0.0
         with:
           node-version: '24'
       # Trusted publishing needs npm 11.5.1 or newer.

@@ -7,7 +7,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 15
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - uses: owner/ordeal@v1        # the address of the repository of ordeal
         with:
           run: ordeal.yaml

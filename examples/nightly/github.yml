@@ -30,7 +30,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 180
     steps:
-      - uses: actions/checkout@v4
+      - uses: actions/checkout@v5
       - uses: owner/ordeal@v1        # the address of the repository of ordeal
         with:
           audit: --seed ${{ github.run_id }} --shard ${{ matrix.shard }}/${{ env.SHARDS }} ${{ env.ORDEAL_AUDIT }}
@@ -41,7 +41,7 @@ jobs:
     runs-on: ubuntu-latest
     timeout-minutes: 30
     steps:
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v7
         with:
           pattern: ordeal-shard-*
           path: night

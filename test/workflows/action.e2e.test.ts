@@ -17,6 +17,8 @@ function job(inputs: Record<string, string>) {
   const env = {
     ...process.env,
     DOCKER_HOST: `unix://${cwd}/no-engine`,
+    TITLE: '$(touch ran)',
+    RUNNER_ARCH: 'ARM64',
     RUNNER_TEMP: cwd,
     GITHUB_ACTION_PATH: root,
     GITHUB_OUTPUT: join(cwd, 'outputs'),
@@ -36,8 +38,8 @@ function job(inputs: Record<string, string>) {
 
 const longRun = 'toy --nodes 1 --nemesis none \\\n --time-limit 2m';
 
-test('a cancelled job writes every report, and its input is not expanded', async () => {
-  const { step, started, read, list } = job({ run: `${longRun} --seed "pr-$(touch ran)"` });
+test('a cancelled job writes every report, and its input is expanded without a shell', async () => {
+  const { step, started, read, list } = job({ run: `${longRun} --seed "pr-$TITLE"` });
   const running = step('Run');
   await started();
   process.kill(running.pid, 'SIGINT');
@@ -67,6 +69,13 @@ test('the input "audit" runs an audit with the same reports', async () => {
   process.kill(running.pid, 'SIGINT');
   expect(await running.status).toBe(130);
   expect(list('ordeal')).toEqual(expect.arrayContaining(['junit.xml', 'result.json']));
+});
+
+test('cached images are restored only for the architecture of the runner', async () => {
+  const { step, read } = job({});
+  expect(await step('Install').status).toBe(0);
+  expect(read('outputs')).toContain('key-prefix=ordeal-images-ARM64-\n');
+  expect(action.runs.steps.find(({ id }) => id === 'cache').with['restore-keys']).toContain('outputs.key-prefix');
 });
 
 test.each([{ run: 'toy --seed "open' }, { audit: 'toy', report: 'night' }, { artifact: '../up' }])(
