@@ -1,3 +1,10 @@
+/**
+ * A `Command`. Only the Docker cluster is given lists, so a custom cluster may treat it as a string, or handle both forms.
+ * No narrower type allows both.
+ */
+// oxlint-disable-next-line typescript/no-explicit-any
+type LooseCommand = any;
+
 /** Commands that run inside of a node, and how they ended, in words. */
 import type { NodeName } from '../base/names.ts';
 import { hide } from '../base/secrets/secrets.ts';
@@ -8,7 +15,7 @@ export type Command = string | readonly string[];
 /** Commands that run in the nodes' own containers. */
 export interface CommandControl {
   /** After the deadline, a script is killed with everything that it started. Rejects when there is no shell to ask. */
-  run(node: NodeName, command: Command, deadlineMs: number, options?: CommandOptions): Promise<CommandResult>;
+  run(node: NodeName, command: LooseCommand, deadlineMs: number, options?: CommandOptions): Promise<CommandResult>;
   /** Whether the node may die now without having crashed, because a command may have stopped it. */
   mayDie(node: NodeName, expected: boolean): void;
 }

@@ -16,6 +16,7 @@ export function breaksBetween(before, now) {
   function compare(old, current, flow, place) {
     const [sources, targets] = (flow === 'out' ? [current, old] : [old, current]).map(membersOf);
     if (targets.some(target => target === 'unknown' || target === 'any' || target === 'void')) return;
+    if (sources.includes('any')) return;
     for (const source of sources) {
       const pairs = targets.map(target => (flow === 'out' ? [target, source] : [source, target]));
       if (isPrimitive(source) && targets.some(target => target === source || target === typeOfLiteral(source)))

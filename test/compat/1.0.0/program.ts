@@ -63,3 +63,10 @@ const operations = [{ atMs: 900, node: 'n1', f: 'write', key: 'x', value: 1 }];
 const faults = [{ kind: 'partition', nodes: ['n2'], atMs: 100, forMs: 200 }] as const;
 const history = await simulate({ seed: 1, nodes: 3, faults, operations, finalReads: [read] }, toyStore());
 assert.ok([...history.operations].some(({ f, output }) => f === 'read' && output === 1));
+
+// A custom cluster is given each command as a string.
+type Commands = NonNullable<ordeal.Cluster['commands']>;
+export const overSsh = (ssh: (node: string, line: string) => ReturnType<Commands['run']>): Commands => ({
+  run: (node, command) => ssh(node, command.trim() === '' ? 'true' : command),
+  mayDie() {},
+});
