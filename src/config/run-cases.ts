@@ -3,9 +3,10 @@
  */
 import { nearest, suggestion } from '../base/by-name.ts';
 import { isJsonObject, type JsonObject } from '../base/json-object.ts';
+import { enumerate } from '../base/text.ts';
 import { checkers } from '../checker/catalogue.ts';
 import { findingIds, nodeDied } from '../checker/violations.ts';
-import { abbreviates } from '../legacy/outcome-names.ts';
+import { abbreviates, isUsualSpelling } from '../legacy/outcome-names.ts';
 import type { CaseExpectation } from '../outcome/policy.ts';
 import { type RunVerdict, runVerdicts } from '../outcome/verdict.ts';
 import { override, type RunRequest } from './request.ts';
@@ -111,13 +112,30 @@ function expectationOf(field: Field, request: RunRequest): CaseExpectation {
 function anomalyOf(field: Field, { checkers: asked = [] }: RunRequest): string {
   const asWritten = someTextOf(field);
   const [wanted = ''] = asWritten.toLowerCase().split(':');
-  const names = [
+  const names = anomalyNames();
+  const isOwn = asked.some(checker => !checkers.some(({ name }) => name === checker));
+  if (isOwn || names.some(id => id.toLowerCase() === wanted || abbreviates(wanted, id))) return asWritten;
+  const hint = nearest(wanted, names) === null ? 'ordeal list findings shows them' : suggestion(wanted, names);
+  throw invalidValue(field, `there is no finding ${JSON.stringify(asWritten)}`, hint);
+}
+
+function anomalyNames(): readonly string[] {
+  return [
     ...findingIds,
     nodeDied.name,
     ...checkers.flatMap(({ name, anomalies = [] }) => (anomalies.length === 0 ? [] : [...anomalies, name])),
   ];
-  const isOwn = asked.some(checker => !checkers.some(({ name }) => name === checker));
-  if (isOwn || names.some(id => id.toLowerCase() === wanted || abbreviates(asWritten, id))) return asWritten;
-  const hint = nearest(wanted, names) === null ? 'ordeal list findings shows them' : suggestion(wanted, names);
-  throw invalidValue(field, `there is no finding ${JSON.stringify(asWritten)}`, hint);
+}
+
+/** Warns of each expected anomaly that is only part of a name, because it may match more than was meant. */
+export function expectationNotices(expect: CaseExpectation | null): readonly string[] {
+  return (expect?.anomaly ?? []).flatMap(written => {
+    const [wanted = ''] = written.toLowerCase().split(':');
+    const names = [...new Set(anomalyNames())];
+    const matches = names.filter(id => abbreviates(wanted, id));
+    if (isUsualSpelling(wanted) || matches.length === 0 || names.some(id => id.toLowerCase() === wanted)) return [];
+    return [
+      `the expected anomaly ${JSON.stringify(written)} is only part of a name, and matches ${enumerate(matches, 3)}; use a complete id`,
+    ];
+  });
 }

@@ -1,6 +1,8 @@
 /**
- * Spellings of `expect.anomaly` from 1.0.0 and earlier that are not ids: `lost`, `stale`, and the titles that findings had then.
+ * Spellings of `expect.anomaly` from 1.0.0 and earlier that are not ids: any part of a name, or of the title that a finding had then.
  */
+import { findingIds } from '../checker/violations.ts';
+
 const prefixes: ReadonlySet<string> = new Set(['lost', 'stale']);
 
 const titles: Readonly<Record<string, string>> = {
@@ -33,7 +35,22 @@ const titles: Readonly<Record<string, string>> = {
   'node-died': 'a node died',
 };
 
+/** Whether `spelling` is a part of this id, signature or kind, or of the title that the id had. */
 export function abbreviates(spelling: string, id: string): boolean {
+  const part = spelling.toLowerCase();
+  // The id of one finding does not stand for another: `phantom` is not `phantom-read`.
+  if (isFindingId(part)) return false;
+  // A read that may only be stale does not prove a loss.
+  const name = id.toLowerCase().replace('stale-or-lost', 'stale-read');
+  return name.includes(part) || (Object.hasOwn(titles, name) && titles[name]?.includes(part) === true);
+}
+
+function isFindingId(name: string): boolean {
+  return findingIds.some(id => id === name);
+}
+
+/** These need no warning. */
+export function isUsualSpelling(spelling: string): boolean {
   const name = spelling.toLowerCase();
-  return (prefixes.has(name) && id.startsWith(`${name}-`)) || titles[id] === name || titles[id] === `${name}s`;
+  return prefixes.has(name) || Object.values(titles).some(title => title === name || title === `${name}s`);
 }

@@ -91,8 +91,8 @@ test.each([
   ['Stale reads', true],
   ['not-linearizable', true],
   ['lost', false],
-  ['read', false],
-  ['e', false],
+  ['read', true],
+  ['lost-write', false],
   ['stale-read:other', false],
 ])('the expectation %s names a read that is stale or lost: %s', (name, isMet) => {
   const names = { signature: 'stale-or-lost:w', title: 'Stale reads or lost writes', aliases: ['not-linearizable'] };

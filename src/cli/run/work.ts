@@ -3,7 +3,7 @@
  */
 import { OrdealError } from '../../base/errors.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
-import type { RunCase } from '../../config/run-cases.ts';
+import { expectationNotices, type RunCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import type { AuditReport } from '../../report/audit/schema.ts';
 import type { CallRun } from '../../report/call/call.ts';
@@ -52,7 +52,8 @@ export function casesOrOnlyRun({ request, cases }: RunFile): readonly RunCase[] 
 /** An error says in which case it is. A case without a name is called by its system and its workload. */
 export async function planCase({ name, request, ...others }: RunCase): Promise<PlannedCase> {
   try {
-    const planned = await planRun(request);
+    const run = await planRun(request);
+    const planned = { ...run, notices: [...(run.notices ?? []), ...expectationNotices(others.expect)] };
     return { ...others, name: name || `${planned.plan.system.name} ${planned.plan.workload}`, planned };
   } catch (error) {
     if (name === '' || !(error instanceof OrdealError)) throw error;
