@@ -17,9 +17,9 @@ const doubtCodes = ['field', 'line', 'value', 'key', 'outcome', 'order', 'no-ses
 
 /** An unread field that may hold keys or times. It is not stored; its doubt is. */
 export interface SuspectedField {
-  /** The results that must be confirmed with this field. Without `valid`, a doubt already prevents a pass. */
-  readonly questions: readonly ('valid' | 'invalid')[];
-  /** The doubt that a confirmed result removes. */
+  /** The result that must be confirmed with this field. If it is `invalid`, a doubt already prevents a pass. */
+  readonly questions: 'valid' | 'invalid';
+  /** If set, a valid result is confirmed too, which removes this doubt. */
   readonly settles?: Doubt;
   readonly name: string;
   readonly role: 'key' | 'time';

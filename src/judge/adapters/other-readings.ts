@@ -44,7 +44,7 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
   }
   for (const field of history.suspectedFields ?? []) {
     yield {
-      questions: field.questions,
+      questions: field.settles ? ['valid', field.questions] : [field.questions],
       settles: field.settles,
       history: () => ({ ...readWith(history, field), ...(bank && { bank }) }),
       task,

@@ -87,7 +87,7 @@ export class SuspectedFields {
       const suspicion = (role: SuspectedField['role'], values: ReadonlyMap<number, unknown> | null) => {
         const hint = `pass --field ${role}=${name} if it is, or --ignore-field ${track.root}`;
         const doubt: Doubt = { code: 'field', message: `the ignored field "${name}" may be the ${role}; ${hint}` };
-        return { doubt, ...(values && { field: { name, role, values, hint, questions: ['invalid'] as const } }) };
+        return { doubt, ...(values && { field: { name, role, values, hint, questions: 'invalid' as const } }) };
       };
       const isOrdinal = ordinal.test(lastName(name));
       const isLate = track.late.length > 0 && track.late.length === successesOf(operations);
@@ -103,14 +103,14 @@ export class SuspectedFields {
       const isTooShort = isOnAll && !isLate && operations.length < fewOperations && !serial.test(lastName(name));
       if (splits && (isShared || isTooShort)) {
         const { doubt, field } = suspicion('key', new Map(calls.map(({ index, value }) => [index, value])));
-        const questions: SuspectedField['questions'] = isShared ? ['valid', 'invalid'] : ['valid'];
+        const questions = isShared ? 'invalid' : 'valid';
         yield { doubt, ...(field && { field: { ...field, questions, settles: doubt } }) };
       }
       if (order === 'lines' || !isContraryClock(track.samples)) continue;
       const clock = suspicion('time', track.isStable ? null : ranksOf(track.samples));
       if (order === 'unstated') yield clock;
       // Two clocks often differ a little, so a second one matters only if it shows a violation.
-      else if (clock.field && !isOrdinal) yield { field: { ...clock.field, questions: ['valid'] } };
+      else if (clock.field && !isOrdinal) yield { field: { ...clock.field, questions: 'valid' } };
     }
   }
 
