@@ -62,10 +62,12 @@ const wholeNumberOfGo: ScalarTag = {
 
 /** Throws `INVALID_YAML`. `file` is the name for the places of errors. `merge` allows merge keys: `<<: *defaults`. */
 export function parseYaml(
-  text: string,
+  given: string,
   file: string,
   { merge = false, isCompose = false, anyTags = false } = {},
 ): YamlDocument {
+  // YAML allows a lone CR as a line break, but the parser does not.
+  const text = given.replaceAll(/\r(?!\n)/g, '\n');
   const refuse: Refuse = (problem, offset) => {
     const before = text.slice(0, offset);
     throw invalidYaml(problem, { file, line: before.split('\n').length, column: offset - before.lastIndexOf('\n') });
@@ -89,6 +91,9 @@ export function parseYaml(
   };
   const problem = document.errors[0] ?? document.warnings.find(({ code }) => !anyTags || code !== 'TAG_RESOLVE_FAILED');
   if (problem) {
+    const before = /^[ \t]*(?:- +)?(?:[\w.-]+:|-)?(?=\u00a0)/m.exec(text);
+    if (before)
+      refuse('this is a no-break space (U+00A0); replace it with a plain space', before.index + before[0].length);
     const several = problem.code === 'MULTIPLE_DOCS';
     throw invalidYaml(several ? 'a second document begins here' : problem.message, at(problem.pos[0], []));
   }
