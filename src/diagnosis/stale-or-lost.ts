@@ -51,7 +51,8 @@ export function hasStaleEnd(history: History): boolean {
 
 /** Whether every node that answered a final read of this register returned a value that had been replaced. */
 export function endsStale(history: History, steps: readonly KeyStep[]): boolean {
-  const begin = phaseStart(history, 'final-reads')?.index ?? Infinity;
+  const begin = phaseStart(history, 'final-reads')?.index;
+  if (begin === undefined) return false;
   const finals = lastReads(steps).filter(({ operation }) => operation.call > begin);
   const writes = steps.filter(isWrite);
   if (finals.length === 0 || !writes.every(({ f }) => replacing.has(f))) return false;

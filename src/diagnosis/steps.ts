@@ -43,13 +43,27 @@ function byKeys(statement: unknown): readonly Access[] {
 }
 
 const transactionSteps = new WeakMap<History['operations'], ReadonlyMap<Key | null, readonly KeyStep[]>>();
+/** Callers ask for one key many times in a row. */
+const lastSteps = new WeakMap<
+  History['operations'],
+  { readonly key: Key | null; readonly steps: readonly KeyStep[] }
+>();
 
 export function stepsOn(
   { operations }: History,
   { operation, key }: Pick<KeyStep, 'operation' | 'key'>,
 ): readonly KeyStep[] {
-  if (operation.f !== 'txn')
-    return Array.from(operations.byKey().get(key) ?? [], id => stepsOf(operations.get(id))).flat();
+  if (operation.f !== 'txn') {
+    const last = lastSteps.get(operations);
+    if (last?.key === key) return last.steps;
+    const steps: KeyStep[] = [];
+    operations
+      .byKey()
+      .get(key)
+      ?.forEach(id => steps.push(...stepsOf(operations.get(id))));
+    lastSteps.set(operations, { key, steps });
+    return steps;
+  }
   const byKey = transactionSteps.get(operations) ?? groupBy(Array.from(operations, stepsOf).flat(), step => step.key);
   transactionSteps.set(operations, byKey);
   return byKey.get(key) ?? [];

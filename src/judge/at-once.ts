@@ -6,7 +6,7 @@
  */
 import { type RunningScriptOptions, runInThisContext } from 'node:vm';
 import { sum } from '../base/sum.ts';
-import { noticeSignals } from '../base/time.ts';
+import { nanosPerMs, noticeSignals, systemClock } from '../base/time.ts';
 import { sizeOnDisk } from '../history/read/blocks.ts';
 import {
   type CheckerByName,
@@ -44,6 +44,7 @@ const usualCompression = 10;
 const tinyBytes = 64 * 1024;
 /** For each step. SIGTERM waits this long at most. */
 const blockingMs = 5_000;
+const sharedMs = 250;
 
 /**
  * For a caller with nothing else to do: judges a medium history under its whole budget. Returns null when the history is
@@ -65,14 +66,23 @@ export async function judgeBlocking(
   const alone = { ...task.budget, timeMs: Math.max(timeMs, budget.timeMs), threads: 1 };
   const work = judging({ ...task, budget: alone }, checkerByName);
   const steps: JudgingStep[] = [];
+  const clock = systemClock();
+  // Each limit starts two threads, so short steps share one.
+  const takeSteps = (): 'done' | 'paused' => {
+    const until = clock.now() + sharedMs * nanosPerMs;
+    do {
+      const next = work.next();
+      if (next.done) return 'done';
+      steps.push(next.value);
+    } while (clock.now() < until);
+    return 'paused';
+  };
   for (;;) {
     // `breakOnSigint` removes the listeners for a moment, which drops a signal that is still pending.
     await noticeSignals();
     if (signal?.aborted) return null;
-    const next = withinLimit(() => work.next(), { timeout: blockingMs, breakOnSigint: true });
-    if (next === null) return null;
-    if (next.done) return judgementOf(steps);
-    steps.push(next.value);
+    const state = withinLimit(takeSteps, { timeout: blockingMs, breakOnSigint: true });
+    if (state !== 'paused') return state && judgementOf(steps);
   }
 }
 

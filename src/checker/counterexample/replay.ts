@@ -24,7 +24,8 @@ export function orderFault(
   const examples: Operation[] = [];
   const areFew = 4 * classes.length <= length;
   const data = model.hints?.object?.() ?? steppedThrough(model);
-  for (const position of order) {
+  for (let at = 0; at < order.length; at++) {
+    const position = order[at]!;
     if (done[position] !== 0) return `#${id[position]} is in the order twice, or is not one of the operations`;
     done[position] = 1;
     const group = precedence === 'real-time' ? 0 : process[position]!;

@@ -11,9 +11,10 @@
  *
  * How it can mislead: it only counts. One success of each function is enough.
  */
+import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showCount } from '../../base/text.ts';
 import { columnsOf } from '../../history/columns/columns.ts';
-import { errorCodeOf, isUnchecked } from '../../history/error-code.ts';
+import { errorCodeId, errorCodes, isUnchecked } from '../../history/error-code.ts';
 import { describeFault, isForeign } from '../../history/event.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { commandKind } from '../../history/own-tests/test-command.ts';
@@ -21,6 +22,7 @@ import type { FaultWindow, History } from '../../history/history.ts';
 import { milderFaults } from '../../history/milder-faults.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type OldFaultCounts, oldEffectStat, withOldCounts } from '../../legacy/checker-coverage.ts';
+import { isWrite, readFunctionsIn } from '../../workloads/writes.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import type { OtherRuns } from '../properties/properties.ts';
 import { finalOperations } from '../convergence/final-reads.ts';
@@ -108,7 +110,8 @@ function check(history: History, expected: Expectation): CheckResult {
 
 /** A sentence about them; null when there are none. */
 function unreadAnswers(history: History): string | null {
-  if (!columnsOf(history.operations).errorCode.some(id => isUnchecked(errorCodeOf(id)))) return null;
+  const ids = columnsOf(history.operations).errorCode;
+  if (!errorCodes.some(code => isUnchecked(code) && ids.includes(errorCodeId(code)))) return null;
   const found: string[] = [];
   for (const { id, f, outcome, error, errorCode } of history.operations) {
     if (outcome === 'ok' || !isUnchecked(errorCode)) continue;
@@ -145,7 +148,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     ([name, { asked, ok }]) => asked > 0 && ok === 0 && commandKind(name) === null,
   );
   const undrawn = Object.entries(functions).flatMap(([name, { asked }]) => (asked === 0 ? [name] : []));
-  const writes = countWrites(history);
+  const writes = writesOf(history, functions);
   // Read-only transactions have the same function as the others, so they would hide this.
   const neverCommitted = (functions['txn']?.ok ?? 0) > 0 && writes.asked > 0 && writes.ok === 0;
   const lacks = [
@@ -197,6 +200,14 @@ function functionsOf(history: History, expected: readonly string[]): Coverage['f
     { asked: sumOf(own), ok: own.ok },
   ]);
   return Object.fromEntries([...expected.map(name => [name, { asked: 0, ok: 0 }]), ...counts]);
+}
+
+/** Only transactions have to be looked at one by one. */
+function writesOf(history: History, functions: Coverage['functions']): WriteCounts {
+  if ('txn' in functions) return countWrites(history);
+  const reads = readFunctionsIn(history);
+  const counts = Object.entries(functions).flatMap(([f, own]) => (isWrite({ f, value: null }, reads) ? [own] : []));
+  return { asked: sum(counts.map(({ asked }) => asked)), ok: sum(counts.map(({ ok }) => ok)) };
 }
 
 function* callsOf({ operations }: History, f: string): Generator<Operation> {

@@ -9,19 +9,19 @@ import type { OperationColumns } from './columns.ts';
 
 export type Arrays = { [N in ArrayName]: OperationColumns[N] };
 type ArrayName = {
-  [N in keyof OperationColumns]: OperationColumns[N] extends Int32Array | Uint8Array | Float64Array ? N : never;
+  [N in keyof OperationColumns]-?: OperationColumns[N] extends Int32Array | Uint8Array | Float64Array ? N : never;
 }[keyof OperationColumns];
 type Column = Int32Array | Uint8Array | Float64Array;
 
-/** Smaller columns reserve nothing, because there may be many small histories and addresses are limited. */
-const leastReserved = 2 ** 16;
+/** Smaller columns reserve nothing: addresses are limited, and memory that can grow is slower to access. */
+const leastReserved = 2 ** 21;
 const usuallyReserved = 2 ** 27;
 const mostReserved = 2 ** 30;
 
 /** Allocates columns for this many operations. */
 export function allocate(capacity: number): Arrays {
-  const integers = (): Int32Array => new Int32Array(memory(4, capacity));
-  const numbers = (): Float64Array => new Float64Array(memory(8, capacity));
+  const integers = (): Int32Array => new Int32Array(memory(4, capacity), 0, capacity);
+  const numbers = (): Float64Array => new Float64Array(memory(8, capacity), 0, capacity);
   return {
     process: integers(),
     node: integers(),
@@ -29,9 +29,9 @@ export function allocate(capacity: number): Arrays {
     key: integers(),
     input: integers(),
     output: integers(),
-    outcome: new Uint8Array(memory(1, capacity)),
+    outcome: new Uint8Array(memory(1, capacity), 0, capacity),
     error: integers(),
-    errorCode: new Uint8Array(memory(1, capacity)),
+    errorCode: new Uint8Array(memory(1, capacity), 0, capacity),
     call: integers(),
     completion: integers(),
     callTime: numbers(),

@@ -1,5 +1,7 @@
 /** The linearizable objects of Knossos and Porcupine, and Maelstrom's lin-kv. */
+import { columnsOf } from '../../history/columns/columns.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
+import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { keyValue, onRegister } from '../../model/key-value.ts';
 import { type Adapter, reads, some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
@@ -25,9 +27,9 @@ export const keyValueStore: Adapter = {
     (uses(history, 'get') ||
       ((uses(history, 'put') || uses(history, 'delete')) && (uses(history, 'read') || uses(history, 'cas')))),
   adapt(given, { names }) {
-    // Go records the zero value where there is no result.
-    const isBlank = ({ f, output }: Operation): boolean => output === '' && f !== 'get' && f !== 'read';
-    const history = some(given, isBlank) ? rewritten(given, one => (isBlank(one) ? { output: undefined } : {})) : given;
+    const history = hasBlankResult(given)
+      ? rewritten(given, one => (isBlank(one) ? { output: undefined } : {}))
+      : given;
     // Porcupine's store holds strings, and an absent key reads as "".
     const isText = (one: Operation): boolean =>
       one.f === 'get'
@@ -54,6 +56,19 @@ export const keyValueStore: Adapter = {
     };
   },
 };
+
+/** Go records the zero value where there is no result. */
+function isBlank({ f, output }: Operation): boolean {
+  return output === '' && f !== 'get' && f !== 'read';
+}
+
+function hasBlankResult({ operations }: History): boolean {
+  const { output, values } = columnsOf(operations);
+  const blank = values.indexOf('');
+  for (let id = blank < 0 ? -1 : output.indexOf(blank); id >= 0; id = output.indexOf(blank, id + 1))
+    if (isBlank(operations.get(id))) return true;
+  return false;
+}
 
 export const lock: Adapter = {
   workload: 'a lock',

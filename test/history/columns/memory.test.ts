@@ -29,8 +29,8 @@ describe('columns', () => {
   });
 
   test('that are large grow in place, in shared memory', () => {
-    const large = filled(allocate(2 ** 16));
-    const larger = grown(large, 2 ** 17);
+    const large = filled(allocate(2 ** 21));
+    const larger = grown(large, 2 ** 22);
     for (const [name, column] of Object.entries(larger)) {
       expect(column.buffer).toBe(large[name as keyof Arrays].buffer);
       expect(column.buffer).toBeInstanceOf(SharedArrayBuffer);

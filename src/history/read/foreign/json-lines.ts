@@ -9,6 +9,7 @@ import type { Malformed } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
 import { FastLines } from '../json-lines/fast-lines.ts';
 import { Lines } from '../json-lines/lines.ts';
+import { ShapedLines } from '../json-lines/shaped-lines.ts';
 import type { Fields } from './fields.ts';
 import type { ForeignReader, OperationSource } from './foreign.ts';
 import type { RawOperation } from './raw-operation.ts';
@@ -17,11 +18,13 @@ export class JsonLines implements OperationSource {
   lost: string | null = null;
   private readonly lines = new Lines();
   private readonly fastLines: FastLines;
+  private readonly shapedLines: ShapedLines;
   private readonly reader: ForeignReader;
 
   /** Gives most lines to `operations` directly, which is faster than returning them from `next`. */
   constructor(reader: ForeignReader) {
     this.reader = reader;
+    this.shapedLines = new ShapedLines(reader.operations.columns);
     this.fastLines = new FastLines(reader.operations.columns);
   }
 
@@ -30,13 +33,10 @@ export class JsonLines implements OperationSource {
   }
 
   next(): RawOperation | null {
-    const { lines, fastLines } = this;
-    const { fields, operations, records } = this.reader;
+    const { lines } = this;
+    const { fields, records } = this.reader;
     do {
-      if (records.isDirect && fields.isStandard) {
-        while (fastLines.read(lines) && operations.takeRow(fastLines.row, fastLines, lines.number + 1))
-          lines.pass(fastLines.at);
-      }
+      if (records.isDirect && fields.isStandard) this.takeRows();
       if (!lines.next()) return null;
       // `Lines` reports an empty file.
     } while (lines.text.trim() === '' && (lines.number > 1 || !lines.isUnterminated));
@@ -50,6 +50,16 @@ export class JsonLines implements OperationSource {
 
   placeOf(error: Malformed): { readonly line: number; readonly column: number } {
     return this.lines.placeOf(error);
+  }
+
+  private takeRows(): void {
+    const { lines, shapedLines, fastLines } = this;
+    const { operations } = this.reader;
+    for (;;) {
+      const read = shapedLines.read(lines) ? shapedLines : fastLines.read(lines) ? fastLines : null;
+      if (read === null || !operations.takeRow(read.row, read, lines.number + 1)) return;
+      lines.pass(read.at);
+    }
   }
 }
 
