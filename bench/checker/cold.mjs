@@ -7,12 +7,12 @@
  * A wrong verdict ends the benchmark.
  */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
 import { availableParallelism, cpus, loadavg } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { compared, growing, hard, registers } from './cold-cases.mjs';
 import { writeForeignHistory } from './histories.mjs';
+import { limitSeconds, measured, median, once, table } from './measure.mjs';
 import { modelOf } from './objects.mjs';
 import { buildPorcupine } from './rival.mjs';
 import { temporaryDirectory } from './temporary.mjs';
@@ -20,9 +20,6 @@ import { temporaryDirectory } from './temporary.mjs';
 const directory = temporaryDirectory();
 const file = join(directory, 'history.jsonl');
 const ordeal = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
-// Loading extra certificates triples the cost of `node -e 0`.
-const { NODE_EXTRA_CA_CERTS: _, ...env } = { ...process.env, XDG_CACHE_HOME: directory, LC_ALL: 'C' };
-const limitSeconds = 10;
 const count = number => Math.round(number).toLocaleString('en');
 const ms = ({ seconds }) => count(1_000 * seconds);
 const sizeOf = ({ name, operations, clients }) => [name, count(operations), clients];
@@ -109,29 +106,4 @@ function stream() {
 function checkOf(spec) {
   writeForeignHistory(spec, file);
   return [process.execPath, ordeal, 'check', file, '--model', modelOf[spec.kind], ...(spec.flags ?? [])];
-}
-
-function measured(command, limit) {
-  const runs = [once(command, limit)];
-  while (runs[0].seconds < 0.8 && runs.length < 5) runs.push(once(command, limit));
-  return median(runs);
-}
-
-/** Bash reports CPU time in milliseconds, and GNU time the peak memory. */
-function once(command, limit = limitSeconds) {
-  const script = `ulimit -t ${limit}; TIMEFORMAT='%3U %3S'; time "$@"`;
-  const words = ['-qf', '%M', 'bash', '-c', script, 'bash', ...command];
-  const { status, stdout, stderr, error } = spawnSync('time', words, { env, encoding: 'utf8' });
-  if (error) throw new Error('GNU time could not be run', { cause: error });
-  const [user, system, kilobytes] = stderr.trim().split(/\s+/).slice(-3).map(Number);
-  return { status, stdout, isKilled: status > 128, seconds: user + system, megabytes: (kilobytes * 1_024) / 1e6 };
-}
-
-function median(runs) {
-  return runs.toSorted((one, other) => one.seconds - other.seconds)[runs.length >> 1];
-}
-
-function table(titles, rows) {
-  const lines = [titles, ...rows].map(cells => `| ${cells.join(' | ')} |`);
-  return lines.toSpliced(1, 0, `|---|${'--:|'.repeat(titles.length - 1)}`).join('\n');
 }

@@ -7,8 +7,9 @@ import { workloadCheckers } from '../workloads/catalogue.ts';
 import { application } from './application/application.ts';
 import type { Checker } from './checker.ts';
 import { consistent, type ConsistentOptions } from './consistency/consistent.ts';
-import { consistenciesIn, consistencyModels, isConsistency } from './consistency/levels.ts';
+import { consistencyModels, isConsistency } from './consistency/levels.ts';
 import { convergence } from './convergence/convergence.ts';
+import { etcdRobustness } from './etcd/etcd.ts';
 import { liveness } from './liveness.ts';
 import { availability } from './measure/availability.ts';
 import { coverage, coverageChecker, type Expectation } from './measure/coverage.ts';
@@ -29,13 +30,14 @@ export const checkers: readonly Checker[] = [
   liveness,
   staleReads,
   ...workloadCheckers,
+  etcdRobustness,
   application,
   properties,
 ];
 
 /** A name may also be an isolation level, or list several levels of which one must hold. Throws `UNKNOWN_CHECKER`, `UNKNOWN_MODEL`, `NO_SUCH_BEGINNING`. */
 export function checkerByName(name: string, options: CheckerOptions = {}): Checker {
-  if (isConsistency(name)) return consistent(consistenciesIn(name), options);
+  if (isConsistency(name)) return consistent(name.split(','), options);
   if (name === 'coverage' && options.expectation) return coverageChecker(options.expectation);
   if (name === 'properties' && options.expectation?.otherRuns) return propertiesChecker(options.expectation.otherRuns);
   const checker = byName(checkers, { kind: 'checker', name });

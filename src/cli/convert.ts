@@ -18,6 +18,8 @@ import {
   ignoreFieldOption,
   independentOption,
   orderOption,
+  outcomeOption,
+  renameOption,
   type ReadingFlags,
   readingOf,
   refuseOverwriting,
@@ -52,6 +54,8 @@ export const subcommand = new Command('convert')
   .addOption(independentOption())
   .addOption(fieldOption())
   .addOption(ignoreFieldOption())
+  .addOption(renameOption())
+  .addOption(outcomeOption())
   .addOption(orderOption())
   .addHelpText('after', examples)
   .action(convert);

@@ -14,6 +14,8 @@ export interface ReadingFlags {
   readonly independent: Independence;
   readonly field?: ReadOptions['fields'];
   readonly ignoreField?: readonly string[];
+  readonly rename?: ReadOptions['renames'];
+  readonly outcome?: ReadOptions['outcomes'];
   readonly order?: ReadOptions['order'];
 }
 
@@ -44,6 +46,26 @@ export function ignoreFieldOption(): Option {
   return option.argParser((name, before: readonly string[] | undefined) => [...(before ?? []), name]);
 }
 
+export function renameOption(): Option {
+  const description = 'read an operation under another name, such as tryAdd=enqueue; repeatable';
+  return new Option('--rename <from=to>', description).argParser(pairs(/^(.+)=([^=]+)$/, 'Use FROM=TO.'));
+}
+
+export function outcomeOption(): Option {
+  const description =
+    'what a status or error means: ok, fail (no effect) or info (unknown), such as busy=fail; repeatable';
+  const parse = pairs(/^(.+)=(ok|fail|info)$/, 'Use STATUS=ok, STATUS=fail or STATUS=info.');
+  return new Option('--outcome <status=type>', description).argParser(parse);
+}
+
+function pairs(form: RegExp, usage: string): (text: string, before: object | undefined) => object {
+  return (text, before) => {
+    const [, name, value] = form.exec(text) ?? [];
+    if (name === undefined) throw new InvalidArgumentError(usage);
+    return { ...before, [name]: value };
+  };
+}
+
 export function orderOption(): Option {
   return new Option('--order <by>', 'what orders the events when lines and times disagree').choices(['lines', 'time']);
 }
@@ -54,6 +76,8 @@ export function readingOf({
   independent,
   field,
   ignoreField,
+  rename,
+  outcome,
   order,
 }: ReadingFlags): Omit<ReadOptions, 'header'> {
   return {
@@ -61,6 +85,8 @@ export function readingOf({
     ...(format !== 'guess' && { format: formatByName(format) }),
     ...(field && { fields: field }),
     ...(ignoreField && { ignoredFields: ignoreField }),
+    ...(rename && { renames: rename }),
+    ...(outcome && { outcomes: outcome }),
     ...(order && { order }),
   };
 }

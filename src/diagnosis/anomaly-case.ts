@@ -31,9 +31,11 @@ export function anomalyCase(history: History, anomaly: Anomaly, refusal: Refusal
   const [first, last] = [operations[0], operations.at(-1)];
   const causes = first && last ? causesOf(history, { promised: first, broken: last }) : { faults: [], during: null };
   const parts = partsOf(anomaly, operations);
-  const isUnnamed = mayBeStale(violation, refusal);
-  const stale = violation === 'stale-read' || isUnnamed ? staleReadIn(checked, anomaly) : null;
-  const missed = violation === 'stale-read' ? doubtsAbout(history, operations, refusal.refuted?.initial) : null;
+  // Without real time, no read is later than another, so a loss cannot be told from a delay.
+  const isStale = !history.isUntimed && violation === 'stale-read';
+  const isUnnamed = !history.isUntimed && mayBeStale(violation, refusal);
+  const stale = isStale || isUnnamed ? staleReadIn(checked, anomaly) : null;
+  const missed = isStale ? doubtsAbout(history, operations, refusal.refuted?.initial) : null;
   const doubt = missed ? mayBeLost(missed.sentences) : mayBeKept(history, anomaly);
   const isUpdate = missed !== null && stale === null && last?.f === 'cas';
   const isUnresolved =

@@ -119,10 +119,17 @@ function shows(step: KeyStep, change: KeyStep): boolean | null {
 export function lostWrites(history: History, { checker, refuted }: Refusal): readonly FoundCase[] {
   const holds = refuted?.holds ?? 'other';
   if (checker !== 'isolation' && (holds === 'value' || holds === 'other')) return [];
+  // Only real time tells a loss from a delay.
+  if (history.isUntimed) return [];
   const answers = lastAnswers(history, last => last.node !== null).flatMap(stepsOf);
   const finals = groupBy(answers.filter(isAnswer), ({ key }) => key);
-  const steps = Array.from(history.operations, stepsOf).flat();
   const keys = refuted && new Set(refuted.keys);
+  const { operations } = history;
+  const steps = keys
+    ? [...operations.byKey()].flatMap(([key, ids]) =>
+        keys.has(key) ? Array.from(ids, id => stepsOf(operations.get(id))).flat() : [],
+      )
+    : Array.from(operations, stepsOf).flat();
   return [...groupBy(steps, ({ key }) => key)].flatMap(([key, own]) => {
     const ends = finals.size === 0 ? null : (finals.get(key) ?? []);
     // Without final reads, only real time shows that an item was overtaken.

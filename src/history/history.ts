@@ -65,6 +65,8 @@ export interface History {
   readonly suspectedFields?: readonly SuspectedField[];
   /** Whether events with equal times had to be put in an order that the file does not state. */
   readonly hasForcedTies?: boolean;
+  /** Whether the order of events from different processes is only that of the file. Set before checking, from the header. */
+  readonly isUntimed?: boolean;
   /** What the balances of a bank must satisfy besides a constant total. */
   readonly bank?: { readonly total: number | undefined; readonly allowNegative: boolean };
   /** Time of the last event. */

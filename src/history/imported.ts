@@ -15,15 +15,15 @@ export interface Doubt {
 
 const doubtCodes = ['field', 'line', 'value', 'key', 'outcome', 'order', 'no-sessions', 'no-real-time'] as const;
 
-/** An unread field that may hold keys or times. It is not stored; its doubt is. */
+/** An unread field that may hold keys, times or outcomes. It is not stored; its doubt is. */
 export interface SuspectedField {
   /** The result that must be confirmed with this field. If it is `invalid`, a doubt already prevents a pass. */
   readonly questions: 'valid' | 'invalid';
   /** If set, a valid result is confirmed too, which removes this doubt. */
   readonly settles?: Doubt;
   readonly name: string;
-  readonly role: 'key' | 'time';
-  /** By event index: the key of an invocation, or the rank of a time. */
+  readonly role: 'key' | 'time' | 'outcome';
+  /** By event index: the key of an invocation, the rank of a time, or what contradicts a successful completion. */
   readonly values: ReadonlyMap<number, unknown>;
   readonly hint: string;
 }

@@ -6,7 +6,6 @@
  */
 import { present } from '../base/assert.ts';
 import { conflict, OrdealError } from '../base/errors.ts';
-import { enumerate } from '../base/text.ts';
 import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../checker/catalogue.ts';
 import type { Announce, Checker, CheckResult } from '../checker/checker.ts';
@@ -24,6 +23,7 @@ import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { fileName, readHistory } from '../history/read/read.ts';
 import { adapt } from './adapters/adapt.ts';
 import { confirmed, otherReadings, settledHeader } from './adapters/other-readings.ts';
+import { modelHint } from './adapters/vocabulary.ts';
 import { diagnoseRemainder } from './remainder.ts';
 import type { JudgeTask, ResultStep } from './task.ts';
 import { wellFormed } from './well-formed.ts';
@@ -164,7 +164,7 @@ function chosenCheckers(
     throw new OrdealError('the history does not specify how to check it: its workload is not built in', {
       code: 'NOTHING_TO_JUDGE',
       hint: isForeign(header)
-        ? `name a model (--model cas-register) or a checker (--checker set) that has ${enumerate(operations.functions)}`
+        ? modelHint(operations.functions)
         : `name the model (--model) and the checkers (--checker) of ${header.workload}${header.model === null ? '' : `; the history calls its model ${header.model}`}. Pass custom ones to judge() in code`,
       place: { file },
     });

@@ -21,6 +21,8 @@ export interface JudgeTask {
   readonly bank?: BankRules;
   /** Whether an adapter chose the model without knowing its initial value. */
   readonly guessesInitial?: boolean;
+  /** Whether an adapter took the responses of `put` for previous values. */
+  readonly guessesSwaps?: boolean;
   /** Null: the checkers of the workload. */
   readonly checkers: readonly string[] | null;
   /** Whether the first key that is not linearizable decides. */

@@ -3,6 +3,7 @@
  */
 import { OrdealError } from '../base/errors.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
+import { isBounded } from '../checker/transactions/bounded-levels.ts';
 import { consistencyOf, type StorePromise } from '../config/consistency.ts';
 import { fromElle } from '../judge/adapters/elle-levels.ts';
 import { type JudgeRequest, judge, nameOf } from '../judge/judge.ts';
@@ -28,7 +29,11 @@ export async function judgeFile(request: JudgeRequest, options: JudgeOptions = {
 /** A run passes the model of its workload whether or not a checker needs it; a user who names one wants it judged. */
 export function asUserMeans(request: JudgeRequest, promises: readonly StorePromise[]): JudgeRequest {
   const { model, checkers, consistency } = request;
-  const ours = (levels: string): string => consistencyOf(fromElle(levels), promises);
+  const ours = (levels: string): string =>
+    fromElle(levels)
+      .split(',')
+      .map(name => (isBounded(name) ? name : consistencyOf(name, promises)))
+      .join(',');
   const required = request.required?.map(ours) ?? [];
   if (consistency !== undefined) return { ...request, required, consistency: ours(consistency) };
   if (required.length > 0) return { ...request, required };

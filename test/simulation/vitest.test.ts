@@ -85,11 +85,11 @@ test('only a history that is wrong fulfils the opposite, not one that shows noth
 });
 
 test('an operation that the model does not know is an error that says what it knows', () => {
-  const events: readonly SimpleEvent[] = [{ process: 0, type: 'invoke', f: 'put', value: 1 }];
+  const events: readonly SimpleEvent[] = [{ process: 0, type: 'invoke', f: 'stash', value: 1 }];
   expect(messageOf(() => expect(events).toBeLinearizable('register'))).toMatchInlineSnapshot(`
-    "the model register does not support the operation "put" (#0)
+    "the model register does not support the operation "stash" (#0)
 
-    it supports read and write; choose another model with --model (ordeal list models)"
+    it supports read and write; choose another model with --model (ordeal list models), or map the operations of another tool with --rename FROM=TO"
   `);
 });
 

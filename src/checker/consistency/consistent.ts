@@ -11,6 +11,7 @@ import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { History } from '../../history/history.ts';
 import { beginningWith } from '../../model/beginning.ts';
 import { modelByName } from '../../model/catalogue.ts';
+import { withInspections } from '../../model/inspected.ts';
 import type { Model } from '../../model/model.ts';
 import { holdingOf } from '../../model/transactional.ts';
 import type { Budget, Checker, CheckResult } from '../checker.ts';
@@ -19,6 +20,7 @@ import { isGuarantee } from '../guarantees/rules.ts';
 import { linearizable } from '../linearizable/linearizable.ts';
 import { crew } from '../linearizable/threads/crew.ts';
 import { sequential } from '../sequential/sequential.ts';
+import { withinBounds } from '../transactions/bounded-levels.ts';
 import { withoutInitialState } from '../transactions/initial-state.ts';
 import { isolation } from '../transactions/isolation.ts';
 import type { Level } from '../transactions/levels.ts';
@@ -46,15 +48,19 @@ export function consistent(
     summary: `the history is ${asked.join(' or ')}`,
     anomalies: asked.map(name => `not-${name}`),
     check(history, budget, announce) {
-      const data = chosen ?? modelOf(history);
+      const data = withInspections(chosen ?? modelOf(history), history.operations.functions);
       const beginning = begun(data);
       refuseOtherData(asked, data);
       const holding = holdingOf(data);
       if (holding) {
-        const levels = asked.map(isolationLevel);
         const relative = initial === undefined ? history : withoutInitialState(history, holding, initial);
-        if (relative) return isolation(holding, levels).check(relative, budget, announce);
-        return asIsolation(linearizable(beginning).check(history, budget), levels);
+        return withinBounds(asked, names => {
+          const levels = names.map(isolationLevel);
+          // The result for a bound is not the verdict.
+          if (relative)
+            return isolation(holding, levels).check(relative, budget, names === asked ? announce : undefined);
+          return asIsolation(linearizable(beginning).check(history, budget), levels);
+        });
       }
       const checkers = consistencyModels
         .filter(({ name }) => asked.includes(name))

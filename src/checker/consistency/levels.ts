@@ -8,6 +8,7 @@ import type { Model } from '../../model/model.ts';
 import { holdingOf } from '../../model/transactional.ts';
 import { hasVersions } from '../guarantees/data.ts';
 import { type Guarantee, includesRule, isGuarantee, rules } from '../guarantees/rules.ts';
+import { isBounded, uncheckedLevel } from '../transactions/bounded-levels.ts';
 import { isLevel, levels, levelSummary } from '../transactions/levels.ts';
 
 interface Named {
@@ -48,6 +49,8 @@ export const consistencies: readonly Named[] = [
 
 /** Throws `UNKNOWN_CONSISTENCY`. */
 export function consistenciesIn(text: string): readonly string[] {
+  const bounded = text.split(',').find(isBounded);
+  if (bounded) throw uncheckedLevel(bounded);
   const wanted = { kind: 'consistency', more: 'ordeal list consistencies' };
   return text.split(',').map(name => byName(consistencies, { ...wanted, name: name.trim() }).name);
 }
@@ -76,5 +79,5 @@ export function refuseOtherData(names: readonly string[], model: Model): void {
 
 /** Whether it is a level, or a list of levels. */
 export function isConsistency(text: string): boolean {
-  return text.split(',').every(name => consistencies.some(known => known.name === name));
+  return text.split(',').every(name => isBounded(name) || consistencies.some(known => known.name === name));
 }

@@ -6,10 +6,11 @@
  * How it can mislead: the times are those of the recorder, so an answer that waited for our own event loop counts as slow. And
  * a `fail` may be a correct answer of the system, such as a refused compare-and-set, which is counted separately.
  */
+import { countBelow } from '../../base/bisect.ts';
 import type { Nanos } from '../../base/names.ts';
 import { countOf, showPercent } from '../../base/text.ts';
 import { formatNanos, nanosPerMs, nanosPerSecond } from '../../base/time.ts';
-import { columnsOf, isRefused } from '../../history/columns/columns.ts';
+import { columnsOf, isRefused, type OperationColumns, outcomeCodes } from '../../history/columns/columns.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import { inMs, type Quantiles, quantiles } from './answer-times.ts';
@@ -75,7 +76,7 @@ function check(history: History): CheckResult {
   const { total, answered, okPerSecond, latency, longestGap, recovery } = measured;
   const operations = sumOf(total);
   // A history without times has neither a rate nor pauses.
-  const isTimed = history.duration >= leastDuration;
+  const isTimed = !history.isUntimed && history.duration >= leastDuration;
   const stats = {
     operations,
     ...total,
@@ -117,34 +118,20 @@ export function availabilityOf(history: History): Availability {
 function measure(history: History): Availability {
   const begin = phaseStart(history, 'main')?.time ?? 0;
   const healed = phaseStart(history, 'heal')?.time ?? Number.POSITIVE_INFINITY;
-  const total = newTally();
-  const functions = new Map<string, Tally>();
-  const nodes = new Map<string, Tally>();
-  const okTimes: Nanos[] = [];
-  const latencies: Nanos[] = [];
-  let hasCalls = false;
-  const finalReads = phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
   const columns = columnsOf(history.operations);
-  for (const { id, f, node, outcome, call, callTime, returnTime } of history.operations) {
-    const column = isRefused(columns, id) ? 'refused' : outcome;
-    tallyOf(functions, f)[column]++;
-    if (node !== null) tallyOf(nodes, node)[column]++;
-    if (call > finalReads) continue;
-    total[column]++;
-    hasCalls ||= callTime >= begin && callTime < healed;
-    if (outcome !== 'ok') continue;
-    latencies.push(returnTime - callTime);
-    if (returnTime >= begin && returnTime < healed) okTimes.push(returnTime);
-  }
-  const answers = Float64Array.from(okTimes).toSorted();
+  const counted = countBelow(columns.call, (phaseStart(history, 'final-reads')?.index ?? Infinity) + 1);
+  const { total, byFunction, byNode, okTimes, latencies } = tallied(columns, counted);
+  const callTimes = columns.callTime.subarray(0, counted);
+  const hasCalls = countBelow(callTimes, begin) < countBelow(callTimes, healed);
+  const answers = okTimes.subarray(countBelow(okTimes, begin), countBelow(okTimes, healed));
   const end = Math.max(answers.at(-1) ?? begin, hasCalls ? askedUntil(history) : begin);
   return {
     total,
-    byFunction: Object.fromEntries(functions),
-    byNode: Object.fromEntries(nodes),
+    byFunction,
+    byNode,
     answered: (total.ok + total.refused) / Math.max(1, sumOf(total)),
     okPerSecond: end > begin ? answers.length / ((end - begin) / nanosPerSecond) : 0,
-    latency: quantiles(Float64Array.from(latencies).toSorted()),
+    latency: quantiles(latencies),
     longestGap: !hasCalls ? null : gapIn(answers, { begin, end }),
     recovery: slowestRecovery(history),
   };
@@ -154,23 +141,57 @@ export function sumOf({ ok, refused, fail, info }: Counts): number {
   return ok + refused + fail + info;
 }
 
-type Tally = { -readonly [N in keyof Counts]: Counts[N] };
-
-function tallyOf(tallies: Map<string, Tally>, name: string): Tally {
-  let tally = tallies.get(name);
-  if (!tally) tallies.set(name, (tally = newTally()));
-  return tally;
+/** The times are sorted. */
+interface Tallies extends Pick<Availability, 'total' | 'byFunction' | 'byNode'> {
+  readonly okTimes: Float64Array;
+  readonly latencies: Float64Array;
 }
 
-function newTally(): Tally {
-  return { ok: 0, refused: 0, fail: 0, info: 0 };
+/** `counted`: how many operations precede the final reads. */
+function tallied(columns: OperationColumns, counted: number): Tallies {
+  const { f, node, outcome, callTime, returnTime, functions, nodes } = columns;
+  const { ok, fail, info } = outcomeCodes;
+  // Each row has a count for the three outcome codes, and a fourth for refusals.
+  const refused = 3;
+  const total = new Int32Array(4);
+  const [byFunction, byNode] = [new Int32Array(4 * functions.length), new Int32Array(4 * nodes.length)];
+  const [okTimes, latencies] = [new Float64Array(counted), new Float64Array(counted)];
+  for (let id = 0, count = outcome.length; id < count; id++) {
+    const code = outcome[id] === fail && isRefused(columns, id) ? refused : outcome[id]!;
+    byFunction[4 * f[id]! + code]!++;
+    byNode[4 * node[id]! + code]!++;
+    if (id >= counted) continue;
+    const at = total[code]!++;
+    if (code === ok) latencies[at] = (okTimes[at] = returnTime[id]!) - callTime[id]!;
+  }
+  const countsIn = (row: Int32Array): Counts => ({
+    ok: row[ok]!,
+    refused: row[refused]!,
+    fail: row[fail]!,
+    info: row[info]!,
+  });
+  const named = (names: readonly (string | null)[], rows: Int32Array): Record<string, Counts> =>
+    Object.fromEntries(
+      names.flatMap((name, id) => {
+        const counts = countsIn(rows.subarray(4 * id));
+        return name === null || sumOf(counts) === 0 ? [] : [[name, counts]];
+      }),
+    );
+  return {
+    total: countsIn(total),
+    byFunction: named(functions, byFunction),
+    byNode: named(nodes, byNode),
+    okTimes: okTimes.subarray(0, total[ok]).toSorted(),
+    latencies: latencies.subarray(0, total[ok]).toSorted(),
+  };
 }
 
 /** The longest time without an answer. */
 function gapIn(answers: Float64Array, { begin, end }: { begin: Nanos; end: Nanos }): Availability['longestGap'] {
   let longest = { from: begin, to: begin };
   let from = begin;
-  for (const to of answers) {
+  for (let at = 0; at < answers.length; at++) {
+    const to = answers[at]!;
     if (to - from > longest.to - longest.from) longest = { from, to };
     from = to;
   }

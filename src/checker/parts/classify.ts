@@ -133,7 +133,7 @@ function requireKnown(model: Model, known: ReadonlySet<string>, operation: Opera
       `the model ${model.name} does not support the operation "${operation.f}" (#${operation.id})`,
       {
         event: operation.call,
-        hint: `it supports ${enumerate(model.functions)}; choose another model with --model (ordeal list models)`,
+        hint: `it supports ${enumerate(model.functions)}; choose another model with --model (ordeal list models), or map the operations of another tool with --rename FROM=TO`,
       },
     );
   }

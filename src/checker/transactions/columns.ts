@@ -7,6 +7,7 @@
 import { assert } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
 import { outcomeCodes } from '../../history/columns/columns.ts';
+import { ownNumbers } from '../../history/columns/packed.ts';
 import type { Holding } from '../../model/transactional.ts';
 
 /** The values of `kind`. */
@@ -19,8 +20,7 @@ export const open = 2 ** 31 - 1;
 /** In `length`: it is not known what the access read. */
 export const unknown = -1;
 
-/** Numbers below this one stand for themselves as values; the others are positions in `otherValues`, from here on. */
-export const ownNumbers = 2 ** 30;
+export { ownNumbers };
 
 export interface Transactions {
   readonly holding: Holding;
@@ -31,6 +31,8 @@ export interface Transactions {
   readonly call: Int32Array;
   /** Index of the event, or `open`. */
   readonly return: Int32Array;
+  /** Whether `call` and `return` are only the order of a file. The strict levels then have no meaning. */
+  readonly isUntimed?: boolean;
   /** Values of `outcomeCodes`. */
   readonly outcome: Uint8Array;
   /** The accesses of transaction `t` are those from `first[t]` to `first[t + 1]`, in their order. */
@@ -67,7 +69,7 @@ export function valueOf({ otherValues }: Pick<Transactions, 'otherValues'>, id: 
 /** For each access, the transaction that it belongs to. */
 export function ownersOf({ count, first }: Pick<Transactions, 'count' | 'first'>): Int32Array {
   const owners = new Int32Array(first[count]!);
-  for (let t = 0; t < count; t++) owners.fill(t, first[t], first[t + 1]);
+  for (let t = 0; t < count; t++) for (let access = first[t]!; access < first[t + 1]!; access++) owners[access] = t;
   return owners;
 }
 

@@ -31,7 +31,7 @@ export function isolation(holding: Holding, asked: readonly Level[]): Checker {
 }
 
 function resultOf(transactions: Transactions, verdict: IsolationVerdict, asked: readonly Level[]): CheckResult {
-  const outermost = outermostLevels(verdict);
+  const outermost = outermostLevels(verdict, transactions);
   const judged = outermost.map((name): JudgedLevel => {
     const found = verdict.levels[name];
     return found.validity === 'fails'
@@ -41,7 +41,11 @@ function resultOf(transactions: Transactions, verdict: IsolationVerdict, asked: 
   const common = {
     checker: 'isolation',
     levels: judged,
-    summary: summaryOf(judged, transactions.outcome.filter(outcome => outcome !== fail).length, asked),
+    summary: summaryOf(
+      judged,
+      transactions.outcome.reduce((sum, outcome) => sum + Number(outcome !== fail), 0),
+      asked,
+    ),
     stats: { operations: transactions.count, accesses: transactions.kind.length },
   };
   const answers = asked.map(level => verdict.levels[level]);
@@ -57,8 +61,9 @@ function resultOf(transactions: Transactions, verdict: IsolationVerdict, asked: 
 }
 
 /** The strongest levels that hold, the weakest that fail, and those between them that are unknown. */
-function outermostLevels({ levels: verdicts }: IsolationVerdict): readonly Level[] {
-  const within = (validity: string): readonly Level[] => levels.filter(level => verdicts[level].validity === validity);
+function outermostLevels({ levels: verdicts }: IsolationVerdict, { isUntimed }: Transactions): readonly Level[] {
+  const shown = levels.filter(level => !isUntimed || !level.startsWith('strict-'));
+  const within = (validity: string): readonly Level[] => shown.filter(level => verdicts[level].validity === validity);
   const [holding, failing] = [within('holds'), within('fails')];
   return [
     ...holding.filter(level => !holding.some(other => other !== level && includes(other, level))),

@@ -4,7 +4,8 @@
 import type { Key } from '../../base/names.ts';
 import { showValue } from '../../base/text.ts';
 import type { Access } from '../../history/access.ts';
-import { absent, columnsOf } from '../../history/columns/columns.ts';
+import { absent, columnsOf, packedOf } from '../../history/columns/columns.ts';
+import { type PackedAccesses, unwritten } from '../../history/columns/packed.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -13,15 +14,18 @@ import { type Holding, isNothing, transactionFault, writing } from '../../model/
 import { sameValue } from '../../model/value.ts';
 import { showKey } from '../flaws/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
-import { info, ok, open, ownNumbers, read, type Transactions, unknown, write } from './columns.ts';
+import { fail, info, ok, open, ownNumbers, read, type Transactions, unknown, write } from './columns.ts';
 import { reduceSelects } from './selects/reduce.ts';
 import { wrongResults } from './selects/wrong-results.ts';
 
 /** Throws `UNSUPPORTED_OPERATION` for anything else than such transactions. */
-export function readTransactions({ operations }: History, holding: Holding): Transactions {
+export function readTransactions({ operations, isUntimed }: History, holding: Holding): Transactions {
   const history = columnsOf(operations);
   const { process, call, completion, outcome } = history;
   const count = operations.length;
+  const common = { holding, count, process, call, outcome, ...(isUntimed && { isUntimed }) };
+  const packed = holding === 'registers' ? packedOf(operations) : null;
+  if (packed) return { ...common, return: completion, ...packedColumns(packed, outcome) };
   const lists = Array.from({ length: count }, (_, t) => {
     if (history.functions[history.f[t]!] !== 'txn') throw noTransaction(operations.get(t).f, call[t]!, holding);
     const asked = accessesIn(history.values[history.input[t]!], call[t]!, holding);
@@ -40,16 +44,25 @@ export function readTransactions({ operations }: History, holding: Holding): Tra
     return answered;
   });
   return {
-    holding,
-    count,
-    process,
-    call,
+    ...common,
     return: Int32Array.from(completion, (event, t) => (outcome[t] === info ? open : event)),
-    outcome,
     ...(holding === 'lists' && lists.some(list => list.some(statement => statement[0] === 'select'))
       ? selectColumns(lists, outcome)
       : accessColumns(lists as readonly (readonly Access[])[], holding, t => outcome[t] === ok)),
   };
+}
+
+function packedColumns(packed: PackedAccesses, outcome: Uint8Array): AccessColumns {
+  const { first, kind, value: elements } = packed;
+  const [value, length] = [elements.slice(), new Int32Array(kind.length)];
+  for (let access = 0; access < kind.length; access++) {
+    if (kind[access] !== read) continue;
+    value[access] = access;
+    length[access] = elements[access] === unwritten ? 0 : 1;
+  }
+  for (let t = outcome.indexOf(fail); t >= 0; t = outcome.indexOf(fail, t + 1))
+    length.fill(unknown, first[t], first[t + 1]);
+  return { ...packed, value, length, elements };
 }
 
 function selectColumns(lists: readonly (readonly Statement[])[], outcome: Uint8Array): AccessColumns {

@@ -4,7 +4,15 @@
 import { Command, InvalidArgumentError, Option } from 'commander';
 import { formats } from '../../history/read/format.ts';
 import { collect } from '../flag-values.ts';
-import { fieldOption, formatOption, ignoreFieldOption, independentOption, orderOption } from '../reading.ts';
+import {
+  fieldOption,
+  formatOption,
+  ignoreFieldOption,
+  independentOption,
+  orderOption,
+  outcomeOption,
+  renameOption,
+} from '../reading.ts';
 import { type CheckFlags, checkSession } from './check-session.ts';
 
 const examples = `
@@ -53,6 +61,8 @@ export const subcommand = new Command('check')
   .addOption(independentOption())
   .addOption(fieldOption())
   .addOption(ignoreFieldOption())
+  .addOption(renameOption())
+  .addOption(outcomeOption())
   .addOption(orderOption())
   .addHelpText('after', examples)
   .action(async (files: readonly string[], flags: CheckFlags) => {

@@ -14,6 +14,7 @@ import { errorCodeOf } from '../error-code.ts';
 import type { Outcome } from '../event.ts';
 import type { Operations } from '../history.ts';
 import type { Operation } from '../operation.ts';
+import { type PackedAccesses, unpacked } from './packed.ts';
 
 /** The codes in the column `outcome`. */
 export const outcomeCodes = { ok: 0, fail: 1, info: 2 } as const;
@@ -54,14 +55,19 @@ export interface OperationColumns {
   /** Frozen, because operations share them. */
   readonly values: readonly unknown[];
   readonly errors: readonly string[];
+  /** Set for packed transactions, so that counting outcomes does not unpack them. */
+  readonly hasNoRefusals?: true;
 }
 
 export class ColumnOperations implements Operations {
   readonly columns: OperationColumns;
   readonly length: number;
+  /** If set, the columns `input`, `output` and `values` are built from it on first use, which is slow. */
+  readonly packed: PackedAccesses | null;
   private keyIndex: ReadonlyMap<Key | null, Int32Array> | null = null;
 
-  constructor(columns: OperationColumns) {
+  constructor(columns: OperationColumns, packed: PackedAccesses | null = null) {
+    this.packed = packed;
     this.columns = columns;
     this.length = columns.process.length;
   }
@@ -74,9 +80,9 @@ export class ColumnOperations implements Operations {
     const exists = Number.isInteger(id) && id >= 0 && id < this.length;
     // This runs millions of times, so the message is made only when it is needed.
     if (!exists) assert(false, `there is no operation #${id} of ${this.length}`);
-    const c = this.columns;
+    const { columns: c, packed } = this;
     const outcome = outcomes[c.outcome[id] as number] as Outcome;
-    const output = c.output[id] as number;
+    const output = packed ? absent : (c.output[id] as number);
     const error = c.error[id] as number;
     return {
       id,
@@ -84,9 +90,10 @@ export class ColumnOperations implements Operations {
       node: c.nodes[c.node[id] as number] as NodeName | null,
       f: c.functions[c.f[id] as number] as string,
       key: c.keys[c.key[id] as number] as Key | null,
-      input: c.values[c.input[id] as number],
+      input: packed ? unpacked(packed, id, 'input') : c.values[c.input[id] as number],
       outcome,
-      output: output === absent ? undefined : c.values[output],
+      output:
+        output !== absent ? c.values[output] : packed && outcome === 'ok' ? unpacked(packed, id, 'output') : undefined,
       error: error === absent ? null : (c.errors[error] as string),
       errorCode: errorCodeOf(c.errorCode[id] as number),
       call: c.call[id] as number,
@@ -112,12 +119,17 @@ export function columnsOf(operations: Operations): OperationColumns {
   return operations.columns;
 }
 
+export function packedOf(operations: Operations): PackedAccesses | null {
+  return operations instanceof ColumnOperations ? operations.packed : null;
+}
+
 function groupByKey({ key, keys }: OperationColumns): ReadonlyMap<Key | null, Int32Array> {
   const { first, items } = buckets(key, keys.length);
   return new Map(keys.map((name, id) => [name, items.subarray(first[id], first[id + 1])]));
 }
 
 /** Whether a `fail` is an answer, like a refused compare-and-set. Any other value may be the text of an error. */
-export function isRefused({ outcome, output, values }: OperationColumns, id: number): boolean {
-  return outcome[id] === outcomeCodes.fail && values[output[id] as number] === 'refused';
+export function isRefused(columns: OperationColumns, id: number): boolean {
+  if (columns.outcome[id] !== outcomeCodes.fail || columns.hasNoRefusals) return false;
+  return columns.values[columns.output[id] as number] === 'refused';
 }

@@ -4,9 +4,11 @@
  * The last line that is not blank is a block of its own. Only this line may be cut, and only this one may be the
  * closing line, so all others can be decoded and added to the digest a block at a time.
  */
+import { constants, isUtf8 } from 'node:buffer';
 import { closeSync, openSync, readSync, statSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
-import { limits } from '../../base/limits.ts';
+import { limits, tooLarge } from '../../base/limits.ts';
+import { Malformed } from '../malformed.ts';
 import { asUtf8, needsConversion } from './encoding.ts';
 import { unpack } from './unpack.ts';
 
@@ -53,6 +55,15 @@ export function* readBlocks(path: string): Generator<Block> {
   } finally {
     if (file !== 0) closeSync(file);
   }
+}
+
+/** For formats that cannot be read line by line. Throws `Malformed`. */
+export function wholeText(blocks: Iterable<Block>): string {
+  const bytes = Buffer.concat(Array.from(blocks, block => block.bytes));
+  if (bytes.length > constants.MAX_STRING_LENGTH)
+    throw new Malformed(`the file ${tooLarge(constants.MAX_STRING_LENGTH)}`);
+  if (!isUtf8(bytes)) throw new Malformed('the text is not UTF-8');
+  return bytes.toString().replace(/^\uFEFF/, '');
 }
 
 export function* blocksOfText(text: string): Generator<Block> {

@@ -6,9 +6,13 @@
  */
 import { byName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { isEtcd } from './etcd/etcd.ts';
 import { type FieldOptions, Fields } from './foreign/fields.ts';
 import { tableHeader } from './foreign/table-header.ts';
 import { isJepsenLogLine } from './foreign/jepsen-log.ts';
+import { isAwdit } from './sessions/awdit.ts';
+import { isDbcop } from './sessions/dbcop.ts';
+import { isPlume } from './sessions/plume.ts';
 
 /** The summaries are shown in the help. */
 export const formats = [
@@ -18,6 +22,10 @@ export const formats = [
   { name: 'porcupine', summary: "Porcupine's key-value test data: EDN with a :key" },
   { name: 'json', summary: 'an array of operations, or a series of objects' },
   { name: 'csv', summary: 'a table with a header row, separated by commas, semicolons or tabs' },
+  { name: 'plume', summary: 'transactions of Plume, PolySI and AWDIT: r(KEY,VALUE,SESSION,TRANSACTION)' },
+  { name: 'awdit', summary: "AWDIT's test format: r KEY VALUE, with ----- between transactions" },
+  { name: 'dbcop', summary: "dbcop's JSON: a list of transactions for each session" },
+  { name: 'etcd', summary: "the folder of a report from etcd's robustness tests" },
 ] as const;
 
 export type FormatName = (typeof formats)[number]['name'];
@@ -37,6 +45,10 @@ export function guessFormat(head: Buffer, options: FieldOptions = {}): FormatNam
     .toString('utf8', 0, headBytes)
     .replace(/^\uFEFF/, '')
     .trimStart();
+  if (isPlume(text)) return 'plume';
+  if (isAwdit(text)) return 'awdit';
+  if (isEtcd(text)) return 'etcd';
+  if (isDbcop(text)) return 'dbcop';
   if (text === '' || /^[{[]\s*(?:"|\{\s*"|$)/.test(text)) return 'jsonl';
   if (text.split('\n', mostLines).some(isJepsenLogLine)) return 'jepsen-log';
   if (!/^[{[(]/.test(text) && !text.includes(':type ') && tableHeader(text, new Fields(options))) return 'csv';

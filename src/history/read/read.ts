@@ -9,8 +9,10 @@ import { conflict } from '../../base/errors.ts';
 import { upgradeHistory } from '../../legacy/history.ts';
 import type { History } from '../history.ts';
 import { memberOffset } from '../json/scan.ts';
+import { Malformed, malformedHistory } from '../malformed.ts';
 import { readApplication } from './application.ts';
 import { type Block, blocksOfText, readBlocks } from './blocks.ts';
+import { readEtcdFile, readEtcdReport, reportFilesIn } from './etcd/etcd.ts';
 import { EdnOperations } from './foreign/edn/edn.ts';
 import { CsvRows } from './foreign/csv.ts';
 import { type ForeignOptions, ForeignReader, type Source } from './foreign/foreign.ts';
@@ -19,6 +21,9 @@ import { JepsenLog } from './foreign/jepsen-log.ts';
 import { JsonLines } from './foreign/json-lines.ts';
 import { cannotGuess, type FormatName, guessFormat, headBytes } from './format.ts';
 import { readRecorded } from './recorded.ts';
+import { readAwdit } from './sessions/awdit.ts';
+import { readDbcop } from './sessions/dbcop.ts';
+import { readPlume } from './sessions/plume.ts';
 
 export interface ReadOptions extends ForeignOptions {
   /**
@@ -45,7 +50,12 @@ export function readText(text: string, options: ReadOptions): History {
   return upgradeHistory(readAsStored('-', options, () => blocksOfText(text)));
 }
 
-const sources: Readonly<Record<FormatName, Source>> = {
+/** Formats with a fixed structure, which hold a whole run. Their readers throw `Malformed`. */
+const fixedFormats = { plume: readPlume, awdit: readAwdit, dbcop: readDbcop, etcd: readEtcdFile };
+type FixedFormat = keyof typeof fixedFormats;
+const isFixed = (format: FormatName): format is FixedFormat => format in fixedFormats;
+
+const sources: Readonly<Record<Exclude<FormatName, FixedFormat>, Source>> = {
   jsonl: JsonLines,
   json: JsonDocument,
   csv: CsvRows,
@@ -56,6 +66,8 @@ const sources: Readonly<Record<FormatName, Source>> = {
 
 function readAsStored(path: string, options: ReadOptions, blocksOf = readBlocks): History {
   const { header = 'required', mergeWith = [] } = options;
+  const report = header === 'optional' && mergeWith.length === 0 ? reportFilesIn(path) : [];
+  if (report.length > 0) return placingErrors(path, () => readEtcdReport(report, options));
   let reader: ForeignReader | undefined;
   for (const each of [path, ...mergeWith]) {
     const file = fileName(each);
@@ -66,6 +78,11 @@ function readAsStored(path: string, options: ReadOptions, blocksOf = readBlocks)
       const blocks = chained(leading, rest);
       let format = options.format ?? (header === 'required' ? 'jsonl' : guessFormat(first.bytes, options));
       if (format === null) throw cannotGuess(file);
+      if (isFixed(format)) {
+        if (mergeWith.length > 0) throw conflict(`${format} files cannot be merged`, 'omit --merge', { file });
+        const read = fixedFormats[format];
+        return placingErrors(file, () => read(blocks, file, options));
+      }
       if (format === 'jsonl') {
         const isRecorded = header === 'required' || beginsWith('ordeal', first);
         if (isRecorded || (beginsWith('transaction', first) && !beginsWith('type', first))) {
@@ -82,6 +99,16 @@ function readAsStored(path: string, options: ReadOptions, blocksOf = readBlocks)
     }
   }
   return (reader as ForeignReader).history();
+}
+
+function placingErrors(file: string, read: () => History): History {
+  try {
+    return read();
+  } catch (error) {
+    if (!(error instanceof Malformed)) throw error;
+    const { line } = error.details;
+    throw malformedHistory(error, { file: error.details.file ?? file, ...(line !== undefined && { line, column: 1 }) });
+  }
 }
 
 /** How errors name the file. */

@@ -3,6 +3,7 @@ import { existsSync, readdirSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { orElse } from '../../base/or-else.ts';
 import { readBlocks } from './blocks.ts';
+import { reportFilesIn } from './etcd/etcd.ts';
 
 /** The most complete first. */
 const historyNames = ['history.jsonl', 'history.edn', 'history.json', 'history.txt', 'jepsen.log'].flatMap(name => [
@@ -22,6 +23,7 @@ export function historiesAt(path: string): readonly string[] {
 function historiesBelow(folder: string): readonly string[] {
   const own = historyNames.map(name => join(folder, name)).find(path => existsSync(path));
   if (own) return [own];
+  if (reportFilesIn(folder).length > 0) return [folder];
   const entries = orElse(() => readdirSync(folder, { withFileTypes: true }), null);
   // Reading these reports why they cannot be checked.
   if (entries === null || entries.some(({ name }) => name === 'test.jepsen')) return [folder];
@@ -41,13 +43,16 @@ export interface TestOptions {
 export function testOptionsOf(history: string): TestOptions {
   if (!historyNames.includes(basename(history))) return {};
   const head = orElse(() => {
-    const [first] = readBlocks(join(dirname(history), 'jepsen.log'));
-    return first?.bytes.toString() ?? '';
+    // The last line is a block of its own.
+    const [first, second] = readBlocks(join(dirname(history), 'jepsen.log'));
+    return [first, second].map(block => block?.bytes.toString() ?? '').join('');
   }, '');
   const levels = /^[ {]:(?:expected-)?consistency-models?\s+(#?[[({][^\])}]*|:\S+)/m
     .exec(head)?.[1]
     ?.match(/[\w.+-]+/g);
-  const initial = /^[ {]:model\s+\S*\{:value (-?\d+|nil)\}/m.exec(head)?.[1];
+  // The keys of Maelstrom's lin-kv start absent.
+  const isLinKv = /(?:\s-w|\s--workload|:workload|:name)[ =]+[":]?lin-kv(?![\w-])/.test(head);
+  const initial = /^[ {]:model\s+\S*\{:value (-?\d+|nil)\}/m.exec(head)?.[1] ?? (isLinKv ? 'nil' : undefined);
   const total = /^[ {]:total-amount (\d+)/m.exec(head)?.[1];
   return {
     ...(levels && { levels }),

@@ -2,7 +2,7 @@
 import { enumerate, showValue } from '../../base/text.ts';
 import { consistenciesIn, isConsistency } from '../../checker/consistency/levels.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
-import { rewritten } from '../../history/columns/rewrite.ts';
+import { packedOf } from '../../history/columns/columns.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import { fileName } from '../../history/read/read.ts';
@@ -13,12 +13,16 @@ import { workloads } from '../../workloads/catalogue.ts';
 import { counter, queue, set } from './collections.ts';
 import { hasDoubt, levelsOf, withDoubtsThatMatter } from './doubts.ts';
 import { fromElle } from './elle-levels.ts';
+import { etcdReport } from './etcd.ts';
 import { keyValueStore, lock, registers } from './registers.ts';
 import { echo, uniqueIds } from './replies.ts';
+import { withSwapsAsCas } from './swaps.ts';
 import { transactions } from './transactions.ts';
+import { inLowerCase, withoutSynonyms } from './vocabulary.ts';
 
 /** The first that recognises a history takes it. */
 const adapters: readonly Adapter[] = [
+  etcdReport,
   echo,
   uniqueIds,
   lock,
@@ -57,16 +61,24 @@ export function adapt(history: History, task: JudgeTask): Prepared {
   }
 }
 
-function translate(read: History, asked: JudgeTask): Prepared {
-  const { model, checkers } = asked;
+function translate(read: History, requested: JudgeTask): Prepared {
+  const { model, checkers } = requested;
   const names = [...(model === null ? [] : [model]), ...(checkers ?? []).filter(name => !isConsistency(name))];
   const isOpen = names.length === 0 && checkers?.length !== 0;
-  const hasCapitals = read.operations.functions.some(f => f !== f.toLowerCase());
-  const given = hasCapitals ? rewritten(read, ({ f }) => ({ f: f.toLowerCase() })) : read;
-  const adapter = adapters.find(
-    one => (isOpen || one.serves.some(name => names.includes(name))) && one.recognises(given),
-  );
+  const adapterOf = (history: History): Adapter | undefined =>
+    (packedOf(history.operations) ? [transactions] : adapters).find(
+      one => (isOpen || one.serves.some(name => names.includes(name))) && one.recognises(history),
+    );
+  const plain = inLowerCase(read);
+  const hasCas = isOpen || model === 'key-value' || model === 'cas-register';
+  const { history: swapped, isGuessed } = hasCas ? withSwapsAsCas(plain) : { history: plain, isGuessed: false };
+  const direct = adapterOf(swapped);
+  const given = direct || (model === null && !isOpen) ? swapped : withoutSynonyms(swapped, model);
+  const adapter = given === swapped ? direct : adapterOf(given);
+  const asked = { ...requested, guessesSwaps: isGuessed };
   if (!adapter || given.operations.length === 0) return { history: given, task: asked };
+  // Its checker covers linearizability, for which it has no model.
+  if (adapter === etcdReport && asked.consistency === 'linearizable') asked.consistency = null;
   const logged = testOptionsOf(asked.file);
   const defaults = { ...logged, levels: adapter === transactions ? (logged.levels ?? []) : [] };
   const levels = levelsOf(asked).length > 0 ? levelsOf(asked) : defaults.levels;
@@ -98,7 +110,10 @@ function chosen(task: JudgeTask, { model, checkers, level }: Adapted, logged: Te
   };
   if (hasLevel) return begun;
   if (level) return { ...begun, consistency: level };
-  return { ...begun, required: (logged.levels ?? []).flatMap(name => consistenciesIn(fromElle(name))) };
+  return {
+    ...begun,
+    required: (logged.levels ?? []).map(fromElle).flatMap(name => (isConsistency(name) ? name : consistenciesIn(name))),
+  };
 }
 
 function flagsOf({ model, checkers, consistency, required = [], initial }: JudgeTask): string {

@@ -2,7 +2,8 @@
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { type Adapter, reads, uses, usesOnly } from '../../workloads/shared/adapter.ts';
+import { changeOf, counter as counterModel } from '../../model/counter.ts';
+import { type Adapter, reads, some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
 
 const isNumber = (value: unknown): boolean => typeof value === 'number';
 const hasFinalReads = ({ header }: History): boolean => Boolean(header.imported?.finals?.length);
@@ -65,11 +66,30 @@ function lastReadsAmidWrites({ operations }: History): readonly number[] {
 
 export const counter: Adapter = {
   workload: 'a counter',
-  serves: [],
-  recognises: history => usesOnly(history, 'add', 'read') && uses(history, 'add'),
-  // Only Maelstrom marks final reads, and only its counters may be stale before them.
-  adapt: history => ({ model: 'counter', checkers: [hasFinalReads(history) ? 'counter' : 'counter-bounds'] }),
+  serves: ['counter', 'counter-bounds'],
+  recognises: history => usesOnly(history, ...counterModel.functions) && !usesOnly(history, 'read'),
+  adapt: (history, { levels }) => ({
+    model: 'counter',
+    // Only Maelstrom marks final reads, and only its counters may be stale before them.
+    ...(usesOnly(history, 'add', 'read') && { checkers: [hasFinalReads(history) ? 'counter' : 'counter-bounds'] }),
+    ...(reads(history, output => output === null) && {
+      history: withAbsentAsZero(history, hasFinalReads(history) || levels.some(level => level !== 'linearizable')),
+      note: 'a counter that does not exist yet counts as 0',
+    }),
+  }),
 };
+
+/** Once a change is acknowledged the counter exists, even if its changes add up to 0. Null then stays, unless reads may be stale. */
+function withAbsentAsZero(history: History, mayBeStale: boolean): History {
+  const created = new Map<Operation['key'], number>();
+  const mayCancel = some(history, one => one.f !== 'read' && changeOf(one) <= 0);
+  return rewritten(history, ({ f, key, outcome, output = null, call, return: end }) => {
+    if (outcome !== 'ok') return {};
+    const since = created.get(key) ?? Infinity;
+    if (f !== 'read') created.set(key, Math.min(since, end));
+    return f === 'read' && output === null && (mayBeStale || !mayCancel || call < since) ? { output: 0 } : {};
+  });
+}
 
 export const queue: Adapter = {
   workload: 'a queue',

@@ -32,7 +32,11 @@ export function withDoubtsThatMatter(history: History, task: JudgeTask): History
   });
   if (model && !holdingOf(model)) doubts.push(...splitKeys(history), ...emptyWrites(history));
   return header.imported || doubts.length > 0
-    ? { ...history, header: { ...header, imported: { ...header.imported, doubts } } }
+    ? {
+        ...history,
+        isUntimed: hasDoubt(history, 'no-real-time'),
+        header: { ...header, imported: { ...header.imported, doubts } },
+      }
     : history;
 }
 

@@ -10,6 +10,12 @@ const plain: ReadonlyMap<string, string> = new Map([
   ['repeatable-read', 'serializable'],
   ['conflict-serializable', 'serializable'],
   ['causal-cerone', 'causal'],
+  ['PL-CS', 'cursor-stability'],
+  ['PL-2L', 'monotonic-view'],
+  ['PL-MSR', 'monotonic-snapshot-read'],
+  ['PL-FCV', 'forward-consistent-view'],
+  ['PL-3U', 'update-serializable'],
+  ['ROLA', 'update-atomic'],
 ]);
 
 /** Translates each name of a list. Other names stay as they are. */

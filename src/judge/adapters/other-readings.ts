@@ -2,6 +2,7 @@
 import { OrdealError } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
 import type { CheckResult } from '../../checker/checker.ts';
+import { withChanges } from '../../history/columns/changes.ts';
 import { columnsOf } from '../../history/columns/columns.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
@@ -10,6 +11,7 @@ import { byRecordedTimes, withTiesConcurrent } from '../../history/read/foreign/
 import { eventsOf } from '../../history/write/events.ts';
 import type { JudgeTask } from '../task.ts';
 import { ambiguous } from './doubts.ts';
+import { withBlindWrites } from './swaps.ts';
 
 export interface OtherReading {
   /** The results that it may contradict. */
@@ -18,6 +20,8 @@ export interface OtherReading {
   readonly task: JudgeTask;
   readonly message: string;
   readonly hint: string;
+  /** Whether the checker may be left with nothing to decide on, which then contradicts a violation. */
+  readonly removesEvidence?: boolean;
   /** Set if this reading is only a guess. A valid result that it contradicts becomes unknown, for this reason. */
   readonly settles?: Doubt | undefined;
 }
@@ -46,6 +50,7 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
     yield {
       questions: field.settles ? ['valid', field.questions] : [field.questions],
       settles: field.settles,
+      removesEvidence: field.role === 'outcome',
       history: () => ({ ...readWith(history, field), ...(bank && { bank }) }),
       task,
       message: `the verdict depends on whether the unknown field "${field.name}" is the ${field.role}`,
@@ -55,7 +60,7 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
   const keys = history.suspectedFields?.filter(({ role }) => role === 'key') ?? [];
   if (keys.length > 1) {
     const message = `the ignored fields ${enumerate(keys.map(({ name }) => `"${name}"`))} may form the key`;
-    const hint = 'join them in one field if they do, or pass --ignore-field';
+    const hint = `join them in one field if they do, or pass ${keys.map(({ name }) => `--ignore-field ${name.split('.')[0]}`).join(' ')}`;
     yield {
       questions: ['valid'],
       settles: { code: 'field', message: `${message}; ${hint}` },
@@ -65,13 +70,22 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
       hint,
     };
   }
+  if (task.guessesSwaps) {
+    yield {
+      questions: ['invalid'],
+      history: () => withBlindWrites(history),
+      task,
+      message: 'the verdict depends on whether put returns the previous value',
+      hint: 'pass --rename put=swap if it does; otherwise record null as its result',
+    };
+  }
   if (task.guessesInitial && (task.model === 'multi-register' || columnsOf(history.operations).values.includes(0))) {
     yield {
       questions: ['invalid'],
       history: () => history,
       task: { ...task, initial: 0 },
       message: 'the file does not state the initial value: the history is valid if that was 0, but not if it was null',
-      hint: 'pass --initial 0 or --initial null',
+      hint: 'pass --initial null if keys start absent, as in Maelstrom, or --initial 0 if the test sets them to 0',
     };
   }
 }
@@ -84,6 +98,11 @@ export function settledHeader({ header }: History, readings: readonly OtherReadi
 }
 
 function readWith(history: History, { role, values }: SuspectedField): History {
+  if (role === 'outcome') {
+    const doubted = [...history.operations].filter(({ return: end }) => values.has(end));
+    const changes = new Map(doubted.map(({ id }) => [id, { outcome: 'info', output: undefined } as const]));
+    return { ...history, operations: withChanges(history.operations, changes) };
+  }
   if (role === 'key')
     return rewritten(history, ({ key, call, return: end }) => ({
       key: JSON.stringify([key, values.get(call) ?? values.get(end)]),
@@ -101,7 +120,7 @@ export function confirmed(
   readings: readonly OtherReading[],
   check: (history: History, task: JudgeTask) => CheckResult,
 ): CheckResult {
-  for (const { questions, history, task, message, hint, settles } of readings) {
+  for (const { questions, history, task, message, hint, settles, removesEvidence } of readings) {
     if (!questions.includes(result.validity)) continue;
     let other: CheckResult;
     try {
@@ -114,7 +133,7 @@ export function confirmed(
     }
     if (other.validity === result.validity) continue;
     if (settles && result.validity === 'valid') return undecided(result, settles);
-    if (other.validity !== 'unknown') throw ambiguous(task, message, hint);
+    if (other.validity !== 'unknown' || removesEvidence) throw ambiguous(task, message, hint);
     if (result.validity === 'valid')
       return { ...other, levels: [], detail: `in order of time: ${other.detail}; ${hint}` };
   }

@@ -4,6 +4,7 @@
  * All record a list of accesses. Long-fork calls its transactions `read` and `write`; Knossos calls its accesses so.
  */
 import { isTransaction } from '../../history/access.ts';
+import { packedOf } from '../../history/columns/columns.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import { type Adapter, some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
@@ -15,6 +16,7 @@ export const transactions: Adapter = {
     some(history, ({ input }) => isTransaction(input)) &&
     (usesOnly(history, 'txn') || !some(history, ({ input }) => !isTransaction(input))),
   adapt(given, { names, levels }) {
+    if (packedOf(given.operations)) return { model: 'rw-register' };
     const isKnossos = hasAccess(given, 'read', 'write');
     const isLists = hasAccess(given, 'append');
     const isSearched =

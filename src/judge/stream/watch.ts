@@ -14,6 +14,7 @@ import { decodeLine } from '../../history/record/codec.ts';
 import { eventsOf } from '../../history/write/events.ts';
 import { beginningWith } from '../../model/beginning.ts';
 import { modelByName } from '../../model/catalogue.ts';
+import { withInspections } from '../../model/inspected.ts';
 import type { Model } from '../../model/model.ts';
 import { holdingOf } from '../../model/transactional.ts';
 import { adapt } from '../adapters/adapt.ts';
@@ -91,6 +92,7 @@ export class Watch {
       const { history, task } = adapt(batch.history, this.task);
       if (this.live === null && !this.begin(task)) return false;
       const { model } = present(this.live);
+      if (task.guessesSwaps || withInspections(model, history.operations.functions) !== model) return false;
       if (history.operations.length !== batch.history.operations.length) return false;
       this.plain.observe(history, { model, isAsRead: isJson && history === batch.history });
       this.follow(batch, history);

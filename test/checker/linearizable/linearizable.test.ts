@@ -90,7 +90,7 @@ describe('a history that the model cannot judge', () => {
         }),
       ),
     ).toMatchInlineSnapshot(
-      `"the model register does not support the operation "cas" (#1) (it supports read and write; choose another model with --model (ordeal list models))"`,
+      `"the model register does not support the operation "cas" (#1) (it supports read and write; choose another model with --model (ordeal list models), or map the operations of another tool with --rename FROM=TO)"`,
     );
   });
 

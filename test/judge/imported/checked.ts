@@ -14,20 +14,27 @@ export type Saved = string | Buffer | string[];
 
 /** Returns the verdict, or the code of the error. Several files are merged. */
 export function checked(saved: Saved, flags: Flags = {}, folder = scratchDirectory()): string {
+  return outcomeOf(saved, flags, folder).verdict;
+}
+
+export function outcomeOf(saved: Saved, flags: Flags = {}, folder = scratchDirectory()) {
   const [file = '', ...mergeWith] = [saved].flat().map((content, at) => {
     const path = join(folder, at === 0 ? 'history.edn' : `client-${at}`);
     writeFileSync(path, content);
     return path;
   });
+  return outcomeAt(file, { ...flags, reading: { ...flags.reading, ...(Array.isArray(saved) && { mergeWith }) } });
+}
+
+/** `advice` is the hint of the error, or the first reason why the history cannot pass. */
+export function outcomeAt(file: string, flags: Flags = {}): { verdict: string; advice: string; error?: OrdealError } {
   try {
-    const history = readHistory(file, {
-      header: 'optional',
-      ...flags.reading,
-      ...(Array.isArray(saved) && { mergeWith }),
-    });
-    return decideRun(recordOf(judgeInMemory(history, asUserMeans({ file, ...flags }, [])))).verdict.verdict;
+    const history = readHistory(file, { header: 'optional', ...flags.reading });
+    const judgement = judgeInMemory(history, asUserMeans({ file, ...flags }, []));
+    const advice = judgement.header.imported?.doubts?.[0]?.message ?? '';
+    return { verdict: decideRun(recordOf(judgement)).verdict.verdict, advice };
   } catch (error) {
-    if (error instanceof OrdealError) return error.code;
+    if (error instanceof OrdealError) return { verdict: error.code, advice: error.hint ?? '', error };
     throw error;
   }
 }

@@ -18,6 +18,8 @@ export interface CycleRules {
   readonly mask: number;
   /** Those that one of the edges must have; the others must not, unless they are in `mask` too. @default mask */
   readonly once?: number;
+  /** Only cycles that begin at such a node are looked for. @default any node */
+  readonly isStart?: (node: number) => boolean;
 }
 
 /** How many edges may be looked at before the search ends with the best cycle that it has, if it has one. */
@@ -31,6 +33,7 @@ export function shortestCycle(graph: Graph, rules: CycleRules): readonly CycleSt
   let best: readonly CycleStep[] | null = null;
   let looked = 0;
   const canBegin = (node: number): boolean => {
+    if (rules.isStart?.(node) === false) return false;
     for (let edge = first[node]!; edge < first[node + 1]!; edge++) if ((reasons[edge]! & once) !== 0) return true;
     return false;
   };

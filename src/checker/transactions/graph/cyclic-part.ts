@@ -30,11 +30,15 @@ export function cyclicPart(whole: Graph, { of, sizes }: Components): CyclicPart 
 
 /**
  * The shortest cycle of edges whose reason is in `mask`, looked for in the cyclic part; null if there is none. One of its edges
- * may have a reason in `once` instead.
+ * may have a reason in `once` instead. `starts` marks the nodes from which to search, by default all.
  */
-export function cycleIn(whole: Graph, mask: number, once = 0): readonly CycleStep[] | null {
+export function cycleIn(whole: Graph, mask: number, once = 0, starts?: Uint8Array): readonly CycleStep[] | null {
   const components = componentsOf(whole, mask | once);
   if (!components.isCyclic) return null;
   const { graph, names } = cyclicPart(whole, components);
-  return shortestCycle(graph, { mask, once: mask | once })?.map(step => ({ ...step, node: names[step.node]! })) ?? null;
+  const isStart = (node: number): boolean => !starts || starts[names[node]!] === 1;
+  return (
+    shortestCycle(graph, { mask, once: mask | once, isStart })?.map(step => ({ ...step, node: names[step.node]! })) ??
+    null
+  );
 }

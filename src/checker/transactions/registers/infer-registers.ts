@@ -50,7 +50,11 @@ export function inferRegisters(transactions: Transactions, reads: RegisterReads)
   return {
     committed,
     edges,
-    nodes: addOrders(edges, transactions, committed, { perTransaction: 1, nodes: transactions.count }),
+    nodes: addOrders(edges, transactions, committed, {
+      perTransaction: 1,
+      nodes: transactions.count,
+      onlySessions: transactions.isUntimed === true,
+    }),
     source,
     refusals,
     prove(one, other, why) {

@@ -28,6 +28,7 @@ import { Precedence } from './precedence.ts';
 import { Repair } from './repair.ts';
 import { orderFault } from './replay.ts';
 import { saturate } from './saturate.ts';
+import { judgeAsListed, judgeOnly } from './untimed.ts';
 
 export interface JudgeMeans {
   readonly budget: Budget;
@@ -41,8 +42,17 @@ export interface JudgeMeans {
 export function judgeRegisters(transactions: Transactions, means: JudgeMeans): IsolationVerdict {
   const writes = writesOf(transactions);
   if (writes.repeated) return undecidable(transactions, writes.repeated);
+  if (transactions.isUntimed) {
+    const listed = judgeAsListed(transactions, writes);
+    if (listed) return listed;
+    if (transactions.count > mostSearchedUnasked && means.asked?.every(level => includes('causal', level)))
+      return judgeOnly(transactions, writes, means.asked);
+  }
   return new Judgement(transactions, writes, means).verdict();
 }
+
+/** Of transactions without times. */
+const mostSearchedUnasked = 1_000;
 
 /** The strongest first. */
 const ordered: readonly Rules[] = (['serializable', 'snapshot-isolation'] as const).flatMap(isolation =>
@@ -93,7 +103,10 @@ class Judgement {
     }
     const { asked = [], clock, onDecided } = this.means;
     const end = this.deadline;
-    const isOpen = (rules: Rules): boolean => !this.isKnown(levelOf(rules)) && !this.hard.has(levelOf(rules));
+    const isOpen = (rules: Rules): boolean =>
+      !(transactions.isUntimed && rules.order === 'strict') &&
+      !this.isKnown(levelOf(rules)) &&
+      !this.hard.has(levelOf(rules));
     const required = all.filter(rules => asked.includes(levelOf(rules)));
     // Another level may settle a required one that is hard, so a third of the time is left for those.
     this.deadline = (clock.now() + 2 * end) / 3;

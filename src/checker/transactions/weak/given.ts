@@ -1,11 +1,7 @@
 /**
  * What the weak levels draw their conclusions from.
  */
-import { present } from '../../../base/assert.ts';
 import type { Transactions } from '../columns.ts';
-import type { Edges } from '../graph/edges.ts';
-import { graphOf } from '../graph/graph.ts';
-import { topologicalOrder } from '../graph/topological.ts';
 import type { Inference } from '../inference.ts';
 import { type Sessions, sessionsOf } from './sessions.ts';
 import { type WrittenKeys, writtenKeysOf } from './written-keys.ts';
@@ -23,14 +19,10 @@ export interface Given {
   readonly position: Int32Array;
 }
 
-/** `known`: the edges that hold at every weak level. */
-export function givenOf(
-  transactions: Transactions,
-  { committed, source, nodes, below }: Inference,
-  known: Edges,
-): Given {
-  const all = present(topologicalOrder(graphOf(nodes, known)), 'session read committed must hold');
-  const order = all.filter(node => committed[node] === 1);
+/** `all`: the nodes, in an order that respects the edges which hold at every weak level. */
+export function givenOf(transactions: Transactions, { committed, source, below }: Inference, all: Int32Array): Given {
+  const order =
+    all.length === transactions.count && !committed.includes(0) ? all : all.filter(node => committed[node] === 1);
   const position = new Int32Array(transactions.count);
   for (let at = 0; at < order.length; at++) position[order[at]!] = at;
   const [sessions, written] = [sessionsOf(transactions, committed), writtenKeysOf(transactions, committed)];

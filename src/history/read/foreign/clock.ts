@@ -12,15 +12,15 @@ export class Clock {
     return { 1e3: 'microseconds', 1e6: 'milliseconds', 1e9: 'seconds' }[this.nanos];
   }
 
-  /** The result is negative for a time before the first one. Throws `Malformed`. */
+  /** The result is negative for a time before the first one. Throws `Malformed`, to be completed by `inField`. */
   read(given: unknown): number {
     const time = typeof given === 'string' ? this.fromText(given) : this.fromNumber(given as number);
-    if (Math.abs(time) > Number.MAX_SAFE_INTEGER) throw badTime('is more than 104 days after the beginning');
+    if (Math.abs(time) > Number.MAX_SAFE_INTEGER) throw new Malformed('is more than 104 days after the beginning');
     return time;
   }
 
   private fromNumber(given: number): number {
-    if (!Number.isFinite(given)) throw badTime('must be a number, or a date such as 2026-01-31T10:00:00.123Z');
+    if (!Number.isFinite(given)) throw new Malformed('must be a number, or a date such as 2026-01-31T10:00:00.123Z');
     if (this.nanos === 0) this.begin(given);
     return (given - this.origin) * this.nanos;
   }
@@ -51,6 +51,7 @@ export class Clock {
   }
 }
 
-function badTime(why: string): Malformed {
-  return new Malformed(`"time" ${why}`, { key: 'time', hint: 'if the lines are in order, pass --ignore-field time' });
+/** The reader of the record knows what the field is called, and whether the file can do without it. */
+export function inField(error: unknown, name: string, hint?: string): unknown {
+  return error instanceof Malformed ? new Malformed(`"${name}" ${error.message}`, { key: name, hint }) : error;
 }

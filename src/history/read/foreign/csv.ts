@@ -53,6 +53,7 @@ export class CsvRows implements OperationSource {
     this.passedOver = header.above.filter(cells => cells.some(Boolean)).length;
     if (header.above.some(cells => cells.filter(Boolean).length > 2))
       operations.doubt('line', 'a row above the header may be an operation; move or remove it');
+    const isInterval = !rows.some(({ record }) => record.some(cell => /^\s*:?invoke\s*$/i.test(cell)));
     for (const { record, info } of rows) {
       this.line = info.lines;
       // Joined files repeat the header.
@@ -64,7 +65,9 @@ export class CsvRows implements OperationSource {
       const cells = names.flatMap((name, at): [string, unknown][] => {
         const isData = ['value', 'input', 'output'].includes(fields.fieldOf(name) ?? '');
         const cell = (isData ? record[at] : record[at]?.trim()) ?? '';
-        return cell !== '' || isData ? [[name || `column ${at + 1}`, this.valueOf(cell, name)]] : [];
+        // An empty time is kept, so that an error can name its column.
+        const isKept = isData || (isInterval && ['call', 'return'].includes(fields.fieldOf(name) ?? ''));
+        return cell !== '' || isKept ? [[name || `column ${at + 1}`, this.valueOf(cell, name)]] : [];
       });
       yield fields.operation(this.line, Object.fromEntries(cells));
     }

@@ -2,17 +2,28 @@
 import { isJsonObject, type JsonObject } from '../../../base/json-object.ts';
 import { isTransaction } from '../../access.ts';
 import { Malformed } from '../../malformed.ts';
+import type { OutcomeOptions } from './outcomes.ts';
 import { memberNames, type RawOperation, rawOperation } from './raw-operation.ts';
 
 /** Other names, in the form of `plainName`. They count only in a record that lacks the field. Dotted ones are Porcupine's. */
 const aliases = {
-  type: ['outcome', 'status'],
+  type: ['outcome', 'status', 'output.status', 'output.outcome'],
   process: ['client', 'clientid', 'processid', 'thread'],
-  f: ['op', 'operation', 'function', 'input.op', 'input.f'],
+  f: [
+    'op',
+    'operation',
+    'function',
+    'input.op',
+    'input.f',
+    'input.type',
+    'input.kind',
+    'input.operation',
+    'input.optype',
+  ],
   key: ['input.key'],
   value: [],
   node: [],
-  error: [],
+  error: ['output.error', 'output.err'],
   index: [],
   time: [],
   input: ['input.value'],
@@ -27,7 +38,9 @@ export type FieldName = keyof typeof aliases;
 export const fieldNames = Object.keys(aliases) as readonly FieldName[];
 const byAlias = new Map(fieldNames.flatMap(field => [field, ...aliases[field]].map(name => [name as string, field])));
 
-export interface FieldOptions {
+export interface FieldOptions extends OutcomeOptions {
+  /** What ordeal calls an operation of the file: `{tryAdd: 'enqueue'}`. */
+  readonly renames?: Readonly<Record<string, string>>;
   /** What the file calls a field: `{output: 'result', f: 'request.op'}`. */
   readonly fields?: Readonly<Partial<Record<FieldName, string>>>;
   /** Fields that have no bearing on the verdict. */
@@ -45,12 +58,17 @@ export class Fields {
   private readonly ids = new Map(memberNames.map((name, id) => [name, id]));
   private readonly chosen: readonly (readonly [FieldName, string])[];
   readonly ignored: readonly string[];
+  private readonly renames: ReadonlyMap<string, string>;
 
-  constructor({ fields = {}, ignoredFields = [] }: FieldOptions) {
-    this.chosen = Object.entries(fields) as [FieldName, string][];
+  constructor({ fields = {}, ignoredFields = [], renames = {}, outcomes }: FieldOptions) {
+    this.renames = new Map(Object.entries(renames).map(([from, to]) => [from.toLowerCase(), to]));
+    // The hint for a bad time adds `--ignore-field` to a command that may have named the field.
+    this.chosen = (Object.entries(fields) as [FieldName, string][]).filter(
+      ([field, name]) => field !== 'time' || !ignoredFields.includes(name),
+    );
     this.ignored = ignoredFields;
     for (const name of [...Object.values(fields), ...ignoredFields]) this.ids.delete(name.split('.')[0] as string);
-    this.isStandard = this.ids.size === memberNames.length;
+    this.isStandard = this.ids.size === memberNames.length && this.renames.size === 0 && !outcomes;
   }
 
   /** The position in `memberNames`, or -1. */
@@ -60,6 +78,11 @@ export class Fields {
 
   fieldOf(name: string): FieldName | undefined {
     return this.chosen.find(([, own]) => own === name)?.[0] ?? byAlias.get(plainName(name));
+  }
+
+  /** What the file calls a field. */
+  nameOf(field: FieldName): string {
+    return [...this.renamed].find(([, own]) => own === field)?.[0] ?? field;
   }
 
   /** Whether the values under this name are compared, and so must keep all digits. */
@@ -91,6 +114,8 @@ export class Fields {
     // Some JSON encoders keep the colon of a keyword.
     if (typeof raw.type === 'string' && raw.type < 'a') raw.type = raw.type.replace(/^:/, '').toLowerCase();
     if (typeof raw.f === 'string' && raw.f.startsWith(':')) raw.f = raw.f.slice(1);
+    if (this.renames.size > 0 && (typeof raw.f === 'string' || typeof raw.f === 'number'))
+      raw.f = this.renames.get(String(raw.f).toLowerCase()) ?? raw.f;
     if (raw.f === undefined && raw.type === 'invoke' && isTransaction(raw.value ?? raw.input)) raw.f = 'txn';
   }
 
@@ -118,17 +143,24 @@ export class Fields {
       for (const [inner, member] of Object.entries(value)) others.set(`${name}.${inner}`, member);
     }
     const move = (field: FieldName, name: string): void => {
-      raw[field] = others.get(name);
+      // A status refines a completion. It does not turn an invocation into one.
+      if (field !== 'type' || raw.type !== 'invoke') raw[field] = others.get(name);
+      raw.hasOwnError ||= field === 'error' && plainName(name) !== 'error';
       this.renamed.set(name, field);
     };
     for (const [field, name] of this.chosen) if (others.has(name)) move(field, name);
     // A chosen result replaces a value that only repeats the argument.
     if (raw.type === 'ok' && raw.output !== undefined && !this.hasCall(raw, others)) raw.value = raw.output;
     for (const name of [...this.ignored, ...this.chosen.map(([, path]) => path)]) others.delete(name);
-    for (const name of others.keys()) {
+    for (const [name, value] of others) {
+      if (typeof value === 'boolean' && /^output\.(unknown|timed?_?out)$/i.test(name)) {
+        if (value && raw.type !== 'invoke') raw.type = 'info';
+        others.delete(name);
+      }
       const field = byAlias.get(plainName(name));
       if (field === undefined || raw[field] !== undefined) continue;
-      move(field, name);
+      // `--ignore-field process` also applies to a field called `client`.
+      if (field !== 'process' || !this.ignored.includes(field)) move(field, name);
       others.delete(name);
     }
   }

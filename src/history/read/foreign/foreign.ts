@@ -11,6 +11,7 @@ import type { Block } from '../blocks.ts';
 import { type FieldOptions, Fields, plainName } from './fields.ts';
 import type { Independence } from './independent.ts';
 import { ForeignOperations } from './operations.ts';
+import { Outcomes } from './outcomes.ts';
 import type { RawOperation } from './raw-operation.ts';
 import { Records } from './records.ts';
 
@@ -53,9 +54,12 @@ export class ForeignReader {
     this.fields = new Fields(options);
     this.operations = new ForeignOperations(options.independent ?? 'guess', {
       hasKeyField,
+      fields: this.fields,
       trustsLines: options.order === 'lines',
     });
     this.records = new Records(this.operations, {
+      fields: this.fields,
+      outcomes: new Outcomes(options, message => this.operations.doubt('outcome', message)),
       byTime: options.order === 'time' || options.mergeWith !== undefined,
     });
   }

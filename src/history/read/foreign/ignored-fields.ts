@@ -8,9 +8,9 @@ import { nearest } from '../../../base/by-name.ts';
 import { canonicalJson } from '../../../base/canonical-json.ts';
 import { isJsonObject } from '../../../base/json-object.ts';
 import { isTransaction } from '../../access.ts';
-import type { Doubt } from '../../imported.ts';
+import type { Doubt, SuspectedField } from '../../imported.ts';
 import { Malformed } from '../../malformed.ts';
-import { plainName } from './fields.ts';
+import { type FieldName, plainName } from './fields.ts';
 import { carrierOf, type RawOperation } from './raw-operation.ts';
 import { isDescriptive } from './suspected-fields.ts';
 
@@ -18,7 +18,7 @@ const lookalikes = {
   key: /^(k|keys|keyname|keyid|reg|register|obj|object|objectid|var|variable)$/,
   value: /^(v|val|value|values|result|res|ret|retval|return|returned|response|reply|output|out|observed|got)$/,
   type: /^(ok|success|succeeded|status|outcome|state|applied|swapped|committed|found|exists)\??$/,
-  error: /^(err|failed|aborted|timedout|unknown)\??$/,
+  error: /^(err|err(or)?(msg|message|text)|failed|aborted|timedout|unknown)\??$/,
   time: /^(t|ts|at|when|date|datetime|call|@?timestamp.*|time[mun]?s|wall(time|clock)?)$/,
 };
 type Role = keyof typeof lookalikes;
@@ -27,15 +27,20 @@ const roles = Object.keys(lookalikes) as readonly Role[];
 interface Usage {
   readonly role: Role | null;
   previous?: unknown;
-  /** The first successful cas on which the field is false; null once it was false on a successful write. */
-  denial?: RawOperation | null;
-  /** By function: the first record that has this field but no value; null once a record has had both. */
-  readonly instead: Map<unknown, RawOperation | null>;
+  /** The successful cas on which the field is false; null once it was false on a successful write. */
+  denials: RawOperation[] | null;
+  /** By function: the records that have this field but no value; null once a record has had both. */
+  readonly instead: Map<unknown, RawOperation[] | null>;
+}
+
+interface Suspicion {
+  readonly doubt: Doubt;
+  readonly field: SuspectedField & { readonly values: Map<number, unknown> };
 }
 
 export class IgnoredFields {
   private readonly usages = new Map<string, Usage>();
-  private readonly doubted = new Map<string, Doubt>();
+  private readonly doubted = new Map<string, Suspicion>();
 
   get names(): readonly string[] {
     return [...this.usages.keys()];
@@ -45,7 +50,7 @@ export class IgnoredFields {
   observe(raw: RawOperation, { f, isOrdered }: { readonly f: unknown; readonly isOrdered: boolean }): void {
     for (const [name, value] of raw.others ?? []) {
       let usage = this.usages.get(name);
-      if (!usage) this.usages.set(name, (usage = { role: roleOf(name), instead: new Map() }));
+      if (!usage) this.usages.set(name, (usage = { role: roleOf(name), denials: [], instead: new Map() }));
       if (value === null) continue;
       const { role, instead, previous = value } = usage;
       if (role === 'key' && raw.type === 'invoke' && raw.key === undefined) throw standsIn(name, 'key', raw);
@@ -55,36 +60,56 @@ export class IgnoredFields {
         usage.previous = value;
       } else if (carrierOf(f) === raw.type) {
         if ((raw.value ?? null) !== null) instead.set(f, null);
-        else if (!instead.has(f)) instead.set(f, raw);
+        else if (!instead.has(f)) instead.set(f, [raw]);
+        else instead.get(f)?.push(raw);
       }
       if (raw.type === 'ok' && value === false) {
-        if (carrierOf(f) === 'invoke') usage.denial = null;
-        else if (usage.denial === undefined && /^cas$/i.test(String(f)) && raw.value !== false) usage.denial = raw;
+        if (carrierOf(f) === 'invoke') usage.denials = null;
+        else if (/^cas$/i.test(String(f)) && raw.value !== false) usage.denials?.push(raw);
       }
-      if (raw.type === 'ok' && contradicts(role, value, { f, value: raw.value ?? null })) this.doubt(name, raw);
+      if (raw.type === 'ok' && contradicts(role, value, { f, value: raw.value ?? null }))
+        this.doubt(
+          name,
+          raw,
+          role === 'error'
+            ? role
+            : Array.isArray(value) || (role === 'value' && carrierOf(f) === 'ok')
+              ? 'output'
+              : 'type',
+        );
     }
   }
 
-  /** Throws `Malformed`. */
-  doubts(): readonly Doubt[] {
+  /** Each prevents a pass, and a failure that depends on the operations which it contradicts. Throws `Malformed`. */
+  suspicions(): readonly Suspicion[] {
     const likeliestFirst = [...this.usages].toSorted(([, a], [, b]) => +(b.role === 'value') - +(a.role === 'value'));
-    for (const [name, { role, instead, denial }] of likeliestFirst) {
-      if (denial) this.doubt(name, denial);
-      for (const raw of instead.values()) {
+    for (const [name, { role, instead, denials }] of likeliestFirst) {
+      for (const raw of denials ?? []) this.doubt(name, raw, 'type');
+      for (const records of instead.values()) {
+        const raw = records?.[0];
         // An explicit null is probably the answer, unless the field is named like one.
         if (raw && (raw.value === undefined || role === 'value'))
           throw standsIn(name, raw.type === 'ok' ? 'output' : 'input', raw);
         // A queue's response may be called a message.
-        if (raw && (!isDescriptive(name) || /msg|message/i.test(name))) this.doubt(name, raw);
+        if (raw && (!isDescriptive(name) || /msg|message/i.test(name)))
+          for (const each of records) this.doubt(name, each, raw.type === 'ok' ? 'output' : 'input');
       }
     }
     return [...this.doubted.values()];
   }
 
-  private doubt(name: string, { line }: RawOperation): void {
-    if (this.doubted.has(name)) return;
-    const message = `the ignored field "${name}" may change the meaning of line ${line}; read it with --field, or pass --ignore-field ${name}`;
-    this.doubted.set(name, { code: 'field', message });
+  private doubt(name: string, { line, index, others }: RawOperation, readAs: FieldName): void {
+    if (!this.doubted.has(name)) {
+      const hint = `pass --field ${readAs}=${name} to read it, or --ignore-field ${name}`;
+      this.doubted.set(name, {
+        doubt: {
+          code: 'field',
+          message: `the ignored field "${name}" may change the meaning of line ${line}; ${hint}`,
+        },
+        field: { name, role: 'outcome', questions: ['invalid'], values: new Map(), hint },
+      });
+    }
+    this.doubted.get(name)?.field.values.set(index as number, others?.get(name));
   }
 }
 

@@ -105,7 +105,7 @@ function parseObject(text: string): JsonObject {
 }
 
 /** The offset after the closing brace; beyond the bytes if there is none. */
-function endOfObject(bytes: Buffer, begin: number): number {
+export function endOfObject(bytes: Buffer, begin: number): number {
   let depth = 0;
   for (let at = begin; at < bytes.length; at++) {
     const byte = bytes[at];

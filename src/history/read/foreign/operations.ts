@@ -17,8 +17,9 @@ import { LineNumbers } from '../../line-numbers.ts';
 import { Malformed } from '../../malformed.ts';
 import { decodeLine, decodeOperation } from '../../record/codec.ts';
 import { Members } from '../../record/members.ts';
-import { Clock } from './clock.ts';
+import { Clock, inField } from './clock.ts';
 import { ConflatedValues } from './conflated-values.ts';
+import type { Fields } from './fields.ts';
 import { IgnoredFields } from './ignored-fields.ts';
 import { evidenceOf, type Independence, isKeyedCas, isTuple } from './independent.ts';
 import { detachOpenOperations, NamedProcesses } from './named-processes.ts';
@@ -36,6 +37,7 @@ export class ForeignOperations {
   readonly doubts = new Map<Doubt['code'], Doubt>();
   private readonly marks = { finals: [] as number[], rewinds: [] as number[] };
   private readonly clock = new Clock();
+  private readonly fields: Fields;
   private readonly hasKeyField: boolean;
   private readonly trustsLines: boolean;
   private readonly nemesis = new NemesisWindows();
@@ -54,8 +56,9 @@ export class ForeignOperations {
 
   constructor(
     independence: Independence,
-    { hasKeyField, trustsLines }: Record<'hasKeyField' | 'trustsLines', boolean>,
+    { hasKeyField, trustsLines, fields }: Record<'hasKeyField' | 'trustsLines', boolean> & { readonly fields: Fields },
   ) {
+    this.fields = fields;
     this.trustsLines = trustsLines;
     this.hasKeyField = hasKeyField;
     this.isGuessed = independence === 'guess';
@@ -126,12 +129,14 @@ export class ForeignOperations {
       this.doubt('no-sessions', message);
     }
     const stated = this.isTimed === true ? 'time' : 'unstated';
-    const suspicions = [...this.suspected.suspicions(history.operations, this.trustsLines ? 'lines' : stated)];
+    const suspicions = [
+      ...this.ignored.suspicions(),
+      ...this.suspected.suspicions(history.operations, this.trustsLines ? 'lines' : stated),
+    ];
     const suspectedFields = suspicions.flatMap(({ field }) => field ?? []);
     const doubts = [
       ...this.doubts.values(),
       ...suspicions.flatMap(({ doubt }) => doubt ?? []),
-      ...this.ignored.doubts(),
       ...this.conflated.doubts(history.operations),
     ];
     const found = Object.entries({ ...this.marks, doubts }).filter(([, list]) => list.length > 0);
@@ -172,7 +177,13 @@ export class ForeignOperations {
 
   /** The order of the lines decides, and some clocks step back: then time stands still. */
   private inOrder(given: unknown, index: number): number {
-    const time = this.clock.read(given);
+    let time: number;
+    try {
+      time = this.clock.read(given);
+    } catch (error) {
+      const name = this.fields.nameOf('time');
+      throw inField(error, name, `if the lines are in order, pass --ignore-field ${name}`);
+    }
     if (time < this.latest) this.earlierTimes.set(index, time);
     else this.latest = time;
     return this.latest;

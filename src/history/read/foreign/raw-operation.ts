@@ -35,6 +35,8 @@ export function rawOperation(line: number, members: readonly unknown[]) {
     rewind: undefined as unknown,
     /** The fields that have not been read. */
     others: undefined as Map<string, unknown> | undefined,
+    /** Whether the error is part of the response, or was named by the user. It then overrides the status `ok`. */
+    hasOwnError: false,
     /** Whether the value is a keyword. In a `fail` or an `info`, that is the reason and not a value. */
     isKeyword: false,
     /** Whether the value is tagged as a pair of a key and a value. */

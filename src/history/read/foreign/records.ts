@@ -4,19 +4,30 @@
  * - `intervals`: one record with the times of the call and the return, as in Porcupine;
  * - `completions`: transactions without invocations, which Elle accepts.
  */
+import { isJsonObject } from '../../../base/json-object.ts';
 import { enumerate } from '../../../base/text.ts';
 import { isTransaction } from '../../access.ts';
 import { Malformed } from '../../malformed.ts';
-import { Clock } from './clock.ts';
+import { Clock, inField } from './clock.ts';
+import type { Fields } from './fields.ts';
 import { isTuple } from './independent.ts';
 import type { ForeignOperations } from './operations.ts';
+import { meansNever, type Outcomes } from './outcomes.ts';
 import { carrierOf, isGiven, isOfClient, type RawOperation } from './raw-operation.ts';
 import { inTimeOrder } from './time-order.ts';
+
+interface RecordOptions {
+  readonly fields: Fields;
+  readonly outcomes: Outcomes;
+  readonly byTime: boolean;
+}
 
 export class Records {
   /** Whether equal times forced an order that the file does not state. */
   isForced = false;
   private readonly operations: ForeignOperations;
+  private readonly fields: Fields;
+  private readonly outcomes: Outcomes;
   private readonly clock = new Clock();
   private readonly held: (RawOperation & { time: number })[] = [];
   /** When files are merged: the first one in which each process occurred. */
@@ -27,7 +38,9 @@ export class Records {
   private hasOnlyPairs = true;
   private count = 0;
 
-  constructor(operations: ForeignOperations, { byTime }: { readonly byTime: boolean }) {
+  constructor(operations: ForeignOperations, { fields, outcomes, byTime }: RecordOptions) {
+    this.fields = fields;
+    this.outcomes = outcomes;
     this.operations = operations;
     this.byTime = byTime;
   }
@@ -44,6 +57,7 @@ export class Records {
     if (raw.file !== undefined) this.separate(raw, raw.file);
     if (this.isAnonymous) raw.process ??= this.layout === 'events' ? 0 : this.count++;
     if (this.layout === 'intervals') return this.interval(raw);
+    if (raw.type !== undefined) raw.type = this.outcomes.typeOf(raw);
     if (raw.others) keepUnread(raw, raw.others);
     if (this.layout === 'completions') {
       if (raw.type === 'invoke')
@@ -55,6 +69,7 @@ export class Records {
 
   /** Throws `Malformed`. */
   finish(): void {
+    if (this.layout === 'intervals') rejectEnvelopes(this.held, this.fields.nameOf('output'));
     // Intervals come in any order. Those of a process follow each other.
     const held = this.layout === 'intervals' ? this.held.toSorted(byInterval) : this.held;
     const { sorted, isForced } = inTimeOrder(held);
@@ -91,19 +106,22 @@ export class Records {
   }
 
   private interval(raw: RawOperation): void {
-    const { value, error, output } = raw;
-    if (!isGiven(raw.call)) throw new Malformed('"call" is missing', { key: 'call' });
-    const hasReturned = isGiven(raw.return);
-    const hasError = Boolean(error);
-    const type = raw.type ?? (hasReturned && !hasError ? 'ok' : 'info');
-    const hasAnswer = (output ?? (carrierOf(raw.f) === 'ok' ? value : null) ?? null) !== null;
-    if (!hasReturned && (type === 'ok' || (hasAnswer && !isGiven(raw.type))))
-      throw new Malformed('"return" is missing, but the operation has a response', { key: 'return' });
-    if (hasError && !isGiven(raw.type)) {
-      const message = `line ${raw.line} has an error but does not say whether the operation failed; add "type": "fail" or "info"`;
-      this.operations.doubt('outcome', message);
-    }
-    const [call, end] = [this.clock.read(raw.call), this.clock.read(hasReturned ? raw.return : raw.call)];
+    const { value, output } = raw;
+    const wrong = (field: 'call' | 'return', what: string): Malformed =>
+      new Malformed(`"${this.fields.nameOf(field)}" ${what}`, { key: this.fields.nameOf(field) });
+    if (!isGiven(raw.call)) throw wrong('call', 'is missing');
+    // Go leaves the return time and the output of an unfinished operation at their zero values.
+    const isPlaceholder = meansNever(raw.return) || (raw.return === 0 && Number(raw.call) > 0);
+    const hasReturned = isGiven(raw.return) && !isPlaceholder;
+    // Porcupine's own models number their operations.
+    if (typeof raw.f === 'number') raw.f = String(raw.f);
+    const stated = this.outcomes.typeOf(raw);
+    const type = stated ?? (hasReturned ? 'ok' : 'info');
+    const answer = output ?? (carrierOf(raw.f) === 'ok' ? value : null) ?? null;
+    const hasAnswer = isPlaceholder || raw.return === -1 ? Boolean(answer) : answer !== null;
+    if (!hasReturned && (type === 'ok' || (hasAnswer && stated === undefined)))
+      throw wrong('return', `${isPlaceholder ? 'means "never"' : 'is missing'}, but the operation has a response`);
+    const [call, end] = [this.timeOf(raw, 'call'), this.timeOf(raw, hasReturned ? 'return' : 'call')];
     if (end < call) throw new Malformed('the operation returns before it is called', { key: 'return' });
     this.hasOnlyPairs &&= isTuple(value) && raw.key === undefined;
     const input = raw.input ?? (carrierOf(raw.f) === 'ok' && !this.hasOnlyPairs ? null : value);
@@ -129,7 +147,15 @@ export class Records {
       const hint = `name it with --field time=NAME${others}`;
       throw new Malformed('"time" is missing, so the events cannot be ordered by time', { key: 'time', hint });
     }
-    this.held.push({ ...raw, time: this.clock.read(raw.time) });
+    this.held.push({ ...raw, time: this.timeOf(raw, 'time') });
+  }
+
+  private timeOf(raw: RawOperation, field: 'call' | 'return' | 'time'): number {
+    try {
+      return this.clock.read(raw[field]);
+    } catch (error) {
+      throw inField(error, this.fields.nameOf(field));
+    }
   }
 }
 
@@ -142,6 +168,21 @@ function keepUnread(raw: RawOperation, others: Map<string, unknown>): void {
   }
   if (raw.type === 'invoke' && raw.call !== undefined) others.set('call', raw.call);
   if (raw.call === undefined && raw.return !== undefined) others.set('return', raw.return);
+}
+
+/** An output with a status is not the value that was read, unless the test also writes objects. */
+function rejectEnvelopes(events: readonly RawOperation[], output: string): void {
+  const envelopes = events.filter(({ f, value }) => isJsonObject(value) && /^(read|get|write|put)$/i.test(String(f)));
+  const [first] = envelopes;
+  if (!first || envelopes.some(raw => raw.type === 'invoke' || raw.output === undefined)) return;
+  const name = envelopes
+    .flatMap(({ value }) => Object.keys(value as object))
+    .find(one => /^(status|outcome|err(or)?)$/i.test(one));
+  if (name === undefined) return;
+  const hint = `pass --field ${/^err/i.test(name) ? 'error' : 'type'}=${output}.${name}`;
+  throw new Malformed(`"${output}" seems to hold the outcome as well as the value`, { hint, isAmbiguous: true }).on(
+    first,
+  );
 }
 
 function byInterval(a: RawOperation, b: RawOperation): number {

@@ -74,7 +74,10 @@ export class SuspectedFields {
       if (isCopy || (!track.isStable && !isTime(value))) return;
       track.samples.push({ index: raw.index as number, process, f, isCall, value });
     };
-    for (const [name, value] of raw.others ?? []) visit(name, name, value);
+    for (const [name, value] of raw.others ?? []) {
+      // If the input names the key, the output does not.
+      if (raw.key === undefined || !/^output\./i.test(name)) visit(name, name, value);
+    }
   }
 
   /** `field` is set if its values suffice to check the history in that way. */

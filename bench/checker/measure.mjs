@@ -1,0 +1,32 @@
+/** Measures the CPU time and peak memory of whole processes. Needs bash and GNU time. */
+import { spawnSync } from 'node:child_process';
+import { temporaryDirectory } from './temporary.mjs';
+
+// Loading extra certificates triples the cost of `node -e 0`.
+const { NODE_EXTRA_CA_CERTS: _, ...env } = { ...process.env, XDG_CACHE_HOME: temporaryDirectory(), LC_ALL: 'C' };
+export const limitSeconds = 10;
+
+export function measured(command, limit) {
+  const runs = [once(command, limit)];
+  while (runs[0].seconds < 0.8 && runs.length < 5) runs.push(once(command, limit));
+  return median(runs);
+}
+
+/** Bash reports CPU time in milliseconds, and GNU time the peak memory. */
+export function once(command, limit = limitSeconds) {
+  const script = `ulimit -t ${limit}; TIMEFORMAT='%3U %3S'; time "$@"`;
+  const words = ['-qf', '%M', 'bash', '-c', script, 'bash', ...command];
+  const { status, stdout, stderr, error } = spawnSync('time', words, { env, encoding: 'utf8', maxBuffer: 2 ** 28 });
+  if (error) throw new Error('GNU time could not be run', { cause: error });
+  const [user, system, kilobytes] = stderr.trim().split(/\s+/).slice(-3).map(Number);
+  return { status, stdout, isKilled: status > 128, seconds: user + system, megabytes: (kilobytes * 1_024) / 1e6 };
+}
+
+export function median(runs) {
+  return runs.toSorted((one, other) => one.seconds - other.seconds)[runs.length >> 1];
+}
+
+export function table(titles, rows) {
+  const lines = [titles, ...rows].map(cells => `| ${cells.join(' | ')} |`);
+  return lines.toSpliced(1, 0, `|---|${'--:|'.repeat(titles.length - 1)}`).join('\n');
+}

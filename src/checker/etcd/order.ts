@@ -1,0 +1,45 @@
+/** The rules that need only the revisions and the times of responses. */
+import { etcdFunctions } from '../../history/etcd.ts';
+import { type Call, type Evidence, type Flaw, hasWritten, revisionOf } from './evidence.ts';
+
+export function* revisionFlaws({ answered, writers, firstToReach }: Evidence): Generator<Flaw> {
+  for (const [revision, [one, other]] of writers) {
+    if (!one || !other) continue;
+    const explanation = `Both #${one.id} and #${other.id} wrote revision ${revision}.`;
+    yield { kind: 'repeated-revision', explanation, operations: [one.id, other.id] };
+  }
+  for (const call of answered) {
+    const { id, input } = call;
+    const [revision, isWrite] = [revisionOf(call), hasWritten(call)];
+    const earlier = firstToReach(isWrite ? revision : revision + 1);
+    if (earlier && earlier.return < call.call) {
+      const explanation = `#${id} ${isWrite ? 'wrote' : 'returned'} revision ${revision}, but #${earlier.id} had returned revision ${revisionOf(earlier)} before it began.`;
+      yield { kind: 'earlier-revision', explanation, operations: [earlier.id, id] };
+    }
+    if (isWrite && revision === 1) yield wrong(`#${id} wrote without advancing the revision.`, call);
+    if ((input.at ?? 0) > revision)
+      yield wrong(`#${id} read revision ${input.at} of a store at revision ${revision}.`, call);
+  }
+}
+
+/** The compacted revision itself can still be read, but not compacted again. */
+export function* compactionFlaws(calls: readonly Call[]): Generator<Flaw> {
+  const compactions = calls.filter(
+    ({ f, outcome, output }) => f === etcdFunctions.compact && outcome !== 'fail' && !output?.compacted,
+  );
+  for (const call of calls) {
+    const { id, f, input, outcome, output } = call;
+    if (outcome !== 'ok' || input.at === undefined) continue;
+    const least = input.at + (f === etcdFunctions.compact ? 0 : 1);
+    const covering = compactions.filter(other => (other.input.at ?? 0) >= least && other.call < call.return);
+    const done = covering.find(other => other.return < call.call);
+    if (output?.compacted) {
+      if (covering.length === 0)
+        yield wrong(`#${id} found revision ${input.at} compacted, which no client had requested.`, call);
+    } else if (done) yield wrong(`#${id} used revision ${input.at} after #${done.id} had compacted it.`, done, call);
+  }
+}
+
+function wrong(explanation: string, ...calls: readonly Call[]): Flaw {
+  return { kind: 'wrong-response', explanation, operations: calls.map(({ id }) => id) };
+}

@@ -1,0 +1,159 @@
+/**
+ * Replays an etcd history revision by revision, and compares every response and event with the state of its revision.
+ *
+ * A revision that no response claims was made by a revocation or by a request of unknown outcome. These are tried in turn, with
+ * backtracking. A watch rules out the wrong ones at once; without one, many timeouts can make the search exponential.
+ */
+import { canonicalJson } from '../../base/canonical-json.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { showValue } from '../../base/text.ts';
+import type { EtcdResponse, EtcdRow } from '../../history/etcd.ts';
+import type { Call, Evidence, Flaw } from './evidence.ts';
+import { type Change, type Effect, isSameRow, Store } from './store.ts';
+import { eventFlaw, type Watched } from './watches.ts';
+
+interface Choice {
+  readonly writer: Call;
+  readonly changes: readonly Change[];
+  readonly untried: Call[];
+}
+
+export class Replay {
+  private readonly evidence: Evidence;
+  private readonly watches: readonly Watched[];
+  private readonly store = new Store();
+  /** One for each revision from 2. */
+  private readonly path: Choice[] = [];
+  private readonly used = new Set<Call>();
+  /** Equal requests of unknown outcome are interchangeable. */
+  private readonly openGroups: readonly (readonly Call[])[];
+  private readonly revocations: ReadonlyMap<string | undefined, readonly Call[]>;
+
+  constructor(evidence: Evidence, watches: readonly Watched[]) {
+    this.evidence = evidence;
+    this.watches = watches;
+    this.openGroups = [...groupBy(evidence.open, ({ input }) => canonicalJson(input)).values()];
+    const calls = [...evidence.observers.values(), evidence.open].flat();
+    this.revocations = groupBy(calls.filter(isRevocation), ({ input }) => input.lease);
+  }
+
+  /** Returns the flaw at the highest revision that any attempt reached. */
+  run(last: number, isOver: () => boolean): Flaw | 'valid' | 'timeout' {
+    const { path, store, used } = this;
+    const atStart = this.observerFlaw(1);
+    if (atStart) return atStart;
+    let deepest = { revision: 0, flaw: this.unexplained(2) };
+    let untried = this.candidates(2);
+    for (let revision = 2; revision <= last; revision = path.length + 2) {
+      const writer = untried.shift();
+      if (!writer) {
+        if (revision > deepest.revision) deepest = { revision, flaw: this.unexplained(revision) };
+        const previous = path.pop();
+        if (!previous) return deepest.flaw;
+        store.undo(previous.changes);
+        used.delete(previous.writer);
+        untried = previous.untried;
+        continue;
+      }
+      const isClaimed = this.evidence.writers.has(revision);
+      if (!isClaimed && isOver()) return 'timeout';
+      const effect = store.execute(writer.input, revision);
+      const { changes } = effect;
+      const isPossible = isClaimed || this.mayHaveMade(revision, changes);
+      const flaw = isPossible ? this.flawAt(revision, writer, effect) : null;
+      if (isPossible && !flaw) {
+        path.push({ writer, changes, untried });
+        used.add(writer);
+        untried = this.candidates(revision + 1);
+        continue;
+      }
+      store.undo(changes);
+      if (flaw && revision > deepest.revision) deepest = { revision, flaw: citing(flaw, writer, isClaimed) };
+    }
+    return 'valid';
+  }
+
+  private candidates(revision: number): Call[] {
+    const { writers, observers, firstToReach } = this.evidence;
+    const claimed = writers.get(revision);
+    if (claimed) return [...claimed];
+    const deadline = firstToReach(revision)?.return ?? Infinity;
+    const open = this.openGroups.flatMap(group => group.find(call => !this.used.has(call)) ?? []);
+    return [...(observers.get(revision) ?? []).filter(isRevocation), ...open].filter(({ call }) => call < deadline);
+  }
+
+  /** A range of keys only has empty values. */
+  private mayHaveMade(revision: number, changes: readonly Change[]): boolean {
+    const isMade = ([key, value]: EtcdRow): boolean =>
+      changes.some(change => change.key === key && (value === '' || change.value === value));
+    return changes.length > 0 && (this.evidence.rows.get(revision) ?? []).every(isMade);
+  }
+
+  private flawAt(revision: number, writer: Call, { response, changes }: Effect): Flaw | null {
+    let flaw = writer.outcome === 'ok' ? responseFlaw(writer, response, revision) : null;
+    for (const { lease } of changes) {
+      const revoked = this.revocations
+        .get(lease)
+        ?.find(call => this.used.has(call) || (call.output?.revision ?? Infinity) < revision);
+      if (revoked) flaw ??= wrong(revoked, `had revoked the lease that #${writer.id} used in revision ${revision}`);
+    }
+    for (const watch of this.watches) flaw ??= eventFlaw(watch, revision, changes);
+    return flaw ?? this.observerFlaw(revision);
+  }
+
+  private observerFlaw(revision: number): Flaw | null {
+    for (const call of this.evidence.observers.get(revision) ?? []) {
+      const { response, changes } = this.store.execute(call.input, revision + 1);
+      this.store.undo(changes);
+      const flaw = responseFlaw(call, response, revision);
+      if (flaw) return flaw;
+      if (changes[0])
+        return wrong(call, `revoked a lease at revision ${revision}, but ${changes[0].key} was not deleted`);
+    }
+    return null;
+  }
+
+  private unexplained(revision: number): Flaw {
+    const { id } = this.evidence.firstToReach(revision) ?? this.watches.find(({ to }) => to >= revision) ?? { id: 0 };
+    const explanation = `#${id} saw revision ${revision} or a later one, but no recorded request can have made revision ${revision}.`;
+    return { kind: 'unexplained-revision', explanation, operations: [id] };
+  }
+}
+
+function isRevocation({ input }: Call): boolean {
+  return input.lease !== undefined;
+}
+
+function citing({ kind, explanation, operations }: Flaw, { id }: Call, isClaimed: boolean): Flaw {
+  const assumption = isClaimed ? '' : ` This assumes that #${id} made that revision; no other request fits either.`;
+  return { kind, explanation: explanation + assumption, operations: [...new Set([id, ...operations])] };
+}
+
+function responseFlaw(call: Call, expected: EtcdResponse, revision: number): Flaw | null {
+  const difference = differenceOf(call.output ?? {}, expected);
+  return difference === null ? null : wrong(call, `returned, at revision ${revision}, ${difference}`);
+}
+
+function differenceOf({ compareFailed = false, results = [] }: EtcdResponse, expected: EtcdResponse): string | null {
+  if (compareFailed !== (expected.compareFailed ?? false))
+    return compareFailed ? 'failure although its comparison held' : 'success although its comparison did not hold';
+  const wanted = expected.results ?? [];
+  if (results.length !== wanted.length) return `${results.length} results instead of ${wanted.length}`;
+  for (const [step, { rows = [], count = 0 }] of results.entries()) {
+    const { rows: right = [], count: rightCount = 0 } = wanted[step]!;
+    for (let at = 0; at < Math.max(rows.length, right.length); at++)
+      if (!isSameRow(rows[at], right[at])) return `${showRow(rows[at])} instead of ${showRow(right[at])}`;
+    if (count !== rightCount) return `a count of ${count} instead of ${rightCount}`;
+  }
+  return null;
+}
+
+function showRow(row: EtcdRow | undefined): string {
+  return row
+    ? `${row[0]} = ${showValue(row[1])} (revision ${row[2]}${row[3] ? `, version ${row[3]}` : ''})`
+    : 'nothing';
+}
+
+function wrong({ id }: Call, what: string): Flaw {
+  return { kind: 'wrong-response', explanation: `#${id} ${what}.`, operations: [id] };
+}

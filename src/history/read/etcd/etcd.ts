@@ -1,0 +1,114 @@
+/**
+ * A report of etcd's robustness tests: a folder `client-N` for each client, with `operations.json`, `watch.json` or both.
+ *
+ * The files of one client cannot be checked without the writes of the others, so naming one reads the whole report.
+ */
+import { existsSync, readdirSync } from 'node:fs';
+import { basename, dirname, join, resolve } from 'node:path';
+import { orElse } from '../../../base/or-else.ts';
+import { countOf } from '../../../base/text.ts';
+import { HistoryAssembly } from '../../assemble.ts';
+import { unknownHeader } from '../../event.ts';
+import type { History } from '../../history.ts';
+import type { Doubt } from '../../imported.ts';
+import { parseWithLongIntegers } from '../../json/long-integers.ts';
+import { Malformed } from '../../malformed.ts';
+import { type Block, readBlocks } from '../blocks.ts';
+import type { FieldOptions } from '../foreign/fields.ts';
+import { endOfObject } from '../foreign/json-document.ts';
+import { detachOpenOperations } from '../foreign/named-processes.ts';
+import { inTimeOrder } from '../foreign/time-order.ts';
+import { type EtcdRecord, requestRecord, watchRecord } from './records.ts';
+import { Struct } from './struct.ts';
+
+type PlacedRecord = EtcdRecord & { readonly file: string; readonly line: number };
+
+const request =
+  /^\{\s*"ClientId":\s*\d+,\s*"Input":\s*\{\s*"Type":\s*"\w+",\s*"(?:Lease(?:Grant|Revoke)|Range|Txn|Compact|Defragment)"/;
+const watch = /^\{\s*"Request":\s*\{[^{}]*\},\s*"Responses"/;
+
+export function isEtcd(head: string): boolean {
+  return request.test(head) || watch.test(head);
+}
+
+/** Empty if the path is not the folder of a report. */
+export function reportFilesIn(folder: string): readonly string[] {
+  const names = ['operations.json', 'watch.json'].flatMap(name => [name, `${name}.gz`]);
+  return orElse(() => readdirSync(folder), [])
+    .filter(name => /^client-\d+$/.test(name))
+    .flatMap(client => names.map(name => join(folder, client, name)))
+    .filter(path => existsSync(path));
+}
+
+/** Throws `Malformed`. */
+export function readEtcdFile(blocks: Iterable<Block>, file: string, options: FieldOptions): History {
+  const path = resolve(file);
+  const files = basename(dirname(path)).startsWith('client-') ? reportFilesIn(dirname(dirname(path))) : [];
+  if (files.includes(path)) return readEtcdReport(files, options);
+  const unread = new Set<string>();
+  const records = [...recordsIn(file, blocks, unread)];
+  const message = 'the file may lack the requests of other clients; pass the folder of the whole report';
+  return historyOf(records, [{ code: 'line', message }, ...doubtsAbout(unread, options)]);
+}
+
+/** Throws `Malformed`. */
+export function readEtcdReport(files: readonly string[], options: FieldOptions): History {
+  const unread = new Set<string>();
+  const records = files.flatMap(file => [...recordsIn(file, readBlocks(file), unread)]);
+  const notes = [`read ${countOf(files.length, 'client file')} of the report; the data of the servers is not checked`];
+  return { ...historyOf(records, doubtsAbout(unread, options)), notes };
+}
+
+function* recordsIn(file: string, blocks: Iterable<Block>, unread: Set<string>): Generator<PlacedRecord> {
+  const bytes = Buffer.concat(Array.from(blocks, block => block.bytes));
+  let line = 1;
+  try {
+    for (let at = 0; at < bytes.length; ) {
+      const end = endOfObject(bytes, at);
+      const text = bytes.toString('utf8', at, end);
+      const object = text.trimStart();
+      if (object === '') return;
+      line += text.slice(0, -object.length).split('\n').length - 1;
+      const record = new Struct(parseWithLongIntegers(object, line));
+      yield { ...(record.has('Request') ? watchRecord : requestRecord)(record), file, line };
+      record.collectUnread(unread);
+      line += object.split('\n').length - 1;
+      at = end;
+    }
+  } catch (error) {
+    throw error instanceof Malformed ? new Malformed(error.message, { line, ...error.details, file }) : error;
+  }
+}
+
+function doubtsAbout(unread: ReadonlySet<string>, { ignoredFields = [] }: FieldOptions): readonly Doubt[] {
+  return [...unread]
+    .filter(name => !ignoredFields.includes(name))
+    .map(name => ({
+      code: 'field',
+      message: `the field "${name}" is unknown; if it does not matter, pass --ignore-field ${name}`,
+    }));
+}
+
+function historyOf(records: readonly PlacedRecord[], doubts: readonly Doubt[]): History {
+  if (records.length === 0) throw new Malformed('the report contains no operation');
+  let lastProcess = records.reduce((last, { process }) => Math.max(last, process ?? 0), 0);
+  const events = records.flatMap(record => {
+    const { f, input, completion } = record;
+    const process = record.process ?? ++lastProcess;
+    return [
+      { record, process, time: record.call, type: 'invoke' as const, f, key: null, node: null, value: input },
+      { record, process, time: record.return, ...completion },
+    ];
+  });
+  const assembly = new HistoryAssembly({ ownsValues: true, isImported: true });
+  for (const [index, { record, ...event }] of inTimeOrder(events).sorted.entries()) {
+    try {
+      assembly.add({ ...event, index });
+    } catch (error) {
+      throw error instanceof Malformed ? error.on(record) : error;
+    }
+  }
+  const history = assembly.history({ ...unknownHeader, ...(doubts.length > 0 && { imported: { doubts } }) }, null);
+  detachOpenOperations(history.operations);
+  return history;
+}

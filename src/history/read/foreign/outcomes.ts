@@ -1,0 +1,97 @@
+/** Reads the status and the error of a record as `ok`, `fail` or `info`. A status that may mean several things is never guessed. */
+import type { Outcome } from '../../event.ts';
+import { Malformed } from '../../malformed.ts';
+import { carrierOf, type RawOperation } from './raw-operation.ts';
+
+export interface OutcomeOptions {
+  /** What a status or an error text means: `{busy: 'fail'}`. The key `error` stands for all other errors. */
+  readonly outcomes?: Readonly<Record<string, Outcome>>;
+}
+
+/** `absent`: the key was not found. `error`: the operation did not succeed, and may or may not have taken effect. */
+type Meaning = Outcome | 'absent' | 'error';
+
+/** Matched against the letters and digits of the whole text. */
+const words: readonly (readonly [Meaning, RegExp])[] = [
+  [
+    'ok',
+    /^(ok|success(ful)?|succeeded|done|completed?|committed|applied|ack(ed)?|found|created|updated|deleted|stored|true|20[014])$/,
+  ],
+  ['fail', /^(fail(ed|ure)?|abort(ed)?|rejected|refused|rolledback)$/],
+  ['info', /^(info|unknown|indeterminate|ambiguous|pending|(err)?(maybe|timed?out)|(context)?deadlineexceeded)$/],
+  ['absent', /^((err)?((key)?notfound|no(such)?key)|404)$/],
+  ['error', /^(err(or)?|exception|unavailable|5\d\d)$/],
+];
+const standard: readonly unknown[] = ['invoke', 'ok', 'fail', 'info'];
+
+export class Outcomes {
+  private readonly chosen: ReadonlyMap<string, Outcome>;
+  private readonly onDoubt: (message: string) => void;
+
+  constructor({ outcomes = {} }: OutcomeOptions, onDoubt: (message: string) => void) {
+    this.chosen = new Map(Object.entries(outcomes).map(([word, outcome]) => [plain(word), outcome]));
+    this.onDoubt = onDoubt;
+  }
+
+  /** The type of a record; undefined if it has neither a status nor an error. Throws `Malformed`. */
+  typeOf(raw: RawOperation): unknown {
+    const { type = null, error, hasOwnError } = raw;
+    if (type === 'invoke' || (this.chosen.size === 0 && !hasOwnError && standard.includes(type))) return type;
+    const status = type === null || type === '' ? undefined : this.ofStatus(raw);
+    const readsError = status === undefined || status === 'error' || (status === 'ok' && hasOwnError);
+    // Some harnesses report every error as a failure, even one after which the operation may still take effect.
+    const isDoubtful =
+      status === 'fail' &&
+      !this.chosen.has(plain(type)) &&
+      /timed?out|deadline/.test(plain(error ?? '')) &&
+      (hasOwnError || type !== 'fail');
+    const meaning = isDoubtful ? 'error' : ((readsError && error ? this.ofError(raw) : undefined) ?? status);
+    if (meaning !== 'error') return meaning;
+    const chosen = this.chosen.get('error');
+    if (chosen) return chosen;
+    // A read changes nothing, so it makes no difference whether it took effect.
+    if (/^(read|get)$/i.test(String(raw.f))) return 'fail';
+    this.onDoubt(
+      `line ${raw.line} has an error but does not say whether the operation failed; pass --outcome error=info if it may have taken effect, or --outcome error=fail`,
+    );
+    return 'info';
+  }
+
+  private ofStatus(raw: RawOperation): Exclude<Meaning, 'absent'> {
+    const word = plain(raw.type);
+    const meaning = word === 'error' ? word : this.meaningOf(word, raw);
+    if (meaning) return meaning;
+    throw new Malformed(`the outcome ${JSON.stringify(raw.type)} is not one of invoke, ok, fail and info`, {
+      key: 'type',
+      hint: `pass --outcome ${word}=info if the operation may have taken effect, or --outcome ${word}=fail if it did not, or --outcome ${word}=ok`,
+    });
+  }
+
+  /** `OK` in an error field means that there was none. */
+  private ofError(raw: RawOperation): Exclude<Meaning, 'absent'> | undefined {
+    const word = plain(raw.error);
+    if (/^(ok|success|nil|null|none)$/.test(word)) return undefined;
+    const meaning = words.find(([, pattern]) => pattern.test(word))?.[0];
+    return (
+      (this.chosen.has(word) || meaning === 'absent' || meaning === 'info' ? this.meaningOf(word, raw) : null) ??
+      'error'
+    );
+  }
+
+  private meaningOf(word: string, { f }: RawOperation): Exclude<Meaning, 'absent'> | undefined {
+    const meaning = this.chosen.get(word) ?? words.find(([, pattern]) => pattern.test(word))?.[0];
+    return meaning !== 'absent' ? meaning : carrierOf(f) === 'ok' ? 'ok' : undefined;
+  }
+}
+
+/** Porcupine needs a return time, so harnesses write a placeholder for an operation that never returned. */
+export function meansNever(time: unknown): boolean {
+  if (typeof time === 'string' && /^(\+?inf(inity)?|never|(0001|9999)-\d\d-.*)$/i.test(time)) return true;
+  const number = Number(time);
+  return number >= 2 ** 62 || number === Number.MAX_SAFE_INTEGER || number === 2 ** 53;
+}
+
+function plain(word: unknown): string {
+  const text = typeof word === 'string' ? word : JSON.stringify(word);
+  return /^-\d+$/.test(text) ? text : text.toLowerCase().replaceAll(/[^\p{L}\d]/gu, '') || text;
+}

@@ -1,0 +1,59 @@
+/**
+ * dbcop's JSON: a list of sessions, alone or as the field `data`. A session is a list of `{"events": [...], "committed": true}`.
+ *
+ * A read of null found the initial state, and so did a read of 0 unless that version is written.
+ */
+import { isJsonObject } from '../../../base/json-object.ts';
+import type { Key } from '../../../base/names.ts';
+import { showValue } from '../../../base/text.ts';
+import type { History } from '../../history.ts';
+import { parseWithLongIntegers } from '../../json/long-integers.ts';
+import { Malformed } from '../../malformed.ts';
+import { type Block, wholeText } from '../blocks.ts';
+import { Sessions } from './sessions.ts';
+
+export function isDbcop(head: string): boolean {
+  return /^(?:\{[^[]*"data"\s*:\s*)?\[\s*(?:\[\s*\]\s*,\s*)*\[\s*\{\s*"(?:events|committed|success)"/.test(head);
+}
+
+/** Throws `Malformed`. */
+export function readDbcop(blocks: Iterable<Block>): History {
+  const document = parseWithLongIntegers(wholeText(blocks));
+  const data = isJsonObject(document) ? document['data'] : document;
+  if (!Array.isArray(data) || !data.every(Array.isArray))
+    throw new Malformed('expected a list of sessions, each a list of transactions');
+  const sessions = new Sessions();
+  for (const [process, session] of (data as unknown[][]).entries()) {
+    for (const [at, transaction] of session.entries()) {
+      const wrong = (what: string): Malformed =>
+        new Malformed(`session ${process + 1}, transaction ${at + 1}: ${what}`);
+      const { events, success, committed = success } = isJsonObject(transaction) ? transaction : {};
+      if (!Array.isArray(events) || typeof committed !== 'boolean')
+        throw wrong('expected {"events": [...], "committed": true or false}');
+      const id = sessions.begin(process, committed ? 'ok' : 'fail');
+      for (const event of events) {
+        const [kind, key, value = null] = accessOf(event);
+        if (!isKey(key) || (kind !== 'r' && kind !== 'w') || !(isKey(value) || (value === null && kind === 'r')))
+          throw wrong(`expected a Read or a Write with a variable and a version, but found ${showValue(event)}`);
+        const hasFailed = committed && isJsonObject(event) && event['success'] === false;
+        sessions.add(hasFailed ? sessions.begin(process, 'fail') : id, kind === 'w', key, value);
+      }
+    }
+  }
+  sessions.startAtZero(['ok', 'fail']);
+  return sessions.history();
+}
+
+/** An event is `["r", 1, 2]` or `{"Read": {...}}`. Early versions wrote `{"write": false, "success": true, ...}`. */
+function accessOf(event: unknown): readonly unknown[] {
+  if (!isJsonObject(event)) return Array.isArray(event) && event.length === 3 ? event : [];
+  if (typeof event['write'] === 'boolean') return [event['write'] ? 'w' : 'r', event['variable'], event['value']];
+  const body = event['Read'] ?? event['Write'];
+  if (!isJsonObject(body) || Object.keys(event).length > 1) return [];
+  const { variable, version, ...unknown } = body;
+  return Object.keys(unknown).length > 0 ? [] : ['Read' in event ? 'r' : 'w', variable, version];
+}
+
+function isKey(value: unknown): value is Key {
+  return typeof value === 'number' || typeof value === 'string';
+}

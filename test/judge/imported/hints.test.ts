@@ -1,0 +1,82 @@
+/** Whichever flag a user takes from a hint, at most two more hints lead to a verdict. */
+import { Command } from 'commander';
+import { expect, test } from 'vitest';
+import { subcommand } from '../../../src/cli/check/check.ts';
+import type { CheckFlags } from '../../../src/cli/check/check-session.ts';
+import { readingOf } from '../../../src/cli/reading.ts';
+import { edn, jsonl, outcomeOf } from './checked.ts';
+import { dump, get, put } from './records.ts';
+
+const events = (f: string, value: unknown, call: object = {}, end: object = call) => [
+  { process: 0, type: 'invoke', f, value: f === 'read' ? null : value, ...call },
+  { process: 0, type: 'ok', f, value, ...end },
+];
+const lostPut = (output: object) => dump(put('a'), put('b', output), get({ Value: 'a' }));
+
+const cases: Record<string, [text: string, ...flags: string[]]> = {
+  'an unknown status': [lostPut({ status: 'Leader Changed' })],
+  'a numeric status': [lostPut({ status: 7 })],
+  'an error text': [lostPut({ Error: 'connection reset' })],
+  'an error under another name': [lostPut({ ErrMsg: 'connection reset' })],
+  'a status under another name': [lostPut({ Fate: 'timeout' })],
+  'a flag for success': [lostPut({ Ok: false })],
+  'a result under another name': [dump(put('a'), get({ Result: 'a' }))],
+  'an output with a status': [
+    jsonl([
+      { f: 'put', input: 1, output: { status: 'ok' }, call: 1, return: 2 },
+      { f: 'get', output: { status: 'ok', value: 1 }, call: 3, return: 4 },
+    ]),
+  ],
+  'an outcome beside the type': [jsonl([...events('write', 1, {}, { fate: 'aborted' }), ...events('read', null)])],
+  'a cas that may have lost': [
+    jsonl([...events('write', 1), ...events('cas', [2, 3], {}, { won: false }), ...events('read', 1)]),
+  ],
+  'a key by its name': [jsonl([...events('write', 1, { reg: 'x' }), ...events('read', 1, { reg: 'x' })])],
+  'a key by its values': [
+    jsonl([
+      ...events('write', 1, { cell: 'x' }),
+      ...events('write', 2, { cell: 'y' }),
+      ...events('read', 1, { cell: 'x' }),
+    ]),
+  ],
+  'a bad time': [jsonl([...events('write', 1, { Time: 'noon' }), ...events('read', 1, { Time: 'later' })])],
+  'a bad time under another name': [
+    jsonl([...events('write', 1, { ts: 'noon' }), ...events('read', 1, { ts: 'later' })]),
+  ],
+  'times against lines': [jsonl([...events('read', 1, { time: 30 }), ...events('write', 1, { time: 10, process: 1 })])],
+  'a clock under another name': [
+    jsonl([...events('read', 1, { ts: 30 }), ...events('write', 1, { ts: 10, process: 1 })]),
+  ],
+  'equal times': ['client,f,value,start,end\n0,write,1,1,5\n1,read,2,1,5\n0,read,2,5,9\n1,write,2,5,9\n'],
+  'data beside the operations': [
+    JSON.stringify({ history: [...events('write', 1), ...events('read', 1)], setup: { nodes: 3 } }),
+  ],
+  'pairs or lists': [edn('0 write [1 2]'), '--model', 'register'],
+  'an initial value': [edn('0 read nil -> 0', '0 write 1')],
+  'no model': [edn('0 offer 1', '0 poll nil -> 1')],
+  'a put that may return the previous value': [edn('0 put 1 -> nil', '0 put 2 -> 1', '0 put 3 -> 1', '0 get nil -> 3')],
+  'no level': ['w(1,1,0,0)\nr(1,1,1,1)\n'],
+  'a level with real time': ['w(1,1,0,0)\nr(1,1,1,1)\n', '--consistency', 'strict-serializable'],
+  'a level between two of ours': ['r(1,0,0,0)\nw(1,1,0,0)\nr(1,0,1,1)\nw(1,2,1,1)\n', '--consistency', 'prefix'],
+};
+
+test.for(Object.entries(cases))('%s', ([, [text, ...flags]]) => {
+  const follow = (words: string[], depth: number): void => {
+    const { verdict, advice } = outcomeOf(text, parsed(words));
+    const context = `${words.join(' ')}: ${verdict}: ${advice}`;
+    const isDecided = ['pass', 'fail'].includes(verdict);
+    if (isDecided && depth > 0) return;
+    const choices = [...advice.matchAll(/(--[a-z-]+) ([^\s,;]+)/g)];
+    expect(!isDecided && depth < 3 && choices.length > 0, context).toBe(true);
+    for (const [, flag, value] of choices) follow([...words, flag!, value!], depth + 1);
+  };
+  follow(flags, 0);
+});
+
+function parsed(words: string[]) {
+  const command = new Command().exitOverride();
+  for (const option of subcommand.options) command.addOption(option);
+  const flags = command.parse(words, { from: 'user' }).opts<CheckFlags>();
+  const { model, consistency, initial } = flags;
+  return { reading: readingOf(flags), model, consistency, initial: initial && JSON.parse(initial) };
+}

@@ -1,0 +1,120 @@
+/** The formats of Plume, AWDIT and dbcop, and the shortcuts for transactions without times. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { systemClock } from '../../../src/base/time.ts';
+import { defaultBudget } from '../../../src/checker/checker.ts';
+import { includes, levels } from '../../../src/checker/transactions/levels.ts';
+import { readTransactions } from '../../../src/checker/transactions/read-transactions.ts';
+import { judgeRegisters } from '../../../src/checker/transactions/registers/judge-registers.ts';
+import { judgeOnly } from '../../../src/checker/transactions/registers/untimed.ts';
+import { writesOf } from '../../../src/checker/transactions/writes.ts';
+import { readText } from '../../../src/history/read/read.ts';
+import { jsonLines } from '../../../src/history/write/jsonl.ts';
+import { fuzzRuns } from '../../fuzz-runs.ts';
+import { checked, outcomeOf } from './checked.ts';
+
+const read = (text: string) => readText(text, { header: 'optional' });
+const lines = (text: string) => text.replaceAll('; ', '\n');
+const contents = (text: string) => Array.from(read(text).operations, ({ process, output }) => [process, output]);
+const dbcop = (...sessions: object[][]) => JSON.stringify(sessions, null, 1);
+const event = (name: string, version: number | null, committed = true) => ({
+  events: [{ [name]: { variable: 1, version } }],
+  committed,
+});
+
+test.for([
+  ['w(1,7,0,0); r(1,7,1,1); w(1,8,1,1); r(1,8,0,2)', 'serializable', 'pass'],
+  ['r(1,8,0,2); r(1,0,1,1); w(1,8,1,1)', 'session-serializable', 'pass'],
+  ['r(1,0,0,0); w(2,1,0,0); r(2,0,1,1); w(1,1,1,1)', 'serializable', 'fail'],
+  ['r(1,0,0,0); w(2,1,0,0); r(2,0,1,1); w(1,1,1,1)', 'snapshot-isolation', 'pass'],
+  ['w(1,7,0,-1); r(1,7,1,0)', 'read-committed', 'fail'],
+  ['w(1,7,0,0); r(1,0,0,1)', 'read-atomic', 'fail'],
+  ['w(1,0,0,0); r(1,0,0,1)', 'read-atomic', 'pass'],
+  ['w(1,18446744073709551615,0,0); r(1,18446744073709551614,1,1)', 'read-committed', 'fail'],
+  ['w 1 1; w 2 1; -----; w 1 2; w 2 2; =====; r 1 1; r 2 2', 'read-atomic', 'fail'],
+  ['w 1 1; w 2 1; -----; w 1 2; w 2 2; =====; r 1 1; r 2 1', 'causal', 'pass'],
+  ['w 1 1; =====; r 1 0', 'read-committed', 'fail'],
+  [dbcop([event('Write', 1), event('Write', 2, false)], [event('Read', 2)]), 'read-committed', 'fail'],
+  [dbcop([], [event('Read', null), event('Read', 0), event('Write', 1)]), 'causal', 'pass'],
+])('%j at %s: %s', ([text, consistency, expected]) => {
+  expect(checked(lines(text!), { consistency })).toBe(expected);
+  expect(checked([...jsonLines(read(lines(text!)))].join(''), { consistency })).toBe(expected);
+});
+
+test('every spelling gives the same transactions', () => {
+  const expected = [
+    [
+      0,
+      [
+        ['w', 1, 5],
+        ['r', 2, 6],
+      ],
+    ],
+    [1, [['w', 2, 6]]],
+  ];
+  const data = expected.map(([, events]) => [{ events, committed: true }]);
+  const texts = [
+    'w(1,5,0,0); w(2,6,1,0); r(2,6,0,0); ',
+    '\uFEFFw(1, 5, 0, 12345678901)\r\n\r\nr(2,6,0,12345678901)\r\nw(2,6,1,3)\r\n',
+    'w 1 5\r\nr 2 6\r\n=====\r\nw 2 6',
+    JSON.stringify({ params: { id: 0 }, info: 'generated', data }),
+  ];
+  for (const text of texts) expect(contents(lines(text))).toEqual(expected);
+});
+
+test.for([
+  ['w(1,1,0,0); w(1,2,0); w(1,3,0,0)', 2],
+  ['w(1,1,0,0); ; r(1,1,0,1', 3],
+  ['w 1 1; x 1 1', 2],
+  ['[[{"events": [],; "committed": tru', 2],
+  [dbcop([event('Write', null)]), undefined],
+] as const)('%j is rejected', ([text, line]) => {
+  const { error } = outcomeOf(lines(text));
+  expect([error?.code, error?.place?.line]).toEqual(['MALFORMED_HISTORY', line]);
+});
+
+/** A read returns one of the last few values of its key, or now and then the next one. */
+const access = fc.tuple(fc.boolean(), fc.nat(2), fc.constantFrom(0, 0, 0, 0, 0, 1, 1, 2, -1));
+const histories = fc
+  .array(fc.tuple(fc.nat(2), fc.uniqueArray(access, { minLength: 1, maxLength: 3, selector: ([, key]) => key })), {
+    minLength: 2,
+    maxLength: 9,
+  })
+  .map(transactions => {
+    const last = [0, 0, 0];
+    const rows = transactions.flatMap(([session, accesses], id) =>
+      accesses.map(
+        ([isWrite, key, age]) =>
+          `${isWrite ? 'w' : 'r'}(${key},${isWrite ? ++last[key]! : Math.max(0, last[key]! - age)},${session},${id})\n`,
+      ),
+    );
+    return rows.join('');
+  });
+
+test('the shortcuts agree with the full check of the unpacked transactions', () => {
+  const means = { budget: defaultBudget, clock: systemClock() };
+  const property = fc.property(histories, text => {
+    const full = judgeRegisters(readTransactions(read([...jsonLines(read(text))].join('')), 'registers'), means);
+    const untimed = readTransactions({ ...read(text), isUntimed: true }, 'registers');
+    const found = [judgeRegisters(untimed, means)];
+    for (const level of levels.filter(one => includes('causal', one))) {
+      found.push(judgeOnly(untimed, writesOf(untimed), [level]));
+      expect(found.at(-1)!.levels[level].validity).toBe(full.levels[level].validity);
+    }
+    for (const level of levels.filter(one => !one.startsWith('strict-'))) {
+      const validities = [full, ...found].map(verdict => verdict.levels[level].validity);
+      expect(validities.includes('holds') && validities.includes('fails'), level).toBe(false);
+    }
+  });
+  fc.assert(property, { numRuns: fuzzRuns(1_500) });
+});
+
+test('a late violation is found in a long history whose sessions do not read from each other', () => {
+  const alone = Array.from(
+    { length: 1_200 },
+    (_, id) => `r(1,${Math.max(0, id - 1)},${id % 2},${id}); w(1,${id + 1},${id % 2},${id}); `,
+  );
+  const text = (value: number) => lines(`${alone.join('')}w(2,1,0,1200); r(2,1,2,1201); r(1,${value},2,1202)`);
+  expect(checked(text(1_199), { consistency: 'causal' })).toBe('pass');
+  expect(['read-atomic', 'causal'].map(consistency => checked(text(1), { consistency }))).toEqual(['pass', 'fail']);
+});
