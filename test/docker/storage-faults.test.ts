@@ -78,14 +78,14 @@ const pageOf = (sectors: Sectors, page: number, length = 8) =>
   Array.from({ length }, (_, at) => sectors[page * length + at] ?? 0).join();
 
 /** The content of the file at its last sync, and after each later step. */
-function statesSinceSync(steps: readonly string[][], name: string): readonly Sectors[] {
+function statesSinceSync(steps: readonly string[][], name: string, isTorn: boolean): readonly Sectors[] {
   let states: Sectors[] = [name === 'wal' ? Array.from({ length: 128 }, () => 0) : []];
   for (const [step, , ...numbers] of steps.filter(([, file]) => file === name)) {
     const [at = 0, count = 0, value = 0] = numbers.map(Number);
     const next = step === 'truncate' ? [] : [...states.at(-1)!];
     for (let sector = at; sector < at + count; sector++) next[sector] = value;
-    // Truncation is journalled, so no page from before it may come back.
-    states = step === 'write' ? [...states, next] : [next];
+    // A tear commits the journal, so no page from before a truncation may come back. A plain power loss may undo one.
+    states = step === 'sync' || (step === 'truncate' && isTorn) ? [next] : [...states, next];
   }
   return states;
 }
@@ -107,12 +107,13 @@ test('after a torn write, each block is whole and no older than its last sync', 
     expect(torn.isLost).toBe(true);
     const read = async () => rows(await fixture.inside('n1', 'holder', `perl -e ${shellWord(reader)}`));
     const files = await read();
+    const isTorn = torn.unsyncedPages > 0;
     let lostPages = 0;
     for (const [name = '', ...numbers] of files) {
-      const [found, states] = [numbers.map(Number), statesSinceSync(steps, name)];
+      const [found, states] = [numbers.map(Number), statesSinceSync(steps, name, isTorn)];
       const [synced, latest] = [states[0]!, states.at(-1)!];
-      expect(found.length).toBeGreaterThanOrEqual(synced.length);
-      expect(found.length).toBeLessThanOrEqual(latest.length);
+      expect(found.length).toBeGreaterThanOrEqual(Math.min(...states.map(({ length }) => length)));
+      expect(found.length).toBeLessThanOrEqual(Math.max(...states.map(({ length }) => length)));
       const pages = Array.from({ length: Math.ceil(latest.length / 8) }, (_, page) => page);
       // A small ext4 has 1 KiB blocks, and the kernel may write only those of a page that are already allocated.
       // It records the size later, so the old end of the file may cut through a new block.
@@ -123,10 +124,34 @@ test('after a torn write, each block is whole and no older than its last sync', 
       lostPages += differing(latest);
       if (differing(latest) > 0 && differing(synced) > 0) tornFiles++;
     }
-    expect(lostPages).toBeLessThanOrEqual(torn.unsyncedPages - torn.keptPages);
+    if (isTorn) expect(lostPages).toBeLessThanOrEqual(torn.unsyncedPages - torn.keptPages);
     if (round > 1) continue;
     await cluster.power.lose('n1');
     expect(await read()).toEqual(files);
   }
   expect(tornFiles).toBeGreaterThan(0);
+});
+
+test('a power loss discards direct writes and sync_file_range, unless they were synced', async () => {
+  using fixture = await textCluster({ nodes: ['n1'], needs: new Set(['power']) });
+  await using cluster = fixture.cluster;
+  await cluster.processes.kill('n1');
+  const inVolume = (script: string) => fixture.inside('n1', 'holder', `cd /ordeal/data; ${script}`);
+  const syncFileRange = process.arch === 'arm64' ? 84 : 277;
+  const writes = `put() { yes $1 | dd of=$2 bs=4096 count=1 iflag=fullblock conv=notrunc status=none $3 $4; }
+    for f in a b c d; do put 0 $f; done; sync -f .
+    put 1 a oflag=direct conv=fdatasync; put 1 b oflag=direct,dsync; put 1 c oflag=direct; put 1 d
+    perl -e 'syscall(${syncFileRange}, 0, 0, 4096, 7) == 0 or die $!' <d`;
+  const read = 'head -qc1 a b c d';
+  for (const cut of [() => cluster.power.lose('n1'), () => cluster.power.tear('n1', Random.fromSeed(1))]) {
+    let found = '';
+    // Every five seconds, ext4 commits its journal and thereby flushes the drive.
+    for (let attempt = 0; attempt < 5 && found !== '1100'; attempt++) {
+      expect(await inVolume(`${writes}; ${read}`)).toBe('1111');
+      await cut();
+      found = await inVolume(read);
+      expect(found).toMatch(/^11/);
+    }
+    expect(found).toBe('1100');
+  }
 });

@@ -88,6 +88,7 @@ NOT_A_RUN: The path is not a run directory, or one of its files is corrupt. Runs
 NOT_COMPILED: Go could not compile the requested store version. The message includes the compiler's output.
 NOT_ISOLATED: The client could [touch other data](../guides/endpoints.md#data) in an existing store, or leave its own behind.
 NOT_JSON: A simulated node sent, stored or returned a non-JSON value, such as `undefined`.
+NOT_OWNED: A volume or file system could not be shown to belong to the run, and was left alone.
 NO_CASES: "`--case` needs a configuration with `cases`."
 NO_CLIENT: "`--attach` needs a built-in store name or a configuration with `system.client`."
 NO_COMMON_NETWORK: The attached containers share no Docker network. Host networking is unsupported.

@@ -7,8 +7,9 @@
 import { conflict, OrdealError } from '../../base/errors.ts';
 import { systemClock } from '../../base/time.ts';
 import type { Workload } from '../../generator/workload.ts';
+import { faultsLabel } from '../../runtime/docker/ownership.ts';
 import { workloadByName, workloads } from '../../workloads/catalogue.ts';
-import { faultsLabel, findProject, type ProjectContainer, requireUnused } from '../../runtime/docker/attach/project.ts';
+import { findProject, type ProjectContainer, requireUnused } from '../../runtime/docker/attach/project.ts';
 import { connectEngine } from '../../runtime/docker/engine/engine.ts';
 import { removeDockerLeftovers } from '../../runtime/docker/leftovers.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';

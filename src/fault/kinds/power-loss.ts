@@ -33,7 +33,7 @@ export const powerLoss: FaultKind = {
 };
 
 /** Disks are mounted anew, which takes long on a busy machine. */
-const patienceMs = 60_000;
+const patienceMs = 90_000;
 
 /** `lose` cuts the power of a node that is dead by then. */
 export function powerFailure(context: FaultContext, lose: (node: NodeName) => Promise<Effect>): Fault {

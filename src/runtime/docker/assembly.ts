@@ -19,15 +19,16 @@ import { type Copies, copyForRun } from './container/copies.ts';
 import { nodeImages } from './container/node-images.ts';
 import type { Engine } from './engine/engine.ts';
 import { ensureImage } from './engine/image.ts';
-import { labelsOf } from './labels.ts';
 import { answers, hasAddress } from './network/reach.ts';
 import { createRunNetwork, type RunNetwork } from './network/run-network.ts';
 import { addressesIn, overlayAddress } from './network/subnet.ts';
+import { createOwnVolume, type OwnContainer } from './ownership.ts';
 import { clockFile } from './pod/controls.ts';
 import { withFaketimeFound } from './pod/faketime.ts';
 import { type Holder, holderClock, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
 import type { PodParts } from './pod/pod.ts';
+import type { RealDisk } from './pod/real-disk.ts';
 import { createVolumes, handOver, type Volume } from './pod/volumes.ts';
 import { installWrapper, wrapped } from './points/wrap.ts';
 import type { ContainerSpec, ImageSpec, NetworkWishes, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
@@ -42,6 +43,8 @@ export interface AssemblyOptions extends NetworkWishes {
   readonly overlay: boolean;
   /** Whether each node needs a disk of its own, which can be stalled or lose its power. */
   readonly realDisks: boolean;
+  /** Collects those disks. */
+  readonly disks: RealDisk[];
   /** Whether the nodes must be able to change their version. */
   readonly upgrades: boolean;
   /** Whether nodes with a data folder run under the seccomp wrapper. */
@@ -98,13 +101,12 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     ...supporting.map(([, spec]) => spec),
   ];
   for (const name of namedVolumes(run, containers)) {
-    await docker.createVolume({ Name: name, Labels: labelsOf({ run, role: 'data' }) });
+    await createOwnVolume(docker, { run, role: 'data' }, { Name: name });
   }
   const planned = await Promise.all(
     described.map(async ({ node, spec }) => ({ node, spec, volumes: await createVolumes(node.name, spec, options) })),
   );
   const { held, direct } = await startHolders(planned, { ...options, network, gateway, image: holderNamed });
-  await Promise.all(held.map(({ volumes, holder }) => handOver(volumes, holder)));
   const copies = await copyForRun(containers, { ...options, docker, inside: engine.inside, image: holderNamed });
   const upgradeTo = options.upgrades ? specs.flatMap(spec => spec.upgradeTo ?? []) : [];
   const images = await ensureImages([...containers.map(({ image }) => image), ...upgradeTo], options);
@@ -198,6 +200,7 @@ async function createNode(
   const { engine, run, directory, images, copies, inOwnGroup, upgrades } = options;
   const { docker } = engine;
   const { name } = node;
+  const data = await handOver(volumes, holder);
   const spec = await withFaketimeFound(given, { docker, run, image: imageIn(images, given.image) });
   const common = { docker, copies, inOwnGroup, network: { mode: `container:${holder.container.id}` } };
   const system = {
@@ -216,7 +219,7 @@ async function createNode(
     ...(await startedFrom(spec.image)),
     binds: volumes.map(volume => `${volume.name}:${volume.inSystem}`),
   });
-  const createUpgraded = async (upgradeTo: ImageSpec): Promise<Docker.Container> => {
+  const createUpgraded = async (upgradeTo: ImageSpec): Promise<OwnContainer> => {
     await requireVolume(name, container);
     const from = await startedFrom(upgradeTo);
     return await createContainer({
@@ -239,7 +242,7 @@ async function createNode(
     ),
   );
   const log = new ContainerLog(join(directory, 'nodes', `${name}.log`));
-  return { node, spec, holder, container, upgraded, beside, log, isWrapped };
+  return { node, spec, holder, container, upgraded, beside, data, log, isWrapped };
 }
 
 /** Data in the container itself would be lost by an upgrade, which replaces the container. A file of the host is no place for data. */

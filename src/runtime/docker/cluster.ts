@@ -47,7 +47,6 @@ import { Pod } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
 import { processControl } from './pod/process-control.ts';
 import { stallControl } from './pod/real-disk.ts';
-import { mountedDisk } from './pod/volumes.ts';
 import { DockerPoints } from './points/points.ts';
 import type { Endpoint } from './spec.ts';
 import { requireIndependent, startInOrder } from './start-order.ts';
@@ -142,8 +141,8 @@ export class DockerCluster implements Cluster {
     this.resources = resourceControl(find, engine);
     this.disks = diskControl(find);
     this.damage = damageControl(find);
-    const diskOf = (name: NodeName) => mountedDisk(find(name), made);
-    this.stalls = stallControl(async name => (await diskOf(name)).folder);
+    const diskOf = (name: NodeName) => present(find(name).parts.data?.disk, `${name} has a real disk`);
+    this.stalls = stallControl(diskOf);
     this.power = powerControl(diskOf, name => shellOf(find(name)));
     this.versions = versionControl(find);
     if (options.membership) this.membership = excusedMembers(find, options.membership(this));
@@ -238,6 +237,7 @@ export class DockerCluster implements Cluster {
     await overlay?.[Symbol.asyncDispose]();
     await removeRun(engine.docker, run).catch((error: unknown) => Promise.reject(lossOf(error) ?? error));
     reaper.kill('SIGKILL');
+    for (const disk of this.made.disks) await disk[Symbol.asyncDispose]();
     for (const pod of this.pods.values()) pod[Symbol.dispose]();
     await Promise.all([...parts.nodes, ...parts.support].map(({ log }) => log[Symbol.asyncDispose]()));
   }

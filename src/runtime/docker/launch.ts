@@ -11,7 +11,8 @@ import { removeDockerLeftovers, removeRun } from './leftovers.ts';
 import { type KernelCapabilities, kernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
 import { startOverlay } from './network/overlay/start-overlay.ts';
-import { canMount } from './pod/real-disk.ts';
+import { requireVisible } from './pod/power-loss.ts';
+import { canMount, type RealDisk } from './pod/real-disk.ts';
 import { whyNoWrapper } from './points/wrap.ts';
 
 export interface Made {
@@ -22,6 +23,7 @@ export interface Made {
   readonly overlay: OverlayNetwork | null;
   readonly kernel: KernelCapabilities;
   readonly realDisks: boolean;
+  readonly disks: readonly RealDisk[];
   /** Faults that are not offered, each with the reason. */
   readonly without: Readonly<Partial<Record<Capability, string>>>;
 }
@@ -43,12 +45,13 @@ export async function launch<Started>(
   const reaper = startReaper(compiledFile('runtime/docker/reaper.js'), run);
   const cleanedUp = removeDockerLeftovers(engine.docker).catch(() => undefined);
   let overlay: OverlayNetwork | null = null;
+  const disks: RealDisk[] = [];
   try {
     // The network of a run that was killed may still have the addresses.
     if (options.fixedAddresses) await cleanedUp;
     const realDisks = onRealDisk.some(name => options.needs?.has(name)) && canMount(engine);
     const upgrades = options.needs?.has('upgrade') ?? false;
-    const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, upgrades };
+    const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, disks, upgrades };
     const wantsWrapper = options.needs?.has('points') && options.attach === undefined;
     const noWrapper = wantsWrapper ? await whyNoWrapper({ ...common, docker: engine.docker }) : undefined;
     const parts =
@@ -58,16 +61,25 @@ export async function launch<Started>(
     if (options.network === 'overlay') overlay = await startOverlay(parts, options);
     const [first] = parts.nodes;
     const kernel = first ? await kernelCapabilities(first.holder.shell) : noNode;
-    const without = { ...options.without, ...(noWrapper && { points: noWrapper }) };
-    return await start({ engine, run, reaper, parts, overlay, kernel, realDisks, without }, signal);
+    const without = { ...options.without, ...(noWrapper && { points: noWrapper }), ...(await hiddenDisks(parts)) };
+    return await start({ engine, run, reaper, parts, overlay, kernel, realDisks, disks, without }, signal);
   } catch (error) {
     // Ends whatever still waits for a container.
     failed.abort(error);
     await overlay?.[Symbol.asyncDispose]();
     // If the engine is gone, the reaper tries again when this process has ended.
     const lost = await removeRun(engine.docker, run).then(() => void reaper.kill('SIGKILL'), lossOf);
+    for (const disk of disks) await disk[Symbol.asyncDispose]();
     options.signal?.throwIfAborted();
     // Without an engine anything fails, each thing in its own words.
     throw lost ?? refusalOf(error);
   }
+}
+
+async function hiddenDisks({ nodes }: Parts): Promise<Made['without']> {
+  const reason = "ordeal cannot see the engine's mounts, as with Docker from a Snap package or in a virtual machine";
+  return await Promise.all(nodes.flatMap(({ data }) => data?.disk ?? []).map(requireVisible)).then(
+    () => ({}),
+    () => Object.fromEntries(onRealDisk.map(name => [name, reason])),
+  );
 }

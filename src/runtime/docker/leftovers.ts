@@ -15,6 +15,7 @@ import { release } from './attach/release.ts';
 import { removeOwnGroups } from './container/cgroup.ts';
 import { unless } from './engine/engine.ts';
 import { label } from './labels.ts';
+import { hasOwnLabels } from './ownership.ts';
 import { thaw } from './pod/real-disk.ts';
 
 export interface DockerRun {
@@ -78,7 +79,9 @@ export async function removeRun(docker: Docker, run: string): Promise<void> {
   const own = `${label.run}=${run}`;
   // A process that waits for its disk cannot be killed.
   const disks = (await allWith(docker, own)).volumes.filter(({ Options }) => Options?.['type'] === 'ext4');
-  await Promise.all(disks.map(({ Mountpoint }) => thaw(Mountpoint).catch(() => undefined)));
+  await Promise.allSettled(
+    disks.map(({ Mountpoint, Options }) => thaw({ folder: Mountpoint, device: Options?.['device'] ?? '' })),
+  );
   // Containers first, because they use the networks and volumes.
   const { containers } = await allWith(docker, own);
   await Promise.all(
@@ -123,7 +126,8 @@ async function allWith(docker: Docker, wanted: string) {
     docker.listNetworks({ filters }),
     docker.listVolumes({ filters }),
   ]);
-  return { containers, networks, volumes: Volumes ?? [] };
+  const areOwn = await Promise.all(containers.map(container => hasOwnLabels(docker, container)));
+  return { containers: containers.filter((_, index) => areOwn[index]), networks, volumes: Volumes ?? [] };
 }
 
 /** Waits until the container is gone, because before that the engine refuses to remove its network and volumes. */

@@ -37,6 +37,7 @@ export class FakeNode {
       node: { name: 'n1' },
       spec: {},
       holder: { shell: { run: nothing } },
+      data: { shell: { run: nothing } },
       container: this.container(),
       beside: [],
       log: { mark: nothing, follow: nothing, ended: nothing, lastWords: () => '' },

@@ -9,6 +9,7 @@
  * it each time.
  */
 import { join } from 'node:path';
+import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
 import type { Capability } from '../../cluster.ts';
@@ -17,6 +18,7 @@ import { ContainerLog } from '../container/container-log.ts';
 import { nodeImages } from '../container/node-images.ts';
 import { ensureImage } from '../engine/image.ts';
 import { answers, hasAddress } from '../network/reach.ts';
+import { lentContainer } from '../ownership.ts';
 import { peerIn, publishedIn } from '../pod/holder.ts';
 import { holderImage } from '../pod/holder-image.ts';
 import type { PodParts } from '../pod/pod.ts';
@@ -74,7 +76,7 @@ export async function attach(project: string, options: Options): Promise<Parts> 
       node: { name, address: holder.peer.address, peerAddress: holder.peer.address },
       spec: { image: { name: inspection.Config.Image }, ports: [] },
       holder,
-      container: docker.getContainer(id),
+      container: present(lentContainer(docker, inspection)),
       beside: [],
       log: new ContainerLog(join(directory, 'nodes', `${name}.log`)),
     };

@@ -10,6 +10,7 @@ import { groupBy } from '../../../base/group-by.ts';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import { label } from '../labels.ts';
 import type { NodeName } from '../../../base/names.ts';
+import { lentContainer } from '../ownership.ts';
 
 export interface ProjectContainer {
   readonly name: NodeName;
@@ -21,9 +22,6 @@ export interface ProjectContainer {
   readonly mayFail: boolean;
   readonly inspection: Docker.ContainerInspectInfo;
 }
-
-/** The label by which the owner of a container allows faults. */
-export const faultsLabel = 'ordeal.faults=true';
 
 const ofCompose = {
   project: 'com.docker.compose.project',
@@ -51,7 +49,7 @@ export async function findProject(docker: Docker, project: string): Promise<read
         id,
         ports: tcpPorts(inspection),
         isRunning: inspection.State.Status === 'running',
-        mayFail: isAllowed(Labels),
+        mayFail: lentContainer(docker, inspection) !== null,
         inspection,
       };
     }),
@@ -84,11 +82,6 @@ export async function requireUnused(
 function tcpPorts({ Config }: Docker.ContainerInspectInfo): readonly number[] {
   const exposed = Object.keys(Config.ExposedPorts ?? {}).filter(port => port.endsWith('/tcp'));
   return exposed.map(port => Number.parseInt(port, 10)).toSorted((left, right) => left - right);
-}
-
-function isAllowed(labels: Readonly<Record<string, string>>): boolean {
-  const [name = '', value] = faultsLabel.split('=');
-  return labels[name] === value;
 }
 
 function unknownProject(project: string, known: readonly string[]): OrdealError {

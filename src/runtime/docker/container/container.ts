@@ -4,7 +4,8 @@
 import type Docker from 'dockerode';
 import { pack } from 'tar-stream';
 import { type Clock, nanosPerMs, repeatUntil } from '../../../base/time.ts';
-import { type Belonging, labelsOf } from '../labels.ts';
+import type { Belonging } from '../labels.ts';
+import { createOwnContainer, type OwnContainer } from '../ownership.ts';
 import type { ContainerSpec, HealthCheck } from '../spec.ts';
 import { type Copies, partsOf } from './copies.ts';
 
@@ -33,16 +34,15 @@ export interface ContainerOptions {
 }
 
 /** The container is not started. */
-export async function createContainer(options: ContainerOptions): Promise<Docker.Container> {
+export async function createContainer(options: ContainerOptions): Promise<OwnContainer> {
   const { docker, spec, belonging, volumesFrom, binds = [] } = options;
   const { mode, extraHosts, ...network } = options.network;
   const environment = { ...spec.environment, ...options.environment };
   const volumes = volumesFrom ? [] : (spec.volumes ?? []).map(volume => bindOf(volume, options));
-  const container = await docker.createContainer({
+  const container = await createOwnContainer(docker, belonging, {
     name: options.name,
     Image: options.image,
     ...(spec.image.platform && !volumesFrom && { platform: spec.image.platform }),
-    Labels: labelsOf(belonging),
     Env: variablesOf(environment),
     Entrypoint: spec.entrypoint && [...spec.entrypoint],
     Cmd: spec.command && [...spec.command],

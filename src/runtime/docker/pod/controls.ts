@@ -12,6 +12,7 @@ import { turns } from '../../../base/turns.ts';
 import type { ClockControl, DiskControl, MemberControl, ResourceControl, VersionControl } from '../../cluster.ts';
 import type { SpareControl } from '../../spares.ts';
 import { unless } from '../engine/engine.ts';
+import { shellOf } from '../storage/scripts.ts';
 import { holderClock, holderData } from './holder.ts';
 import type { Pod } from './pod.ts';
 
@@ -74,7 +75,7 @@ async function useUp({ container }: Pod): Promise<void> {
 const filler = `${holderData}/.ordeal-filler`;
 
 export function diskControl(find: Find): DiskControl {
-  const run = (node: NodeName, script: string): Promise<string> => find(node).parts.holder.shell.run(script);
+  const run = (node: NodeName, script: string): Promise<string> => shellOf(find(node))(script);
   return {
     async fill(node, freeBytes) {
       find(node).excuse('disk', true);
@@ -86,7 +87,7 @@ export function diskControl(find: Find): DiskControl {
       );
     },
     async release(node) {
-      await run(node, `rm -f ${filler}`);
+      if (find(node).parts.data) await run(node, `rm -f ${filler}`);
       await find(node).endExcuse('disk');
     },
     async space(node) {

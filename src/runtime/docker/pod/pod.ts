@@ -6,7 +6,6 @@
  *
  * Calls on a node are carried out one after the other.
  */
-import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
@@ -16,10 +15,12 @@ import type { ProcessState } from '../../cluster.ts';
 import { runPostStart } from '../container/post-start.ts';
 import type { ContainerLog } from '../container/container-log.ts';
 import { nullIfMissing, statusOf, unless } from '../engine/engine.ts';
+import type { OwnContainer } from '../ownership.ts';
 import type { NodeAddress, PodSpec } from '../spec.ts';
 import type { Startable } from '../start-order.ts';
 import type { Holder } from './holder.ts';
 import { openPorts } from './open-ports.ts';
+import type { OwnData } from './volumes.ts';
 
 /** The parts of a node, created and not yet started. */
 export interface PodParts {
@@ -27,10 +28,12 @@ export interface PodParts {
   readonly spec: PodSpec;
   readonly holder: Holder;
   /** The store's own container. */
-  readonly container: Docker.Container;
+  readonly container: OwnContainer;
   /** The same with the version to which the node can be upgraded. */
-  readonly upgraded?: Docker.Container | undefined;
-  readonly beside: readonly Docker.Container[];
+  readonly upgraded?: OwnContainer | undefined;
+  readonly beside: readonly OwnContainer[];
+  /** Omitted unless the run has created a volume for the node's data. */
+  readonly data?: OwnData | undefined;
   readonly log: ContainerLog;
   /** Whether the store is a child of the seccomp wrapper; see `points/`. */
   readonly isWrapped?: boolean;
@@ -62,9 +65,9 @@ export class Pod implements Disposable {
   /** Asked after an unexpected death: whether an injected kill or I/O error explains it. */
   wasTrapped: (() => Promise<boolean>) | null = null;
   /** The store's container of each version. */
-  readonly versions: readonly Docker.Container[];
+  readonly versions: readonly OwnContainer[];
   /** The one that runs, or is started next. Only `choose` changes it. */
-  container: Docker.Container;
+  container: OwnContainer;
   /** See `ProcessState.isDamaged`. */
   isDamaged = false;
   private slowestStartMs = 0;

@@ -1,93 +1,191 @@
 /**
  * Takes from the disk of a dead node what was not synced, as when the power of its machine fails.
  *
- * The disk is the file system in a file of `real-disk.ts`. The kernel is told to forget what it has not written yet (ext4 calls that
- * a shutdown), and the disk is mounted anew, which repairs it from its journal. A file that was created just before, and never
- * synced, shows whether that worked.
+ *     copy the medium → shut the file system down → unmount → put the copy back → mount, which replays the journal
  *
- * How it can mislead: the kernel writes by itself, too. Even a store that never syncs keeps what is older than some seconds.
+ * The shutdown drops the page cache. It may also flush the drive's cache (`real-disk.ts`), where direct writes wait, and the copy
+ * undoes that. A file that was created just before, and never synced, shows whether it worked.
+ *
+ * How it can mislead: the kernel writes by itself, too, and a sync of any file flushes the drive's cache for all of them. Even a
+ * store that never syncs keeps what is older than some seconds.
  */
 import { type FileHandle, open } from 'node:fs/promises';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
 import { execa } from 'execa';
 import type { NodeName } from '../../../base/names.ts';
+import { uniqueFolder } from '../../../base/own-folder.ts';
 import type { PowerControl } from '../../cluster.ts';
-import type { Shell } from '../storage/scripts.ts';
+import { perl, type Shell } from '../storage/scripts.ts';
 import { tearWrites } from '../storage/torn-writes.ts';
 import { holderData } from './holder.ts';
+import { OwnMount } from './own-mount.ts';
+import type { MountedDisk } from './real-disk.ts';
 
-/** A disk as this machine sees it. */
-export interface MountedDisk {
-  /** `/dev/loop3` */
-  readonly device: string;
-  /** Where it is mounted for the store. */
-  readonly folder: string;
-  /** The process whose mounts are those of the holder. */
-  readonly holderPid: number;
+/** A power loss in progress, on a disk that was found where the engine says that it is mounted. */
+interface Outage {
+  readonly disk: MountedDisk;
+  /** The mount namespace of the holder. Unlike a pid, it cannot come to mean another process. */
+  readonly namespace: FileHandle;
+  /** The medium at the moment of the loss. */
+  readonly copy: FileHandle;
+  /** The script that makes the disk usable again, as long as it is not. */
+  repair: string | null;
 }
 
-const shutdownWithinMs = 8_000;
-const mountWithinMs = 20_000;
+const scriptMs = 30_000;
 /** How `timeout` ends then. */
 const killed = 128 + 9;
-const trace = `${holderData}/.ordeal-unsynced`;
+const trace = '.ordeal-unsynced';
 
 export function powerControl(
-  diskOf: (node: NodeName) => Promise<MountedDisk>,
+  diskOf: (node: NodeName) => MountedDisk,
   shellOf: (node: NodeName) => Shell,
 ): Required<PowerControl> {
-  /** A device goes with its last mount, unless somebody has it open. */
-  const unmounted = new Map<NodeName, FileHandle>();
+  const outages = new Map<NodeName, Outage>();
 
   async function restore(node: NodeName): Promise<void> {
+    const outage = outages.get(node);
+    if (!outage) return;
     // Waits for any script that missed its deadline, which must not write pages under a restarted store.
     await shellOf(node)('true');
-    const device = unmounted.get(node);
-    if (!device) return;
-    await onHost(await diskOf(node), mountAnew, mountWithinMs);
-    unmounted.delete(node);
-    await device.close();
+    await remount(outage);
+    outages.delete(node);
+    await Promise.all([outage.namespace.close(), outage.copy.close()]);
   }
-  async function lose(node: NodeName): Promise<boolean> {
-    const disk = await diskOf(node);
-    unmounted.set(node, await open(disk.device));
-    await onHost(disk, shutDown, shutdownWithinMs);
+  async function during<T>(node: NodeName, act: (outage: Outage) => Promise<T>): Promise<T> {
+    const outage = await outageOf(diskOf(node));
+    outages.set(node, outage);
+    await onHost(outage, copyMedium);
+    const result = await act(outage);
     await restore(node);
-    return (await onHost(disk, isTraceGone, shutdownWithinMs)) === 'gone';
+    return result;
   }
-  return { lose, restore, tear: (node, random) => tearWrites(shellOf(node), () => lose(node), random) };
+  return {
+    restore,
+    lose: node => during(node, outage => cutPower(outage, dropDriveCache)),
+    tear: (node, random) =>
+      during(node, async outage => {
+        const torn = await tearWrites(shellOf(node), () => cutPower(outage), random);
+        // With nothing to tear this counts as a power loss, so it must lose all that one does.
+        return torn.unsyncedPages > 0 ? torn : { ...torn, isLost: await cutPower(outage, dropDriveCache) };
+      }),
+  };
 }
 
-/** The programs are those of the holder's image. The number is `EXT4_IOC_SHUTDOWN`, and 2 means: do not write the journal. */
-const shutDown = `in_holder perl -e '
-  open(my $file, ">", "${trace}") or die "$!\\n";
-  my $how = pack("L", 2);
-  ioctl($file, 0x8004587d, $how) or die "the file system cannot be shut down: $!\\n"'`;
+/** Rejects with `NOT_OWNED` unless the disk is mounted where the engine says, both for us and for the holder. */
+export async function requireVisible({ device, folder, holderPid }: MountedDisk): Promise<void> {
+  for (const path of [folder, `/proc/${holderPid}/root${holderData}`]) {
+    await using _ = await OwnMount.open({ device, folder: path });
+  }
+}
+
+async function outageOf(disk: MountedDisk): Promise<Outage> {
+  const namespace = await open(`/proc/${disk.holderPid}/ns/mnt`);
+  try {
+    await requireVisible(disk);
+    using folder = uniqueFolder(join(tmpdir(), 'ordeal-disk-'));
+    return { disk, namespace, copy: await open(join(folder.path, 'copy'), 'w+'), repair: null };
+  } catch (error) {
+    await namespace.close();
+    throw error;
+  }
+}
+
+async function cutPower(outage: Outage, whileUnmounted = ''): Promise<boolean> {
+  {
+    await using own = await OwnMount.open(outage.disk);
+    outage.repair = [unmount, whileUnmounted, mount].join('\n');
+    await onHost(outage, shutDown, own);
+  }
+  await remount(outage);
+  return (await onHost(outage, isTraceGone)) === 'gone';
+}
+
+async function remount(outage: Outage): Promise<void> {
+  if (outage.repair !== null) await onHost(outage, outage.repair);
+  outage.repair = null;
+}
+
+/** `mirror` writes the chunks in which the medium and its copy differ, and counts them. Seeking with 3, SEEK_DATA, skips holes. */
+const mirror = `
+use IO::Handle;
+sub inherited { open(my $file, "+<&=", $_[0]) or die "descriptor $_[0]: $!"; $file }
+my ($medium, $copy, $chunk) = (inherited(4), inherited(5), 65536);
+sub mirror {
+  my ($from, $old, $to) = @_;
+  my ($at, $changes) = (0, 0);
+  while (my ($data) = sort { $a <=> $b } grep { $_ } map { scalar sysseek($_, $at, 3) } $from, $old) {
+    $at = $data - $data % $chunk;
+    my $bytes = read_at($from, $at, $chunk);
+    if ($bytes ne read_at($old, $at, $chunk)) { write_at($to, $at, $bytes); $changes++ }
+    $at += $chunk;
+  }
+  $changes;
+}`;
+
+/** The kernel may write meanwhile. The copy is that of one moment once a whole pass has found no difference. */
+const copyMedium = `in_holder ${perl(`${mirror}
+truncate($copy, -s $medium) or die "truncate: $!";
+1 while mirror($medium, $copy, $copy);`)}`;
+
+/** Writes through the device, so that its caches agree with the medium. */
+const dropDriveCache = `in_holder ${perl(`${mirror}
+my $device = inherited(7);
+$device->sync or die "sync: $!";
+mirror($copy, $medium, $device);
+$device->sync or die "sync: $!";`)} 7<>"$device"`;
+
+/** The number is `EXT4_IOC_SHUTDOWN`, and 2 means: do not write the journal. */
+const shutDown = `in_holder ${perl(`
+open(my $mount, "<&=", 6) or die $!;
+chdir $mount or die $!;
+opened("${trace}", O_WRONLY | O_CREAT);
+my $how = pack("L", 2);
+ioctl($mount, 0x8004587d, $how) or die "the file system cannot be shut down: $!";`)}`;
 
 /** As long as the file system is mounted somewhere, another mount shows the same one, which has been shut down. */
-const mountAnew = `
-unmount='while mountpoint -q "$0"; do umount "$0" 2>/dev/null || sleep 0.02; done'
-in_holder sh -c "$unmount" ${holderData}
-sh -c "$unmount" "$folder"
+const unmount = `
 name=$(basename "$device")
-while test -e "/sys/fs/ext4/$name"; do sleep 0.02; done
+number=$(cat "/sys/class/block/$name/dev")
+unmount='while [ "$(mountpoint -d "$0")" = "$1" ]; do umount "$0" 2>/dev/null || sleep 0.02; done'
+in_holder sh -c "$unmount" ${holderData} "$number"
+sh -c "$unmount" "$folder" "$number"
+while test -e "/sys/fs/ext4/$name"; do sleep 0.02; done`;
+
+const mount = `
 mount -t ext4 "$device" "$folder"
-in_holder sh -ec 'rm -f /dev/data; mknod /dev/data b $0 $1; mount -t ext4 /dev/data ${holderData}; rm /dev/data' $(tr : ' ' <"/sys/class/block/$name/dev")`;
+in_holder sh -ec 'rm -f /dev/data; mknod /dev/data b $0 $1; mount -t ext4 /dev/data ${holderData}; rm /dev/data' $(echo "$number" | tr : ' ')`;
 
-const isTraceGone = `in_holder sh -c 'test -e ${trace} && rm ${trace} || echo gone'`;
+const isTraceGone = `in_holder sh -c 'test -e $0 && rm $0 || echo gone' ${holderData}/${trace}`;
 
-/** In a process group of its own: a Ctrl-C must not end it halfway, and when its time is over, nothing of it goes on. */
-async function onHost({ device, folder, holderPid }: MountedDisk, script: string, withinMs: number): Promise<string> {
-  const inHolder = `in_holder() { nsenter --target ${holderPid} --mount "$@"; }`;
+/**
+ * In a process group of its own: a Ctrl-C must not end it halfway, and when its time is over, nothing of it goes on. The script
+ * inherits the namespace, the medium, its copy and the mount as descriptors 3 to 6. `in_holder` runs a program of the holder's image.
+ */
+async function onHost({ disk, namespace, copy }: Outage, script: string, own?: OwnMount): Promise<string> {
+  const inHolder = 'in_holder() { nsenter --mount=/proc/self/fd/3 "$@"; }';
   const result = await execa(
     'timeout',
-    ['--signal=KILL', String(withinMs / 1000), 'sh', '-ec', `${inHolder}\n${script}`],
+    ['--signal=KILL', String(scriptMs / 1000), 'sh', '-ec', `${inHolder}\n${script}`],
     {
-      env: { device, folder },
+      env: { device: disk.device, folder: disk.folder, LC_ALL: 'C' },
+      stdio: [
+        'ignore',
+        'pipe',
+        'pipe',
+        namespace.fd as 3,
+        disk.medium.fd as 4,
+        copy.fd as 5,
+        own ? (own.fd as 6) : 'ignore',
+      ],
       detached: true,
       reject: false,
     },
   );
   if (!result.failed) return result.stdout;
-  const why = result.exitCode === killed ? `not done after ${withinMs / 1000} s` : result.stderr;
-  throw new Error(`power loss could not be simulated on its disk: ${why}`);
+  const isLate = result.exitCode === killed || result.signal === 'SIGKILL';
+  throw new Error(
+    `power loss could not be simulated on its disk: ${isLate ? `not done after ${scriptMs / 1000} s` : result.stderr}`,
+  );
 }

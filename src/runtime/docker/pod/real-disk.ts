@@ -5,17 +5,22 @@
  * Only where Docker runs on this machine and ordeal may mount. The disk is slower than the usual one in memory, because it is
  * real: so a node gets one only when a fault of the run needs it.
  *
- * The file is deleted as soon as the system knows it, and the device goes with the last mount. So nothing is left of it, however
- * the run ends.
+ * Like a real drive, it has a volatile cache: the page cache of a second loop device, which only a flush forces into the file.
+ *
+ *     ext4 → loop device → loop device (the drive's cache) → file (the medium)
+ *
+ * The file has no name, and the devices go with their last user. So nothing is left, however the run ends.
  */
-import { mkdtemp, rm } from 'node:fs/promises';
+import { type FileHandle, open, readFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
-import { join } from 'node:path';
+import { basename, join } from 'node:path';
 import { type ExecaError, execa } from 'execa';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
+import { uniqueFolder } from '../../../base/own-folder.ts';
 import type { StallControl } from '../../cluster.ts';
 import type { Engine } from '../engine/engine.ts';
+import { OwnMount } from './own-mount.ts';
 
 export function canMount({ local, inside }: Pick<Engine, 'local' | 'inside'>): boolean {
   return local && !inside && process.platform === 'linux' && process.getuid?.() === 0;
@@ -24,50 +29,72 @@ export function canMount({ local, inside }: Pick<Engine, 'local' | 'inside'>): b
 /** A small journal leaves room for the data. */
 const leastBytes = 64 * 1024 * 1024;
 
-/** Returns the device with the new file system. It is in use until `detach` was called and the last mount is gone. */
-export async function createDevice(sizeBytes: number): Promise<string> {
-  const folder = await mkdtemp(join(tmpdir(), 'ordeal-disk-'));
-  const file = join(folder, 'disk');
+/** The device is held open until this is disposed of, so that no other disk can get its number. */
+export interface RealDisk extends AsyncDisposable {
+  /** `/dev/loop3` */
+  readonly device: string;
+  /** What would survive a power loss. */
+  readonly medium: FileHandle;
+}
+
+/** A disk as this machine sees it. */
+export interface MountedDisk extends Pick<RealDisk, 'device' | 'medium'> {
+  /** Where the engine says that it is mounted. */
+  readonly folder: string;
+  /** The process whose mounts are those of the holder, according to the engine. */
+  readonly holderPid: number;
+}
+
+export async function createDisk(sizeBytes: number): Promise<RealDisk> {
+  using folder = uniqueFolder(join(tmpdir(), 'ordeal-disk-'));
+  const file = join(folder.path, 'disk');
+  const medium = await open(file, 'w+');
+  const held = [medium];
+  const close = async (): Promise<void> => void (await Promise.all(held.map(handle => handle.close())));
+  const attach = async (backing: string): Promise<string> => {
+    const device = (await execa('losetup', ['--find', '--show', backing])).stdout.trim();
+    // Detaching an open device takes effect when it is closed.
+    held.push(await open(device).finally(() => execa('losetup', ['--detach', device])));
+    return device;
+  };
   try {
-    await execa('truncate', [`--size=${Math.max(sizeBytes, leastBytes)}`, file]);
+    await medium.truncate(Math.ceil(Math.max(sizeBytes, leastBytes) / 2 ** 20) * 2 ** 20);
     await execa('mkfs.ext4', ['-q', '-m', '0', file]);
-    return (await execa('losetup', ['--find', '--show', file])).stdout.trim();
-  } catch (error) {
-    throw new OrdealError(`cannot create a dedicated disk for a node: ${(error as ExecaError).shortMessage}`, {
+    const device = await attach(await attach(file));
+    // Otherwise even synced writes would stay in the cache, and the store would be blamed for their loss.
+    const mode = await readFile(`/sys/class/block/${basename(device)}/queue/write_cache`, 'utf8');
+    if (mode.trim() !== 'write back') throw new Error(`${device} is set to ignore flushes`);
+    return { device, medium, [Symbol.asyncDispose]: close };
+  } catch (cause) {
+    await close();
+    const { message, shortMessage = message } = cause as Partial<ExecaError>;
+    throw new OrdealError(`cannot create a dedicated disk for a node: ${shortMessage}`, {
       code: 'DISK_UNAVAILABLE',
-      hint: 'it needs the programs of the packages e2fsprogs and util-linux, and a kernel with loop devices',
+      hint: 'it needs the programs of the packages e2fsprogs and util-linux, and two loop devices for each node',
       exit: exitCode.unavailable,
-      cause: error,
+      cause,
     });
-  } finally {
-    await rm(folder, { recursive: true, force: true });
   }
 }
 
-/** For a device that is mounted by now. */
-export async function detach(device: string): Promise<void> {
-  await execa('losetup', ['--detach', device]);
-}
-
-/** `folderOf` is where the disk of a node is mounted on this machine. */
-export function stallControl(folderOf: (node: NodeName) => Promise<string>): StallControl {
+export function stallControl(diskOf: (node: NodeName) => Pick<MountedDisk, 'device' | 'folder'>): StallControl {
   return {
     async stall(node) {
-      await execa('fsfreeze', ['--freeze', await folderOf(node)]);
+      await using mount = await OwnMount.open(diskOf(node));
+      await mount.freeze();
     },
     async isStalled(node) {
-      // The kernel refuses to freeze what is frozen already, and says so.
-      const folder = await folderOf(node);
-      const { failed, stderr } = await execa('fsfreeze', ['--freeze', folder], { reject: false });
-      if (!failed) await thaw(folder);
-      return /busy/i.test(stderr);
+      await using mount = await OwnMount.open(diskOf(node));
+      const wasMoving = await mount.freeze();
+      if (wasMoving) await mount.thaw();
+      return !wasMoving;
     },
-    resume: async node => await thaw(await folderOf(node)),
+    resume: async node => await thaw(diskOf(node)),
   };
 }
 
 /** Idempotent. */
-export async function thaw(folder: string): Promise<void> {
-  const result = await execa('fsfreeze', ['--unfreeze', folder], { reject: false, env: { LC_ALL: 'C' } });
-  if (result.failed && !/invalid argument/i.test(result.stderr)) throw new Error(result.shortMessage);
+export async function thaw(disk: Pick<MountedDisk, 'device' | 'folder'>): Promise<void> {
+  await using mount = await OwnMount.open(disk);
+  await mount.thaw();
 }

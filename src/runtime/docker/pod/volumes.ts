@@ -1,26 +1,32 @@
 /** The volumes of a node, which its holder mounts as well: for its data, the offset of its clock, and its wrapper. */
-import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
 import type { Engine } from '../engine/engine.ts';
-import { labelsOf } from '../labels.ts';
+import { createOwnVolume, type OwnVolume } from '../ownership.ts';
 import { controlFolder } from '../points/channel.ts';
 import type { PodSpec } from '../spec.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData } from './holder.ts';
-import type { Pod } from './pod.ts';
-import type { MountedDisk } from './power-loss.ts';
-import { createDevice, detach } from './real-disk.ts';
+import { createDisk, type MountedDisk, type RealDisk } from './real-disk.ts';
 
-export interface Volume {
-  readonly name: string;
-  /** Of a real disk; null for one in memory. */
-  readonly device: string | null;
+export interface Volume extends OwnVolume {
+  /** Null for one in memory. */
+  readonly disk: RealDisk | null;
   readonly inHolder: string;
   readonly inSystem: string;
+}
+
+/** The data of a node, on a volume that the run created. Filling, wiping and damaging it need this handle. */
+export interface OwnData {
+  /** Has the volume at `holderData`, and no folder of the host. */
+  readonly shell: Holder['shell'];
+  /** Null for a volume in memory. */
+  readonly disk: MountedDisk | null;
 }
 
 interface Run {
   readonly engine: Engine;
   readonly run: string;
+  /** Collects the disks, which the caller disposes of after it has removed their volumes. */
+  readonly disks: RealDisk[];
 }
 
 const clockBytes = 64 * 1024;
@@ -33,28 +39,29 @@ const journalBytes = 256 * 1024 * 1024;
 export async function createVolumes(
   node: NodeName,
   { data, faketimeLibrary }: PodSpec,
-  { engine, run, realDisks, wraps }: Run & { readonly realDisks: boolean; readonly wraps: boolean },
+  { engine, run, disks, realDisks, wraps }: Run & { readonly realDisks: boolean; readonly wraps: boolean },
 ): Promise<readonly Volume[]> {
-  const create = async (kind: string, options: Readonly<Record<string, string>>): Promise<string> => {
-    const name = `ordeal-${run}-${node}-${kind}`;
-    const labels = labelsOf({ run, role: 'data', node });
-    await engine.docker.createVolume({ Name: name, Driver: 'local', DriverOpts: options, Labels: labels });
-    return name;
-  };
+  const create = (kind: string, DriverOpts: Readonly<Record<string, string>>): Promise<OwnVolume> =>
+    createOwnVolume(
+      engine.docker,
+      { run, role: 'data', node },
+      { Name: `ordeal-${run}-${node}-${kind}`, Driver: 'local', DriverOpts },
+    );
   const volumes: Volume[] = [];
   if (data) {
     const sizeBytes = data.sizeBytes ?? defaultDataBytes;
-    const device = realDisks ? await createDevice(sizeBytes) : null;
-    const options = device === null ? inMemory(sizeBytes) : { type: 'ext4', device };
-    volumes.push({ name: await create('data', options), device, inHolder: holderData, inSystem: data.path });
+    const disk = realDisks ? await createDisk(sizeBytes) : null;
+    if (disk) disks.push(disk);
+    const options = disk ? { type: 'ext4', device: disk.device } : inMemory(sizeBytes);
+    volumes.push({ ...(await create('data', options)), disk, inHolder: holderData, inSystem: data.path });
   }
   if (faketimeLibrary !== undefined) {
-    const name = await create('clock', inMemory(clockBytes));
-    volumes.push({ name, device: null, inHolder: holderClock, inSystem: holderClock });
+    const own = await create('clock', inMemory(clockBytes));
+    volumes.push({ ...own, disk: null, inHolder: holderClock, inSystem: holderClock });
   }
   if (data && wraps) {
-    const name = await create('points', inMemory(journalBytes));
-    volumes.push({ name, device: null, inHolder: controlFolder, inSystem: controlFolder });
+    const own = await create('points', inMemory(journalBytes));
+    volumes.push({ ...own, disk: null, inHolder: controlFolder, inSystem: controlFolder });
   }
   return volumes;
 }
@@ -63,17 +70,12 @@ function inMemory(sizeBytes: number): Readonly<Record<string, string>> {
   return { type: 'tmpfs', device: 'tmpfs', o: `size=${sizeBytes},mode=1777` };
 }
 
-/** A new disk belongs to root, and has a folder that a store may take for data. */
-export async function handOver(volumes: readonly Volume[], { shell }: Holder): Promise<void> {
-  const device = volumes.find(volume => volume.device !== null)?.device;
-  if (!device) return;
+/** Prepares the data volume for the store. Undefined for a node without one. */
+export async function handOver(volumes: readonly Volume[], { shell, container }: Holder): Promise<OwnData | undefined> {
+  const volume = volumes.find(({ inHolder }) => inHolder === holderData);
+  if (!volume?.disk) return volume && { shell, disk: null };
+  // A new disk belongs to root, and has a folder that a store may take for data.
   await shell.run(`chmod 1777 ${holderData}; rmdir ${holderData}/lost+found`);
-  await detach(device);
-}
-
-/** Of a node that has a real disk. */
-export async function mountedDisk({ name, parts }: Pod, { engine, run }: Run): Promise<MountedDisk> {
-  const { Mountpoint: folder, Options } = await engine.docker.getVolume(`ordeal-${run}-${name}-data`).inspect();
-  const { State } = await parts.holder.container.inspect();
-  return { device: present(Options?.['device']), folder, holderPid: State.Pid };
+  const { State } = await container.inspect();
+  return { shell, disk: { ...volume.disk, folder: volume.mountpoint, holderPid: State.Pid } };
 }

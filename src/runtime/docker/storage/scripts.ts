@@ -3,6 +3,7 @@
  * the core of Perl. File names come from the store and may hold any byte, so they travel in hexadecimal.
  */
 import { shellWord } from '../../../base/text.ts';
+import { notOwned } from '../ownership.ts';
 import { holderData } from '../pod/holder.ts';
 import type { Pod } from '../pod/pod.ts';
 
@@ -12,8 +13,10 @@ export type Shell = (script: string) => Promise<string>;
 /** A script may have to read the whole volume. */
 const scriptMs = 60_000;
 
-export function shellOf({ parts }: Pod): Shell {
-  return script => parts.holder.shell.run(script, scriptMs);
+/** Throws `NOT_OWNED` for a node whose data is not on a volume of the run. */
+export function shellOf({ name, parts: { data } }: Pod): Shell {
+  if (!data) throw notOwned(`the data of ${name}`);
+  return script => data.shell.run(script, scriptMs);
 }
 
 export const pageBytes = 4096;

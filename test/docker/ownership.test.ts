@@ -1,0 +1,131 @@
+/** Guards against harming what is not the run's. Every target is a decoy that the test makes, and host commands are logging stubs. */
+import { execFileSync } from 'node:child_process';
+import { randomBytes } from 'node:crypto';
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import Docker from 'dockerode';
+import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
+import { removeRun } from '../../src/runtime/docker/leftovers.ts';
+import { labelsOf } from '../../src/runtime/docker/labels.ts';
+import { createOwnVolume, lentContainer } from '../../src/runtime/docker/ownership.ts';
+import { powerControl } from '../../src/runtime/docker/pod/power-loss.ts';
+import { createDisk, stallControl } from '../../src/runtime/docker/pod/real-disk.ts';
+import { type TextCluster, textCluster, textPod } from './text-cluster.ts';
+
+const docker = new Docker();
+const notOwned = { code: 'NOT_OWNED' };
+const run = `test-${randomBytes(4).toString('hex')}`;
+let fixture: TextCluster;
+/** The disk of n1. */
+let decoy: { readonly folder: string; readonly device: string; readonly holderPid: number };
+
+beforeAll(async () => {
+  const { data: _, ...withoutData } = textPod;
+  const pod = ({ name }: { readonly name: string }) => (name === 'n1' ? textPod : withoutData);
+  fixture = await textCluster({ nodes: ['n1', 'n2'], pod, needs: new Set(['stall']) });
+  const { Mountpoint, Options } = await docker.getVolume(`ordeal-${fixture.cluster.run}-n1-data`).inspect();
+  const { State } = await docker.getContainer(`ordeal-${fixture.cluster.run}-n1-net`).inspect();
+  decoy = { folder: Mountpoint, device: Options!['device']!, holderPid: State.Pid };
+});
+
+afterAll(async () => {
+  await fixture.cluster[Symbol.asyncDispose]();
+  fixture[Symbol.dispose]();
+});
+
+/** Replaces the commands until the test ends. Returns the calls so far. */
+function stub(commands: readonly string[], script = ''): () => string {
+  const folder = temporaryFolder('stubs');
+  const [log, path] = [join(folder.path, 'log'), process.env['PATH']];
+  writeFileSync(log, '');
+  for (const name of commands)
+    writeFileSync(join(folder.path, name), `#!/bin/sh\necho ${name} $1 >>${log}\n${script}`, { mode: 0o755 });
+  process.env['PATH'] = `${folder.path}:${path}`;
+  onTestFinished(() => {
+    process.env['PATH'] = path;
+    folder[Symbol.dispose]();
+  });
+  return () => readFileSync(log, 'utf8');
+}
+
+test('where a disk is not mounted, the file system around its folder is not frozen, thawed or shut down', async () => {
+  await using disk = await createDisk(0);
+  const hidden = { ...decoy, ...disk, folder: join(decoy.folder, 'volume') };
+  mkdirSync(hidden.folder);
+  const calls = stub(['fsfreeze', 'timeout', 'nsenter', 'umount', 'mount']);
+  const stalls = stallControl(() => hidden);
+  for (const act of ['stall', 'isStalled', 'resume'] as const)
+    await expect(stalls[act]('n1')).rejects.toMatchObject(notOwned);
+  const otherHolder = { ...disk, ...decoy, holderPid: (await fixture.cluster.stateOf('n2')).Pid };
+  for (const wrong of [hidden, otherHolder]) {
+    const power = powerControl(
+      () => wrong,
+      () => async () => '',
+    );
+    await expect(power.lose('n1')).rejects.toMatchObject(notOwned);
+    await power.restore('n1');
+  }
+  expect(calls()).toBe('');
+  await stallControl(() => decoy).stall('n1');
+  expect(calls()).toBe('fsfreeze --freeze\n');
+});
+
+test('a stall is proven in any language', async () => {
+  stub(['fsfreeze'], '{ [ "$LC_ALL" = C ] && echo Device or resource busy || echo Ressource ist belegt; } >&2; exit 1');
+  process.env['LC_ALL'] = 'de_DE.UTF-8';
+  onTestFinished(() => void delete process.env['LC_ALL']);
+  expect(await fixture.cluster.stalls.isStalled('n1')).toBe(true);
+});
+
+test('the disk of a node stalls and resumes', async () => {
+  const { stalls } = fixture.cluster;
+  await stalls.stall('n1');
+  expect(await stalls.isStalled('n1')).toBe(true);
+  await stalls.resume('n1');
+  expect(await stalls.isStalled('n1')).toBe(false);
+});
+
+test('a disk leaves no loop device', async () => {
+  const disk = await createDisk(0);
+  const backing = (...device: string[]) =>
+    execFileSync('losetup', ['-nO', 'BACK-FILE', ...device])
+      .toString()
+      .trim();
+  const file = backing(backing(disk.device));
+  expect(backing()).toContain(file);
+  await disk[Symbol.asyncDispose]();
+  await expect.poll(() => backing(), { timeout: 20_000 }).not.toContain(file);
+});
+
+test('data that is not on a volume of the run is not filled, wiped or damaged', async () => {
+  const { disks, damage, processes } = fixture.cluster;
+  await fixture.inside('n2', 'holder', 'mkdir -p /ordeal/data; printf kept >/ordeal/data/a');
+  await processes.kill('n2');
+  await expect(disks.fill('n2', Number.MAX_SAFE_INTEGER)).rejects.toMatchObject(notOwned);
+  await expect(disks.wipe('n2')).rejects.toMatchObject(notOwned);
+  const file = { id: '61', path: 'a', size: 4, isActive: true };
+  await expect(damage.change('n2', file, { mode: 'delete' })).rejects.toMatchObject(notOwned);
+  expect(await fixture.inside('n2', 'holder', 'cat /ordeal/data/a')).toBe('kept');
+});
+
+test('an existing volume is not taken over', async () => {
+  const Name = `decoy-${run}`;
+  await docker.createVolume({ Name });
+  onTestFinished(() => docker.getVolume(Name).remove());
+  await expect(createOwnVolume(docker, { run, role: 'data' }, { Name })).rejects.toMatchObject(notOwned);
+});
+
+test('a container that only inherits the labels of a run gets no faults and is not removed', async () => {
+  const { Image } = await docker.getContainer(`ordeal-${fixture.cluster.run}-n1`).inspect();
+  const node = await docker.createContainer({ Image, Labels: labelsOf({ run, role: 'system' }) });
+  const { Id } = await node.commit();
+  const copy = await docker.createContainer({ Image: Id });
+  onTestFinished(async () => {
+    await copy.remove();
+    await docker.getImage(Id).remove();
+  });
+  await removeRun(docker, run);
+  await expect(node.inspect()).rejects.toMatchObject({ statusCode: 404 });
+  expect(lentContainer(docker, await copy.inspect())).toBeNull();
+});
