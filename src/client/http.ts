@@ -46,6 +46,8 @@ export interface HttpClientSpec {
   readonly tls?: TlsSpec;
   /** Sent with every request. */
   readonly headers: Readonly<Record<string, string>>;
+  /** A header by which a shared store keeps the data of runs apart. */
+  readonly namespaceHeader?: string;
   /** What the requests take from the environment, by the names of the placeholders: `env.TOKEN`. */
   readonly variables?: Readonly<Record<string, string>>;
   /** The steps of each operation: `read`, `write`, `cas`, `add`; and those of `create`, which does a `cas` from null. */

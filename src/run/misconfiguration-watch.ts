@@ -33,6 +33,10 @@ export class MisconfigurationWatch {
     }
   }
 
+  end(error: Error): void {
+    this.stop.abort(error);
+  }
+
   /** Called when the nodes have had their time to recover. */
   requireLogins(excused: readonly NodeName[] = []): void {
     for (const [node, found] of this.rejections)

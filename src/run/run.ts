@@ -87,6 +87,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
   recorder.phase('start');
   await using open = withRole(await openSystem(options, random));
   if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
+  void open.refusal?.then(error => misconfiguration.end(error));
   const crossed = countCrossings(open.cluster.maintenance);
   const facts = await bothActs({ ...options, recorder, open, random, activity, misconfiguration, leadership });
   const untouched = touched.untouched((await open.services?.()) ?? []);

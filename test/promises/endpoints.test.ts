@@ -2,7 +2,7 @@
 import { readFileSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test, vi } from 'vitest';
-import { existing, outage, secrets, sharedStore } from './shared-store.ts';
+import { existing, functions, outage, secrets, sharedStore } from './shared-store.ts';
 
 type Store = Awaited<ReturnType<typeof sharedStore>>;
 
@@ -28,7 +28,7 @@ describe.concurrent('a run by endpoints', () => {
       faults: { outage: { ...outage, target: 'primaries' } },
     });
     const { child } = await startLongFault(store);
-    const ledgers = store.files('state').map(read);
+    const ledgers = store.files('state/ordeal/ledgers').map(read);
     const history = store.files('runs').find(file => file.endsWith('history.jsonl'))!;
     await store.workplace.ordeal('run', 'ordeal.yaml');
     const refusal = read(store.workplace.latest('verdict.json'));
@@ -37,7 +37,7 @@ describe.concurrent('a run by endpoints', () => {
     expect(refusal).toContain('"STORE_IN_USE"');
     expect([exitCode, store.calls(), store.left()]).toEqual([130, ['begin', 'end'], nothing]);
     expect(read(history)).toMatch(/"tookEffect":true.*\$\{CLOUD_LOGIN\} \$\{CLOUD_TOKEN\} \$\{ORDEAL_PASSWORD\}/);
-    const saved = store.files('runs').filter(file => !file.endsWith('plan.json'));
+    const saved = store.files('runs');
     expect(leaks([stdout, stderr, ...ledgers, ...saved.map(read)])).toEqual([]);
   });
 
@@ -56,7 +56,7 @@ describe.concurrent('a run by endpoints', () => {
     using store = await sharedStore({ faults: { outage: { ...outage, end: `test -e repaired; ${outage.end}` } } });
     const { workplace } = store;
     const { child } = await startLongFault(store);
-    const lines = read(store.files('state')[0]!)
+    const lines = read(store.files('state/ordeal/ledgers')[0]!)
       .split('\n')
       .map(line => JSON.parse(line));
     process.kill(Number(lines.findLast(line => line.owners).owners[1].split(':')[1]), 'SIGKILL');
@@ -73,6 +73,22 @@ describe.concurrent('a run by endpoints', () => {
     using store = await sharedStore({ faults: { outage: { ...outage, target: 'primaries' } } });
     const { exit } = await store.workplace.ordeal('run', 'ordeal.yaml');
     expect([exit, store.calls(), store.left()]).toEqual([3, [], nothing]);
+  });
+
+  test('keeps the prefix of its keys when a header only mentions the run, and replays without a stored password', async () => {
+    using store = await sharedStore({ client: { headers: { 'user-agent': 'ordeal {run.namespace}' }, functions } });
+    for (const words of [['ordeal.yaml'], ['--plan', 'latest/plan.json']]) {
+      const { exit, stdout, stderr } = await store.workplace.ordeal('run', ...words);
+      expect([exit, store.left(), leaks(store.files('runs').map(read))], stdout + stderr).toEqual([0, nothing, []]);
+    }
+  });
+
+  test('leaves other keys alone when the store ignores the namespace', async () => {
+    const ignored = JSON.parse(JSON.stringify(functions).replaceAll('{key}', '{key}?run={run.namespace}'));
+    using store = await sharedStore({ client: { functions: ignored } });
+    const { exit, stdout, stderr } = await store.workplace.ordeal('run', 'ordeal.yaml');
+    expect([exit, store.left()], stdout + stderr).toEqual([64, nothing]);
+    expect(read(store.workplace.latest('verdict.json'))).toContain('"NOT_ISOLATED"');
   });
 
   test('writes nothing to a store that does not let it delete', async () => {

@@ -17,7 +17,7 @@ export const outage = {
   proof: 'echo $CLOUD_LOGIN; printenv CLOUD_TOKEN; cat password; test ! -e down',
 };
 
-const functions = {
+export const functions = {
   read: { request: 'GET /kv/{key}', ok: { status: 200, value: '$' }, 'not-found': 404 },
   write: { request: { method: 'PUT', path: '/kv/{key}', body: '{value}' }, ok: 204 },
   'clean-up-key': { request: 'DELETE /kv/{key}', ok: 204 },
@@ -29,7 +29,8 @@ export async function sharedStore(system: object = {}) {
   const data: Record<string, string> = { ...existing };
   const behaviour = { deletes: true, losesWrites: false };
   async function respond(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
-    const { method, url = '', headers } = request;
+    const { method, headers } = request;
+    const [url = ''] = request.url?.split('?') ?? [];
     const body = await text(request).catch(() => '');
     if (headers.authorization !== `Basic ${btoa(`tester:${secrets.literal}`)}`) return response.writeHead(401).end();
     if (method === 'GET') return response.writeHead(url in data ? 200 : 404).end(data[url]);
@@ -61,7 +62,7 @@ export async function sharedStore(system: object = {}) {
   return {
     ...{ workplace, path, data, behaviour, files },
     calls: (): string[] => (existsSync(path('calls')) ? readFileSync(path('calls'), 'utf8').trim().split('\n') : []),
-    left: () => ({ data, isDown: existsSync(path('down')), ledgers: files('state').length }),
+    left: () => ({ data, isDown: existsSync(path('down')), ledgers: files('state/ordeal/ledgers').length }),
     [Symbol.dispose]() {
       server.close().closeAllConnections();
       workplace[Symbol.dispose]();

@@ -35,4 +35,5 @@ working_dir: Working directory of the command.
 files: Contents of files to create, by absolute path. Accepts placeholders.
 endpoints: "[Addresses of a running store](../guides/endpoints.md): `host:port`, a list, or a map by node name. A node has a list if its client uses several ports, as `redis-sentinel` does."
 faults: "With `endpoints`, [faults as shell commands](../guides/endpoints.md#faults), by name. Each has `begin`, `end` and `proof`; optionally `target` (default `one`), `for` (3s), `timeout` per command (1m) and `family` for claims (`custom`)."
+namespace-header: With `endpoints`, the request header in which `{run.namespace}` selects the run's data.
 keep-data: Leave the run's data in an existing store (default false).

@@ -25,7 +25,7 @@ import { connectionOf } from './connection.ts';
 import { traitsOf } from './group-traits.ts';
 import { substituted, withVariables } from './request-variables.ts';
 
-export const endpointKeys = ['endpoints', 'faults', 'keep-data'] as const;
+export const endpointKeys = ['endpoints', 'faults', 'keep-data', 'namespace-header'] as const;
 const keys: readonly string[] = [
   ...endpointKeys,
   'name',
@@ -59,8 +59,13 @@ export function endpointsChoice(field: Field, context: FileContext, otherKeys: r
   const written = clientOf(withPort(clientField, ports[0]), ports, context);
   if (written.type === 'command' && ports.length === 0)
     throw invalidValue(listed, 'needs ports for the client program', example);
+  const header = members.get('namespace-header');
+  if (header && written.type !== 'http') throw invalidKey(header, 'namespace-header needs an HTTP or gRPC client');
+  const scope = header && { namespaceHeader: someTextOf(header) };
   const client =
-    written.type === 'http' ? { ...written, http: withVariables(written.http, clientField, environment) } : written;
+    written.type === 'http'
+      ? { ...written, http: withVariables({ ...written.http, ...scope }, clientField, environment) }
+      : written;
   const traits = traitsOf(members, { client: written, ports, environment });
   const faults = optional(members, 'faults', each => commandFaultsOf(each, Object.keys(addresses))) ?? [];
   const commands = [

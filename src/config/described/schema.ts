@@ -92,6 +92,7 @@ const http = z.strictObject({
   tls: z.strictObject({ ca: z.string().exactOptional(), insecure: z.boolean().exactOptional() }).exactOptional(),
   headers: texts,
   variables: texts.exactOptional(),
+  namespaceHeader: z.string().exactOptional(),
   functions: z.record(
     z.string(),
     z.array(

@@ -1,12 +1,18 @@
 /**
  * Declared HTTP and gRPC requests on a shared store. ordeal cannot know what a request does, so it insists that each one names
  * the run: through `{run.namespace}`, or through `{key}`, which then starts with the namespace.
+ *
+ * A store ignores most headers, so the namespace counts only in one that selects a part of the store.
  */
 import { type HttpClientSpec, type HttpStep, namespacePlaceholder } from '../../client/http.ts';
 import { notIsolated } from '../../client/namespace.ts';
 
 /** Functions that ordeal calls outside the workload. */
 export const lifecycleFunctions = ['prepare', 'clean-up', 'clean-up-key'];
+
+/** `X-Tenant-Id`, `X-Consul-Namespace`, `X-Scope-OrgID`. Any other is declared with `namespace-header`. */
+const scopeHeader =
+  /(^|[-_])(tenant|namespace|ns|scope|database|db|schema|keyspace|bucket|table|collection|prefix)(id)?($|[-_])/i;
 
 function mentions(part: unknown, ...names: readonly string[]): boolean {
   const text = JSON.stringify(part);
@@ -16,20 +22,34 @@ function mentions(part: unknown, ...names: readonly string[]): boolean {
 /** Whether every step that may write has one of the placeholders, or something that an earlier step with one captured. */
 function isConfined(
   steps: readonly HttpStep[],
-  { headers: common }: HttpClientSpec,
+  { headers: common, namespaceHeader }: HttpClientSpec,
   ...names: readonly string[]
 ): boolean {
   const own = [...names];
+  let isNamed = false;
   for (const { method, path, headers, body, onlyReads, keep = {} } of steps) {
-    if (mentions([common, path, headers, body], ...own)) own.push(...Object.keys(keep));
-    else if (!(onlyReads ?? /^(GET|HEAD)$/.test(method))) return false;
+    const all = Object.entries({ ...common, ...headers });
+    const scopes = all.filter(
+      ([name]) => scopeHeader.test(name) || name.toLowerCase() === namespaceHeader?.toLowerCase(),
+    );
+    const others = own.filter(name => name !== namespacePlaceholder);
+    if (mentions([path, body, scopes], ...own) || mentions(all, ...others)) {
+      isNamed = true;
+      own.push(...Object.keys(keep));
+    } else if (!(onlyReads ?? /^(GET|HEAD)$/.test(method))) return false;
   }
-  return mentions([common, steps], ...names);
+  return isNamed;
 }
 
 /** Keys stay numbers if the requests keep runs apart without them. */
 export function needsKeyPrefix(http: HttpClientSpec): boolean {
   return !Object.values(http.functions).every(steps => isConfined(steps, http, namespacePlaceholder));
+}
+
+/** Whether the names of keys do not show that they are the run's, but a read can. */
+export function needsKeyCheck(http: HttpClientSpec): boolean {
+  const { read } = http.functions;
+  return read !== undefined && mentions([http.headers, read], 'key') && !needsKeyPrefix(http);
 }
 
 /** Throws `NOT_ISOLATED`. */
@@ -40,7 +60,7 @@ export function requireIsolated(http: HttpClientSpec, { keepsData }: { readonly 
     if (isConfined(steps, http, ...names)) continue;
     throw notIsolated(
       `client.functions.${name} could touch data that does not belong to the run`,
-      `use ${names.map(each => `{${each}}`).join(' or ')} in each of its requests, except those with only-reads: true`,
+      `use ${names.map(each => `{${each}}`).join(' or ')} in each of its requests, except those with only-reads: true; if a header selects the data, name it in system.namespace-header`,
     );
   }
   const isAllByKey = functions.every(([, steps]) => mentions(steps, 'key'));

@@ -4,10 +4,10 @@
  */
 import { resolve } from 'node:path';
 import { present } from '../../base/assert.ts';
-import type { NodeName } from '../../base/names.ts';
+import type { Key, NodeName } from '../../base/names.ts';
 import { compiledFile } from '../../base/package-files.ts';
 import { every } from '../../base/time.ts';
-import { newNamespace, withKeys } from '../../client/namespace.ts';
+import { newNamespace } from '../../client/namespace.ts';
 import { ownerOf } from '../../runtime/processes/owner.ts';
 import { startReaper } from '../../runtime/processes/start-reaper.ts';
 import { clientRoles } from '../docker/client-roles.ts';
@@ -17,6 +17,7 @@ import { groupsOf, reportsLeader } from '../docker/groups.ts';
 import type { OpenOptions, OpenSystem } from '../system.ts';
 import { type Connect, connector, contextOf, type SharedContext, type StoreAccess } from './access.ts';
 import { heartbeatMs, type LedgerHeader, StoreLedger } from './ledger.ts';
+import { OwnKeys } from './own-keys.ts';
 import { requireUndisturbed, startStep } from './start-checks.ts';
 import { removeData, undoRun } from './undo.ts';
 
@@ -42,6 +43,7 @@ export async function openSharedStore(
   const namespace = newNamespace();
   const context = { ...contextOf(access, { nodes, workload, namespace }), empty };
   const connect = connector(access, context, options.random);
+  const keys = new OwnKeys(choice.described.client, empty);
   const queries = queriesOf(access, context, connect);
   const limits = { clock, signal, withinMs: description.readyDeadlineMs ?? startMs };
   const waitHint = 'check the address and connection.tls, or allow more time with ready: {within: 2m}';
@@ -52,9 +54,11 @@ export async function openSharedStore(
   if (!keepsData) {
     const failure = 'the run would not be able to remove its data';
     const hint = 'include the primary and permit deleting names that start with ordeal_, or set system.keep-data: true';
-    await startStep({ ...limits, failure, hint }, stop =>
-      removeData(access, { ...context, signal: stop }, [unusedKey]).then(() => null),
-    );
+    await startStep({ ...limits, failure, hint }, async stop => {
+      const trial = { ...context, signal: stop };
+      await removeData(access, trial, await trialKeys(keys, connect, trial));
+      return null;
+    });
   }
   signal.throwIfAborted();
   const runDirectory = resolve(options.directory);
@@ -83,13 +87,17 @@ export async function openSharedStore(
     roleDeadlineMs: 4_000,
     ledger,
     notes: [`the data of this run is named ${namespace} and ${fate}`],
-    connect: async (node, process) =>
-      withKeys(await connect(node, process), key => {
-        if (!ledger.keys.has(key)) ledger.write({ type: 'key', key });
-        return key;
-      }),
+    refusal: keys.refusal,
+    connect: async (node, process) => keys.guard(await connect(node, process), ledger),
     [Symbol.asyncDispose]: close,
   };
+}
+
+/** None if the key may hold other data. Before `prepare`, it may not be readable. */
+async function trialKeys(keys: OwnKeys, connect: Connect, context: SharedContext): Promise<readonly Key[]> {
+  if (!keys.needsCheck) return [unusedKey];
+  await using client = await connect(present(context.nodes[0]), -1);
+  return (await keys.check(client, unusedKey, context)) ? [] : [unusedKey];
 }
 
 /** Starts the reaper, and returns the function that undoes the run without it. */

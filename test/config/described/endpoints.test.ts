@@ -84,6 +84,20 @@ test.each([
   expect(codeOf({ client: { functions } })).toBe(expected);
 });
 
+test.each([
+  ['NOT_ISOLATED', 'user-agent', {}],
+  ['NOT_ISOLATED', 'x-account', {}],
+  ['accepted', 'x-account', { 'namespace-header': 'X-Account' }],
+  ['accepted', 'X-Tenant-Id', {}],
+])('deleting everything is %s with the namespace in the header %s and %j', (expected, header, declared) => {
+  const functions = {
+    read: { request: 'GET /{key}', ok: { status: 200, value: '$' } },
+    write: { request: 'PUT /{key}', ok: 200 },
+    'clean-up': { request: 'DELETE /', ok: 200 },
+  };
+  expect(codeOf({ ...declared, client: { headers: { [header]: '{run.namespace}' }, functions } })).toBe(expected);
+});
+
 test('by default each declared fault gets its full time, one after the other', () => {
   const described = read({ faults: { failover: { ...fault, for: '20s' }, kill: fault } });
   const [first, second] = makePlan({ described }).schedule;

@@ -11,6 +11,7 @@ import { OrdealError } from '../../../base/errors.ts';
 import type { ImageOptions } from '../engine/image.ts';
 import { type OwnContainer, pathOnHost } from '../engine/own-container.ts';
 import { labelsOf } from '../labels.ts';
+import { createOwnVolume } from '../ownership.ts';
 import type { ContainerSpec } from '../spec.ts';
 
 /** What is mounted in place of a path of the host: a volume, or a file in one. */
@@ -86,7 +87,7 @@ fi`;
 async function copy(source: string, volume: string, options: CopyOptions): Promise<string> {
   const { docker, run, image, signal, onProgress, onNote } = options;
   const labels = labelsOf({ run, role: 'data' });
-  await docker.createVolume({ Name: volume, Labels: labels });
+  await createOwnVolume(docker, { run, role: 'data' }, { Name: volume });
   let container: Docker.Container;
   try {
     container = await docker.createContainer({
