@@ -201,6 +201,7 @@ describe('the architecture', () => {
       'cli/convert.ts': 'made from a history, in which they are hidden',
       'cli/record.ts': 'an empty file',
       'report/page/page.ts': 'made from the files of a run, in which they are hidden',
+      'run/saved-password.ts': 'a password, in a file that only the user can read',
       'runtime/docker/engine/go-program.ts': 'the Dockerfile of a program, which has its name and nothing else',
       'runtime/log-limit.ts': 'moves text within a log',
       'runtime/processes/process-log.ts':
@@ -216,6 +217,10 @@ describe('the architecture', () => {
     const hides = /^base\/secrets\//;
     const careless = writers.filter(({ imports }) => !imports.some(({ target }) => hides.test(target)));
     expect(careless.map(({ path }) => path).toSorted()).toEqual(Object.keys(withoutSecrets));
+  });
+
+  test('a plan is written without its password, or as it was read', () => {
+    expect(linesWith(/writeJson\(.*plan\b/i).filter(line => !/(stored|load)Plan\(/.test(line))).toEqual([]);
   });
 
   test('no text is handed to a parser of markup or of code', () => {

@@ -16,6 +16,7 @@ import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import { wallTime } from '../base/time.ts';
 import { makeFolder } from './make-folder.ts';
 import type { Plan } from './plan.ts';
+import { storedPlan } from './saved-password.ts';
 
 export type RunDirectory = Readonly<ReturnType<typeof runDirectory>>;
 
@@ -30,7 +31,7 @@ export function createRunDirectory(root: string, plan: Plan, { isLatest = true }
     makeFolder(join(root, 'runs'));
     const directory = runDirectory(newFolder(join(root, 'runs', usual)));
     mkdirSync(directory.logs);
-    writeJson(directory.plan, plan);
+    writeJson(directory.plan, storedPlan(plan));
     writeJson(directory.host, { version: formatVersion, ...hostFacts() });
     if (isLatest) pointLatest(root, join('runs', basename(directory.path)));
     return directory;

@@ -17,6 +17,7 @@ import { signaturesOf } from '../diagnosis/signature.ts';
 import { makeFolder } from '../run/make-folder.ts';
 import { describeSystem, type KnownFailure, type Plan, type PlannedRun } from '../run/plan.ts';
 import { writeJson } from '../run/run-directory.ts';
+import { storedPlan } from '../run/saved-password.ts';
 import type { CaseOutcome } from './cases.ts';
 import { repeat, type RepeatOptions } from './pool/repeat.ts';
 import { cleanRunsNeeded, isFixed } from '../outcome/fixed.ts';
@@ -91,7 +92,7 @@ export async function retry(
       ? { ...before, clean: before.clean + passed }
       : { ...before, failed: before.failed + failed, runs, clean: 0 };
   try {
-    writeJson(file, portable({ ...planned.plan, failure }));
+    writeJson(file, portable({ ...loadPlan({ plan: file }), failure }));
   } catch (error) {
     options.onNotice?.(`the counts in ${file} could not be updated: ${reasonOf(error)}`);
   }
@@ -126,7 +127,7 @@ export function keepPlan(folder: string, failing: FailingPlan): string {
   const file = fileOf(folder, plan);
   const { foundOn } = failureIn(file) ?? plan.failure;
   makeFolder(folder);
-  writeJson(file, portable({ ...plan, failure: { ...plan.failure, foundOn } }));
+  writeJson(file, storedPlan(portable({ ...plan, failure: { ...plan.failure, foundOn } })));
   return file;
 }
 

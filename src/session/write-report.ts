@@ -6,10 +6,10 @@ import { existsSync } from 'node:fs';
 import { reasonOf } from '../base/host-error.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { shownPath } from '../base/shown-path.ts';
-import { withoutPassword } from '../config/plan/password.ts';
 import type { Report } from '../report/data.ts';
 import { writeWhole } from '../report/page/page.ts';
 import { type RecordedRun, readRun, runReport, writePage } from '../report/run-report/run-report.ts';
+import { withoutPassword } from '../run/password.ts';
 import { type RunDirectory, removeRecordings } from '../run/run-directory.ts';
 import { type JudgedRun, writeVerdict } from './write-verdict.ts';
 

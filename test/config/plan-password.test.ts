@@ -1,10 +1,16 @@
-/** The plan in a report has no password, and runs like the original once the variable is set. */
+/** A stored plan has no password, and still runs like the original. */
+import { readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
 import { withValues } from '../../src/config/environment/user-environment.ts';
+import { planRun } from '../../src/config/plan/plan-run.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
-import { withoutPassword } from '../../src/config/plan/password.ts';
+import { withoutPassword } from '../../src/run/password.ts';
+import { createRunDirectory } from '../../src/run/run-directory.ts';
+import { keepPlan, loadRegressions } from '../../src/session/regressions.ts';
 import type { DescribedChoice } from '../../src/system/described/stored.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 
@@ -34,10 +40,36 @@ test('a password from the environment keeps its name', () => {
   expect(withoutPassword(plan)).toBe(plan);
 });
 
-test.each([
-  ['hunter22', ['serve'], 1],
-  ['hunter22', ['serve', 'hunter22'], 0],
-  ['${SECRET}', ['serve'], 0],
-])('the password %s with the command %j gives %i notices', (password, command, count) => {
-  expect(requestWith({ password }, command).described?.notices).toHaveLength(count);
+test('plan.json has no password, and replays as the same plan, like one that still has it', () => {
+  using folder = temporaryFolder('test');
+  process.env['XDG_STATE_HOME'] = folder.path;
+  const passwords = fc.stringMatching(/^[$.]?Zq[a1$.*(\\" é]{0,8}$/);
+  const property = fc.property(passwords, fc.constantFrom('app', '${ACCOUNT}'), (password, user) => {
+    const plan = makePlan(requestWith({ user, password }, ['sh', '-c', `echo $$ $HOME; serve --pass=${password}`]));
+    const file = createRunDirectory(folder.path, plan).plan;
+    expect(readFileSync(file, 'utf8')).not.toContain('Zq');
+    expect(makePlan({ plan: file })).toEqual(plan);
+    writeFileSync(file, JSON.stringify(plan));
+    expect(makePlan({ plan: file })).toEqual(plan);
+  });
+  fc.assert(property, { numRuns: fuzzRuns(100) });
+  const saved = join(folder.path, 'ordeal', 'passwords');
+  expect(new Set(readdirSync(saved).map(name => statSync(join(saved, name)).mode & 0o777))).toEqual(new Set([0o600]));
+});
+
+test('on another machine, a regression plan takes the password from the variable or the configuration', async () => {
+  using folder = temporaryFolder('test');
+  process.env['XDG_STATE_HOME'] = join(folder.path, 'laptop');
+  const request = requestWith({ user: 'regressions', password: 'Zq-literal' });
+  const failure = { signature: 'a', title: 'a', failed: 1, runs: 1, clean: 0, foundOn: '2026-01-01' };
+  const file = keepPlan(folder.path, { ...makePlan(request), failure });
+  expect(readFileSync(file, 'utf8')).not.toContain('Zq');
+  process.env['XDG_STATE_HOME'] = join(folder.path, 'ci');
+  process.env['ORDEAL_PASSWORD'] = 'Zq-variable';
+  expect(await loadRegressions(folder.path)).toHaveLength(1);
+  delete process.env['ORDEAL_PASSWORD'];
+  await planRun(requestWith({ user: 'another', password: 'Zq-other' }));
+  await expect(loadRegressions(folder.path)).rejects.toMatchObject({ code: 'MISSING_VARIABLE' });
+  const { plan } = await planRun(request);
+  expect((await loadRegressions(folder.path))[0]?.planned.plan.system).toEqual(plan.system);
 });

@@ -14,8 +14,9 @@ test('ordeal report loads nothing that a run needs', () => {
   expect(loaded.filter(path => /^(run|fault|runtime|client|system|config)\//.test(path))).toEqual([
     'run/run-directory.ts',
     'run/make-folder.ts',
-    // These two only redact the text of a plan.
-    'config/plan/password.ts',
+    // These only keep a password out of a plan.
+    'run/saved-password.ts',
+    'run/password.ts',
     'system/described/texts.ts',
   ]);
 });

@@ -21,6 +21,7 @@ import { readRun } from '../../report/run-report/run-report.ts';
 import { readOutcome } from '../../report/stored-outcome.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
+import { storedPlan } from '../../run/saved-password.ts';
 import { asUserMeans } from '../../session/judge-file.ts';
 import { plannedCheckers } from '../../session/judge-run.ts';
 import { type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
@@ -126,7 +127,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     process.stdout.write([notAgain(after), ...cutShort, stays].join('\n'));
     return;
   }
-  writeJson(file, plan);
+  writeJson(file, storedPlan(plan));
 
   const request = {
     file: (example?.run?.directory ?? directory).history,

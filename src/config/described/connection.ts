@@ -9,8 +9,7 @@ import { readLimited } from '../../base/read-limited.ts';
 import { connectionKeys } from '../../client/connection-spec.ts';
 import { type DeclaredConnection, type DeclaredTls, loadTls } from '../../client/declared-connection.ts';
 import type { TlsSpec } from '../../client/tls.ts';
-import { literalPassword } from '../plan/password.ts';
-import type { DescribedChoice, DescribedClient } from '../../system/described/described.ts';
+import type { DescribedClient } from '../../system/described/described.ts';
 import type { Lookup } from '../environment/variables.ts';
 import type { FileContext } from '../forms.ts';
 import {
@@ -75,14 +74,6 @@ export function connectionOf(
     database: optional(members, 'database', read) || undefined,
     tls: optional(members, 'tls', field => tlsOf(field, { directory: context.directory, read })),
   });
-}
-
-/** A password that the containers' own definitions do not contain may protect more than a test cluster. */
-export function passwordNotices(choice: DescribedChoice): readonly string[] {
-  const password = literalPassword(choice);
-  const { connection: _, ...others } = choice.described;
-  if (password === null || JSON.stringify(others).includes(JSON.stringify(password).slice(1, -1))) return [];
-  return ['connection.password is saved in plan.json; to redact it, use a ${VARIABLE} with at least six characters'];
 }
 
 /** The `tls` of an HTTP client, if it has only `ca` and `insecure`. Its plan holds the certificate, and runs without the file. */

@@ -9,7 +9,7 @@ import { containerKeys } from '../compose/service.ts';
 import type { FileContext } from '../forms.ts';
 import { entriesOf, type Field, invalidKey, invalidValue, memberOf, membersOf, required } from '../yaml/field.ts';
 import { clientHint, clientOf, workloadsOf } from './client.ts';
-import { connectionOf, passwordNotices } from './connection.ts';
+import { connectionOf } from './connection.ts';
 import { endpointKeys, endpointsChoice } from './endpoints.ts';
 import { groupKeys } from './groups.ts';
 import { layoutOf, usualPorts } from './layout.ts';
@@ -44,7 +44,7 @@ export function describedOf(field: Field, context: FileContext): Described {
     return {
       choice,
       nodes: Object.keys(choice.described.endpoints?.addresses ?? {}),
-      notices: passwordNotices(choice),
+      notices: [],
     };
   }
   const byCompose = members.has('compose');
@@ -93,7 +93,7 @@ export function describedOf(field: Field, context: FileContext): Described {
   return {
     choice,
     nodes: layout.nodes,
-    notices: [...nodes.notices, ...layout.notices, ...passwordNotices(choice)],
+    notices: [...nodes.notices, ...layout.notices],
     ...(isRunning && { isRunning }),
   };
 }

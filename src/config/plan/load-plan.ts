@@ -41,8 +41,8 @@ export function loadPlan(request: RunRequest): Plan {
 const here = '{cwd}';
 
 /** A plan that also works in another checkout of the project: its paths below the current folder do not name that folder. */
-export function portable(plan: Plan): unknown {
-  return JSON.parse(JSON.stringify(plan), replacing({ from: process.cwd(), to: here }));
+export function portable(plan: Plan): Plan {
+  return JSON.parse(JSON.stringify(plan), replacing({ from: process.cwd(), to: here })) as Plan;
 }
 
 function replacing({ from, to }: { readonly from: string; readonly to: string }) {

@@ -8,6 +8,8 @@ import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { type CompatibleRequest, upgradeObject } from '../../legacy/config-objects.ts';
+import { withoutPassword } from '../../run/password.ts';
+import { offerPassword } from '../../run/saved-password.ts';
 import { commandKind, declaredFaults } from '../../system/endpoints/command-fault.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
 import { checkersAmong } from '../../judge/own.ts';
@@ -19,7 +21,6 @@ import { atPlace, type RunRequest } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
-import { withoutPassword } from './password.ts';
 import { makePlan } from './plan.ts';
 
 /**
@@ -38,6 +39,7 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
     faults: await Promise.all(faults.map(choice => imported<FaultKind>('fault', choice))),
   });
   const plan = makePlan(asked);
+  if (request.plan === undefined) offerPassword(plan);
   // A mistake in it must show before the run, not after.
   if (quarantine !== undefined) atPlace(request, 'quarantine', () => loadQuarantine(quarantine));
   const saved = quarantine === undefined && request.plan !== undefined ? savedPolicy(request.plan) : null;

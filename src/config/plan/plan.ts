@@ -17,6 +17,7 @@ import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import { type ExpandOptions, scheduleOf } from '../../fault/schedule.ts';
 import { parseThreshold } from '../../outcome/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
+import { restoredPlan } from '../../run/saved-password.ts';
 import { commandKind, declaredFaults } from '../../system/endpoints/command-fault.ts';
 import type { DescribedFault } from '../../system/endpoints/stored.ts';
 import { workloadByName, workloads } from '../../workloads/catalogue.ts';
@@ -41,7 +42,7 @@ import { loadPlan } from './load-plan.ts';
  * for a choice that is not possible. `stores` replaces the built-in stores in tests.
  */
 export function makePlan(request: RunRequest, stores?: readonly DockerDescription[]): Plan {
-  if (request.plan !== undefined) return loadPlan(request);
+  if (request.plan !== undefined) return restoredPlan(loadPlan(request));
   const { system, defaults, inDocker, promises, groupsFor } = chooseSystem(request, stores);
   const nodes = atPlace(request, 'nodes', () => chooseNodes(request, defaults));
   const groups = atPlace(request, 'described', () => groupsFor?.(nodes));

@@ -30,6 +30,10 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
         .array(
           z.strictObject({
             name: z.string().min(1),
+            saved: z
+              .string()
+              .regex(/^[0-9a-f]{32}$/)
+              .exactOptional(),
             from: z
               .strictObject({
                 file: z.string(),

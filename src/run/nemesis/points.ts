@@ -6,6 +6,7 @@ import type { Parameters } from '../../fault/fault.ts';
 import { type PointControl, pointKey, pointsFile } from '../../runtime/points.ts';
 import type { Plan } from '../plan.ts';
 import { type RunDirectory, writeJson } from '../run-directory.ts';
+import { storedPlan } from '../saved-password.ts';
 
 interface Saving {
   readonly plan: Plan;
@@ -18,7 +19,7 @@ export async function savePoints(
   { plan, directory, open }: Saving,
   chosen: ReadonlyMap<number, Parameters>,
 ): Promise<readonly string[]> {
-  if (chosen.size > 0) writeJson(directory.plan, withChoices(plan, chosen));
+  if (chosen.size > 0) writeJson(directory.plan, storedPlan(withChoices(plan, chosen)));
   const control = open.cluster.points;
   if (!control) return [];
   const { trials } = control;

@@ -8,6 +8,7 @@ import { loadPlan } from '../../config/plan/load-plan.ts';
 import type { AuditFinding } from '../../report/audit/schema.ts';
 import type { KnownFailure, Plan, PlannedRun } from '../../run/plan.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
+import { storedPlan } from '../../run/saved-password.ts';
 import type { CaseOutcome } from '../cases.ts';
 import { type MinimiseOptions, minimisePlan } from '../minimise/minimise-plan.ts';
 import { suspectsOf } from './tally.ts';
@@ -53,6 +54,6 @@ export async function investigate(
     ...smallest,
     failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) },
   };
-  writeJson(runDirectory(present(outcome.directory)).minimalPlan, shrunk);
+  writeJson(runDirectory(present(outcome.directory)).minimalPlan, storedPlan(shrunk));
   return shrunk;
 }

@@ -8,9 +8,10 @@ import { type Clock, every, sleep, systemClock } from '../../base/time.ts';
 import { passwordVariable } from '../../client/declared-connection.ts';
 import { withValues } from '../../config/environment/user-environment.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
-import { literalPassword } from '../../config/plan/password.ts';
 import { Ledger, openFaults } from '../../run/nemesis/ledger.ts';
+import { literalPassword } from '../../run/password.ts';
 import { runDirectory } from '../../run/run-directory.ts';
+import { restoredPlan } from '../../run/saved-password.ts';
 import { ownerOf } from '../../runtime/processes/owner.ts';
 import { systemFor } from '../../system/catalogue.ts';
 import type { DescribedChoice } from '../../system/described/stored.ts';
@@ -78,12 +79,10 @@ async function undo(ledger: StoreLedger, choice: DescribedChoice): Promise<void>
   orElse(() => closeFaults(runDirectory(ledger.header.runDirectory).ledger), undefined);
 }
 
-/** A password that is written in the configuration is in the run's plan, but not in the ledger. */
+/** A password that is written in the configuration is found through the run's plan. */
 function savedPassword({ header }: StoreLedger): string | null {
-  const { system } = loadPlan({ plan: runDirectory(header.runDirectory).plan });
-  if (!('described' in system)) return null;
-  const password = literalPassword(system);
-  return password && system.secrets ? password.replaceAll('$$', '$') : password;
+  const { system } = restoredPlan(loadPlan({ plan: runDirectory(header.runDirectory).plan }));
+  return 'described' in system ? literalPassword(system) : null;
 }
 
 /** Keeps the report of the killed run from warning about faults that have been undone. */

@@ -22,6 +22,8 @@ export interface DescribedChoice {
 /** An environment variable whose value must not be stored in a plan. */
 export interface StoredSecret {
   readonly name: string;
+  /** For a literal password: the name of its file in the state directory of the user who made the plan. */
+  readonly saved?: string;
   /** Where to look when the environment does not have it. */
   readonly from?: {
     readonly file: string;

@@ -16,13 +16,13 @@ import {
   utimesSync,
   writeFileSync,
 } from 'node:fs';
-import { homedir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { join } from 'node:path';
 import { exitCode, OrdealError } from '../../base/errors.ts';
 import { formatVersion, rejectNewerFormat } from '../../base/format-version.ts';
 import { parseJsonObject } from '../../base/json-object.ts';
 import type { Key, NodeName } from '../../base/names.ts';
 import { orElse } from '../../base/or-else.ts';
+import { stateFolder } from '../../base/state-folder.ts';
 import { wallMs } from '../../base/time.ts';
 import { namespacePattern } from '../../client/namespace.ts';
 import { ownerOf, ownerState } from '../../runtime/processes/owner.ts';
@@ -147,5 +147,5 @@ export function ledgersOf(storeId: string): readonly StoreLedger[] {
 }
 
 function ledgerFolder(): string {
-  return resolve(process.env['XDG_STATE_HOME'] || join(homedir(), '.local', 'state'), 'ordeal', 'ledgers');
+  return stateFolder('ledgers');
 }
