@@ -9,12 +9,13 @@
  */
 import type { z } from 'zod';
 import type { FaultFamily } from '../base/claims.ts';
+import type { Place } from '../base/errors.ts';
 import type { Importable } from '../base/imports.ts';
 import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { Clock } from '../base/time.ts';
 import type { FaultRecord, Forgettable } from '../history/event.ts';
-import type { AvailableFaults, Capability, Cluster } from '../runtime/cluster.ts';
+import type { AvailableFaults, Capability, Cluster, NodeGroup } from '../runtime/cluster.ts';
 import type { AwaitedState } from './awaited-state.ts';
 import type { LinkTable } from './link-table.ts';
 
@@ -54,6 +55,8 @@ export interface FaultKind extends Importable {
   readonly unavailable?: (parameters: Parameters, available: AvailableFaults) => string | null;
   /** Why the request makes no sense on any cluster; null when it does. */
   readonly contradiction?: (request: FaultRequest) => string | null;
+  /** Throws `UNKNOWN_TARGET` if a parameter names a node or group that the cluster lacks. */
+  readonly checkNames?: (parameters: Parameters, groups: readonly NodeGroup[], place?: Place) => void;
   /** Why a cluster of this size cannot have the fault; null when it can: `the partition bridge needs 3 nodes`. */
   readonly impossible?: (request: FaultRequest, nodeCount: number) => string | null;
   /** For link faults: whether only links within the targeted group change, and none to other groups. @default false */

@@ -199,13 +199,14 @@ function whyImpossible(
   ]);
   const kind = faultKind(step.kind, ownKinds);
   const parameters = kind.schema.parse(Object.fromEntries(values)) as Parameters;
+  kind.checkNames?.(parameters, groups, step.place);
   const request = { target: step.target, parameters };
   const reasons = scopesOf(step, groups).map(scope => whyNotIn(scope, { kind, request, nodeCount: nodes.length }));
   return reasons.includes(null) ? null : (reasons[0] ?? 'no group accepts faults');
 }
 
 /** Parameters that are drawn as whole numbers. */
-const wholeUnits = /(?:Ms|Kbit|Bytes)$/;
+const wholeUnits = /(?:Ms|Kbit|Bytes|^port)$/;
 
 function draw(random: Random, name: string, value: string | boolean | Range): string | number | boolean {
   if (typeof value !== 'object') return value;

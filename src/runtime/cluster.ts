@@ -28,6 +28,10 @@ export const allCapabilities = [
   'reject',
   /** Links between clients and nodes can be cut: `everyClient` can be an end of a link. */
   'cut-clients',
+  /** The connections of clients can be reset. */
+  'reset-clients',
+  /** A link rule can be limited to one port. */
+  'ports',
   'loss',
   'delay',
   'duplicate',
@@ -86,6 +90,8 @@ export interface Link {
 
 /** What happens to the messages of a link. Several effects may hold at once, and several rules of one link add up. */
 export interface LinkRule extends Link {
+  /** Only TCP and UDP packets from or to this port are affected. Not with `cut`. Needs the capability `ports`. */
+  readonly port?: number;
   /** Nothing passes, not even messages that are already in transit. */
   readonly cut?: true;
   /** With `cut`: the sender is told at once (TCP reset, ICMP unreachable), as by a firewall that rejects. */
@@ -129,6 +135,12 @@ export interface Network {
    * messages go through the harness itself, where there is nothing to measure.
    */
   probe?(links: readonly Link[]): Promise<readonly boolean[]>;
+}
+
+/** The TCP connections that nodes have accepted from clients. */
+export interface ConnectionControl {
+  /** Aborts them at both ends, and resolves with their number. @default every port */
+  reset(node: NodeName, port?: number): Promise<number>;
 }
 
 export interface ProcessState {
@@ -311,6 +323,8 @@ export interface Cluster extends AsyncDisposable {
   readonly services?: readonly NodeName[];
   readonly network: Network;
   readonly processes: ProcessControl;
+  /** Present with the capability `reset-clients`. */
+  readonly connections?: ConnectionControl;
   /** Present with the capabilities `cpu` and `memory`. */
   readonly resources?: ResourceControl;
   /** Present with the capabilities `disk` and `wipe`. */

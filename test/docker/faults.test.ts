@@ -2,6 +2,8 @@
  * What faults do to nodes in Docker, measured on the nodes themselves: by their kernel, their clock and their disk.
  */
 import { execFileSync } from 'node:child_process';
+import { once } from 'node:events';
+import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { everyClient, type Link } from '../../src/runtime/cluster.ts';
 import type { PodSpec } from '../../src/runtime/docker/spec.ts';
@@ -46,6 +48,48 @@ describe('a cluster in Docker', () => {
     }
     await network.apply([]);
     expect(await network.probe?.(links)).toEqual([true, true, true, true]);
+  });
+
+  test.each([
+    ['dropped', { loss: 1 }],
+    ['throttled', { rateKbit: 1 }],
+  ] as const)('only packets from or to the chosen port are %s', async (counter, effect) => {
+    const { network } = fixture.cluster;
+    const hit: boolean[] = [];
+    for (const [from, to] of [
+      [4712, 4713],
+      [4712, 4711],
+      [4711, 4712],
+    ]) {
+      await network.apply([{ ...n1n2, ...effect, port: 4711 }]);
+      const before = await network.counters(n1n2);
+      await fixture.inside(
+        'n1',
+        'holder',
+        `head -c 8000 /dev/zero | socat -u -b 1000 - UDP-SENDTO:${addressOf('n2')}:${to},bind=:${from}`,
+      );
+      hit.push((await network.counters(n1n2))[counter] > before[counter]);
+      await network.apply([]);
+    }
+    expect(hit).toEqual([false, true, true]);
+  });
+
+  test('resets the connections of clients, and spares other ports and the connections between nodes', async () => {
+    const { connections, commands, capabilities } = fixture.cluster;
+    expect(capabilities).toContain('reset-clients');
+    const start = (node: string, words: string) => commands.run(node, `socat ${words} PIPE >/dev/null 2>&1 &`, 20_000);
+    const open = async () => Number(await fixture.inside('n1', 'holder', 'ss -Htn state established | wc -l'));
+    await Promise.all([
+      start('n1', 'TCP6-LISTEN:4720,fork'),
+      start('n2', `TCP:${addressOf('n1')}:4720,retry=100,interval=0.2`),
+    ]);
+    await expect.poll(open, patience).toBe(1);
+    const failure = once(connect(4720, addressOf('n1')).resume(), 'error');
+    await expect.poll(open, patience).toBe(2);
+    expect([await connections.reset('n1', 4721), await connections.reset('n2')]).toEqual([0, 0]);
+    expect(await connections.reset('n1')).toBe(1);
+    expect(await failure).toMatchObject([{ code: 'ECONNRESET' }]);
+    expect(await open()).toBe(1);
   });
 
   test('does not count probes', async () => {

@@ -53,7 +53,24 @@ export function everything(nodes: readonly NodeName[] = ['n1', 'n2', 'n3']): Fak
     'maintenance',
     'probe',
   );
-  cluster.capabilities = new Set([...cluster.capabilities, 'reject', 'cut-clients', 'corrupt', 'rate', 'stop']);
+  cluster.capabilities = new Set([
+    ...cluster.capabilities,
+    'reject',
+    'cut-clients',
+    'reset-clients',
+    'ports',
+    'corrupt',
+    'rate',
+    'stop',
+  ]);
+  Object.assign(cluster, {
+    connections: {
+      async reset(node: NodeName) {
+        cluster.log.push(`reset ${node}`);
+        return node === 'n3' ? 0 : 1;
+      },
+    },
+  });
   cluster.clients.set('c1', { status: 'running', pid: 501 });
   cluster.clients.set('c2', { status: 'running', pid: 502 });
   for (const [index, shard] of ['s1', 's2', 's3', 's4'].entries())

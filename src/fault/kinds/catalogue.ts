@@ -31,6 +31,7 @@ import { partition } from './partition.ts';
 import { pauseClients } from './pause-clients.ts';
 import { powerLoss } from './power-loss.ts';
 import { kill, pause, terminate } from './process.ts';
+import { resetClients } from './reset-clients.ts';
 import { restartLoop } from './restart-loop.ts';
 import { rollingUpgrade } from './rolling-upgrade.ts';
 import { snapshotTransfer } from './snapshot-transfer.ts';
@@ -73,6 +74,7 @@ export const faultKinds: readonly FaultKind[] = [
   snapshotTransfer,
   resize,
   grow,
+  resetClients,
 ];
 
 const defaults = {
@@ -99,8 +101,9 @@ export function checkSchedule(
   groups: readonly NodeGroup[] = [soleGroup(nodes)],
 ): void {
   for (const { id, kind, parameters, ...aim } of schedule) {
-    const { schema } = faultKind(kind, own);
+    const { schema, checkNames } = faultKind(kind, own);
     checkAim(aim, groups);
+    checkNames?.(parameters, groups);
     const issue = schema.safeParse(parameters).error?.issues[0];
     if (!issue) continue;
     throw new OrdealError(`fault #${id} (${kind}): ${[...issue.path, issue.message].join(': ')}`, {

@@ -1,6 +1,6 @@
 /**
  * Bad links, which still carry something: messages are lost, late, duplicated, reordered, corrupted or slowed down on every
- * link of the targets, in both directions.
+ * link of the targets, in both directions, unless `peers`, `direction` or `port` narrow that.
  *
  * How it can mislead: a system that sends lost messages again only becomes slow. These faults find code that relies on a
  * message to arrive, to arrive once, to arrive in order, or to arrive as it was sent. Where a message is a TCP packet, the
@@ -9,8 +9,8 @@
 import { z } from 'zod';
 import type { LinkRule } from '../../runtime/cluster.ts';
 import type { FaultKind } from '../fault.ts';
+import { chosenLinks, clientPeers, linkChoice, peersIn } from '../link-choice.ts';
 import { type NetworkFaultOptions, networkFault } from '../network-fault.ts';
-import { crossing } from './partition.ts';
 
 const probability = z.number().gt(0).max(1);
 const milliseconds = z.number().int().min(0).max(600_000);
@@ -104,23 +104,32 @@ function linkFault<S extends z.ZodObject>(options: LinkFaultOptions<S>): FaultKi
   const { needs, effect, rule, describe, ...kind } = options;
   return {
     ...kind,
+    schema: options.schema.extend(linkChoice.shape),
     holds: 'links',
     forgets: 'nothing',
     defaultTarget: () => 'all',
-    needs: () => [needs],
-    impossible: (_request, nodeCount) => (nodeCount < 2 ? `${kind.name} needs 2 nodes` : null),
+    needs: ({ peers, port }) => [
+      needs,
+      ...(peers === clientPeers ? (['cut-clients'] as const) : []),
+      ...(port === undefined ? [] : (['ports'] as const)),
+    ],
+    contradiction: ({ parameters: { peers } }) =>
+      peers === clientPeers && needs !== 'loss'
+        ? `${kind.name} acts only between nodes; loss can act on clients`
+        : null,
+    impossible: ({ parameters: { peers } }, nodeCount) =>
+      nodeCount < 2 && peers !== clientPeers ? `${kind.name} needs 2 nodes` : null,
+    checkNames: ({ peers }, groups, place) => void (peers === undefined || peersIn(String(peers), groups, place)),
     whyNothing: 'the targets have no links to other nodes',
-    prepare(context, parameters) {
+    prepare(context, { peers, direction, port, ...parameters }) {
       const { targets } = context;
-      const nodes = context.cluster.nodes.map(node => node.name);
       const effects = rule(options.schema.parse(parameters));
-      const affected = crossing(nodes, nodes).filter(({ from, to }) => targets.includes(from) || targets.includes(to));
-      if (affected.length === 0) return null;
-      const where = targets.length === nodes.length ? 'all links' : `links of ${targets.join(' ')}`;
+      const { links, description } = chosenLinks(context, linkChoice.parse({ peers, direction, port }));
+      if (links.length === 0) return null;
       return networkFault({
         context,
-        rules: affected.map(link => ({ ...link, ...effects })),
-        description: `${describe(effects)} on ${where}`,
+        rules: links.map(link => ({ ...link, ...effects })),
+        description: `${describe(effects)} on ${description}`,
         targets,
         effect,
       });

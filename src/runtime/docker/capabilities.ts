@@ -112,7 +112,7 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
   const possible: readonly Capability[] = [
     // With an overlay, the kernel's rules apply only to the links of clients.
     ...(overlay
-      ? [...overlayCapabilities, ...kernel.available.filter(name => name === 'cut-clients')]
+      ? [...overlayCapabilities, ...kernel.available.filter(name => name === 'cut-clients' || name === 'reset-clients')]
       : kernel.available),
     ...(['kill', 'terminate', 'pause', 'cpu', 'memory', 'exec', 'pause-clients'] as const),
     ...conditions.filter(([, holds]) => holds).map(([name]) => name),

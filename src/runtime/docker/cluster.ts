@@ -12,6 +12,7 @@ import type {
   Capability,
   Cluster,
   ClusterGroup,
+  ConnectionControl,
   MemberControl,
   Node,
   ProcessControl,
@@ -63,6 +64,7 @@ export class DockerCluster implements Cluster {
   readonly containers: readonly NodeName[];
   readonly network: Cluster['network'];
   readonly processes: ProcessControl;
+  readonly connections: ConnectionControl;
   readonly resources;
   readonly disks;
   readonly damage;
@@ -123,6 +125,7 @@ export class DockerCluster implements Cluster {
       clock,
     });
     this.network = overlay ? twoNetworks({ between: overlay, clients: direct }) : direct;
+    this.connections = direct;
     let onTrouble: (sentence: string) => void = () => undefined;
     this.crashed = new Promise(resolve => (onTrouble = resolve));
     void overlay?.lost.then(onTrouble);

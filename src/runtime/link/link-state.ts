@@ -38,12 +38,13 @@ export const nothingSent: LinkCounters = {
 const defaultReorderMs = 50;
 
 export class LinkState {
-  readonly counters: { -readonly [name in keyof LinkCounters]: number } = { ...nothingSent };
+  readonly counters: { -readonly [name in keyof LinkCounters]: number };
   effect: Effect | null = null;
   private readonly random: Random;
   private readonly streams = new Map<string, Random>();
 
-  constructor(link: Link, random: Random) {
+  constructor(link: Link, random: Random, counters: LinkCounters = { ...nothingSent }) {
+    this.counters = counters;
     this.random = random.fork('link', link.from, link.to);
   }
 
@@ -100,6 +101,15 @@ export class LinkState {
 /** `n1>n2` */
 export function linkName({ from, to }: Link): string {
   return `${from}>${to}`;
+}
+
+export function portsIn(rules: readonly LinkRule[]): readonly number[] {
+  return [...new Set(rules.flatMap(({ port }) => port ?? []))];
+}
+
+/** The rules that affect packets of this port. Without a port, those that affect all packets. */
+export function rulesFor(port: number | undefined, rules: readonly LinkRule[]): readonly LinkRule[] {
+  return rules.filter(rule => rule.port === undefined || rule.port === port);
 }
 
 /** Delays add up, probabilities combine as independent events, and the longest `reorderMs` counts. */

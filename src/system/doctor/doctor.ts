@@ -28,9 +28,14 @@ export const doctorSystem: DockerDescription = {
   async connect({ node, endpoint, process, clock, spawn }) {
     const sleeper = spawn(`client-${process}`, { command: ['sleep', '600'] });
     return {
-      /** Nothing listens there: only the packet matters, which a fault may drop. */
+      /** A fault may drop the packet, or reset the connection. The node keeps the latest ones open. */
       async invoke() {
-        const knock = connectTo({ endpoint: endpoint(node, port), clock, deadlineMs: 200 }, socket => socket.destroy());
+        const knock = connectTo({ endpoint: endpoint(node, port), clock, deadlineMs: 200 }, socket =>
+          socket
+            .on('error', () => undefined)
+            .resume()
+            .unref(),
+        );
         knock.catch(() => undefined);
         return { type: 'info' };
       },
@@ -41,6 +46,8 @@ export const doctorSystem: DockerDescription = {
 
 const script = `
 echo something >/data/file
+perl -MIO::Socket::INET -e '$server = IO::Socket::INET->new(Listen => 64, LocalPort => ${port}, ReuseAddr => 1);
+  $open[$count++ % 8] = $_ while $_ = $server->accept' &
 while :; do for peer in "$@"; do echo x 2>/dev/null >/dev/udp/$peer/${port}; done 2>/dev/null; sleep 0.02; done &
 while :; do memory=$(head -c 20000000 /dev/zero | tr '\\0' x); sleep 0.3; done
 `;

@@ -34,7 +34,7 @@ describe('every kind of fault', () => {
       await clock.run(fault.begin());
       // In a restart loop the node may be running at this moment. Shards that have moved are not moved back. A backup breaks nothing.
       const isBroken = cluster.broken().length > 0 || cluster.state('n2').pid !== 72;
-      expect(isBroken || cluster.log.some(line => /^(move|back up|maintain) /.test(line))).toBe(true);
+      expect(isBroken || cluster.log.some(line => /^(move|back up|maintain|reset) /.test(line))).toBe(true);
       await clock.run(fault.end());
       expect(cluster.broken()).toEqual([]);
       await clock.run(fault.end());

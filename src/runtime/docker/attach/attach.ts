@@ -30,7 +30,17 @@ type Options = Pick<AssemblyOptions, 'engine' | 'run' | 'nodes' | 'directory' | 
 const notOurs = 'the network of a running cluster is not managed by ordeal';
 const limits = 'Docker cannot restore the original limits exactly';
 
-type Undoable = 'partition' | 'one-way' | 'reject' | 'cut-clients' | 'loss' | 'kill' | 'pause' | 'pause-clients';
+type Undoable =
+  | 'partition'
+  | 'one-way'
+  | 'reject'
+  | 'cut-clients'
+  | 'reset-clients'
+  | 'ports'
+  | 'loss'
+  | 'kill'
+  | 'pause'
+  | 'pause-clients';
 
 /** Everything else, so that a new capability cannot be forgotten here. */
 const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {

@@ -10,11 +10,19 @@ import { present } from '../../../../base/assert.ts';
 import { groupBy } from '../../../../base/group-by.ts';
 import type { NodeName } from '../../../../base/names.ts';
 import { type Clock, sleep } from '../../../../base/time.ts';
-import { everyClient, type Link, type LinkCounters, type LinkRule, type Network } from '../../../cluster.ts';
+import {
+  type ConnectionControl,
+  everyClient,
+  type Link,
+  type LinkCounters,
+  type LinkRule,
+  type Network,
+} from '../../../cluster.ts';
 import { linkName, nothingSent } from '../../../link/link-state.ts';
 import type { Holder } from '../../pod/holder.ts';
+import { resetClients } from './resets.ts';
 import { fromClients, loadRules, type Peer, probePort, ruleset, toClients } from './rules.ts';
-import { classId, noQueues, queues, showQueues } from './traffic-control.ts';
+import { noQueues, peerOfClass, queues, showQueues } from './traffic-control.ts';
 
 export interface DirectNetworkOptions {
   /** Of the nodes. Asked each time, because a node may get another address and another network. */
@@ -35,7 +43,7 @@ const secondLookMs = 10;
 
 type QueueCounts = Pick<LinkCounters, 'throttled' | 'delayed'>;
 
-export class DirectNetwork implements Network {
+export class DirectNetwork implements Network, ConnectionControl {
   private readonly options: DirectNetworkOptions;
   /** The last rules that were asked for. */
   private latest: readonly LinkRule[] = [];
@@ -99,6 +107,10 @@ export class DirectNetwork implements Network {
     });
   }
 
+  reset(node: NodeName, port?: number): Promise<number> {
+    return resetClients(this.holder(node), [...this.peersOf(node), ...this.options.others()], port);
+  }
+
   private async configure(holder: Holder, rules: readonly LinkRule[]): Promise<void> {
     const { shell } = holder;
     const node = holder.peer.name;
@@ -154,10 +166,13 @@ export class DirectNetwork implements Network {
     const kept = new Map(this.kept);
     const byClass = parseQueues(await this.holder(from).shell.run(showQueues));
     const counts = new Map<string, QueueCounts>();
-    for (const [index, { name: to }] of this.peersOf(from).entries()) {
-      const [link, now] = [linkName({ from, to }), byClass.get(classId(index))];
-      const { throttled, delayed } = kept.get(link) ?? nothingSent;
-      if (now) counts.set(link, { throttled: throttled + now.throttled, delayed: delayed + now.delayed });
+    const peers = this.peersOf(from);
+    for (const [id, now] of byClass) {
+      const to = peers[peerOfClass(id)]?.name;
+      if (to === undefined) continue;
+      const link = linkName({ from, to });
+      const { throttled, delayed } = counts.get(link) ?? kept.get(link) ?? nothingSent;
+      counts.set(link, { throttled: throttled + now.throttled, delayed: delayed + now.delayed });
     }
     return counts;
   }

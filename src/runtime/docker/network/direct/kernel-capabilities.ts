@@ -4,6 +4,7 @@
  */
 import type { Capability } from '../../../cluster.ts';
 import type { HolderShell } from '../../pod/holder-shell.ts';
+import { tryReset } from './resets.ts';
 
 export interface KernelCapabilities {
   readonly available: readonly Capability[];
@@ -13,7 +14,8 @@ export interface KernelCapabilities {
 
 const trials: readonly (readonly [readonly Capability[], string])[] = [
   [['partition', 'one-way', 'cut-clients'], tryRule('drop')],
-  [['loss'], tryRule('numgen random mod 1000000 < 500000 drop')],
+  [['reset-clients'], tryReset],
+  [['loss', 'ports'], tryRule('numgen random mod 1000000 < 500000 drop')],
   [['reject'], tryRule('meta l4proto tcp reject with tcp reset')],
   [['rate'], tryQueue('handle 1: htb')],
   [['delay'], tryQueue('netem delay 1ms')],

@@ -92,8 +92,13 @@ function linkRules(rules: readonly LinkRule[], match: string, name: string): str
 }
 
 function effects(rules: readonly LinkRule[], match: string, counted: string): string[] {
-  const losses = rules.flatMap(({ loss }) => (loss === undefined ? [] : [Math.round(loss * 1_000_000)]));
-  const lines = losses.map(parts => `${match} numgen random mod 1000000 < ${parts} ${counted} drop`);
+  const lines = rules.flatMap(({ loss, port }) =>
+    loss === undefined
+      ? []
+      : onPort(match, port).map(
+          each => `${each} numgen random mod 1000000 < ${Math.round(loss * 1_000_000)} ${counted} drop`,
+        ),
+  );
   if (!rules.some(({ cut }) => cut)) return lines;
   if (!rules.some(({ reject }) => reject)) return [...lines, `${match} ${counted} drop`];
   return [
@@ -105,6 +110,14 @@ function effects(rules: readonly LinkRule[], match: string, counted: string): st
     `${match} meta l4proto tcp ${counted} reject with tcp reset`,
     `${match} ${counted} reject with icmpx type port-unreachable`,
   ];
+}
+
+/** No packet matches twice. 6 and 17 are TCP and UDP. */
+function onPort(match: string, port: number | undefined): readonly string[] {
+  if (port === undefined) return [match];
+  return [`th dport ${port}`, `th dport != ${port} th sport ${port}`].map(
+    ports => `${match} meta l4proto { 6, 17 } ${ports}`,
+  );
 }
 
 /** The kernel refuses an empty set, which a cluster of one node has. */

@@ -46,6 +46,7 @@ export const overlayCapabilities: ReadonlySet<Capability> = new Set([
   'reorder',
   'corrupt',
   'rate',
+  'ports',
 ]);
 
 interface Waiting {

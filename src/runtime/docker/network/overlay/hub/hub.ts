@@ -119,7 +119,7 @@ export class Hub {
       return;
     }
     const to = stations.at(host);
-    const link = from.links[host];
+    const link = from.links[host]?.laneOf(packet);
     if (!to || !link || destinationPrefix(packet) !== stations.prefix) return;
     link.state.counters.sent++;
     if (link.state.effect === null) this.forward(to, packet);

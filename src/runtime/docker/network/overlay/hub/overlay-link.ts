@@ -12,9 +12,9 @@ import { assert } from '../../../../../base/assert.ts';
 import type { Nanos } from '../../../../../base/names.ts';
 import type { Random } from '../../../../../base/random.ts';
 import { nanosPerMs } from '../../../../../base/time.ts';
-import type { Link, LinkRule } from '../../../../cluster.ts';
-import { addRule, either, LinkState } from '../../../../link/link-state.ts';
-import { withFlippedBit } from '../packet/packet.ts';
+import type { Link, LinkCounters, LinkRule } from '../../../../cluster.ts';
+import { addRule, either, LinkState, portsIn, rulesFor } from '../../../../link/link-state.ts';
+import { portsOf, withFlippedBit } from '../packet/packet.ts';
 
 /** The longest that a packet waits for its beginning because the bandwidth is limited. */
 const longestWaitMs = 500;
@@ -31,9 +31,15 @@ export class OverlayLink {
   /** The same as bits per millisecond. */
   private rateKbit = Infinity;
   private busyUntil: Nanos = 0;
+  /** The ports that have rules now. */
+  private ports: readonly number[] = [];
+  /** A link for the packets of each port, with the same counters. It outlives its rules, as packets in transit do. */
+  private readonly lanes = new Map<number, OverlayLink>();
+  private readonly newLane: (port: number) => OverlayLink;
 
-  constructor(link: Link, random: Random) {
-    this.state = new LinkState(link, random);
+  constructor(link: Link, random: Random, counters?: LinkCounters) {
+    this.state = new LinkState(link, random, counters);
+    this.newLane = port => new OverlayLink(link, random.fork('port', port), this.state.counters);
     const own = random.fork('overlay', link.from, link.to);
     this.chance = own.fork('corrupt');
     this.bit = own.fork('bit');
@@ -42,6 +48,19 @@ export class OverlayLink {
 
   /** Replaces all rules of this link. Probabilities combine, and the lowest bandwidth counts. */
   rule(rules: readonly LinkRule[]): void {
+    this.ports = portsIn(rules);
+    for (const port of this.ports) if (!this.lanes.has(port)) this.lanes.set(port, this.newLane(port));
+    for (const [port, lane] of this.lanes) lane.combine(rulesFor(port, rules));
+    this.combine(rulesFor(undefined, rules));
+  }
+
+  /** The link whose rules apply to the packet. */
+  laneOf(packet: Buffer): OverlayLink {
+    const port = this.ports.length > 0 && portsOf(packet).find(each => this.ports.includes(each));
+    return (port && this.lanes.get(port)) || this;
+  }
+
+  private combine(rules: readonly LinkRule[]): void {
     this.state.effect = rules.reduce(addRule, null);
     this.rejects = rules.some(({ cut, reject }) => cut && reject);
     this.corrupt = rules.reduce((corrupt, rule) => either(corrupt, rule.corrupt), 0);

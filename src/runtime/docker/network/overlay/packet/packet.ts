@@ -42,6 +42,13 @@ export function protocolOf(packet: Buffer): number {
   return packet[9] as number;
 }
 
+/** The destination and source port of TCP and UDP. None for other protocols, and for fragments after the first. */
+export function portsOf(packet: Buffer): readonly number[] {
+  const at = 4 * ((packet[0] as number) & 15);
+  const hasPorts = [6, 17].includes(protocolOf(packet)) && (packet.readUInt16BE(6) & 0x1fff) === 0;
+  return hasPorts && packet.length >= at + 4 ? [packet.readUInt16BE(at + 2), packet.readUInt16BE(at)] : [];
+}
+
 export function sourcePrefix(packet: Buffer): Prefix {
   return packet.readUIntBE(sourceOffset, 3);
 }
