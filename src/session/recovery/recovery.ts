@@ -4,7 +4,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { orElse } from '../../base/or-else.ts';
 import { uniqueFolder } from '../../base/own-folder.ts';
-import { type Clock, every, sleep, systemClock } from '../../base/time.ts';
+import { type Clock, every, repeatUntil, systemClock } from '../../base/time.ts';
 import { passwordVariable } from '../../client/declared-connection.ts';
 import { withValues } from '../../config/environment/user-environment.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
@@ -26,6 +26,9 @@ export interface RecoveryOptions {
   readonly onNotice?: (sentence: string) => void;
 }
 
+/** A reaper that was stopped would never finish. */
+const reaperMs = 10 * 60_000;
+
 /** Rejects with `CLEAN_UP_FAILED`, so that neither faults nor data pile up. */
 export async function recoverEarlierRuns(system: System, options: RecoveryOptions): Promise<void> {
   for (const ledger of isShared(system) ? ledgersOf(system.storeId) : []) {
@@ -41,7 +44,9 @@ export function describeLedger({ header, faults }: StoreLedger): string {
 
 /** Returns false if the run is still active. Rejects with `CLEAN_UP_FAILED`. */
 export async function recover(found: StoreLedger, { clock, signal }: RecoveryOptions): Promise<boolean> {
-  while ((await found.state()) === 'reaping') await sleep(clock, 100, signal);
+  const isReaping = async (): Promise<boolean> => (await found.state()) === 'reaping';
+  if (await repeatUntil({ clock, signal, withinMs: reaperMs, everyMs: 100 }, isReaping, still => !still))
+    throw cleanUpFailed(`a background process has not finished removing ${describeLedger(found)}`, found);
   if (!existsSync(found.path)) return true;
   const ledger = new StoreLedger(found.path);
   if ((await ledger.state()) !== 'abandoned') return false;
