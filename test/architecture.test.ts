@@ -223,6 +223,26 @@ describe('the architecture', () => {
     expect(linesWith(/writeJson\(.*plan\b/i).filter(line => !/(stored|load)Plan\(/.test(line))).toEqual([]);
   });
 
+  test('only the files in the ownership table destroy anything', () => {
+    const page = readFileSync(join(source, '../docs/contributing/architecture.md'), 'utf8');
+    const table = /^## Ownership$(.*?)^## /ms.exec(page)?.[1] ?? '';
+    const listed = Array.from(table.matchAll(/`(\w+\/[\w./-]+)`/g), ([, path = '']) => path);
+    const anywhere = /\b(rm|rmdir|unlink)(Sync)?\(|\b(fsfreeze|losetup|mkfs|umount|ioctl|pkill|killall)\b/;
+    const inRuntime = /\brm -|-delete\b|\bkill -|nft delete|\.remove\([{)]|container\.(kill|pause|stop|update)\(/;
+    const acts = [...linesWith(anywhere), ...linesWith(inRuntime).filter(line => line.startsWith('runtime/'))];
+    expect(acts.filter(line => !listed.some(path => line.startsWith(path)))).toEqual([]);
+    expect(listed.filter(name => !files.some(({ path }) => path.startsWith(name)))).toEqual([]);
+  });
+
+  test.each([
+    ['base/own-folder.ts', /\brm(Sync)?\(.*recursive/],
+    ['runtime/processes/process-group.ts', /\bprocess\.kill\(|taskkill/],
+    ['runtime/docker/pod/own-mount.ts', /fsfreeze/],
+    ['runtime/docker/ownership.ts', / as Own(Container|Volume)\b|\.createVolume\(/],
+  ])('nothing bypasses the handles of %s', (path, pattern) => {
+    expect(new Set(linesWith(pattern).map(line => line.split(':')[0]))).toEqual(new Set([path]));
+  });
+
   test('no text is handed to a parser of markup or of code', () => {
     expect(
       linesWith(/\b(innerHTML|outerHTML|insertAdjacentHTML|document\.write|DOMParser|srcdoc|eval\(|new Function)/),

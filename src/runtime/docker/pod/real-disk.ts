@@ -53,8 +53,12 @@ export async function createDisk(sizeBytes: number): Promise<RealDisk> {
   const close = async (): Promise<void> => void (await Promise.all(held.map(handle => handle.close())));
   const attach = async (backing: string): Promise<string> => {
     const device = (await execa('losetup', ['--find', '--show', backing])).stdout.trim();
-    // Detaching an open device takes effect when it is closed.
-    held.push(await open(device).finally(() => execa('losetup', ['--detach', device])));
+    try {
+      held.push(await open(device));
+    } finally {
+      // Detaching an open device takes effect when it is closed.
+      await execa('losetup', ['--detach', device]);
+    }
     return device;
   };
   try {
