@@ -93,11 +93,7 @@ function linkRules(rules: readonly LinkRule[], match: string, name: string): str
 
 function effects(rules: readonly LinkRule[], match: string, counted: string): string[] {
   const lines = rules.flatMap(({ loss, port }) =>
-    loss === undefined
-      ? []
-      : onPort(match, port).map(
-          each => `${each} numgen random mod 1000000 < ${Math.round(loss * 1_000_000)} ${counted} drop`,
-        ),
+    loss === undefined ? [] : onPort(match, port).map(each => `${each} ${byChance(loss)} ${counted} drop`),
   );
   if (!rules.some(({ cut }) => cut)) return lines;
   if (!rules.some(({ reject }) => reject)) return [...lines, `${match} ${counted} drop`];
@@ -110,6 +106,12 @@ function effects(rules: readonly LinkRule[], match: string, counted: string): st
     `${match} meta l4proto tcp ${counted} reject with tcp reset`,
     `${match} ${counted} reject with icmpx type port-unreachable`,
   ];
+}
+
+/** nftables rejects a bound that the random number cannot reach. */
+function byChance(probability: number): string {
+  const parts = Math.round(probability * 1_000_000);
+  return parts < 1_000_000 ? `numgen random mod 1000000 < ${parts}` : '';
 }
 
 /** No packet matches twice. 6 and 17 are TCP and UDP. */
