@@ -14,7 +14,12 @@ const colours = /\u001b\[[\d;:]*m/g;
 /** Includes line separators and the characters that reorder text. GitLab's section markers need CR and ESC. */
 const controls = /[\u0000-\u0008\u000b-\u001f\u007f-\u009f\u061c\u200e\u200f\u2028-\u202e\u2066-\u2069]/g;
 /** The runners of GitHub and Azure compare strings by culture, which skips invisible characters. */
-const invisible = /\u001b\[[\d;]*m|[\p{Cf}\p{Mn}\p{Default_Ignorable_Code_Point}]/gu;
+function withoutInvisible(text: string): string {
+  // Unicode classes take milliseconds to compile, and most output does not need them.
+  if (/^[\n -~·→✓✗├┤─…]*$/.test(text)) return text;
+  return text.replaceAll(/\u001b\[[\d;]*m|[\p{Cf}\p{Mn}\p{Default_Ignorable_Code_Point}]/gu, '');
+}
+
 /** `::` starts a GitHub command at the start of a line; `##[` (GitHub, Azure), `##vso[` and `##teamcity[` do so anywhere. */
 const commandStart = /^::$|##[a-z]{0,8}\[$/i;
 const contextLength = '##teamcity['.length;
@@ -52,7 +57,7 @@ export class TerminalFilter {
   private escapeCommands(line: string): string {
     // A colon or a bracket is a piece of its own, because it may complete the start of a command.
     return line.replaceAll(/\u001b\[[\d;]*m|[^\u001b:[]+|[:[]/g, piece => {
-      const visible = piece.replaceAll(invisible, '');
+      const visible = withoutInvisible(piece);
       const seen = this.context === '' ? visible.trimStart() : this.context + visible;
       const isCommand = (piece === ':' || piece === '[') && commandStart.test(seen);
       this.context = isCommand ? escape(piece) : seen.slice(-contextLength);

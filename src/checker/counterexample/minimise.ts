@@ -67,15 +67,17 @@ interface Choice {
 function without(operations: readonly Operation[], { mayGo, isEnough, isOver }: Choice): readonly Operation[] {
   const isLeft = operations.map(() => true);
   const rest = (): readonly Operation[] => operations.filter((_, position) => isLeft[position]);
-  const attempt = (positions: readonly number[]): void => {
-    if (positions.length === 0 || isOver()) return;
+  /** Returns whether all of them went at once. `isNeeded`: that was tried already. */
+  const attempt = (positions: readonly number[], isNeeded = false): boolean => {
+    if (positions.length === 0 || isOver()) return false;
     for (const position of positions) isLeft[position] = false;
-    if (isEnough(rest())) return;
+    if (!isNeeded && isEnough(rest())) return true;
     for (const position of positions) isLeft[position] = true;
-    if (positions.length === 1) return;
+    if (positions.length === 1) return false;
     const middle = positions.length >> 1;
-    attempt(positions.slice(0, middle));
-    attempt(positions.slice(middle));
+    const isFirstHalfGone = attempt(positions.slice(0, middle));
+    attempt(positions.slice(middle), isFirstHalfGone);
+    return false;
   };
   attempt([...operations.keys()].filter(position => mayGo(operations[position]!)));
   return rest();

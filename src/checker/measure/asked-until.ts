@@ -15,9 +15,8 @@ export function askedUntil(history: History): Nanos {
   const { call, callTime, returnTime } = columnsOf(history.operations);
   const calls = heal === null ? call.length : countBelow(call, heal.index);
   const lastCall = callTime[calls - 1] ?? 0;
-  const end = returnTime.reduce(
-    (first, time) => (time > lastCall && time < first ? time : first),
-    heal?.time ?? Number.POSITIVE_INFINITY,
-  );
+  let end = heal?.time ?? Number.POSITIVE_INFINITY;
+  for (let id = 0, count = returnTime.length; id < count; id++)
+    if (returnTime[id]! > lastCall) end = Math.min(end, returnTime[id]!);
   return Number.isFinite(end) ? end : lastCall;
 }

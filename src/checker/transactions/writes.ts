@@ -24,20 +24,22 @@ export function writesOf({ kind, key, value, keys }: Transactions): Writes {
     count++;
   }
   // A power of two for each key, and at least one slot of it stays free.
-  for (let k = 0; k < keys.length; k++) first[k + 1] = first[k]! + 2 ** (32 - Math.clz32(first[k + 1]! * 2));
-  const slots = new Int32Array(first[keys.length]!);
+  for (let k = 0; k < keys.length; k++) first[k + 1] = first[k]! + 2 ** (32 - Math.clz32(first[k + 1]! * 1.5));
+  /** Each slot has an access plus one, and then its value, which saves a cache miss. */
+  const slots = new Int32Array(2 * first[keys.length]!);
   /** The slot of this value, or the free one where it belongs. */
   const slotOf = (itsKey: number, itsValue: number): number => {
     const begin = first[itsKey]!;
     const mask = first[itsKey + 1]! - begin - 1;
     let at = hash(itsValue) & mask;
-    while (slots[begin + at] !== 0 && value[slots[begin + at]! - 1] !== itsValue) at = (at + 1) & mask;
-    return begin + at;
+    while (slots[2 * (begin + at)] !== 0 && slots[2 * (begin + at) + 1] !== itsValue) at = (at + 1) & mask;
+    return 2 * (begin + at);
   };
   let repeated: Writes['repeated'] = null;
   for (let access = 0; access < kind.length; access++) {
     if (kind[access] !== write) continue;
     const slot = slotOf(key[access]!, value[access]!);
+    slots[slot + 1] = value[access]!;
     if (slots[slot] === 0) slots[slot] = access + 1;
     else repeated ??= [slots[slot]! - 1, access];
   }

@@ -118,3 +118,12 @@ test('a late violation is found in a long history whose sessions do not read fro
   expect(checked(text(1_199), { consistency: 'causal' })).toBe('pass');
   expect(['read-atomic', 'causal'].map(consistency => checked(text(1), { consistency }))).toEqual(['pass', 'fail']);
 });
+
+test('a stale read that makes most of a large graph cyclic is found', () => {
+  const count = 110_000;
+  const chain = Array.from(
+    { length: count },
+    (_, id) => `r(1,${id},${id % 500},${id})\nw(1,${id + 1},${id % 500},${id})\n`,
+  );
+  expect(checked(`${chain.join('')}r(1,1,499,${count})\n`, { consistency: 'read-atomic' })).toBe('fail');
+});

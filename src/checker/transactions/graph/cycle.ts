@@ -20,14 +20,13 @@ export interface CycleRules {
   readonly once?: number;
   /** Only cycles that begin at such a node are looked for. @default any node */
   readonly isStart?: (node: number) => boolean;
+  /** How many edges may be looked at before the search ends with the best cycle that it has, if it has one. */
+  readonly budget?: number;
 }
-
-/** How many edges may be looked at before the search ends with the best cycle that it has, if it has one. */
-const budget = 20_000_000;
 
 /** Returns null when there is no such cycle. */
 export function shortestCycle(graph: Graph, rules: CycleRules): readonly CycleStep[] | null {
-  const { mask, once = mask } = rules;
+  const { mask, once = mask, budget = 20_000_000 } = rules;
   const { nodes, first, to, reasons } = graph;
   const [seenFrom, before, by] = [new Int32Array(nodes).fill(-1), new Int32Array(nodes), new Uint8Array(nodes)];
   let best: readonly CycleStep[] | null = null;

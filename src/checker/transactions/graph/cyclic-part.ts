@@ -28,6 +28,9 @@ export function cyclicPart(whole: Graph, { of, sizes }: Components): CyclicPart 
   return { graph: graphOf(names.length, edges), names };
 }
 
+/** If most of so large a graph is cyclic, copying that part gains nothing, and each search crosses much of it. */
+const manyEdges = 200_000;
+
 /**
  * The shortest cycle of edges whose reason is in `mask`, looked for in the cyclic part; null if there is none. One of its edges
  * may have a reason in `once` instead. `starts` marks the nodes from which to search, by default all.
@@ -35,6 +38,11 @@ export function cyclicPart(whole: Graph, { of, sizes }: Components): CyclicPart 
 export function cycleIn(whole: Graph, mask: number, once = 0, starts?: Uint8Array): readonly CycleStep[] | null {
   const components = componentsOf(whole, mask | once);
   if (!components.isCyclic) return null;
+  const { of, sizes } = components;
+  if (starts && whole.to.length > manyEdges && sizes.length < whole.nodes / 2) {
+    const isStart = (node: number): boolean => starts[node] === 1 && sizes[of[node]!]! > 1;
+    return shortestCycle(whole, { mask, once: mask | once, isStart, budget: whole.to.length });
+  }
   const { graph, names } = cyclicPart(whole, components);
   const isStart = (node: number): boolean => !starts || starts[names[node]!] === 1;
   return (

@@ -19,8 +19,8 @@ export function concludeFromReads(
   given: Given,
   conclusions: Conclusions,
 ): void {
-  const { transactions, source, sessions, written } = given;
-  const eachWriter = writersOfReads(given);
+  const { transactions, source, below, sessions, written } = given;
+  const owners = below && ownersOf(transactions);
   const { first, key, keys, count } = transactions;
   const isAtomic = level === 'read-atomic';
   /** By transaction: the first access that read from it. By key: a read of it. Both hold for the current transaction only. */
@@ -42,7 +42,8 @@ export function concludeFromReads(
   const conclude = (t: number, begin: number, end: number): void => {
     for (let access = end - 1; access >= begin; access--) {
       if (source[access] === notOthers) continue;
-      eachWriter(access, writer => (firstFrom[writer] = access));
+      if (below && owners) for (let at = below[access]!; at >= 0; at = below[at]!) firstFrom[owners[at]!] = access;
+      else if (source[access] !== nobody) firstFrom[source[access]!] = access;
       if (isAtomic) readOf[key[access]!] = access;
     }
     // Backwards, so that `readOf` has the next read of the key if later reads are all that counts.
@@ -50,13 +51,15 @@ export function concludeFromReads(
       const from = source[access]!;
       if (from === notOthers) continue;
       const other = readOf[key[access]!]!;
-      if (other >= begin && other < end) conclusions.add(from, other, t);
-      eachWriter(access, writer => {
-        if (firstFrom[writer] === access) see(writer, t, isAtomic ? begin : access + 1, end);
-      });
+      if (other !== access && other >= begin && other < end) conclusions.add(from, other, t);
+      const since = isAtomic ? begin : access + 1;
+      if (below && owners) {
+        for (let at = below[access]!; at >= 0; at = below[at]!)
+          if (firstFrom[owners[at]!] === access) see(owners[at]!, t, since, end);
+      } else if (from !== nobody && firstFrom[from] === access) see(from, t, since, end);
       if (!isAtomic) readOf[key[access]!] = access;
       else {
-        conclusions.add(source[other]!, access, t);
+        if (other !== access) conclusions.add(source[other]!, access, t);
         conclusions.add(lastWriter[key[access]!]!, access, t);
       }
     }
@@ -72,21 +75,4 @@ export function concludeFromReads(
     }
     for (const t of members) markWriter(t, nobody);
   }
-}
-
-/** The returned function goes through the other transactions that wrote what a read returned. */
-function writersOfReads({
-  transactions,
-  source,
-  below,
-}: Given): (access: number, use: (writer: number) => void) => void {
-  if (below === null) {
-    return (access, use) => {
-      if (source[access] !== nobody) use(source[access]!);
-    };
-  }
-  const owners = ownersOf(transactions);
-  return (access, use) => {
-    for (let append = below[access]!; append >= 0; append = below[append]!) use(owners[append]!);
-  };
 }

@@ -2,6 +2,8 @@
  * One principle decides the weak levels. A transaction sees another one, which wrote a key, and reads that key from somebody else: then
  * what it read is the newer version. All such conclusions and no cycle: the level holds.
  */
+import { countBelow } from '../../../base/bisect.ts';
+import { grown } from '../../../base/grown.ts';
 import { lastWriteOf } from '../columns.ts';
 import { Edges, reason } from '../graph/edges.ts';
 import { nobody, type Proof } from '../inference.ts';
@@ -18,8 +20,8 @@ export interface Conclusions {
 
 export function createConclusions({ transactions, source, below, position }: Given): Conclusions {
   const edges = new Edges();
-  const readers: number[] = [];
-  const accesses: number[] = [];
+  /** By edge: the read that it follows from. */
+  let accesses: Int32Array = new Int32Array(edges.from.length);
   return {
     edges,
     add(seen, access, reader) {
@@ -29,8 +31,8 @@ export function createConclusions({ transactions, source, below, position }: Giv
       if (below !== null && from !== nobody && position[seen]! < position[from]!) return;
       if (from === nobody) edges.add(reader, seen, reason.rw);
       else edges.add(seen, from, reason.forced);
-      readers.push(reader);
-      accesses.push(access);
+      if (edges.size > accesses.length) accesses = grown(accesses);
+      accesses[edges.size - 1] = access;
     },
     prove(from, to, why) {
       let at = 0;
@@ -40,7 +42,7 @@ export function createConclusions({ transactions, source, below, position }: Giv
       if (why === reason.rw) return { accesses: [access, lastWriteOf(transactions, to, key)] };
       return {
         accesses: [lastWriteOf(transactions, from, key), lastWriteOf(transactions, to, key)],
-        because: `#${readers[at]}, which must have seen #${from}, read from #${to}`,
+        because: `#${countBelow(transactions.first, access + 1) - 1}, which must have seen #${from}, read from #${to}`,
       };
     },
   };
