@@ -63,6 +63,8 @@ export interface History {
   /** The recorded times that contradict the order of the lines, by event index. */
   readonly earlierTimes?: ReadonlyMap<number, number>;
   readonly suspectedFields?: readonly SuspectedField[];
+  /** Ids of the transactions that read a value which was both initial and written. They are taken to have read the write. */
+  readonly ambiguousReaders?: readonly number[];
   /** Whether events with equal times had to be put in an order that the file does not state. */
   readonly hasForcedTies?: boolean;
   /** Whether the order of events from different processes is only that of the file. Set before checking, from the header. */

@@ -70,6 +70,21 @@ export function* otherReadings(history: History, task: JudgeTask): Generator<Oth
       hint,
     };
   }
+  yield* otherValues(history, task);
+}
+
+/** What values mean, as opposed to fields and times. */
+function* otherValues(history: History, task: JudgeTask): Generator<OtherReading> {
+  const { ambiguousReaders = [] } = history;
+  if (ambiguousReaders.length > 0) {
+    yield {
+      questions: ['invalid'],
+      history: () => withUnknownOutcomes(history, ambiguousReaders),
+      task,
+      message: 'the violation involves a read of 0, which is the initial value and is also written',
+      hint: 'record a history whose writes start at 1',
+    };
+  }
   if (task.guessesSwaps) {
     yield {
       questions: ['invalid'],
@@ -97,11 +112,18 @@ export function settledHeader({ header }: History, readings: readonly OtherReadi
   return doubts ? { ...header, imported: { ...header.imported, doubts } } : header;
 }
 
+function withUnknownOutcomes(history: History, ids: readonly number[]): History {
+  const changes = new Map(ids.map(id => [id, { outcome: 'info', output: undefined } as const]));
+  return { ...history, operations: withChanges(history.operations, changes) };
+}
+
 function readWith(history: History, { role, values }: SuspectedField): History {
   if (role === 'outcome') {
     const doubted = [...history.operations].filter(({ return: end }) => values.has(end));
-    const changes = new Map(doubted.map(({ id }) => [id, { outcome: 'info', output: undefined } as const]));
-    return { ...history, operations: withChanges(history.operations, changes) };
+    return withUnknownOutcomes(
+      history,
+      doubted.map(({ id }) => id),
+    );
   }
   if (role === 'key')
     return rewritten(history, ({ key, call, return: end }) => ({

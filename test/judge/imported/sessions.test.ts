@@ -41,6 +41,16 @@ test.for([
   expect(checked([...jsonLines(read(lines(text!)))].join(''), { consistency })).toBe(expected);
 });
 
+test('a failure does not depend on whether a read of 0 found the initial value or a write', () => {
+  const rewritten = 'r(1,0,0,0); w(1,0,0,1)';
+  const texts = [rewritten, `${rewritten}; r(2,9,1,2)`, 'w(1,0,0,0); w(1,1,0,1); r(1,0,0,2)'];
+  expect(texts.map(text => checked(lines(text), { consistency: 'causal' }))).toEqual([
+    'AMBIGUOUS_HISTORY',
+    'fail',
+    'fail',
+  ]);
+});
+
 test('every spelling gives the same transactions', () => {
   const expected = [
     [

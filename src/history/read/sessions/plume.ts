@@ -3,7 +3,9 @@
  *
  * Every key starts at 0, and the transaction -1 holds aborted writes.
  */
+import { present } from '../../../base/assert.ts';
 import type { Key } from '../../../base/names.ts';
+import { columnsOf, outcomeCodes, packedOf } from '../../columns/columns.ts';
 import type { History } from '../../history.ts';
 import { Malformed } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
@@ -24,7 +26,30 @@ export function readPlume(blocks: Iterable<Block>): History {
     for (let at = 0; at < bytes.length; ) at = (at < end && lines.plainLine(bytes, at)) || lines.otherLine(bytes, at);
   }
   lines.sessions.startAtZero(['ok']);
-  return lines.sessions.history();
+  const history = lines.sessions.history();
+  return { ...history, ambiguousReaders: readersOfWrittenZeros(history) };
+}
+
+/** A session may begin with a transaction that only writes zeros, which is the initial state spelled out. */
+function readersOfWrittenZeros({ operations }: History): readonly number[] {
+  const { first, kind, key, value } = present(packedOf(operations));
+  if (!value.includes(0)) return [];
+  const { process, outcome } = columnsOf(operations);
+  const committed = [...outcome.keys()].filter(id => outcome[id] === outcomeCodes.ok);
+  const zerosOf = (id: number, wanted: number): readonly number[] => {
+    const keys: number[] = [];
+    for (let at = first[id]!; at < first[id + 1]!; at++)
+      if (value[at] === 0 && kind[at] === wanted) keys.push(key[at]!);
+    return keys;
+  };
+  const [begun, written] = [new Set<number>(), new Set<number>()];
+  for (const id of committed) {
+    const keys = zerosOf(id, 1);
+    if (begun.has(process[id]!) || keys.length < first[id + 1]! - first[id]!)
+      for (const each of keys) written.add(each);
+    begun.add(process[id]!);
+  }
+  return committed.filter(id => zerosOf(id, 0).some(each => written.has(each)));
 }
 
 class PlumeLines {
