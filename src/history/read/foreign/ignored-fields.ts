@@ -106,7 +106,7 @@ export class IgnoredFields {
           code: 'field',
           message: `the ignored field "${name}" may change the meaning of line ${line}; ${hint}`,
         },
-        field: { name, role: 'outcome', questions: ['invalid'], values: new Map(), hint },
+        field: { name, role: 'outcome', questions: 'invalid', values: new Map(), hint },
       });
     }
     this.doubted.get(name)?.field.values.set(index as number, others?.get(name));

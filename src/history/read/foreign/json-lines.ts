@@ -57,7 +57,14 @@ export class JsonLines implements OperationSource {
     const { operations } = this.reader;
     for (;;) {
       const read = shapedLines.read(lines) ? shapedLines : fastLines.read(lines) ? fastLines : null;
-      if (read === null || !operations.takeRow(read.row, read, lines.number + 1)) return;
+      if (read === null) return;
+      try {
+        if (!operations.takeRow(read.row, read, lines.number + 1)) return;
+      } catch (error) {
+        // Errors are placed on the last line that was passed.
+        lines.pass(read.at);
+        throw error;
+      }
       lines.pass(read.at);
     }
   }

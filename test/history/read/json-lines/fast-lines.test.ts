@@ -1,5 +1,6 @@
 import * as fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
+import { OrdealError } from '../../../../src/base/errors.ts';
 import { ColumnsBuilder } from '../../../../src/history/columns/builder.ts';
 import type { EventDraft } from '../../../../src/history/event.ts';
 import { FastLines } from '../../../../src/history/read/json-lines/fast-lines.ts';
@@ -30,7 +31,8 @@ function outcome(lines: readonly string[], header = headerLine): unknown {
   try {
     const { operations, ...rest } = readText(text, options);
     return { ...rest, truncated: null, operations: [...operations], keys: operations.byKey() };
-  } catch {
+  } catch (error) {
+    if (error instanceof OrdealError && error.code === 'AMBIGUOUS_HISTORY') return error.message;
     return refusal(text, options);
   }
 }
