@@ -1,6 +1,7 @@
 /** Followers, dead replicas and mistakes of the configuration all reject operations. Each must get its own verdict. */
 import { expect, test } from 'vitest';
 import type { Completion } from '../../src/history/event.ts';
+import { saysWrongNode } from '../../src/legacy/history-wrong-node.ts';
 import { runStore } from './run-store.ts';
 import { except, type Request, unavailable, wrongNode } from './stores.ts';
 
@@ -45,6 +46,44 @@ test.each<[string, string, (request: Request) => Completion | false]>([
   );
   expect(verdict).toBe(expected);
 });
+
+test.each<[string, Completion]>([
+  ['cannot decrypt: wrong master key', wrongNode],
+  ['cannot decrypt: wrong master key', { type: 'fail', error: 'not the leader' }],
+  ['the log is corrupt, and this is not the leader', wrongNode],
+])('a follower that breaks with "%s" prevents a pass, where others respond %j', async (error, defers) => {
+  const store = except(({ node, hit }) => {
+    if (node === 'n2' && hit) return { type: 'fail', error };
+    return node === 'n1' ? undefined : defers;
+  });
+  expect((await runStore(store, options)).verdict).toBe('vacuous');
+});
+
+test.each([
+  'not leader',
+  'node is not the leader, try n2',
+  "n2 isn't the current leader",
+  'not leader n1',
+  'ErrWrongLeader',
+  'errnotleader',
+  'NOT_LEADER_OR_FOLLOWER',
+  'NotLeaderException',
+  'NotWritablePrimary',
+  'NotPrimaryNoSecondaryOk',
+  'not master and slaveOk=false',
+  'write to a non-primary node',
+  'no longer primary',
+])('"%s" counts as wrong-node', text => expect(saysWrongNode(text)).toBe(true));
+
+test.each([
+  'no leader',
+  'WRONG_MASTER_PASSWORD',
+  'wrongMasterKey',
+  'id is not a primary key',
+  'non-primary index is corrupt',
+  'wrong leader certificate',
+  'NotPrimaryOrSecondary',
+])('"%s" does not count as wrong-node', text => expect(saysWrongNode(text)).toBe(false));
 
 const rejected: Completion = { type: 'fail', errorCode: 'login-rejected' };
 

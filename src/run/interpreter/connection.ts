@@ -12,6 +12,8 @@ import type { Completion, Invocation } from '../../history/event.ts';
 import { withWrongNodeCode } from '../../legacy/history-wrong-node.ts';
 
 export interface ConnectionOptions {
+  /** Identifies the run, whose phases each have their own connections. */
+  readonly recorder: object;
   /** The clock of the recorder. */
   readonly clock: Clock;
   /** After this time, a client that is being closed is abandoned. @default 1000 */
@@ -64,7 +66,7 @@ export class Connection {
     // If the deadline passed while connecting, the operation was recorded as not sent, and must not be sent now.
     if (call.ended) return notConnected('too late');
     call.sent = true;
-    return withWrongNodeCode(await outcomeOf(client, call));
+    return withWrongNodeCode(await outcomeOf(client, call), { run: this.options.recorder, f: call.invocation.f });
   }
 
   /** Some clients need longer to get ready than an operation may take. The next operation then waits for the same one. */
