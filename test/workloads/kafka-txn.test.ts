@@ -54,22 +54,49 @@ test.each([
   ['torn-transaction', 'ok', '{7 [[2 3]], 8 [[0 2]]}'],
   ['unknown', 'ok', '{7 [[0 1] [2 3]]}'],
 ])("Jepsen's transactions are recognised: %s", (expected, outcome, polled) => {
-  const directory = mkdtempSync(join(tmpdir(), 'ordeal-kafka-txn-'));
-  onTestFinished(() => rmSync(directory, { recursive: true }));
-  const file = join(directory, 'history.edn');
-  writeFileSync(
-    file,
-    `{:process 0 :type :invoke :f :txn :value [[:send 7 1] [:poll] [:send 8 2]]}
+  const text = `{:process 0 :type :invoke :f :txn :value [[:send 7 1] [:poll] [:send 8 2]]}
      {:process 0 :type :${outcome} :f :txn :value [[:send 7 [0 1]] [:poll {}] [:send 8 [0 2]]]}
      {:process 0 :type :invoke :f :send :value [[:send 7 3]]}
      {:process 0 :type :ok :f :send :value [[:send 7 [2 3]]]}
      {:process 1 :type :invoke :f :subscribe :value [7 8]}
      {:process 1 :type :ok :f :subscribe :value [7 8]}
      {:process 1 :type :invoke :f :poll :value [[:poll] [:poll]]}
-     {:process 1 :type :ok :f :poll :value [[:poll {}] [:poll ${polled}]]}\n`,
-  );
+     {:process 1 :type :ok :f :poll :value [[:poll {}] [:poll ${polled}]]}\n`;
+  expect(foundInEdn(text)).toBe(expected);
+});
+
+test.each([
+  ['valid', [0], [1, 2], [1, 2, 3]],
+  ['valid', [0, 1], [2], [0, 1, 2]],
+  ['valid', [0], [], [1]],
+  ['skipped-message', [0], [1], [4, 5]],
+  ['skipped-message', [0, 1], [2], [3, 4]],
+  ['skipped-message', [0], [], [2]],
+  ['skipped-message', [], [0], [1]],
+])('%s if an assigned consumer commits %j, aborts %j and commits %j', (expected, before, aborted, after) => {
+  const all = [0, 1, 2, 3, 4, 5];
+  const pair = (process: number, f: string, [input, type, output]: string[]) =>
+    `{:process ${process} :type :invoke :f :${f} :value [${input}]}\n{:process ${process} :type :${type} :f :${f} :value [${output}]}\n`;
+  const polls = (process: number, type: string, offsets: number[]) =>
+    pair(process, 'txn', ['[:poll]', type, `[:poll {3 [${offsets.map(at => `[${at} ${at}]`).join()}]}]`]);
+  const events = [
+    pair(0, 'txn', [all.map(at => `[:send 3 ${at}]`).join(), 'ok', all.map(at => `[:send 3 [${at} ${at}]]`).join()]),
+    pair(1, 'assign', ['3', 'ok', '3']),
+    polls(1, 'ok', before),
+    polls(1, 'fail', aborted),
+    polls(1, 'ok', after),
+    polls(2, 'ok', all),
+  ];
+  expect(foundInEdn(events.join(''))).toBe(expected);
+});
+
+function foundInEdn(text: string) {
+  const directory = mkdtempSync(join(tmpdir(), 'ordeal-kafka-txn-'));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const file = join(directory, 'history.edn');
+  writeFileSync(file, text);
   const asked = { file, model: null, consistency: null, checkers: null, imports: [] } as unknown as JudgeTask;
   const { history, task } = adapt(readHistory(file, { header: 'optional' }), asked);
   expect(task.checkers).toEqual(['kafka-txn']);
-  expect(found(history)).toBe(expected);
-});
+  return found(history);
+}

@@ -3,6 +3,8 @@
  *
  * A poll does not record where it began, so each consumer's position is replayed. It is known after a poll and after a seek to the
  * beginning. Otherwise the consumer resumed from a committed offset, and may have skipped only what somebody polled.
+ *
+ * An aborted transaction consumes nothing: its consumer must go back at least to where that transaction began.
  */
 import { addTo } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
@@ -16,8 +18,15 @@ import { consumerFunctions, isBatch } from './operations.ts';
 import { type Adapter, some } from '../shared/adapter.ts';
 
 type Step = readonly ['send' | 'poll', unknown?, unknown?];
-/** The next offset, by log. */
-type Positions = Map<string, number>;
+
+interface Position {
+  readonly next: number;
+  /** After an abort, the consumer may resume from an earlier committed offset. */
+  readonly mayRewind?: true;
+}
+
+/** By log. */
+type Positions = Map<string, Position>;
 
 export const adapter: Adapter = {
   workload: 'Kafka logs',
@@ -48,14 +57,23 @@ export function withConsumers(
     if (f === 'assign' && outcome === 'ok' && Array.isArray(input)) {
       const logs = input.map(String);
       const next = rewinds.has(call)
-        ? logs.map(log => [log, 0] as const)
+        ? logs.map(log => [log, { next: 0 }] as const)
         : [...positions].filter(([log]) => logs.includes(log));
-      consumers.set(process, new Map(next));
+      consumers.set(process, new Map<string, Position>(next));
     } else if (f === 'subscribe') consumers.set(process, null);
     if (consumerFunctions.includes(f)) return {};
-    if (outcome !== 'ok' && isSteps(input) && input.some(([step]) => step === 'poll')) positions.clear();
+    if (outcome !== 'ok' && isSteps(input) && input.some(([step]) => step === 'poll')) rollBack(operation, positions);
     return translate(operation, logs => poll(logs, positions, polled));
   });
+}
+
+function rollBack({ f, outcome, output }: Operation, positions: Positions): void {
+  const batches = batchesIn(output);
+  // Outside a transaction, a poll may advance the consumer and then fail without recording what it got.
+  if (outcome === 'info' || (f !== 'txn' && batches.length === 0)) return positions.clear();
+  for (const [log, [first]] of batches)
+    if (first !== undefined && !positions.has(log)) positions.set(log, { next: first });
+  for (const [log, { next }] of positions) positions.set(log, { next, mayRewind: true });
 }
 
 function single(operation: Operation, replay: ReplayPoll): Translation {
@@ -79,17 +97,15 @@ function poll(output: unknown, positions: Positions, polled: ReadonlyMap<string,
   // Some releases of Maelstrom record a poll without its result.
   if (output === undefined) return { f: 'poll', input: {}, output: {} };
   if (output === null) return poll({}, positions, polled);
-  const starts = new Map(positions);
+  const starts = new Map(Array.from(positions, ([log, { next }]) => [log, next]));
   if (!isJsonObject(output)) return { f: 'poll', input: {}, output };
   const batches = Object.entries(output).filter(([, batch]) => batch !== null && !sameValue(batch, []));
   for (const [log, batch] of batches) {
     const offsets = isBatch(batch) ? batch.map(([offset]) => offset) : [];
     const [first = 0] = offsets;
     if (!starts.has(log)) starts.set(log, (polled.get(log)?.findLast(offset => offset < first) ?? -1) + 1);
-    positions.set(
-      log,
-      offsets.reduce((next, offset) => Math.max(next, offset + 1), starts.get(log) ?? 0),
-    );
+    if (positions.get(log)?.mayRewind) starts.set(log, Math.min(first, starts.get(log) ?? 0));
+    positions.set(log, { next: offsets.reduce((next, offset) => Math.max(next, offset + 1), starts.get(log) ?? 0) });
   }
   return { f: 'poll', input: Object.fromEntries(starts), output: Object.fromEntries(batches) };
 }
@@ -98,11 +114,16 @@ function poll(output: unknown, positions: Positions, polled: ReadonlyMap<string,
 function polledOffsets({ operations }: History): ReadonlyMap<string, readonly number[]> {
   const polled = new Map<string, number[]>();
   for (const { outcome, output } of operations) {
-    const steps = outcome === 'ok' && isSteps(output) ? output : [];
-    for (const [log, batch] of steps.flatMap(([, logs]) => (isJsonObject(logs) ? Object.entries(logs) : [])))
-      if (isBatch(batch)) for (const [offset] of batch) addTo(polled, log, offset);
+    for (const [log, offsets] of outcome === 'ok' ? batchesIn(output) : [])
+      for (const offset of offsets) addTo(polled, log, offset);
   }
   return new Map(Array.from(polled, ([log, offsets]) => [log, [...new Set(offsets)].toSorted((a, b) => a - b)]));
+}
+
+function batchesIn(output: unknown): readonly (readonly [log: string, offsets: readonly number[]])[] {
+  return (isSteps(output) ? output : [])
+    .flatMap(([, logs]) => (isJsonObject(logs) ? Object.entries(logs) : []))
+    .flatMap(([log, batch]) => (isBatch(batch) ? [[log, batch.map(([offset]) => offset)] as const] : []));
 }
 
 export function isSteps(value: unknown): value is readonly [Step, ...Step[]] {
