@@ -55,7 +55,7 @@ export interface Transactions {
 }
 
 export interface WrongResult {
-  readonly kind: 'unmatched-row' | 'repeated-row' | 'index-mismatch';
+  readonly kind: 'unmatched-row' | 'unsorted-rows' | 'repeated-row' | 'index-mismatch';
   readonly transaction: number;
   readonly key: Key;
   readonly explanation: string;

@@ -18,6 +18,7 @@ const kinds = {
   phantom: { level: 'read-uncommitted', violation: 'phantom', phenomenon: null },
   duplicate: { level: 'read-uncommitted', violation: 'duplicate', phenomenon: null },
   'unmatched-row': { level: 'read-uncommitted', violation: 'wrong-rows', phenomenon: null },
+  'unsorted-rows': { level: 'read-uncommitted', violation: 'wrong-order', phenomenon: null },
   'own-write-missed': { level: 'read-uncommitted', violation: 'stale-read', phenomenon: null },
   'own-order': { level: 'read-uncommitted', violation: 'wrong-order', phenomenon: null },
   'future-read': { level: 'read-uncommitted', violation: 'uncommitted-read', phenomenon: null },

@@ -139,6 +139,7 @@ test.each<[signature: string, allows: Level | null, forbids: Level, Transaction[
   ['index-mismatch', 'read-uncommitted', 'read-committed', [inserted, ok(read(1), select(1, one), read(1))]],
   ['repeated-row', 'read-uncommitted', 'read-committed', [inserted, ok(select(1, one, one))]],
   ['unmatched-row', null, 'read-uncommitted', [inserted, ok(select(2, one))]],
+  ['unsorted-rows', null, 'read-uncommitted', [inserted, ok(append(0, 6)), ok(select(1, one, [0, [6]]))]],
   ['own-write-missed', null, 'read-uncommitted', [ok(append(1, 7), select(1))]],
 ])('%s is allowed by %s and forbidden by %s', (signature, allows, forbids, transactions) => {
   if (allows) expect(check(transactions, allows).validity).toBe('valid');

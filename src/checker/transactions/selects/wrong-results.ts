@@ -36,6 +36,9 @@ function* problemsOf(
     if (sameValue(found.get(key), list)) yield ['repeated-row', key, `found ${key} twice`];
     found.set(key, list);
   }
+  const keys = [...found.keys()];
+  const late = keys.findIndex((key, at) => key < (keys[at - 1] ?? key));
+  if (late > 0) yield ['unsorted-rows', keys[late]!, `found ${keys[late]} after ${keys[late - 1]}, not in key order`];
   for (const [key, list] of unchanged) {
     if (typeof key !== 'number') continue;
     const result = found.get(key);
