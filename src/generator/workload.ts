@@ -9,7 +9,7 @@ import type { AnswerKind, Completion, Invocation } from '../history/event.ts';
 import type { TestCommand } from '../history/own-tests/test-command.ts';
 import type { Model } from '../model/model.ts';
 import type { Accounts } from './accounts.ts';
-import type { Drain } from './drain.ts';
+import type { Backlog, Drain } from './drain.ts';
 import type { Generator } from './generator.ts';
 import type { Probe } from './probe.ts';
 import type { SelfTest } from './trial.ts';
@@ -78,6 +78,8 @@ export interface Workload extends Importable {
   accounts?(): Accounts;
   /** For consumers that may lag: recorded operations between the final reads and the probe. Waived with liveness. @default none */
   drain?(): Drain;
+  /** Instead of `drain`, if that needs to know the earlier operations. Called before the run. @default none */
+  backlog?(): Backlog;
   /** Shows that the healed store still works. @default that of `operationsOf`, or else `main` continues until a write succeeds */
   readonly probe?: Probe;
   /** How `ordeal audit` uses the workload. */

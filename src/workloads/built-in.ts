@@ -2,6 +2,7 @@
 import type { Checker } from '../checker/checker.ts';
 import type { Probe } from '../generator/probe.ts';
 import type { Workload } from '../generator/workload.ts';
+import type { Operation } from '../history/operation.ts';
 import type { Adapter } from './shared/adapter.ts';
 import type { Exchanges } from './shared/maelstrom.ts';
 
@@ -10,6 +11,8 @@ export interface BuiltInWorkload extends Workload {
   readonly probe: Probe;
   /** The function that a healthy store accepts whatever it holds. A simulation probes liveness with it. */
   readonly unconditionalWrite?: string;
+  /** The kinds of request in an operation, if one function has several. Each must succeed under load. @default its function */
+  readonly kindsOf?: (operation: Operation) => readonly string[];
   /** The checkers defined in its folder. They join the checker catalogue; `checkers` says which ones run. */
   readonly ownCheckers?: readonly Checker[];
   /** Translates what other tools record for it. Adapters that span workloads are in `judge/adapters`. */

@@ -32,19 +32,24 @@ export const directories: Reference = {
   },
 };
 
-/** Never expires a lease, which is safe. */
-export const leases: Reference = {
+export const leases = (nowMs: () => number): Reference => ({
   create() {
-    const ids = new Map<unknown, number>();
+    const held = new Map<unknown, { id: number; ttlMs: number; sinceMs: number }>();
     let last = 0;
     return ({ f, key, value }) => {
-      if (f === 'read-lease') return ok(ids.get(key) ?? null);
+      const found = held.get(key);
+      const lease = found && nowMs() < found.sinceMs + found.ttlMs ? found : undefined;
+      if (f === 'read-lease') return ok(lease?.id ?? null);
       const { id, ttlMs } = value as { id: number; ttlMs: number };
-      if (f === 'grant-lease') return ok({ id: ids.set(key, ++last).get(key), ttlMs });
-      if (ids.get(key) !== id) return { type: 'fail', value: 'refused' };
-      if (f === 'revoke-lease') ids.delete(key);
+      if (f === 'grant-lease') {
+        held.set(key, { id: ++last, ttlMs, sinceMs: nowMs() });
+        return ok({ id: last, ttlMs });
+      }
+      if (!lease || lease.id !== id) return { type: 'fail', value: 'refused' };
+      if (f === 'revoke-lease') held.delete(key);
+      lease.sinceMs = nowMs();
       return ok();
     };
   },
   forge: (_, { f }) => (f === 'read-lease' ? 'invented' : undefined),
-};
+});

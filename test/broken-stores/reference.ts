@@ -147,7 +147,6 @@ const references: Record<string, Reference> = {
   'cas-counter': counter,
   'lww-map': registers,
   lock: locks,
-  lease: leases,
   watch: directories,
   queue,
   saga: list,
@@ -161,7 +160,8 @@ const references: Record<string, Reference> = {
 const byAnswers: Record<string, Reference> = { register: registers, set: list, messages: list, logs };
 
 /** A new workload needs an entry here only if it brings new operations. */
-export function referenceFor({ name, operationsOf = name, answers }: Workload): Reference {
+export function referenceFor({ name, operationsOf = name, answers }: Workload, nowMs: () => number): Reference {
+  if (operationsOf === 'lease') return leases(nowMs);
   const reference = references[operationsOf] ?? byAnswers[answers];
   if (!reference) throw new Error(`add a reference store for the workload ${name}`);
   return reference;

@@ -64,7 +64,7 @@ export async function runStore(store: Store, options: Options) {
   }));
   const plan = { ...planned.plan, nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`), schedule };
   const clock = new FakeClock();
-  const backed = withBackups(reference ?? referenceFor(workload));
+  const backed = withBackups(reference ?? referenceFor(workload, () => clock.now() / nanosPerMs));
   const respond = store(backed);
   const reads = readFunctionsOf(workload, [0]);
   const moment = { hit: false, phase: 'start' as PhaseName };

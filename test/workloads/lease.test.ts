@@ -12,6 +12,8 @@ const operations = {
   grant: ['grant-lease', { id: 1, ttlMs }],
   renew: ['renew-lease', null],
   revoke: ['revoke-lease', null],
+  'refused revoke': ['revoke-lease', 'refused'],
+  'refused renew': ['renew-lease', 'refused'],
   hit: ['read-lease', 1],
   miss: ['read-lease', null],
 } as const;
@@ -25,7 +27,8 @@ function check(steps: readonly Step[], { isTimed = true } = {}) {
   for (const [at, { what, process, ms, isCall }] of edges.toSorted((a, b) => a.ms - b.ms).entries()) {
     if (what === 'clock') void (isCall ? story.beginFault('clock', ['n1']) : story.endFault(1));
     else if (isCall) story.begin('n1', operations[what][0], { key: 0, process });
-    else story.end(process, { output: operations[what][1] });
+    else
+      story.end(process, { output: operations[what][1], outcome: operations[what][1] === 'refused' ? 'fail' : 'ok' });
     story.events[at] = { ...story.events[at]!, time: isTimed ? Math.round(ms * 1e6) : at };
   }
   return lease.check(story.history(), defaultBudget);
@@ -44,6 +47,16 @@ test.each<[string, string[], ...Step[]]>([
   ['a renewal after the TTL', [], ['renew', 900, 1100], ['miss', 1200, 1210]],
   ['a concurrent revocation', [], ['miss', 100, 200], ['revoke', 150, 300]],
   ['a clock fault', [], ['clock', 50, 60], ['miss', 100, 110]],
+  ['refused while live', ['live-lease-refused'], ['refused revoke', 50, 60], ['hit', 70, 80]],
+  [
+    'a refused renewal',
+    ['live-lease-refused'],
+    ['renew', 800, 810],
+    ['refused renew', 1200, 1210],
+    ['hit', 1220, 1230],
+  ],
+  ['a renewal that overtook its grant', [], ['refused renew', 50, 60], ['hit', 70, 80]],
+  ['refused while it expires', [], ['refused renew', 1200, 1210], ['hit', 1220, 1230]],
   ['back after a revocation', ['lease-returned'], ['revoke', 50, 60], ['hit', 70, 80]],
   ['back after expiry', ['lease-returned'], ['miss', 2000, 2010], ['hit', 2020, 2030]],
   ['renewed long after a revocation', ['ended-lease-renewed'], ['revoke', 50, 60], ['renew', 1100, 1110]],
@@ -78,5 +91,17 @@ test('no delay of requests or responses makes a punctual store fail', () => {
       steps.push([what, now - delay(), now + delay()]);
     }
     expect(decisiveIn(check(steps)), `seed ${seed}`).toEqual([]);
+  }
+});
+
+test('the earliest anomaly is cited, whichever key it is on', () => {
+  const keys = Array.from({ length: 20 }, (_, key) => key);
+  for (const first of keys) {
+    const story = new Story('lease');
+    for (const key of keys) story.run('n1', 'grant-lease', { key, output: { id: key, ttlMs: 600_000 } });
+    for (const at of keys) story.run('n1', 'read-lease', { key: (first + at) % keys.length, output: null });
+    const cited = decisiveIn(lease.check(story.history(), defaultBudget)).map(({ key }) => key);
+    expect(cited).toContain(first);
+    expect(cited).toHaveLength(5);
   }
 });

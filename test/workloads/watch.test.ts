@@ -99,3 +99,18 @@ test.each([
   story.run('n1', 'list-entries', { output: { a: { revision: 25, value: 25 } } });
   expect(watch.check(story.history(), defaultBudget).validity).toBe(validity);
 });
+
+test.each([
+  { kinds: ['stale-listing'], node: 'n1', fault: 'none', count: 1 },
+  { kinds: [], node: 'n2', fault: 'none', count: 1 },
+  { kinds: [], node: 'n1', fault: 'active', count: 5 },
+  { kinds: [], node: 'n1', fault: 'just healed', count: 1 },
+  { kinds: ['stale-listing'], node: 'n1', fault: 'just healed', count: 5 },
+])('listings that lack what n1 acknowledged: %j', ({ kinds, node, fault, count }) => {
+  const story = written();
+  if (fault !== 'none') story.beginFault('partition', ['n1']);
+  if (fault === 'just healed') story.endFault(1);
+  for (let at = 0; at < count; at++) story.run(node, 'list-entries', { output: {} });
+  // A later deletion explains nothing.
+  expect([...new Set(kindsIn(write(story, { revision: 6, name: 'b', value: null })))]).toEqual(kinds);
+});

@@ -33,8 +33,11 @@ export interface Flaw {
 }
 
 export interface Flaws<K extends string> {
-  /** Counts a flaw. `explain` is only called for the first few. `violation`: if it is not that of the kind. */
-  add(kind: K, explain: () => Flaw, violation?: Violation): void;
+  /**
+   * Counts a flaw. `explain` is only called for the first few, unless flaws are dated. `violation`: if it is not that of the kind.
+   * `notBefore`: a lower bound of its date, which saves a costly `explain`.
+   */
+  add(kind: K, explain: () => Flaw, violation?: Violation, notBefore?: number): void;
   /** Records that a search gave up, which prevents a pass. */
   undecided(detail: string): void;
   /** Invalid if anything was found; else unknown if a search gave up or `missing` says which data the checker lacks; else valid. */
@@ -48,26 +51,47 @@ export function shareName(kind: string, violation: Violation): string {
   return `${kind} (${violation})`;
 }
 
-/** `kinds`: the gravest first. */
-export function createFlaws<K extends string>(checker: string, kinds: Readonly<Record<K, Kind>>): Flaws<K> {
+/** `kinds`: the gravest first. With `dateOf`, the earliest flaw of each kind is among those explained. */
+export function createFlaws<K extends string>(
+  checker: string,
+  kinds: Readonly<Record<K, Kind>>,
+  dateOf?: (flaw: Flaw) => number,
+): Flaws<K> {
   const names = Object.keys(kinds) as K[];
   const anomalies = new Map<K, Anomaly[]>(names.map(kind => [kind, []]));
   const shares = new Map(names.map(kind => [kind, new Map<Violation, number>()]));
+  const earliest = new Map<string, number>();
   let gaveUp: string | null = null;
   return {
     undecided(detail) {
       gaveUp ??= detail;
     },
-    add(kind, explain, violation = kinds[kind].violation) {
+    add(kind, explain, violation = kinds[kind].violation, notBefore = 0) {
       const share = (shares.get(kind)?.get(violation) ?? 0) + 1;
       shares.get(kind)?.set(violation, share);
-      if (share > explainedPerKind && !kinds[kind].isDistinct) return;
+      const isFull = share > explainedPerKind && !kinds[kind].isDistinct;
+      const name = shareName(kind, violation);
+      if (isFull && notBefore >= (earliest.get(name) ?? 0)) return;
       const { title } = kinds[kind];
       const { variant, ...flaw } = { ...(title !== undefined && { title }), ...explain() };
+      const date = dateOf?.(flaw) ?? 0;
+      if (date < (earliest.get(name) ?? Infinity)) earliest.set(name, date);
+      else if (isFull) return;
+      const explained = anomalies.get(kind) ?? [];
+      if (isFull)
+        explained.splice(
+          explained.findLastIndex(each => each.violation === violation),
+          1,
+        );
       const signature = [checker, kind, ...(variant === undefined ? [] : [variant])].join(':');
-      anomalies
-        .get(kind)
-        ?.push({ kind, key: null, signature, violation, ...(flaw.title !== undefined && { subject: kind }), ...flaw });
+      explained.push({
+        kind,
+        key: null,
+        signature,
+        violation,
+        ...(flaw.title !== undefined && { subject: kind }),
+        ...flaw,
+      });
     },
     result({ stats, summary, missing = null }) {
       const [first, ...others] = names.flatMap(kind => anomalies.get(kind) ?? []);

@@ -23,6 +23,7 @@ import { milderFaults } from '../../history/milder-faults.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type OldFaultCounts, oldEffectStat, withOldCounts } from '../../legacy/checker-coverage.ts';
 import { isWrite, readFunctionsIn } from '../../workloads/writes.ts';
+import { unservedKinds } from '../../workloads/unserved.ts';
 import type { Checker, CheckResult } from '../checker.ts';
 import type { OtherRuns } from '../properties/properties.ts';
 import { finalOperations } from '../convergence/final-reads.ts';
@@ -156,6 +157,10 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     ...fallen.flatMap(([name, { asked }]) => [
       `no ${name} succeeded, of ${showCount(asked)} that ${asked === 1 ? 'was' : 'were'} attempted`,
       ...frequentError(callsOf(history, name)),
+    ]),
+    ...(fallen.length > 0 || neverCommitted ? [] : unservedKinds(history)).flatMap(([kind, attempts]) => [
+      `no ${kind} succeeded under load, in ${countOf(attempts.length, 'attempt')} outside faults`,
+      ...frequentError(attempts),
     ]),
     ...(faults.begun > 0 && faults.withEffect === 0 ? [noneTookEffect(faults)] : []),
   ];

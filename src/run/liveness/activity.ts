@@ -5,12 +5,14 @@
  * that serve side by side.
  */
 import type { NodeName, ProcessId } from '../../base/names.ts';
+import type { Backlog } from '../../generator/drain.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import type { CompletionEvent, HistoryEvent, InvokeEvent, PhaseName } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
 import { Successes } from './successes.ts';
 
 export class Activity {
+  readonly backlog: Backlog | undefined;
   nextProcess: ProcessId = 0;
   /** The greatest number used as a key or an argument, apart from those of the self-test. */
   greatestNumber = 0;
@@ -34,6 +36,10 @@ export class Activity {
   private lastNode: NodeName | null = null;
   /** Since the last fault, by node: the functions that succeeded, and whether they have failed since. */
   private readonly recent = new Map<NodeName, Map<string, boolean>>();
+
+  constructor(backlog?: Backlog) {
+    this.backlog = backlog;
+  }
 
   see(event: HistoryEvent): void {
     if (event.type === 'invoke') this.invoke(event);
@@ -67,6 +73,7 @@ export class Activity {
     const invocation = this.pending.get(process);
     this.pending.delete(process);
     if (invocation === undefined || invocation.node === null) return;
+    this.backlog?.see(invocation, { type, value });
     const { node, f } = invocation;
     if (this.phase === 'final-reads' && (type === 'ok' || this.finalReaders.has(node)))
       this.finalReaders.set(node, type === 'ok');

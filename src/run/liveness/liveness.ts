@@ -45,12 +45,14 @@ export async function checkLiveness(options: LivenessOptions): Promise<Pick<Prom
 async function drainBacklog(options: LivenessOptions): Promise<void> {
   const { plan, workload, activity, isHealed } = options;
   const last = [...activity.lastSuccess.values()].toSorted((a, b) => b.index - a.index).at(0);
-  if (!workload.drain || plan.liveness === 'waived' || !isHealed || last === undefined) return;
+  if (plan.liveness === 'waived' || !isHealed || last === undefined) return;
+  const drain = workload.drain?.() ?? activity.backlog?.drain();
+  if (!drain) return;
   await runDrain(options, {
-    drain: workload.drain(),
+    drain,
     nodes: startingWith(last.node, plan.nodes),
     firstProcess: activity.nextProcess,
-    deadlineMs: deadlines(options).writeDeadlineMs,
+    deadlineMs: Math.max(deadlines(options).writeDeadlineMs, drain.leastDeadlineMs ?? 0),
   });
 }
 

@@ -113,7 +113,8 @@ function checkBalances(
     flaws.add('impossible-balance', () => ({ ...loss, variant: 'forgotten' }), 'lost-write');
   else if (loss) flaws.add('impossible-balance', () => loss);
   for (const snapshot of invented) {
-    if (!loss || !ends.includes(snapshot)) flaws.add('impossible-balance', () => inventedBalances(ledger, snapshot));
+    if (!loss || !ends.includes(snapshot))
+      flaws.add('impossible-balance', () => inventedBalances(ledger, snapshot), undefined, snapshot.read.return);
   }
   return provesLoss ? [] : ends.filter(end => unaccounted(ledger, [end], flaws)).map(({ read }) => read);
 }

@@ -114,7 +114,7 @@ function findImpossibleReads(
     const found = proven.has(total) || sums.has(total);
     if (found) proven.add(total);
     else if (found === null) flaws.undecided(tooScattered(read));
-    else flaws.add('impossible-read', () => beyond(read, additions.slice(0, begun), sums));
+    else flaws.add('impossible-read', () => beyond(read, additions.slice(0, begun), sums), undefined, read.return);
   }
 }
 

@@ -13,6 +13,7 @@ import { type ConsumptionKind, judgeCycles, judgeGroup } from './consumption.ts'
 import { isAnswered, observe, type ReadKind } from './observations.ts';
 import { operationTypes, requestOf } from './operations.ts';
 import { judgeOffsets, logsOf, type OrderKind, skippedMessages } from './order.ts';
+import { silentPolls } from './polls.ts';
 
 const kinds = {
   'lost-transaction': { noun: 'lost transaction', violation: 'lost-write' },
@@ -78,6 +79,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   return {
     stats: { committed: committed.length, aborted, consumed },
     summary: `${countOf(committed.length, 'committed transaction')} complete, ${aborted} aborted and never read; ${group}${lag ? `; ${lag}` : ''}`,
+    doubt: silentPolls(history, logs),
     missing:
       unread > 0
         ? `no read reached ${countOf(unread, 'committed message')}, which may be lost or behind an open transaction`

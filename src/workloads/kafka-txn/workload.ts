@@ -5,17 +5,18 @@
 import type { Accounts } from '../../generator/accounts.ts';
 import { folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
-import type { Probe } from '../../generator/probe.ts';
+import type { Probe, ProbeCheck } from '../../generator/probe.ts';
 import { eachThread } from '../../generator/threads.ts';
 import { accepted } from '../../generator/trial.ts';
 import type { WorkloadOptions } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { advanced, keys, type Positions } from '../kafka/workload.ts';
+import { everyRead } from '../shared/every-read.ts';
 import { adapter } from './adapter.ts';
 import { checker } from './checker.ts';
 import { drain } from './drain.ts';
-import { isBatches, type Request } from './operations.ts';
+import { isBatches, isResult, type Request } from './operations.ts';
 
 const mostMessages = 4;
 const abortShare = 0.2;
@@ -30,8 +31,14 @@ const probe: Probe = {
   async write(writer, fresh) {
     // Negative, because `fresh` does not account for numbers inside a request.
     const send = keys.map((log, at) => [log, -(fresh * keys.length + at + 1)] as const);
-    await writer.call(transact({ send }));
-    return async reader => contains(await reader.call(read), send);
+    const result = await writer.call(transact({ send }));
+    if (!isResult(result, { send })) return false;
+    // One log at a time, because a store may limit the size of a response.
+    const polls = send.map(([log, message], at): ProbeCheck => {
+      const poll = { f: 'poll', key: null, value: { [log]: result.offsets[at] } };
+      return async reader => contains(await reader.call(poll), [[log, message]]);
+    });
+    return everyRead([async reader => contains(await reader.call(read), send), ...polls]);
   },
 };
 
@@ -52,6 +59,9 @@ export const kafkaTxn: BuiltInWorkload = {
   },
   finalReads: () => [read],
   accounts,
+  kindsOf: ({ f, input }) => [
+    f === 'transact' ? `${f} ${(input as Request | null)?.consume ? 'with' : 'without'} consume` : f,
+  ],
   drain,
   probe,
   adapter,

@@ -9,6 +9,7 @@ export function logProbe(keys: readonly string[]): Probe {
       const messages = keys.map((key, position) => ({ key, value: fresh * keys.length + position }));
       for (const { key, value } of messages) offsets[key] = await writer.call({ f: 'send', key, value });
       await writer.call({ f: 'commit_offsets', key: null, value: offsets });
+      await writer.call({ f: 'list_committed_offsets', key: null, value: keys });
       return async reader => {
         // One log at a time, because a store may limit the size of a response.
         for (const { key, value } of messages) {

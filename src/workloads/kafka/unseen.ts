@@ -57,15 +57,19 @@ export function judgeUnseen(history: History, logs: readonly Log[], flaws: Flaws
       );
       const isAcknowledged = stored.operation.f === 'send';
       const holders = replicas.filter(({ held }) => held.has(stored.message)).length;
+      const shownAt = Math.max(...last.map(({ operation }) => operation.return));
       if (empty.length === 0) {
         const isShown = isMarked ? holders === replicas.length : holders > 0 || last.length === 0;
         if (isAcknowledged && !isShown && stored.operation.return <= begin) open++;
       } else if (isAcknowledged && empty.length === last.length) {
-        flaws.add('unseen-message', () => missingMessage(log, stored, empty));
+        flaws.add('unseen-message', () => missingMessage(log, stored, empty), undefined, shownAt);
       } else if (isMarked) {
         const others = last.filter(poll => !empty.includes(poll));
-        flaws.add(others.length === 0 ? 'vanished-message' : 'unreplicated-message', () =>
-          missingMessage(log, stored, empty, others),
+        flaws.add(
+          others.length === 0 ? 'vanished-message' : 'unreplicated-message',
+          () => missingMessage(log, stored, empty, others),
+          undefined,
+          shownAt,
         );
       } else if (isAcknowledged && isFullRound) for (const { operation } of empty) lagging.add(operation);
     }

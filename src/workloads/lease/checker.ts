@@ -16,8 +16,10 @@ import { atNode, moment } from '../../checker/flaws/words.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
+import { checkEndless, overdueLease } from './late-expiry.ts';
 import { type Lease, leaseOf, promiseAt } from './lease.ts';
 import { operationTypes } from './operations.ts';
+import { checkRefusals } from './refusals.ts';
 
 const kinds = {
   'early-expiry': { noun: 'prematurely ended lease', violation: 'lost-write', title: 'A lease expired early' },
@@ -32,6 +34,12 @@ const kinds = {
     title: 'A lease was renewed long after it had ended',
   },
   'phantom-lease': { noun: 'phantom lease', violation: 'phantom' },
+  'live-lease-refused': {
+    noun: 'wrong refusal',
+    violation: 'wrong-refusal',
+    title: 'A live lease could not be renewed or revoked',
+  },
+  'never-expired': { noun: 'unexpired lease', violation: 'write-not-visible', title: 'A lease did not expire' },
 } as const;
 type Found = Flaws<keyof typeof kinds>;
 
@@ -54,6 +62,7 @@ function check(history: History, flaws: Found): Conclusion {
     checkEnd(each, flaws);
     if (isTimed) checkExpiry(each, clockFaults, flaws);
   }
+  if (isTimed) checkRefusals(leases, history.faults, flaws);
   const count = (holds: (each: Lease) => unknown): number => leases.filter(holds).length;
   const stats = {
     leases: count(({ granted }) => granted),
@@ -62,29 +71,13 @@ function check(history: History, flaws: Found): Conclusion {
     expired: count(({ revocations, end }) => end && revocations.length === 0),
   };
   const untimed = isTimed ? null : 'the history has no times, so early expiry cannot be found';
-  const neverExpire = stats.expired === 0 && leases.some(each => isOverdue(each, history.faults));
-  const endless = neverExpire ? 'no lease expired, although some were read long after their TTL' : null;
+  const isEndless = checkEndless(leases, history, flaws);
   return {
     stats,
     summary: `${countOf(stats.leases, 'lease')} (${stats.renewed} renewed, ${stats.revoked} revoked, ${stats.expired} expired); none ended early or came back`,
-    missing:
-      count(({ granted, hits }) => granted && hits.length) === 0
-        ? 'no read found a granted lease'
-        : (untimed ?? endless),
+    doubt: isEndless ? null : overdueLease(leases, history.faults),
+    missing: count(({ granted, hits }) => granted && hits.length) === 0 ? 'no read found a granted lease' : untimed,
   };
-}
-
-const overdueMs = 5_000;
-
-/** Whether its key was read long after its TTL, counted from the last renewal or fault. */
-function isOverdue({ grant, granted, renewals, hits }: Lease, faults: readonly FaultWindow[]): boolean {
-  const hit = hits.at(-1);
-  if (!grant || !granted || !hit) return false;
-  const quietSince = hit.callTime - (granted.ttlMs + overdueMs) * nanosPerMs;
-  return (
-    (renewals.at(-1) ?? grant).returnTime < quietSince &&
-    !faults.some(({ beginTime, endTime }) => beginTime < hit.returnTime && endTime > quietSince)
-  );
 }
 
 function checkOrigin({ grant, granted, hits }: Lease, flaws: Found): void {

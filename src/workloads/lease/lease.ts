@@ -13,6 +13,10 @@ export interface Lease {
   readonly renewals: readonly Operation[];
   /** Acknowledged, or of unknown outcome. */
   readonly revocations: readonly Operation[];
+  /** The grant and the renewals, unless they failed. In call order. */
+  readonly extensions: readonly Operation[];
+  /** Renewals and revocations that were refused. In call order. */
+  readonly refusals: readonly Operation[];
   /** Reads that found the key. */
   readonly hits: readonly Operation[];
   /** Reads that did not, and began after it was known to exist. */
@@ -36,6 +40,13 @@ export function leaseOf(operations: readonly Operation[]): Lease {
     granted: grant?.outcome === 'ok' && isGrant(grant.output) ? grant.output : null,
     renewals: responses.filter(({ f }) => f === 'renew-lease'),
     revocations: operations.filter(({ f, outcome }) => f === 'revoke-lease' && outcome !== 'fail'),
+    extensions: operations.filter(
+      ({ f, outcome }) => (f === 'grant-lease' || f === 'renew-lease') && outcome !== 'fail',
+    ),
+    refusals: operations.filter(
+      ({ f, outcome, output }) =>
+        (f === 'renew-lease' || f === 'revoke-lease') && outcome === 'fail' && output === 'refused',
+    ),
     hits: responses.filter(isHit),
     misses: responses.filter(isMiss),
     end: responses.find(each => each.f === 'revoke-lease' || isMiss(each)),

@@ -3,6 +3,7 @@ import type { Key } from '../../base/names.ts';
 import { accepted, notFound, type Trial, unusedNumber } from '../../generator/trial.ts';
 import type { Invocation } from '../../history/event.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
+import { backlog } from './backlog.ts';
 import { lease as checker } from './checker.ts';
 import { generate } from './generate.ts';
 import { type Grant, isGrant, isId, longTtlMs, operationTypes } from './operations.ts';
@@ -23,11 +24,22 @@ export const lease: BuiltInWorkload = {
   main: generate,
   selfTest: { isRecorded: false, trials },
   finalReads: keys => keys.map(read),
+  backlog,
   ownCheckers: [checker],
   probe: {
     async write(writer, fresh) {
       const granted = await writer.call(grant(fresh));
       return isGrant(granted) && (async reader => (await reader.call(read(fresh))) === granted.id);
+    },
+    async rewrite(writer, fresh, { f }) {
+      if (f !== 'renew-lease' && f !== 'revoke-lease') return true;
+      // The earlier lease may have ended.
+      const granted = await writer.call(grant(fresh));
+      if (!isGrant(granted)) return false;
+      const request = { key: fresh, value: { id: granted.id } };
+      if (f === 'renew-lease') await writer.call({ f, ...request });
+      await writer.call({ f: 'revoke-lease', ...request });
+      return ((await writer.call(read(fresh))) ?? null) === null;
     },
   },
 };

@@ -11,6 +11,12 @@ export const probe: Probe = {
     if (f !== 'put' && f !== 'remove') return true;
     // A store may refuse a write that is older than its value, or the removal of an absent key.
     if (!wasProcessed(await writer.send({ f: 'put', key, value: fresh }))) return false;
-    return f === 'put' || wasProcessed(await writer.send({ f, key, value: null }));
+    if (f === 'put') return true;
+    const removal = await writer.send({ f, key, value: null });
+    if (removal.type === 'ok' || !wasProcessed(removal)) return removal.type === 'ok';
+    // Neither reason applies to a key that this node has just created.
+    await writer.call({ f: 'put', key: `probe-${fresh}`, value: fresh });
+    await writer.call({ f, key: `probe-${fresh}`, value: null });
+    return true;
   },
 };

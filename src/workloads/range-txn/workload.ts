@@ -6,6 +6,7 @@ import type { BuiltInWorkload } from '../built-in.ts';
 import { mixed, mixedPlaces } from '../shared/transactions/shapes.ts';
 import { transactional } from '../shared/transactions/transactional.ts';
 import { finalTransactions, rangeTransactions } from './generate.ts';
+import { probe } from './probe.ts';
 
 const lists = transactional('append', mixedPlaces, mixed);
 
@@ -17,6 +18,7 @@ export const rangeTxn: BuiltInWorkload = {
   main: ({ random }) => rangeTransactions(random),
   keysOf: invocation => statementsOf(invocation).flatMap(([f, key]) => (f === 'select' ? [] : [key])),
   selfTest: { isRecorded: false, trials },
+  probe,
   finalReads: keys => finalTransactions(keys.map(Number)),
 };
 

@@ -11,7 +11,7 @@
  */
 import type { Budget, Checker } from '../../checker/checker.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import { createFlaws, type Flaws, type Kind } from '../../checker/flaws/flaws.ts';
+import { createFlaws, type Flaw, type Flaws, type Kind } from '../../checker/flaws/flaws.ts';
 import type { History } from '../../history/history.ts';
 import { checkEachKey, hasIndependentKeys } from './independent-keys.ts';
 import type { OperationTypes } from './operation-types.ts';
@@ -23,7 +23,10 @@ export const malformedKind = {
 } as const;
 
 /** What a check reports besides its flaws. */
-export type Conclusion = Parameters<Flaws<string>['result']>[0];
+export type Conclusion = Parameters<Flaws<string>['result']>[0] & {
+  /** A sign of a defect that falls short of proof. Unlike `missing`, other runs cannot make up for it. */
+  readonly doubt?: string | null;
+};
 
 interface Definition<K extends string> extends Pick<Checker, 'name' | 'summary' | 'judgesEnd'> {
   /** The most serious first. */
@@ -50,15 +53,25 @@ export function workloadChecker<K extends string>({
       const looks = functions.filter(f => types[f]?.isSingleKey);
       const isSplit = looks.length > 0 && hasIndependentKeys(history);
       requireShape(history, { checker: description.name, functions, looks: isSplit ? [] : looks });
-      const flaws = createFlaws<K | 'malformed-answer'>(description.name, allKinds);
+      const flaws = createFlaws<K | 'malformed-answer'>(description.name, allKinds, flaw => shownAt(flaw, history));
       for (const operation of history.operations) {
         const problem = operation.outcome === 'ok' && types[operation.f]?.malformed?.(operation);
         if (problem) flaws.add('malformed-answer', () => wrongAnswer(operation, problem, operation.key));
       }
-      const conclusion = isSplit
+      const conclusion: Conclusion = isSplit
         ? checkEachKey(history, flaws, (part, own) => check(part, own, budget))
         : check(history, flaws, budget);
-      return flaws.result({ ...conclusion, missing: conclusion.missing ?? missingReplicas(history, types) });
+      const { doubt, missing } = conclusion;
+      const result = flaws.result({ ...conclusion, missing: doubt ?? missing ?? missingReplicas(history, types) });
+      return doubt && result.validity === 'unknown' ? { ...result, reason: 'unclear' } : result;
     },
   };
+}
+
+/** The index of the event that completes the evidence. */
+function shownAt(flaw: Flaw, { operations }: History): number {
+  return flaw.operations.reduce((latest, id) => {
+    const { call, return: end } = operations.get(id);
+    return Math.max(latest, Number.isFinite(end) ? end : call);
+  }, 0);
 }

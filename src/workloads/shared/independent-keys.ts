@@ -30,8 +30,7 @@ export function checkEachKey<K extends string>(
       byKey: () => new Map([[key, ids]]),
       [Symbol.iterator]: () => Array.from(ids, id => all.get(id)).values(),
     };
-    const add: Flaws<K>['add'] = (kind, explain, violation) =>
-      flaws.add(kind, () => ({ ...explain(), key }), violation);
+    const add: Flaws<K>['add'] = (kind, explain, ...rest) => flaws.add(kind, () => ({ ...explain(), key }), ...rest);
     const found = check({ ...history, operations }, { ...flaws, add });
     for (const [name, count] of Object.entries(found.stats)) stats[name] = (stats[name] ?? 0) + Number(count);
     summary ??= `key ${showKey(key ?? '')} has ${found.summary}`;

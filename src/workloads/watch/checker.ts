@@ -6,21 +6,20 @@ import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import { atNode } from '../../checker/flaws/words.ts';
 import type { History } from '../../history/history.ts';
-import type { Operation } from '../../history/operation.ts';
-import { isEvent, type Listing } from '../../history/watch.ts';
+import { isEvent } from '../../history/watch.ts';
 import { finalAnswers, nothingWritten } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { batchesIn, checkBatch } from './batches.ts';
-import { type Change, changeLog, showChange } from './changes.ts';
+import { changeLog } from './changes.ts';
 import { checkCompactions } from './compactions.ts';
 import { checkDeletions } from './deletions.ts';
 import { kinds, type WatchFlaws } from './kinds.ts';
+import { checkListings } from './listings.ts';
 import { lacksLiveEvents } from './live-events.ts';
-import { entryOf, isChange, isListing, operationTypes } from './operations.ts';
+import { isChange, isListing, operationTypes } from './operations.ts';
 import { checkRevisions } from './revisions.ts';
-import { checkStalls } from './stalls.ts';
+import { checkStalls, silentWatches } from './stalls.ts';
 
 export const watch: Checker = workloadChecker({
   name: 'watch',
@@ -48,9 +47,14 @@ function check(history: History, flaws: WatchFlaws): Conclusion {
       for (const batch of batches) checkBatch(batch, log, flaws);
       checkCompactions(batches, writes, flaws);
       checkStalls(batches, { log, faults: history.faults }, flaws);
-      for (const read of finals) if (read.key === key) checkListing(read, { changes: log.changes, pending }, flaws);
+      checkListings(
+        { operations, finals: finals.filter(read => read.key === key), changes: log.changes, pending },
+        history,
+        flaws,
+      );
       return {
         batches,
+        silences: silentWatches(batches, { log, faults: history.faults }),
         onlyReplays: lacksLiveEvents(operations, log),
         acknowledged: writes.filter(({ outcome }) => outcome === 'ok').length,
       };
@@ -71,28 +75,7 @@ function check(history: History, flaws: WatchFlaws): Conclusion {
     summary:
       `${countOf(stats.events, 'event')} and ${countOf(stats.notices, 'progress notice')} for ${countOf(stats.writes, 'write')}, ` +
       `in order and without gaps; ${countOf(stats.compacted, 'stream')} ended by compaction`,
+    doubt: directories.flatMap(({ silences }) => silences)[0] ?? null,
     missing: stats.events === 0 ? 'no watch delivered an event' : (nothingWritten(stats.writes) ?? notLive),
   };
-}
-
-function checkListing(
-  read: Operation,
-  { changes, pending }: { readonly changes: readonly Change[]; readonly pending: readonly Operation[] },
-  flaws: WatchFlaws,
-): void {
-  const listing = new Map(Object.entries(read.output as Listing));
-  for (const [name, own] of groupBy(changes, change => change.name)) {
-    const latest = own.findLast(({ witness }) => witness.return < read.call);
-    if (!latest) continue;
-    const shown = listing.get(name);
-    const mayBeDeleted =
-      own.some(({ value, revision }) => value === null && revision >= latest.revision) ||
-      pending.some(write => write.f === 'delete-entry' && entryOf(write).name === name);
-    if (shown ? shown.revision >= latest.revision : mayBeDeleted) continue;
-    flaws.add('lost-change', () => ({
-      key: read.key,
-      explanation: `The final listing of ${atNode(read)} ${shown ? `has "${name}" at revision ${shown.revision}` : `lacks "${name}"`}, despite ${showChange(latest)}.`,
-      operations: [latest.witness.id, read.id],
-    }));
-  }
 }

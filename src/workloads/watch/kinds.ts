@@ -23,6 +23,7 @@ export const kinds = {
     title: 'A watch delivered events of another entry',
   },
   'stalled-watch': { noun: 'stalled stream', violation: 'wrong-answer', title: 'A watch stopped delivering events' },
+  'stale-listing': { noun: 'stale listing', violation: 'stale-read', title: 'A listing missed an earlier change' },
   'early-progress': {
     noun: 'early progress notice',
     violation: 'wrong-order',

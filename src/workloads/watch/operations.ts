@@ -18,6 +18,11 @@ export const operationTypes: OperationTypes = {
 
 export const isChange = ({ f }: { readonly f: string }): boolean => f === 'put-entry' || f === 'delete-entry';
 
+export function kindOf({ f, input }: Operation): string {
+  if (f !== 'watch') return f;
+  return isJsonObject(input) && typeof input['name'] === 'string' ? 'watch of one entry' : 'watch of a directory';
+}
+
 export function isRevision(value: unknown): value is number {
   return Number.isSafeInteger(value) && (value as number) > 0;
 }

@@ -1,9 +1,10 @@
 /** Checks before and after the faults that a new write reaches a watch. */
 import type { Key } from '../../base/names.ts';
-import type { Probe } from '../../generator/probe.ts';
+import type { Probe, ProbeCheck } from '../../generator/probe.ts';
 import { type SelfTest, type Trial, unusedNumber } from '../../generator/trial.ts';
 import type { Invocation } from '../../history/event.ts';
 import { isEvent } from '../../history/watch.ts';
+import { everyRead } from '../shared/every-read.ts';
 import { isListing, isRevision, messagesIn } from './operations.ts';
 
 const name = 'probe';
@@ -16,17 +17,30 @@ const watchFrom = (key: Key, from: unknown): Invocation => ({
 
 export const probe: Probe = {
   async write(writer, fresh) {
+    const before = await writer.call(put(fresh, -fresh));
+    if (!isRevision(before)) return false;
+    // Opened before the write, so that on this node replaying the log is not enough.
+    const ofEntry = { f: 'watch', key: fresh, value: { stream: 1, start: before + 1, from: before + 1, name } };
+    await writer.send(ofEntry);
     const revision = await writer.call(put(fresh, fresh));
-    return async reader => {
-      const messages = messagesIn(await reader.call(watchFrom(fresh, revision))) ?? [];
-      if (!messages.some(message => 'compacted' in message))
-        return messages.filter(isEvent).some(({ value }) => value === fresh);
+    const isListed: ProbeCheck = async reader => {
       const listing = await reader.call({ f: 'list-entries', key: fresh, value: null });
       return isListing(listing) && listing[name]?.value === fresh;
     };
+    return everyRead([delivers(watchFrom(fresh, revision), fresh), delivers(ofEntry, fresh), isListed]);
   },
-  rewrite: async (writer, fresh, { key }) => isRevision(await writer.call(put(key, fresh))),
+  async rewrite(writer, fresh, { f, key }) {
+    if (!isRevision(await writer.call(put(key, fresh)))) return false;
+    return f !== 'delete-entry' || isRevision(await writer.call({ f, key, value: { name } }));
+  },
 };
+
+function delivers(watch: Invocation, value: number): ProbeCheck {
+  return async reader =>
+    (messagesIn(await reader.call(watch)) ?? []).some(message =>
+      isEvent(message) ? message.value === value : 'compacted' in message,
+    );
+}
 
 export const selfTest: SelfTest = {
   isRecorded: false,

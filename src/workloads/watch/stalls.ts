@@ -5,10 +5,12 @@
 import { groupBy } from '../../base/group-by.ts';
 import { formatNanos, nanosPerSecond } from '../../base/time.ts';
 import type { FaultWindow } from '../../history/history.ts';
-import { positionAfter } from '../../history/watch.ts';
+import { isEvent, positionAfter } from '../../history/watch.ts';
+import { silenceOf } from '../shared/outside-faults.ts';
 import { type Batch, showWatch } from './batches.ts';
 import { type ChangeLog, showChange } from './changes.ts';
 import type { WatchFlaws } from './kinds.ts';
+import { kindOf } from './operations.ts';
 
 const patienceNanos = 10 * nanosPerSecond;
 const leastOvertakings = 20;
@@ -57,4 +59,18 @@ export function checkStalls(
 function continues(first: Batch, { start, from, name, operation }: Batch, faults: readonly FaultWindow[]): boolean {
   const isSame = first.start === start && first.from === from && first.name === name;
   return isSame && !faults.some(({ begin, end }) => begin < operation.return && end > first.operation.call);
+}
+
+/** Short streams end before they can stall, so all streams of one kind are also taken together. */
+export function silentWatches(
+  batches: readonly Batch[],
+  { log, faults }: { readonly log: ChangeLog; readonly faults: readonly FaultWindow[] },
+): readonly string[] {
+  const attempts = batches.flatMap(({ operation, from, name, messages }) => {
+    const isServed = messages.some(isEvent);
+    const isDue = (log.next(from, name)?.witness.return ?? Infinity) < operation.call;
+    return isServed || (isDue && !messages.some(message => 'compacted' in message)) ? [{ operation, isServed }] : [];
+  });
+  const byKind = groupBy(attempts, ({ operation }) => kindOf(operation));
+  return [...byKind].flatMap(([kind, own]) => silenceOf(`a ${kind}`, own, faults) ?? []);
 }

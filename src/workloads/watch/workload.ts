@@ -4,7 +4,7 @@ import type { Entry } from '../../history/watch.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { watch as checker } from './checker.ts';
 import { generate } from './generate.ts';
-import { isChange, isListing, isRevision, operationTypes } from './operations.ts';
+import { isChange, isListing, isRevision, kindOf, operationTypes } from './operations.ts';
 import { probe, selfTest } from './probe.ts';
 
 export const watch: BuiltInWorkload = {
@@ -21,11 +21,12 @@ export const watch: BuiltInWorkload = {
   selfTest,
   finalReads: keys => keys.map(key => ({ f: 'list-entries', key, value: null })),
   accounts,
+  kindsOf: operation => [kindOf(operation)],
   ownCheckers: [checker],
   probe,
 };
 
-/** Listings may lag, so the final reads wait for the last acknowledged change of each entry. */
+/** A replica may lag, so the final reads wait for the last acknowledged change of each entry. */
 function accounts(): Accounts {
   const latest = new Map<string, { readonly revision: number; readonly f: string }>();
   const mayBeDeleted = new Set<string>();

@@ -7,6 +7,7 @@ import type { Completion } from '../../../history/event.ts';
 import { isNothing, listAppend, rwRegister } from '../../../model/transactional.ts';
 import type { BuiltInWorkload } from '../../built-in.ts';
 import { type Shape, transactions, type Writing } from './generate.ts';
+import { statementKinds } from './kinds.ts';
 import { transactionProbe } from './probe.ts';
 
 export function transactional(writing: Writing, places: number, shape: Shape) {
@@ -14,6 +15,7 @@ export function transactional(writing: Writing, places: number, shape: Shape) {
     functions: ['txn'],
     unconditionalWrite: 'txn',
     readFunctions: [],
+    kindsOf: statementKinds,
     probe: transactionProbe(writing),
     answers: 'other',
     model: writing === 'append' ? listAppend : rwRegister,
