@@ -66,6 +66,14 @@ const onlyReplaysEntries: Store = ({ create }) => {
   };
 };
 
+const delaysLocks: Store = reference => {
+  const freeAtMs = new Map<unknown, number>();
+  return except(({ invocation: { f, key }, nowMs }) => {
+    if (f === 'release') freeAtMs.set(key, nowMs + 50);
+    return f === 'acquire' && nowMs < (freeAtMs.get(key) ?? 0) ? { type: 'fail', value: 'refused' } : undefined;
+  })(reference);
+};
+
 const silent = defects['is silent'];
 const always = () => true;
 const renews = ({ invocation }: Request) => invocation.f === 'renew-lease';
@@ -106,6 +114,7 @@ test.each<[string, string, Store]>([
 
 test.each<[string, string, Store]>([
   ['lease', 'an election extends leases', stopsTimers(({ hit }) => !hit, 4000)],
+  ['lock', 'a released lock is free only after a delay', delaysLocks],
   ['watch', 'watches lag', lags('watch', 800)],
   ['kafka-txn', 'polls lag', lags('poll', 800)],
 ])('%s passes if %s', async (workload, _, store) => {

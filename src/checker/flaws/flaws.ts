@@ -78,20 +78,11 @@ export function createFlaws<K extends string>(
       if (date < (earliest.get(name) ?? Infinity)) earliest.set(name, date);
       else if (isFull) return;
       const explained = anomalies.get(kind) ?? [];
-      if (isFull)
-        explained.splice(
-          explained.findLastIndex(each => each.violation === violation),
-          1,
-        );
+      const last = isFull ? explained.findLastIndex(each => each.violation === violation) : -1;
+      if (last >= 0) explained.splice(last, 1);
       const signature = [checker, kind, ...(variant === undefined ? [] : [variant])].join(':');
-      explained.push({
-        kind,
-        key: null,
-        signature,
-        violation,
-        ...(flaw.title !== undefined && { subject: kind }),
-        ...flaw,
-      });
+      const subject = flaw.title !== undefined && { subject: kind };
+      explained.push({ kind, key: null, signature, violation, ...subject, ...flaw });
     },
     result({ stats, summary, missing = null }) {
       const [first, ...others] = names.flatMap(kind => anomalies.get(kind) ?? []);
