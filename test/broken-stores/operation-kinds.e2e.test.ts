@@ -22,7 +22,7 @@ function exemption({ workload: { name, checkers }, kind, defect, when }: Cell): 
   if (['echo', 'unique-ids'].includes(name) && ['is silent', 'is stale'].includes(defect))
     return 'no other operation looks at its data';
   if (when !== underLoad) return null;
-  if (name === 'kafka-txn' && kind === 'read') return 'it is only a final read';
+  if (['kafka-txn', 'restored-set', 'sharded-set'].includes(name) && kind === 'read') return 'it is only a final read';
   const isLag = defect === 'is silent' && ['read', 'poll', 'dequeue'].includes(kind);
   return isLag && checkers.some(each => mayLag.includes(each)) ? 'it may lag until the final reads' : null;
 }
