@@ -13,5 +13,14 @@ RUN apt-get update \
 ARG VERSION
 ADD \
   https://repo1.maven.org/maven2/org/apache/zookeeper/zookeeper/${VERSION}/zookeeper-${VERSION}.jar \
+  https://repo1.maven.org/maven2/org/apache/zookeeper/zookeeper/${VERSION}/zookeeper-${VERSION}.jar.sha1 \
   https://repo1.maven.org/maven2/org/apache/zookeeper/zookeeper-jute/${VERSION}/zookeeper-jute-${VERSION}.jar \
+  https://repo1.maven.org/maven2/org/apache/zookeeper/zookeeper-jute/${VERSION}/zookeeper-jute-${VERSION}.jar.sha1 \
   /opt/zookeeper/
+COPY checksums.txt /opt/zookeeper/
+# A version without a pinned checksum is compared with the published one.
+RUN cd /opt/zookeeper \
+ && for jar in *.jar; do \
+      if grep -qF " $jar" checksums.txt; then grep -F " $jar" checksums.txt | sha256sum --check --quiet; \
+      else echo "$(head -c 40 $jar.sha1)  $jar" | sha1sum --check --quiet; fi || exit 1; \
+    done
