@@ -38,7 +38,10 @@ const gallery = {
       '25s',
     ],
   },
-  'nats-lost-update': { exit: 1, run: ['nats', '--workload', 'lin-kv', '--nemesis', 'none', '--set', 'reads=leader'] },
+  'nats-lost-update': {
+    exit: 1,
+    run: ['nats', '--workload', 'lin-kv', '--nemesis', 'none', '--set', 'reads=leader', '--set', 'image=built-in'],
+  },
   diverged: { exit: 1, run: ['toy', '--bug', 'no-repair', '--workload', 'g-set'] },
   passing: { exit: 0, run: ['toy'] },
   unknown: {

@@ -52,6 +52,6 @@ export function completeSettings(
     return typeof text === 'string' ? [[key, text] as const] : [];
   });
   const usual: Readonly<Record<string, unknown>> = schema.safeParse({}).data ?? {};
-  const chosen = texts.flatMap(([key, text]) => (text === usual[key] ? [] : [key]));
+  const chosen = texts.flatMap(([key, text]) => (text === usual[key] || !(key in settings) ? [] : [key]));
   return { texts: Object.fromEntries(texts), chosen, parsed: result.data };
 }

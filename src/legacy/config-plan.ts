@@ -6,10 +6,11 @@ import { isJsonObject, type JsonObject } from '../base/json-object.ts';
 
 /** Those whose default differs today. A stored plan must not silently test another configuration. */
 const formerConstants = new Map<unknown, JsonObject>([
-  ['etcd', { 'snapshot-count': '10000' }],
-  ['redis', { 'rewrite-after': '64mb' }],
-  ['redis-sentinel', { 'rewrite-after': '64mb' }],
-  ['redis-cluster', { 'rewrite-after': '64mb' }],
+  ['etcd', { image: 'built-in', 'snapshot-count': '10000' }],
+  ['nats', { image: 'built-in' }],
+  ['redis', { image: '', 'rewrite-after': '64mb' }],
+  ['redis-sentinel', { image: '', 'rewrite-after': '64mb' }],
+  ['redis-cluster', { image: '', 'rewrite-after': '64mb' }],
   ['consul', { maintenance: 'vendor' }],
   ['zookeeper', { maintenance: 'vendor' }],
   ['mongodb', { maintenance: 'vendor' }],

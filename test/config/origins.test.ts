@@ -35,7 +35,7 @@ profiles:
       'settings.batch-ms': '100 (default of etcd)',
       'settings.snapshot-count': '100 (default of etcd)',
       'settings.lock': 'unfenced (default of etcd)',
-      'settings.image': 'built-in (default of etcd)',
+      'settings.image': 'built-in:3.6.18 (default of etcd)',
       workload: `lin-kv (${ofEtcd})`,
       nemesis: 'kill-one, partition-one (mine.yaml:3:10 (key nemesis))',
       nodes: `3 (${ofEtcd})`,

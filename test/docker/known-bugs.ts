@@ -1,4 +1,4 @@
-/** Published bugs of the built-in etcd 3.4.23 that a run without faults can meet, by signature. */
+/** Published bugs of Debian's etcd 3.4.23 that a run without faults can meet, by signature. */
 import type { runAndJudge } from '../../src/index.ts';
 
 export const etcdProgressBugs = ['early-progress', 'progress-went-back', 'progress-before-start'].map(

@@ -5,10 +5,11 @@ import { etcdProgressBugs, problemsBesides } from './known-bugs.ts';
 
 const options = { timeout: 600_000 };
 
-async function run(system: string, workload: string) {
+async function run(system: string, workload: string, settings = {}) {
   const planned = await planRun({
     system,
     workload,
+    settings,
     nodes: 1,
     nemesis: [],
     seed: '1',
@@ -20,7 +21,7 @@ async function run(system: string, workload: string) {
 }
 
 test('watches of etcd 3.4.23 deliver every event, and show its wrong progress notices', options, async () => {
-  const result = await run('etcd', 'watch');
+  const result = await run('etcd', 'watch', { image: 'built-in' });
   expect(result.judgement.results.find(({ checker }) => checker === 'watch')).toMatchObject({
     validity: 'invalid',
     remainder: 'valid',
@@ -30,6 +31,7 @@ test('watches of etcd 3.4.23 deliver every event, and show its wrong progress no
 
 test.for([
   ['nats', 'watch'],
+  ['etcd', 'watch'],
   ['etcd', 'lease'],
 ] as const)('%s passes %s', options, async ([system, workload]) => {
   expect(problemsBesides([], await run(system, workload))).toEqual([]);

@@ -6,8 +6,8 @@ nemesis: none
 time-limit: 10s
 cases:
   - name: bad
-    settings: {reads: leader}
+    settings: {reads: leader, image: built-in}
     expect: {verdict: fail, anomaly: lost-update}
   - name: good
-    settings: {reads: leader, version: 2.15.3}
+    settings: {reads: leader}
     expect: pass

@@ -14,7 +14,8 @@ import { commandKind, declaredFaults } from '../../system/endpoints/command-faul
 import { workloadByName } from '../../workloads/catalogue.ts';
 import { checkersAmong } from '../../judge/own.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
-import { systemFor } from '../../system/catalogue.ts';
+import { descriptionOf, systemFor } from '../../system/catalogue.ts';
+import { oldReleaseNotices } from '../../system/docker/old-release.ts';
 import type { System } from '../../system/system.ts';
 import { savedPolicy } from '../policy.ts';
 import { atPlace, type RunRequest } from '../request.ts';
@@ -74,8 +75,14 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
     ...(place && { configuration: place.file }),
     quarantines: quarantine === undefined ? [] : [quarantine],
     ...(saved && { savedQuarantine: saved.quarantine }),
-    notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan)],
+    notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan), ...releaseNotices(plan, own)],
   };
+}
+
+function releaseNotices({ system, attach }: Plan, own: readonly Importable[]): readonly string[] {
+  if (attach || 'described' in system || 'command' in system || own.some(object => 'open' in object)) return [];
+  const store = descriptionOf(system);
+  return oldReleaseNotices(store?.oldRelease?.(store.settings.parse(system.settings ?? {})));
 }
 
 /** With a checker for the consistency that the user has asked for, if the workload has none; without one for what is not promised. */

@@ -5,7 +5,7 @@ import type { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { consulProtocol, leaderMissing, takeSnapshot } from '../../client/consul/consul.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { chosenImage, imageSetting } from '../docker/version.ts';
+import { builtInImage, chosenImage, imageSetting } from '../docker/version.ts';
 import { maintenanceSetting } from '../docker/maintenance-setting.ts';
 
 const settings = consulProtocol.settings.extend({
@@ -17,6 +17,8 @@ type Settings = z.output<typeof settings>;
 export const consul = {
   ...consulProtocol,
   summary: 'Consul 1.7: servers with a key-value store, replicated by Raft',
+  oldRelease: ({ image }) =>
+    image === builtInImage ? { name: 'Consul 1.7 for x86-64', year: 2020, newer: 'image=hashicorp/consul:TAG' } : null,
   expected: {
     keeps: 'every write, and linearizable reads, under any fault',
     breaks: { finds: 'stale reads', settings: { reads: 'stale' }, nemesis: 'partition-follower' },

@@ -18,6 +18,7 @@ import type { Command, CommandResult } from '../../runtime/command-result.ts';
 import type { NetworkWishes, NodeAddress, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { SystemDefaults } from '../system.ts';
 import type { Maintenance } from './maintenance.ts';
+import type { OldRelease } from './old-release.ts';
 
 /** The settings are those of the protocol and of the cluster. */
 export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends Protocol<S> {
@@ -28,6 +29,8 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
    * an audit reports unsafe settings. @default no exceptions
    */
   claims?(settings: z.output<S>): Claims;
+  /** Set if these settings run an outdated built-in image. A version or an image that the user names does not count. */
+  oldRelease?(settings: z.output<S>): OldRelease | null;
   readonly tuning?: Tuning;
   /** `workload` is the one that the user chose, if any. */
   defaults(settings: z.output<S>, workload?: string): SystemDefaults;

@@ -5,6 +5,7 @@
 import { z } from 'zod';
 import type { GoProgram, ImageSpec } from '../../runtime/docker/spec.ts';
 import type { NodeSpec } from './description.ts';
+import type { OldRelease } from './old-release.ts';
 
 /** The store is used as the image has it. */
 export const imageVersion = 'image';
@@ -28,9 +29,43 @@ export function chosenImage(setting: string, builtIn: ImageSpec): ImageSpec {
   return setting === builtInImage ? builtIn : { name: setting };
 }
 
-export function goSettings(product: string): Record<'version' | 'upgrade-to', z.ZodDefault<z.ZodString>> {
-  const compiled = `X.Y.Z: this version of ${product}, compiled here with Go`;
+/** Names a built-in image by its version, so that a stored plan keeps it when the default changes. */
+export function pinnedImage(version: string): string {
+  return `${builtInImage}:${version}`;
+}
+
+const autoImage = 'auto';
+
+export interface GoStore {
+  /** `NATS` */
+  readonly product: string;
+  readonly program: Pick<GoProgram, 'name' | 'path'>;
+  /** An image of the vendor. */
+  readonly example: string;
+  /** The default. Its folder is written by `scripts/pin-go-image.mjs`. */
+  readonly current: { readonly version: string; readonly image: ImageSpec };
+  readonly debian: Pick<OldRelease, 'name' | 'year'> & { readonly image: ImageSpec };
+}
+
+type GoSettings = Readonly<Record<'image' | 'version' | 'upgrade-to', string>>;
+
+/** Use with `withResolvedImage`. */
+export function goSettings({
+  product,
+  program,
+  example,
+  current,
+  debian,
+}: GoStore): Record<keyof GoSettings, z.ZodDefault<z.ZodString>> {
+  const compiled = `X.Y.Z: this version of ${product}, compiled here with Go unless it is ${current.version}`;
   return {
+    image: z
+      .string()
+      .min(1)
+      .default(autoImage)
+      .describe(
+        `image with ${program.name} on its path, as ${example}; ${pinnedImage(current.version)}: the default; ${builtInImage}: ${debian.name} of Debian, the default with upgrade-to`,
+      ),
     version: z
       .string()
       .regex(/^(image|\d+\.\d+\.\d+(-[\w.]+)?)$/, 'must be a version: X.Y.Z')
@@ -44,14 +79,38 @@ export function goSettings(product: string): Record<'version' | 'upgrade-to', z.
   };
 }
 
-/** The part of a node that says what it runs and to what it can be upgraded, by `imageSetting` and `goSettings`. */
+/** An upgrade starts from the older image. */
+export function withResolvedImage<S extends GoSettings>({ current }: GoStore, chosen: S): S {
+  if (chosen.image !== autoImage) return chosen;
+  return { ...chosen, image: chosen['upgrade-to'] === noUpgrade ? pinnedImage(current.version) : builtInImage };
+}
+
+export function oldGoRelease(
+  { debian: { name, year }, current }: GoStore,
+  { image, version }: Chosen,
+): OldRelease | null {
+  return image === builtInImage && version === imageVersion
+    ? { name, year, newer: `version=${current.version}` }
+    : null;
+}
+
+/** Null if only the image knows it. */
+export function versionOf({ image, version }: Chosen): string | null {
+  if (version !== imageVersion) return version;
+  const tag = image.slice(pinnedImage('').length);
+  return image === pinnedImage(tag) && anyVersion.test(tag) ? tag : null;
+}
+
+/** The part of a node that says what it runs and to what it can be upgraded. */
 export function goImages(
-  chosen: Chosen & { readonly 'upgrade-to': string },
-  builtIn: ImageSpec,
-  program: Pick<GoProgram, 'name' | 'path'>,
+  { program, current, debian }: GoStore,
+  chosen: GoSettings,
 ): Pick<NodeSpec, 'image' | 'upgradeTo'> {
-  const imageOf = ({ image, version }: Chosen): ImageSpec =>
-    version === imageVersion ? chosenImage(image, builtIn) : { name: builtIn.name, go: { ...program, version } };
+  const imageOf = (each: Chosen): ImageSpec => {
+    const version = versionOf(each);
+    if (version === null) return chosenImage(each.image, debian.image);
+    return version === current.version ? current.image : { name: debian.image.name, go: { ...program, version } };
+  };
   return { image: imageOf(chosen), ...upgradeOf(chosen['upgrade-to'], imageOf) };
 }
 

@@ -12,14 +12,25 @@ import { getOnce, type HttpAnswer } from '../../client/http-connection.ts';
 import { type ClusterContext, type NodeContext, portOf } from '../../client/protocol.ts';
 import type { BackupCommands, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { goImages, goSettings, imageSetting } from '../docker/version.ts';
+import { type GoStore, goImages, goSettings, oldGoRelease, withResolvedImage } from '../docker/version.ts';
 import type { SystemDefaults } from '../system.ts';
 import { catchUpConfiguration, maintenance } from './maintenance.ts';
 import { members, peerUrl } from './members.ts';
 
-const settings = etcdProtocol.settings.extend({
-  image: imageSetting({ program: 'etcd', example: 'quay.io/coreos/etcd:v3.5.17', builtIn: 'etcd 3.4 of Debian' }),
-  ...goSettings('etcd'),
+const releases: GoStore = {
+  product: 'etcd',
+  program: { name: 'etcd', path: 'go.etcd.io/etcd/server/v3' },
+  example: 'quay.io/coreos/etcd:v3.5.17',
+  current: { version: '3.6.18', image: { name: 'etcd', build: { directory: packageFile('src/system/etcd/3.6.18') } } },
+  debian: {
+    name: 'etcd 3.4',
+    year: 2019,
+    image: { name: 'etcd', build: { directory: packageFile('src/system/etcd/image') } },
+  },
+};
+
+const givenSettings = etcdProtocol.settings.extend({
+  ...goSettings(releases),
   'snapshot-count': z
     .string()
     .regex(/^[1-9]\d{0,8}$/, 'must be a positive integer')
@@ -41,6 +52,7 @@ const settings = etcdProtocol.settings.extend({
     .default('100')
     .describe('milliseconds between commits of the backend (backend-batch-interval)'),
 });
+const settings = givenSettings.overwrite(given => withResolvedImage(releases, given));
 type Settings = z.output<typeof settings>;
 
 /** Unlike the client port, it responds before the member has found a leader. */
@@ -48,7 +60,8 @@ const metricsPort = 2381;
 
 export const etcd = {
   ...etcdProtocol,
-  summary: 'etcd 3.4: keys and locks, replicated by Raft',
+  summary: 'etcd 3.6: keys and locks, replicated by Raft',
+  oldRelease: chosen => oldGoRelease(releases, chosen),
   claims: ({ lock }) => ({
     except:
       lock === 'fenced'
@@ -84,8 +97,7 @@ function defaults(_settings: Settings, workload: string = 'lin-kv'): SystemDefau
 const configFile = '/ordeal/etcd.json';
 
 function pod(context: PodContext<Settings>): NodeSpec {
-  const builtIn = { name: 'etcd', build: { directory: packageFile('src/system/etcd/image') } };
-  const images = goImages(context.settings, builtIn, { name: 'etcd', path: 'go.etcd.io/etcd/server/v3' });
+  const images = goImages(releases, context.settings);
   return {
     ...images,
     entrypoint: ['etcd'],
@@ -135,7 +147,8 @@ function backup({ node, nodes }: PodContext<Settings>): BackupCommands {
   const member = `--name ${node.name} --initial-advertise-peer-urls ${peerUrl(node.peerAddress)} --initial-cluster ${peersOf(nodes)}`;
   return {
     take: 'etcdctl --command-timeout 30s get any && etcdctl snapshot save $ORDEAL_BACKUP/db',
-    restore: `etcdctl snapshot restore $ORDEAL_BACKUP/db --data-dir /data/new ${member} && mv /data/new/member /data && rmdir /data/new`,
+    // Since 3.6, only etcdutl restores. Debian's 3.4 does not have it.
+    restore: `$(command -v etcdutl || echo etcdctl) snapshot restore $ORDEAL_BACKUP/db --data-dir /data/new ${member} && mv /data/new/member /data && rmdir /data/new`,
   };
 }
 

@@ -2,8 +2,9 @@
 import { ask } from '../../client/etcd/etcd.ts';
 import type { PodContext } from '../docker/description.ts';
 import type { Maintenance } from '../docker/maintenance.ts';
+import { versionOf } from '../docker/version.ts';
 
-type Settings = Readonly<Record<'snapshot-count' | 'catch-up-entries' | 'version', string>>;
+type Settings = Readonly<Record<'snapshot-count' | 'catch-up-entries' | 'image' | 'version', string>>;
 
 const fewEntries = 10;
 const parallelRequests = 10;
@@ -28,7 +29,7 @@ export const maintenance: Maintenance<Settings> = {
 export function catchUpConfiguration({ settings, needs }: PodContext<Settings>): Readonly<Record<string, number>> {
   if (settings['catch-up-entries'] === 'auto' && !needs?.has('snapshot-transfer')) return {};
   const entries = catchUpEntries(settings);
-  return Number(settings.version.split('.')[1]) >= 6
+  return Number(versionOf(settings)?.split('.')[1]) >= 6
     ? { 'snapshot-catchup-entries': entries }
     : { SnapshotCatchUpEntries: entries, 'experimental-snapshot-catch-up-entries': entries };
 }

@@ -35,6 +35,7 @@ export const ferretdb = {
   tasks: {},
   name: 'ferretdb',
   summary: "FerretDB 1.24, a single server: MongoDB's protocol on top of SQLite",
+  oldRelease: () => ({ name: 'FerretDB 1.24', year: 2024 }),
   expected: {
     keeps: 'every document that was inserted, when it is killed',
     breaks: { finds: 'lost additions', workload: 'g-counter', nemesis: 'none' },

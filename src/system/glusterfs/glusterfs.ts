@@ -32,6 +32,7 @@ export const glusterfs = {
   ...filesProtocol,
   name: 'glusterfs',
   summary: 'GlusterFS 10: a file system with a copy on every node, mounted by FUSE',
+  oldRelease: () => ({ name: 'GlusterFS 10', year: 2021 }),
   expected: {
     keeps: 'linearizable files, while one node at a time is isolated, killed or paused, with time to heal in between',
     breaks: {

@@ -14,6 +14,7 @@ type Settings = z.output<typeof settings>;
 export const hazelcast = {
   ...hazelcastProtocol,
   summary: 'Hazelcast 5.3: data in memory, in maps or in the CP subsystem, which is replicated by Raft',
+  oldRelease: () => ({ name: 'Hazelcast 5.3', year: 2023 }),
   claims: () => ({
     except: [
       { guarantees: ['durability'], under: ['crash'], majority: true, reason: 'CP members keep their state in memory' },

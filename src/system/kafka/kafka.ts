@@ -34,6 +34,8 @@ type Settings = z.output<typeof settings>;
 export const kafka = {
   ...kafkaProtocol,
   summary: 'Kafka 3.9: logs, each with a leader and followers',
+  oldRelease: ({ version }) =>
+    version === builtIn ? { name: 'Kafka 3.9', year: 2024, newer: `version=${newest}` } : null,
   claims: () => ({
     except: [
       {

@@ -7,7 +7,7 @@ import { getOnce } from '../../client/http-connection.ts';
 import { type ClusterContext, type NodeContext, portOf } from '../../client/protocol.ts';
 import { s3Port, s3Protocol } from '../../client/s3/s3.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { chosenImage, imageSetting } from '../docker/version.ts';
+import { builtInImage, chosenImage, imageSetting } from '../docker/version.ts';
 
 const settings = s3Protocol.settings.extend({
   image: imageSetting({ program: 'minio', example: 'minio/minio', builtIn: 'MinIO 2025-01-20 from conda-forge' }),
@@ -21,6 +21,7 @@ export const minio = {
   ...s3Protocol,
   name: 'minio',
   summary: 'MinIO: S3 objects, erasure-coded over all nodes',
+  oldRelease: ({ image }) => (image === builtInImage ? { name: 'MinIO', year: 2025, newer: 'image=IMAGE' } : null),
   expected: {
     keeps: 'linearizable objects while one node at a time is paused',
     breaks: { finds: 'existing objects reported as missing', nemesis: 'kill-one' },

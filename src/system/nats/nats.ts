@@ -6,24 +6,37 @@ import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { natsPort, natsProtocol, streamMisses } from '../../client/nats/nats.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { goImages, goSettings, imageSetting } from '../docker/version.ts';
+import { type GoStore, goImages, goSettings, oldGoRelease, withResolvedImage } from '../docker/version.ts';
 import { maintenance } from './maintenance.ts';
 import { members, operator, serverName } from './members.ts';
 import { monitored, monitoringPort, role } from './monitoring.ts';
 
-const settings = natsProtocol.settings.extend({
-  image: imageSetting({ program: 'nats-server', example: 'nats:2.12', builtIn: 'NATS 2.9 of Debian' }),
-  ...goSettings('NATS'),
+const releases: GoStore = {
+  product: 'NATS',
+  program: { name: 'nats-server', path: 'github.com/nats-io/nats-server/v2' },
+  example: 'nats:2.12',
+  current: { version: '2.15.4', image: { name: 'nats', build: { directory: packageFile('src/system/nats/2.15.4') } } },
+  debian: {
+    name: 'NATS 2.9',
+    year: 2022,
+    image: { name: 'nats', build: { directory: packageFile('src/system/nats/image') } },
+  },
+};
+
+const givenSettings = natsProtocol.settings.extend({
+  ...goSettings(releases),
   sync: z
     .enum(['interval', 'always'])
     .default('interval')
     .describe('when messages are synced to the disk: periodically, or before each response (needs NATS 2.10)'),
 });
+const settings = givenSettings.overwrite(given => withResolvedImage(releases, given));
 type Settings = z.output<typeof settings>;
 
 export const nats = {
   ...natsProtocol,
-  summary: 'NATS 2.9 with JetStream: streams and key-value buckets, replicated by Raft',
+  summary: 'NATS 2.15 with JetStream: streams and key-value buckets, replicated by Raft',
+  oldRelease: chosen => oldGoRelease(releases, chosen),
   claims: ({ sync }) => ({
     except:
       sync === 'always'
@@ -38,9 +51,8 @@ export const nats = {
   }),
   expected: {
     keeps: 'acknowledged messages, when nodes are briefly isolated',
-    breaks: { finds: 'lost updates', workload: 'lin-kv', settings: { reads: 'leader' }, nemesis: 'none' },
+    breaks: { finds: 'lost elements', settings: { replicas: '1' }, nemesis: 'replace-primary' },
   },
-  // Of the bucket, the built-in version loses updates.
   workloads: () => ['g-set', 'lin-kv', 'watch'],
   settings,
   // A new leader is elected after 4 s and more.
@@ -59,9 +71,8 @@ const file = '/ordeal/nats.conf';
 const dataPath = '/data';
 
 function pod(context: PodContext<Settings>): NodeSpec {
-  const builtIn = { name: 'nats', build: { directory: packageFile('src/system/nats/image') } };
   return {
-    ...goImages(context.settings, builtIn, { name: 'nats-server', path: 'github.com/nats-io/nats-server/v2' }),
+    ...goImages(releases, context.settings),
     entrypoint: ['nats-server', '--config', file],
     command: [],
     files: files(context, 0),

@@ -10,7 +10,15 @@ import { amqpPort, amqpProtocol, findQueue } from '../../client/amqp/amqp.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { ImageSpec, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { anyVersion, chosenImage, imageSetting, imageVersion, noUpgrade, upgradeOf } from '../docker/version.ts';
+import {
+  anyVersion,
+  builtInImage,
+  chosenImage,
+  imageSetting,
+  imageVersion,
+  noUpgrade,
+  upgradeOf,
+} from '../docker/version.ts';
 import { members, nameOf } from './members.ts';
 
 /** Those of which `image/checksums.txt` has a package. */
@@ -46,6 +54,10 @@ export const rabbitmq = {
   ...amqpProtocol,
   name: 'rabbitmq',
   summary: 'RabbitMQ 3.10, a cluster with one queue',
+  oldRelease: ({ image, version }) =>
+    image === builtInImage && version === imageVersion
+      ? { name: 'RabbitMQ 3.10', year: 2022, newer: `version=${versions.at(-1)}` }
+      : null,
   expected: {
     keeps: 'every message that a quorum queue has confirmed, when a node is isolated',
     breaks: {

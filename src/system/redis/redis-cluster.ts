@@ -19,6 +19,7 @@ import {
   dataPath,
   image,
   imageSetting,
+  oldRelease,
   persistenceSetting,
   rewriteDirectives,
   rewriteSetting,
@@ -40,6 +41,7 @@ const nodesFile = '/ordeal/nodes.conf';
 export const redisCluster = {
   ...redisClusterProtocol,
   summary: 'Redis Cluster: keys sharded across primaries, with slot migration',
+  oldRelease,
   claims: () => ({
     except: [tornLog, { guarantees: ['durability'], under: ['data-loss'], reason: 'this cluster has no replicas' }],
   }),

@@ -22,6 +22,7 @@ import {
   dataPath,
   image,
   imageSetting,
+  oldRelease,
   persistenceSetting,
   rewriteDirectives,
   rewriteSetting,
@@ -49,6 +50,7 @@ type Settings = z.output<typeof settings>;
 export const redisSentinel = {
   ...redisSentinelProtocol,
   summary: 'Redis with replicas, and sentinels that replace the primary',
+  oldRelease,
   claims: () => ({
     except: [
       tornLog,

@@ -13,6 +13,7 @@ import {
   dataPath,
   image,
   imageSetting,
+  oldRelease,
   persistenceSetting,
   rewriteDirectives,
   rewriteSetting,
@@ -35,6 +36,7 @@ const settings = redisProtocol.settings.extend({
 export const redis = {
   ...redisProtocol,
   summary: 'Redis, a single server',
+  oldRelease,
   claims: () => ({ except: [tornLog] }),
   tuning: { 'rewrite-after': ['64mb'] },
   expected: {

@@ -6,11 +6,15 @@ import type { ClaimException } from '../../base/claims.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { redisPort } from '../../client/redis/redis.ts';
 import type { ImageSpec } from '../../runtime/docker/spec.ts';
+import type { OldRelease } from '../docker/old-release.ts';
+import { pinnedImage } from '../docker/version.ts';
+
+const currentImage = pinnedImage('8.8.0');
 
 export const imageSetting = z
   .string()
-  .default('')
-  .describe('an image to use, such as redis:7; empty: Redis from Debian, built locally');
+  .default(currentImage)
+  .describe(`an image to use, such as redis:7; ${currentImage}: from conda-forge; empty: Redis 7.0 of Debian`);
 
 export const persistenceSetting = z
   .enum(['aof-always', 'aof-everysec', 'snapshot', 'none'])
@@ -34,7 +38,17 @@ export function rewriteDirectives(size: z.output<typeof rewriteSetting>): readon
 export const dataPath = '/data';
 
 export function image(name: string): ImageSpec {
+  if (name === currentImage)
+    return {
+      name: 'redis',
+      build: { directory: packageFile('src/system/redis/8.8.0') },
+      onlyFor: { architecture: 'amd64', otherwise: 'redis:8.8.0' },
+    };
   return name === '' ? { name: 'redis', build: { directory: packageFile('src/system/redis/image') } } : { name };
+}
+
+export function oldRelease(chosen: { readonly image: string }): OldRelease | null {
+  return chosen.image === '' ? { name: 'Redis 7.0', year: 2022, newer: `image=${currentImage}` } : null;
 }
 
 /** Lines of `redis.conf`. */

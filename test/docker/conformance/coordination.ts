@@ -3,7 +3,6 @@ import { consul } from '../../../src/system/consul/consul.ts';
 import { etcd } from '../../../src/system/etcd/etcd.ts';
 import { hazelcast } from '../../../src/system/hazelcast/hazelcast.ts';
 import { zooKeeper } from '../../../src/system/zookeeper/zookeeper.ts';
-import { etcdProgressBugs } from '../known-bugs.ts';
 import { type Profile, type Server, withArguments, withLines } from './server.ts';
 
 const etcdWith = (flags = '') =>
@@ -34,7 +33,6 @@ export const coordination: readonly Server[] = [
   {
     client: 'etcd',
     store: etcd,
-    knownBugs: [...etcdProgressBugs, 'wrong-order:missed-delete'],
     defaults: etcdWith(),
     tiny: etcdWith(
       '--max-request-bytes 4096 --max-txn-ops 4 --snapshot-count 20 --backend-batch-limit 2 --auto-compaction-retention 1s',

@@ -67,7 +67,7 @@ describe('a node', () => {
   });
 
   test('uses the image that is built here, or any other with etcd', () => {
-    const { image } = podOf('n1');
+    const { image } = podOf('n1', 'built-in');
     expect(readFileSync(join(image.build?.directory ?? '', 'Dockerfile'), 'utf8')).toContain('etcd-server');
     expect(podOf('n1', 'quay.io/coreos/etcd:v3.5.17').image).toEqual({ name: 'quay.io/coreos/etcd:v3.5.17' });
   });
@@ -79,7 +79,7 @@ describe('settings', () => {
       reads: 'linearizable',
       adds: 'plain',
       lock: 'unfenced',
-      image: 'built-in',
+      image: 'built-in:3.6.18',
       version: 'image',
       'upgrade-to': 'none',
       'snapshot-count': '100',

@@ -1,13 +1,11 @@
 import { etcd } from '../../../../src/system/etcd/etcd.ts';
 import { withArguments } from '../../conformance/server.ts';
-import { etcdProgressBugs } from '../../known-bugs.ts';
 import { password, pem, type SecuredServer } from '../secured-server.ts';
 
 export const server: SecuredServer = {
   store: etcd,
   // The client of locks is a process of its own, and watches use gRPC.
   workloads: ['lin-kv', 'lock', 'watch'],
-  knownBugs: etcdProgressBugs,
   login: security => (security.password ? { user: 'root', password } : {}),
   configure({ tls, clientCertificate }) {
     const url = `${tls ? 'https' : 'http'}://0.0.0.0:2379`;
