@@ -4,7 +4,7 @@ import { memcachedRing } from '../../../src/system/memcached/memcached-ring.ts';
 import { redis } from '../../../src/system/redis/redis.ts';
 import { redisCluster } from '../../../src/system/redis/redis-cluster.ts';
 import { redisSentinel } from '../../../src/system/redis/redis-sentinel.ts';
-import { asArguments } from '../../../src/system/redis/settings.ts';
+import { asArguments, image } from '../../../src/system/redis/settings.ts';
 import { type Profile, type Server, withArguments, withLines } from './server.ts';
 
 const redisLimits = [
@@ -20,6 +20,12 @@ const redisWith =
   (...directives: string[]): Profile =>
   () => ({ command: asArguments(['protected-mode no', 'dir /data', ...directives]) });
 
+/** The limit is just above what Debian's build needs without data. */
+const nearlyFull: Profile = (...given) => ({
+  ...redisWith('maxmemory 1300kb', 'set-max-intset-entries 0')(...given),
+  image: image(''),
+});
+
 const replicatedWith = (...add: string[]) => withLines('/ordeal/redis.conf', { remove: /^(save|append|repl-)/, add });
 
 const memcachedProfiles = {
@@ -33,7 +39,7 @@ export const caches: readonly Server[] = [
     store: redis,
     defaults: redisWith(),
     tiny: redisWith(...redisLimits),
-    quota: { workload: 'g-set', profile: redisWith('maxmemory 1300kb', 'set-max-intset-entries 0') },
+    quota: { workload: 'g-set', profile: nearlyFull },
   },
   {
     client: 'redis-sentinel',
