@@ -55,7 +55,7 @@ export function expandWords(text, { env, warn }) {
       append('');
     } else append(take(/^./s));
   }
-  if (quote !== null) throw new Error(`the command has an unclosed ${quote}`);
+  if (quote !== null) throw new Error('a quote is not closed');
   end();
   return words;
 }
