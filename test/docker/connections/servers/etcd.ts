@@ -9,7 +9,8 @@ export const server: SecuredServer = {
   login: security => (security.password ? { user: 'root', password } : {}),
   configure({ tls, clientCertificate }) {
     const url = `${tls ? 'https' : 'http'}://0.0.0.0:2379`;
-    return withArguments(`--data-dir /data --listen-client-urls ${url},http://127.0.0.1:2479 --advertise-client-urls ${url}
+    // At the default cost, the logins of several clients outlast their timeout on a busy host.
+    return withArguments(`--bcrypt-cost 4 --data-dir /data --listen-client-urls ${url},http://127.0.0.1:2479 --advertise-client-urls ${url}
     ${tls ? `--cert-file ${pem.cert} --key-file ${pem.key}` : ''}
     ${clientCertificate ? `--client-cert-auth --trusted-ca-file ${pem.ca}` : ''}`);
   },
