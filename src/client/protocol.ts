@@ -26,6 +26,8 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   readonly name: string;
   /** Other stores that speak it: `client: valkey`. */
   readonly alike?: readonly string[];
+  /** Set for a product that speaks the protocol of this other client, but has different guarantees. */
+  readonly speaks?: string;
   /** One line for `ordeal list clients`. */
   readonly summary: string;
   /** Every setting is text, has a default, and says with `.describe()` what it means. */
@@ -56,11 +58,13 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
    * node is ready when it answers, even if it only says that it has no leader.
    */
   ready(context: NodeContext<z.output<S>>): Promise<string | null>;
+  /** Throws `NOT_ISOLATED` if writing to this node would harm its other users. Called before the first write to a shared store. */
+  preflight?(this: void, context: NodeContext<z.output<S>>): Promise<void>;
   /**
    * Creates what the workload needs in the store, such as a table or a topic. Called when all nodes are ready, and again until
-   * it succeeds.
+   * it succeeds. May return notes for the run, such as how many replicas the store granted.
    */
-  prepare?(context: ClusterContext<z.output<S>>): Promise<void>;
+  prepare?(context: ClusterContext<z.output<S>>): Promise<readonly string[] | void>;
   /**
    * Removes everything that carries the namespace. Called for each node, of which one must succeed. It is also called before anything
    * exists, to check permissions. A protocol without it cannot be used on a shared store.

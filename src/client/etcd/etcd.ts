@@ -9,9 +9,10 @@ import type { Role } from '../../history/event.ts';
 import type { Client } from '../client.ts';
 import { commandClient } from '../command.ts';
 import { connectedClient } from '../connected-client.ts';
-import { HttpConnection } from '../http-connection.ts';
+import { getOnce, HttpConnection } from '../http-connection.ts';
 import { keyPrefix } from '../namespace.ts';
 import { type ClusterContext, type ConnectContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import { requireRoom, statistic } from '../room.ts';
 import { parsed } from '../stored-json.ts';
 import { operations } from './client.ts';
 import { call } from './gateway.ts';
@@ -55,6 +56,7 @@ export const etcdProtocol = {
   connectionKeys: ['user', 'password', 'tls'],
   operationTimeoutMs: workload => (workload in lockDeadlinesMs ? lockedTimeoutMs : null),
   ready,
+  preflight,
   prepare,
   residue: 'etcd keeps old revisions until its next compaction',
   async cleanUp(context) {
@@ -83,6 +85,17 @@ async function ready(context: NodeContext<Settings>): Promise<string | null> {
     if (!(error instanceof DeadlineError)) throw error;
   }
   return null;
+}
+
+async function preflight(context: NodeContext<Settings>): Promise<void> {
+  // A proxy may not serve metrics.
+  const metrics = (await getOnce(portOf(context, etcdPort), '/metrics').catch(() => null))?.body ?? '';
+  requireRoom(context.node, {
+    usedBytes: statistic(metrics, 'etcd_mvcc_db_total_size_in_bytes'),
+    limitBytes: statistic(metrics, 'etcd_server_quota_backend_bytes'),
+    setting: '--quota-backend-bytes',
+    harm: 'raise the NOSPACE alarm, which stops all writes to the cluster',
+  });
 }
 
 async function prepare(context: ClusterContext<Settings>): Promise<void> {

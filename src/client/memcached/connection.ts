@@ -18,6 +18,8 @@ export interface Reply {
   readonly status: string;
   /** What `gets` has found. `cas` expects the token. */
   readonly item?: { readonly token: string; readonly text: string };
+  /** The lines that `stats` responds with. */
+  readonly statistics?: string;
 }
 
 export type MemcachedConnection = SocketConnection<Request, Reply>;
@@ -48,7 +50,7 @@ function encode(request: Request): string {
   return request.map(line => `${line}\r\n`).join('');
 }
 
-const oneReply = /^(?:VALUE \S+ \d+ \d+ (\d+)\r\n(.*)\r\n)?((?!VALUE ).*)\r\n/;
+const oneReply = /^((?:STAT .*\r\n)*)(?:VALUE \S+ \d+ \d+ (\d+)\r\n(.*)\r\n)?((?!VALUE |STAT ).*)\r\n/;
 
 /** Keeps what is incomplete, so the boundaries of the chunks do not matter. */
 function replyReader(): (piece: Buffer) => readonly Reply[] {
@@ -58,10 +60,10 @@ function replyReader(): (piece: Buffer) => readonly Reply[] {
     rest += piece.toString('latin1');
     const replies: Reply[] = [];
     for (let found = oneReply.exec(rest); found !== null; found = oneReply.exec(rest)) {
-      const [all, token, text, status = ''] = found;
+      const [all, statistics, token, text, status = ''] = found;
       rest = rest.slice(all.length);
       const item = token === undefined || text === undefined ? {} : { item: { token, text: utf8(text) } };
-      replies.push({ status: utf8(status), ...item });
+      replies.push({ status: utf8(status), ...item, ...(statistics && { statistics }) });
     }
     return replies;
   };

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { passwordWithoutUser } from '../connection-spec.ts';
 import { ownKey, withOwnKeyNames } from '../namespace.ts';
 import { portOf, type Protocol } from '../protocol.ts';
+import { requireRoom, statistic } from '../room.ts';
 import { memcachedClient, nameOf } from './client.ts';
 import { openConnection } from './connection.ts';
 
@@ -21,6 +22,25 @@ export const memcachedProtocol = {
   async ready(context) {
     using _ = await openConnection(portOf(context, memcachedPort));
     return null;
+  },
+  async preflight(context) {
+    using connection = await openConnection(portOf(context, memcachedPort));
+    // Some proxies disconnect a client that asks.
+    const ask = async (what: string): Promise<string> =>
+      (await connection.ask([what]).catch(() => null))?.statistics ?? '';
+    const [general, slabs] = [await ask('stats'), await ask('stats slabs')];
+    // An item occupies a whole chunk, so the cache evicts before `bytes` reaches the limit.
+    const chunks = Array.from(
+      slabs.matchAll(/(\d+):used_chunks (\d+)/g),
+      ([, slab, used]) => Number(used) * statistic(slabs, `${slab}:chunk_size`),
+    );
+    const usedBytes = chunks.reduce((sum, bytes) => sum + bytes, 0);
+    requireRoom(context.node, {
+      usedBytes,
+      limitBytes: statistic(general, 'limit_maxbytes'),
+      setting: '--memory-limit',
+      harm: 'evict other keys',
+    });
   },
   connect: async context =>
     withOwnKeyNames(memcachedClient(await openConnection(portOf(context, memcachedPort))), context),

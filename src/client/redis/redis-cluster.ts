@@ -29,6 +29,7 @@ export const redisClusterProtocol = {
   connectionKeys: ['user', 'password', 'tls'],
   takesPasswordAlone: true,
   ready: redisProtocol.ready,
+  preflight: redisProtocol.preflight,
   async connect(context) {
     const route = routeFrom(context);
     return redisClient({ ...context, writes: route, reads: route });

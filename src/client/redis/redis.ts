@@ -4,11 +4,12 @@
 import { z } from 'zod';
 import { connectionKeys } from '../connection-spec.ts';
 import { portOf, type Protocol } from '../protocol.ts';
+import { requireRoom, statistic } from '../room.ts';
 import { deleteKeys } from './clean-up.ts';
 import { redisClient } from './client.ts';
 import { openConnection } from './connection.ts';
 import { workloads } from './operations.ts';
-import { copyHeldBy, roleOf, serverReady } from './probe.ts';
+import { askOnce, copyHeldBy, roleOf, serverReady } from './probe.ts';
 import { Route } from './route.ts';
 import { redisTasks } from './tasks.ts';
 
@@ -28,6 +29,19 @@ export const redisProtocol = {
   // A write may wait for its replicas.
   operationTimeoutMs: () => 1_500,
   ready: context => serverReady(context.node, portOf(context, redisPort)),
+  async preflight(this: void, context) {
+    const memory = await askOnce({ ...portOf(context, redisPort), deadlineMs: 5_000 }, 'INFO', 'memory').catch(
+      () => null,
+    );
+    // The user may lack the permission, and some proxies disconnect a client that sends INFO.
+    if (typeof memory !== 'string') return;
+    requireRoom(context.node, {
+      usedBytes: statistic(memory, 'used_memory') - (statistic(memory, 'mem_not_counted_for_evict') || 0),
+      limitBytes: statistic(memory, 'maxmemory'),
+      setting: 'maxmemory',
+      harm: 'evict other keys or block other writes',
+    });
+  },
   async connect(context) {
     const open = () => openConnection(portOf(context, redisPort));
     const route = new Route(open, await open());

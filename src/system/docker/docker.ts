@@ -100,7 +100,7 @@ async function open(description: DockerDescription, settings: Settings, options:
       if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
   }).catch((error: unknown) => throwWithNotes(notes, error));
-  const unprepared = preparation(description, signal => ofMembers(cluster, contextOf(cluster, signal)));
+  const unprepared = preparation(description, signal => ofMembers(cluster, contextOf(cluster, signal)), notes);
   const missing = async (signal: AbortSignal, absent: readonly NodeName[] = []): Promise<string | null> => {
     const asked = ofMembers(cluster, { ...contextOf(cluster, signal), absent });
     return (await description.formed?.(asked)) ?? (await groups.formed(cluster, asked));

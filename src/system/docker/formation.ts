@@ -1,5 +1,6 @@
 /** Waits until a cluster whose nodes are ready is prepared for the workload and works as a whole. */
 import { exitCode, OrdealError } from '../../base/errors.ts';
+import { hide } from '../../base/secrets/secrets.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { OpenOptions } from '../system.ts';
@@ -53,12 +54,14 @@ export async function missingNow(
 export function preparation(
   description: DockerDescription,
   contextOf: (signal: AbortSignal) => ClusterContext<Readonly<Record<string, unknown>>>,
+  notes: string[],
 ): Missing {
   let attempts = 0;
   return async signal => {
     const { nodes, ...context } = contextOf(signal);
     const first = description.isCustom ? attempts++ % nodes.length : 0;
-    await description.prepare?.({ ...context, nodes: [...nodes.slice(first), ...nodes.slice(0, first)] });
+    const rotated = [...nodes.slice(first), ...nodes.slice(0, first)];
+    notes.push(...((await description.prepare?.({ ...context, nodes: rotated })) ?? []).map(hide));
     return null;
   };
 }

@@ -51,6 +51,11 @@ export async function openSharedStore(
     await startStep({ ...limits, failure: `${node} is not ready`, hint: waitHint }, stop => queries.ready(node, stop));
   if (queries.settled)
     await startStep({ ...limits, failure: 'the cluster has not formed', hint: waitHint }, queries.settled);
+  for (const node of nodes)
+    await startStep({ ...limits, failure: `${node} could not be inspected`, hint: waitHint }, async stop => {
+      await description.preflight?.({ ...context, node, signal: stop });
+      return null;
+    });
   if (!keepsData) {
     const failure = 'the run would not be able to remove its data';
     const hint = 'include the primary and permit deleting names that start with ordeal_, or set system.keep-data: true';
@@ -64,9 +69,10 @@ export async function openSharedStore(
   const runDirectory = resolve(options.directory);
   const ledger = StoreLedger.create({ namespace, storeId, system: stored, nodes, workload, runDirectory, hasFaults });
   const close = guard(access, ledger);
+  const notes: string[] = [];
   try {
     await requireUndisturbed(ledger);
-    const prepare = preparation(description, stop => ({ ...context, signal: stop }));
+    const prepare = preparation(description, stop => ({ ...context, signal: stop }), notes);
     const hint = 'the user needs permission to create names that start with ordeal_';
     // An attempt is not abandoned on Ctrl-C: it could create a table after the clean-up.
     await startStep(
@@ -86,7 +92,7 @@ export async function openSharedStore(
     // Each question may need a TLS handshake and a login, or ssh.
     roleDeadlineMs: 4_000,
     ledger,
-    notes: [`the data of this run is named ${namespace} and ${fate}`],
+    notes: [`the data of this run is named ${namespace} and ${fate}`, ...notes],
     refusal: keys.refusal,
     connect: async (node, process) => keys.guard(await connect(node, process), ledger),
     [Symbol.asyncDispose]: close,
