@@ -12,8 +12,10 @@ import { memcachedProtocol } from './memcached/memcached.ts';
 import { memcachedRingProtocol } from './memcached/memcached-ring.ts';
 import { mongodbProtocol } from './mongodb/mongodb.ts';
 import { mysqlProtocol } from './mysql/mysql.ts';
+import { tidbProtocol } from './mysql/tidb.ts';
 import { natsProtocol } from './nats/nats.ts';
 import { postgresProtocol } from './postgres/postgres.ts';
+import { cockroachProtocol, yugabyteProtocol } from './postgres/products.ts';
 import type { Protocol } from './protocol.ts';
 import { redisProtocol } from './redis/redis.ts';
 import { redisClusterProtocol } from './redis/redis-cluster.ts';
@@ -38,7 +40,10 @@ export const protocols: readonly Protocol[] = [
   hazelcastProtocol,
   mongodbProtocol,
   postgresProtocol,
+  cockroachProtocol,
+  yugabyteProtocol,
   mysqlProtocol,
+  tidbProtocol,
   filesProtocol,
   webHdfsProtocol,
   s3Protocol,

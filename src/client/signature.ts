@@ -19,6 +19,8 @@ export interface Signature {
 /** A server, or one role in a cluster. Products of the same `family` form one cluster. */
 export interface Product {
   readonly family: string;
+  /** Its own client, if its guarantees differ from those of the protocol's. */
+  readonly client?: string;
   /** Matches the last part of an image name, or else the name of the service. */
   readonly image?: RegExp;
   /** Matches a word of the command, without its directory. */

@@ -29,8 +29,9 @@ test.each([
   [
     'a compatible product',
     several('a', { image: 'cockroachdb/cockroach', ports: [8080] }),
-    { ...client('postgres', 26257), connection: { user: 'root' } },
+    { ...client('cockroachdb', 26257), connection: { user: 'root' } },
   ],
+  ['YugabyteDB', several('a', { image: 'yugabytedb/yugabyte' }), client('yugabytedb', 5433)],
   ['a published management port', several('a', { image: 'rabbitmq:4', ports: [15672] }), client('amqp', 5672)],
   [
     'a port per node',
@@ -61,7 +62,7 @@ test.each([
       sql: { image: 'pingcap/tidb' },
     },
     {
-      ...client('mysql', 4000),
+      ...client('tidb', 4000),
       groups: { store: { nodes: ['sql'] }, pd: behind(names('pd'), 2379), tikv: behind(names('kv'), 20160) },
     },
   ],

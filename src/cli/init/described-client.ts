@@ -29,7 +29,10 @@ export function describedClient({
   if (known && !genericSignatures.includes(known.signature)) {
     const { signature, product, by } = known;
     const finder = backends.find(each => each.known?.product.discoveryClient);
-    const protocol = finder?.known?.product.discoveryClient ?? ((isVariant && signature.variant) || signature).protocol;
+    const protocol =
+      finder?.known?.product.discoveryClient ??
+      product.client ??
+      ((isVariant && signature.variant) || signature).protocol;
     const ports = [port ?? product.port, finder?.port ?? []].flat();
     const mark = guess(by === 'greeting' ? null : `protocol from the ${by}`, portDoubt);
     return {

@@ -15,6 +15,9 @@ import { isDefiniteIn, type KnownError } from '../client.ts';
  */
 export const deadlock = 1213;
 
+/** TiDB's response to `SERIALIZABLE` and `READ UNCOMMITTED`. */
+export const unsupportedIsolation = 8048;
+
 const mysqlErrors: readonly KnownError<number>[] = [
   {
     code: 1020,
@@ -63,6 +66,12 @@ const mysqlErrors: readonly KnownError<number>[] = [
     meaning: 'the transaction is read-only',
     definite: true,
     source: 'sql_parse.cc: mysql_execute_command',
+  },
+  {
+    code: 9007,
+    meaning: 'an optimistic transaction of TiDB had a write conflict',
+    definite: true,
+    source: 'TiDB documentation: Troubleshoot Write Conflicts in Optimistic Transactions',
   },
 ];
 

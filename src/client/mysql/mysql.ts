@@ -2,14 +2,25 @@
  * The protocol of MySQL and MariaDB, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
+import type { Client } from '../client.ts';
 import { connectionKeys } from '../connection-spec.ts';
 import { ownName } from '../namespace.ts';
-import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import {
+  atFirstNode,
+  type ClusterContext,
+  type ConnectContext,
+  type NodeContext,
+  type Protocol,
+  portOf,
+} from '../protocol.ts';
 import { isSingle, prepareTables, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import { type Dialect, giveUp, type SqlConnection } from '../sql/connection.ts';
 import { dropTables } from '../sql/drop-tables.ts';
+import { otherProductNotes } from '../sql/other-product.ts';
 import { loginOf, sqlSettings } from '../sql/settings.ts';
 import { openConnection } from './connection.ts';
+import { framingOf, requireIsolation } from './framing.ts';
+import { refuseWritableReplica } from './replica.ts';
 import { mysqlTasks } from './tasks.ts';
 
 const mysqlPort = 3306;
@@ -60,39 +71,52 @@ export const mysqlProtocol = {
     await connection.query('SELECT 1');
     return null;
   },
-  async prepare(context) {
-    const { database } = loginOf(context.connection, context.settings);
-    using connection = await connectTo(atFirstNode(context), database);
-    // An ordinary user may not create one.
-    if (!database) {
-      await connection.query(
-        `CREATE DATABASE IF NOT EXISTS \`${ownName(context)}\` CHARACTER SET utf8mb4 COLLATE utf8mb4_bin`,
-      );
-      await connection.query(`USE \`${ownName(context)}\``);
-    }
-    await prepareTables({ ...context, connection, dialect });
+  async preflight(this: void, context) {
+    using connection = await connectTo(context, '');
+    await refuseWritableReplica(connection, context.node);
   },
+  prepare: context => prepare(context, { tidb: '-TiDB-' }),
   async cleanUp(context) {
     const { database } = loginOf(context.connection, context.settings);
     using connection = await connectTo(context, database);
     if (database) await dropTables(connection, { ...context, schema: 'DATABASE()' });
     else await connection.query(`DROP DATABASE IF EXISTS ${context.namespace}`);
   },
-  async connect(context) {
-    const { settings: chosen, workload, namespace, clock, random } = context;
-    const connection = await connectTo(context, loginOf(context.connection, chosen).database || ownName(context));
-    const level = chosen.isolation.replace('-', ' ').toUpperCase();
-    await connection
-      .query(`SET SESSION TRANSACTION ISOLATION LEVEL ${level}`)
-      // With autocommit off by default, single statements would be acknowledged and never committed.
-      .then(() => connection.query('SET autocommit = 1'))
-      .catch((error: unknown) => giveUp(connection, error));
-    return sqlClient({ connection, dialect, workload, namespace, settings: chosen, clock, random });
-  },
-  tasks: mysqlTasks((context: NodeContext<Settings>) =>
-    connectTo(context, loginOf(context.connection, context.settings).database || ownName(context)),
-  ),
+  connect: context => connect(context, 'BEGIN'),
+  tasks: mysqlTasks(connectToTables),
 } satisfies Protocol<typeof settings>;
+
+export async function prepare(
+  context: ClusterContext<Settings>,
+  otherProducts: Readonly<Record<string, string>> = {},
+): Promise<readonly string[]> {
+  // An ordinary user may not create one.
+  if (!loginOf(context.connection, context.settings).database) {
+    using server = await connectTo(atFirstNode(context), '');
+    await server.query(
+      `CREATE DATABASE IF NOT EXISTS \`${ownName(context)}\` CHARACTER SET utf8mb4 COLLATE utf8mb4_bin`,
+    );
+  }
+  using connection = await connectToTables(atFirstNode(context));
+  await prepareTables({ ...context, connection, dialect });
+  const notes = await otherProductNotes(connection, otherProducts);
+  if (notes.length > 0) await requireIsolation(connection, context.settings.isolation);
+  return notes;
+}
+
+/** `begin` is the statement that starts a transaction. */
+export async function connect(context: ConnectContext<Settings>, begin: string): Promise<Client> {
+  const { settings: chosen, workload, namespace, clock, random } = context;
+  const connection = await connectToTables(context);
+  const framing = await framingOf(connection, { ...chosen, begin }).catch((error: unknown) =>
+    giveUp(connection, error),
+  );
+  return sqlClient({ connection, framing, dialect, workload, namespace, settings: chosen, clock, random });
+}
+
+function connectToTables(context: NodeContext<Settings>): Promise<SqlConnection> {
+  return connectTo(context, loginOf(context.connection, context.settings).database || ownName(context));
+}
 
 function connectTo(context: NodeContext<Settings>, database: string): Promise<SqlConnection> {
   return openConnection(portOf(context, mysqlPort), { ...context.settings, database });

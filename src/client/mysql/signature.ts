@@ -22,6 +22,7 @@ export const mysqlSignature: Signature = {
     },
     {
       family: 'tidb',
+      client: 'tidb',
       image: /^tidb$/,
       program: /^tidb-server$/,
       port: 4000,

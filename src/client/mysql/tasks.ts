@@ -12,12 +12,18 @@ export function mysqlTasks<S>(connect: (context: TaskContext<S>) => Promise<SqlC
       const statement = statementFor(await someTable(connection, choice));
       // Clients queue behind a statement that waits for a metadata lock.
       await connection.query('SET SESSION lock_wait_timeout = 1');
-      await connection.query(statement);
+      try {
+        await connection.query(statement);
+      } finally {
+        // Behind a pooler, the session outlives this connection.
+        for (const undo of ['UNLOCK TABLES', 'SET SESSION lock_wait_timeout = DEFAULT'])
+          await connection.query(undo).catch(() => undefined);
+      }
       return statement;
     },
   });
   return {
-    // Writes the table's dirty pages. Closing the connection releases the lock.
+    // Writes the table's dirty pages.
     checkpoint: onTable(table => `FLUSH TABLES ${table} FOR EXPORT`),
     // The online rebuild of OPTIMIZE TABLE, which would report a failure as a row instead of an error.
     defragment: onTable(table => `ALTER TABLE ${table} FORCE`),

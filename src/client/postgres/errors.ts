@@ -51,7 +51,11 @@ export const onlyReads = '25006';
  */
 export const unreplicated = '01000';
 
+/** PgBouncer gives this code to all its own errors. */
+export const protocolViolation = '08P01';
+
 /** An error of connecting: a wrong user, password or database. The driver's own errors have no code. */
 export function isLoginError({ code = '', message }: { readonly code?: string; readonly message: string }): boolean {
+  if (code === protocolViolation) return /authentication failed|no such (user|database)/.test(message);
   return /^(28|3D|42501)/.test(code) || /client password must be|does not support SSL/.test(message);
 }

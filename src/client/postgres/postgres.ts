@@ -2,16 +2,18 @@
  * PostgreSQL's own protocol, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
-import { type Client, DefiniteError, withoutEffect } from '../client.ts';
+import { type Client, withoutEffect } from '../client.ts';
 import { connectionKeys } from '../connection-spec.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { askAnotherNode } from '../routing.ts';
 import { isSingle, prepareTables, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import { type Dialect, giveUp, type SqlConnection } from '../sql/connection.ts';
 import { dropTables } from '../sql/drop-tables.ts';
-import { rangeWorkload } from '../sql/ranges.ts';
+import { otherProductNotes } from '../sql/other-product.ts';
 import { sqlSettings } from '../sql/settings.ts';
 import { openConnection } from './connection.ts';
+import { framingOf, isStandby, requireTransactions } from './framing.ts';
+import { createUnpublished, observerNotes } from './replication.ts';
 import { postgresTasks } from './tasks.ts';
 
 export const postgresPort = 5432;
@@ -41,7 +43,7 @@ const dialect: Dialect = {
     `CREATE TABLE IF NOT EXISTS ${name} (${columns})`,
     `CREATE INDEX IF NOT EXISTS ${name}_covering ON ${name} (${indexed})`,
   ],
-  // There are no hints; see `preferIndexes`.
+  // There are no hints; see `framing.ts`.
   through: table => table,
 };
 
@@ -68,10 +70,11 @@ export const postgresProtocol = {
     await connection.query('SELECT 1');
     return null;
   },
-  async prepare(context) {
-    using connection = await connectTo(atFirstNode(context));
-    await prepareTables({ ...context, connection, dialect });
+  async preflight(context) {
+    using connection = await connectTo(context);
+    await requireTransactions(connection, context);
   },
+  prepare: context => prepare(context, { cockroachdb: 'CockroachDB', yugabytedb: '-YB-' }),
   async cleanUp(context) {
     using connection = await connectTo(context);
     // A standby may not have received the tables yet.
@@ -83,19 +86,30 @@ export const postgresProtocol = {
     const connection = await connectTo(context);
     try {
       if (chosen.reads === 'primary' && (await isStandby(connection))) return standbyClient(connection);
-      await setIsolation(connection, chosen.isolation);
-      if (workload === rangeWorkload) await preferIndexes(connection);
+      const framing = await framingOf(connection, context);
+      return sqlClient({ connection, framing, dialect, workload, namespace, settings: chosen, clock, random });
     } catch (error) {
-      giveUp(connection, error);
+      return giveUp(connection, error);
     }
-    return sqlClient({ connection, dialect, workload, namespace, settings: chosen, clock, random });
   },
-  async role(context) {
+  async role(this: void, context) {
     using connection = await connectTo(context);
     return { leads: !(await isStandby(connection)) };
   },
   tasks: postgresTasks(connectTo),
 } satisfies Protocol<typeof settings>;
+
+export async function prepare(
+  context: ClusterContext<Settings>,
+  otherProducts: Readonly<Record<string, string>> = {},
+): Promise<readonly string[]> {
+  using connection = await connectTo(atFirstNode(context));
+  const { namespace } = context;
+  const create = (): Promise<void> => prepareTables({ ...context, connection, dialect });
+  await (namespace === undefined ? create() : createUnpublished(connection, namespace, create));
+  const observers = namespace === undefined ? [] : await observerNotes(connection);
+  return [...observers, ...(await otherProductNotes(connection, otherProducts))];
+}
 
 function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
   return openConnection(portOf(context, postgresPort), context.settings);
@@ -113,26 +127,6 @@ function standbyClient(connection: SqlConnection): Client {
     },
     [Symbol.asyncDispose]: async () => connection[Symbol.dispose](),
   };
-}
-
-async function setIsolation(connection: SqlConnection, wanted: Settings['isolation']): Promise<void> {
-  const isWeaker = wanted === 'serializable' && (await isStandby(connection));
-  const isolation = isWeaker ? 'repeatable-read' : wanted;
-  await connection.query(`SET default_transaction_isolation = '${isolation.replace('-', ' ')}'`);
-  // If the standby is promoted, nothing may be written at the weaker level.
-  if (isWeaker) await connection.query('SET default_transaction_read_only = on');
-}
-
-/** The planner would scan a small table instead of its index. Compatible stores may lack the setting. */
-async function preferIndexes(connection: SqlConnection): Promise<void> {
-  await connection.query('SET enable_seqscan = off').catch((error: unknown) => {
-    if (!(error instanceof DefiniteError)) throw error;
-  });
-}
-
-/** A standby only reads, and knows no serializable transactions. */
-async function isStandby(connection: SqlConnection): Promise<boolean> {
-  return (await connection.query('SELECT pg_is_in_recovery()::text')).rows[0]?.[0] === 'true';
 }
 
 /** Null when every standby follows the primary. */

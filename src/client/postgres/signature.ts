@@ -8,6 +8,7 @@ export const postgresSignature: Signature = {
   products: [
     {
       family: 'cockroach',
+      client: 'cockroachdb',
       image: /^cockroach(db|-unstable)?$/,
       program: /^cockroach$/,
       port: 26257,
@@ -25,6 +26,7 @@ export const postgresSignature: Signature = {
     },
     {
       family: 'yugabyte',
+      client: 'yugabytedb',
       image: /^yugabyte/,
       program: /^(yb-tserver|yugabyted)$/,
       port: 5433,

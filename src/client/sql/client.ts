@@ -12,13 +12,14 @@ import { connectedClient, type Operations, type WorkloadOperations } from '../co
 import { parsed } from '../stored-json.ts';
 import { createRangeTable, executeOnRanges, rangeWorkload } from './ranges.ts';
 import { addRow, allRows, changeText, createTables, insertText, type Rows, readText, replaceText } from './rows.ts';
-import { inTransaction, type TransactionOptions } from './transaction.ts';
+import { committingEach, inTransaction, type TransactionOptions } from './transaction.ts';
 
 type Numbered = Rows & TransactionOptions;
 
 export function sqlClient(options: Omit<Numbered, 'next'> & { readonly random: Random }): Client {
   let count = 0;
-  return connectedClient<Numbered>({ ...options, next: () => options.random.fork(count++) }, operations);
+  const connection = isSingle(options.workload) ? committingEach(options) : options.connection;
+  return connectedClient<Numbered>({ ...options, connection, next: () => options.random.fork(count++) }, operations);
 }
 
 export function prepareTables(rows: Rows): Promise<void> {

@@ -42,6 +42,16 @@ export function giveUp(connection: SqlConnection, error: unknown): never {
   throw error;
 }
 
+/** For a query that compatible stores may lack, or that needs a privilege: no rows if the server rejects it. */
+export async function optionalRows(connection: SqlConnection, statement: string): Promise<Result['rows']> {
+  try {
+    return (await connection.query(statement)).rows;
+  } catch (error) {
+    if (connection.ended) throw error;
+    return [];
+  }
+}
+
 /** What the driver of one database does with a socket. */
 export interface Driven {
   readonly socket: Socket;

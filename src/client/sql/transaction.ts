@@ -9,11 +9,27 @@
 import type { Random } from '../../base/random.ts';
 import { type Clock, sleep } from '../../base/time.ts';
 import { DefiniteError, withoutEffect } from '../client.ts';
-import type { SqlConnection } from './connection.ts';
+import type { Result, SqlConnection } from './connection.ts';
 import type { SqlSettings } from './settings.ts';
 
-export interface TransactionOptions {
+/**
+ * The statements around each transaction. They carry all its settings, because a pooler may run the next transaction on another
+ * server connection, and give this one to another application.
+ */
+export interface Framing {
+  readonly begin: readonly string[];
+  /** Follows COMMIT and ROLLBACK. */
+  readonly endOptions?: string;
+  /** What precedes a statement that commits by itself. Null if a single statement needs `begin` and COMMIT too. */
+  readonly beforeSingle: readonly string[] | null;
+}
+
+interface Framed {
   readonly connection: SqlConnection;
+  readonly framing: Framing;
+}
+
+export interface TransactionOptions extends Framed {
   readonly clock: Clock;
   readonly settings: SqlSettings;
   /** Draws for the next transaction, which has a number of its own. */
@@ -22,7 +38,7 @@ export interface TransactionOptions {
 
 /** Returns what the steps have returned, each of which has draws of its own. Rejects as a client does. */
 export async function inTransaction<T>(
-  { connection, clock, settings, next }: TransactionOptions,
+  { connection, framing, clock, settings, next }: TransactionOptions,
   steps: readonly ((draw: Random) => Promise<T>)[],
   { writes = true } = {},
 ): Promise<readonly T[]> {
@@ -32,20 +48,42 @@ export async function inTransaction<T>(
   const results: T[] = [];
   const pauses = random.fork('pauses');
   const beforeCommit = async (): Promise<void> => {
-    await connection.query('BEGIN');
     for (const [at, step] of steps.entries()) {
       results.push(await step(random.fork('access', at)));
       if (pauseMs > 0) await sleep(clock, pauses.fraction() * pauseMs);
     }
     if (random.fork('end').chance(rollbackShare)) throw new DefiniteError('rolled back on purpose');
   };
+  await committed({ connection, framing }, () => withoutEffect(beforeCommit()));
+  return results;
+}
+
+/** The same connection, on which each statement is a transaction. */
+export function committingEach({ connection, framing }: Framed): SqlConnection {
+  return {
+    get ended() {
+      return connection.ended;
+    },
+    async query(statement, values) {
+      const send = (): Promise<Result> => connection.query(statement, values);
+      if (framing.beforeSingle === null) return await committed({ connection, framing }, send);
+      for (const each of framing.beforeSingle) await withoutEffect(connection.query(each));
+      return await send();
+    },
+    [Symbol.dispose]: () => connection[Symbol.dispose](),
+  };
+}
+
+async function committed<T>({ connection, framing }: Framed, body: () => Promise<T>): Promise<T> {
+  const { begin, endOptions = '' } = framing;
   try {
-    await withoutEffect(beforeCommit());
-    await connection.query('COMMIT');
+    for (const statement of begin) await withoutEffect(connection.query(statement));
+    const result = await body();
+    await connection.query(`COMMIT${endOptions}`);
+    return result;
   } catch (error) {
     // Some errors leave the transaction open, and the next BEGIN would commit it. So a connection that cannot roll back is closed.
-    if (!connection.ended) await connection.query('ROLLBACK').catch(() => connection[Symbol.dispose]());
+    if (!connection.ended) await connection.query(`ROLLBACK${endOptions}`).catch(() => connection[Symbol.dispose]());
     throw error;
   }
-  return results;
 }

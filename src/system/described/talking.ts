@@ -3,18 +3,11 @@ import { z } from 'zod';
 import { assert } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
-import { mapValues } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import { connectionKeys } from '../../client/connection-spec.ts';
 import { type HttpClientSpec, httpClient } from '../../client/http.ts';
-import {
-  atFirstNode,
-  type ClusterContext,
-  type NodeContext,
-  type Protocol,
-  portOf,
-  type Task,
-} from '../../client/protocol.ts';
+import { atFirstNode, type NodeContext, type Protocol, portOf } from '../../client/protocol.ts';
+import { withContext } from '../../client/with-context.ts';
 import type { Role } from '../../history/event.ts';
 import type { DockerDescription } from '../docker/description.ts';
 import { allCommands } from '../endpoints/stored.ts';
@@ -102,24 +95,6 @@ function protocolClient(
       return isPartial ? isReady({ type: 'tcp', port: first }, context) : spoken.ready(context);
     },
   };
-}
-
-/** The same protocol, in which every function that is given a context gets a changed one. */
-function withContext(
-  protocol: Protocol,
-  change: (context: ClusterContext<Settings>) => ClusterContext<Settings>,
-): Protocol {
-  const isContext = (value: unknown): value is ClusterContext<Settings> =>
-    typeof value === 'object' && value !== null && 'endpoint' in value;
-  const members = Object.entries(protocol).map(([name, member]) => {
-    if (typeof member !== 'function') return [name, member];
-    return [name, (...given: unknown[]) => member(...given.map(each => (isContext(each) ? change(each) : each)))];
-  });
-  const tasks = mapValues(
-    protocol.tasks ?? {},
-    (task): Task<Settings> => ({ run: context => task.run({ ...context, ...change(context) }) }),
-  );
-  return { ...(Object.fromEntries(members) as Protocol), tasks };
 }
 
 function protocolNamed(name: string, protocols: readonly Protocol[]): Protocol {

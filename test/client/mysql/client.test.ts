@@ -5,12 +5,13 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { type Connection, createServer } from 'mysql2';
 import { expect, test, vi } from 'vitest';
 import { mysqlProtocol } from '../../../src/client/mysql/mysql.ts';
+import { tidbProtocol } from '../../../src/client/mysql/tidb.ts';
 import { withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
 
 /** A number is an error. Everything that the script does not mention succeeds. */
-type Script = Readonly<Record<string, number | 'close' | 'silence' | 'list' | 'ON' | 'OFF'>>;
+type Script = Readonly<Record<string, number | 'close' | 'silence' | 'list' | 'tidb' | 'ON' | 'OFF'>>;
 
 async function scriptedServer(script: Script) {
   const heard: string[] = [];
@@ -32,7 +33,8 @@ async function scriptedServer(script: Script) {
     const answerTo = (statement: string): void => {
       heard.push(statement);
       const [word = ''] = statement.split(' ');
-      const answer = script[word];
+      // The script's SHOW is the question about Galera.
+      const answer = statement.startsWith('SHOW VARIABLES') ? undefined : script[word];
       if (answer === 'close') return void stream.destroy();
       if (answer === 'silence') return;
       if (typeof answer === 'number') return connection.writeError({ code: answer, message: 'no' });
@@ -46,6 +48,7 @@ async function scriptedServer(script: Script) {
         ];
         return connection.writeTextResult(status, [{ ...column, name: 'name' }, column]);
       }
+      if (answer === 'tidb') return connection.writeTextResult([{ content: '8.0.11-TiDB-v8.5.0' }], [column]);
       connection.writeTextResult(answer === 'list' ? [{ content: '5,6' }] : [], [column]);
     };
     // The second is for SET.
@@ -105,8 +108,8 @@ test('after an error that leaves a transaction open, it is rolled back before th
   await using server = await scriptedServer({ COMMIT: 1047 });
   await using client = await connect(server);
   await outcome(client, transaction);
-  expect([server.heard[0], server.heard.at(-1), client.ended]).toEqual([
-    'SET SESSION TRANSACTION ISOLATION LEVEL READ COMMITTED',
+  expect([server.heard[1], server.heard.at(-1), client.ended]).toEqual([
+    'SET TRANSACTION ISOLATION LEVEL READ COMMITTED',
     'ROLLBACK',
     false,
   ]);
@@ -134,4 +137,26 @@ test.each([
   await using server = await scriptedServer({});
   await mysqlProtocol.prepare(contextAt(server, { database }));
   expect(server.heard[0]).toMatch(RegExp(`^${first} `));
+});
+
+test('a level that TiDB rejects is a configuration error that names its client', async () => {
+  await using server = await scriptedServer({ SELECT: 'tidb', SET: 8048 });
+  await expect(mysqlProtocol.prepare(contextAt(server, { isolation: 'serializable' }))).rejects.toMatchObject({
+    code: 'BAD_SETTING',
+    hint: expect.stringContaining('tidb'),
+  });
+});
+
+test.each([
+  [{}, 'REPEATABLE READ', 'OPTIMISTIC', 'snapshot-isolation'],
+  [{ mode: 'pessimistic' }, 'REPEATABLE READ', 'PESSIMISTIC', 'read-committed'],
+  [{ isolation: 'read-committed' }, 'READ COMMITTED', 'PESSIMISTIC', 'read-committed'],
+])('TiDB with %j runs at %s, %s, and is checked as %s', async (chosen, level, mode, checked) => {
+  await using server = await scriptedServer({ COMMIT: 9007 });
+  const settings = { rollbacks: '0', ...chosen };
+  const context = contextOf(tidbProtocol, { workload: 'list-append', settings, endpoint: () => server.endpoint });
+  await using client = await tidbProtocol.connect(context);
+  expect(await outcome(client, transaction)).toBe('fail: no (9007)');
+  expect(server.heard.slice(1, 3)).toEqual([`SET TRANSACTION ISOLATION LEVEL ${level}`, `BEGIN ${mode}`]);
+  expect(tidbProtocol.promises!(context.settings, 'list-append')).toEqual([checked]);
 });

@@ -1,9 +1,11 @@
 /**
  * What the client makes of the answers of a server, which follow a script: which of them prove that nothing happened.
  */
+import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
 import { hide } from '../../../src/base/secrets/secrets.ts';
 import { postgresProtocol } from '../../../src/client/postgres/postgres.ts';
+import { fuzzRuns } from '../../fuzz-runs.ts';
 import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
@@ -143,21 +145,62 @@ test('a balance that is the text null is no empty account', async () => {
 
 test('a standby, which knows no serializable transactions, is asked for repeatable reads and no writes', async () => {
   await using server = await scriptedServer({ 'SELECT pg_is_in_recovery': { rows: ['true'] } });
-  await using _ = await connect(server, 'list-append', { isolation: 'serializable' });
-  expect(server.heard.slice(-2)).toEqual([
-    "SET default_transaction_isolation = 'repeatable read'",
-    'SET default_transaction_read_only = on',
-  ]);
+  await using client = await connect(server, 'list-append', { isolation: 'serializable' });
+  await outcome(client, reading);
+  expect(server.heard).toContain('BEGIN ISOLATION LEVEL REPEATABLE READ, READ ONLY');
 });
 
-test('a connection whose isolation cannot be set is closed', async () => {
-  await using server = await scriptedServer({ SET: refused('42501') });
-  await expect(connect(server, 'lin-kv')).rejects.toThrow('no');
+test('a connection that cannot tell whether it has a standby is closed', async () => {
+  await using server = await scriptedServer({ SELECT: refused('42501') });
+  await expect(connect(server, 'lin-kv', { isolation: 'serializable' })).rejects.toThrow('no');
   await server.abandoned();
+});
+
+test('a server without enable_seqscan still runs range-txn', async () => {
+  await using server = await scriptedServer({ SET: refused('42704') });
+  await using client = await connect(server, 'range-txn');
+  expect(await outcome(client, reading)).toBe('ok [["r",3,null]]');
+});
+
+test.each([
+  ['BEGIN', 'fail'],
+  ['COMMIT', 'info'],
+])('a single write whose connection is lost at %s ends with %s', async (word, type) => {
+  await using server = await scriptedServer({ [word]: 'close' });
+  await using client = await connect(server, 'lin-kv');
+  expect(await outcome(client, { f: 'write', key: 3, value: 5 })).toEqual(startingWith(`${type}:`));
+});
+
+test.each([
+  ['CockroachDB CCL v24.3.1', ['cockroachdb']],
+  ['PostgreSQL 15.2-YB-2.25.0.0-b0', ['yugabytedb']],
+  ['PostgreSQL 15.18', []],
+])('the notes for %s name the clients %j', async (version, clients) => {
+  await using server = await scriptedServer({ 'SELECT version()': { rows: [version] } });
+  const notes = await postgresProtocol.prepare(contextOf(postgresProtocol, { endpoint: () => server.endpoint }));
+  expect(notes).toEqual(clients.map(name => expect.stringContaining(`client: ${name}`)));
 });
 
 test('a connection that only reads is ended by a write, because the standby may have been promoted', async () => {
   await using server = await scriptedServer({ INSERT: refused('25006') });
   await using client = await connect(server, 'lin-kv');
   expect([await outcome(client, { f: 'write', key: 3, value: 5 }), client.ended]).toEqual(['fail: no (25006)', true]);
+});
+
+test('whichever statement fails, settings are local to a transaction and none stays open', async () => {
+  const cases = fc.record({
+    workload: fc.constantFrom('list-append', 'range-txn', 'lin-kv'),
+    isolation: fc.constantFrom('serializable', 'repeatable-read', 'read-committed'),
+    failing: fc.subarray(['SET', 'SELECT content', 'INSERT', 'UPDATE', 'COMMIT'], { maxLength: 2 }),
+  });
+  const property = fc.asyncProperty(cases, async ({ workload, isolation, failing }) => {
+    await using server = await scriptedServer(Object.fromEntries(failing.map(word => [word, refused('40001')])));
+    await using client = await connect(server, workload, { isolation });
+    await outcome(client, workload === 'lin-kv' ? { f: 'cas', key: 3, value: [null, 5] } : transaction);
+    const control = server.heard.filter(statement => !/^(SELECT|INSERT|UPDATE)/.test(statement));
+    expect(control.map(statement => `${statement};`).join('')).toMatch(
+      /^(BEGIN ISOLATION LEVEL [^;]+;(SET LOCAL [^;]+;)?(COMMIT;|ROLLBACK;)+)*$/,
+    );
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(200) });
 });

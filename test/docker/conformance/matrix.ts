@@ -29,7 +29,10 @@ export interface Cell {
 
 const servers = [...coordination, ...caches, ...brokers, ...databases, ...fileSystems, ...objectStores];
 
-export const cells: readonly Cell[] = protocols.flatMap(protocol => {
+/** The other clients are for products without a server here. */
+export const servedProtocols: readonly Protocol[] = protocols.filter(({ speaks }) => speaks === undefined);
+
+export const cells: readonly Cell[] = servedProtocols.flatMap(protocol => {
   const server = present(
     servers.find(({ client }) => client === protocol.name),
     `${protocol.name} has a conformance server`,
