@@ -2,6 +2,7 @@
  * The native protocol of Cassandra (CQL), spoken to the node that the client belongs to, which asks the replicas.
  */
 import { z } from 'zod';
+import { countOf } from '../../base/text.ts';
 import { LoginRejected } from '../client.ts';
 import { connectedClient } from '../connected-client.ts';
 import { notIsolated, ownKey, ownName } from '../namespace.ts';
@@ -76,11 +77,11 @@ const elements = '(list int, element text, PRIMARY KEY (list, element))';
  * Creates the table once the nodes know each other, and rejects until all have it: a coordinator answers with an error for a replica
  * that has not. One that joins later may do without it for a minute.
  */
-async function prepare(context: ClusterContext<Settings>): Promise<void> {
+async function prepare(context: ClusterContext<Settings>): Promise<readonly string[]> {
   const { nodes, workload } = context;
   using connection = await openConnection(portOf(atFirstNode(context), cassandraPort));
-  await expectAgreement(connection, nodes.length);
-  const replication = `{'class': 'SimpleStrategy', 'replication_factor': ${Math.min(nodes.length, mostReplicas)}}`;
+  const size = await expectAgreement(connection, nodes.length);
+  const replication = `{'class': 'SimpleStrategy', 'replication_factor': ${Math.min(size, mostReplicas)}}`;
   const keyspace = keyspaceOf(context);
   // Even with IF NOT EXISTS, the statement needs a permission that the user of an existing keyspace may lack.
   if (!(await hasKeyspace(connection, context))) {
@@ -96,6 +97,12 @@ async function prepare(context: ClusterContext<Settings>): Promise<void> {
     `CREATE TABLE IF NOT EXISTS ${tableOf(context)} ${workload === 'g-set' ? elements : registers}`,
   );
   await expectAgreement(connection, nodes.length);
+  if (context.namespace === undefined) return [];
+  const [actual] = await ask(
+    connection,
+    `SELECT replication FROM system_schema.keyspaces WHERE keyspace_name = '${keyspace}'`,
+  );
+  return [`the cluster has ${countOf(size, 'node')}, and the keyspace has the replication ${JSON.stringify(actual)}`];
 }
 
 const ask = (connection: CassandraConnection, statement: string) => execute(connection, { statement, level: 'one' });
@@ -104,14 +111,15 @@ async function hasKeyspace(connection: CassandraConnection, context: ClusterCont
   return (await ask(connection, 'SELECT keyspace_name FROM system_schema.keyspaces')).includes(keyspaceOf(context));
 }
 
-/** Rejects unless the node knows all others, and all have the same tables. */
-async function expectAgreement(connection: CassandraConnection, nodes: number): Promise<void> {
+/** Returns the size of the cluster. Rejects unless the node knows all others, and all have the same tables. */
+async function expectAgreement(connection: CassandraConnection, nodes: number): Promise<number> {
   const versions = [
     ...(await ask(connection, 'SELECT schema_version FROM system.local')),
     ...(await ask(connection, 'SELECT schema_version FROM system.peers')),
   ];
   if (versions.length < nodes) throw new Error(`a node knows only ${versions.length} of ${nodes} nodes`);
   if (new Set(versions.map(String)).size > 1) throw new Error('the nodes do not agree on the tables yet');
+  return versions.length;
 }
 
 /** Null when every node knows the table, and that all others are up. Otherwise it rejects with what a node says. */

@@ -31,6 +31,8 @@ export interface PushedMessage extends NatsReply {
 
 export interface NatsConnection extends DriverConnection<NatsRequest, NatsReply> {
   readonly serverName: string;
+  /** False for a member of a cluster, and for a leaf node that passes JetStream requests on. */
+  readonly storesAlone: boolean;
   /** Listens on a new inbox. */
   readonly subscribe: (receive: (message: PushedMessage) => void) => Disposable & { readonly subject: string };
 }
@@ -65,6 +67,7 @@ export async function openConnection(options: ConnectOptions): Promise<NatsConne
     const connection = supervised.connection((request: NatsRequest) => send(nats, client, request));
     return Object.assign(connection, {
       serverName: client.info?.server_name ?? '',
+      storesAlone: client.info?.jetstream === true && !client.info.cluster,
       subscribe: subscriber(nats, client),
     });
   });

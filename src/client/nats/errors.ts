@@ -48,7 +48,7 @@ export function answerIn({ status, body }: NatsReply): JsonObject {
 function refusal(code: number, description: string): Error {
   const message = `${description} (${code})`;
   const definite = isDefiniteIn(jetStreamErrors, code);
-  if (limitsExceeded.has(code)) return quotaExceeded(message, { definite });
+  if (limitsExceeded.has(code)) return Object.assign(quotaExceeded(message, { definite }), { code });
   return Object.assign(definite ? new DefiniteError(message) : new Error(message), { code });
 }
 

@@ -4,7 +4,9 @@
 import { addAbortListener } from 'node:events';
 import { z } from 'zod';
 import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
+import { countOf } from '../../base/text.ts';
 import type { Role } from '../../history/event.ts';
+import { messageOf } from '../client.ts';
 import { connectedClient } from '../connected-client.ts';
 import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { ask, operations } from './client.ts';
@@ -51,7 +53,7 @@ export const natsProtocol = {
       {
         connection,
         stream,
-        replicas: replicaCount(context),
+        replicas: connection.storesAlone ? replicaCount(context) : Number(context.settings.replicas),
         workload: context.workload,
         reads: context.settings.reads,
       },
@@ -61,16 +63,33 @@ export const natsProtocol = {
   role,
 } satisfies Protocol<typeof settings>;
 
+/** The fewest replicas that the stream can have. There may be more servers than addresses. */
 export function replicaCount({ nodes, settings: { replicas } }: ClusterContext<NatsSettings>): number {
   return Math.min(nodes.length, Number(replicas));
 }
 
-/** Creates the stream. Where it exists with another configuration, this is an error. */
-async function prepare(context: ClusterContext<NatsSettings>): Promise<void> {
+/** No suitable peers, insufficient resources, a stream that exists with other settings, no cluster, and no such tier in the account. */
+const tooManyReplicas = [10_005, 10_023, 10_058, 10_074, 10_120];
+
+/**
+ * Creates the stream with as many of the wanted replicas as the cluster grants: only its system account could list the servers.
+ * Where the stream exists with another configuration, this is an error.
+ */
+async function prepare(context: ClusterContext<NatsSettings>): Promise<readonly string[]> {
   const stream = streamOf(context);
   using connection = await openConnection(portOf(atFirstNode(context), natsPort));
-  const configuration = configurationOf(stream, replicaCount(context));
-  await ask(connection, `STREAM.CREATE.${stream.name}`, configuration);
+  const wanted = Number(context.settings.replicas);
+  for (let replicas = wanted, reason = ''; ; replicas--) {
+    try {
+      await ask(connection, `STREAM.CREATE.${stream.name}`, configurationOf(stream, replicas));
+      return replicas < wanted
+        ? [`the stream has ${countOf(replicas, 'replica')} instead of ${wanted}: ${reason}`]
+        : [];
+    } catch (error) {
+      if (replicas <= replicaCount(context) || !tooManyReplicas.some(code => hasCode(error, code))) throw error;
+      reason = messageOf(error);
+    }
+  }
 }
 
 const streamNotFound = 10_059;

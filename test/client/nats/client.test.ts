@@ -21,7 +21,7 @@ async function served(...answers: readonly (string | { readonly raw: string })[]
   const inboxes: string[] = [];
   const server = await scriptedServer({
     words: request => request.split('\r\n'),
-    banner: 'INFO {"server_name":"n1","version":"2.9.10","headers":true}',
+    banner: 'INFO {"server_name":"n1","version":"2.9.10","headers":true,"jetstream":true}',
     answer(lines) {
       if (lines.includes('PING')) return 'PONG';
       const [, , inbox] = lines.find(each => /^H?PUB /.test(each))?.split(' ') ?? [];
