@@ -19,8 +19,16 @@ const formerConstants = new Map<unknown, JsonObject>([
 
 /** Takes a plan that has not been validated yet, and leaves whatever is malformed to the schema. */
 export function upgradePlan(plan: unknown): unknown {
-  if (!isJsonObject(plan) || plan['version'] !== 1) return plan;
+  if (!isJsonObject(plan) || plan['version'] !== 1) return withFormerTransactions(plan);
   return updateAt(plan, ['system'], upgradeSystem);
+}
+
+/** The Kafka client, which `end-txn` identifies, spoke only transactions v1 before it had `txn-protocol`. */
+function withFormerTransactions(plan: unknown): unknown {
+  if (!isJsonObject(plan) || plan['workload'] !== 'kafka-txn') return plan;
+  return updateAt(plan, ['system', 'settings'], stored =>
+    'end-txn' in stored ? { ...stored, 'txn-protocol': stored['txn-protocol'] ?? 'v1' } : stored,
+  );
 }
 
 function upgradeSystem(system: JsonObject): unknown {

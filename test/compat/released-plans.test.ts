@@ -31,7 +31,9 @@ const unchangedDefaults: Record<string, Settings> = {
   zookeeper: { version: '3.8.6' },
   redis: { 'restore-as': 'auto' },
   'redis-sentinel': { 'down-after': '1000' },
-  kafka: { isolation: 'read-committed', 'end-txn': 'once' },
+  // `txn-protocol` affects only kafka-txn, whose plans are tested below.
+  kafka: { isolation: 'read-committed', 'end-txn': 'once', 'txn-protocol': 'newest' },
+  minio: { addressing: 'path' },
   postgres: { reads: 'any', buffers: '16MB', version: 'image' },
   mariadb: { 'log-size': '16M' },
   galera: { 'log-size': '16M' },
@@ -88,4 +90,14 @@ test('an upgrade keeps every stored setting, and leaves a current plan alone', (
     }),
     { numRuns: fuzzRuns(500) },
   );
+});
+
+test.each([
+  [{}, 'v1'],
+  [{ 'txn-protocol': 'newest' }, 'newest'],
+])('a plan of kafka-txn with %j uses the transaction protocol %s', (stored, protocol) => {
+  const plan = join(directory, 'plan.json');
+  const system = { name: 'kafka', bugs: [], settings: { 'end-txn': 'once', ...stored } };
+  writeFileSync(plan, JSON.stringify({ ...template, version: 2, workload: 'kafka-txn', system }));
+  expect(loadPlan({ plan }).system).toMatchObject({ settings: { 'txn-protocol': protocol } });
 });

@@ -1,9 +1,8 @@
 /** Deletes the topic and the consumer group of one run from a shared cluster. */
 import { int32, list, text } from '../wire.ts';
 import type { KafkaConnection } from './connection.ts';
-import { expectNone } from './errors.ts';
+import { expectNone, unknownTopic } from './errors.ts';
 
-const unknownTopic = 3;
 const unknownGroup = 69;
 const deleteMs = 10_000;
 

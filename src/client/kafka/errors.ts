@@ -11,6 +11,7 @@
  */
 import { CodedFailure, DefiniteError, type KnownError, LoginRejected } from '../client.ts';
 
+export const unknownTopic = 3;
 const notLeader = 6;
 const notCoordinator = 16;
 export const illegalGeneration = 22;
@@ -31,7 +32,7 @@ export const unstableOffsets = 88;
 const kafkaErrors: readonly KnownError<number>[] = [
   { code: 1, meaning: 'the log has no such offset', definite: false },
   { code: 2, meaning: 'the message is corrupt', definite: true, source: 'UnifiedLog.append' },
-  { code: 3, meaning: 'the broker knows no such topic or partition', definite: false },
+  { code: unknownTopic, meaning: 'the broker knows no such topic or partition', definite: false },
   { code: 5, meaning: 'the partition has no leader', definite: false },
   { code: notLeader, meaning: 'the broker does not lead the partition', definite: false },
   { code: 7, meaning: 'the followers did not confirm in time', definite: false },
@@ -75,6 +76,7 @@ const kafkaErrors: readonly KnownError<number>[] = [
   { code: concurrentTransactions, meaning: 'the previous transaction is still completing', definite: false },
   { code: transactionsDenied, meaning: 'the user may not use the transactional id', definite: false },
   { code: 90, meaning: 'the producer was fenced', definite: false },
+  { code: 120, meaning: 'the transaction must be aborted', definite: false },
 ];
 
 /** Throws what an answer reports: a `DefiniteError` only if the table promises it. */

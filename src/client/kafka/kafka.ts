@@ -13,7 +13,8 @@ import { deleteGroup, deleteTopic } from './clean-up.ts';
 import { operations } from './client.ts';
 import { type KafkaConnection, openConnection, requiresLogin } from './connection.ts';
 import { groupNotEmpty } from './errors.ts';
-import { coordinator, createTopic, type Metadata, metadata, type Partition, partitionCount } from './requests.ts';
+import { coordinator, type Metadata, metadata, type Partition, partitionCount } from './requests.ts';
+import { createTopic, topicNotes, type TopicSettings } from './topic.ts';
 import { transactionalClient, transactionalTimeoutMs, transactionalWorkload } from './transactions/client.ts';
 import { whileBusy } from './transactions/coordinator.ts';
 import { Producer } from './transactions/producer.ts';
@@ -45,6 +46,12 @@ const settings = z.strictObject({
     .enum(['once', 'resend'])
     .default('once')
     .describe('resend: like the Java client, kafka-txn repeats an unanswered commit or abort on a new connection'),
+  'txn-protocol': z
+    .enum(['newest', 'v1'])
+    .default('newest')
+    .describe(
+      'newest: kafka-txn uses transactions v2 if the cluster has enabled them; v1: the protocol of clients before Kafka 4',
+    ),
 });
 type Settings = z.output<typeof settings>;
 
@@ -84,6 +91,7 @@ export const kafkaProtocol = {
       const producer = {
         transactionalId: `${own.topic}-${context.process}`,
         resendsEnd: chosen['end-txn'] === 'resend',
+        allowsV2: chosen['txn-protocol'] === 'newest',
       };
       return transactionalClient({ ...producer, brokers, clock, random, isolation: chosen.isolation });
     }
@@ -121,7 +129,7 @@ async function admitted(context: NodeContext<Settings>): Promise<KafkaConnection
 export const mostReplicas = 3;
 
 /** Creates the topic. One broker leads all partitions at first, so that a fault of the leader concerns every message. */
-async function prepare(context: ClusterContext<Settings>): Promise<void> {
+async function prepare(context: ClusterContext<Settings>): Promise<readonly string[]> {
   const { nodes, settings: chosen } = context;
   using connection = await admitted(atFirstNode(context));
   const { brokers, partitions } = await metadata(connection);
@@ -129,23 +137,31 @@ async function prepare(context: ClusterContext<Settings>): Promise<void> {
     throw new Error(`the topic ${connection.topic} needs ${partitionCount} partitions, but has ${partitions.size}`);
   if (brokers.size < nodes.length) throw new Error(`only ${brokers.size} of ${nodes.length} brokers have registered`);
   const replicas = [...brokers.keys()].toSorted((left, right) => left - right).slice(0, mostReplicas);
+  const wanted: TopicSettings = [
+    ['min.insync.replicas', String(Math.min(Number(chosen['min-isr']), replicas.length))],
+    ['unclean.leader.election.enable', String(chosen['unclean-election'] === 'on')],
+  ];
   // The user of an existing topic may lack the permission to create one.
-  if (partitions.size === 0)
-    await createTopic(connection, replicas, {
-      'min.insync.replicas': String(Math.min(Number(chosen['min-isr']), replicas.length)),
-      'unclean.leader.election.enable': String(chosen['unclean-election'] === 'on'),
-    });
+  if (partitions.size === 0) await createTopic(connection, replicas, wanted);
   // The first question for it creates the topic in which it keeps the offsets.
   await coordinator(connection);
-  if (context.workload !== transactionalWorkload) return;
+  const notes = await topicNotes(connection, wanted);
+  if (context.workload !== transactionalWorkload) return notes;
   // Likewise for the transaction log and the first block of producer ids.
   using all = brokersOf(atFirstNode(context), connection);
-  await Producer.initialise({
+  const { isV2 } = await Producer.initialise({
     brokers: all,
     clock: context.clock,
     transactionalId: connection.topic,
     resendsEnd: false,
+    allowsV2: chosen['txn-protocol'] === 'newest',
   });
+  return [
+    ...notes,
+    isV2
+      ? 'transactions use protocol v2; v1 is not tested'
+      : 'transactions use protocol v1; v2 of Kafka 4 is not tested',
+  ];
 }
 
 /** Null when every broker knows a leader of each partition whose followers are all in sync; otherwise what is missing. */

@@ -5,7 +5,7 @@
  */
 import { present } from '../../base/assert.ts';
 import type { KafkaConnection } from './connection.ts';
-import { expectNone, topicExists } from './errors.ts';
+import { expectNone } from './errors.ts';
 import { batchOf, type Sequenced } from './records.ts';
 import { bytes, int16, int32, int64, int8, list, type Reader, text } from '../wire.ts';
 
@@ -62,33 +62,6 @@ function addressIn(answer: Reader): string {
   return `${host.includes(':') ? `[${host}]` : host}:${answer.int32()}`;
 }
 
-const createDeadlineMs = 10_000;
-
-/** `replicas` are the brokers that have a copy of each partition; the first one leads at first. A topic that exists is left as it is. */
-export async function createTopic(
-  connection: KafkaConnection,
-  replicas: readonly number[],
-  configuration: Readonly<Record<string, string>>,
-): Promise<void> {
-  const copies = list(...replicas.map(int32));
-  const assignments = Array.from({ length: partitionCount }, (_, partition) => [int32(partition), copies]);
-  const settings = Object.entries(configuration).map(([name, value]) => [text(name), text(value)]);
-  // The numbers of partitions and replicas follow from the assignments.
-  const described = [text(connection.topic), int32(-1), int16(-1), list(...assignments), list(...settings)];
-  const answer = await connection.ask({
-    api: 19,
-    version: 2,
-    fields: [list(described), int32(createDeadlineMs), int8(0)],
-  });
-  answer.int32();
-  answer.list(() => {
-    answer.text();
-    const code = answer.int16();
-    answer.text();
-    if (code !== topicExists) expectNone(code);
-  });
-}
-
 export interface Sent {
   readonly partition: number;
   readonly value: string;
@@ -97,7 +70,7 @@ export interface Sent {
   readonly producer?: Sequenced;
 }
 
-const produceDeadlineMs = 5_000;
+export const produceDeadlineMs = 5_000;
 
 /** Returns the offset of the message. */
 export async function produce(

@@ -12,6 +12,7 @@ import { isReady } from '../described/ready.ts';
 import type { DockerDescription, GroupDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { noUpgrade, upgradeOf } from '../docker/version.ts';
 import { members } from './members.ts';
+import { prepare } from './prepare.ts';
 
 const builtIn = '3.9.1';
 const newest = '4.4.0';
@@ -69,6 +70,7 @@ export const kafka = {
   groups,
   pod,
   support,
+  prepare,
   formed: topicMisses,
   membership: {
     ...members,

@@ -100,7 +100,7 @@ async function consume(
     async commit() {
       if (next.size === 0) return;
       await producer.addGroup();
-      await commitInTransaction(assignment, producer.identity, next);
+      await producer.whenReady(() => commitInTransaction(assignment, producer, next));
     },
   };
 }

@@ -1,15 +1,11 @@
 /**
  * The two requests that make a consumer group exactly-once (KIP-447, Kafka 2.5): a fetch of offsets that is declined while a
  * transaction has some pending, and a commit that is declined for a member of an old generation.
- *
- * These versions use the compact encoding, which the driver provides. Their headers end with tagged fields.
  */
-import type * as Kafka from '@platformatic/kafka';
-import type { KafkaConnection } from '../connection.ts';
 import { expectNone } from '../errors.ts';
-import { library } from '../library.ts';
-import type { ProducerIdentity } from '../records.ts';
+import { ask, byPartition, newRequest } from './compact.ts';
 import type { Assignment } from './group.ts';
+import type { Producer } from './producer.ts';
 
 type Offsets = ReadonlyMap<number, number>;
 
@@ -38,7 +34,7 @@ export async function stableOffsets({ coordinator, partitions }: Assignment): Pr
 
 export async function commitInTransaction(
   { coordinator, generation, member }: Assignment,
-  { transactionalId, id, epoch }: ProducerIdentity,
+  { identity: { transactionalId, id, epoch }, isV2 }: Producer,
   offsets: Offsets,
 ): Promise<void> {
   const txnOffsetCommit = newRequest()
@@ -56,30 +52,7 @@ export async function commitInTransaction(
           each.appendInt32(partition).appendInt64(BigInt(offset)).appendInt32(-1).appendString(null),
         ),
     );
-  const response = await ask(coordinator, { api: 28, version: 3 }, txnOffsetCommit);
+  const response = await ask(coordinator, { api: 28, version: isV2 ? 5 : 3 }, txnOffsetCommit);
   const confirmed = byPartition(response, () => expectNone(response.readInt16()));
   if (confirmed.size < offsets.size) throw new Error('the response omits a partition');
-}
-
-const newRequest = (): Kafka.Writer => library().Writer.create().appendTaggedFields();
-
-async function ask(
-  coordinator: KafkaConnection,
-  request: Record<'api' | 'version', number>,
-  body: Kafka.Writer,
-): Promise<Kafka.Reader> {
-  const raw = await coordinator.ask({ ...request, fields: [body.appendTaggedFields().buffer] });
-  const response = library().Reader.from(raw.take(raw.left));
-  response.readTaggedFields();
-  // The throttle time.
-  response.readInt32();
-  return response;
-}
-
-function byPartition<T>(response: Kafka.Reader, read: () => T): ReadonlyMap<number, T> {
-  const topics = response.readArray(() => {
-    response.readString();
-    return response.readArray(() => [response.readInt32(), read()] as const);
-  });
-  return new Map(topics.flat());
 }

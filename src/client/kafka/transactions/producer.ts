@@ -1,5 +1,5 @@
 /**
- * One epoch of a transactional producer. After any error it must be replaced: the next epoch aborts what this one left open, and
+ * A transactional producer. After any error it must be replaced: the next epoch aborts what this one left open, and
  * makes brokers reject its delayed requests.
  */
 import { present } from '../../../base/assert.ts';
@@ -11,6 +11,7 @@ import { concurrentTransactions, expectNone } from '../errors.ts';
 import type { ProducerIdentity } from '../records.ts';
 import { ofPartitions, produce } from '../requests.ts';
 import { askCoordinator, whileBusy } from './coordinator.ts';
+import { endV2, hasEnabledV2, produceV2 } from './v2.ts';
 
 export interface ProducerOptions {
   readonly brokers: Brokers;
@@ -18,6 +19,7 @@ export interface ProducerOptions {
   readonly transactionalId: string;
   /** Whether an unanswered EndTxn is sent again in the same epoch, as the Java client does. */
   readonly resendsEnd: boolean;
+  readonly allowsV2: boolean;
 }
 
 /** The transaction of a client that crashed blocks readers for this long. */
@@ -25,7 +27,8 @@ const transactionTimeoutMs = 4_000;
 const resendAfterMs = 250;
 
 export class Producer {
-  readonly identity: ProducerIdentity;
+  identity: ProducerIdentity;
+  readonly isV2: boolean;
   private readonly options: ProducerOptions;
   private readonly sequences = new Map<number, number>();
   /** The partitions of the open transaction. */
@@ -36,13 +39,23 @@ export class Producer {
   static async initialise(options: ProducerOptions): Promise<Producer> {
     const { brokers, clock, transactionalId } = options;
     const coordinator = await brokers.coordinator(transactionalId);
+    const isV2 = options.allowsV2 && (await hasEnabledV2(coordinator));
     const initProducerId = { api: 22, version: 1, fields: [text(transactionalId), int32(transactionTimeoutMs)] };
     const response = await whileBusy(clock, concurrentTransactions, () => askCoordinator(coordinator, initProducerId));
-    return new Producer(options, coordinator, { transactionalId, id: response.take(8), epoch: response.int16() });
+    return new Producer({ ...options, isV2 }, coordinator, {
+      transactionalId,
+      id: response.take(8),
+      epoch: response.int16(),
+    });
   }
 
-  private constructor(options: ProducerOptions, coordinator: KafkaConnection, identity: ProducerIdentity) {
+  private constructor(
+    options: ProducerOptions & Pick<Producer, 'isV2'>,
+    coordinator: KafkaConnection,
+    identity: ProducerIdentity,
+  ) {
     this.options = options;
+    this.isV2 = options.isV2;
     this.coordinator = coordinator;
     this.identity = identity;
   }
@@ -50,32 +63,43 @@ export class Producer {
   /** Returns the offset. */
   async send(partition: number, value: string): Promise<number> {
     const [leader] = (await this.options.brokers.leadersOf([partition])).keys();
-    if (!this.added.has(partition)) await this.addPartition(partition);
+    if (!this.isV2 && !this.added.has(partition)) await this.addPartition(partition);
+    this.isOpen = true;
     const sequence = this.sequences.get(partition) ?? 0;
     this.sequences.set(partition, sequence + 1);
-    return await produce(present(leader), { partition, value, toAll: true, producer: { ...this.identity, sequence } });
+    const sent = { partition, value, toAll: true, producer: { ...this.identity, sequence } };
+    return await (this.isV2 ? this.whenReady(() => produceV2(present(leader), sent)) : produce(present(leader), sent));
   }
 
-  /** AddOffsetsToTxn, which must precede committing the group's offsets. */
+  /** Must precede committing the group's offsets. In v1, it sends AddOffsetsToTxn. */
   async addGroup(): Promise<void> {
     const fields = this.fields(text(this.coordinator.group));
-    await this.whenReady(() => askCoordinator(this.coordinator, { api: 25, version: 1, fields }));
+    if (!this.isV2) await this.whenReady(() => askCoordinator(this.coordinator, { api: 25, version: 1, fields }));
     this.isOpen = true;
   }
 
   async end(decision: 'commit' | 'abort'): Promise<void> {
     if (!this.isOpen) return;
-    const { brokers, resendsEnd } = this.options;
-    const endTxn = { api: 26, version: 1, fields: this.fields(int8(decision === 'commit' ? 1 : 0)) };
     this.isOpen = false;
     this.added.clear();
-    if (resendsEnd) {
-      if (await this.unlessSlow(askCoordinator(this.coordinator, endTxn))) return;
-      const stalled = this.coordinator;
-      while (this.coordinator === stalled)
-        this.coordinator = (await this.unlessSlow(brokers.reconnect(stalled))) ?? stalled;
-    }
-    await this.whenReady(() => askCoordinator(this.coordinator, endTxn));
+    const endTxn = (): Promise<ProducerIdentity> => this.endTxn(decision === 'commit');
+    const first = this.options.resendsEnd ? await this.unlessSlow(endTxn()) : await this.whenReady(endTxn);
+    if (first === null) await this.reconnect();
+    this.identity = first ?? (await this.whenReady(endTxn));
+    if (this.isV2) this.sequences.clear();
+  }
+
+  /** Returns the identity for the next transaction. */
+  private async endTxn(commits: boolean): Promise<ProducerIdentity> {
+    if (this.isV2) return await endV2(this.coordinator, this.identity, commits);
+    await askCoordinator(this.coordinator, { api: 26, version: 1, fields: this.fields(int8(commits ? 1 : 0)) });
+    return this.identity;
+  }
+
+  private async reconnect(): Promise<void> {
+    const stalled = this.coordinator;
+    while (this.coordinator === stalled)
+      this.coordinator = (await this.unlessSlow(this.options.brokers.reconnect(stalled))) ?? stalled;
   }
 
   /** Null if it takes too long. It is not cancelled then. */
@@ -97,11 +121,10 @@ export class Producer {
       ofPartitions(response, [partition], () => expectNone(response.int16()));
     });
     this.added.add(partition);
-    this.isOpen = true;
   }
 
   /** The coordinator acknowledges EndTxn before it writes the markers, and declines further requests until it has. */
-  private whenReady<T>(request: () => Promise<T>): Promise<T> {
+  whenReady<T>(request: () => Promise<T>): Promise<T> {
     return whileBusy(this.options.clock, concurrentTransactions, request);
   }
 
