@@ -1,11 +1,12 @@
 /**
- * One bucket on one node, addressed by path, over a single connection and without retries.
+ * One bucket on one node, over a single connection and without retries.
  */
 import type { JsonObject } from '../../base/json-object.ts';
 import { couldNotConnect } from '../client.ts';
 import { type HttpAnswer, HttpConnection } from '../http-connection.ts';
 import { ownName } from '../namespace.ts';
 import type { ConnectOptions } from '../socket.ts';
+import { type Addressing, addressOf } from './address.ts';
 import { errorFor, s3CodeOf } from './errors.ts';
 import { type S3Request, type Sign, signerFor } from './signing.ts';
 import { type ReadXml, xmlReader } from './xml.ts';
@@ -29,11 +30,15 @@ export class Bucket implements AsyncDisposable {
   /** MinIO closes the connection after rejecting a put, without saying so. The next write would be lost with it. */
   private mustReconnect = false;
 
-  constructor(options: ConnectOptions, region: string) {
-    this.connection = new HttpConnection(options);
-    this.sign = signerFor(options, region);
+  constructor(
+    options: ConnectOptions,
+    { region, addressing }: { readonly region: string; readonly addressing: Addressing },
+  ) {
+    const { host, path, tls } = addressOf(options, addressing);
+    this.connection = new HttpConnection({ ...options, tls });
+    this.sign = signerFor({ ...options, endpoint: { ...options.endpoint, host } }, region);
     this.readXml = xmlReader(options.directory);
-    this.path = `/${options.database ?? ownName(options).replace('_', '-')}`;
+    this.path = path;
     this.prefix = `${ownName(options)}/`;
     this.region = region;
     this.signal = options.signal;

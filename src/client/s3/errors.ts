@@ -1,5 +1,5 @@
 /**
- * S3 error codes, and which of them prove that nothing was written. Sources are in MinIO RELEASE.2025-01-20.
+ * S3 error codes, and which of them prove that nothing was written. Source files are in MinIO RELEASE.2025-01-20.
  */
 import type { JsonObject } from '../../base/json-object.ts';
 import { hide } from '../../base/secrets/secrets.ts';
@@ -13,6 +13,12 @@ const s3Errors: readonly KnownError<string>[] = [
     definite: true,
     source: 'cmd/erasure-object.go: putObject',
   },
+  {
+    code: 'ConditionalRequestConflict',
+    meaning: 'another request changed the object during a conditional put',
+    definite: true,
+    source: 'Amazon S3 API Reference: PutObject, If-Match and If-None-Match',
+  },
   { code: 'SlowDownWrite', meaning: 'fewer drives than a quorum confirmed the write', definite: false },
   { code: 'XMinioStorageFull', meaning: 'other drives may have stored the object', definite: false },
   { code: 'XMinioServerNotInitialized', meaning: 'the node or one of its subsystems is starting', definite: false },
@@ -22,6 +28,10 @@ const loginErrors: ReadonlySet<unknown> = new Set([
   'AccessDenied',
   'InvalidAccessKeyId',
   'SignatureDoesNotMatch',
+  'ExpiredToken',
+  'InvalidToken',
+  'InvalidTokenId',
+  'TokenRefreshRequired',
   // A signature for the wrong region.
   'AuthorizationHeaderMalformed',
 ]);
@@ -30,6 +40,8 @@ export interface S3Failure {
   /** Undefined if the response is not an S3 error document. */
   readonly s3Code?: string | undefined;
   readonly status?: number;
+  /** Where the bucket is. */
+  readonly region?: string | undefined;
   readonly redirect?: string | undefined;
 }
 
@@ -42,7 +54,12 @@ export function errorFor({ status, headers, body }: HttpAnswer, document: JsonOb
   const redirect = status === 307 ? headers.location : undefined;
   const isDefinite = redirect !== undefined || isDefiniteIn(s3Errors, s3Code);
   const Kind = loginErrors.has(s3Code) ? LoginRejected : isDefinite ? DefiniteError : Error;
-  return Object.assign(new Kind(message), { s3Code, status, redirect });
+  return Object.assign(new Kind(message), {
+    s3Code,
+    status,
+    redirect,
+    region: headers['x-amz-bucket-region']?.toString(),
+  });
 }
 
 export function s3CodeOf(error: unknown): string | undefined {

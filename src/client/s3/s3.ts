@@ -2,6 +2,7 @@
  * The S3 API. In the connection block, `user` is the access key, `password` the secret key and `database` the bucket.
  */
 import { z } from 'zod';
+import { OrdealError } from '../../base/errors.ts';
 import { connectedClient } from '../connected-client.ts';
 import { notIsolated } from '../namespace.ts';
 import { atFirstNode, type NodeContext, type Protocol, portOf } from '../protocol.ts';
@@ -17,6 +18,10 @@ const settings = z.strictObject({
     .regex(/^[\w-]+$/, 'must be a region, such as us-east-1')
     .default('us-east-1')
     .describe('the region that requests are signed for'),
+  addressing: z
+    .enum(['path', 'virtual-hosted'])
+    .default('path')
+    .describe('whether requests name the bucket in the path or in the host name'),
   'page-size': z
     .string()
     .regex(/^([1-9]\d{0,2}|1000)$/, 'must be a number from 1 to 1000')
@@ -35,8 +40,9 @@ export const s3Protocol = {
   async ready(context) {
     await using bucket = bucketAt(context);
     await bucket.exists().catch((error: unknown) => {
+      const { s3Code, status = 0, redirect, region } = error as S3Failure;
+      if (status === 301 && (region !== undefined || s3Code === 'PermanentRedirect')) throw elsewhere(region);
       // A node without a quorum is ready too.
-      const { s3Code, status = 0, redirect } = error as S3Failure;
       if (redirect === undefined && (s3Code === undefined || status < 500)) throw error;
     });
     return null;
@@ -78,5 +84,12 @@ export const s3Protocol = {
 } satisfies Protocol<typeof settings>;
 
 function bucketAt(context: NodeContext<z.output<typeof settings>>): Bucket {
-  return new Bucket(portOf(context, s3Port), context.settings.region);
+  return new Bucket(portOf(context, s3Port), context.settings);
+}
+
+function elsewhere(region: string | undefined): OrdealError {
+  return new OrdealError(`the bucket is in ${region ?? 'another region'}, and this endpoint does not serve it`, {
+    code: 'BAD_SETTING',
+    hint: `use the endpoint of that region, and --set region=${region ?? 'REGION'}`,
+  });
 }

@@ -1,12 +1,14 @@
 /**
- * Signs requests with AWS Signature Version 4, using the AWS SDK's signer. Credentials come only from the configuration: there is
- * no credential chain, so the environment, profiles and metadata services are never consulted.
+ * Signs requests with AWS Signature Version 4, using the AWS SDK's signer. Keys come only from the configuration, and their
+ * session token from the environment. There is no credential chain, so profiles and metadata services are never consulted.
  */
 import { createHash, createHmac, type Hash, type Hmac } from 'node:crypto';
 import type * as Signer from '@smithy/signature-v4';
+import { keepSecret } from '../../base/secrets/secrets.ts';
 import { driver } from '../driver.ts';
 import type { HttpRequest } from '../http-connection.ts';
 import type { ConnectOptions } from '../socket.ts';
+import { isDirectoryBucket } from './address.ts';
 
 export interface S3Request {
   readonly method: 'GET' | 'PUT' | 'DELETE';
@@ -20,13 +22,17 @@ export interface S3Request {
 export type Sign = (request: S3Request) => Promise<HttpRequest>;
 
 /** Without a user, requests are anonymous. */
-export function signerFor({ endpoint, user, password = '', directory }: ConnectOptions, region: string): Sign {
+export function signerFor(
+  { endpoint, user, password = '', database, directory }: ConnectOptions,
+  region: string,
+): Sign {
   const { SignatureV4 } = driver('@smithy/signature-v4', directory) as typeof Signer;
-  const credentials = { accessKeyId: user ?? '', secretAccessKey: password };
-  const signer = new SignatureV4({ service: 's3', region, credentials, sha256: Sha256, uriEscapePath: false });
+  const credentials = { accessKeyId: user ?? '', secretAccessKey: password, ...sessionOf(user) };
+  const service = isDirectoryBucket(database) ? 's3express' : 's3';
+  const signer = new SignatureV4({ service, region, credentials, sha256: Sha256, uriEscapePath: false });
   const hostname = endpoint.host.includes(':') ? `[${endpoint.host}]` : endpoint.host;
   return async ({ method, query = {}, body, ...request }) => {
-    const path = request.path.split('/').map(encoded).join('/');
+    const path = request.path.split('/').map(encoded).join('/') || '/';
     const headers = { ...request.headers, host: `${hostname}:${endpoint.port}` };
     const unsigned = { protocol: 'http:', hostname, method, path, query, headers, body };
     const signed = user === undefined ? unsigned : await signer.sign(unsigned);
@@ -34,6 +40,18 @@ export function signerFor({ endpoint, user, password = '', directory }: ConnectO
     const target = search.length === 0 ? path : `${path}?${search.join('&')}`;
     return { method, path: target, headers: signed.headers, body: body ?? null };
   };
+}
+
+/** AWS's token is sent only with the key that it belongs to, so that it never reaches another store. */
+function sessionOf(user: string | undefined): { readonly sessionToken?: string } {
+  const names = ['ORDEAL_SESSION_TOKEN', ...(user === process.env['AWS_ACCESS_KEY_ID'] ? ['AWS_SESSION_TOKEN'] : [])];
+  for (const name of names) {
+    const sessionToken = process.env[name];
+    if (!sessionToken) continue;
+    keepSecret(name, sessionToken);
+    return { sessionToken };
+  }
+  return {};
 }
 
 /** Signatures follow RFC 3986, which reserves five more characters than `encodeURIComponent`. */

@@ -1,7 +1,9 @@
 /** The S3 client against scripted responses. Signatures are verified by MinIO, in the tests with Docker. */
 import { expect, test, vi } from 'vitest';
+import { hide } from '../../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import { completionOfError } from '../../../src/client/client.ts';
+import { addressOf } from '../../../src/client/s3/address.ts';
 import { s3Protocol } from '../../../src/client/s3/s3.ts';
 import { signerFor } from '../../../src/client/s3/signing.ts';
 import { contextOf } from '../context.ts';
@@ -47,6 +49,9 @@ test.each([
   ['a cas whose read is lost', cas(5), ['reset'], { type: 'fail' }],
   ['a cas whose put is lost', cas(5), [five, 'reset'], { type: 'info' }],
   ['creating what exists', cas(null), [conflict], refused],
+  ['a cas that races with another', cas(5), [five, error(409, 'ConditionalRequestConflict')], { type: 'fail' }],
+  ['a create that races with another', cas(null), [error(409, 'ConditionalRequestConflict')], { type: 'fail' }],
+  ['an expired token', write, [error(400, 'ExpiredToken')], { type: 'fail', errorCode: 'login-rejected' }],
   ['a delete', ['lww-map', 'remove'], [[204, '']], { type: 'ok' }],
   ['an empty page before the last', list, [page([], more), page([1])], { type: 'ok', value: [1] }],
   ['a listing without an end', list, [page([1], '')], { type: 'fail' }],
@@ -65,9 +70,54 @@ test('a listing continues after a full page', async () => {
   expect(heard[1]).toContain('continuation-token=a%2B%2F%26%3D');
 });
 
-test('credentials in the environment are never used', async ({ onTestFinished }) => {
+test('keys in the environment are never used', async ({ onTestFinished }) => {
   vi.stubEnv('AWS_ACCESS_KEY_ID', 'ambient').stubEnv('AWS_SECRET_ACCESS_KEY', 'ambient');
   onTestFinished(() => void vi.unstubAllEnvs());
   const sign = signerFor({ endpoint: { host: '127.0.0.1', port: 1, proxied: false }, clock: systemClock() }, 'a');
   expect((await sign({ method: 'GET', path: '/b' })).headers).toEqual({ host: '127.0.0.1:1' });
+});
+
+const at = (host: string) => ({ endpoint: { host, port: 1, proxied: false }, clock: systemClock() });
+
+test("AWS's session token is signed and redacted, and goes only with its own key", async ({ onTestFinished }) => {
+  vi.stubEnv('AWS_ACCESS_KEY_ID', 'temporary').stubEnv('AWS_SESSION_TOKEN', 'Token-of-1-hour');
+  onTestFinished(() => void vi.unstubAllEnvs());
+  const headersOf = async (user: string) =>
+    (await signerFor({ ...at('127.0.0.1'), user }, 'a')({ method: 'GET', path: '/b' })).headers;
+  expect(await headersOf('temporary')).toMatchObject({
+    'x-amz-security-token': 'Token-of-1-hour',
+    authorization: expect.stringContaining('x-amz-security-token'),
+  });
+  expect(await headersOf('minioadmin')).not.toHaveProperty('x-amz-security-token');
+  expect(hide('Token-of-1-hour')).toBe('${AWS_SESSION_TOKEN}');
+});
+
+test.each([
+  ['path', 'b', 'b.test', { host: 'b.test', path: '/b' }],
+  ['virtual-hosted', 'b', 's3.test', { host: 'b.s3.test', path: '', tls: { serverName: 'b.s3.test' } }],
+  ['virtual-hosted', 'b', 'b.s3.test', { host: 'b.s3.test', path: '' }],
+  ['path', 'b--az1--x-s3', 'zone.test', { host: 'b--az1--x-s3.zone.test', path: '' }],
+] as const)('%s addressing of %s at %s', (addressing, database, host, expected) => {
+  expect(addressOf({ ...at(host), database, tls: {} }, addressing)).toMatchObject(expected);
+});
+
+test('a virtual-hosted bucket at an IP address is a configuration error', () => {
+  expect(() => addressOf(at('127.0.0.1'), 'virtual-hosted')).toThrow(expect.objectContaining({ code: 'BAD_SETTING' }));
+});
+
+test('requests to a directory bucket are signed for s3express', async () => {
+  const sign = signerFor({ ...at('zone.test'), user: 'u', database: 'b--az1--x-s3' }, 'a');
+  expect(await sign({ method: 'GET', path: '' })).toMatchObject({
+    path: '/',
+    headers: { authorization: expect.stringContaining('/a/s3express/') },
+  });
+});
+
+test('a bucket in another region is a configuration error that names the region', async () => {
+  await using server = await scriptedServer([301, '', { 'x-amz-bucket-region': 'eu-west-1' }]);
+  const context = contextOf(s3Protocol, { endpoint: () => ({ host: '127.0.0.1', port: server.port, proxied: false }) });
+  await expect(s3Protocol.ready(context)).rejects.toMatchObject({
+    code: 'BAD_SETTING',
+    hint: expect.stringContaining('region=eu-west-1'),
+  });
 });
