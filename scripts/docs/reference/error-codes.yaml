@@ -86,7 +86,7 @@ NOTHING_TO_MINIMISE: The run or history has no failing finding to shrink.
 NOT_AN_ANSWER: A simulated node's response needs a `type` of `ok`, `fail` or `info`, and any `error` must be a string.
 NOT_A_RUN: The path is not a run directory, or one of its files is corrupt. Runs are in `.ordeal/runs`.
 NOT_COMPILED: Go could not compile the requested store version. The message includes the compiler's output.
-NOT_ISOLATED: The client could [touch other data](../guides/endpoints.md#data) in an existing store, or leave its own behind.
+NOT_ISOLATED: The client could [touch other data](../guides/endpoints.md#data) in an existing store, leave its own behind, or [harm other users](../guides/endpoints.md#checks-before-the-first-write).
 NOT_JSON: A simulated node sent, stored or returned a non-JSON value, such as `undefined`.
 NOT_OWNED: A volume or file system could not be shown to belong to the run, and was left alone.
 NO_CASES: "`--case` needs a configuration with `cases`."

@@ -1,32 +1,25 @@
 /**
- * A run by endpoints leaves a real server as it found it. The server first gets data under the names that ordinary runs use.
+ * A run by endpoints leaves the data and settings of a real server as it found them, also if it is killed.
  *
  *     ORDEAL_ENDPOINTS=all npm run test:docker -- endpoints
  *
  * The variable also takes clients: `etcd,kafka`. Without it, only Redis is tested.
  */
-import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { afterEach, expect, test, vi } from 'vitest';
+import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { readLimited } from '../../../src/base/read-limited.ts';
-import { Random } from '../../../src/base/random.ts';
-import { systemClock } from '../../../src/base/time.ts';
-import { readRequest } from '../../../src/cli/run/read-request.ts';
-import { protocols } from '../../../src/client/catalogue.ts';
 import type { Protocol } from '../../../src/client/protocol.ts';
-import { planRun, runAndJudge } from '../../../src/index.ts';
-import type { DockerCluster } from '../../../src/runtime/docker/cluster.ts';
+import { runAndJudge } from '../../../src/index.ts';
 import { ledgerPaths, StoreLedger } from '../../../src/system/shared/ledger.ts';
 import type { OpenOptions, OpenSystem } from '../../../src/system/system.ts';
-import { Workplace } from '../../promises/ordeal.ts';
-import { cells } from '../conformance/matrix.ts';
-import { type Inspected, inventories } from './inventory.ts';
+import { cells, servedProtocols } from '../conformance/matrix.ts';
+import { inventories } from './inventory.ts';
+import { isSelected, type RunningStore, runningStore } from './running-store.ts';
+import { serverSettings } from './server-settings.ts';
 
-const wanted = (process.env['ORDEAL_ENDPOINTS'] ?? 'redis').split(',');
-const selected = protocols.filter(({ name }) => wanted.includes('all') || wanted.includes(name));
-const short = { nemesis: [], timeLimit: '1s', timeout: '20s', concurrency: '2', rate: 50 };
+const patience = { timeout: 120_000, interval: 250 };
 
 interface Variant {
   readonly workload: string;
@@ -35,81 +28,110 @@ interface Variant {
   readonly client?: object;
 }
 
-afterEach(() => void vi.unstubAllEnvs());
+/** `candidates` are names to look up where the server cannot list them. */
+type Dump = (workload: string, candidates?: readonly string[]) => Promise<string>;
 
-test.each(selected)('$name', { timeout: 900_000 }, async protocol => {
-  using workplace = new Workplace();
-  const { out } = workplace;
-  vi.stubEnv('XDG_STATE_HOME', out);
+test.each(servedProtocols.filter(({ name }) => isSelected(name)))('$name', { timeout: 1_200_000 }, async protocol => {
   const { server, system } = cells.find(({ name }) => name.startsWith(`${protocol.name}/defaults`))!;
-  const first = await planRun({
-    ...short,
-    system: server.store.name,
-    nodes: server.nodes ?? 1,
-    workload: system.workloads[0]!,
-  });
-  const { nodes } = first.plan;
-  const common = { ...first.plan, clock: systemClock(), signal: new AbortController().signal };
-  await using started = await system.open({ ...common, random: Random.fromSeed(0), directory: out });
-  const borrowed = async (): Promise<OpenSystem> => ({ ...started, [Symbol.asyncDispose]: async () => undefined });
-  await runAndJudge({ ...first, system: { ...system, open: borrowed } }, { out, keep: 'failures' });
-
-  const cluster = started.cluster as DockerCluster;
-  const endpoint: Inspected['endpoint'] = (node, port) => cluster.endpoint(node, port);
-  const inventory = async (workload: string, candidates: readonly string[] = []): Promise<string> => {
-    const context = { ...common, workload, candidates, endpoint, nodeAt: () => null, connection: {}, settings: {} };
-    const all = nodes.map(node =>
-      inventories[protocol.name]!({
-        ...context,
+  const request = { system: server.store.name, nodes: server.nodes ?? 1, workload: system.workloads[0]! };
+  await using store = await runningStore(request, system);
+  await store.fill();
+  const { nodes } = store.context;
+  const dump: Dump = async (workload, candidates = []) => {
+    const all = nodes.map(async node => {
+      const inspected = {
+        ...store.context,
+        workload,
+        candidates,
         node,
-        shell: async line => (await cluster.commands.run(node, line, 90_000)).output,
-      }),
-    );
-    return JSON.stringify(await Promise.all(all));
+        shell: (line: string) => store.shell(line, node),
+      };
+      return [await inventories[protocol.name]!(inspected), await serverSettings[protocol.name]!(inspected)];
+    });
+    return JSON.stringify(await Promise.all(all), null, 1);
   };
-  const addresses = (node: string): string[] =>
-    protocol.ports.map(port => `${endpoint(node, port).host}:${endpoint(node, port).port}`);
-  const endpoints = Object.fromEntries(nodes.map(node => [node, addresses(node)]));
-  const before = await inventory(first.plan.workload);
+  const endpoints = Object.fromEntries(
+    nodes.map(node => [node, protocol.ports.map(port => store.address(port, node))]),
+  );
+  const before = await dump(request.workload);
 
-  for (const variant of variantsOf(protocol)) {
+  for (const [index, variant] of variantsOf(protocol).entries()) {
     const { region } = server.store.settings.parse({});
     const { workload, settings = { region }, database, client = protocol.name } = variant;
-    const file = join(out, 'ordeal.yaml');
     const connection = { ...server.store.connection, database };
-    writeFileSync(
-      file,
-      JSON.stringify({ system: { endpoints, client, connection, ready: { within: '1m' } }, workload, settings }),
-    );
-    const over = { ...short, ...(/^l(ock|ease)/.test(workload) && { timeLimit: '8s' }) };
-    const planned = await planRun((await readRequest(file, { over, profile: undefined, names: [] })).request);
-    let [during, id, candidates] = ['', 'not opened', [] as string[]];
+    const over = /^(lock|lease|kafka-txn)/.test(workload) ? { timeLimit: '8s' } : {};
+    const planned = await store.plan({ endpoints, client, connection, workload, settings }, over);
+    const label = JSON.stringify(variant).slice(0, 80);
+    let candidates: readonly string[] = [];
+    const expectOwnData = async (): Promise<void> => {
+      const { header, keys } = new StoreLedger(ledgerPaths()[0]!);
+      candidates = Array.from(keys, key => `${header.namespace}_${key}`);
+      // Locks and leases may all have been released.
+      if (['lock', 'lease'].includes(workload)) return;
+      await expect
+        .poll(() => dump(workload, candidates), { ...patience, message: label })
+        .toContain(header.namespace.slice(-12));
+    };
+    const expectRestored = async (ending: string): Promise<void> => {
+      const limits = { ...patience, message: `${label} ${ending}` };
+      await expect.poll(ledgerPaths, limits).toEqual([]);
+      await expect.poll(() => dump(workload, candidates), limits).toBe(before);
+    };
+
     const open = async (options: OpenOptions): Promise<OpenSystem> => {
       const opened = await planned.system.open(options);
       const close = async (): Promise<void> => {
         await using _ = opened;
-        const { header, keys } = new StoreLedger(ledgerPaths()[0]!);
-        [id, candidates] = [header.namespace.slice(-12), Array.from(keys, key => `${header.namespace}_${key}`)];
-        during = await inventory(workload, candidates);
+        await expectOwnData();
       };
       return { ...opened, [Symbol.asyncDispose]: close };
     };
     const { verdict } = await runAndJudge(
       { ...planned, system: { ...planned.system, open } },
-      { out, keep: 'failures' },
+      { out: store.workplace.out, keep: 'failures' },
     );
-    const label = `${JSON.stringify(variant).slice(0, 80)} ${verdict.reasons.join()}`;
     // Debian's etcd sometimes sends early progress notices.
     const mayFail = protocol.name === 'etcd' && workload === 'watch';
-    expect.soft(mayFail ? ['pass', 'fail'] : ['pass'], label).toContain(verdict.verdict);
-    // Locks and leases may all have been released.
-    if (!['lock', 'lease'].includes(workload)) expect.soft(during, label).toContain(id);
-    await expect
-      .poll(() => inventory(workload, candidates), { timeout: 90_000, interval: 1_000, message: label })
-      .toBe(before);
+    expect.soft(mayFail ? ['pass', 'fail'] : ['pass'], `${label} ${verdict.reasons.join()}`).toContain(verdict.verdict);
     expect(ledgerPaths()).toEqual([]);
+    await expectRestored('after the run');
+
+    if (index > 0 && variant.client === undefined) continue;
+    await killRun(store, expectOwnData);
+    await expectRestored('after SIGKILL');
+
+    await killRun(store, async () => killReaper());
+    await expectOwnData();
+    const { exit, stdout, stderr } = await store.workplace.ordeal('doctor', '--clean');
+    expect(exit, stdout + stderr).toBe(0);
+    await expectRestored('after doctor --clean');
   }
 });
+
+/** Kills a run of the last configuration in the middle of its workload. */
+async function killRun({ workplace }: RunningStore, justBefore: () => Promise<void>): Promise<void> {
+  const child = workplace.start(
+    ...'run ordeal.yaml --time-limit 5m --timeout 20s --concurrency 2 --rate 50'.split(' '),
+  );
+  const completed = (): number =>
+    readLimited(join(new StoreLedger(ledgerPaths()[0]!).header.runDirectory, 'history.jsonl')).split('"ok"').length;
+  try {
+    await expect.poll(completed, patience).toBeGreaterThan(20);
+    await justBefore();
+  } finally {
+    child.kill('SIGKILL');
+  }
+  expect((await child).signal).toBe('SIGKILL');
+}
+
+function killReaper(): void {
+  const line = readLimited(ledgerPaths()[0]!)
+    .split('\n')
+    .findLast(each => each.includes('"owners"'));
+  const pid = Number(JSON.parse(line!).owners[1].split(':')[1]);
+  expect(pid).toBeGreaterThan(1);
+  process.kill(pid, 'SIGKILL');
+}
 
 function variantsOf(protocol: Protocol): readonly Variant[] {
   const all = protocol

@@ -23,13 +23,13 @@ export interface Inspected extends NodeContext<unknown> {
   readonly candidates: readonly string[];
 }
 
-type Inventory = (server: Inspected) => Promise<unknown>;
+export type Inventory = (server: Inspected) => Promise<unknown>;
 
 /** Only the end of a command's output is kept. */
 const summarised = (list: string): string => `${list} | sort | md5sum; ${list} | grep -o 'ordeal[_-][0-9a-f]*' | uniq`;
 
 const redis: Inventory = ({ shell }) =>
-  shell('redis-cli --scan | sort; redis-cli scard ordeal:set; redis-cli get ordeal:register:0');
+  shell(summarised(`redis-cli --scan | sed 's/.*/echo &\\nttl &\\nget &\\nsmembers &/' | redis-cli`));
 
 const memcached: Inventory = server =>
   connectTo(portOf(server, 11_211), async socket => {
@@ -38,6 +38,15 @@ const memcached: Inventory = server =>
     for await (const piece of socket) if (/(END|BUSY.*)\r\n$/.test((dump += piece))) break;
     return dump.match(/key=\S+|cas=\d+|BUSY/g)?.toSorted();
   });
+
+/** With the size, permissions and modification time of every file. */
+async function tree(server: Inspected, path: string): Promise<readonly unknown[]> {
+  const { body } = await getOnce(portOf(server, 9870), `/webhdfs/v1/${path}?op=LISTSTATUS`);
+  const found: unknown[] = [];
+  for (const entry of JSON.parse(body).FileStatuses.FileStatus)
+    found.push(entry, entry.type === 'DIRECTORY' && (await tree(server, `${path}${entry.pathSuffix}/`)));
+  return found;
+}
 
 export const inventories: Readonly<Record<string, Inventory>> = {
   etcd: async server => keyValues(await etcd.ask(server, 'kv/range', { key: 'AA==', range_end: 'AA==' }, 10_000)),
@@ -56,17 +65,19 @@ export const inventories: Readonly<Record<string, Inventory>> = {
     const { streams } = await askNats(connection, 'STREAM.LIST');
     return (streams as Record<string, unknown>[]).map(({ config, state }) => [config, state]);
   },
-  amqp: ({ shell }) => shell('rabbitmqctl -q list_queues name'),
+  amqp: ({ shell }) => shell('rabbitmqctl -q list_queues name messages arguments'),
   async kafka(server) {
     using connection = await kafka.openConnection(portOf(server, 9092));
     const topics = await connection.ask({ api: 3, version: 4, fields: [int32(-1), int8(0)] });
     const groups = await connection.ask({ api: 16, version: 1, fields: [] });
-    return [topics, groups].map(response =>
+    const logs = await server.shell('md5sum /data/ordeal-?/*.log');
+    const names = [topics, groups].map(response =>
       response
         .take(response.left)
         .toString('latin1')
         .match(/ordeal\w*/g),
     );
+    return [names, logs];
   },
   async cassandra(server) {
     using connection = await cassandra.openConnection(portOf(server, 9042));
@@ -97,11 +108,11 @@ export const inventories: Readonly<Record<string, Inventory>> = {
     return [
       await connection.query('SHOW DATABASES'),
       await connection.query('SHOW TABLES'),
-      await connection.query('CHECKSUM TABLE ordeal_list_append_0'),
+      await connection.query('CHECKSUM TABLE ordeal_list_append_0, ordeal_list_append_1, ordeal_list_append_2'),
     ];
   },
   files: ({ shell }) => shell(summarised('grep -r --exclude-dir=.glusterfs . /data/brick')),
-  webhdfs: async server =>
-    server.node === 'n1' && (await getOnce(portOf(server, 9870), '/webhdfs/v1/?op=LISTSTATUS')).body,
-  s3: ({ shell }) => shell(summarised('find /data -name .minio.sys -prune -o -type d -print')),
+  webhdfs: async server => server.node === 'n1' && (await tree(server, '')),
+  s3: ({ shell }) =>
+    shell(summarised('find /data -name .minio.sys -prune -o -type d -print -o -exec md5sum {} + 2>/dev/null')),
 };

@@ -1,0 +1,208 @@
+/**
+ * Runs on stores that are deployed unlike the built-in ones: with replicas that are not listed or must not be written, nearly full,
+ * or with temporary credentials. `ORDEAL_ENDPOINTS` selects the clients, as in `clean-up.test.ts`.
+ */
+import { once } from 'node:events';
+import { type AddressInfo, connect, createServer } from 'node:net';
+import { execa } from 'execa';
+import { expect, test, vi } from 'vitest';
+import * as etcdClient from '../../../src/client/etcd/etcd.ts';
+import * as kafkaClient from '../../../src/client/kafka/connection.ts';
+import { createTopic, topicNotes } from '../../../src/client/kafka/topic.ts';
+import * as memcachedClient from '../../../src/client/memcached/connection.ts';
+import * as mysqlClient from '../../../src/client/mysql/connection.ts';
+import { ask } from '../../../src/client/nats/client.ts';
+import * as natsClient from '../../../src/client/nats/connection.ts';
+import { portOf } from '../../../src/client/protocol.ts';
+import { dockerSystem } from '../../../src/system/docker/docker.ts';
+import { etcd } from '../../../src/system/etcd/etcd.ts';
+import { mariadb } from '../../../src/system/mariadb/mariadb.ts';
+import { memcached } from '../../../src/system/memcached/memcached.ts';
+import { minio } from '../../../src/system/minio/minio.ts';
+import { withArguments } from '../conformance/server.ts';
+import { isSelected, type RunningStore, runningStore, variantOf } from './running-store.ts';
+
+function testWith(client: string, title: string, body: () => Promise<void>): void {
+  if (isSelected(client)) test(`${client}: ${title}`, { timeout: 900_000 }, body);
+}
+
+const refused = { code: 'NOT_ISOLATED' };
+const patience = { timeout: 60_000, interval: 200 };
+
+function expectPass(verdict: Awaited<ReturnType<RunningStore['run']>>, note = ''): void {
+  expect(verdict.verdict, verdict.reasons.join()).toBe('pass');
+  expect(verdict.notes.join()).toMatch(new RegExp(note));
+}
+
+async function expectStream(nodes: number, note?: string): Promise<void> {
+  await using store = await runningStore({ system: 'nats', nodes });
+  expectPass(
+    await store.run({ endpoints: store.address(4222), client: 'nats', workload: 'g-set', 'keep-data': true }),
+    note,
+  );
+  using connection = await natsClient.openConnection(portOf(store.context, 4222));
+  const ofRun = { name: expect.stringContaining('ordeal_'), num_replicas: nodes };
+  expect((await ask(connection, 'STREAM.LIST'))['streams']).toContainEqual(
+    expect.objectContaining({ config: expect.objectContaining(ofRun) }),
+  );
+}
+
+test('nats: three servers behind one address hold three replicas', { timeout: 600_000 }, () => expectStream(3));
+testWith('nats', 'two servers hold two replicas, and a note says so', () => expectStream(2, '2 replicas'));
+testWith('nats', 'one server holds one replica, and a note says so', () => expectStream(1, '1 replica'));
+
+testWith('cassandra', 'two nodes behind one address hold two replicas', async () => {
+  await using store = await runningStore({ system: 'cassandra', nodes: 2 });
+  expectPass(
+    await store.run({ endpoints: store.address(9042), client: 'cassandra' }, { timeLimit: '5s' }),
+    'replication_factor\\W+2',
+  );
+});
+
+testWith('redis', 'a nearly full cache is refused, and keeps its keys', async () => {
+  await using store = await runningStore({ system: 'redis', nodes: 1 });
+  await store.shell(
+    'redis-cli setrange other 16000000 x; redis-cli config set maxmemory 20mb maxmemory-policy allkeys-lru',
+  );
+  await expect(store.run({ endpoints: store.address(6379), client: 'redis' })).rejects.toMatchObject(refused);
+  expect(await store.shell('redis-cli --scan')).toBe('other');
+  await store.shell('redis-cli config set maxmemory 40mb');
+  expectPass(await store.run({ endpoints: store.address(6379), client: 'redis' }));
+});
+
+testWith('memcached', 'a full cache is refused', async () => {
+  await using store = await runningStore({ system: 'memcached' }, variantOf(memcached, withArguments('-m 8')));
+  using connection = await memcachedClient.openConnection(portOf(store.context, 11_211));
+  for (let key = 0; key < 1_000; key++) await connection.ask([`set ${key} 0 0 10000`, 'x'.repeat(10_000)]);
+  await expect(store.run({ endpoints: store.address(11_211), client: 'memcached' })).rejects.toMatchObject(refused);
+});
+
+testWith('etcd', 'a member near its quota is refused', async () => {
+  const listening = `--listen-client-urls http://0.0.0.0:2379 --advertise-client-urls http://n1:2379
+    --listen-metrics-urls http://0.0.0.0:2381`;
+  const system = variantOf(etcd, withArguments(`--data-dir /data ${listening} --quota-backend-bytes 1000000`));
+  await using store = await runningStore({ system: 'etcd', nodes: 1 }, system);
+  await etcdClient.ask(store.context, 'kv/put', { key: btoa('other'), value: btoa('x'.repeat(800_000)) }, 10_000);
+  // Writes the pending batch to the file.
+  await etcdClient.ask(store.context, 'maintenance/defragment', {}, 30_000);
+  await expect(store.run({ endpoints: store.address(2379), client: 'etcd' })).rejects.toMatchObject(refused);
+});
+
+async function mysql({ context }: RunningStore, node: string, ...statements: readonly string[]): Promise<unknown[]> {
+  using connection = await mysqlClient.openConnection(portOf({ ...context, node }, 3306), { user: '', database: '' });
+  let values: unknown[] = [];
+  for (const statement of statements) values = (await connection.query(statement)).rows.flat();
+  return values;
+}
+
+testWith('mysql', 'no statement changes the session, whatever the defaults of the server', async () => {
+  await using store = await runningStore({ system: 'mariadb' });
+  const weak = "log_output = 'TABLE', general_log = 1, tx_isolation = 'READ-UNCOMMITTED'";
+  for (const defaults of [weak, "autocommit = 0, completion_type = 'CHAIN'"]) {
+    await mysql(store, 'n1', `SET GLOBAL ${defaults}`);
+    for (const workload of ['list-append', 'lin-kv'])
+      expectPass(
+        await store.run({ endpoints: store.address(3306), client: 'mysql', workload }, { concurrency: '4', rate: 300 }),
+      );
+  }
+  const changes = "SELECT DISTINCT argument FROM mysql.general_log WHERE argument RLIKE '^(SET (?!GLOBAL)|USE|LOCK)'";
+  expect(await mysql(store, 'n1', changes)).toEqual(['SET TRANSACTION ISOLATION LEVEL SERIALIZABLE']);
+});
+
+testWith('mysql', 'a replica that would accept writes is refused, and keeps replicating', async () => {
+  const system = dockerSystem({
+    ...mariadb,
+    prepare: async () => undefined,
+    pod(context) {
+      const pod = mariadb.pod({ ...context, nodes: [context.node] });
+      return {
+        ...pod,
+        command: [...pod.command!, '--log-bin', '--gtid-strict-mode', `--server-id=${context.node.name.slice(1)}`],
+      };
+    },
+  });
+  await using store = await runningStore({ system: 'galera', nodes: 2 }, system);
+  await mysql(
+    store,
+    'n2',
+    "CHANGE MASTER TO master_host = 'n1', master_user = 'root', master_use_gtid = slave_pos",
+    'START SLAVE',
+  );
+  await mysql(
+    store,
+    'n1',
+    'CREATE DATABASE shop',
+    'CREATE USER app',
+    'GRANT ALL ON shop.* TO app',
+    'CREATE TABLE shop.orders (id int)',
+  );
+  await expect.poll(() => mysql(store, 'n2', 'SELECT * FROM shop.orders'), patience).toEqual([]);
+  const endpoints = ['n1', 'n2'].map(node => store.address(3306, node));
+  const runAs = (user: string) =>
+    store.run({ endpoints, client: 'mysql', connection: { user, database: 'shop' }, workload: 'g-set' });
+  await expect(runAs('app')).rejects.toMatchObject(refused);
+  await mysql(store, 'n2', 'SET GLOBAL read_only = 1');
+  await expect(runAs('root')).rejects.toMatchObject(refused);
+  // Reads from the replica may lag.
+  expect(['pass', 'fail']).toContain((await runAs('app')).verdict);
+  await mysql(store, 'n1', 'INSERT INTO shop.orders VALUES (7)');
+  await expect.poll(() => mysql(store, 'n2', 'SELECT * FROM shop.orders'), patience).toEqual([7]);
+  expect(await mysql(store, 'n2', 'SELECT @@gtid_binlog_pos')).toEqual(['']);
+});
+
+testWith(
+  'kafka',
+  'transactions use v2 on Kafka 4 unless v1 is chosen, and rejected topic settings are reported',
+  async () => {
+    await using store = await runningStore({
+      system: 'kafka',
+      nodes: 1,
+      workload: 'kafka-txn',
+      settings: { version: '4.4.0' },
+    });
+    const broker = { endpoints: { n1: store.address(9092) }, client: 'kafka', workload: 'kafka-txn' };
+    const over = { timeLimit: '8s', concurrency: '4' };
+    expectPass(await store.run(broker, over), 'protocol v2');
+    expectPass(await store.run({ ...broker, settings: { 'end-txn': 'resend' } }, over), 'protocol v2');
+    expectPass(await store.run({ ...broker, settings: { 'txn-protocol': 'v1' } }, over), 'protocol v1');
+
+    using connection = await kafkaClient.openConnection({ ...portOf(store.context, 9092), database: 'limited' });
+    const wanted = Object.entries({ 'retention.ms': '60000', 'unclean.leader.election.enable': 'invalid' });
+    await createTopic(connection, [1], wanted);
+    await expect
+      .poll(() => topicNotes(connection, wanted), patience)
+      .toEqual([expect.stringContaining('enable=false')]);
+  },
+);
+
+testWith('s3', 'temporary credentials work with a virtual-hosted bucket, and are not stored', async () => {
+  const system = variantOf(minio, ({ environment }) => ({
+    environment: { ...environment, MINIO_DOMAIN: 'localhost' },
+  }));
+  await using store = await runningStore({ system: 'minio', nodes: 1 }, system);
+  // Gives the server a host name.
+  await using relay = createServer(socket => {
+    const upstream = connect(store.endpoint('n1', 9000)).on('error', () => socket.destroy());
+    socket
+      .on('error', () => upstream.destroy())
+      .pipe(upstream)
+      .pipe(socket);
+  }).listen(0, 'localhost');
+  await once(relay, 'listening');
+  const endpoints = `localhost:${(relay.address() as AddressInfo).port}`;
+  const assumeRole =
+    '-s --noproxy * --aws-sigv4 aws:amz:us-east-1:sts -u minioadmin:minioadmin -d Action=AssumeRole&Version=2011-06-15';
+  const { stdout } = await execa('curl', [...assumeRole.split(' '), `http://${endpoints}/`]);
+  const field = (name: string): string => new RegExp(`<${name}>(.*?)<`).exec(stdout)![1]!;
+  vi.stubEnv('AWS_ACCESS_KEY_ID', field('AccessKeyId'))
+    .stubEnv('AWS_SECRET_ACCESS_KEY', field('SecretAccessKey'))
+    .stubEnv('AWS_SESSION_TOKEN', '');
+  const connection = { user: '${AWS_ACCESS_KEY_ID}', password: '${AWS_SECRET_ACCESS_KEY}' };
+  const bucket = { endpoints, client: 's3', connection, workload: 'g-set', settings: { addressing: 'virtual-hosted' } };
+  await expect(store.run(bucket)).rejects.toMatchObject({ code: 'LOGIN_REJECTED' });
+  vi.stubEnv('AWS_SESSION_TOKEN', field('SessionToken'));
+  expectPass(await store.run(bucket));
+  await expect(execa('grep', ['-rF', field('SessionToken'), store.workplace.out])).rejects.toMatchObject({
+    exitCode: 1,
+  });
+});

@@ -1,0 +1,105 @@
+/** What a client could reconfigure in each server: parameters, users and policies. Rejects if the server does not list them. */
+import { text as allText } from 'node:stream/consumers';
+import { expect } from 'vitest';
+import * as cassandra from '../../../src/client/cassandra/connection.ts';
+import { execute } from '../../../src/client/cassandra/query.ts';
+import * as etcd from '../../../src/client/etcd/etcd.ts';
+import { getOnce } from '../../../src/client/http-connection.ts';
+import * as kafka from '../../../src/client/kafka/connection.ts';
+import * as mongodb from '../../../src/client/mongodb/mongodb.ts';
+import * as mysql from '../../../src/client/mysql/connection.ts';
+import { ask as askNats } from '../../../src/client/nats/client.ts';
+import * as nats from '../../../src/client/nats/connection.ts';
+import { portOf } from '../../../src/client/protocol.ts';
+import { connectTo } from '../../../src/client/socket.ts';
+import { int32, int8, list, text } from '../../../src/client/wire.ts';
+import type { Inspected, Inventory } from './inventory.ts';
+
+/** A checksum of the output, which must contain the word. */
+const printed =
+  (command: string, word: string): Inventory =>
+  ({ shell }) =>
+    shell(`all=$(${command}) && echo "$all" | grep -q ${word} && echo "$all" | sort | md5sum`);
+
+function containing(word: string, settings: unknown): unknown {
+  expect(JSON.stringify(settings)).toContain(word);
+  return settings;
+}
+
+const responseTo = (request: string, server: Inspected, port: number): Promise<string> =>
+  connectTo({ ...portOf(server, port), deadlineMs: 10_000 }, socket => {
+    socket.write(request);
+    return allText(socket);
+  });
+
+const redis = printed("redis-cli config get '*' | paste - -; redis-cli acl list; redis-cli function list", 'maxmemory');
+const memcached: Inventory = async server =>
+  containing('maxbytes', await responseTo('stats settings\r\nquit\r\n', server, 11_211));
+
+export const serverSettings: Readonly<Record<string, Inventory>> = {
+  async etcd(server) {
+    const paths = ['cluster/member/list', 'auth/user/list', 'auth/role/list', 'maintenance/alarm'];
+    const responses = await Promise.all(paths.map(path => etcd.ask(server, path, {}, 10_000)));
+    return containing(
+      'peerURLs',
+      responses.map(response => Object.entries(response).filter(([name]) => name !== 'header')),
+    );
+  },
+  async consul(server) {
+    const paths = ['operator/autopilot/configuration', 'session/list', 'catalog/services'];
+    const responses = await Promise.all(paths.map(path => getOnce(portOf(server, 8500), `/v1/${path}`)));
+    return containing(
+      'CleanupDeadServers',
+      responses.map(({ body }) => body),
+    );
+  },
+  // The server rewrites these files when it is reconfigured.
+  zookeeper: printed('cat /zookeeper/zoo.cfg*', 'dataDir'),
+  redis,
+  'redis-sentinel': redis,
+  'redis-cluster': redis,
+  memcached,
+  'memcached-ring': memcached,
+  async nats(server) {
+    using connection = await nats.openConnection(portOf(server, 4222));
+    return containing('max_storage', (await askNats(connection, 'INFO'))['limits']);
+  },
+  amqp: printed('rabbitmqctl -q export_definitions -', 'policies'),
+  async kafka(server) {
+    using connection = await kafka.openConnection(portOf(server, 9092));
+    const [broker, topic] = [
+      [int8(4), text('1'), int32(-1)],
+      [int8(2), text('ordeal'), int32(-1)],
+    ];
+    const response = await connection.ask({ api: 32, version: 1, fields: [list(broker, topic), int8(0)] });
+    return containing('log.dirs', response.take(response.left).toString('latin1'));
+  },
+  async cassandra(server) {
+    using connection = await cassandra.openConnection(portOf(server, 9042));
+    const select = (table: string): Promise<unknown> =>
+      execute(connection, { statement: `SELECT JSON * FROM ${table}`, level: 'one' });
+    return containing('auto_snapshot', [
+      await select('system_views.settings'),
+      await select('system_schema.keyspaces'),
+    ]);
+  },
+  // Its Node driver can neither read nor change the configuration of a member.
+  hazelcast: async () => null,
+  mongodb: async server =>
+    containing('logLevel', await mongodb.ask({ ...server, connection: { database: 'admin' } }, { getParameter: '*' })),
+  postgres: printed("psql -h 127.0.0.1 -c 'SHOW ALL' -c 'TABLE pg_file_settings'", 'enable_seqscan'),
+  async mysql(server) {
+    using connection = await mysql.openConnection(portOf(server, 3306), { user: '', database: '' });
+    return containing('autocommit', [
+      await connection.query('SHOW GLOBAL VARIABLES'),
+      await connection.query('CHECKSUM TABLE mysql.global_priv, mysql.db'),
+    ]);
+  },
+  files: printed('gluster volume info', 'Options'),
+  webhdfs: async server =>
+    server.node === 'n1' && containing('dfs.replication', (await getOnce(portOf(server, 9870), '/conf')).body),
+  s3: printed(
+    "find /data -type f \\( -path '*/.minio.sys/config/*' -o -path '*/buckets/ordeal/.metadata.bin/*' \\) -exec md5sum {} + || true",
+    'config.json',
+  ),
+};
