@@ -63,6 +63,8 @@ export function generate(options: WorkloadOptions): Generator<Invocation> {
   });
 }
 
+/** A renewal or revocation after a restart would hide that the store has lost the lease's timer. */
+const isLeftAlone = (key: Key | null): boolean => Number(key) % 3 === 2;
 const read = (key: Key | null): Invocation => ({ f: 'read-lease', key, value: null });
 const on = (f: string, { key, id }: Known): Invocation => ({ f, key, value: { id } });
 
@@ -76,8 +78,9 @@ function grant(state: State, random: Random): Drawn {
 function foreground(state: State, random: Random): Drawn {
   const { recent, kept, nextKey } = state;
   if (recent.length === 0 || random.chance(0.2)) return grant(state, random);
-  if (random.chance(0.15)) return { state, value: on('revoke-lease', random.pick(recent.slice(-4))) };
-  if (random.chance(0.05)) return { state, value: on('renew-lease', random.pick(recent)) };
+  const used = recent.every(({ key }) => isLeftAlone(key)) ? recent : recent.filter(({ key }) => !isLeftAlone(key));
+  if (random.chance(0.15)) return { state, value: on('revoke-lease', random.pick(used.slice(-4))) };
+  if (random.chance(0.05)) return { state, value: on('renew-lease', random.pick(used)) };
   if (random.chance(0.2)) return { state, value: read(random.integer(0, nextKey - 1)) };
   return { state, value: read(random.pick(kept.length > 0 && random.chance(0.5) ? kept : recent).key) };
 }
@@ -95,7 +98,7 @@ function after(
   if (f !== 'grant-lease' || type !== 'ok') return state;
   const { id, ttlMs } = isGrant(value) ? value : { id: null, ttlMs: 0 };
   const home = thread % nodes.length;
-  const isKept = ttlMs < longTtlMs && kept.filter(each => each.home === home).length < keptPerNode;
+  const isKept = !isLeftAlone(key) && ttlMs < longTtlMs && kept.filter(each => each.home === home).length < keptPerNode;
   const until = time + random.fork('term', String(key)).integer(3, 12) * nanosPerSecond;
   return {
     ...state,
