@@ -12,17 +12,21 @@ import { resolveQuarantine } from '../outcome/quarantine.ts';
 import { policySchema } from '../outcome/schemas.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { runDirectory } from '../run/run-directory.ts';
+import { coversEpisode } from './audit-quarantine.ts';
 import { loadQuarantine } from './quarantine.ts';
 import { readText } from './yaml/document.ts';
 
 export function policyOf(
-  { plan, quarantines = [], savedQuarantine = [], isExploratory }: PlannedRun,
+  planned: PlannedRun,
   { expect = null, bail = false }: Partial<Pick<Policy, 'expect' | 'bail'>> = {},
 ): Policy {
+  const { plan, quarantines = [], savedQuarantine = [], isExploratory } = planned;
   const known = [...quarantines.flatMap(loadQuarantine), ...savedQuarantine];
   return {
     date: wallTime().slice(0, 'yyyy-mm-dd'.length),
-    ...resolveQuarantine(known, { system: describeSystem(plan), nemesis: plan.nemesis }),
+    ...resolveQuarantine(known, { system: describeSystem(plan), nemesis: plan.nemesis }, entry =>
+      coversEpisode(entry, planned),
+    ),
     expect,
     thresholds: plan.thresholds ?? [],
     bail,

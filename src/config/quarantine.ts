@@ -16,6 +16,7 @@ import { findingIds } from '../checker/violations.ts';
 import { formatVersion, rejectNewerFormat } from '../base/format-version.ts';
 import { isJsonObject } from '../base/json-object.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
+import { auditNemesis } from '../outcome/quarantine.ts';
 import { descriptionOf, systemFor } from '../system/catalogue.ts';
 import { nemesisByName } from './nemesis/nemesis.ts';
 import { completeSettings, parseSettings } from './settings.ts';
@@ -58,10 +59,11 @@ const keys = ['signature', 'system', 'nemesis', 'reason', 'issue', 'owner', 'exp
 function entryOf(field: Field): KnownFinding {
   const members = membersOf(field, keys);
   const fieldAt = (key: (typeof keys)[number]): Field => required(members, field, key);
-  const nemesis = oneOrMore(fieldAt('nemesis')).map(nemesisOf);
+  const system = systemOf(fieldAt('system'));
+  const nemesis = oneOrMore(fieldAt('nemesis')).map(each => nemesisOf(each, system));
   return {
     signature: signatureOf(fieldAt('signature')),
-    system: systemOf(fieldAt('system')),
+    system,
     nemesis: nemesis.length > 0 ? nemesis : ['none'],
     reason: someTextOf(fieldAt('reason')),
     issue: someTextOf(fieldAt('issue')),
@@ -95,10 +97,13 @@ function systemOf(field: Field): string {
   return text;
 }
 
-/** A nemesis of the user's own is named by its path. */
-function nemesisOf(field: Field): string {
+/** A nemesis of the user's own is named by its path. A custom system may also declare faults, which are nemeses too. */
+function nemesisOf(field: Field, system: string): string {
   const text = someTextOf(field);
-  if (!/\.ya?ml(@[\w.-]+)?$/i.test(text)) withPlace(placeOf(field), () => nemesisByName(text));
+  const [name = ''] = system.split(/\s+/);
+  const isBuiltIn = name === 'toy' || descriptionOf({ name, bugs: [] }) !== null;
+  if (isBuiltIn && text !== auditNemesis && !/\.ya?ml(@[\w.-]+)?$/i.test(text))
+    withPlace(placeOf(field), () => nemesisByName(text));
   return text;
 }
 

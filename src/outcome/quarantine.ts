@@ -10,13 +10,20 @@ import type { Policy } from './policy.ts';
 
 type Mark = Pick<Finding, 'quarantine' | 'knownElsewhere'>;
 
+/** Stands for the nemesis of an audit in plans, reports and quarantine entries. */
+export const auditNemesis = 'audit';
+
 export function resolveQuarantine(
   known: readonly KnownFinding[],
   { system, nemesis }: Pick<KnownFinding, 'system' | 'nemesis'>,
+  coversEpisode: (entry: KnownFinding) => boolean = () => false,
 ): Pick<Policy, 'quarantine' | 'quarantineElsewhere'> {
   const sorted = (names: readonly string[]): string => JSON.stringify(names.toSorted());
   const applies = (entry: KnownFinding): boolean =>
-    entry.system === system && (nemesis.length === 0 || sorted(entry.nemesis) === sorted(nemesis));
+    entry.system === system &&
+    (nemesis.length === 0 ||
+      sorted(entry.nemesis) === sorted(nemesis) ||
+      (nemesis.includes(auditNemesis) && coversEpisode(entry)));
   return { quarantine: known.filter(applies), quarantineElsewhere: known.filter(entry => !applies(entry)) };
 }
 

@@ -11,6 +11,7 @@ import type { RunRequest } from '../../config/request.ts';
 import { storePromises } from '../../config/store-promises.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
+import { auditNemesis } from '../../outcome/quarantine.ts';
 import { describeSystem, type PlannedRun } from '../../run/plan.ts';
 import { descriptionOf } from '../../system/catalogue.ts';
 import { consistencyOf } from '../../config/consistency.ts';
@@ -28,9 +29,6 @@ export interface Subject {
   readonly tuning: Tuning;
   readonly slower: number;
 }
-
-/** Stands for the nemesis in plans, reports and quarantine entries. */
-export const auditNemesis = 'audit';
 
 export async function subjectOf(name: string, request: RunRequest): Promise<Subject> {
   if (request.attach !== undefined)
