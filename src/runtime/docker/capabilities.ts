@@ -95,7 +95,7 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
     [
       'clock',
       all('faketimeLibrary'),
-      'no libfaketime is known in the image: install it, and set faketime to true or to its path',
+      'it needs libfaketime in the image (faketime: true, or its path), which has no effect on Go or static programs',
     ],
     ['move-shards', hasShards, 'the store has no shards, or ordeal cannot move them'],
     [
