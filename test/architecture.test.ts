@@ -206,6 +206,7 @@ describe('the architecture', () => {
       'runtime/log-limit.ts': 'moves text within a log',
       'runtime/processes/process-log.ts':
         'a node writes it itself, and takes nothing from the environment by configuration',
+      'session/early-violations.ts': 'copies a part of a history, in which they are hidden',
       'session/judge-stream.ts': 'keeps a copy of what the user gave it',
       'session/pool/warm-cluster.ts': 'copies logs, in which they are hidden',
       'system/shared/ledger.ts': 'receives the system with variable names in place of its secrets',

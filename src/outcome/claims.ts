@@ -87,7 +87,7 @@ export function unclaimedProblems(
   );
 }
 
-function guaranteeAtStake(problem: Problem): Guarantee | null {
+export function guaranteeAtStake(problem: Problem): Guarantee | null {
   if (problem.kind === 'violation') return guaranteeOf(problem.id);
   // It may be a lost write.
   if (problem.kind === 'undiagnosed') return 'durability';

@@ -10,14 +10,16 @@ import { showError } from '../checker/measure/frequent-error.ts';
 import { dependsOnTime, guaranteeOf, nodeDied } from '../checker/violations.ts';
 import type { Finding } from '../diagnosis/finding.ts';
 import { signaturesOf } from '../diagnosis/signature.ts';
-import { actualKind } from '../history/event.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { RunFacts } from '../run/facts.ts';
 import { abortedBy, harnessProblem, type Problem, type RunRecord, type ViolationProblem } from './record.ts';
 import { crossedThresholds, type Threshold } from './thresholds.ts';
 
 export type Checked = Pick<Judgement, 'header' | 'results' | 'diagnosis' | 'coverage'> &
-  Partial<Pick<Judgement, 'truncated' | 'faults' | 'operations'>>;
+  Partial<Pick<Judgement, 'truncated'>> & {
+    /** By signature; see `ViolationProblem`. */
+    readonly faultsBefore?: ReadonlyMap<string, readonly string[]>;
+  };
 
 /** A history that is checked on its own has no facts. */
 export function recordOf(
@@ -43,6 +45,7 @@ export function recordOf(
     ],
     end: interrupted ? 'interrupted' : endedEarly === undefined ? 'complete' : 'bailed',
     ...(starved !== undefined && { disturbed: starved }),
+    ...(facts.hostDelay && { hostDelay: facts.hostDelay }),
     passed: results.filter(({ validity }) => validity === 'valid').map(summaryOf),
     ...(facts.untouched && { untouched: facts.untouched }),
     remarks: traffic?.remarks ?? [],
@@ -85,7 +88,7 @@ export function crashOf(message: string, { workload }: { readonly workload: stri
 function violationOf(finding: Finding, checked: Checked, { stalled, stuck }: Partial<RunFacts>): Problem {
   const { violation: id, signature, title, checker } = finding;
   const { results, diagnosis } = checked;
-  const faultsBefore = faultsBeforeFirstCase(finding, checked);
+  const faultsBefore = checked.faultsBefore?.get(signature);
   const others = new Set<unknown>(diagnosis.findings.map(({ violation }) => violation).filter(each => each !== id));
   const own = results.filter(
     result => result.checker === checker || decisiveIn(result).some(({ violation }) => violation === id),
@@ -103,20 +106,6 @@ function violationOf(finding: Finding, checked: Checked, { stalled, stuck }: Par
     title,
     messages: own.map(summaryOf),
   };
-}
-
-/** Only a case of linearizability cites all of its proof; other checkers infer from later reads. */
-function faultsBeforeFirstCase(
-  { checker, cases }: Finding,
-  { faults, operations: cited }: Checked,
-): readonly string[] | null {
-  if (checker !== 'linearizable' || !faults || !cited) return null;
-  const returns = new Map(cited.map(operation => [operation.id, operation.return]));
-  const ends = cases
-    .filter(({ operations }) => operations.some(({ part }) => part === 'wrong'))
-    .map(({ operations }) => operations.reduce((last, { id }) => Math.max(last, returns.get(id) ?? Infinity), 0));
-  const end = Math.min(...ends);
-  return [...new Set(faults.filter(({ begin }) => begin < end).map(({ fault }) => actualKind(fault)))];
 }
 
 function undiagnosed({ results, diagnosis: { findings, unexplained } }: Checked): readonly Problem[] {

@@ -3,6 +3,7 @@
  * Messages and titles are for display; no decision reads them.
  */
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
+import type { HostDelay } from '../run/facts.ts';
 import type { RunScope } from './scope.ts';
 
 export interface RunRecord {
@@ -12,6 +13,8 @@ export interface RunRecord {
   readonly scope?: RunScope;
   /** Why deadlines prove nothing in this run, such as a machine that was too busy. */
   readonly disturbed?: string;
+  /** Limits what `disturbed` excuses. @default it excuses every missed deadline */
+  readonly hostDelay?: HostDelay;
   /** The summaries of the checks that succeeded. */
   readonly passed?: readonly string[];
   /** Services that got neither a request nor a fault that took effect. */
@@ -36,7 +39,7 @@ export interface ViolationProblem {
   readonly aliases: readonly string[];
   /** Whether it might have gone away with more time. */
   readonly isTimeDependent: boolean;
-  /** The fault kinds that had begun by its first inconsistent response. @default any of the run */
+  /** The fault kinds that had begun when it first showed, if that was before a fault with an exception. @default any of the run */
   readonly faultsBefore?: readonly string[];
   readonly title: string;
   readonly messages: readonly string[];

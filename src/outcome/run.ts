@@ -7,6 +7,7 @@
 import type { ClaimException } from '../base/claims.ts';
 import { type ExitCode, exitCode } from '../base/errors.ts';
 import { ambiguities, unclaimedProblems } from './claims.ts';
+import { explainedByHost } from './host-delay.ts';
 import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
 import { quarantineInWords, quarantineMark, waivedSignatures } from './quarantine.ts';
 import type { Ending, Problem, RunRecord, ViolationProblem } from './record.ts';
@@ -74,7 +75,9 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
     observed: [...unclaimed.keys()].filter(isViolation),
     anomaly: (named ?? blocking[0] ?? (isClean ? waived[0] : undefined))?.id ?? null,
     isClean,
-    retry: asExpected ? null : retryOf(verdict, record),
+    retry: asExpected
+      ? null
+      : retryOf(verdict, { ...record, problems: claimed.filter(problem => !waived.some(each => each === problem)) }),
   };
 }
 
@@ -88,15 +91,16 @@ export function shows({ blocking, waived }: Decision, signature: string): boolea
   return [...blocking, ...waived].some(found => found.signature === signature || found.aliases.includes(signature));
 }
 
-/** A wrong response stays wrong on a slow machine, but a missed deadline proves nothing there. */
+/** A wrong response stays wrong on a slow machine, but a missed deadline may prove nothing there. */
 function problemsThatCount(
-  { problems, disturbed, end }: RunRecord,
+  { problems, disturbed, hostDelay, end }: RunRecord,
   waived: readonly Problem[],
   policy: Policy,
 ): readonly Problem[] {
   const open = problems.filter(problem => !waived.includes(problem));
   const counted = open.map((problem): Problem => {
     if (disturbed === undefined || !dependsOnTime(problem)) return problem;
+    if (isViolation(problem) && hostDelay && explainedByHost(hostDelay) === 'none') return problem;
     if (policy.isExploratory && problem.kind === 'untested') return problem;
     // Lists of runs show only the first message.
     const [first = kinds[problem.kind].title, ...others] = problem.messages;
@@ -156,9 +160,16 @@ function unexpectedExit(record: RunRecord, { verdict, exit }: Verdict, isMatch: 
   return isMatch ? harnessExit(record) : exitCode.fail;
 }
 
-function retryOf({ verdict, exit }: Verdict, { disturbed }: RunRecord): Decision['retry'] {
-  if (exit === exitCode.software || exit === exitCode.unavailable) return 'harness';
-  return verdict === 'unknown' && exit === exitCode.unknown && disturbed !== undefined ? 'disturbed' : null;
+function retryOf({ verdict, exit }: Verdict, { problems, disturbed, hostDelay }: RunRecord): Decision['retry'] {
+  // Anything else may be a rare bug, which the next attempt would not show.
+  const isHostToBlame = (problem: Problem): boolean => {
+    if (!hostDelay || (!isViolation(problem) && problem.kind !== 'undecided')) return true;
+    return (isViolation(problem) || problem.code === 'not-ready') && explainedByHost(hostDelay) === 'all';
+  };
+  if (exit === exitCode.software || exit === exitCode.unavailable)
+    return problems.filter(isViolation).every(isHostToBlame) ? 'harness' : null;
+  const isDisturbed = verdict === 'unknown' && exit === exitCode.unknown && disturbed !== undefined;
+  return isDisturbed && problems.every(isHostToBlame) ? 'disturbed' : null;
 }
 
 function isViolation(problem: Problem): problem is ViolationProblem {

@@ -34,7 +34,7 @@ export const claimsSchema: z.ZodType<Claims> = z.object({
 });
 
 const fault = z.object({ kind: text, family: z.enum(faultFamilies) });
-const scope = z.object({
+export const scopeSchema = z.object({
   system: text,
   workload: text,
   faults: z.array(
@@ -59,8 +59,11 @@ export const recordSchema: z.ZodType<RunRecord> = z.object({
     ]),
   ),
   end: z.enum(endings),
-  scope: scope.exactOptional(),
+  scope: scopeSchema.exactOptional(),
   disturbed: text.exactOptional(),
+  hostDelay: z
+    .object({ waitedMs: z.number(), stalledMs: z.number(), queuedMs: z.number(), deadlineMs: z.number() })
+    .exactOptional(),
   passed: texts.exactOptional(),
   untouched: texts.exactOptional(),
   remarks: texts.exactOptional(),

@@ -20,6 +20,8 @@ export interface RunFacts {
   readonly endedEarly?: string;
   /** Evidence that the host was overloaded. Monitored only in parallel runs. */
   readonly starved?: string;
+  /** Set with `starved`. */
+  readonly hostDelay?: HostDelay | undefined;
   /** Set when the replicas responded promptly but kept the same disagreement, which overload does not explain. */
   readonly stalled?: boolean;
   /** Likewise, when the nodes responded promptly throughout a long liveness probe. */
@@ -38,6 +40,17 @@ export interface RunFacts {
   readonly model?: string;
   /** Missing when the run did not get to its end. */
   readonly reach?: Reach;
+}
+
+/** What was measured on an overloaded host since the final reads began, or else since the clients did. */
+export interface HostDelay {
+  readonly waitedMs: number;
+  /** By how much the timers of ordeal were late in all. */
+  readonly stalledMs: number;
+  /** How long a process that always needs a CPU would have waited for one. */
+  readonly queuedMs: number;
+  /** The convergence deadline of the run. */
+  readonly deadlineMs: number;
 }
 
 /** Which workloads and faults were possible in a run, and which faults took effect. */

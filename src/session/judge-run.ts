@@ -25,6 +25,7 @@ import { openFaults } from '../run/nemesis/ledger.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/facts.ts';
 import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import { earlyViolations } from './early-violations.ts';
 import { scopeOf } from './run-scope.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
 import { type JudgedRun, writePolicy, writeVerdict } from './write-verdict.ts';
@@ -49,7 +50,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
   const { directory, policy, facts: given, ...planned } = ended;
   const found = given ?? { errors: faultsLeft(directory), crashed: null, interrupted: false, skipped: [] };
   const { plan, workload } = planned;
-  const { judged, rejection } = await judgeWhatApplies({
+  const request: JudgeRequest = {
     file: directory.history,
     model: workload.model ?? undefined,
     checkers: checkersFor(planned, given ?? { interrupted: true }),
@@ -60,7 +61,8 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
       skippedFaults: found.skipped.map(whySkipped),
       otherRuns: planned.otherRuns,
     },
-  });
+  };
+  const { judged, rejection } = await judgeWhatApplies(request);
   const notes = [...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)];
   const results = [...judged.results, ...messagesOf(found, sumOf(judged.availability.total))];
   const thresholds = policy.thresholds.map(text => parseThreshold(text, planned.checkers));
@@ -69,6 +71,10 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
   }));
   const scope = scopeOf(planned, faults);
+  const faultsBefore = await earlyViolations(
+    { plan, workload, request, judged: { ...judged, faults }, scope },
+    policy.claims,
+  );
   return cause => {
     const error = cause ?? rejection;
     // Nodes die and go silent when the host fails under them. What they returned before still counts.
@@ -77,10 +83,10 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     const facts = {
       ...found,
       ...(notes.length > 0 && { notes }),
-      ...(hasHostFailed && { crashed: null, stalled: false, stuck: false }),
+      ...(hasHostFailed && { crashed: null, stalled: false, stuck: false, hostDelay: undefined }),
     };
     const own = {
-      ...recordOf({ ...judged, faults, results }, facts, thresholds),
+      ...recordOf({ ...judged, results, faultsBefore }, facts, thresholds),
       scope,
       ...(hasHostFailed && { disturbed: error.message }),
     };

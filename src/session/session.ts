@@ -14,7 +14,7 @@ import { defaultPolicy, type Policy } from '../outcome/policy.ts';
 import { failedStart, uncheckedRun } from '../outcome/problems.ts';
 import type { Decision } from '../outcome/run.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
-import type { RunFacts } from '../run/facts.ts';
+import type { HostDelay, RunFacts } from '../run/facts.ts';
 import type { RunOptions } from '../run/run-options.ts';
 import { run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
@@ -57,6 +57,8 @@ export interface FinishedRun extends PlannedRun, JudgedRun {
 }
 
 export interface AttemptOptions extends SessionOptions, Partial<Pick<Policy, 'expect'>>, Pick<RunOptions, 'wrapUp'> {
+  /** Called after a run that was starved. */
+  readonly hostDelay?: () => HostDelay;
   /** Called with the decision before it is saved. A rejection is added to the record as an error at teardown. */
   readonly release?: (decision: Decision) => Promise<void>;
 }
@@ -136,7 +138,7 @@ interface Recorded {
 
 /** Rejects only before the clients have started. With `bail`, the first impossible response ends the run. */
 async function record(
-  options: PlannedRun & SessionOptions & RunOptions & { readonly policy: Policy },
+  options: PlannedRun & AttemptOptions & RunOptions & { readonly policy: Policy },
 ): Promise<Recorded> {
   const { directory, policy } = options;
   let hasStarted = false;
@@ -152,7 +154,7 @@ async function record(
     await using watch = policy.bail ? watchAnswers({ ...options, enough }) : null;
     facts = await run({ ...options, onEvent, onStopError, enough: enough.signal, onLines: watch?.add.bind(watch) });
     const starved = options.starvation?.();
-    if (starved) facts = { ...facts, starved };
+    if (starved) facts = { ...facts, starved, hostDelay: options.hostDelay?.() };
     if (facts.crashed !== null) error ??= fullDisk(directory);
     options.onRecorded?.(directory);
   } catch (thrown) {

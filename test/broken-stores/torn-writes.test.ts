@@ -27,11 +27,11 @@ test.each([
   [0, 'power-loss'],
   [3, 'torn-write'],
 ])('with %i unsynced pages, claims hold a violation against %s', async (pages, kind) => {
-  const options = { workload: 'lin-kv', unsyncedPages: [pages, pages, pages] };
+  const claims = { except: [{ guarantees: ['durability'], under: ['torn-write'], reason: 'no checksums' }] } as const;
+  const options = { workload: 'lin-kv', claims, unsyncedPages: [pages, pages, pages] };
   const { verdict, record } = await runStore(brokenStores['forgets once'], options);
-  expect(verdict).toBe('fail');
+  expect(verdict).toBe(kind === 'torn-write' ? 'pass' : 'fail');
   expect(record.scope?.faults).toMatchObject([{ kind, family: 'power-loss', effective: 1 }]);
-  expect(record.problems[0]).toMatchObject({ faultsBefore: [kind] });
 });
 
 test('an exception for torn writes excuses nodes that stay down only if their last fault tore a write', async () => {

@@ -6,9 +6,12 @@
  *
  * How it can mislead: a Docker Engine on another machine, or in a virtual one, may be starved while this machine idles.
  */
+import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
+import { orElse } from '../../base/or-else.ts';
 import { sum } from '../../base/sum.ts';
 import { type Clock, every, nanosPerMs } from '../../base/time.ts';
+import type { HostDelay } from '../../run/facts.ts';
 
 /** Sums since some moment, in milliseconds. */
 export interface LoadSample {
@@ -19,6 +22,8 @@ export interface LoadSample {
   readonly lateMs: number;
   /** How often one was so late that clients may have given up. */
   readonly standstills: number;
+  /** How long our main thread ran, and how long it waited for a CPU. Null where the kernel does not tell. */
+  readonly thread: { readonly runMs: number; readonly queuedMs: number } | null;
   readonly availableBytes: number;
 }
 
@@ -51,9 +56,37 @@ export function loadMeter(clock: Clock): LoadMeter {
       const times = cpus().map(each => each.times);
       const busyMs = sum(times.map(({ user, nice, sys, irq }) => user + nice + sys + irq));
       const idleMs = sum(times.map(({ idle }) => idle));
-      return { timeMs: nowMs(), busyMs, idleMs, lateMs, standstills, availableBytes: process.availableMemory() };
+      return {
+        timeMs: nowMs(),
+        busyMs,
+        idleMs,
+        lateMs,
+        standstills,
+        thread: threadTimes(),
+        availableBytes: process.availableMemory(),
+      };
     },
     [Symbol.dispose]: stop,
+  };
+}
+
+function threadTimes(): LoadSample['thread'] {
+  const [run, queued] = orElse(() => readFileSync('/proc/self/schedstat', 'utf8'), '')
+    .split(' ')
+    .map(Number);
+  return run && queued !== undefined ? { runMs: run / nanosPerMs, queuedMs: queued / nanosPerMs } : null;
+}
+
+/** Without a measurement of the queue, a busy process may have waited all the time. */
+export function delaySince(before: LoadSample, meter: LoadMeter): Omit<HostDelay, 'deadlineMs'> {
+  const now = meter.sample();
+  const waitedMs = now.timeMs - before.timeMs;
+  const since = (key: 'runMs' | 'queuedMs'): number => (now.thread?.[key] ?? 0) - (before.thread?.[key] ?? 0);
+  const share = since('runMs') > 0 ? since('queuedMs') / (since('runMs') + since('queuedMs')) : 1;
+  return {
+    waitedMs: Math.round(waitedMs),
+    stalledMs: Math.round(now.lateMs - before.lateMs),
+    queuedMs: Math.round(share * waitedMs),
   };
 }
 

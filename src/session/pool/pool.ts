@@ -14,7 +14,7 @@ import type { RunDirectory } from '../../run/run-directory.ts';
 import { type CaseOutcome, type CasesOptions, type PlannedCase, remember, tryCase } from '../cases.ts';
 import { attemptRun, type SessionOptions } from '../session.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
-import { type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
+import { delaySince, type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
 import { clusterKind, mustRunAlone, WarmCluster } from './warm-cluster.ts';
 
 export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
@@ -155,6 +155,7 @@ export class Pool implements AsyncDisposable {
     const starvation = (): string | null => starvationIn(loadSince(before, meter));
     const run: CasesOptions['run'] = async (planned, { expect }) => {
       running.set(each, 'starting');
+      let waitBegan = before;
       const attempt = await attemptRun(
         { ...planned, system: job.systemFor(planned) },
         {
@@ -162,7 +163,12 @@ export class Pool implements AsyncDisposable {
           keep: 'failures',
           onRecorded: directory => each.onRecorded?.(directory, planned.plan),
           onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
-          onEvent: event => event.type === 'phase' && event.name === 'main' && running.set(each, null),
+          hostDelay: () => ({ ...delaySince(waitBegan, meter), deadlineMs: planned.plan.convergenceDeadlineMs }),
+          onEvent(event) {
+            if (event.type !== 'phase' || (event.name !== 'main' && event.name !== 'final-reads')) return;
+            running.set(each, null);
+            waitBegan = meter.sample();
+          },
           // Only a pass shows that every fault was undone and that the replicas agree.
           release: async ({ isClean }) => (isClean ? undefined : await job[Symbol.asyncDispose]()),
         },
