@@ -11,9 +11,7 @@ import { shellWord } from '../base/text.ts';
 import type { StoredRun } from '../outcome/stored-run.ts';
 import { decideSuite, type SuiteDecision } from '../outcome/suite.ts';
 import { latestAudits } from '../report/audit/merge.ts';
-import { readAudits } from '../report/audit/stored.ts';
 import { runAgain } from '../report/commands.ts';
-import { findRuns, findShardRecords } from '../report/many-runs/find-runs.ts';
 import { makeIndex, writeIndex } from '../report/many-runs/many-runs.ts';
 import { indexText } from '../report/many-runs/terminal.ts';
 import { citedOperations, readRun, type RecordedRun, titleOf, writePage } from '../report/run-report/run-report.ts';
@@ -22,12 +20,13 @@ import { remarksOn } from '../report/terminal/remarks.ts';
 import { suiteLine, textReport } from '../report/terminal/terminal.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
 import { redactedReport, writeReportFiles } from '../session/write-report.ts';
+import { lastInvocation, type Sources, sourcesIn } from './report-sources.ts';
 import { textWidth, usesColour } from './screen.ts';
 import { describeError } from './failure.ts';
 
 const examples = `
 Examples:
-  $ ordeal report                                  the report of the last run
+  $ ordeal report                                  the last run, or the whole of the last audit
   $ ordeal report .ordeal                          every run in a directory, with an index page
   $ ordeal report .ordeal/runs/20261121-*-etcd-*   only some of them
   $ ordeal report night-1 night-2 --out nights.html
@@ -48,7 +47,7 @@ export const subcommand = new Command('report')
   .description(
     'Writes the HTML report of a run (timeline, counterexample, operations, logs), or an index of many runs (nightly results, trends, new findings).',
   )
-  .argument('[run...]', 'run directories, or directories that contain runs (default: .ordeal/latest)')
+  .argument('[run...]', 'run directories, or directories that contain runs (default: the last invocation in .ordeal)')
   .addOption(
     new Option('-f, --format <name>', 'html writes a file; markdown and text go to standard output')
       .choices(['html', 'markdown', 'text'])
@@ -64,10 +63,7 @@ export const subcommand = new Command('report')
   )
   .addHelpText('after', examples)
   .action(async (paths: readonly string[], flags: ReportFlags) => {
-    const [first = '.ordeal/latest', ...others] = paths;
-    // Another run may become the latest while this one is read.
-    const isOne = others.length === 0 && isRun(runDirectory(first));
-    const suite = await (isOne ? reportRun(realpathSync(first), flags) : reportMany([first, ...others], flags));
+    const suite = await reportOn(paths, flags);
     if (!flags.exitCode) return;
     for (const { surprises, path } of suite.counted)
       for (const sentence of surprises) process.stderr.write(`✗ ${sentence} (${shownPath(path)})\n`);
@@ -77,6 +73,19 @@ export const subcommand = new Command('report')
   });
 
 type Reported = SuiteDecision<StoredRun & { readonly path: string }>;
+
+async function reportOn(paths: readonly string[], flags: ReportFlags): Promise<Reported> {
+  const last = paths.length === 0 && (await lastInvocation('.ordeal'));
+  if (last) return await reportMany(last, { ...flags, out: flags.out ?? '.ordeal/index.html' });
+  const [first = '.ordeal/latest', ...others] = paths;
+  // Another run may become the latest while this one is read.
+  if (others.length === 0 && isRun(runDirectory(first))) return await reportRun(realpathSync(first), flags);
+  for (const path of paths) refuseFile(path);
+  return await reportMany(await sourcesIn([first, ...others]), {
+    ...flags,
+    out: flags.out ?? join(first, 'index.html'),
+  });
+}
 
 function isRun({ plan, history }: RunDirectory): boolean {
   return existsSync(plan) && existsSync(history);
@@ -108,26 +117,24 @@ function runText(run: RecordedRun): string {
   });
 }
 
-async function reportMany(paths: readonly [string, ...string[]], flags: ReportFlags): Promise<Reported> {
-  const { format, out } = flags;
-  for (const path of paths) refuseFile(path);
-  const runs = findRuns(paths).map(runDirectory);
-  const path = out ?? join(paths[0], 'index.html');
+async function reportMany(sources: Sources, flags: ReportFlags & { readonly out: string }): Promise<Reported> {
+  const { format, out: path } = flags;
+  const runs = sources.runs.map(runDirectory);
   if (format === 'html') await writeMissingReports(runs);
   // Loads the faults, which the report of one run does not need.
   const { singleFaults } = await import('../config/nemesis/single-faults.ts');
   const index = (format === 'html' ? writeIndex : makeIndex)({
+    ...sources,
     offers: singleFaults,
     runs,
     path,
     decidesAll: flags.exitCode === true,
-    shardRecords: findShardRecords(paths),
-    audits: latestAudits(readAudits(paths, problem => process.stderr.write(`${problem}\n`))),
+    audits: latestAudits(sources.audits),
   });
   const text = indexText(index, { colour: usesColour() });
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
-  return decideSuite(index.runs, { isIncomplete: index.missingShards.length > 0 });
+  return decideSuite(index.runs, { isIncomplete: index.missingShards.length > 0, problems: index.problems ?? [] });
 }
 
 function refuseFile(path: string): void {

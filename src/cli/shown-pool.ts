@@ -4,8 +4,9 @@
 import { groupBy } from '../base/group-by.ts';
 import { styled } from '../base/terminal-text.ts';
 import { every, nanosPerMs, systemClock } from '../base/time.ts';
+import { underFaults } from '../report/audit/words.ts';
 import { showHours } from '../report/many-runs/show.ts';
-import { Pool, type PoolOptions } from '../session/pool/pool.ts';
+import { Pool, type PooledCase, type PoolOptions } from '../session/pool/pool.ts';
 import { createPanel } from './panel.ts';
 
 export interface ShownPoolOptions extends Omit<PoolOptions, 'onNotice'> {
@@ -59,8 +60,13 @@ export function shownPool({ quiet, status, ...options }: ShownPoolOptions): Show
   };
 }
 
-/** `3 × etcd lin-kv`, `consul (building the image)` */
+/** `3 × etcd (lin-kv under kill)`, `consul (building the image)` */
 function runningLines({ running }: Pool): readonly string[] {
-  const alike = groupBy([...running], ([{ name }, doing]) => (doing === null ? name : `${name} (${doing})`));
+  const alike = groupBy([...running], ([each, doing]) => `${each.name} (${doing ?? activityOf(each)})`);
   return Array.from(alike, ([words, { length }]) => (length === 1 ? words : `${length} × ${words}`));
+}
+
+function activityOf({ planned: { plan }, purpose }: PooledCase): string {
+  const role = purpose && purpose.role !== 'episode' ? `${purpose.role}: ` : '';
+  return `${role}${plan.workload} ${underFaults([...new Set(plan.schedule.map(({ kind }) => kind))])}`;
 }

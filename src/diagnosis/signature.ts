@@ -21,3 +21,9 @@ export function signaturesOf({ signature }: Pick<Finding, 'signature'>): readonl
   const [id = ''] = signature.split(':');
   return alike.includes(id) ? alike.map(other => other + signature.slice(id.length)) : [signature];
 }
+
+/** What is left of a signature without its workload. One bug usually has the same symptom under every workload. */
+export function symptomOf({ signature, workload }: { readonly signature: string; readonly workload: string }): string {
+  const [usual = signature] = signaturesOf({ signature });
+  return usual.endsWith(`:${workload}`) ? usual.slice(0, -workload.length - 1) : usual;
+}

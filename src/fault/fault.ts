@@ -64,6 +64,8 @@ export interface FaultKind extends Importable {
   /** Null when there is nothing to do to these targets; `whyNothing` then says why. */
   readonly prepare: (context: FaultContext, parameters: Parameters) => Fault | null;
   readonly whyNothing?: string;
+  /** Whether it runs commands that a configuration declares. Episodes are vacuous if these never work. @default false */
+  readonly runsUserCommands?: boolean;
   /** How `ordeal audit` uses the fault. */
   readonly audit?: FaultAuditTraits;
   /** How `ordeal doctor` tries the fault, where the default parameters would not show an effect within 0.7 s. */

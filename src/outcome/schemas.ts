@@ -6,6 +6,7 @@ import { type Claims, faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { exitCode } from '../base/errors.ts';
 import type { Policy } from './policy.ts';
 import { checkProblemKinds, endings, type RunRecord } from './record.ts';
+import type { RunScope } from './scope.ts';
 import { runVerdicts } from './verdict.ts';
 
 const text = z.string();
@@ -34,7 +35,7 @@ export const claimsSchema: z.ZodType<Claims> = z.object({
 });
 
 const fault = z.object({ kind: text, family: z.enum(faultFamilies) });
-export const scopeSchema = z.object({
+export const scopeSchema: z.ZodType<RunScope> = z.object({
   system: text,
   workload: text,
   faults: z.array(

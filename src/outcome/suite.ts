@@ -11,11 +11,21 @@ export interface SuiteRun {
   readonly exit: number;
   /** Shared by the episodes of one case, or the runs of one regression plan. Such short runs may test nothing by chance. */
   readonly group?: string | undefined;
-  /** Whether a later attempt replaces it. */
+  /** Whether a later attempt replaces it, or its journal sets it aside for another reason. */
   readonly wasRetried?: boolean | undefined;
 }
 
+/** What prevents a pass although no single run shows it, such as a fault that never worked. */
+export interface SuiteProblem {
+  /** Of the case or the system. */
+  readonly name: string;
+  readonly title: string;
+  readonly reason: string;
+  readonly exit: number;
+}
+
 export interface SuiteEnding {
+  readonly problems?: readonly SuiteProblem[];
   readonly interrupted?: boolean;
   /** Whether planned runs are missing, such as those of a lost shard. */
   readonly isIncomplete?: boolean;
@@ -41,16 +51,28 @@ const bySeverity: readonly ExitCode[] = [
 ];
 
 export function decideSuite<Run extends SuiteRun>(runs: readonly Run[], ending: SuiteEnding = {}): SuiteDecision<Run> {
-  const tested = new Set(runs.filter(({ verdict }) => verdict === 'pass' || verdict === 'fail').map(run => run.group));
+  const tested = new Set(
+    runs
+      .filter(({ verdict, wasRetried }) => !wasRetried && (verdict === 'pass' || verdict === 'fail'))
+      .map(run => run.group),
+  );
   const counted = runs.filter(
     ({ verdict, group, wasRetried }) =>
       !wasRetried && !(verdict === 'vacuous' && group !== undefined && tested.has(group)),
   );
-  const exits = new Set(counted.map(run => run.exit));
+  const exits = new Set([...counted, ...(ending.problems ?? [])].map(each => each.exit));
   if (ending.interrupted) exits.add(exitCode.interrupted);
   if (ending.isIncomplete) exits.add(exitCode.unknown);
   const exit = bySeverity.find(each => exits.has(each)) ?? exitCode.vacuous;
   return { verdict: labelOfExit(exit), exit, counted };
+}
+
+export function hasFailure(runs: readonly SuiteRun[]): boolean {
+  return runs.some(({ verdict }) => verdict === 'fail');
+}
+
+export function problemInWords({ name, title, reason }: SuiteProblem): string {
+  return `${title} (${name}): ${reason}`;
 }
 
 /**
@@ -58,6 +80,6 @@ export function decideSuite<Run extends SuiteRun>(runs: readonly Run[], ending: 
  * otherwise look like a command without races.
  */
 export function recordingExit({ exit, counted }: SuiteDecision, commandExit: number): number {
-  if (counted.some(({ verdict }) => verdict === 'fail')) return exitCode.fail;
+  if (hasFailure(counted)) return exitCode.fail;
   return exit >= exitCode.usage && commandExit === 0 ? exit : commandExit;
 }

@@ -21,15 +21,15 @@ import { storedPlan } from './saved-password.ts';
 export type RunDirectory = Readonly<ReturnType<typeof runDirectory>>;
 
 /** Makes `<root>/runs/<time>-<system>-<workload>-<seed>/`, writes the plan and the host, and points `<root>/latest` to it. */
-export function createRunDirectory(root: string, plan: Plan, { isLatest = true } = {}): RunDirectory {
+export function createRunDirectory(root: string, plan: Plan, { isLatest = true, folder = 'runs' } = {}): RunDirectory {
   const stamp = wallTime()
     .replace(/[-:]/g, '')
     .replace('T', '-')
     .replace(/\.(\d+)Z$/, '$1');
   const usual = `${stamp}-${plan.system.name}-${plan.workload}-${plan.seed}`.replace(/[^\w.-]/g, '_');
   return makeOutput(root, () => {
-    makeFolder(join(root, 'runs'));
-    const directory = runDirectory(newFolder(join(root, 'runs', usual)));
+    makeFolder(join(root, folder));
+    const directory = runDirectory(newFolder(join(root, folder, usual)));
     mkdirSync(directory.logs);
     writeJson(directory.plan, storedPlan(plan));
     writeJson(directory.host, { version: formatVersion, ...hostFacts() });

@@ -1,35 +1,19 @@
 /**
  * The runs of one call as data for its reporters.
  */
-import { exitCode, type OrdealError } from '../base/errors.ts';
-import { ordealVersion } from '../base/package-files.ts';
-import { hideInOwnWords } from '../base/secrets/secrets.ts';
+import type { OrdealError } from '../base/errors.ts';
+import { withoutUndefined } from '../base/json-object.ts';
 import { defaultPolicy, expectationInWords } from '../outcome/policy.ts';
 import { failedStart, outOfTime } from '../outcome/problems.ts';
 import { isNew } from '../outcome/quarantine.ts';
-import { decideRun, type Decision } from '../outcome/run.ts';
-import { scopeInWords } from '../outcome/scope.ts';
-import { decideSuite, type SuiteEnding } from '../outcome/suite.ts';
+import { decideRun } from '../outcome/run.ts';
 import { isConclusive } from '../outcome/verdict.ts';
-import type { CallResult, CallRun } from '../report/call/call.ts';
+import { type CallResult, type CallRun, callResult, resultOf } from '../report/call/call.ts';
 import { describeSystem, type Plan } from '../run/plan.ts';
 import { createRunDirectory } from '../run/run-directory.ts';
 import type { CaseOutcome } from './cases.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
 import { decideWithoutHistory, writePolicy } from './write-verdict.ts';
-
-/** A run that does not count is listed as expected. */
-export function callResult(
-  runs: readonly CallRun[],
-  { startedAt, seconds, audits, ...ending }: Pick<CallResult, 'startedAt' | 'seconds' | 'audits'> & SuiteEnding,
-): CallResult {
-  const { exit, counted } = decideSuite(runs, ending);
-  const counts = new Set(counted);
-  const listed = runs.map(run => (counts.has(run) ? run : { ...run, asExpected: true, exit: exitCode.pass }));
-  const scope = exit === exitCode.pass ? scopeInWords(counted.flatMap(({ tested }) => tested ?? [])) : [];
-  const optional = { ...(scope.length > 0 && { scope: [...scope] }), ...(audits && { audits }) };
-  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), startedAt, seconds, exit, runs: listed, ...optional });
-}
 
 /** Much smaller than the outcome, which has everything that the checkers found. */
 export function callRun(outcome: Omit<CaseOutcome, 'error'>): CallRun {
@@ -40,7 +24,9 @@ export function callRun(outcome: Omit<CaseOutcome, 'error'>): CallRun {
     ...{ system: describeSystem(plan), workload: plan.workload, nemesis: [...plan.nemesis], seed: plan.seed },
     ...resultOf(outcome),
     ...(outcome.verdict.scope && { scope: [...outcome.verdict.scope] }),
-    ...(isConclusive(outcome.got) && { tested: run?.record }),
+    ...(isConclusive(outcome.got) && {
+      tested: withoutUndefined({ scope: run?.record?.scope, untouched: run?.record?.untouched }),
+    }),
     expected: expect && expectationInWords(expect),
     seconds: Number(seconds.toFixed(3)),
     ...(warnings.length > 0 && { warnings: [...warnings] }),
@@ -56,17 +42,12 @@ export function callRun(outcome: Omit<CaseOutcome, 'error'>): CallRun {
   };
 }
 
-/** Stands for runs for which no time was left. It has a directory, so that a report of `out` does not pass either. */
-export function withoutTurn(name: string, plan: Plan, out: string): CallRun {
-  return notStarted(name, plan, { out });
-}
-
-/** Without an error, the reason is that no time was left. */
+/** It has a directory, so that a report of `out` does not pass either. Without an error, the reason is that no time was left. */
 export function notStarted(
   name: string,
   plan: Plan,
   { out, error }: { readonly out: string; readonly error?: Error },
-): CallRun {
+): CaseOutcome {
   const directory = createRunDirectory(out, plan, { isLatest: false });
   writePolicy(directory, defaultPolicy);
   const decision = decideWithoutHistory(error ? failedStart(error) : outOfTime, {
@@ -74,7 +55,16 @@ export function notStarted(
     policy: defaultPolicy,
     ...(error && { error }),
   });
-  return callRun({ ...decision, name, plan, expect: null, seconds: 0, run: null, directory: directory.path });
+  return {
+    ...decision,
+    name,
+    plan,
+    expect: null,
+    seconds: 0,
+    run: null,
+    directory: directory.path,
+    error: error ?? null,
+  };
 }
 
 /** The call that ended because of what was asked for: no run was even planned. `target` is what stands after `ordeal run`. */
@@ -82,10 +72,4 @@ export function refusedCall(error: OrdealError, target: string, startedAt: strin
   const choices = { name: 'configuration', system: target, workload: '', nemesis: [], seed: '', expected: null };
   const run = { ...choices, ...resultOf(decideRun(failedStart(error))), seconds: 0, findings: [], directory: null };
   return callResult([run], { startedAt, seconds: 0 });
-}
-
-type Result = Pick<CallRun, 'verdict' | 'title' | 'reasons' | 'cause' | 'asExpected' | 'exit'>;
-
-function resultOf({ got, verdict: { title, reasons, cause }, asExpected, exit }: Decision): Result {
-  return { verdict: got, title, reasons: [...reasons], cause, asExpected, exit };
 }

@@ -31,11 +31,13 @@ export interface PlannedCase {
 export interface CasesOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  readonly run: (planned: PlannedRun, options: Pick<PlannedCase, 'expect'>) => Promise<Attempt>;
+  readonly run: (planned: PlannedRun, options: Pick<PlannedCase, 'name' | 'expect'>) => Promise<Attempt>;
   /** How often a case is tried again that said nothing about the system. @default 0 */
   readonly retries?: number;
   /** Called before a retry. */
   readonly onNotice?: (sentence: string) => void;
+  /** Called after each attempt, with the one that it repeats. */
+  readonly onAttempt?: (outcome: CaseOutcome, replaces?: CaseOutcome) => void;
   /** Called after each case. */
   readonly onOutcome: (outcome: CaseOutcome) => void;
 }
@@ -90,19 +92,21 @@ export async function tryCase(
   each: PlannedCase,
   recorded: ReadonlyMap<string, Attempt>,
   { retries = 0, ...options }: Omit<CasesOptions, 'onOutcome'> & { readonly dependents?: readonly PlannedCase[] },
+  replaces?: CaseOutcome,
 ): Promise<CaseOutcome> {
   const { name, expect, planned, sameHistoryAs } = each;
   const begin = options.clock.now();
   const attempt = await (sameHistoryAs === null
-    ? options.run(planned, { expect })
+    ? options.run(planned, { name, expect })
     : judgeAgain(each, recorded.get(sameHistoryAs)));
   const seconds = (options.clock.now() - begin) / nanosPerSecond;
   const outcome = { ...attempt, name, expect, plan: attempt.run?.plan ?? planned.plan, seconds };
+  options.onAttempt?.(outcome, replaces);
   if (outcome.retry === null || sameHistoryAs !== null || retries <= 0 || options.signal.aborted) return outcome;
   const rechecks = await Promise.all((options.dependents ?? []).map(other => judgeAgain(other, attempt)));
   if (!mayRetry(outcome, rechecks)) return outcome;
   options.onNotice?.(`retrying ${name} after an error: ${outcome.verdict.reasons[0]}`);
-  const next = await tryCase(each, recorded, { ...options, retries: retries - 1 });
+  const next = await tryCase(each, recorded, { ...options, retries: retries - 1 }, outcome);
   if (next.directory !== null) remember(outcome, 'retried');
   return next;
 }

@@ -57,12 +57,16 @@ export async function earlyViolations(
 }
 
 async function* linesBefore(index: number, file: string): AsyncGenerator<string> {
-  await using input = createReadStream(file);
+  const input = createReadStream(file);
   // The first line is the header.
   let left = index + 1;
-  for await (const line of createInterface({ input })) {
-    if (left-- === 0) return;
-    yield `${line}\n`;
+  try {
+    for await (const line of createInterface({ input })) {
+      if (left-- === 0) return;
+      yield `${line}\n`;
+    }
+  } finally {
+    input.destroy();
   }
 }
 

@@ -153,8 +153,8 @@ const quietMs = 10_000;
  * Judges a run that was killed before it could do so itself, and writes its verdict. Errors: `RUN_GOES_ON` when something
  * was recorded a moment ago.
  */
-export async function judgeKilledRun(directory: RunDirectory): Promise<void> {
-  if (wallMs() - statSync(directory.history).mtimeMs < quietMs) {
+export async function judgeKilledRun(directory: RunDirectory, { isKnownDead = false } = {}): Promise<void> {
+  if (!isKnownDead && wallMs() - statSync(directory.history).mtimeMs < quietMs) {
     throw new OrdealError(`${shownPath(directory.path)}: the run is still in progress, or was killed a moment ago`, {
       code: 'RUN_GOES_ON',
       hint: 'wait until it ends; a run that was killed can be checked 10 s later',

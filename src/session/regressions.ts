@@ -76,7 +76,7 @@ export async function retry(
     readonly onNotice?: (sentence: string) => void;
   },
 ): Promise<KnownFailure> {
-  const each = { name, planned, expect: null, sameHistoryAs: null };
+  const each = { name, planned, expect: null, sameHistoryAs: null, purpose: { role: 'regression' } } as const;
   const { failed, passed } = await repeat(each, {
     ...options,
     signature: before.signature,

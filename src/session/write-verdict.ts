@@ -5,6 +5,7 @@ import type { OrdealError } from '../base/errors.ts';
 import { formatVersion } from '../base/format-version.ts';
 import { orElse } from '../base/or-else.ts';
 import { wallTime } from '../base/time.ts';
+import type { Execution } from '../outcome/journal/execution.ts';
 import type { Policy } from '../outcome/policy.ts';
 import type { RunRecord } from '../outcome/record.ts';
 import { decideRun, type Decision } from '../outcome/run.ts';
@@ -28,7 +29,18 @@ export function writePolicy({ path, policy: file }: RunDirectory, policy: Policy
 }
 
 export function writeVerdict(path: string, { facts, record, ...judged }: JudgedRun): void {
-  writeJson(path, { version: formatVersion, ...verdictRecord(judged), facts, record });
+  writeJson(path, {
+    version: formatVersion,
+    ...verdictRecord(judged),
+    facts,
+    record,
+    answered: answeredIn(judged.judgement),
+  });
+}
+
+export function answeredIn({ availability, coverage }: Judgement): Pick<Execution, 'writes' | 'unanswered'> {
+  const unanswered = Object.entries(availability.byFunction).filter(([, { ok, refused }]) => ok + refused === 0);
+  return { writes: coverage.writes.ok, unanswered: unanswered.map(([name]) => name) };
 }
 
 /** For a run without a history to check. A report would otherwise take it for a killed one. */

@@ -8,19 +8,22 @@ import { brokenStores, except, type Store } from './stores.ts';
 const claims = { except: [{ guarantees: guaranteeNames, under: ['pause', 'backup', 'restore'], reason: 'none' }] };
 const late = { claims, timeLimit: '2s', faultsMs: [[1_700, 1_800]] } as const;
 
-/** The defect strikes at 400 ms, long before the fault. */
-const early =
-  (store: Store): Store =>
-  reference => {
-    const respond = store(reference);
-    return request => respond({ ...request, hit: request.nowMs > 400 });
-  };
-
 describe.each(workloads.filter(({ checkers }) => !checkers.includes('restore')))('$name', ({ name: workload }) => {
   test('a violation before the fault fails the run', async () => {
-    // Any unused identifier is correct, so only forgetting breaks that store.
-    const store = brokenStores[workload === 'unique-ids' ? 'forgets once' : 'invents'];
-    expect((await runStore(early(store), { workload, ...late })).verdict).toBe('fail');
+    let isEarly = workload === 'unique-ids';
+    // Any unused identifier is correct, so only forgetting breaks that store. In some workloads, only a final read can be forged.
+    const store: Store = reference => {
+      let nowMs = 0;
+      const forge: typeof reference.forge = (value, invocation) => {
+        const forged = reference.forge(value, invocation);
+        isEarly ||= forged !== undefined && nowMs < 1_700;
+        return forged;
+      };
+      const respond = brokenStores[workload === 'unique-ids' ? 'forgets once' : 'invents']({ ...reference, forge });
+      return request => respond({ ...request, hit: (nowMs = request.nowMs) > 400 });
+    };
+    const { verdict } = await runStore(store, { workload, ...late });
+    expect(verdict).toBe(isEarly ? 'fail' : 'pass');
   });
 
   test('a loss at the fault is not dated before it', async () => {

@@ -7,14 +7,14 @@ import { withQuarantine } from '../../src/outcome/quarantine.ts';
 import { decideRun } from '../../src/outcome/run.ts';
 import { decideStored } from '../../src/outcome/stored-run.ts';
 import { decideSuite } from '../../src/outcome/suite.ts';
-import { callSchema, published } from '../../src/report/call/call.ts';
+import { callResult, callSchema, published } from '../../src/report/call/call.ts';
 import { githubAnnotations } from '../../src/report/call/github.ts';
 import { junitXml } from '../../src/report/call/junit.ts';
 import { callMarkdown } from '../../src/report/call/markdown.ts';
 import { indexHtml } from '../../src/report/many-runs/many-runs.ts';
 import { markdownSummary } from '../../src/report/markdown/markdown.ts';
 import { suiteLine, textReport } from '../../src/report/terminal/terminal.ts';
-import { callResult, callRun } from '../../src/session/call-result.ts';
+import { callRun } from '../../src/session/call-result.ts';
 import { indexOf, told } from '../report/many-runs/runs.ts';
 import { policies, problems, records } from './combinations.ts';
 

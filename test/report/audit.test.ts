@@ -33,11 +33,11 @@ test('shards add up, each once, and a violation in one outweighs the passes of t
   expect(latestAudits([first, second])[0]?.findings[0]?.command).toContain('second/runs/r1/minimal-plan.json');
 });
 
-test('a later audit replaces an earlier one, even with the same seed, and shows what changed', () => {
+test('a later audit replaces an earlier one, even with the same seed, and takes no finding for fixed without a replay', () => {
   expect(
     cellsOf(auditRecord({ findings: [lostWrites] }), auditRecord({ startedAt: '2027-01-02T00:00:00Z' })),
   ).toMatchObject({
-    'durability pause': { state: 'held', was: 'violated', episodes: 1 },
+    'durability pause': { state: 'untested', was: 'violated', episodes: 1 },
     'recovery pause': { state: 'held', was: null },
   });
 });
@@ -45,6 +45,7 @@ test('a later audit replaces an earlier one, even with the same seed, and shows 
 test('only a violation that was not shrunk has the command that shrinks it', () => {
   const unshrunk = {
     ...lostWrites,
+    signature: 'wrong-count:g-set',
     kinds: ['kill'],
     run: 'r2',
     rate: null,

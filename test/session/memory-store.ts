@@ -67,13 +67,20 @@ export class MemoryStore {
   }
 }
 
-/** A machine that idles, or whose processors work all the time while `isBusy` says so. */
-export function meterOf(isBusy: () => boolean = () => false): LoadMeter {
+/** A machine that idles, or whose processors work all the time while `isBusy` says so. Then `delay` passes between two samples. */
+export function meterOf(isBusy: () => boolean = () => false, delay = { timeMs: 0, lateMs: 0, queuedMs: 0 }): LoadMeter {
   const sums = { timeMs: 0, busyMs: 0, idleMs: 0, lateMs: 0, standstills: 0, availableBytes: 2 ** 34 };
+  const thread = { runMs: 0, queuedMs: 0 };
   return {
     sample() {
+      if (isBusy()) {
+        sums.timeMs += delay.timeMs;
+        sums.lateMs += delay.lateMs;
+        thread.queuedMs += delay.queuedMs;
+        thread.runMs += delay.timeMs - delay.queuedMs;
+      }
       sums[isBusy() ? 'busyMs' : 'idleMs'] += 100;
-      return { ...sums };
+      return { ...sums, thread: { ...thread } };
     },
     [Symbol.dispose]: () => undefined,
   };

@@ -14,6 +14,7 @@ import { makeIndex } from '../../src/report/many-runs/many-runs.ts';
 import { readOutcome } from '../../src/report/stored-outcome.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
 import type { CaseOutcome } from '../../src/session/cases.ts';
+import { drawnEpisodes } from '../../src/session/episodes/draw.ts';
 import { runEpisodes } from '../../src/session/episodes/episodes.ts';
 import { jobLimit } from '../../src/session/pool/job-limit.ts';
 import { Pool, type PoolOptions } from '../../src/session/pool/pool.ts';
@@ -182,12 +183,27 @@ describe('a starved run', () => {
     expect([(await runOn(pool, store)).got, pool.repeated]).toEqual(['fail', 0]);
   });
 
-  test('is repeated when its replicas did not converge, and then only the repetition counts', async () => {
+  test('is repeated when its replicas did not converge, and both attempts are kept', async () => {
     using workplace = new Workplace();
     const store = Object.assign(new MemoryStore(), { bug: 'diverges' });
     await using pool = poolIn(workplace, { meter: meterOf(() => store.clusters.started < 2) });
     expect([(await runOn(pool, store)).got, pool.repeated]).toEqual(['fail', 1]);
-    expect(readdirSync(join(workplace.out, 'runs'))).toHaveLength(1);
+    expect(readdirSync(join(workplace.out, 'runs'))).toHaveLength(2);
+  });
+
+  test.each([
+    ['the host stalled for as long', { lateMs: 30_000, queuedMs: 0 }, ['pass', 1]],
+    ['only a busy store would have been delayed for as long', { lateMs: 500, queuedMs: 29_990 }, ['unknown', 0]],
+    ['the store had ample time', { lateMs: 500, queuedMs: 15_000 }, ['fail', 0]],
+  ])('that hangs once is excused by what was measured: %s', async (_, delay, expected) => {
+    using workplace = new Workplace();
+    await using pool = poolIn(workplace, { meter: meterOf(() => true, { timeMs: 30_000, ...delay }) });
+    let requests = 0;
+    const store = intercepted(() =>
+      pool.repeated === 0 && ++requests > 20 ? { type: 'info', errorCode: 'timeout' } : undefined,
+    );
+    const outcome = await pool.run(await store.planned({ convergeWithin: '100ms' }), signal);
+    expect([outcome?.got, pool.repeated]).toEqual(expected);
   });
 
   test.each([
@@ -248,15 +264,12 @@ test('a case that cannot be started is given up, and the others have their episo
   ];
   const said: string[] = [];
   await using pool = poolIn(workplace);
-  await runEpisodes(
-    { cases, seed: 's', count: 6, shard: { index: 1, count: 1 } },
-    {
-      pool,
-      timeIsUp: signal,
-      onOutcome: ({ name, got }) => said.push(`${name}: ${got}`),
-      onGivenUp: name => said.push(`${name}: given up`),
-    },
-  );
+  await runEpisodes(await drawnEpisodes({ cases, seed: 's', count: 6, shard: { index: 1, count: 1 } }), {
+    pool,
+    timeIsUp: signal,
+    onOutcome: ({ name, got }) => said.push(`${name}: ${got}`),
+    onGivenUp: name => said.push(`${name}: given up`),
+  });
   expect(said.toSorted()).toEqual(['broken: given up', 'broken: not run', 'well: pass', 'well: pass', 'well: pass']);
 });
 

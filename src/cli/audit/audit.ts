@@ -5,8 +5,10 @@ import { Command, Option } from 'commander';
 import { present } from '../../base/assert.ts';
 import { collect, durationMs, somePath, wholeNumber } from '../flag-values.ts';
 import { jobFlagsOf, perShard } from '../per-shard.ts';
+import type { CommandLine } from '../run/run-session.ts';
 import { configurationHere, subcommand as run } from '../run/run.ts';
 import { type AuditFlags, auditSession } from './audit-session.ts';
+import { resumedAudit } from './resume.ts';
 
 const examples = `
 Examples:
@@ -14,6 +16,7 @@ Examples:
   $ ordeal audit mariadb --set flush=2 --for 2m    is this setting safe?
   $ ordeal audit --bin "python3 node.py" -w lin-kv your own node (Maelstrom protocol)
   $ ordeal audit etcd --fault crash --fault disk   only some faults
+  $ ordeal audit --resume                          continue after Ctrl-C or a crash
   $ ordeal audit --for 2h --shard 2/8 --seed 41    one of eight machines; merge with ordeal report
 
 An audit tries each workload and each fault once, then combinations, then variations of episodes that showed unusual
@@ -46,9 +49,18 @@ group('Budget:', 'jobs', 'shard', 'regressions', 'retry-errors')
     ),
   )
   .option('--episodes <count>', 'start at most this many episodes per system, over all shards', wholeNumber(1, 1e6))
+  .addOption(
+    perShard(
+      new Option(
+        '--resume',
+        'continue the last audit in --out, with its flags and what is left of its budget',
+      ).conflicts('dryRun'),
+    ),
+  )
   .option('--bail', 'stop at the first violation of a claim, without shrinking it');
 group('Search:', 'slower', 'timeout')
   .option('-w, --workload <name>', 'try only this workload; repeatable', collect)
+  .option('--exclude-workload <name>', 'leave out this workload; repeatable', collect)
   .option('--fault <name>', 'try only this fault family or kind; repeatable', collect)
   .option('--nodes <count>', 'fix the number of nodes (default: varied)', wholeNumber(1, 99))
   .option('--rate <number>', 'fix the operations per second; 0 means unlimited (default: varied)', wholeNumber(0, 1e6))
@@ -64,14 +76,19 @@ group('Output:', 'out', 'quiet', 'json', 'reporter')
     perShard(
       new Option(
         '--baseline <path>',
-        'the output directory or audit-*.json of an earlier audit to compare with (default: the last one in --out)',
+        'the output directory or audit-*.json of an earlier audit whose findings are replayed and compared (default: the last one in --out)',
       ).argParser(somePath),
     ),
   )
   .addOption(new Option('--dry-run', 'print the first episodes without running them').conflicts(['json', 'reporter']))
   .addHelpText('after', examples)
-  .action(async (named: string | undefined, flags: AuditFlags) => {
-    const target = named ?? configurationHere(flags);
-    const given = { command: 'audit', target, flags: jobFlagsOf(subcommand, flags) };
-    process.exitCode = await auditSession(target, { ...flags, given });
+  .action(async (named: string | undefined, { resume, ...asked }: AuditFlags & { readonly resume?: boolean }) => {
+    const { target, flags } = resume
+      ? await resumedAudit(asked, commandLine(named, asked))
+      : { target: named ?? configurationHere(asked), flags: asked };
+    process.exitCode = await auditSession(target, { ...flags, given: commandLine(target, flags) });
   });
+
+function commandLine(target: string | undefined, { resumed: _, ...flags }: AuditFlags): CommandLine {
+  return { command: 'audit', target, flags: jobFlagsOf(subcommand, flags) };
+}

@@ -3,18 +3,27 @@
  */
 import { conflict } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
+import { systemClock } from '../../base/time.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import { expectsPass } from '../../outcome/policy.ts';
-import { isRoutine } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
-import { callRun, withoutTurn } from '../../session/call-result.ts';
-import { type Drawing, drawEpisode, episodeNumbers, onlyShard, type Shard } from '../../session/episodes/draw.ts';
+import { runsIn } from '../../report/journal/result.ts';
+import {
+  checkShard,
+  type Drawing,
+  drawEpisode,
+  drawnEpisodes,
+  episodeNumbers,
+  onlyShard,
+  type Shard,
+} from '../../session/episodes/draw.ts';
 import { runEpisodes } from '../../session/episodes/episodes.ts';
+import { appendSkipped } from '../../session/journal/execution.ts';
 import { shownPool } from '../shown-pool.ts';
+import { episodeNews } from './episode-news.ts';
 import { closingText, openingLine, statusLines } from './episodes-text.ts';
-import { caseText } from './run-text.ts';
 import { casesOrOnlyRun, planCase, type ShownPlan, type Work, type WorkContext } from './work.ts';
 
 export interface EpisodeFlags {
@@ -32,11 +41,7 @@ const shownInDryRun = 10;
 export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Work> {
   const { episodes: count = Infinity, shard = onlyShard } = flags;
   const { seed = freshSeed() } = file.request;
-  if (flags.shard && file.request.seed === undefined) {
-    throw conflict('--shard requires --seed', 'give every shard the same seed: --seed "$CI_PIPELINE_ID"');
-  }
-  if (count < shard.count)
-    throw conflict(`${count} episodes are too few for ${shard.count} shards`, 'increase --episodes');
+  checkShard(flags, file.request.seed);
   const plans = await plansOfCases(file, seed);
   const drawing = { cases: plans, seed, count, shard };
   const drawn = flags.dryRun ? episodeNumbers({ shard, count: flags.episodes ?? shownInDryRun * shard.count }) : null;
@@ -47,7 +52,7 @@ export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Wo
       // What one shard has no time for, another one may have run.
       const isComplete = context.signal.aborted || (shard.count > 1 && runs.length > 0);
       const missed = isComplete ? [] : plans.filter(({ name }) => runs.every(run => run.name !== name));
-      return [...runs, ...missed.map(({ name, planned }) => withoutTurn(name, planned.plan, context.out))];
+      for (const { name, planned } of missed) appendSkipped(context.journal, { name, plan: planned.plan });
     },
   };
 }
@@ -71,31 +76,33 @@ async function plansOfCases(file: RunFile, seed: string): Promise<readonly Requi
 }
 
 async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<readonly CallRun[]> {
-  const { out, stream, quiet, timeIsUp } = context;
-  const runs: CallRun[] = [];
-  const told = new Set<string>();
+  const { out, stream, quiet, timeIsUp, journal } = context;
+  const runs = throttled(() => runsIn(journal, 'episode'));
   if (!quiet) process.stderr.write(`${openingLine(drawing, flags.for)}\n`);
-  const status = (): readonly string[] => statusLines(runs, drawing, context.leftMs());
+  const status = (): readonly string[] => statusLines(runs(), drawing, context.leftMs());
   const shown = shownPool({ ...context, status });
   context.onShown(shown.notice);
   try {
-    await runEpisodes(drawing, {
+    await runEpisodes(await drawnEpisodes(drawing, flags), {
       pool: shown.pool,
       timeIsUp,
-      learn: flags.learn === true,
-      onGivenUp: name => shown.notice(`${name} cannot be started; skipping its remaining episodes`),
-      onOutcome(outcome) {
-        const run = { ...callRun(outcome), group: outcome.name };
-        const what = run.cause ? [run.system, run.cause] : [run.name, run.verdict];
-        const isNews = !isRoutine(run.verdict) && !told.has(what.join());
-        told.add(what.join());
-        runs.push(run);
-        shown.write((isNews ? caseText(outcome) : '') + context.onOutcome(outcome), stream);
-      },
+      ...episodeNews(shown, context),
     });
   } finally {
     await shown[Symbol.asyncDispose]();
   }
-  stream.write(closingText(runs, { drawing, out, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
-  return runs;
+  const all = runsIn(journal, 'episode');
+  stream.write(closingText(all, { drawing, out, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
+  return all;
+}
+
+/** The journal of a long night takes time to read, during which the clients wait. This keeps that to 1 % of the time. */
+function throttled<T>(compute: () => T): () => T {
+  const clock = systemClock();
+  let last = { value: compute(), dueAt: 0 };
+  return () => {
+    const began = clock.now();
+    if (began >= last.dueAt) last = { value: compute(), dueAt: began + 100 * (clock.now() - began) };
+    return last.value;
+  };
 }

@@ -10,11 +10,12 @@ import { loadQuarantine } from '../../config/quarantine.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
+import { runsIn } from '../../report/journal/result.ts';
 import { describeSystem, type KnownFailure } from '../../run/plan.ts';
-import { callRun, withoutTurn } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
 import type { Shard } from '../../session/episodes/draw.ts';
 import { cleanRunsNeeded, isFixed } from '../../outcome/fixed.ts';
+import { appendSkipped, hasHadTurn } from '../../session/journal/execution.ts';
 import { loadRegressions, type Regression, retry } from '../../session/regressions.ts';
 import { shownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
@@ -35,25 +36,30 @@ export async function regressionsOf(
   const own = all.filter(({ name }) => Random.fromSeed(name).integer(1, count) === index);
   return {
     plans: own.map(({ name, planned }) => ({ name, planned, expect: null, sameHistoryAs: null })),
-    run: async context => (own.length === 0 ? [] : await retryAll(own, context)),
+    async run(context) {
+      // A resumed audit has run some of them.
+      const open = own.filter(({ name }) => !hasHadTurn(context.journal, name));
+      if (open.length > 0) await retryAll(open, context);
+    },
   };
 }
 
-async function retryAll(regressions: readonly Regression[], context: WorkContext): Promise<readonly CallRun[]> {
-  const { stream, timeIsUp } = context;
-  const runs: CallRun[] = [];
+async function retryAll(regressions: readonly Regression[], context: WorkContext): Promise<void> {
+  const { stream, timeIsUp, journal } = context;
+  const runs = (): readonly CallRun[] => runsIn(journal, 'regression');
+  const told = new Set<string>();
   let done = 0;
   const status = () => [
-    `${done} of ${countOf(regressions.length, 'regression plan')} done, in ${countOf(runs.length, 'run')}`,
+    `${done} of ${countOf(regressions.length, 'regression plan')} done, in ${countOf(runs().length, 'run')}`,
   ];
   await using shown = shownPool({ ...context, status });
   context.onShown(shown.notice);
-  const verdictsOf = ({ name }: Regression) => runs.flatMap(run => (run.name === name ? [run.verdict] : []));
+  const verdictsOf = ({ name }: Regression) => runs().flatMap(run => (run.name === name ? [run.verdict] : []));
   const tried = async (regression: Regression, atMost: number): Promise<Regression> => {
     const onOutcome = (outcome: CaseOutcome): void => {
-      const isNews = !isRoutine(outcome.got) && !verdictsOf(regression).includes(outcome.got);
+      const isNews = !isRoutine(outcome.got) && !told.has(`${outcome.name} ${outcome.got}`);
       shown.write((isNews ? caseText(outcome) : '') + context.onOutcome(outcome), stream);
-      runs.push({ ...callRun(outcome), group: regression.name });
+      told.add(`${outcome.name} ${outcome.got}`);
     };
     const options = { pool: shown.pool, atMost, timeIsUp, onOutcome, onNotice: shown.notice };
     return { ...regression, failure: await retry(regression, options) };
@@ -66,14 +72,13 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
     const isOpen = first && isRoutine(first) && regression.failure.failed === before.failure.failed;
     const { failure } = isOpen && !isFixed(regression.failure) ? await tried(regression, Infinity) : regression;
     done++;
-    const own = runs.filter(({ name }) => name === regression.name);
+    const own = runs().filter(({ name }) => name === regression.name);
     if (first !== undefined) return shown.write(`${stateInWords(before, failure, own)}\n`, stream);
     if (context.signal.aborted) return;
-    runs.push(withoutTurn(regression.name, regression.planned.plan, context.out));
+    appendSkipped(journal, { name: regression.name, plan: regression.planned.plan });
     shown.write(`✗ skipped, the --for budget ran out: ${shownPath(regression.file)}\n`, stream);
   };
   await Promise.all(once.map(finish));
-  return runs;
 }
 
 /** `runs` are those of this call. Exported for tests. */

@@ -13,6 +13,8 @@ import { junitXml } from '../../report/call/junit.ts';
 import { callMarkdown } from '../../report/call/markdown.ts';
 import { withRecord } from '../../report/call/record.ts';
 import { singleFaults } from '../../config/nemesis/single-faults.ts';
+import { shownDirectories } from '../../report/journal/merged-runs.ts';
+import type { Journal } from '../../report/journal/schema.ts';
 import { writeIndex } from '../../report/many-runs/many-runs.ts';
 import { requireWritable, writeWhole } from '../../report/page/page.ts';
 import { runDirectory } from '../../run/run-directory.ts';
@@ -24,7 +26,7 @@ interface ReporterKind {
   readonly usualFile: string | null;
   /** Whether it knows by itself where to write, and neither needs a file nor standard output. @default false */
   readonly hasOwnPlace?: true;
-  readonly write: (call: CallResult, file: string | null) => void;
+  readonly write: (call: CallResult, file: string | null, journals: readonly Journal[]) => void;
 }
 
 export const reporters: Readonly<Record<string, ReporterKind>> = {
@@ -46,12 +48,14 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
   html: {
     summary: 'an HTML index of the runs of this invocation',
     usualFile: 'ordeal.html',
-    write: ({ runs, exit, audits }, file) =>
+    write: ({ exit, audits }, file, journals) =>
       void writeIndex({
         offers: singleFaults,
         exit,
         audits,
-        runs: [...new Set(runs.flatMap(({ directory }) => directory ?? []))].map(runDirectory),
+        journals,
+        isOneInvocation: true,
+        runs: journals.flatMap(shownDirectories).map(runDirectory),
         path: file!,
       }),
   },
@@ -113,10 +117,11 @@ export function ownsOutput({ name, file }: ChosenReporter): boolean {
   return file === null && !reporters[name]?.hasOwnPlace;
 }
 
-export function reportCall(call: CallResult, chosen: readonly ChosenReporter[]): void {
+/** A call that was rejected before it began has no journal. */
+export function reportCall(call: CallResult, chosen: readonly ChosenReporter[], journal?: Journal): void {
   for (const { name, file } of chosen) {
     try {
-      reporters[name]?.write(call, file);
+      reporters[name]?.write(call, file, journal ? [journal] : []);
     } catch (error) {
       process.stderr.write(`the reporter ${name} failed (the verdict is unaffected): ${reasonOf(error)}\n`);
     }

@@ -8,8 +8,8 @@ import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ordealCommand } from '../../report/commands.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { callRun } from '../../session/call-result.ts';
 import { type CaseOutcome, type CasesOptions, type PlannedCase, runCases } from '../../session/cases.ts';
+import { appendRun } from '../../session/journal/execution.ts';
 import { attemptRun } from '../../session/session.ts';
 import { printError } from '../failure.ts';
 import { textWidth } from '../screen.ts';
@@ -35,7 +35,8 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
         signal,
         retries,
         onNotice: sentence => process.stderr.write(`${sentence}\n`),
-        run: (planned, { expect }) => runShown(planned, { ...context, expect }),
+        run: (planned, each) => runShown(planned, { ...context, ...each }),
+        onAttempt: (outcome, replaces) => appendRun(context.journal, outcome, { role: 'case', replaces }),
         onOutcome(outcome) {
           const text = isSingle ? outcome.run && runText(outcome.run) : caseText(outcome);
           stream.write((text ?? '') + onOutcome(outcome));
@@ -43,7 +44,6 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
         },
       });
       if (!isSingle) stream.write(closingText(outcomes, rounds, context));
-      return outcomes.map(callRun);
     },
   };
 }
@@ -61,14 +61,22 @@ async function planRounds(file: RunFile, runs: number): Promise<Rounds> {
 }
 
 async function runShown(planned: PlannedRun, context: WorkContext & Parameters<CasesOptions['run']>[1]) {
-  const { out, bail, signal, quiet, verbose, expect } = context;
+  const { out, bail, signal, quiet, verbose, name, expect, journal } = context;
   // The time in a history begins with its run.
   const clock = systemClock();
   if (!quiet) process.stderr.write(`${wrap(planLine(planned.plan), textWidth()).join('\n  ')}\n`);
   const progress = progressFor({ plan: planned.plan, clock, stream: process.stderr, quiet, verbose });
   context.onShown(progress.onProgress);
   try {
-    return await attemptRun(planned, { out, bail, clock, signal, expect, ...progress });
+    return await attemptRun(planned, {
+      out,
+      bail,
+      clock,
+      signal,
+      expect,
+      ...progress,
+      onDirectory: ({ path }) => journal.append({ type: 'start', role: 'case', name, path: journal.pathOf(path) }),
+    });
   } finally {
     progress.close();
   }

@@ -6,25 +6,30 @@ import { basename } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
 import { explained } from '../../base/host-error.ts';
-import { withoutUndefined } from '../../base/json-object.ts';
+import { type JsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { nanosPerMs, signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { originsOf } from '../../config/plan/origins.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { parseSettings } from '../../config/settings.ts';
-import { decideSuite } from '../../outcome/suite.ts';
-import type { CallRun } from '../../report/call/call.ts';
+import { decideJob } from '../../outcome/journal/journal.ts';
+import { problemInWords } from '../../outcome/suite.ts';
+import { factsOf } from '../../report/journal/journal.ts';
+import { shownDirectories } from '../../report/journal/merged-runs.ts';
+import { journalResult } from '../../report/journal/result.ts';
 import type { ShardRecord } from '../../report/many-runs/shards.ts';
 import { suiteLine } from '../../report/terminal/terminal.ts';
 import { requirePossible } from '../../run/run.ts';
-import { callResult, refusedCall } from '../../session/call-result.ts';
+import { refusedCall } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
 import { onlyShard } from '../../session/episodes/draw.ts';
 import { shardIdentity, type WrittenJob } from '../../session/episodes/shard-identity.ts';
 import { beginShard } from '../../session/episodes/shard-record.ts';
+import { hasHadTurn } from '../../session/journal/execution.ts';
 import { keepAndTell } from '../../session/regressions.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { usesColour } from '../screen.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
+import { type JournalFlags, openJournal } from './open-journal.ts';
 import { readRequest } from './read-request.ts';
 import { regressionsOf } from './regressions.ts';
 import { chosenReporters, ownsOutput, reportCall } from './reporters.ts';
@@ -51,10 +56,9 @@ interface WorkFlags extends ChoiceFlags, EpisodeFlags {
 
 export type CommandLine = Omit<WrittenJob, 'configuration'>;
 
-export interface RunFlags extends WorkFlags {
+export interface RunFlags extends WorkFlags, JournalFlags {
   readonly explain?: boolean;
   readonly bail?: boolean;
-  readonly out: string;
   readonly quiet?: boolean;
   readonly verbose?: boolean;
   readonly json?: boolean;
@@ -87,22 +91,14 @@ export async function runSession(
 
 interface SessionFlags extends RunFlags {
   readonly target: string | undefined;
+  /** The flags with which an audit is resumed. */
+  readonly resumable?: JsonObject;
   readonly onOutcome?: ((outcome: CaseOutcome) => void) | undefined;
 }
 
-/** What `run` and `audit` share: interruption, the time budget, shard records, regression plans and reporters. */
+/** What `run` and `audit` share: the journal, interruption, the time budget, shard records, regression plans and reporters. */
 export async function runWork(prepare: () => Promise<PlannedWork>, flags: SessionFlags): Promise<ExitCode> {
-  const {
-    target,
-    onOutcome,
-    bail = false,
-    out,
-    quiet = false,
-    verbose = false,
-    json,
-    reporter = [],
-    retryErrors = 0,
-  } = flags;
+  const { target, json, reporter = [], given, resumable, shard } = flags;
   const asked = chosenReporters(json ? ['json', ...reporter] : reporter);
   const startedAt = wallTime();
   const prepared = await prepare().catch((thrown: unknown) => {
@@ -122,47 +118,64 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   }
   if (flags.dryRun) return exitCode.pass;
 
+  const identity = (shard ?? resumable) && identityOf(prepared, present(given));
+  const header = { startedAt, command: given?.command ?? 'run', isSingle: isSingle && works.length === 1, seed };
+  const job = {
+    shard: shard ?? onlyShard,
+    selection: identity?.selection,
+    ...(resumable && { target, flags: resumable }),
+  };
+  const journal = await openJournal({ ...header, ...job }, flags);
+  const endShard = shard && beginShard(flags.out, { seed: present(seed), ...present(identity), ...shard });
+  const context = await execute(works, { ...flags, journal, stream });
+
+  const call = journalResult(journal);
+  const { runs, problems = [], scope } = call;
+  for (const work of works) work.conclude?.(call, context);
+  if (!isSingle) stream.write(warningsText(runs));
+  // A run without a directory is in no report, so its shard must not look complete.
+  if (endShard && !context.signal.aborted && runs.every(({ directory }) => directory !== null)) {
+    const withoutTurn = plans.map(({ name }) => name).filter(name => !hasHadTurn(journal, name));
+    endShard({ withoutTurn, runs: shownDirectories(journal).map(path => basename(path)) });
+  }
+  reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])], journal);
+  const remarks = [...problems.map(problemInWords), ...((!isSingle && scope) || [])];
+  if (remarks.length > 0) stream.write(`\n${remarks.join('\n')}\n`);
+  const suite = decideJob([factsOf(journal)]);
+  stream.write(suiteLine(suite, { colour: usesColour() }));
+  return suite.exit;
+}
+
+/** Does the works within the budget, and ends the journal. */
+async function execute(
+  works: readonly Work[],
+  flags: SessionFlags & Pick<WorkContext, 'journal' | 'stream'>,
+): Promise<WorkContext> {
+  const { out, journal, stream, jobs, bail = false, quiet = false, verbose = false, retryErrors: retries = 0 } = flags;
   let show: (sentence: string) => void = () => undefined;
   using interrupt = onInterrupt(() => show('interrupted: undoing faults and checking the partial history'));
   const { signal } = interrupt;
   const clock = systemClock();
+  const leftMs = (): number | undefined => (flags.for === undefined ? undefined : flags.for - journal.spentMs());
   const untimed: WorkContext = {
-    ...{ out, bail, quiet, verbose, signal, stream, jobs: flags.jobs, retries: retryErrors },
+    ...{ out, journal, bail, quiet, verbose, signal, stream, jobs, retries, leftMs },
     timeIsUp: signal,
-    leftMs: () => flags.for,
     onShown: notice => {
       show = notice;
     },
     onOutcome(outcome) {
-      onOutcome?.(outcome);
+      flags.onOutcome?.(outcome);
       return flags.regressions === undefined ? '' : keepAndTell(flags.regressions, outcome);
     },
   };
-  const endShard =
-    flags.shard &&
-    beginShard(out, { seed: present(seed), ...identityOf(prepared, present(flags.given)), ...flags.shard });
   for (const work of works) await work.prepare?.(untimed);
-  const budget = systemClock();
-  using time = signalAfter(budget, flags.for);
-  const leftMs = (): number | undefined =>
-    flags.for === undefined ? undefined : flags.for - budget.now() / nanosPerMs;
-  const context = { ...untimed, timeIsUp: AbortSignal.any([time.signal, signal]), leftMs };
-  let runs: readonly CallRun[] = [];
-  for (const work of works) runs = [...runs, ...(await work.run(context))];
-  if (!isSingle) stream.write(warningsText(runs));
-  const missed = plans.map(({ name }) => name).filter(name => runs.every(run => run.name !== name));
-  // A run without a directory is in no report, so its shard must not look complete.
-  if (!signal.aborted && runs.every(({ directory }) => directory !== null))
-    endShard?.({ withoutTurn: missed, runs: runs.map(({ directory }) => basename(present(directory))) });
-  const ending = { interrupted: signal.aborted };
-  const audits = works.at(-1)?.audits?.();
-  const seconds = Math.round(clock.now() / nanosPerMs) / 1000;
-  const call = callResult(runs, { startedAt, seconds, ...ending, ...(audits && { audits }) });
-  reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])]);
-  if (!isSingle && call.scope) stream.write(`\n${call.scope.join('\n')}\n`);
-  const suite = decideSuite(runs, ending);
-  stream.write(suiteLine(suite, { colour: usesColour() }));
-  return suite.exit;
+  const budgetMs = leftMs();
+  journal.startBudget();
+  using time = signalAfter(clock, budgetMs && Math.max(0, budgetMs));
+  const timeIsUp = (budgetMs ?? 1) <= 0 ? AbortSignal.abort() : AbortSignal.any([time.signal, signal]);
+  for (const work of works) await work.run({ ...untimed, timeIsUp });
+  journal.append({ type: 'end', interrupted: signal.aborted, seconds: Math.round(clock.now() / nanosPerMs) / 1000 });
+  return untimed;
 }
 
 export function identityOf(

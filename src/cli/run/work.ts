@@ -5,8 +5,7 @@ import { OrdealError } from '../../base/errors.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import { expectationNotices, type RunCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
-import type { AuditReport } from '../../report/audit/schema.ts';
-import type { CallRun } from '../../report/call/call.ts';
+import type { CallResult } from '../../report/call/call.ts';
 import type { CaseOutcome, PlannedCase } from '../../session/cases.ts';
 import type { PoolOptions } from '../../session/pool/pool.ts';
 import type { RunRequest } from '../../config/request.ts';
@@ -17,9 +16,10 @@ export interface Work {
   readonly plans: readonly ShownPlan[];
   /** Runs before the time of `--for` starts to count. */
   prepare?(context: WorkContext): Promise<void>;
-  run(context: WorkContext): Promise<readonly CallRun[]>;
-  /** The results of an audit, after `run`. */
-  audits?(): AuditReport[];
+  /** Appends its runs to the journal. */
+  run(context: WorkContext): Promise<void>;
+  /** Called when the journal is complete. */
+  conclude?(call: CallResult, context: WorkContext): void;
   /** In addition to those that the user chose. */
   readonly reporters?: readonly ChosenReporter[];
 }

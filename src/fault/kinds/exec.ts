@@ -20,6 +20,7 @@ export const exec: FaultKind = {
   name: 'exec',
   summary: 'runs a custom command inside nodes, and an undo command at the end',
   audit: { family: 'custom' },
+  runsUserCommands: true,
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,

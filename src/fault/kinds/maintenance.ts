@@ -30,6 +30,7 @@ export const maintenance: FaultKind = {
       { target: 'one', forMs: 3_000 },
     ],
   },
+  runsUserCommands: true,
   holds: 'tasks',
   forgets: 'nothing',
   schema,

@@ -6,6 +6,7 @@ import { markdownBlock, markdownLine, markdownRow } from '../markdown/escape.ts'
 import { verdicts } from '../verdicts.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
 import {
+  appearancesInWords,
   auditHeadline,
   commandsOf,
   evidenceInWords,
@@ -30,6 +31,7 @@ export function auditMarkdown(audit: AuditReport): string {
     ...audit.findings.flatMap(finding => [
       `**${markdownLine(findingInWords(finding))}**; ${markdownLine(reproductionInWords(finding))}`,
       '',
+      ...appearancesInWords(finding).flatMap(line => [`- ${markdownLine(line)}`, '']),
       markdownBlock(commandsOf(finding).join('\n')),
       '',
     ]),
@@ -44,7 +46,8 @@ export function auditMarkdown(audit: AuditReport): string {
 
 function cellText(cell: AuditCell, { findings }: AuditReport): string {
   const titles = [...new Set(cell.findings.map(at => findings[at]?.title))].join('; ');
-  if (cell.state === 'held') return `${verdicts.pass.emoji} held: ${evidenceInWords(cell)}`;
+  if (cell.state === 'held')
+    return `${verdicts.pass.emoji} held${cell.isCutShort ? ' (cut short)' : ''}: ${evidenceInWords(cell)}`;
   if (cell.state === 'violated') return `${verdicts.fail.emoji} violated: ${titles}`;
   return titles === '' ? cell.state : `${cell.state}; observed: ${titles}`;
 }

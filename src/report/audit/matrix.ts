@@ -1,9 +1,10 @@
 /**
  * The matrix of guarantees by fault families. A cell holds only with positive evidence: a fault of its family took effect in a
- * complete episode whose workload checks the guarantee.
+ * complete episode whose workload checks the guarantee, and no episode with such a fault contradicts it.
  */
 import { type FaultFamily, faultFamilies, type Guarantee, guaranteeNames } from '../../base/claims.ts';
 import { sum } from '../../base/sum.ts';
+import { enumerate } from '../../base/text.ts';
 import { exceptionFor } from '../../outcome/claims.ts';
 import type { AuditCell, AuditRecord } from './schema.ts';
 
@@ -23,7 +24,21 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
   );
   const isViolated = findings.some(at => record.findings[at]?.status !== 'observed');
   const excuse = whyNotClaimed(record, guarantee, family);
-  const state = isViolated ? 'violated' : held.length > 0 ? 'held' : excuse === null ? 'untested' : 'not claimed';
+  const doubt = whyDoubted(record, { guarantee, family });
+  const isHeld = held.length > 0 && doubt === null;
+  const state = isViolated ? 'violated' : isHeld ? 'held' : excuse === null ? 'untested' : 'not claimed';
+  const cutShort = state === 'held' ? whyCutShort(record, family) : null;
+  const limits = [
+    failsWithoutFaults(record, guarantee) && 'in these episodes; it fails without faults',
+    findings.length > 0 && 'except where it is not claimed',
+    cutShort,
+  ];
+  const reasons = {
+    violated: family !== 'none' && failsWithoutFaults(record, guarantee) ? alsoWithoutFaults : null,
+    held: limits.filter(Boolean).join('; ') || null,
+    untested: doubt ?? whyUntested(record, family),
+    'not claimed': excuse,
+  };
   const was = record.baseline?.cells.find(isHere)?.state ?? state;
   return {
     ...{
@@ -35,9 +50,40 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
       faults: total('faults'),
       findings,
     },
-    reason: state === 'untested' ? whyUntested(record, family) : state === 'not claimed' ? excuse : null,
+    reason: reasons[state],
+    ...(cutShort !== null && { isCutShort: true }),
     was: was === state ? null : was,
   };
+}
+
+const alsoWithoutFaults = 'also fails without faults';
+
+function failsWithoutFaults({ findings }: AuditRecord, guarantee: Guarantee): boolean {
+  return findings.some(
+    each => each.status !== 'observed' && each.guarantee === guarantee && each.families.includes('none'),
+  );
+}
+
+/** Why passing episodes are not enough. */
+function whyDoubted(
+  record: AuditRecord,
+  { guarantee, family }: Pick<AuditCell, 'guarantee' | 'family'>,
+): string | null {
+  if (record.contradicted?.some(each => each.guarantee === guarantee && each.family === family)) {
+    if (failsWithoutFaults(record, guarantee)) return alsoWithoutFaults;
+    const isOpen = record.findings.every(({ status }) => status === 'observed');
+    return isOpen ? 'an inconclusive episode may have violated it' : 'an episode failed, possibly for another reason';
+  }
+  const isUnsettled = record.baseline?.findings?.some(
+    each => each.state === 'not retried' && each.guarantee === guarantee && each.families.includes(family),
+  );
+  return isUnsettled ? 'the failing plan of the baseline was not retried' : null;
+}
+
+function whyCutShort({ faults, isCutShort }: AuditRecord, family: FaultFamily): string | null {
+  const missing = faults.filter(each => each.family === family && each.unavailable === null && each.effective === 0);
+  if (missing.length > 0) return `cut short: not tested under ${enumerate(missing.map(({ kind }) => kind))}`;
+  return isCutShort ? 'cut short: the audit has not run to its end' : null;
 }
 
 /** Null if it is claimed for some workload under some fault of the family. */
@@ -57,7 +103,7 @@ function whyNotClaimed(
   return exceptions.includes(undefined) ? null : (exceptions[0]?.reason ?? null);
 }
 
-function whyUntested({ faults, findings, held, inconclusive, workloads }: AuditRecord, family: FaultFamily): string {
+function whyUntested({ faults, findings, held, inconclusive }: AuditRecord, family: FaultFamily): string {
   const own = faults.filter(fault => fault.family === family);
   const [first] = own;
   if (first?.unavailable && own.every(({ unavailable }) => unavailable !== null)) return first.unavailable;
@@ -66,10 +112,8 @@ function whyUntested({ faults, findings, held, inconclusive, workloads }: AuditR
   if (inconclusive.some(({ kinds }) => (first ? own.some(({ kind }) => kinds.includes(kind)) : kinds.length === 0)))
     return 'its episodes were inconclusive';
   if (own.some(({ effective }) => effective > 0)) return 'another finding got in the way';
+  const error = own.find(each => each.error)?.error;
+  if (error) return `no fault took effect: ${error}`;
   if (own.some(({ episodes }) => episodes > 0)) return 'no fault took effect while operations succeeded';
-  const failsAnyway = (name: string): boolean =>
-    findings.some(({ workload, kinds }) => workload === name && kinds.length === 0);
-  return workloads.every(({ name, unavailable }) => unavailable !== null || failsAnyway(name))
-    ? 'every workload fails without faults'
-    : 'the audit ended first';
+  return 'the audit ended first';
 }

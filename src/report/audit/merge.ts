@@ -7,6 +7,8 @@ import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { sum } from '../../base/sum.ts';
 import { ordealCommand, runAgain } from '../commands.ts';
+import { baselineOf, mergeBaselines } from './baseline.ts';
+import { foldFindings, mergeFindings } from './findings.ts';
 import { matrixOf } from './matrix.ts';
 import type { AuditFinding, AuditRecord, AuditReport, StoredAudit } from './schema.ts';
 
@@ -23,18 +25,22 @@ export function latestAudits(records: readonly StoredAudit[]): AuditReport[] {
   });
 }
 
-export function baselineOf({ name, startedAt, cells }: AuditReport): AuditRecord['baseline'] {
-  return { name, startedAt, cells: cells.map(({ guarantee, family, state }) => ({ guarantee, family, state })) };
-}
-
+/** With the unfinished attempts at each shard, which may have found what its last one did not. */
 function shardsOfFirst(records: readonly StoredAudit[]): readonly StoredAudit[] {
   const same = records.filter(({ seed, shard }) => seed === records[0]?.seed && shard.count === records[0].shard.count);
-  return Array.from(groupBy(same, ({ shard }) => shard.index).values(), ([newest]) => present(newest));
+  return [...groupBy(same, ({ shard }) => shard.index).values()].flatMap(attempts => {
+    const earlier = attempts.findIndex(({ shard, isCutShort }, at) => at > 0 && !(isCutShort && shard.count > 1));
+    return earlier < 0 ? attempts : attempts.slice(0, earlier);
+  });
 }
 
 function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline']): AuditReport {
-  const { out: _, ...first } = present(shards.at(-1));
-  const findings = shards.flatMap(({ out, findings: own }) => own.map(finding => withCommands(finding, out)));
+  const { out: _, isCutShort: _isCutShort, ...first } = present(shards.at(-1));
+  const findings = mergeFindings(
+    shards.flatMap(({ out, findings: own }) => own.map(finding => withCommands(finding, out))),
+  );
+  const baselines = shards.flatMap(({ baseline }) => baseline ?? []);
+  const isCutShort = [...groupBy(shards, ({ shard }) => shard.index).values()].some(([last]) => last?.isCutShort);
   const merged = {
     ...first,
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
@@ -50,16 +56,16 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
       ['episodes', 'effective'],
     ),
     held: shards.flatMap(({ held }) => held),
-    findings: summed(
-      findings.toSorted((one, other) => Number(other.plan.isShrunk) - Number(one.plan.isShrunk)),
-      ({ signature, status, kinds }) => [signature, status, ...kinds].join(),
-      ['episodes'],
-    ),
+    contradicted: shards.flatMap(({ contradicted = [] }) => contradicted),
+    ...(isCutShort && { isCutShort }),
+    findings: foldFindings(findings),
+    repeated: shards.flatMap(({ repeated = [] }) => repeated),
+    guesses: [...new Set(shards.flatMap(({ guesses = [] }) => guesses))],
     inconclusive: shards.flatMap(({ inconclusive }) => inconclusive),
     notes: [...new Set(shards.flatMap(({ notes }) => notes))],
-    baseline: first.baseline ?? earlier,
+    baseline: mergeBaselines(baselines.length === 0 && earlier ? [earlier] : baselines, findings),
   };
-  const { held: _held, shard: _shard, ...report } = merged;
+  const { held: _held, contradicted: _contradicted, shard: _shard, ...report } = merged;
   return { ...report, cells: matrixOf(merged) };
 }
 

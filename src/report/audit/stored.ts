@@ -1,5 +1,5 @@
 /**
- * Audit records on disk: one file per system and shard, rewritten after each episode so that a killed audit loses nothing.
+ * Audit records on disk: one file per system and shard. Before format 3 there was no journal, and they are all that an audit left.
  */
 import { createHash } from 'node:crypto';
 import { statSync } from 'node:fs';

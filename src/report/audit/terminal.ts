@@ -6,6 +6,7 @@ import { showCount } from '../../base/text.ts';
 import { showForeign } from '../format.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
 import {
+  appearancesInWords,
   auditHeadline,
   commandsOf,
   findingInWords,
@@ -25,7 +26,7 @@ export function auditText(audit: AuditReport): string {
     '',
     `${stateMarks[finding.status === 'observed' ? 'not claimed' : 'violated']} ${findingInWords(finding)}`,
     `  ${reproductionInWords(finding)}`,
-    ...commandsOf(finding).map(command => `  ${command}`),
+    ...[...appearancesInWords(finding), ...commandsOf(finding)].map(line => `  ${line}`),
   ]);
   const sections = sectionsOf(audit).flatMap(({ title, lines }) => ['', title, ...lines.map(line => `  ${line}`)]);
   const lines = [
@@ -33,6 +34,7 @@ export function auditText(audit: AuditReport): string {
     '',
     columns(['(episodes)', ...guaranteeNames, 'ops / faults']),
     ...rows,
+    ...(audit.cells.some(({ isCutShort }) => isCutShort) ? ['  * cut short; see the notes below'] : []),
     ...findings,
     ...sections,
     '',
@@ -40,8 +42,8 @@ export function auditText(audit: AuditReport): string {
   return lines.map(line => showForeign(line.replaceAll(/\s*\n\s*/g, ' '), 500)).join('\n');
 }
 
-function cellText({ state, episodes }: AuditCell): string {
-  return `${stateMarks[state]} ${state === 'violated' ? 'VIOLATED' : state}${state === 'held' ? ` (${showCount(episodes)})` : ''}`;
+function cellText({ state, episodes, isCutShort }: AuditCell): string {
+  return `${stateMarks[state]} ${state === 'violated' ? 'VIOLATED' : state}${state === 'held' ? ` (${showCount(episodes)})${isCutShort ? '*' : ''}` : ''}`;
 }
 
 function columns(cells: readonly string[]): string {

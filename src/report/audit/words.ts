@@ -6,7 +6,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate } from '../../base/text.ts';
 import type { Plan } from '../../run/plan.ts';
 import { showHours, showMinute } from '../many-runs/show.ts';
-import type { AuditCell, AuditFinding, AuditReport } from './schema.ts';
+import type { AuditCell, AuditFinding, AuditReport, EarlierFinding } from './schema.ts';
 
 export const stateMarks: Readonly<Record<AuditCell['state'], string>> = {
   held: '✓',
@@ -47,9 +47,25 @@ export function evidenceInWords({ episodes, operations, faults, family }: AuditC
   ].join(', ');
 }
 
-export function findingInWords({ title, workload, kinds, status }: AuditFinding): string {
-  const label = { violated: '', quarantined: ' (quarantined)', observed: ' (observed, not claimed)' }[status];
+export function findingInWords({ title, workload, kinds, status, isGuess }: AuditFinding): string {
+  const label = {
+    violated: isGuess ? ' (guessed workload)' : '',
+    quarantined: ' (quarantined)',
+    observed: ' (observed, not claimed)',
+  }[status];
   return `${title}: ${workload} ${underFaults(kinds)}${label}`;
+}
+
+/** Empty if it appeared in only one way. */
+export function appearancesInWords({ appearances = [] }: AuditFinding): readonly string[] {
+  if (appearances.length < 2) return [];
+  return Array.from(
+    groupBy(appearances, ({ signature }) => signature),
+    ([signature, own]) => {
+      const places = own.map(({ kinds }) => underFaults(kinds));
+      return `${signature} appeared ${enumerate(places, 8)}`;
+    },
+  );
 }
 
 export function reproductionInWords({ rate, plan, episodes }: AuditFinding): string {
@@ -60,7 +76,12 @@ export function commandsOf({ command, shrinkCommand }: AuditReport['findings'][n
   return shrinkCommand === undefined ? [command] : [command, shrinkCommand];
 }
 
-export function planSize({ schedule, nodes, concurrency, timeLimitMs }: Plan): string {
+export function planSize({
+  schedule,
+  nodes,
+  concurrency,
+  timeLimitMs,
+}: Pick<Plan, 'nodes' | 'concurrency' | 'timeLimitMs'> & { readonly schedule: readonly unknown[] }): string {
   return [
     countOf(schedule.length, 'fault'),
     countOf(nodes.length, 'node'),
@@ -76,7 +97,7 @@ export interface Section {
 
 /** What follows the matrix and the findings. */
 export function sectionsOf(audit: AuditReport): readonly Section[] {
-  const { claims, workloads, faults, inconclusive, notes, cells } = audit;
+  const { claims, workloads, faults, inconclusive, repeated = [], guesses = [], notes, cells } = audit;
   const levels = byReason(
     workloads.map(({ name, consistency, unavailable }) => [name, unavailable === null ? consistency : null]),
   );
@@ -94,26 +115,33 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
     ...faults
       .filter(({ family, effective }) => effective === 0 && partly.some(cell => cell.family === family))
       .map(
-        ({ kind, unavailable, episodes }) =>
+        ({ kind, unavailable, episodes, error }) =>
           [
             kind,
             unavailable ??
+              error ??
               (episodes === 0 ? 'no episode with a result' : 'never took effect in an episode with a result'),
           ] as const,
       ),
   ]);
   return [
+    { title: 'Guessed workloads', lines: guesses },
     ...changesOf(audit.baseline, cells),
+    {
+      title: 'Notes on the matrix',
+      lines: byReason(
+        cells.map(cell => [cellName(cell), cell.state === 'held' || cell.state === 'violated' ? cell.reason : null]),
+      ),
+    },
     {
       title: 'Claims',
       lines: [...levels, ...(exceptions.length > 0 ? exceptions : ['every guarantee under every fault'])],
     },
     {
       title: `Inconclusive: ${countOf(inconclusive.length, 'episode')}`,
-      lines: inconclusive
-        .slice(0, 5)
-        .map(({ workload, kinds, reason, run }) => `${run}, ${workload} ${underFaults(kinds)}: ${reason}`),
+      lines: episodeLines(inconclusive),
     },
+    { title: `Repeated: ${countOf(repeated.length, 'attempt')}`, lines: episodeLines(repeated) },
     {
       title: 'Injection points',
       lines: faults.flatMap(({ kind, points }) =>
@@ -124,14 +152,34 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
   ].filter(({ lines }) => lines.length > 0);
 }
 
+function episodeLines(episodes: AuditReport['inconclusive']): readonly string[] {
+  return episodes
+    .slice(0, 5)
+    .map(({ workload, kinds, reason, run }) => `${run}, ${workload} ${underFaults(kinds)}: ${reason}`);
+}
+
+function fateInWords({ state, clean, cleanBefore, needed, setup }: EarlierFinding): string {
+  const total = clean + cleanBefore;
+  return {
+    'still failing': state,
+    'not retried': `${state}${setup ? '' : ', because its plan was not available to this audit'}`,
+    'not reproduced': `${state} in ${total} of the ${needed} replays needed to count as fixed`,
+    fixed: `${state}, after ${countOf(total, 'clean replay')}`,
+  }[state];
+}
+
 function changesOf(baseline: AuditReport['baseline'], cells: readonly AuditCell[]): readonly Section[] {
   if (!baseline) return [];
   const weight = ({ state, was }: AuditCell): number => (state === 'violated' ? 0 : was === 'violated' ? 1 : 2);
-  const lines = byReason(
+  const fates = byReason(
+    (baseline.findings ?? []).map(each => [`${each.signature} ${underFaults(each.kinds)}`, fateInWords(each)]),
+  );
+  const changes = byReason(
     cells
       .toSorted((one, other) => weight(one) - weight(other))
       .map(cell => [cellName(cell), cell.was && `now ${cell.state}, was ${cell.was}`]),
   );
+  const lines = [...fates, ...changes];
   return [
     {
       title: `Changes since the audit of ${baseline.name} at ${showMinute(baseline.startedAt)} UTC`,
@@ -157,6 +205,6 @@ function cellName({ guarantee, family }: AuditCell): string {
   return `${guarantee} ${underFaults(family === 'none' ? [] : [family])}`;
 }
 
-function underFaults(kinds: readonly string[]): string {
+export function underFaults(kinds: readonly string[]): string {
   return kinds.length === 0 ? 'without faults' : `under ${kinds.join(' + ')}`;
 }

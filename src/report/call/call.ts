@@ -3,8 +3,13 @@
  * is published in `docs/result.schema.json`.
  */
 import { z } from 'zod';
-import type { Scoped } from '../../outcome/scope.ts';
-import type { SuiteRun } from '../../outcome/suite.ts';
+import { exitCode } from '../../base/errors.ts';
+import { ordealVersion } from '../../base/package-files.ts';
+import { hideInOwnWords } from '../../base/secrets/secrets.ts';
+import { roles } from '../../outcome/journal/execution.ts';
+import type { Decision } from '../../outcome/run.ts';
+import { type Scoped, scopeInWords } from '../../outcome/scope.ts';
+import { decideSuite, type SuiteEnding, type SuiteRun } from '../../outcome/suite.ts';
 import { labelOfExit, runVerdicts } from '../../outcome/verdict.ts';
 import { auditReportSchema } from '../audit/schema.ts';
 
@@ -58,6 +63,19 @@ export const callSchema = z.strictObject({
     .array(z.string())
     .exactOptional()
     .describe('for a pass: what all runs together tested, and what they did not'),
+  problems: z
+    .array(z.strictObject({ name: z.string(), title: z.string(), reason: z.string(), exit: z.int() }))
+    .exactOptional()
+    .describe('what prevents a pass although no single run shows it, such as a fault that never took effect'),
+  uncounted: z
+    .array(
+      run.pick({ name: true, workload: true, verdict: true, title: true, directory: true }).extend({
+        role: z.enum(roles),
+        reason: z.string().describe('why it does not count'),
+      }),
+    )
+    .exactOptional()
+    .describe('probes, shrinking runs and replaced attempts that did not pass, and do not count'),
   audits: z.array(auditReportSchema).exactOptional().describe('from ordeal audit: one entry per audited system'),
 });
 
@@ -70,10 +88,48 @@ export function published(call: CallResult): z.infer<typeof callSchema> {
   return { ...call, runs: call.runs.map(({ group: _group, cause: _cause, tested: _tested, ...fields }) => fields) };
 }
 
-/** The runs, and one more entry if none of them explains the exit code, as after a signal between two runs. */
-export function entriesOf({ runs, exit }: CallResult): readonly CallRun[] {
-  if (exit === 0 || runs.some(each => !each.asExpected)) return runs;
-  const choices = { name: 'ordeal run', system: 'ordeal', workload: '', nemesis: [], seed: '', expected: null };
-  const result = { verdict: labelOfExit(exit), exit, asExpected: false, title: 'Not every planned run was executed' };
-  return [...runs, { ...choices, ...result, reasons: [], seconds: 0, findings: [], directory: null }];
+/** The runs and the problems, and one more entry if none of them explains the exit code, as after a signal between two runs. */
+export function entriesOf({ runs, exit: total, problems = [] }: CallResult): readonly CallRun[] {
+  const isExplained = total === 0 || problems.length > 0 || runs.some(each => !each.asExpected);
+  const others = isExplained
+    ? problems
+    : [{ name: 'ordeal run', title: 'Not every planned run was executed', reason: '', exit: total }];
+  const none = { system: 'ordeal', workload: '', nemesis: [], seed: '', expected: null, seconds: 0, findings: [] };
+  return [
+    ...runs,
+    ...others.map(({ reason, ...problem }) => ({
+      ...{ ...none, ...problem, verdict: labelOfExit(problem.exit), asExpected: false, directory: null },
+      reasons: reason === '' ? [] : [reason],
+    })),
+  ];
+}
+
+/** A run that does not count is listed as expected. */
+export function callResult(
+  runs: readonly CallRun[],
+  {
+    startedAt,
+    seconds,
+    audits,
+    uncounted,
+    ...ending
+  }: Pick<CallResult, 'startedAt' | 'seconds' | 'audits' | 'uncounted'> & SuiteEnding,
+): CallResult {
+  const { exit, counted } = decideSuite(runs, ending);
+  const counts = new Set(counted);
+  const listed = runs.map(run => (counts.has(run) ? run : { ...run, asExpected: true, exit: exitCode.pass }));
+  const scope = exit === exitCode.pass ? scopeInWords(counted.flatMap(({ tested }) => tested ?? [])) : [];
+  const optional = {
+    ...(scope.length > 0 && { scope: [...scope] }),
+    ...(audits && { audits }),
+    ...(uncounted && { uncounted }),
+    ...(ending.problems?.length && { problems: [...ending.problems] }),
+  };
+  return hideInOwnWords({ version: 1, ordeal: ordealVersion(), startedAt, seconds, exit, runs: listed, ...optional });
+}
+
+type Result = Pick<CallRun, 'verdict' | 'title' | 'reasons' | 'cause' | 'asExpected' | 'exit'>;
+
+export function resultOf({ got, verdict: { title, reasons, cause }, asExpected, exit }: Decision): Result {
+  return { verdict: got, title, reasons: [...reasons], cause, asExpected, exit };
 }

@@ -4,6 +4,7 @@
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
+import { problemInWords } from '../../outcome/suite.ts';
 import { labelOfExit } from '../../outcome/verdict.ts';
 import { auditMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
@@ -14,7 +15,7 @@ const mostRows = 100;
 
 /** `summaryOf`: the Markdown that a run has left in its directory; null when there is none. */
 export function callMarkdown(
-  { runs, exit, scope = [], audits }: CallResult,
+  { runs, exit, scope = [], audits, problems = [] }: CallResult,
   summaryOf: (run: CallRun) => string | null,
 ): string {
   const bad = runs.filter(({ asExpected }) => !asExpected);
@@ -30,7 +31,7 @@ export function callMarkdown(
   return [
     `## ${label.toUpperCase()}: ${good} of ${countOf(runs.length, 'run')} as expected`,
     '',
-    ...scope.flatMap(line => [markdownLine(line), '']),
+    ...[...problems.map(problemInWords), ...scope].flatMap(line => [markdownLine(line), '']),
     ...(audits?.map(auditMarkdown) ?? [
       '| | run | expected | got | |',
       '| --- | --- | --- | --- | --- |',

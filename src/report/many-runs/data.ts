@@ -7,6 +7,7 @@
  */
 import type { HitRole } from '../../history/event.ts';
 import type { StoredRun } from '../../outcome/stored-run.ts';
+import type { SuiteProblem } from '../../outcome/suite.ts';
 import type { AuditReport } from '../audit/schema.ts';
 import type { AnyVerdict } from '../verdicts.ts';
 
@@ -33,6 +34,10 @@ export interface IndexData {
   readonly missingShards: readonly string[];
   /** Warnings about shards that were merged although their flags differ. */
   readonly mixedShards?: readonly string[];
+  /** What prevents a pass although no run shows it. */
+  readonly problems?: readonly SuiteProblem[];
+  /** Whether the page shows one invocation instead of nights. */
+  readonly isOneInvocation?: boolean;
   /** The latest audit of each system. */
   readonly audits?: readonly AuditReport[];
   /** For a pass: what last night tested, and what it did not. */

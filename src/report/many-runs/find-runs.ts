@@ -8,6 +8,7 @@ import { type Dirent, readdirSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { orElse } from '../../base/or-else.ts';
+import { journalsFolder } from '../journal/stored.ts';
 import { isShardRecord } from './shards.ts';
 
 /** Directories between a given directory and a run: `night/shard/.ordeal/runs/`. */
@@ -17,14 +18,14 @@ const deepest = 4;
 const neverSearched: ReadonlySet<string> = new Set(['node_modules', '.git']);
 
 /** Paths of the runs, each once and sorted. Errors: `NO_SUCH_DIRECTORY`, `NO_RUNS`. */
-export function findRuns(paths: readonly string[]): readonly string[] {
+export function findRuns(paths: readonly string[], { mayBeNone = false } = {}): readonly string[] {
   const found = new Map<string, string>();
   for (const path of paths) assertDirectory(path);
   for (const run of paths.flatMap(path => search(path, 0))) {
     const place = realpathSync(run);
     if (!found.has(place)) found.set(place, run);
   }
-  if (found.size === 0) {
+  if (found.size === 0 && !mayBeNone) {
     throw new OrdealError(`no runs found in ${paths.join(', ')}`, {
       code: 'NO_RUNS',
       hint: 'give run directories, or a directory that contains some, such as .ordeal',
@@ -70,7 +71,10 @@ function search(path: string, depth: number): readonly string[] {
   if (entries === null || looksLikeRun(path, entries)) return [path];
   if (depth > deepest) return [];
   const hasRuns = entries.some(({ name }) => name === 'runs');
+  // The journals say which trials count.
+  const hasJournals = entries.some(({ name }) => name === journalsFolder);
   return entries
+    .filter(({ name }) => !(hasJournals && name === 'trials'))
     .filter(entry => entry.isDirectory() && !neverSearched.has(entry.name) && !(hasRuns && entry.name === 'latest'))
     .flatMap(({ name }) => search(join(path, name), depth + 1));
 }

@@ -8,7 +8,9 @@
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { findingIds, nodeDied } from '../../checker/violations.ts';
+import { symptomOf } from '../../diagnosis/signature.ts';
 import { isFixed } from '../../outcome/fixed.ts';
+import { auditNemesis } from '../../outcome/quarantine.ts';
 import type { FindingStatus, IndexFinding, RunSum } from './data.ts';
 import { statusWords } from './finding-words.ts';
 import type { ReadFinding, ReadRun } from './read-run.ts';
@@ -23,8 +25,19 @@ export interface PlacedRun {
 
 /** `runs` are in order of time. The most newsworthy first, then the gravest, then those that were seen last. */
 export function findingsOf(runs: readonly PlacedRun[], nightCount: number): readonly IndexFinding[] {
-  const sightings = runs.flatMap(({ run }, at) => run.findings.map(found => ({ found, at, system: run.about.system })));
-  const alike = groupBy(sightings, ({ found, system }) => `${found.signature}\n${system}`);
+  const sightings = runs.flatMap(({ run: { findings, about } }, at) => {
+    // An audit shows one bug under many workloads.
+    const [workload = ''] = about.workload.split(', ');
+    const nameOf = (found: ReadFinding): string =>
+      about.nemesis === auditNemesis ? symptomOf({ ...found, workload }) : found.signature;
+    return Array.from(groupBy(findings, nameOf), ([name, [found]]) => ({
+      found: present(found),
+      at,
+      name,
+      system: about.system,
+    }));
+  });
+  const alike = groupBy(sightings, ({ name, system }) => `${name}\n${system}`);
   return Array.from(alike.values(), same => findingOf(same, runs, nightCount)).toSorted(byNews);
 }
 
@@ -55,6 +68,8 @@ function findingOf(
   const since = tested.filter(at => at > last);
   const status = statusOf(nights);
   const isFixedIn = (combination: number): boolean => {
+    // The episodes of audits differ, so only a replay of the baseline can show a fix.
+    if (runs[first]?.run.about.nemesis === auditNemesis) return false;
     const own = (which: readonly number[]) => which.filter(at => combinationOf(at) === combination);
     const lengths = Float64Array.from(own(seen), at => lengthMs(runs[at]!.run)).toSorted();
     const medianMs = present(lengths[lengths.length >> 1]);

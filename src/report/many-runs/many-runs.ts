@@ -5,10 +5,12 @@ import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { ordealVersion } from '../../base/package-files.ts';
 import { wallTime } from '../../base/time.ts';
 import { scopeInWords } from '../../outcome/scope.ts';
-import { decideSuite } from '../../outcome/suite.ts';
+import { decideSuite, type SuiteProblem } from '../../outcome/suite.ts';
 import { labelOfExit } from '../../outcome/verdict.ts';
 import type { FaultOffers } from '../../run/fault-offers.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
+import { mergeWithJournals } from '../journal/merged-runs.ts';
+import type { Journal } from '../journal/schema.ts';
 import { encodeIndex } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { lastNightRuns } from './cells.ts';
@@ -19,12 +21,19 @@ import { indexMarkdown } from './markdown.ts';
 import { nightOf } from './night.ts';
 import { type ReadRun, readRunForIndex } from './read-run.ts';
 import { shardNotes } from './shards.ts';
+import { hourMs } from './show.ts';
 import { headline } from './words.ts';
 
 export interface IndexSource {
   readonly runs: readonly RunDirectory[];
   /** Files in which shards have recorded their beginning and their end. @default none */
   readonly shardRecords?: readonly string[];
+  /** Those of the invocations that made the runs. @default each directory counts by itself */
+  readonly journals?: readonly Journal[];
+  /** In addition to those that the journals show. */
+  readonly problems?: readonly SuiteProblem[];
+  /** Whether the page shows one invocation instead of nights. @default false */
+  readonly isOneInvocation?: boolean;
   /** Which faults the systems could have had. @default none, and then nothing is said about what was never tested */
   readonly offers?: FaultOffers;
   /** The exit code of the command that made these runs. @default that of last night's runs */
@@ -56,18 +65,11 @@ interface ReadSource extends Omit<IndexSource, 'runs'>, Pick<IndexData, 'madeAt'
   readonly read: readonly ReadRun[];
 }
 
-/** Exported for tests. */
-export function indexOfRuns({
-  read,
-  path,
-  madeAt,
-  shardRecords = [],
-  offers,
-  exit,
-  decidesAll = false,
-  audits = [],
-}: ReadSource): IndexData {
-  const ordered = read.toSorted(byTime);
+export function indexOfRuns(source: ReadSource): IndexData {
+  const { path, madeAt, shardRecords = [], offers, exit, audits = [], journals = [], isOneInvocation = false } = source;
+  const decidesAll = source.decidesAll || isOneInvocation;
+  const merged = mergeWithJournals(source.read, { journals, isOneInvocation });
+  const ordered = withWholeInvocations(merged.runs.toSorted(byTime));
   const nights = [...new Set(ordered.map(nightName))].toSorted((left, right) =>
     left === undated ? -1 : right === undated ? 1 : left < right ? -1 : 1,
   );
@@ -95,6 +97,7 @@ export function indexOfRuns({
         reach: ____,
         timeLimitMs: _____,
         tested: _tested,
+        nightAt: _nightAt,
         hasReport,
         ...rest
       } = run;
@@ -104,6 +107,11 @@ export function indexOfRuns({
       return { ...rest, ...place, ...group, report, findings: found };
     }),
     findings,
+    ...(isOneInvocation && { isOneInvocation }),
+    problems: [
+      ...merged.problems.filter(({ at }) => decidesAll || (nightOf(at) ?? '') >= night),
+      ...(source.problems ?? []),
+    ],
     tested: offers ? testedBySystem(ordered, offers) : [],
     ...shardNotes(shardRecords, {
       names: new Set(ordered.map(run => basename(run.path))),
@@ -111,6 +119,7 @@ export function indexOfRuns({
     }),
   };
   const suite = decideSuite(decidesAll ? data.runs : lastNightRuns(data), {
+    problems: data.problems ?? [],
     isIncomplete: data.missingShards.length > 0,
   });
   const verdict = labelOfExit(exit ?? suite.exit);
@@ -125,8 +134,23 @@ function byTime(left: ReadRun, right: ReadRun): number {
   return timeOf(left) - timeOf(right) || (left.path < right.path ? -1 : 1);
 }
 
-function nightName({ startedAt }: ReadRun): string {
-  return nightOf(startedAt) ?? undated;
+/** Episodes without a journal belong to one invocation if they share its seed and follow each other closely. */
+function withWholeInvocations(ordered: readonly ReadRun[]): readonly ReadRun[] {
+  const later = new Map<string, ReadRun>();
+  const placed = ordered.toReversed().map(run => {
+    if (run.nightAt !== undefined || run.group === undefined || run.startedAt === null) return run;
+    const seed = run.seed.replace(/-\d+$/, '');
+    const next = later.get(seed);
+    const isClose = Date.parse(next?.startedAt ?? '') - Date.parse(run.startedAt) < hourMs;
+    const own = { ...run, nightAt: (isClose && next?.nightAt) || run.startedAt };
+    later.set(seed, own);
+    return own;
+  });
+  return placed.toReversed();
+}
+
+function nightName({ startedAt, nightAt }: ReadRun): string {
+  return nightOf(nightAt ?? startedAt) ?? undated;
 }
 
 function nameOf({ system, workload, nemesis }: Combination): string {

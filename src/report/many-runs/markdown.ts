@@ -18,7 +18,15 @@ import { gapCommand, gapsOf, testedInWords } from './gap-words.ts';
 import { newsLines } from './news.ts';
 import { outliers } from './trends.ts';
 import { versionHeads, versionTables } from './versions.ts';
-import { combinationName, countMarks, headline, type IndexFacts, lastNightInWords, verdictsInWords } from './words.ts';
+import {
+  combinationName,
+  countMarks,
+  headline,
+  type IndexFacts,
+  lastNightInWords,
+  listedFindings,
+  verdictsInWords,
+} from './words.ts';
 
 const mostRows = 20;
 
@@ -27,14 +35,14 @@ export function indexMarkdown(index: IndexFacts): string {
   const news = newsLines(index, outliers(index)).map(
     ({ text, weight }) => `- ${verdictOfTone[weight].emoji} ${markdownLine(text)}`,
   );
-  const findings = index.findings.map(finding => [
+  const findings = listedFindings(index).map(finding => [
     statusWords[finding.status],
     findingTitle(finding),
     `${frequencyInWords(finding)}; ${chanceInWords(finding)}`,
     seenInWords(finding, index),
     statusInWords(finding),
   ]);
-  const plans = index.findings.flatMap(finding =>
+  const plans = listedFindings(index).flatMap(finding =>
     finding.smallest ? [[findingTitle(finding), planInWords(finding.smallest), finding.smallest.command]] : [],
   );
   const failed = failedLastNight(index).map(({ combination, counts, reason }) => [
@@ -48,7 +56,7 @@ export function indexMarkdown(index: IndexFacts): string {
       .map(gap => [tested.system, testedInWords(tested), gapCommand(tested, gap)]),
   );
   return [
-    `## ${worst.toUpperCase()}: ${headline(index)}`,
+    `## ${worst.toUpperCase()}: ${markdownLine(headline(index))}`,
     '',
     `${verdicts[worst].emoji} ${markdownLine(lastNightInWords(index))}`,
     '',
@@ -58,7 +66,11 @@ export function indexMarkdown(index: IndexFacts): string {
     ...(index.audits ?? []).flatMap(audit => ['', auditMarkdown(audit)]),
     ...table('Findings', ['', 'finding', 'frequency', 'seen', ''], findings),
     ...table('To reproduce', ['finding', '', 'command'], plans),
-    ...table('Not passed in the latest nightly run', ['runs', 'system, workload, nemesis', 'reason'], failed),
+    ...table(
+      `Not passed${index.isOneInvocation ? '' : ' in the latest nightly run'}`,
+      ['runs', 'system, workload, nemesis', 'reason'],
+      failed,
+    ),
     ...versionTables(index).flatMap(({ title, rows }) =>
       table(`By version: ${markdownLine(title)}`, versionHeads, rows),
     ),

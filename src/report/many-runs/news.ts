@@ -2,6 +2,7 @@
  * What is new since the night before: the lines for somebody who has one minute.
  */
 import { countOf } from '../../base/text.ts';
+import { problemInWords } from '../../outcome/suite.ts';
 import { droppedLastNight, isJudged, lastNightRuns, missedLastNight } from './cells.ts';
 import { type Combination, undated } from './data.ts';
 import { findingTitle, isNews, statusWords } from './finding-words.ts';
@@ -22,9 +23,11 @@ const mostOutliers = 5;
 
 /** The worst first. If there is only one night, nothing is compared. */
 export function newsLines(index: IndexFacts, outliers: readonly Outlier[]): readonly NewsLine[] {
-  const shards = [...index.missingShards, ...(index.mixedShards ?? [])].map(
-    (text): NewsLine => ({ weight: 'doubt', text }),
-  );
+  const shards = [
+    ...(index.problems ?? []).map(problemInWords),
+    ...index.missingShards,
+    ...(index.mixedShards ?? []),
+  ].map((text): NewsLine => ({ weight: 'doubt', text }));
   if (index.nights.filter(night => night !== undated).length < 2) return shards;
   const found = index.findings.flatMap((finding, at): readonly NewsLine[] => {
     const text = `${statusWords[finding.status]}: ${findingTitle(finding)}`;

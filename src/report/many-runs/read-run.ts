@@ -20,6 +20,8 @@ import { readJsonFile, startInHistory, startInName } from './read-files.ts';
 /** A run before it is compared with others. */
 export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findings' | 'report'> {
   readonly about: Combination;
+  /** When the last run of its invocation began, which decides the night of all. @default its own start */
+  readonly nightAt?: string;
   readonly hasReport: boolean;
   readonly findings: readonly ReadFinding[];
   /** Names of the checkers that came to a result. None if the run tested nothing, or came to no result itself. */

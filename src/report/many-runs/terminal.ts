@@ -19,7 +19,7 @@ import {
 } from './finding-words.ts';
 import { newsLines } from './news.ts';
 import { outliers } from './trends.ts';
-import { combinationName, countMarks, headline, lastNightInWords, verdictsInWords } from './words.ts';
+import { combinationName, countMarks, headline, lastNightInWords, listedFindings, verdictsInWords } from './words.ts';
 
 const mostFindings = 10;
 const mostFailed = 10;
@@ -28,7 +28,7 @@ export function indexText(data: IndexData, { colour }: { readonly colour: boolea
   const news = newsLines(data, outliers(data)).map(
     ({ text, weight }) => `  ${verdictOfTone[weight].mark} ${safe(text)}`,
   );
-  const findings = data.findings.map(finding =>
+  const findings = listedFindings(data).map(finding =>
     row(statusWords[finding.status], [
       findingTitle(finding),
       `${frequencyInWords(finding)}; ${seenInWords(finding, data)}`,
@@ -43,11 +43,11 @@ export function indexText(data: IndexData, { colour }: { readonly colour: boolea
   );
   return [
     '',
-    `${headline(data)}: ${verdictsInWords(data, data.runs)}`,
+    `${safe(headline(data))}: ${verdictsInWords(data, data.runs)}`,
     '',
     ...(data.audits ?? []).map(auditText),
     ...section('findings', findings, mostFindings),
-    ...section('not passed in the latest nightly run', failed, mostFailed),
+    ...section(`not passed${data.isOneInvocation ? '' : ' in the latest nightly run'}`, failed, mostFailed),
     `${verdictLabel(data.verdict, colour)} ${safe(lastNightInWords(data))}`,
     ...news,
     ...(data.scope ?? []).map(line => `  ${safe(line)}`),

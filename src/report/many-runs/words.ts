@@ -3,7 +3,7 @@
  *
  * They contain names of systems and runs as they are. Whoever prints them must make them safe for that place.
  */
-import { countOf, showCount } from '../../base/text.ts';
+import { countOf, enumerate, showCount } from '../../base/text.ts';
 import { verdicts } from '../verdicts.ts';
 import { countVerdicts, isJudged, lastNightRuns, type VerdictCount } from './cells.ts';
 import { type Combination, type IndexData, undated } from './data.ts';
@@ -12,12 +12,28 @@ import { showHours } from './show.ts';
 
 export type IndexFacts = Omit<IndexData, 'markdown'>;
 
-/** `213 runs in 9 nights, 71 h tested` */
-export function headline({ runs, nights }: IndexFacts): string {
+/** `213 runs in 9 nights, 71 h tested`, `Audit of etcd: Stale reads, and 1 more finding` */
+export function headline({ runs, nights, isOneInvocation, audits = [] }: IndexFacts): string {
+  if (isOneInvocation && audits.length > 0) {
+    const [worst, ...others] = audits.flatMap(({ findings }) => findings.filter(({ status }) => status === 'violated'));
+    const more = others.length === 0 ? '' : `, and ${countOf(others.length, 'more finding')}`;
+    return `Audit of ${enumerate(
+      audits.map(({ name }) => name),
+      3,
+    )}: ${worst ? worst.title + more : countOf(runs.length, 'run')}`;
+  }
   const dated = nights.filter(night => night !== undated).length;
-  const when = dated === 0 ? '' : ` in ${countOf(dated, 'night')}`;
+  const when = dated === 0 || isOneInvocation ? '' : ` in ${countOf(dated, 'night')}`;
   const testedMs = runs.filter(isJudged).reduce((sum, { durationMs }) => sum + (durationMs ?? 0), 0);
   return `${countOf(runs.length, 'run')}${when}, ${showHours(testedMs)} tested`;
+}
+
+/** The page of one audit has its findings below the matrix, so they are not listed again. */
+export function listedFindings({ findings, isOneInvocation, audits = [] }: IndexFacts): IndexFacts['findings'] {
+  const shown = audits.flatMap(audit => audit.findings.flatMap(({ appearances = [] }) => appearances));
+  const isShown = ({ signature }: { readonly signature: string }): boolean =>
+    shown.some(each => each.signature === signature);
+  return isOneInvocation && findings.every(isShown) ? [] : findings;
 }
 
 /** `3 fail (1 planted), 1 unknown, 209 pass` */
@@ -50,6 +66,7 @@ export function countMarks(counts: readonly VerdictCount[]): string {
 export function lastNightInWords(index: IndexFacts): string {
   const runs = lastNightRuns(index);
   const counts = verdictsInWords(index, runs);
+  if (runs.length === 0) return 'No run has ended.';
   if ((index.nights.at(-1) ?? undated) === undated) return `No run has a date: ${counts}.`;
   const missing = nightsWithout(index);
   const warning = missing === 0 ? '' : ` No runs in the ${countOf(missing, 'night')} since then.`;
@@ -59,6 +76,7 @@ export function lastNightInWords(index: IndexFacts): string {
 /** `Last night, 21 Nov`, or `Night of 21 Nov` if there were nights without runs since then. A first night may still go on. */
 export function lastNightTitle(index: IndexFacts): string {
   const night = index.nights.at(-1) ?? undated;
+  if (index.isOneInvocation) return 'This invocation';
   if (night === undated) return 'No date';
   if (index.nights.length === 1 && night === nightOf(index.madeAt)) return `Since ${nightLabel(night)}, 12:00 UTC`;
   return nightsWithout(index) === 0
@@ -67,10 +85,10 @@ export function lastNightTitle(index: IndexFacts): string {
 }
 
 /** How many nights without runs there were between the last night with runs and the making of the index. */
-export function nightsWithout({ nights, madeAt }: IndexFacts): number {
+export function nightsWithout({ nights, madeAt, isOneInvocation }: IndexFacts): number {
   const made = nightOf(madeAt);
   const last = nights.at(-1);
-  if (made === null || last === undefined || last === undated) return 0;
+  if (isOneInvocation || made === null || last === undefined || last === undated) return 0;
   return Math.max(0, Math.round((Date.parse(made) - Date.parse(last)) / dayMs) - 1);
 }
 

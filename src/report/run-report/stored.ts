@@ -27,6 +27,7 @@ export const planSchema = z.object({
   rate: z.number(),
   timeLimitMs: z.number(),
   operationTimeoutMs: z.number().optional(),
+  episode: z.number().optional(),
   slower: z.number().optional(),
   failure: z.object({ signature: z.string(), failed: z.number(), runs: z.number() }).optional(),
 });
@@ -50,6 +51,8 @@ export const verdictSchema = z.object({
   reasons: z.array(z.string()),
   /** Missing in format 1. */
   record: recordSchema.optional(),
+  /** Missing before format 3. */
+  answered: z.object({ writes: z.number(), unanswered: z.array(z.string()) }).optional(),
   facts: z.object({
     crashed: z.string().nullable(),
     interrupted: z.boolean(),

@@ -2,6 +2,7 @@
 import { OrdealError } from '../../base/errors.ts';
 import { hideIn } from '../../base/secrets/secrets.ts';
 import { cut, showValue } from '../../base/text.ts';
+import { wasProcessed } from '../../generator/probe.ts';
 import type { Trial } from '../../generator/trial.ts';
 import type { Completion } from '../../history/event.ts';
 import type { Attempt } from './asker.ts';
@@ -33,7 +34,15 @@ export function mistakeIn({ trial, attempt, before }: Missed): OrdealError {
   return new OrdealError(`${sentence}${lines.join('')}`, {
     code: isOfClient ? 'CLIENT_DOES_NOT_WORK' : 'STORE_NOT_SET_UP',
     hint: isOfClient ? hintFor(attempt) : trial.hint,
+    ...(!isNonsense && wasProcessed(completion) && before !== null && { cause: wrongResponse }),
   });
+}
+
+const wrongResponse = new Error('the store processed the operation, and its response was wrong');
+
+/** Whether the error is of a store that understood the earlier operations and processed this one, so that it may have a bug. */
+export function isWrongResponse(error: Error | null): boolean {
+  return error?.cause === wrongResponse;
 }
 
 /** The request, and the answer with what the client makes of it. */

@@ -1,207 +1,185 @@
 /**
- * The audit of one system: feeds the planner's episodes to the pool, and their outcomes back to the planner and the record.
+ * The search of one system: gives the planner's episodes to the episode loop, and tells the planner what the journal has gained. It
+ * keeps no results; they are derived from the journal.
  *
  * One episode at a time waits for the pool, so each is chosen with nearly everything that is known.
  */
+import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
-import { removeIfOwn } from '../../base/own-folder.ts';
 import { Random } from '../../base/random.ts';
-import { plannedKind } from '../../outcome/scope.ts';
-import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
-import type { AuditFinding, AuditRecord } from '../../report/audit/schema.ts';
-import { planSize } from '../../report/audit/words.ts';
-import type { PlannedRun } from '../../run/plan.ts';
+import { factsOf } from '../../report/journal/journal.ts';
+import type { EntryOf } from '../../report/journal/schema.ts';
+import type { RunDirectory } from '../../run/run-directory.ts';
 import { readPoints } from '../../runtime/points.ts';
 import type { CaseOutcome } from '../cases.ts';
-import type { Pool, PooledCase } from '../pool/pool.ts';
+import type { Shard } from '../episodes/draw.ts';
+import { type EpisodeSource, type EpisodesOptions, runEpisodes } from '../episodes/episodes.ts';
+import { suspectsOf } from '../journal/execution.ts';
+import type { JournalWriter } from '../journal/journal.ts';
+import type { PooledCase } from '../pool/pool.ts';
+import { Feedback } from './feedback.ts';
 import { investigate, type Lead, type ShrunkPlan } from './investigate.ts';
 import { Planner } from './planner/planner.ts';
 import type { Episode } from './planner/space.ts';
 import { PointCoverage } from './point-coverage.ts';
 import { recordedBehaviour } from './recorded-behaviour.ts';
+import { planReplay, replayBaseline, setupIn } from './replay.ts';
 import { ShrinkQueue } from './shrink-queue.ts';
 import { planEpisode, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
-import { attributedTo, tallyEpisode, tallyFindings } from './tally.ts';
 
-export interface AuditOptions {
-  readonly pool: Pick<Pool, 'run'>;
-  /** For the runs that shrink a finding, which reports must not count. */
-  readonly trials: Pick<Pool, 'run'>;
+export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'> {
+  /** That to which the pool appends. */
+  readonly journal: JournalWriter;
   readonly signal: AbortSignal;
   /** Once it is aborted, no run starts, and those under way heal and make their final reads. */
   readonly timeIsUp: AbortSignal;
   readonly leftMs: () => number;
-  readonly elapsedMs: () => number;
-  readonly mostEpisodes: number;
-  /** Called after the record was updated. */
-  readonly onOutcome: (outcome: CaseOutcome, news: readonly AuditFinding[]) => void;
+  readonly onOutcome: (outcome: CaseOutcome) => void;
   readonly onShrunk: (plan: ShrunkPlan) => void;
   readonly onNotice: (sentence: string) => void;
 }
 
-/** In a row. */
-const mostFailedStarts = 3;
+export interface Share {
+  readonly seed: string;
+  readonly shard: Shard;
+  /** Of all shards together. */
+  readonly mostEpisodes: number;
+}
 
-export class Audit {
+export class Audit implements EpisodeSource {
+  readonly names: readonly [string];
+  readonly ahead = 1;
   readonly planner: Planner;
-  readonly record: AuditRecord;
+  readonly survey: Survey;
   /** The title of the finding that is being shrunk. */
   shrinking: string | null = null;
   private readonly subject: Subject;
-  private readonly survey: Survey;
-  private readonly stop = new AbortController();
-  private readonly startedSizes = new Set<number>();
+  private readonly share: Share;
   private readonly points = new PointCoverage();
-  private readonly strikes = new Map<string, number>();
-  private failedStarts = 0;
-  private nextNumber: number;
+  private readonly overtime = new AbortController();
+  private readonly finished = new Set<number | undefined>();
+  private number: number;
 
-  constructor(subject: Subject, survey: Survey, record: AuditRecord) {
+  constructor(subject: Subject, survey: Survey, share: Share) {
+    this.names = [subject.name];
     this.subject = subject;
     this.survey = survey;
-    this.record = record;
-    this.nextNumber = record.shard.index;
-    this.planner = new Planner(survey.space, Random.fromSeed(record.seed), record.shard);
+    this.share = share;
+    this.number = share.shard.index - share.shard.count;
+    this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
   }
 
-  async draw(): Promise<{ readonly episode: Episode; readonly each: PooledCase } | null> {
-    const episode = this.planner.next();
+  async next(): Promise<PooledCase | null> {
+    const { subject, survey, share, overtime } = this;
+    do this.number += share.shard.count;
+    while (this.finished.has(this.number));
+    const { number } = this;
+    const episode = number <= share.mostEpisodes && this.planner.next();
     if (!episode) return null;
-    const { seed, shard, name } = this.record;
-    const number = this.nextNumber;
-    this.nextNumber += shard.count;
-    const needsOverlay = episode.moves.some(({ kind }) => this.survey.overlayKinds.has(kind));
-    const { plan, ...objects } = await planEpisode(this.subject, episode, {
-      seed: `${seed}-${number}`,
+    const needsOverlay = episode.moves.some(({ kind }) => survey.overlayKinds.has(kind));
+    const { plan, ...objects } = await planEpisode(subject, episode, {
+      seed: `${share.seed}-${number}`,
       ...(needsOverlay && { network: 'overlay' }),
     });
     return {
-      episode,
-      each: { name, planned: { ...objects, plan: { ...plan, episode: number } }, expect: null, sameHistoryAs: null },
+      ...{
+        name: subject.name,
+        planned: { ...objects, plan: { ...plan, episode: number } },
+        expect: null,
+        sameHistoryAs: null,
+      },
+      purpose: {
+        role: 'episode',
+        opening: this.planner.opening,
+        isOptionalSize: episode.nodes !== survey.space.nodeCounts[0],
+      },
+      noRetryAfter: overtime.signal,
+      wrapUp: AbortSignal.any([overtime.signal]),
+      onRecorded: directory => this.learn(episode, directory, plan.nodes),
     };
   }
 
   async run(options: AuditOptions): Promise<void> {
-    const unwanted = AbortSignal.any([options.timeIsUp, this.stop.signal]);
+    const { journal, timeIsUp, leftMs } = options;
+    const feedback = new Feedback(this.planner, options.onNotice);
+    const queue = new ShrinkQueue<Lead>({ leftMs, elapsedMs: () => journal.spentMs() }, (lead, budgetMs) =>
+      this.shrink(lead, { ...options, budgetMs }),
+    );
+    queue.add(await this.catchUp(journal, feedback), { hasBreadth: false });
     // An audit with a tiny budget still finishes its first episode.
-    const overtime = new AbortController();
-    unwanted.addEventListener('abort', () => (this.record.episodes > 0 ? overtime.abort() : undefined));
-    const running: Promise<void>[] = [];
-    const queue = new ShrinkQueue<Lead>(options, (lead, budgetMs) => this.shrink(lead, { ...options, budgetMs }));
+    timeIsUp.addEventListener('abort', () => (this.finished.size > 0 ? this.overtime.abort() : undefined));
+    const onOutcome = (outcome: CaseOutcome, { planned }: PooledCase): void => {
+      const path = outcome.directory && journal.pathOf(outcome.directory);
+      const execution = present(
+        journal.entries.findLast((each): each is EntryOf<'run'> => each.type === 'run' && each.path === path),
+      );
+      this.finished.add(execution.episode);
+      this.appendPoints(journal);
+      options.onOutcome(outcome);
+      const found = feedback.take(execution);
+      const leads = found ? [{ ...found, execution, planned, suspects: suspectsOf(outcome, found.signature) }] : [];
+      queue.add(leads, { hasBreadth: this.planner.stage !== 'singles' });
+    };
     try {
-      while (!unwanted.aborted && this.nextNumber <= options.mostEpisodes) {
-        const next = await this.draw();
-        if (!next) break;
-        const { episode, each } = next;
-        await new Promise<void>(hasTurn => {
-          const pooled: PooledCase = {
-            ...each,
-            noRetryAfter: unwanted,
-            wrapUp: AbortSignal.any([overtime.signal]),
-            onTurn: hasTurn,
-            onRecorded: (directory, { nodes }) => {
-              this.points.add(readPoints(directory.path));
-              this.planner.learn(
-                episode,
-                recordedBehaviour(directory, nodes).features,
-                this.survey.discover(directory.path),
-              );
-            },
-          };
-          const done = options.pool.run(pooled, unwanted).then(outcome => {
-            const lead = outcome && this.take(outcome, each.planned, options);
-            queue.add(lead ? [lead] : [], { hasBreadth: this.planner.stage !== 'singles' });
-          });
-          void done.catch(() => this.stop.abort()).then(hasTurn);
-          running.push(done);
-        });
-      }
+      await replayBaseline(this.subject, this.survey, { ...options, onOutcome });
+      await runEpisodes(this, { ...options, onOutcome });
     } finally {
-      await Promise.allSettled(running);
       await queue.finish();
     }
-    await Promise.all(running);
   }
 
-  /** Returns what should be shrunk. */
-  private take(outcome: CaseOutcome, planned: PlannedRun, options: AuditOptions): Lead | null {
-    if (this.isUnsupportedSize(outcome, options)) return null;
-    const { record } = this;
-    record.seconds = Math.round(options.elapsedMs() / 100) / 10;
-    tallyEpisode(record, outcome);
-    for (const fault of record.faults) {
-      const points = this.points.countsOf(fault.kind) ?? this.planner.discoveries.countsOf(fault.kind);
-      if (points.known > 0) fault.points = points;
+  /** Takes in the probes, and what ran before the audit was resumed. Returns the findings that still wait to be shrunk. */
+  private async catchUp(journal: JournalWriter, feedback: Feedback): Promise<readonly Lead[]> {
+    const { subject } = this;
+    const earlier = factsOf(journal).executions.filter(({ result }) => result.name === subject.name);
+    const done = earlier.filter(({ episode, end }) => episode !== undefined && end !== 'interrupted');
+    const episodes = done.filter(({ role }) => role === 'episode');
+    for (const { episode } of episodes) this.finished.add(episode);
+    this.planner.skip({ episodes: episodes.length, openings: episodes.flatMap(({ opening }) => opening ?? []) });
+    const leads: Lead[] = [];
+    for (const execution of earlier.filter(({ role }) => role !== 'shrink' && role !== 'skipped')) {
+      const found = feedback.take(execution);
+      if (!found || journal.entries.some(each => each.type === 'shrunk' && each.path === execution.path)) continue;
+      const setup = setupIn(join(execution.directory ?? '', 'plan.json'), subject);
+      const planned = setup && (await planReplay(subject, { workload: execution.result.workload, setup }));
+      if (planned) leads.push({ ...found, execution, planned, suspects: [] });
     }
-    const findings = tallyFindings(record, outcome);
-    options.onOutcome(outcome, findings);
-    this.noteTrouble(outcome, options);
-    const [first] = findings;
-    if (!first) return null;
-    // The same defect often shows under several workloads.
-    const isKnown = record.findings.some(
-      other =>
-        !findings.includes(other) &&
-        other.status === first.status &&
-        other.guarantee === first.guarantee &&
-        other.kinds.join() === first.kinds.join(),
-    );
-    const { workload, kinds, status } = first;
-    // A finding that does not fail the audit must not keep it from testing the other guarantees.
-    if (status === 'observed' || (status === 'quarantined' && kinds.length === 0)) return null;
-    this.planner.noteFinding(isKnown && kinds.length > 0 ? { kinds } : { workload, kinds });
-    return status === 'violated' && !isKnown ? { planned, outcome, findings, signature: first.signature } : null;
+    return leads;
   }
 
-  /** A cluster size that the audit chose, and with which the system has never started, is a gap rather than an error. */
-  private isUnsupportedSize({ end, plan, verdict, directory }: CaseOutcome, { onNotice }: AuditOptions): boolean {
-    const nodes = plan.nodes.length;
-    if (end !== 'not-started') this.startedSizes.add(nodes);
-    if (this.startedSizes.has(nodes) || nodes === this.survey.space.nodeCounts[0]) return false;
-    this.planner.avoid({ nodes });
-    const note = `not tested with a cluster of ${nodes}, which did not start: ${verdict.reasons[0]}`;
-    this.record.notes.push(note);
-    onNotice(note);
-    if (directory !== null) removeIfOwn(directory);
-    return true;
+  private learn(episode: Episode, directory: RunDirectory, nodes: readonly string[]): void {
+    this.points.add(readPoints(directory.path));
+    this.planner.learn(episode, recordedBehaviour(directory, nodes).features, this.survey.discover(directory.path));
   }
 
-  /** Episodes without a result often wait for long deadlines, so the same choice gets only two chances. */
-  private noteTrouble({ end, got, plan, name }: CaseOutcome, { onNotice }: AuditOptions): void {
-    this.failedStarts = end === 'not-started' ? this.failedStarts + 1 : 0;
-    if (this.failedStarts >= (this.startedSizes.size === 0 ? 1 : mostFailedStarts)) {
-      onNotice(`${name} cannot be started; ending its audit`);
-      this.stop.abort();
+  private appendPoints(journal: JournalWriter): void {
+    const { name } = this.subject;
+    for (const { kind } of this.survey.faults) {
+      const { known, tried } = this.points.countsOf(kind) ?? this.planner.discoveries.countsOf(kind);
+      if (known === 0) continue;
+      const isStated = journal.entries.some(
+        each =>
+          each.type === 'points' &&
+          each.name === name &&
+          each.kind === kind &&
+          each.known >= known &&
+          each.tried >= tried,
+      );
+      if (!isStated) journal.append({ type: 'points', name, kind, known, tried });
     }
-    if (isConclusive(got)) return;
-    const kinds = [...new Set(plan.schedule.map(({ kind }) => kind))].toSorted();
-    const region = end === 'not-started' || kinds.length === 0 ? { workload: plan.workload } : { kinds };
-    const key = JSON.stringify([region, isRoutine(got)]);
-    const strikes = (this.strikes.get(key) ?? 0) + 1;
-    this.strikes.set(key, strikes);
-    const hasWorked = this.record.faults.some(({ kind, effective }) => kinds.includes(kind) && effective > 0);
-    if (strikes === 2 && !hasWorked) this.planner.avoid(region);
   }
 
   private async shrink(lead: Lead, options: AuditOptions & { readonly budgetMs: number }): Promise<void> {
-    const { trials: pool, signal, timeIsUp: budget, budgetMs } = options;
-    if (budget.aborted) return;
-    const finding = present(lead.findings[0]);
-    this.shrinking = finding.title;
+    if (options.timeIsUp.aborted) return;
+    this.shrinking = lead.title;
     try {
-      const plan = await investigate(lead, { pool, signal, budget, budgetMs });
+      const plan = await investigate(lead, { ...options, budget: options.timeIsUp });
       if (!plan) return;
-      const needed = (lead.outcome.run?.record?.scope?.faults ?? []).filter(each =>
-        plan.schedule.some(fault => fault.kind === plannedKind(each)),
-      );
-      if (plan.schedule.length < lead.planned.plan.schedule.length) Object.assign(finding, attributedTo(needed));
-      finding.rate = { failed: plan.failure.failed, runs: plan.failure.runs };
-      finding.plan = { size: planSize(plan), isShrunk: true };
-      this.planner.noteFinding({ workload: finding.workload, kinds: finding.kinds });
+      this.planner.noteFinding({ workload: plan.workload, kinds: plan.schedule.map(({ kind }) => kind) });
       options.onShrunk(plan);
     } catch (error) {
-      options.onNotice(`${finding.title} could not be shrunk: ${(error as Error).message}`);
+      options.onNotice(`${lead.title} could not be shrunk: ${(error as Error).message}`);
     } finally {
       this.shrinking = null;
     }

@@ -1,37 +1,41 @@
 /**
  * Repeats and shrinks the plan of a finding within a part of the audit's budget.
  */
+import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { orElse } from '../../base/or-else.ts';
 import { wallTime } from '../../base/time.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
-import type { AuditFinding } from '../../report/audit/schema.ts';
+import type { Execution } from '../../outcome/journal/execution.ts';
+import { planSize } from '../../report/audit/words.ts';
 import type { KnownFailure, Plan, PlannedRun } from '../../run/plan.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
 import { storedPlan } from '../../run/saved-password.ts';
-import type { CaseOutcome } from '../cases.ts';
+import type { JournalWriter } from '../journal/journal.ts';
 import { type MinimiseOptions, minimisePlan } from '../minimise/minimise-plan.ts';
-import { suspectsOf } from './tally.ts';
 
 export interface Lead {
   readonly planned: PlannedRun;
-  readonly outcome: CaseOutcome;
-  /** The new findings of the episode. The first one is shrunk. */
-  readonly findings: readonly AuditFinding[];
-  /** That of the first finding. */
+  readonly execution: Execution;
   readonly signature: string;
+  readonly title: string;
+  /** The ids of the faults that the diagnosis names. */
+  readonly suspects: readonly number[];
 }
 
 export type ShrunkPlan = Plan & { readonly failure: KnownFailure };
 
-/** Saves the result beside the plan of the episode. Null if there was no time for a repetition. */
+/** Saves the result beside the plan of the episode, and in the journal. Null if there was no time for a repetition. */
 export async function investigate(
-  { planned, outcome, findings, signature }: Lead,
-  options: Pick<MinimiseOptions, 'pool' | 'budget' | 'budgetMs' | 'signal'>,
+  { planned, execution, signature, title, suspects }: Lead,
+  options: Pick<MinimiseOptions, 'pool' | 'budget' | 'budgetMs' | 'signal'> & { readonly journal: JournalWriter },
 ): Promise<ShrunkPlan | null> {
-  const { title } = present(findings[0]);
+  const { journal, pool, budget } = options;
+  const path = present(execution.path);
+  const directory = runDirectory(join(journal.out, path));
+  const trial = { name: execution.result.name, purpose: { role: 'shrink' }, discard: budget } as const;
   // The saved schedule also has the points that faults chose while they ran.
-  const saved = orElse(() => loadPlan({ plan: runDirectory(present(outcome.directory)).plan }).schedule, []);
+  const saved = orElse(() => loadPlan({ plan: directory.plan }).schedule, []);
   const schedule = planned.plan.schedule.map((fault, at) => ({
     ...fault,
     parameters: { ...saved[at]?.parameters, ...fault.parameters },
@@ -43,7 +47,8 @@ export async function investigate(
     ...quiet,
     signature,
     runs: 3,
-    suspects: suspectsOf(outcome, signature),
+    suspects,
+    pool: { run: (each, unwanted) => pool.run({ ...each, ...trial }, unwanted) },
   });
   if (after.runs === 0) return null;
   const { episode: _, ...smallest } = plan;
@@ -54,6 +59,9 @@ export async function investigate(
     ...smallest,
     failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) },
   };
-  writeJson(runDirectory(present(outcome.directory)).minimalPlan, storedPlan(shrunk));
+  writeJson(directory.minimalPlan, storedPlan(shrunk));
+  const left = execution.begun.filter(each => plan.schedule.some(({ kind }) => kind === (each.plannedAs ?? each.kind)));
+  const needs = plan.schedule.length < schedule.length ? left.map(({ kind, family }) => ({ kind, family })) : null;
+  journal.append({ type: 'shrunk', path, signature, rate, size: planSize(plan), needs });
   return shrunk;
 }

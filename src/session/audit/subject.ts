@@ -18,7 +18,7 @@ import { consistencyOf } from '../../config/consistency.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
 import type { Episode, Load } from './planner/space.ts';
 import { refusalOf } from './survey/refusal.ts';
-import { checkTuning, tuned } from './tuning.ts';
+import { checkTuning, tuned, withoutTuningInName } from './tuning.ts';
 
 export interface Subject {
   readonly name: string;
@@ -106,8 +106,7 @@ export async function planEpisode(subject: Subject, episode: Episode, over: RunR
   const load = loads[episode.load];
   const plan = {
     ...planned.plan,
-    // Tuning is not part of the system's name, by which reports and quarantine entries know it.
-    system: 'chosen' in system ? { ...system, chosen: system.chosen.filter(key => !(key in episode.tuning)) } : system,
+    system: withoutTuningInName(system, episode.tuning),
     rate: rate * load.rate,
     concurrency:
       request.concurrency === undefined ? Math.max(concurrency, base.plan.concurrency, 4) * load.clients : concurrency,

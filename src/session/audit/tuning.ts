@@ -3,7 +3,7 @@
  */
 import { planRun } from '../../config/plan/plan-run.ts';
 import type { RunRequest } from '../../config/request.ts';
-import type { PlannedRun } from '../../run/plan.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';
 import type { Tuning } from '../../base/claims.ts';
 
@@ -31,6 +31,19 @@ export function tuned({ request, base }: Tunable, values: Readonly<Record<string
           pods: Object.fromEntries(Object.entries(before.pods).map(([node, pod]) => [node, withVariables(pod)])),
         };
   return { ...over, described: { ...described, choice: { ...choice, described: { ...choice.described, pods } } } };
+}
+
+/** The values with which a plan was tuned. */
+export function tuningIn({ system }: Plan, { tuning }: Tunable): Record<string, string> {
+  const pods = 'described' in system ? system.described.pods : null;
+  const [pod] = pods?.form === 'alike' ? [pods.pod] : Object.values(pods?.pods ?? {});
+  const values = { ...pod?.environment, ...('settings' in system && system.settings) };
+  return Object.fromEntries(Object.entries(values).filter(([name, value]) => tuning[name]?.includes(value)));
+}
+
+/** Tuning is not part of the system's name, by which reports and quarantine entries know it. */
+export function withoutTuningInName(system: Plan['system'], values: Readonly<Record<string, string>>): Plan['system'] {
+  return 'chosen' in system ? { ...system, chosen: system.chosen.filter(key => !(key in values)) } : system;
 }
 
 /** Rejects an unknown setting or value before the audit starts. */

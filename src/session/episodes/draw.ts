@@ -6,6 +6,7 @@
  * them. So it has the faults of the configuration, as long as they are meant to last.
  */
 import { present } from '../../base/assert.ts';
+import { conflict } from '../../base/errors.ts';
 import { Random } from '../../base/random.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import type { RunCase } from '../../config/run-cases.ts';
@@ -20,6 +21,7 @@ import type { Episode } from '../audit/planner/space.ts';
 import { recordedBehaviour } from '../audit/recorded-behaviour.ts';
 import { scheduledMoves } from '../audit/survey/moves.ts';
 import type { PooledCase } from '../pool/pool.ts';
+import type { EpisodeSource } from './episodes.ts';
 import { spacingMs, spacingOf } from './spacing.ts';
 
 /** `index` is from 1 to `count`. */
@@ -46,8 +48,41 @@ export function* episodeNumbers({ count, shard }: Pick<Drawing, 'count' | 'shard
   for (let number = shard.index; number <= count; number += shard.count) yield number;
 }
 
+/** A job that has a warm cluster runs about so many episodes on it before it takes another case. */
+const aheadForEachCase = 8;
+
+/** With `learn`, the faults of an episode depend on what earlier ones of its case have shown. */
+export async function drawnEpisodes(drawing: Drawing, { learn = false } = {}): Promise<EpisodeSource> {
+  const { cases, seed, shard } = drawing;
+  const numbers = episodeNumbers(drawing);
+  const searches = learn ? await Promise.all(cases.map(each => searchFor(each, `${seed}/${shard.index}`))) : [];
+  return {
+    names: cases.map(({ name }) => name),
+    ahead: aheadForEachCase * cases.length,
+    async next(names) {
+      // Not `for of`, which would end the numbers on return.
+      for (let next = numbers.next(); !next.done; next = numbers.next()) {
+        const each = caseOf(drawing, next.value);
+        if (names.includes(each.name)) return await drawEpisode(drawing, next.value, searches[cases.indexOf(each)]);
+      }
+      return null;
+    },
+  };
+}
+
+/** Shards draw their episodes independently, so they need the same seed. */
+export function checkShard(
+  { shard, episodes = Infinity }: { readonly shard?: Shard; readonly episodes?: number },
+  seed: string | undefined,
+): void {
+  if (shard && seed === undefined)
+    throw conflict('--shard requires --seed', 'give every shard the same seed: --seed "$CI_PIPELINE_ID"');
+  if (shard && episodes < shard.count)
+    throw conflict(`${episodes} episodes are too few for ${shard.count} shards`, 'increase --episodes');
+}
+
 /** Cases are dealt like cards, shuffled for each round, so that all have their turn equally often. */
-export function caseOf({ cases, seed }: Pick<Drawing, 'cases' | 'seed'>, number: number): Drawing['cases'][number] {
+function caseOf({ cases, seed }: Pick<Drawing, 'cases' | 'seed'>, number: number): Drawing['cases'][number] {
   const round = Random.fromSeed(seed).fork('cases', Math.floor((number - 1) / cases.length));
   return present(round.shuffle(cases)[(number - 1) % cases.length]);
 }

@@ -1,58 +1,75 @@
 /**
- * Runs episodes until there are no more, or the time is up.
- *
- * Several are drawn ahead, so that the pool can choose those for which a cluster is warm. A case that cannot be started is given up, and the
- * others go on.
+ * The loop of `run --for` and of audits: runs the episodes of a source until there are no more, or the time is up. The pool appends
+ * each to the journal. A case that cannot be started is given up, and the others go on.
  */
+import { present } from '../../base/assert.ts';
 import type { CaseOutcome } from '../cases.ts';
-import type { Pool } from '../pool/pool.ts';
-import { caseOf, type Drawing, drawEpisode, episodeNumbers, searchFor } from './draw.ts';
+import type { Pool, PooledCase } from '../pool/pool.ts';
+
+export interface EpisodeSource {
+  /** Those of its cases. */
+  readonly names: readonly string[];
+  /** How many episodes wait for the pool. With several, the pool can choose one for which a cluster is warm. */
+  readonly ahead: number;
+  /** Null when there are no more. Cases that were given up are not among `names`. */
+  next(names: readonly string[]): Promise<PooledCase | null>;
+}
 
 export interface EpisodesOptions {
-  readonly pool: Pool;
+  readonly pool: Pick<Pool, 'run'>;
   /** When it is aborted, no episode begins any more. Those under way go on. */
   readonly timeIsUp: AbortSignal;
-  /** Whether the faults of an episode depend on what earlier ones of its case have shown. @default false */
-  readonly learn?: boolean;
-  readonly onOutcome: (outcome: CaseOutcome) => void;
+  readonly onOutcome: (outcome: CaseOutcome, episode: PooledCase) => void;
   readonly onGivenUp: (name: string) => void;
 }
 
-/** A job that has a warm cluster runs about so many episodes on it before it takes another case. */
-const aheadForEachCase = 8;
-/** In a row. A case that has never run is given up at once, because its configuration is wrong. */
-const mostFailedStarts = 3;
+/** In a row. A case that has never started is given up at once, because its configuration is wrong. */
+const mostErrors = 3;
 
-export async function runEpisodes(drawing: Drawing, options: EpisodesOptions): Promise<void> {
-  const { pool, timeIsUp, learn = false, onOutcome, onGivenUp } = options;
-  const numbers = episodeNumbers(drawing);
-  const searches = learn
-    ? await Promise.all(drawing.cases.map(each => searchFor(each, `${drawing.seed}/${drawing.shard.index}`)))
-    : [];
-  const states = new Map(
-    drawing.cases.map((each, at) => [each, { stop: new AbortController(), startsLeft: 1, search: searches[at] }]),
+export async function runEpisodes(source: EpisodeSource, options: EpisodesOptions): Promise<void> {
+  const { pool, timeIsUp, onOutcome, onGivenUp } = options;
+  const cases = new Map(
+    source.names.map(name => [name, { stop: new AbortController(), errors: 0, hasStarted: false }]),
   );
-  const stopAll = (): void => states.forEach(({ stop }) => stop.abort());
+  const open = (): readonly string[] => source.names.filter(name => !cases.get(name)?.stop.signal.aborted);
+  const stopAll = (): void => cases.forEach(({ stop }) => stop.abort());
   timeIsUp.addEventListener('abort', stopAll);
   if (timeIsUp.aborted) stopAll();
-  const drawAndRun = async (): Promise<void> => {
-    // Not `for of`, which would end the numbers for all when one leaves.
-    for (let next = numbers.next(); !next.done; next = numbers.next()) {
-      if ([...states.values()].every(({ stop }) => stop.signal.aborted)) return;
-      const state = states.get(caseOf(drawing, next.value));
-      if (!state || state.stop.signal.aborted) continue;
-      const outcome = await pool.run(await drawEpisode(drawing, next.value, state.search), state.stop.signal);
-      if (outcome === null) continue;
-      onOutcome(outcome);
-      if (outcome.error === null) state.startsLeft = mostFailedStarts;
-      else if (--state.startsLeft <= 0 && !state.stop.signal.aborted) {
-        state.stop.abort();
-        onGivenUp(outcome.name);
-      }
-    }
+
+  async function run(episode: PooledCase): Promise<void> {
+    const state = present(cases.get(episode.name));
+    const outcome = await pool.run(episode, state.stop.signal);
+    if (outcome === null) return;
+    onOutcome(outcome, episode);
+    if (episode.purpose?.isOptionalSize) return;
+    state.hasStarted ||= outcome.end !== 'not-started';
+    state.errors = outcome.error === null ? 0 : state.errors + 1;
+    if (state.stop.signal.aborted || state.errors < (state.hasStarted ? mostErrors : 1)) return;
+    state.stop.abort();
+    onGivenUp(episode.name);
+  }
+
+  const running = new Set<Promise<unknown>>();
+  const thrown: unknown[] = [];
+  const onError = (error: unknown): void => {
+    thrown.push(error);
+    stopAll();
   };
-  const ahead = pool.mostJobs + aheadForEachCase * states.size;
-  const lanes = Array.from({ length: ahead }, drawAndRun);
-  for (const lane of lanes) lane.catch(stopAll);
-  for (const end of await Promise.allSettled(lanes)) if (end.status === 'rejected') throw end.reason;
+  async function keepOneWaiting(): Promise<void> {
+    while (open().length > 0) {
+      const episode = await source.next(open());
+      if (!episode) return;
+      await new Promise<void>(onTurn => {
+        const done: Promise<unknown> = run({ ...episode, onTurn })
+          .catch(onError)
+          .then(onTurn)
+          .then(() => running.delete(done));
+        running.add(done);
+      });
+    }
+  }
+  await Promise.all(Array.from({ length: source.ahead }, () => keepOneWaiting().catch(onError)));
+  await Promise.all(running);
+  timeIsUp.removeEventListener('abort', stopAll);
+  if (thrown.length > 0) throw thrown[0];
 }

@@ -2,16 +2,19 @@
  * Runs plans side by side, as many as the machine has room for, on clusters that stay warm.
  *
  * A *job* is a place for one run at a time, and keeps the cluster of its last run if that run has passed. Whoever waits for a warm
- * cluster goes first. A run that was starved, and did not pass for a reason that depends on time, is repeated. No other run starts
- * meanwhile, because the pool itself may have caused the overload.
+ * cluster goes first. A run whose problems the overload of the host explains is repeated. No other run starts meanwhile, because the
+ * pool itself may have caused the overload. Every attempt is appended to the journal.
  */
 import { availableParallelism } from 'node:os';
 import { OrdealError } from '../../base/errors.ts';
 import { removeIfOwn } from '../../base/own-folder.ts';
 import { type Clock, every, systemClock } from '../../base/time.ts';
+import { isTrial, type Purpose } from '../../outcome/journal/execution.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { type CaseOutcome, type CasesOptions, type PlannedCase, remember, tryCase } from '../cases.ts';
+import { appendRun } from '../journal/execution.ts';
+import type { JournalWriter } from '../journal/journal.ts';
 import { attemptRun, type SessionOptions } from '../session.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
 import { delaySince, type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
@@ -19,6 +22,7 @@ import { clusterKind, mustRunAlone, WarmCluster } from './warm-cluster.ts';
 
 export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
   readonly out: string;
+  readonly journal?: JournalWriter;
   /** Aborting it ends the runs in order, and begins no more. */
   readonly signal: AbortSignal;
   /** How many runs stand side by side. @default as many as processors and memory allow */
@@ -35,23 +39,29 @@ export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
 export interface PooledCase extends PlannedCase {
   /** Returns what is run instead, when its turn has come. */
   readonly decide?: () => PlannedRun;
-  /** Another output directory, for a run that reports must not count. */
-  readonly out?: string;
+  /** @default an episode */
+  readonly purpose?: Purpose;
   /** Once it is aborted, a starved run is not repeated. */
   readonly noRetryAfter?: AbortSignal;
   /** Once it is aborted, the run ends its main phase and is checked as usual. If it is still starting, it is discarded. */
   readonly wrapUp?: AbortSignal;
-  /** Once it is aborted, the run is stopped and leaves no outcome. */
+  /** Once it is aborted, the run is stopped, and counts only if it has found something. */
   readonly discard?: AbortSignal;
   readonly onTurn?: () => void;
   readonly onRecorded?: (directory: RunDirectory, plan: Plan) => void;
 }
 
-interface Waiting extends Pick<PooledCase, 'name' | 'planned' | 'out'> {
+interface Waiting extends Pick<PooledCase, 'name' | 'planned' | 'purpose'> {
   /** See `clusterKind`. */
   readonly kind: string | null;
   readonly unwanted: AbortSignal;
   readonly admit: (job: WarmCluster | null) => void;
+}
+
+interface AttemptLimits {
+  readonly discard: AbortSignal;
+  readonly wrapUp: AbortSignal | undefined;
+  readonly replaces: CaseOutcome | undefined;
 }
 
 const mostAttempts = 3;
@@ -105,17 +115,14 @@ export class Pool implements AsyncDisposable {
     const onWrapUp = (): void => (this.running.get(shown) === null ? undefined : tooLate.abort());
     each.wrapUp?.addEventListener('abort', onWrapUp);
     const discard = AbortSignal.any([tooLate.signal, ...(each.discard ? [each.discard] : [])]);
-    let starved: CaseOutcome | null = null;
+    let starved: CaseOutcome | undefined;
     try {
       for (let attempt = 1; ; attempt++) {
         // A repetition is not cut short, because it replaces a run that may have found something.
-        const { outcome, wasStarved } = await this.attempt(shown, job, {
-          discard,
-          wrapUp: starved ? undefined : each.wrapUp,
-        });
-        const dropped = discard.aborted ? outcome : starved;
-        if (dropped?.directory) removeIfOwn(dropped.directory);
-        if (discard.aborted) return starved;
+        const wrapUp: AbortSignal | undefined = starved ? undefined : each.wrapUp;
+        const { outcome, wasStarved } = await this.attempt(shown, job, { discard, wrapUp, replaces: starved });
+        if (outcome === null) return starved ?? null;
+        if (starved) remember(starved, 'retried');
         // A start that fails at once has not run out of time.
         const isSlowStart = outcome.end === 'not-started' && outcome.seconds > 10 && wasStarved;
         const isOpen = (isSlowStart || outcome.retry === 'disturbed') && !each.noRetryAfter?.aborted;
@@ -146,10 +153,12 @@ export class Pool implements AsyncDisposable {
   private async attempt(
     each: PooledCase,
     job: WarmCluster,
-    { discard, wrapUp }: { readonly discard: AbortSignal; readonly wrapUp: AbortSignal | undefined },
-  ): Promise<{ outcome: CaseOutcome; wasStarved: boolean }> {
+    { discard, wrapUp, replaces }: AttemptLimits,
+  ): Promise<{ outcome: CaseOutcome | null; wasStarved: boolean }> {
+    const { purpose = { role: 'episode' }, name } = each;
+    let isCutShort = false;
     const { clock, meter, running } = this;
-    const { out, bail = false, retries = 0, onNotice = () => undefined } = this.options;
+    const { out, journal, bail = false, retries = 0, onNotice = () => undefined } = this.options;
     const signal = AbortSignal.any([this.options.signal, discard]);
     const before = meter.sample();
     const starvation = (): string | null => starvationIn(loadSince(before, meter));
@@ -159,12 +168,14 @@ export class Pool implements AsyncDisposable {
       const attempt = await attemptRun(
         { ...planned, system: job.systemFor(planned) },
         {
-          ...{ out: each.out ?? out, signal, wrapUp, bail, starvation, expect, onNotice },
+          ...{ out, isTrial: isTrial(purpose), signal, wrapUp, bail, starvation, expect, onNotice },
           keep: 'failures',
+          onDirectory: ({ path }) => journal?.append({ type: 'start', ...purpose, name, path: journal.pathOf(path) }),
           onRecorded: directory => each.onRecorded?.(directory, planned.plan),
           onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
           hostDelay: () => ({ ...delaySince(waitBegan, meter), deadlineMs: planned.plan.convergenceDeadlineMs }),
           onEvent(event) {
+            if (event.type === 'phase' && event.name === 'heal') isCutShort = wrapUp?.aborted ?? false;
             if (event.type !== 'phase' || (event.name !== 'main' && event.name !== 'final-reads')) return;
             running.set(each, null);
             waitBegan = meter.sample();
@@ -176,9 +187,21 @@ export class Pool implements AsyncDisposable {
       if (attempt.run === null) await this.remove(job);
       return attempt;
     };
-    const outcome = await tryCase(each, new Map(), { clock, signal, retries, run, onNotice });
+    const isStopped = ({ end }: CaseOutcome): boolean => discard.aborted && end === 'interrupted';
+    const onAttempt: CasesOptions['onAttempt'] = (outcome, earlier = replaces) => {
+      const hasNothing =
+        (isStopped(outcome) && isEmpty(outcome)) ||
+        (isTrial(purpose) && outcome.isClean && outcome.waived.length === 0);
+      const isCut = isStopped(outcome) || (isCutShort && outcome.end !== 'interrupted');
+      if (journal) appendRun(journal, outcome, { ...purpose, replaces: earlier, isCutShort: isCut });
+      if (hasNothing && outcome.directory !== null) removeIfOwn(outcome.directory);
+    };
+    const outcome = await tryCase(each, new Map(), { clock, signal, retries, run, onNotice, onAttempt });
     remember(outcome, 'short');
-    return { outcome, wasStarved: outcome.run === null && starvation() !== null };
+    return {
+      outcome: isStopped(outcome) && outcome.blocking.length === 0 ? null : outcome,
+      wasStarved: outcome.run === null && starvation() !== null,
+    };
   }
 
   private admit(): void {
@@ -189,7 +212,7 @@ export class Pool implements AsyncDisposable {
     while (this.busy.size < this.limit && this.repeating.size === 0 && ![...this.busy.values()].some(mustRunAlone)) {
       const next =
         this.waiting.find(({ name }) => !this.begun.has(name)) ??
-        this.waiting.find(each => each.out === this.waiting[0]?.out && warmFor(each)) ??
+        this.waiting.find(each => each.purpose?.role === this.waiting[0]?.purpose?.role && warmFor(each)) ??
         this.waiting[0];
       if (next === undefined || (mustRunAlone(next.planned) && this.busy.size > 0)) break;
       const job = warmFor(next) ?? this.idle[0] ?? new WarmCluster({ out: this.options.out, clock: this.clock });
@@ -217,4 +240,9 @@ export class Pool implements AsyncDisposable {
       this.options.onNotice?.(`a cluster could not be removed: ${message}${hint === null ? '' : `; ${hint}`}`);
     }
   }
+}
+
+/** Whether the run ended before it had observed anything. */
+function isEmpty({ run, blocking }: CaseOutcome): boolean {
+  return blocking.length === 0 && (run?.judgement.operationCount ?? 0) === 0;
 }

@@ -82,10 +82,38 @@ test('Ctrl-C keeps the results', async () => {
   expect(await place.survivors()).toEqual([]);
 }, 120_000);
 
-test.each(['--fault crush', '--baseline nowhere', '--shard 1/2', 'redis -w queue'])(
-  'audit %s is a usage error',
-  async words => {
-    using place = new Workplace();
-    expect((await place.ordeal('audit', ...words.split(' '))).exit).toBe(64);
-  },
-);
+test('a killed audit has a page and does not pass, and --resume continues it', async () => {
+  using place = project();
+  const child = place.start('audit', '-w', 'g-set', '--fault', 'kill', '--jobs', '1', '--episodes', '3');
+  const out = join(place.out, '.ordeal');
+  await expect
+    .poll(() => existsSync(join(out, 'runs')) && readdirSync(join(out, 'runs')).length > 1, { timeout: 90_000 })
+    .toBe(true);
+  child.kill('SIGSTOP');
+  const early = await place.ordeal('audit', '--resume');
+  child.kill('SIGKILL');
+  await child;
+  expect(early.exit).toBe(69);
+  expect(readFileSync(join(out, 'audit.html'), 'utf8')).toMatch(/<title>unknown[^]*1 episode in/);
+  const report = await place.ordeal('report', '--exit-code', '--format', 'text');
+  expect([report.exit === 0, report.stdout]).toEqual([false, expect.stringContaining('--resume')]);
+  expect((await place.ordeal('audit', '--resume', '--fault', 'pause')).exit).toBe(64);
+
+  const resumed = resultOf(await place.ordeal('audit', '--resume', '--json', '--jobs', '2'));
+  expect(resumed).toMatchObject({ exit: 0, report: { episodes: 3 } });
+  expect(resumed.runs.map(({ seed }) => seed).toSorted()).toEqual([1, 2, 3].map(n => `${resumed.report?.seed}-${n}`));
+  expect((await place.ordeal('report', '.ordeal', '--exit-code')).exit).toBe(0);
+  expect(await place.survivors()).toEqual([]);
+}, 180_000);
+
+test.each([
+  '--resume',
+  '--exclude-workload nothing',
+  '--fault crush',
+  '--baseline nowhere',
+  '--shard 1/2',
+  'redis -w queue',
+])('audit %s is a usage error', async words => {
+  using place = new Workplace();
+  expect((await place.ordeal('audit', ...words.split(' '))).exit).toBe(64);
+});

@@ -16,7 +16,7 @@ export interface Opening {
 export interface OpeningContext {
   readonly space: Space;
   readonly random: Random;
-  /** False where a finding is already known. */
+  /** False where the system cannot run. */
   readonly allows: (episode: Episode) => boolean;
 }
 

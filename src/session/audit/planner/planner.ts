@@ -34,17 +34,23 @@ const candidates = 12;
 const stalePairs = 8;
 const mostDraws = 50;
 const longShare = 0.15;
+/** After the first stage, this share of the episodes keeps away from known findings. */
+const elsewhereShare = 0.5;
 
 export class Planner {
   stage: Stage = 'singles';
+  /** The position of the last episode in the first stage, if it was one of its openings. */
+  opening: number | undefined;
   private space: Space;
   private readonly random: Random;
-  private readonly openings: Opening[];
+  private openings: (Opening & { readonly position: number })[];
   readonly discoveries = new Discoveries();
   private readonly coverage = new Coverage();
   private readonly novelty = new Novelty();
   private readonly overlaps = new Overlaps();
   private readonly avoided: Region[] = [];
+  private readonly findings = new Map<string, Region>();
+  private passesOverFindings = false;
   private drawn = 0;
   private stale = 0;
 
@@ -52,15 +58,24 @@ export class Planner {
   constructor(space: Space, random: Random, { index, count } = { index: 1, count: 1 }) {
     this.space = space;
     this.random = random.fork('shard', index);
-    this.openings = inOrder([workloadSingles(space), scenariosOf(space), faultSingles(space)]).filter(
-      (_, at) => at % count === index - 1,
-    );
+    this.openings = inOrder([workloadSingles(space), scenariosOf(space), faultSingles(space)])
+      .map((opening, position) => ({ ...opening, position }))
+      .filter(({ position }) => position % count === index - 1);
+  }
+
+  /** Continues after an earlier planner with the same space and seed. */
+  skip({ episodes, openings }: { readonly episodes: number; readonly openings: readonly number[] }): void {
+    this.drawn += episodes;
+    this.openings = this.openings.filter(({ position }) => !openings.includes(position));
   }
 
   /** Null when nothing is left to try. */
   next(): Episode | null {
     const random = this.random.fork(this.drawn++);
-    const context = { space: this.space, random, allows: (each: Episode) => this.allows(each) };
+    this.opening = undefined;
+    this.passesOverFindings = this.stage !== 'singles' && random.fork('findings').chance(elsewhereShare);
+    // What is tried only once is not given up for a known finding.
+    const context = { space: this.space, random, allows: (each: Episode) => !isAmong(this.avoided, each) };
     const discovered = this.drawn % (this.stage === 'singles' ? 5 : 3) === 0 ? this.discoveries.next(context) : null;
     const episode =
       discovered ??
@@ -68,6 +83,8 @@ export class Planner {
       this.nextOpening(context) ??
       this.nextVariation(random) ??
       this.nextSwarm(random);
+    // Only the places of known findings are left.
+    if (!episode && this.passesOverFindings && this.findings.size > 0) return this.next();
     if (episode) this.coverage.add(episode);
     return episode;
   }
@@ -78,16 +95,20 @@ export class Planner {
     this.novelty.add(episode, features);
   }
 
-  /** A workload that was designed for certain faults may show other findings under them, so it stays, below the first rank. */
+  /**
+   * A known finding may hide a worse one, so its place is still searched, only less often. A workload that fails without faults yields
+   * to others, which can tell what a fault did.
+   */
   noteFinding(region: Region): void {
+    if (region.kinds?.length) return void this.findings.set(JSON.stringify(region), region);
     const { space } = this;
-    const own = space.workloads.find(({ name }) => name === region.workload);
-    if (!own || region.kinds?.length || !hasOwnFaults(own, space)) return this.avoid(region);
-    const rank = Math.max(2, own.rank);
-    this.space = { ...space, workloads: space.workloads.map(each => (each === own ? { ...own, rank } : each)) };
+    const workloads = space.workloads.map(each =>
+      each.name === region.workload ? { ...each, rank: Math.max(each.rank, hasOwnFaults(each, space) ? 2 : 3) } : each,
+    );
+    this.space = { ...space, workloads };
   }
 
-  /** Stops searching where a finding is already known, or where the system cannot run. Every kind still gets its first episode. */
+  /** Stops searching where the system cannot run. Every kind still gets its first episode. */
   avoid(region: Region): void {
     this.avoided.push(region);
     if (region.kinds?.length || (region.workload !== undefined && region.nodes !== undefined)) return;
@@ -102,7 +123,9 @@ export class Planner {
   private nextOpening(context: OpeningContext): Episode | null {
     for (let opening = this.openings.shift(); opening; opening = this.openings.shift()) {
       const episode = opening.episode(context);
-      if (episode) return episode;
+      if (!episode) continue;
+      this.opening = opening.position;
+      return episode;
     }
     if (this.stage === 'singles') this.stage = 'pairs';
     return null;
@@ -146,11 +169,15 @@ export class Planner {
   }
 
   private allows(episode: Episode): boolean {
-    return !this.avoided.some(
-      ({ workload = episode.workload.name, nodes = episode.nodes, kinds = [] }) =>
-        workload === episode.workload.name &&
-        nodes === episode.nodes &&
-        kinds.every(kind => episode.moves.some(move => move.kind === kind)),
-    );
+    return !isAmong([...this.avoided, ...(this.passesOverFindings ? this.findings.values() : [])], episode);
   }
+}
+
+function isAmong(regions: readonly Region[], episode: Episode): boolean {
+  return regions.some(
+    ({ workload = episode.workload.name, nodes = episode.nodes, kinds = [] }) =>
+      workload === episode.workload.name &&
+      nodes === episode.nodes &&
+      kinds.every(kind => episode.moves.some(move => move.kind === kind)),
+  );
 }

@@ -30,8 +30,9 @@ export function workloadSingles({ workloads }: Space): readonly Opening[] {
             move => move.rank === 1 && move.family !== 'maintenance' && canMix(move) && fits(move, setup),
           ),
         );
-        // A finding that needs no fault must not be blamed on one, and is likely once another workload was dropped.
-        const isCalm = rank === bestRank || hasOwnFaults(workload, space) || space.workloads.length < workloads.length;
+        // A finding that needs no fault must not be blamed on one, and is likely once another workload had one.
+        const isCalm =
+          rank === bestRank || hasOwnFaults(workload, space) || workloads.some(each => !space.workloads.includes(each));
         const episode = layOut(setup, inTurns(best.slice(0, isCalm ? 0 : 4 - rank), 1), options);
         return allows(episode) ? episode : layOut(setup, [], options);
       },

@@ -7,6 +7,7 @@ import type { AuditRecord } from '../../../report/audit/schema.ts';
 import type { PlannedRun } from '../../../run/plan.ts';
 import { requirePossible } from '../../../run/run.ts';
 import { isShared } from '../../../system/shared/access.ts';
+import { workloadByName } from '../../../workloads/catalogue.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
 import { areWorkloadsGuessed, candidateWorkloads, faultCheckedBy, rankOf } from './workloads.ts';
@@ -14,7 +15,8 @@ import { areWorkloadsGuessed, candidateWorkloads, faultCheckedBy, rankOf } from 
 export interface WorkloadSurveyOptions {
   /** The workloads to which the audit is restricted. They are not probed. */
   readonly workloads?: readonly string[] | undefined;
-  /** Runs a plan, and returns why it did not pass, or null. @default every guess is accepted */
+  readonly excluded?: readonly string[] | undefined;
+  /** Runs a plan, and returns why its workload cannot run, or null. @default every guess is accepted */
   readonly probe?: (planned: PlannedRun) => Promise<string | null>;
 }
 
@@ -24,14 +26,16 @@ interface WorkloadSurvey extends Pick<AuditRecord, 'workloads'> {
 
 export async function surveyWorkloads(
   subject: Subject,
-  { workloads: only, probe }: WorkloadSurveyOptions,
+  { workloads: only, excluded = [], probe }: WorkloadSurveyOptions,
 ): Promise<WorkloadSurvey> {
   const { base, request } = subject;
   const names = only ?? candidateWorkloads(base, request.workload !== undefined).map(({ name }) => name);
+  for (const name of excluded) if (!names.includes(name)) workloadByName(name);
   const plans = await Promise.all([...new Set(names)].map(name => planFor(subject, name)));
   plans.forEach(requirePossible);
   const whyNot = async (planned: PlannedRun): Promise<string | null> => {
     const { workload } = planned.plan;
+    if (excluded.includes(workload)) return 'left out by --exclude-workload';
     if (only || (request.workload !== undefined && workload === base.plan.workload)) return null;
     if (
       !probe ||
@@ -59,7 +63,7 @@ export async function surveyWorkloads(
   const [first, ...others] = plans.filter((_, at) => reasons[at] === null);
   if (first) return { usable: [first, ...others], workloads };
   const tried = workloads.map(({ name, unavailable }) => `\n  ${name}: ${unavailable}`).join('');
-  throw new OrdealError(`${subject.name} passed no workload, even with one client and no faults${tried}`, {
+  throw new OrdealError(`${subject.name} can run none of the workloads${tried}`, {
     code: 'WORKLOAD_NOT_SUPPORTED',
     hint: 'name the one that it implements with --workload, to see how it fails',
   });

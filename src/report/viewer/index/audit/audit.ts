@@ -4,6 +4,7 @@
 import { guarantees } from '../../../../base/claims.ts';
 import type { AuditCell, AuditReport } from '../../../audit/schema.ts';
 import {
+  appearancesInWords,
   auditHeadline,
   commandsOf,
   evidenceInWords,
@@ -21,7 +22,7 @@ import { frame } from '../../parts/frame.ts';
 import type { Context } from '../panel.ts';
 
 const hint =
-  'A guarantee held if a fault took effect in an episode that checked it, and no violation was found. ' +
+  'A guarantee held if a fault took effect in an episode that checked it, and no episode with such a fault contradicts it. ' +
   'An episode with several fault families counts for each. The filters do not apply.';
 
 export function audit({ data, state }: Context): HTMLElement | null {
@@ -62,6 +63,7 @@ function auditPart(report: AuditReport, data: IndexData): HTMLElement {
     element('div', { class: 'scroll-x' }, element('table', {}, head, element('tbody', {}, ...rows))),
     ...report.findings.flatMap(finding => [
       element('h4', {}, runLink(findingInWords(finding), finding.run, data), detail(reproductionInWords(finding))),
+      element('ul', {}, ...appearancesInWords(finding).map(line => element('li', {}, showForeign(line, 500)))),
       ...commandsOf(finding).map(text => element('p', { class: 'actions' }, ...command(text))),
     ]),
     ...sectionsOf(report).flatMap(({ title, lines }) => [
@@ -95,7 +97,7 @@ function cellPart(cell: AuditCell, report: AuditReport, data: IndexData): HTMLEl
 }
 
 function runLink(text: string, run: string, { runs }: IndexData): Child {
-  const href = runs.find(({ path }) => path.endsWith(run))?.report;
+  const href = runs.find(({ path }) => path.endsWith(run.replace('../', '')))?.report;
   return href ? element('a', { href }, showForeign(text, 300)) : showForeign(text, 300);
 }
 

@@ -29,7 +29,7 @@ export function banner(context: Context): HTMLElement {
     'header',
     { id: 'verdict', class: `banner ${verdicts[verdict].tone}` },
     element('p', { class: 'word' }, verdict.toUpperCase()),
-    element('h1', {}, headline(data)),
+    element('h1', {}, showForeign(headline(data), 300)),
     verdictChips(context, lastNight),
     // A nightly job that does not run reports no error.
     missing === 0
@@ -88,11 +88,11 @@ function newsItem({ text, weight, finding, combination }: NewsLine, { data, stat
   );
 }
 
-function facts({ combinations, nights, madeAt, ordeal }: IndexData): string {
+function facts({ combinations, nights, madeAt, ordeal, isOneInvocation }: IndexData): string {
   const last = nights.at(-1) ?? undated;
   return [
     `${countOf(combinations.length, 'combination')} of system, workload and nemesis`,
-    ...(last === undated ? [] : [`latest nightly run: ${last} 12:00 to ${nextDay(last)} 12:00 UTC`]),
+    ...(last === undated || isOneInvocation ? [] : [`latest nightly run: ${last} 12:00 to ${nextDay(last)} 12:00 UTC`]),
     `generated ${showStart({ startedAt: madeAt })} by ordeal ${ordeal}`,
     ...(combinations.some(({ planted }) => planted) ? ['planted: the system has a deliberate bug'] : []),
   ].join(' · ');

@@ -1,0 +1,56 @@
+/**
+ * Finds the earlier audit of each system, and the plans of its findings.
+ */
+import { dirname, join } from 'node:path';
+import { OrdealError } from '../../base/errors.ts';
+import { baselineOf } from '../../report/audit/baseline.ts';
+import { latestAudits } from '../../report/audit/merge.ts';
+import { auditRecordsOf } from '../../report/audit/record.ts';
+import type { Baseline, StoredAudit } from '../../report/audit/schema.ts';
+import { readAudits } from '../../report/audit/stored.ts';
+import { journalFiles, journalsFolder, readJournal } from '../../report/journal/stored.ts';
+import { findRecords } from '../../report/many-runs/find-runs.ts';
+import { runDirectory } from '../../run/run-directory.ts';
+import { setupIn } from '../../session/audit/replay.ts';
+import type { Subject } from '../../session/audit/subject.ts';
+import type { RunFlags } from '../run/run-session.ts';
+
+type Flags = Pick<RunFlags, 'out' | 'shard' | 'seed' | 'resumed'> & { readonly baseline?: string };
+
+export function baselinesFor(subjects: readonly Subject[], flags: Flags): readonly (Baseline | null)[] {
+  const records = earlierRecords(flags);
+  const audits = latestAudits(records);
+  const outs = [...new Set(records.map(({ out }) => out))];
+  const isOnePair = flags.baseline !== undefined && subjects.length === 1 && audits.length === 1;
+  return subjects.map(subject => {
+    const before = audits.find(({ name }) => isOnePair || name === subject.name);
+    if (!before && flags.baseline !== undefined) warn(`the baseline has no audit of ${subject.name}`);
+    if (!before) return null;
+    return baselineOf(before, ({ run, plan }) => {
+      const files = outs.map(out => runDirectory(join(out, 'runs', run))[plan.isShrunk ? 'minimalPlan' : 'plan']);
+      return files.flatMap(file => setupIn(file, subject) ?? [])[0] ?? null;
+    });
+  });
+}
+
+function earlierRecords({ baseline, out, shard, seed, resumed }: Flags): readonly StoredAudit[] {
+  const paths = [baseline ?? out];
+  // The record of a killed audit may lag behind its journal.
+  const journals = findRecords(paths, name => name === journalsFolder)
+    .flatMap(folder => journalFiles(dirname(folder), 'audit').slice(-1))
+    .flatMap(file => readJournal(file, warn) ?? []);
+  const records = [...readAudits(paths, warn), ...journals.flatMap(auditRecordsOf)].filter(
+    ({ startedAt }) => startedAt !== resumed?.header.startedAt,
+  );
+  // Other shards of this audit may write to the same directory.
+  if (baseline === undefined) return records.filter(record => !shard || record.seed !== seed);
+  if (records.length > 0) return records;
+  throw new OrdealError(`no audit found in ${baseline}`, {
+    code: 'NO_RUNS',
+    hint: 'give the output directory of an earlier audit, or its audit-*.json',
+  });
+}
+
+function warn(problem: string): void {
+  process.stderr.write(`${problem}\n`);
+}

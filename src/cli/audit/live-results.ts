@@ -1,0 +1,88 @@
+/**
+ * Keeps the page and the records of a running audit up to date, and announces new findings.
+ */
+import { join } from 'node:path';
+import { formatVersion } from '../../base/format-version.ts';
+import { reasonOf } from '../../base/host-error.ts';
+import { systemClock, wallTime } from '../../base/time.ts';
+import { symptomOf } from '../../diagnosis/signature.ts';
+import { latestAudits } from '../../report/audit/merge.ts';
+import { auditRecordsOf } from '../../report/audit/record.ts';
+import type { AuditReport, StoredAudit } from '../../report/audit/schema.ts';
+import { auditFile } from '../../report/audit/stored.ts';
+import { findingInWords } from '../../report/audit/words.ts';
+import { shownDirectories } from '../../report/journal/merged-runs.ts';
+import type { Journal } from '../../report/journal/schema.ts';
+import { indexHtml, indexOfRuns } from '../../report/many-runs/many-runs.ts';
+import { type ReadRun, readRunForIndex } from '../../report/many-runs/read-run.ts';
+import { writeWhole } from '../../report/page/page.ts';
+import { runDirectory, writeJson } from '../../run/run-directory.ts';
+import type { WorkContext } from '../run/work.ts';
+import type { ShownPool } from '../shown-pool.ts';
+
+/** The clients wait during an update, so the pause after it is this many times as long as it took. */
+const pauseFactor = 50;
+
+export function auditPage(out: string): string {
+  return join(out, 'audit.html');
+}
+
+export class LiveResults {
+  records: readonly AuditReport[] = [];
+  private readonly context: WorkContext;
+  private readonly shown: ShownPool;
+  private readonly clock = systemClock();
+  private readonly runs = new Map<string, ReadRun>();
+  private readonly announced = new Set<string>();
+  private dueAt = 0;
+
+  constructor(context: WorkContext, shown: ShownPool) {
+    this.context = context;
+    this.shown = shown;
+  }
+
+  updateIfDue(): void {
+    // The first result is worth an update at any price.
+    if (this.clock.now() >= this.dueAt || this.records.some(({ episodes }) => episodes === 0)) this.update();
+  }
+
+  update(): void {
+    const began = this.clock.now();
+    this.records = latestAudits(saveRecords(this.context.journal, this.shown.notice));
+    for (const { name, findings } of this.records) {
+      for (const finding of findings) {
+        const key = [name, finding.status, symptomOf(finding)].join();
+        if (!this.announced.has(key))
+          this.shown.write(`found on ${name}: ${findingInWords(finding)}\n`, this.context.stream);
+        this.announced.add(key);
+      }
+    }
+    try {
+      this.writePage();
+    } catch (error) {
+      this.shown.notice(`the audit page could not be updated: ${reasonOf(error)}`);
+    }
+    this.dueAt = began + pauseFactor * (this.clock.now() - began);
+  }
+
+  private writePage(): void {
+    const { journal } = this.context;
+    const path = auditPage(journal.out);
+    for (const directory of shownDirectories(journal))
+      if (!this.runs.has(directory)) this.runs.set(directory, readRunForIndex(runDirectory(directory)));
+    const source = { read: [...this.runs.values()], journals: [journal], audits: this.records };
+    writeWhole(path, indexHtml(indexOfRuns({ ...source, path, madeAt: wallTime(), isOneInvocation: true })));
+  }
+}
+
+/** The files are for `--baseline` and for other programs. Reports derive the records from the journal. */
+export function saveRecords(journal: Journal, onNotice: (sentence: string) => void): readonly StoredAudit[] {
+  const records = auditRecordsOf(journal);
+  try {
+    for (const { out, ...record } of records)
+      if (record.seconds > 0) writeJson(auditFile(out, record), { version: formatVersion, ...record });
+  } catch (error) {
+    onNotice(`the audit could not be saved: ${reasonOf(error)}`);
+  }
+  return records;
+}

@@ -1,0 +1,89 @@
+/**
+ * How each execution of a journal counts. A violation comes first: no retry, budget or resumption sets it aside.
+ */
+import { exitCode } from '../../base/errors.ts';
+import { symptomOf } from '../../diagnosis/signature.ts';
+import type { SuiteRun } from '../suite.ts';
+import type { Status } from '../verdict.ts';
+import { type Execution, isTrial } from './execution.ts';
+import { supportOf } from './probe.ts';
+
+/** Why an execution does not count. */
+export const excuses = {
+  replaced: 'a later attempt counts instead',
+  unsupported: 'the store does not support the operations of this workload',
+  'unsupported-size': 'the system does not start with this number of nodes',
+  stopped: 'it was stopped before it found anything',
+  trial: 'it showed nothing new',
+} as const;
+export type Excuse = keyof typeof excuses;
+
+export interface Standing<E extends Execution = Execution> extends SuiteRun {
+  readonly execution: E;
+  readonly verdict: Status;
+  readonly excuse: Excuse | null;
+  /** Whether its failure counts as `unknown`, because the store may not mean to implement the workload. */
+  readonly isGuess: boolean;
+}
+
+export function standingsOf<E extends Execution>(executions: readonly E[]): readonly Standing<E>[] {
+  const keysOf = (isWanted: (each: E) => boolean, keyOf: (each: E) => string | readonly string[]): Set<string> =>
+    new Set(executions.filter(isWanted).flatMap(keyOf));
+  const replaced = keysOf(
+    each => !(each.isCutShort && each.end === 'interrupted'),
+    each => each.replaces ?? [],
+  );
+  const isDoubt = (each: E): boolean => each.role === 'probe' && supportOf(each) === 'doubted';
+  const doubted = keysOf(each => isDoubt(each) && hasFailed(each), workloadKey);
+  const startedSizes = keysOf(each => each.end !== 'not-started' && each.role === 'episode', sizeKey);
+  const known = keysOf(each => !isTrial(each) && !doubted.has(workloadKey(each)), symptomKeys);
+
+  function excuseOf(each: E): Excuse | null {
+    const { role, path, result } = each;
+    if (role === 'probe' && supportOf(each) === 'unsupported') return 'unsupported';
+    if (hasFailed(each)) {
+      const symptoms = role === 'shrink' ? symptomKeys(each) : [];
+      return symptoms.length > 0 && symptoms.every(key => known.has(key)) ? 'trial' : null;
+    }
+    if (path !== null && replaced.has(path)) return 'replaced';
+    if (wasStopped(each) || (role === 'skipped' && each.isBeforeResume)) return 'stopped';
+    if (role === 'probe') return isDoubt(each) || result.verdict === 'error' ? null : 'trial';
+    if (role === 'shrink') return 'trial';
+    return each.isOptionalSize && !startedSizes.has(sizeKey(each)) ? 'unsupported-size' : null;
+  }
+
+  return executions.map(execution => {
+    const { role, result } = execution;
+    const excuse = excuseOf(execution);
+    const isGuess = isDoubt(execution) || (hasFailed(execution) && doubted.has(workloadKey(execution)));
+    const exit = hasFailed(execution) && wasStopped(execution) ? exitCode.fail : result.exit;
+    return {
+      ...{ execution, excuse, isGuess, wasRetried: excuse !== null },
+      ...(isGuess ? { verdict: 'unknown', exit: exitCode.unknown } : { verdict: result.verdict, exit }),
+      ...(role !== 'case' && role !== 'skipped' && { group: result.name }),
+    };
+  });
+}
+
+function hasFailed({ result }: Execution): boolean {
+  return result.verdict === 'fail';
+}
+
+/** By something other than the signal that ended the invocation. */
+function wasStopped({ end, isCutShort = false, isBeforeResume = false }: Execution): boolean {
+  return end === 'interrupted' && (isCutShort || isBeforeResume);
+}
+
+function workloadKey({ result }: Execution): string {
+  return `${result.name}\n${result.workload}`;
+}
+
+function sizeKey({ result, nodes }: Execution): string {
+  return `${result.name}\n${nodes}`;
+}
+
+function symptomKeys({ result, violations }: Execution): readonly string[] {
+  return violations
+    .filter(({ status }) => status === 'violated')
+    .map(({ signature }) => `${result.name}\n${symptomOf({ signature, workload: result.workload })}`);
+}

@@ -1,0 +1,90 @@
+/**
+ * What became of the findings of an earlier audit. That other episodes pass says nothing about them: only replays of their own plans do.
+ * One that is not settled is handed on to the next audit, with its clean replays.
+ */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { sum } from '../../base/sum.ts';
+import { signaturesOf } from '../../diagnosis/signature.ts';
+import { cleanRunsNeeded } from '../../outcome/fixed.ts';
+import type { Execution } from '../../outcome/journal/execution.ts';
+import { appearancesOf, explains } from './findings.ts';
+import type { Appearance, AuditFinding, AuditReport, Baseline, EarlierFinding } from './schema.ts';
+
+/** `setupOf` reads the plan of an appearance, if it still exists. */
+export function baselineOf(
+  { name, startedAt, cells, findings, baseline }: AuditReport,
+  setupOf: (appearance: Appearance) => EarlierFinding['setup'] = () => null,
+): Baseline {
+  const own = findings
+    .filter(({ status }) => status !== 'observed')
+    .flatMap(finding =>
+      appearancesOf(finding).map((each): EarlierFinding => {
+        const { signature, workload, kinds, families, run, rate } = each;
+        return {
+          ...{ title: finding.title, guarantee: finding.guarantee, signature, workload, kinds, families, run },
+          ...{
+            state: 'not retried',
+            clean: 0,
+            cleanBefore: 0,
+            needed: cleanRunsNeeded(rate ?? { failed: 1, runs: 1 }),
+          },
+          setup: setupOf(each),
+        };
+      }),
+    );
+  const open = (baseline?.findings ?? [])
+    .filter(({ state }) => state === 'not retried' || state === 'not reproduced')
+    .map(each => ({ ...each, state: 'not retried' as const, clean: 0, cleanBefore: each.cleanBefore + each.clean }));
+  return {
+    ...{ name, startedAt, cells: cells.map(({ guarantee, family, state }) => ({ guarantee, family, state })) },
+    findings: [...own, ...open],
+  };
+}
+
+export function withReplays(baseline: Baseline, executions: readonly Execution[]): Baseline {
+  const replays = groupBy(executions, ({ replayOf }) => replayOf);
+  const findings = (baseline.findings ?? []).map((finding): EarlierFinding => {
+    const own = replays.get(finding.run) ?? [];
+    const hasFailed = own.some(({ violations }) =>
+      violations.some(each => signaturesOf(each).includes(finding.signature)),
+    );
+    const clean = own.filter(each => isCleanReplay(each, finding)).length;
+    return { ...finding, clean, state: hasFailed ? 'still failing' : stateAfter(clean, finding) };
+  });
+  return { ...baseline, findings };
+}
+
+/** It ran in full, and the faults that the finding needs took effect. */
+function isCleanReplay(
+  { result, held, violations, begun, isCutShort }: Execution,
+  { guarantee, kinds }: EarlierFinding,
+): boolean {
+  const isClean = held.includes(guarantee) || (result.verdict === 'pass' && violations.length === 0);
+  return isClean && !isCutShort && kinds.every(kind => begun.some(each => each.kind === kind && each.effective > 0));
+}
+
+function stateAfter(clean: number, { cleanBefore, needed }: EarlierFinding): EarlierFinding['state'] {
+  return clean === 0 ? 'not retried' : cleanBefore + clean >= needed ? 'fixed' : 'not reproduced';
+}
+
+/** Adds up the replays of shards. A finding that an ordinary episode showed again is still failing too. */
+export function mergeBaselines(baselines: readonly Baseline[], now: readonly AuditFinding[]): Baseline | null {
+  const [first] = baselines;
+  if (!first) return null;
+  const seen = now.flatMap(appearancesOf);
+  const alike = groupBy(
+    baselines.flatMap(({ findings = [] }) => findings),
+    ({ run, signature }) => `${run} ${signature}`,
+  );
+  const findings = Array.from(alike.values(), (same): EarlierFinding => {
+    const [finding, clean] = [present(same[0]), sum(same.map(each => each.clean))];
+    const hasFailed =
+      same.some(({ state }) => state === 'still failing') ||
+      seen.some(
+        each => signaturesOf(each).includes(finding.signature) && (explains(each, finding) || explains(finding, each)),
+      );
+    return { ...finding, clean, state: hasFailed ? 'still failing' : stateAfter(clean, finding) };
+  });
+  return { ...first, findings };
+}

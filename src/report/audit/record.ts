@@ -1,0 +1,109 @@
+/**
+ * The record of each audit in a journal. It only counts; `outcome` has decided the runs and how they stand.
+ */
+import { present } from '../../base/assert.ts';
+import type { FaultFamily } from '../../base/claims.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { sum } from '../../base/sum.ts';
+import { type Execution, isTrial } from '../../outcome/journal/execution.ts';
+import { guessInWords } from '../../outcome/journal/probe.ts';
+import { type Standing, standingsOf } from '../../outcome/journal/standing.ts';
+import { hasFailure } from '../../outcome/suite.ts';
+import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
+import { factsOf, type PlacedExecution, stateOf } from '../journal/journal.ts';
+import { type EntryOf, entriesOfType, type Journal } from '../journal/schema.ts';
+import { withReplays } from './baseline.ts';
+import { familiesOf, findingsIn, runName } from './findings.ts';
+import type { AuditRecord, StoredAudit } from './schema.ts';
+
+export function auditRecordsOf(journal: Journal): StoredAudit[] {
+  const { executions, audits } = factsOf(journal);
+  const byName = groupBy(standingsOf(executions), ({ execution }) => execution.result.name);
+  return audits.map(audit => recordOf(journal, audit, byName.get(audit.name) ?? []));
+}
+
+function recordOf(
+  journal: Journal,
+  audit: EntryOf<'audit'>,
+  standings: readonly Standing<PlacedExecution>[],
+): StoredAudit {
+  const { seed = '', shard, startedAt, flags } = journal.header;
+  const { name, claims, baseline } = audit;
+  const excused = (why: Standing['excuse']): readonly PlacedExecution[] =>
+    standings.filter(({ excuse }) => excuse === why).map(({ execution }) => execution);
+  const tests = excused(null).filter(
+    each => !isTrial(each) && each.role !== 'skipped' && each.result.verdict !== 'interrupted',
+  );
+  const conclusive = tests.filter(({ result }) => isConclusive(result.verdict));
+  const relevant = standings.filter(({ excuse }) => excuse !== 'unsupported');
+  const points = entriesOfType(journal, 'points').filter(each => each.name === name);
+  const begun = conclusive.flatMap(each => each.begun);
+  const failedSizes = new Map(excused('unsupported-size').map(({ nodes, result }) => [nodes, result.reasons[0]]));
+  const guesses = standings.filter(({ isGuess, excuse }) => isGuess && excuse === null);
+  return {
+    ...{ out: journal.out, name, seed, shard, startedAt, claims },
+    seconds: Math.round((standings.at(-1)?.execution.spentMs ?? 0) / 100) / 10,
+    episodes: tests.filter(({ role }) => role === 'episode').length,
+    workloads: audit.workloads.map(each => ({
+      ...each,
+      episodes: conclusive.filter(({ result }) => result.workload === each.name).length,
+    })),
+    faults: audit.faults.map(fault => {
+      const planned = tests.flatMap(each => each.planned.filter(({ kind }) => kind === fault.kind));
+      const effective = sum(begun.map(each => (each.kind === fault.kind ? each.effective : 0)));
+      const error = effective === 0 && planned.find(each => each.error)?.error;
+      const seen = points.findLast(({ kind }) => kind === fault.kind);
+      return {
+        ...{ ...fault, episodes: planned.length, effective },
+        ...(error && { error }),
+        ...(seen && { points: { known: seen.known, tried: seen.tried } }),
+      };
+    }),
+    ...((stateOf(journal) !== 'ended' || (flags?.['bail'] === true && hasFailure(standings))) && { isCutShort: true }),
+    held: tally(conclusive, 'held'),
+    contradicted: tally(
+      relevant.flatMap(({ excuse, execution }) => (excuse === 'replaced' ? [] : execution)),
+      'contradicted',
+    ),
+    findings: findingsIn(
+      relevant.filter(({ excuse, execution }) => excuse === null || execution.role !== 'shrink'),
+      entriesOfType(journal, 'shrunk'),
+    ),
+    inconclusive: excused(null)
+      .filter(({ result: { verdict } }) => !isConclusive(verdict) && !isRoutine(verdict))
+      .map(listed),
+    repeated: excused('replaced').map(listed),
+    guesses: [...new Set(guesses.map(({ execution }) => guessInWords(execution.result.workload)))],
+    notes: Array.from(
+      failedSizes,
+      ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`,
+    ),
+    baseline: baseline && withReplays(baseline, tests),
+  };
+}
+
+function tally(executions: readonly Execution[], what: 'held' | 'contradicted'): AuditRecord['held'] {
+  const familiesIn = ({ begun }: Execution): readonly FaultFamily[] => {
+    // A fault whose nodes never recovered has no measured effect.
+    const faults = what === 'held' ? begun.filter(({ effective }) => effective > 0) : begun;
+    return begun.length > 0 && faults.length === 0 ? [] : familiesOf(faults);
+  };
+  const all = executions.flatMap(each =>
+    each[what].flatMap(guarantee => familiesIn(each).map(family => ({ guarantee, family, each }))),
+  );
+  return Array.from(groupBy(all, ({ guarantee, family }) => `${guarantee} ${family}`).values(), own => {
+    const { guarantee, family } = present(own[0]);
+    return {
+      ...{ guarantee, family, episodes: own.length, operations: sum(own.map(({ each }) => each.operations)) },
+      faults: sum(own.flatMap(({ each }) => each.begun.map(fault => (fault.family === family ? fault.effective : 0)))),
+    };
+  });
+}
+
+function listed({
+  result: { workload, reasons, title },
+  planned,
+  path,
+}: Execution): AuditRecord['inconclusive'][number] {
+  return { workload, kinds: planned.map(({ kind }) => kind), reason: reasons[0] ?? title, run: runName(path) };
+}
