@@ -14,6 +14,7 @@ import {
 } from '../../../many-runs/finding-words.ts';
 import { nightLabel } from '../../../many-runs/night.ts';
 import { showMinute } from '../../../many-runs/show.ts';
+import { listedFindings } from '../../../many-runs/words.ts';
 import { command } from '../../parts/copy.ts';
 import { button, element, svg } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
@@ -30,7 +31,7 @@ const hint =
 const rowsAtFirst = 12;
 
 export function findings({ data, state }: Context): HTMLElement | null {
-  if (data.findings.length === 0) return null;
+  if (listedFindings(data).length === 0) return null;
   const rows = data.findings.map(finding => findingRow(finding, { data, state }));
   const linked = rows.findIndex(({ id }) => id === state.view.at);
   const shown = Math.max(rowsAtFirst, linked + 1);
