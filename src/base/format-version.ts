@@ -5,8 +5,13 @@
  */
 import { OrdealError } from './errors.ts';
 
-export const formatVersion = 2;
-export type FormatVersion = 1 | typeof formatVersion;
+export const formatVersion = 3;
+export const formatVersions = [1, 2, formatVersion] as const;
+export type FormatVersion = (typeof formatVersions)[number];
+
+export function isFormatVersion(version: unknown): version is FormatVersion {
+  return formatVersions.some(known => known === version);
+}
 
 export interface StoredFile {
   /** How messages name the file: `the plan`. */

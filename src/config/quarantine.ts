@@ -9,11 +9,11 @@
  *       owner: '@storage'
  *       expires: 2027-03-31
  *
- * A bare list is format 1. A file that states its format is a map: `version: 2`, with the list under `entries`.
+ * A bare list is format 1. A file that states its format is a map: `version: 3`, with the list under `entries`.
  */
 import { suggestion } from '../base/by-name.ts';
 import { findingIds } from '../checker/violations.ts';
-import { formatVersion, rejectNewerFormat } from '../base/format-version.ts';
+import { formatVersion, isFormatVersion, rejectNewerFormat } from '../base/format-version.ts';
 import { isJsonObject } from '../base/json-object.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import { auditNemesis } from '../outcome/quarantine.ts';
@@ -50,7 +50,7 @@ function entriesIn(top: Field, file: string): Field {
   const { version } = top.value;
   rejectNewerFormat(version, { what: 'the quarantine', file });
   const members = membersOf(top, ['version', 'entries']);
-  if (version === 1 || version === formatVersion) return required(members, top, 'entries');
+  if (isFormatVersion(version)) return required(members, top, 'entries');
   throw invalidValue(required(members, top, 'version'), 'this is not a format version', `version: ${formatVersion}`);
 }
 

@@ -2,7 +2,7 @@
  * The form of `plan.json`. Unknown keys are refused, because somebody may believe that they have an effect.
  */
 import { z } from 'zod';
-import { formatVersion } from '../../base/format-version.ts';
+import { formatVersions } from '../../base/format-version.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
 import { livenessModes } from '../../history/liveness.ts';
@@ -16,7 +16,7 @@ const milliseconds = z.number().nonnegative();
 const names = z.array(z.string().min(1));
 
 export const planSchema: z.ZodType<Plan> = z.strictObject({
-  version: z.literal([1, formatVersion]),
+  version: z.literal(formatVersions),
   seed: z.string(),
   system: z.union([
     z.strictObject({ name: z.literal('bin'), command: z.tuple([z.string()], z.string()) }),

@@ -8,7 +8,13 @@
  * other.
  */
 import { decodeImported, importedMembers } from '../imported.ts';
-import { describeNewerFormat, formatVersion, isNewerFormat, upgradeHint } from '../../base/format-version.ts';
+import {
+  describeNewerFormat,
+  formatVersion,
+  isFormatVersion,
+  isNewerFormat,
+  upgradeHint,
+} from '../../base/format-version.ts';
 import { type JsonObject } from '../../base/json-object.ts';
 import { upgradeFaultRecord } from '../../legacy/history-faults.ts';
 import { errorCodes, knownErrorCode, type OperationErrorCode } from '../error-code.ts';
@@ -141,8 +147,7 @@ export function decodeLine(raw: JsonObject): Line {
 function decodeHeader(members: Members): HistoryHeader {
   const version = members.raw['ordeal'];
   if (isNewerFormat(version)) members.fail('ordeal', describeNewerFormat('the history', version), upgradeHint);
-  if (version !== 1 && version !== formatVersion)
-    members.mustBe('ordeal', `a format version from 1 to ${formatVersion}`);
+  if (!isFormatVersion(version)) members.mustBe('ordeal', `a format version from 1 to ${formatVersion}`);
   members.only(headerMembers);
   return {
     ordeal: version,
