@@ -25,7 +25,6 @@ import { findRecords, findRuns, findShardRecords } from '../report/many-runs/fin
 import { startInName } from '../report/many-runs/read-files.ts';
 import { readOutcome } from '../report/stored-outcome.ts';
 import { runDirectory } from '../run/run-directory.ts';
-import { writerState } from '../session/journal/journal.ts';
 import { describeError } from './failure.ts';
 
 export interface Sources {
@@ -45,7 +44,10 @@ export async function sourcesIn(paths: readonly string[]): Promise<Sources> {
   const { journals: all, problems } = readJournals([...outs.values()].flatMap(out => journalFiles(out)));
   const chosen = new Set(found.map(run => resolve(run)));
   const isChosen = (path: string): boolean => chosen.has(resolve(path));
-  const isNamed = ({ out }: StoredJournal): boolean => named.some(each => resolve(each) === resolve(out));
+  // One that ended before its first run matters only until the next invocation, or if a probe found something.
+  const isNamed = (journal: StoredJournal): boolean =>
+    named.some(each => resolve(each) === resolve(journal.out)) &&
+    (latestJournalFile(journal.out) === journal.file || shownDirectories(journal).length > 0);
   // A journal whose runs were all deleted is history.
   const journals = await Promise.all(
     all.filter(each => (ownRuns(each).length === 0 ? isNamed(each) : ownRuns(each).some(isChosen))).map(recovered),
@@ -113,8 +115,9 @@ function ownRuns(journal: StoredJournal): readonly string[] {
 /** With the runs that were under way when it was killed. */
 async function recovered(journal: StoredJournal): Promise<StoredJournal> {
   const unfinished = unfinishedRuns(journal);
-  if (unfinished.length === 0 || stateOf(journal) !== 'open' || (await writerState(journal)) === 'alive')
-    return journal;
+  if (unfinished.length === 0 || stateOf(journal) !== 'open') return journal;
+  const { writerState } = await import('../session/journal/journal.ts');
+  if ((await writerState(journal)) === 'alive') return journal;
   // Loads faults and systems, which no other report needs.
   const { judgeKilledRuns } = await import('../session/journal/killed-runs.ts');
   await judgeKilledRuns(journal, error => warn(describeError(error)));

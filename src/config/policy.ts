@@ -21,7 +21,7 @@ export function policyOf(
   { expect = null, bail = false }: Partial<Pick<Policy, 'expect' | 'bail'>> = {},
 ): Policy {
   const { plan, quarantines = [], savedQuarantine = [], isExploratory } = planned;
-  const known = [...quarantines.flatMap(loadQuarantine), ...savedQuarantine];
+  const known = [...quarantines.flatMap(file => loadQuarantine(file, null)), ...savedQuarantine];
   return {
     date: wallTime().slice(0, 'yyyy-mm-dd'.length),
     ...resolveQuarantine(known, { system: describeSystem(plan), nemesis: plan.nemesis }, entry =>

@@ -18,6 +18,7 @@ import { isJsonObject } from '../base/json-object.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import { auditNemesis } from '../outcome/quarantine.ts';
 import { descriptionOf, systemFor } from '../system/catalogue.ts';
+import type { DescribedFault } from '../system/endpoints/stored.ts';
 import { nemesisByName } from './nemesis/nemesis.ts';
 import { completeSettings, parseSettings } from './settings.ts';
 import { parseYaml, readText } from './yaml/document.ts';
@@ -34,15 +35,20 @@ import {
   withPlace,
 } from './yaml/field.ts';
 
-/** Throws `CANNOT_READ_QUARANTINE`, `INVALID_YAML`, `INVALID_QUARANTINE`, or the error for an unknown name. */
-export function loadQuarantine(file: string): readonly KnownFinding[] {
+type Declared = readonly DescribedFault[] | null;
+
+/**
+ * Throws `CANNOT_READ_QUARANTINE`, `INVALID_YAML`, `INVALID_QUARANTINE`, or the error for an unknown name. `declared`: the
+ * faults of the configuration, which are nemeses too; null if they are not known, and any name is accepted.
+ */
+export function loadQuarantine(file: string, declared: Declared = []): readonly KnownFinding[] {
   const text = readText(file, `the quarantine ${file}`, {
     code: 'CANNOT_READ_QUARANTINE',
     hint: 'correct the path, or omit quarantine if there are no known findings',
   });
   const top = fieldOf(parseYaml(text, file), 'INVALID_QUARANTINE');
   const entries = entriesIn(top, file);
-  return entries.value === null ? [] : elementsOf(entries).map(entryOf);
+  return entries.value === null ? [] : elementsOf(entries).map(field => entryOf(field, declared));
 }
 
 function entriesIn(top: Field, file: string): Field {
@@ -56,14 +62,13 @@ function entriesIn(top: Field, file: string): Field {
 
 const keys = ['signature', 'system', 'nemesis', 'reason', 'issue', 'owner', 'expires'] as const;
 
-function entryOf(field: Field): KnownFinding {
+function entryOf(field: Field, declared: Declared): KnownFinding {
   const members = membersOf(field, keys);
   const fieldAt = (key: (typeof keys)[number]): Field => required(members, field, key);
-  const system = systemOf(fieldAt('system'));
-  const nemesis = oneOrMore(fieldAt('nemesis')).map(each => nemesisOf(each, system));
+  const nemesis = oneOrMore(fieldAt('nemesis')).map(each => nemesisOf(each, declared));
   return {
     signature: signatureOf(fieldAt('signature')),
-    system,
+    system: systemOf(fieldAt('system')),
     nemesis: nemesis.length > 0 ? nemesis : ['none'],
     reason: someTextOf(fieldAt('reason')),
     issue: someTextOf(fieldAt('issue')),
@@ -97,13 +102,11 @@ function systemOf(field: Field): string {
   return text;
 }
 
-/** A nemesis of the user's own is named by its path. A custom system may also declare faults, which are nemeses too. */
-function nemesisOf(field: Field, system: string): string {
+/** A nemesis of the user's own is named by its path. */
+function nemesisOf(field: Field, declared: Declared): string {
   const text = someTextOf(field);
-  const [name = ''] = system.split(/\s+/);
-  const isBuiltIn = name === 'toy' || descriptionOf({ name, bugs: [] }) !== null;
-  if (isBuiltIn && text !== auditNemesis && !/\.ya?ml(@[\w.-]+)?$/i.test(text))
-    withPlace(placeOf(field), () => nemesisByName(text));
+  if (declared && text !== auditNemesis && !/\.ya?ml(@[\w.-]+)?$/i.test(text))
+    withPlace(placeOf(field), () => nemesisByName(text, [], declared));
   return text;
 }
 

@@ -141,6 +141,7 @@ test('shards have the same identity exactly if they differ only in their checkou
     'reporter',
     'explain',
     'baseline',
+    'resume',
   ];
   const checkouts = [scratchDirectory(), scratchDirectory()];
   const values = fc.constantFrom(

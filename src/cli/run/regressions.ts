@@ -28,7 +28,7 @@ export async function regressionsOf(
   quarantines: readonly string[],
 ): Promise<Work> {
   // A mistake in one must show before the runs, not after.
-  quarantines.forEach(loadQuarantine);
+  for (const file of quarantines) loadQuarantine(file, null);
   const all = (await loadRegressions(folder)).map(each => ({ ...each, planned: { ...each.planned, quarantines } }));
   if (!existsSync(folder))
     process.stderr.write(`the folder ${folder} does not exist yet; it will be created for the first regression plan\n`);

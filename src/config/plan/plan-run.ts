@@ -42,7 +42,8 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
   const plan = makePlan(asked);
   if (request.plan === undefined) offerPassword(plan);
   // A mistake in it must show before the run, not after.
-  if (quarantine !== undefined) atPlace(request, 'quarantine', () => loadQuarantine(quarantine));
+  if (quarantine !== undefined)
+    atPlace(request, 'quarantine', () => loadQuarantine(quarantine, declaredFaults(plan.system)));
   const saved = quarantine === undefined && request.plan !== undefined ? savedPolicy(request.plan) : null;
   const given = [asked.system, asked.workload, ...(asked.checkers ?? []), ...(asked.faults ?? [])];
   const own: readonly Importable[] =

@@ -93,7 +93,10 @@ describe('a history in EDN', () => {
     const files = readdirSync(gallery).filter(name => name.endsWith('.jsonl'));
     const differing = files.filter(name => {
       const back = readText(edn(readHistory(join(gallery, name))), optional);
-      return [...jsonLines(back)].join('') !== readFileSync(join(gallery, name), 'utf8');
+      return (
+        [...jsonLines(back)].join('') !==
+        readFileSync(join(gallery, name), 'utf8').replace('{"ordeal":2', '{"ordeal":3')
+      );
     });
     expect(files.length).toBeGreaterThan(10);
     expect(differing).toEqual([]);

@@ -47,7 +47,7 @@ async function serve(place, bug, system = {}) {
   const endpoints = { a: `127.0.0.1:${Number(String(port))}` };
   writeFileSync(
     join(place.out, 'ordeal.yaml'),
-    JSON.stringify({ system: { name: 'tiny', endpoints, client: { functions }, ...system } }),
+    JSON.stringify({ system: { name: 'tiny', 'keep-data': true, endpoints, client: { functions }, ...system } }),
   );
 }
 
