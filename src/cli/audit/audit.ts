@@ -89,6 +89,6 @@ group('Output:', 'out', 'quiet', 'json', 'reporter')
     process.exitCode = await auditSession(target, { ...flags, given: commandLine(target, flags) });
   });
 
-function commandLine(target: string | undefined, { resumed: _, ...flags }: AuditFlags): CommandLine {
+function commandLine(target: string | undefined, { resumed: _resumed, ...flags }: AuditFlags): CommandLine {
   return { command: 'audit', target, flags: jobFlagsOf(subcommand, flags) };
 }

@@ -117,7 +117,7 @@ export function callResult(
 ): CallResult {
   const { exit, counted } = decideSuite(runs, ending);
   const counts = new Set(counted);
-  const listed = runs.map(run => (counts.has(run) ? run : { ...run, asExpected: true, exit: exitCode.pass }));
+  const listed = runs.map(each => (counts.has(each) ? each : { ...each, asExpected: true, exit: exitCode.pass }));
   const scope = exit === exitCode.pass ? scopeInWords(counted.flatMap(({ tested }) => tested ?? [])) : [];
   const optional = {
     ...(scope.length > 0 && { scope: [...scope] }),

@@ -129,7 +129,12 @@ test('a violation anywhere prevents a pass, unless a quarantine or a claim names
     expect(junitXml(live)).toContain('<failure');
     expect(live.audits[0].findings).toHaveLength(step.role === 'regression' ? 0 : 1);
 
-    const entry = { signature: `${id}:${step.workload}`, system: 'toy', nemesis: ['audit'], expires: '2999-01-01' };
+    const entry = {
+      signature: violation(id, step).signature,
+      system: 'toy',
+      nemesis: ['audit'],
+      expires: '2999-01-01',
+    };
     const excuse = isQuarantined
       ? { known: [{ ...entry, reason: '', issue: '', owner: '' }] }
       : { claims: { except: [{ guarantees: [guaranteeOf(id)], reason: '' }] } };
