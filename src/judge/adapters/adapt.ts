@@ -71,7 +71,9 @@ function translate(read: History, requested: JudgeTask): Prepared {
     );
   const plain = inLowerCase(read);
   const hasCas = isOpen || model === 'key-value' || model === 'cas-register';
-  const { history: swapped, isGuessed } = hasCas ? withSwapsAsCas(plain) : { history: plain, isGuessed: false };
+  const { history: swapped, isGuessed } = hasCas
+    ? withSwapsAsCas(plain, requested.initial)
+    : { history: plain, isGuessed: false };
   const direct = adapterOf(swapped);
   const given = direct || (model === null && !isOpen) ? swapped : withoutSynonyms(swapped, model);
   const adapter = given === swapped ? direct : adapterOf(given);

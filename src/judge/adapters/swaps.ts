@@ -3,7 +3,8 @@ import { absent, columnsOf, outcomeCodes } from '../../history/columns/columns.t
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import { leftBy } from '../../model/register.ts';
-import { uses, usesOnly } from '../../workloads/shared/adapter.ts';
+import { sameValue } from '../../model/value.ts';
+import { some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
 
 const swaps: readonly string[] = ['swap', 'getset', 'getandset', 'get-and-set'];
 
@@ -13,15 +14,20 @@ export interface Swapped {
   readonly isGuessed: boolean;
 }
 
-export function withSwapsAsCas(history: History): Swapped {
-  const isNamed = swaps.some(f => uses(history, f));
+export function withSwapsAsCas(history: History, initial: unknown): Swapped {
+  const isNamed = swaps.some(f => uses(history, f)) && !swapsOnlyEcho(history);
   const isGuessed =
     !isNamed && uses(history, 'put') && usesOnly(history, 'put', 'get', 'delete') && putsReturnValues(history);
   if (!isNamed && !isGuessed) return { history, isGuessed };
   const write = uses(history, 'get') ? 'put' : 'write';
+  // Go records "" for an absent key.
+  const isBlankAbsent =
+    isNamed && initial === undefined && !some(history, ({ f, input }) => !isRead(f) && [input].flat().includes(''));
   const swapped = rewritten(history, ({ f, input, output = null, outcome }) => {
+    const found = isBlankAbsent && output === '' ? null : output;
+    if (isRead(f) && found !== output) return { output: found };
     if (isGuessed ? f !== 'put' : !swaps.includes(f)) return {};
-    return outcome === 'ok' ? { f: 'cas', input: [output, input], output: undefined } : { f: write, output: undefined };
+    return outcome === 'ok' ? { f: 'cas', input: [found, input], output: undefined } : { f: write, output: undefined };
   });
   const note = `${isGuessed ? 'put' : 'a swap'} returns the previous value, so it is checked as a cas from that value`;
   return { history: { ...swapped, notes: [...history.notes, note] }, isGuessed };
@@ -30,6 +36,21 @@ export function withSwapsAsCas(history: History): Swapped {
 /** Undoes a guess in a history of registers. */
 export function withBlindWrites(history: History): History {
   return rewritten(history, one => (one.f === 'cas' ? { f: 'write', input: leftBy(one) } : {}));
+}
+
+function isRead(f: string): boolean {
+  return f === 'get' || f === 'read';
+}
+
+/** A completion that repeats its argument, as in Jepsen, does not record the previous value. */
+function swapsOnlyEcho({ operations }: History): boolean {
+  let hasEcho = false;
+  for (const { f, outcome, input, output } of operations) {
+    if (outcome !== 'ok' || !swaps.includes(f)) continue;
+    if (!sameValue(input, output)) return false;
+    hasEcho = true;
+  }
+  return hasEcho;
 }
 
 /** Whether every put returned null or a value of some put, and one returned more than an acknowledgement. */

@@ -5,8 +5,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { scratchDirectory } from '../../history/files.ts';
-import { checked, edn, outcomeOf } from './checked.ts';
-import { dump, get, put } from './records.ts';
+import { checked, edn, jsonl, outcomeOf } from './checked.ts';
+import { dump, type Dumped, get, put } from './records.ts';
 
 /** The verdicts if the second put is never seen, and if it is. */
 const verdicts = (output: object, more = {}) =>
@@ -109,4 +109,59 @@ test.for([
     message: expect.stringContaining(`"${key}"`),
     hint: null,
   });
+});
+
+test.for(['key k not found', 'redis: nil', 'sql: no rows in result set'])(
+  'a get with the error "%s" may show a loss',
+  Err => {
+    const text = dump(put('a'), get({ Value: 'a' }), get({ Err }));
+    const { verdict, advice } = outcomeOf(text);
+    const followed = [...advice.matchAll(/--outcome (\w+)=(\w+)/g)].map(([, word, outcome]) =>
+      checked(text, { reading: { outcomes: { [word!]: outcome as 'ok' | 'info' } } }),
+    );
+    expect([verdict, ...followed]).toEqual(['unknown', 'fail', 'pass']);
+  },
+);
+
+test.for([
+  { Status: 'fail', Err: 'ErrNoKey' },
+  { Value: 'z', Err: 'NoError' },
+])('a get with the output %j is checked', output => {
+  expect(checked(dump(put('a'), get({ Value: 'a' }), get(output)))).toBe('fail');
+});
+
+test('the zero value of an absent key does not confirm a write of 0', () => {
+  expect(checked(dump([{ Op: 'Put', Key: 'k', Value: 0 }, {}], get({ Value: 0, Err: 'ErrNoKey' })))).toBe('unknown');
+});
+
+test.for([0, 'STATUS_OK'])('the status %j means success only if every operation has it', Status => {
+  const text = (Value: string, last: unknown) => dump(put('a', { Status }), get({ Value, Status: last }));
+  expect(
+    [text('a', Status), text('z', Status), text('a', 7), text('a', 'ok'), text('', Status)].map(one => checked(one)),
+  ).toEqual(['pass', 'fail', 'MALFORMED_HISTORY', 'MALFORMED_HISTORY', 'MALFORMED_HISTORY']);
+});
+
+test('a type in the input is not the function if another field names that', () => {
+  expect(checked(dump(put('a'), get({ Value: 'a' })).replaceAll('"Op"', '"Type": "string", "Op"'))).toBe('pass');
+});
+
+test.for<[string, object, object]>([
+  ['queue', { f: 'offer', value: 1 }, { f: 'poll', result: 1 }],
+  ['register', { f: 'load', result: 7 }, { f: 'store', value: 1 }],
+  ['register', { f: 'set', arg: 1 }, { f: 'get', value: 1 }],
+])('the unread value of a synonym decides no verdict: %s %j %j', ([model, ...records]) => {
+  const text = jsonl(records.map((one, at) => ({ process: 0, call: 10 * at + 1, return: 10 * at + 5, ...one })));
+  expect(checked(text, { model })).toBe('AMBIGUOUS_HISTORY');
+});
+
+test('swaps that only repeat their arguments are rejected', () => {
+  expect(checked(edn('0 write 1', '0 swap 2', '0 read nil -> 2'), { model: 'cas-register' })).toBe(
+    'UNSUPPORTED_OPERATION',
+  );
+});
+
+test('a swap may return "" only for an absent key', () => {
+  const swap = (Value: string, previous: string): Dumped => [{ Op: 'Swap', Key: 'k', Value }, { Value: previous }];
+  const text = (previous: string) => dump(get({ Value: '' }), swap('a', ''), swap('b', previous), get({ Value: 'b' }));
+  expect(['a', ''].map(previous => checked(text(previous)))).toEqual(['pass', 'fail']);
 });

@@ -159,11 +159,17 @@ export class Fields {
       }
       const field = byAlias.get(plainName(name));
       if (field === undefined || raw[field] !== undefined) continue;
+      // Beside `input.op`, `input.type` is the type of something else.
+      if (field === 'f' && /^input\.(type|kind)$/i.test(name) && [...others.keys()].some(namesFunction)) continue;
       // `--ignore-field process` also applies to a field called `client`.
       if (field !== 'process' || !this.ignored.includes(field)) move(field, name);
       others.delete(name);
     }
   }
+}
+
+function namesFunction(name: string): boolean {
+  return /^input\.(op|f|operation|optype)$/.test(plainName(name));
 }
 
 /** `Client_ID` becomes `clientid`. */

@@ -11,7 +11,7 @@ import { isTransaction } from '../../access.ts';
 import type { Doubt, SuspectedField } from '../../imported.ts';
 import { Malformed } from '../../malformed.ts';
 import { type FieldName, plainName } from './fields.ts';
-import { carrierOf, type RawOperation } from './raw-operation.ts';
+import { carrierOf, type RawOperation, usualCarrierOf } from './raw-operation.ts';
 import { isDescriptive } from './suspected-fields.ts';
 
 const lookalikes = {
@@ -58,7 +58,7 @@ export class IgnoredFields {
         if (!isOrdered && typeof value !== 'object' && (value as number) < (previous as number))
           throw standsIn(name, 'time', raw);
         usage.previous = value;
-      } else if (carrierOf(f) === raw.type) {
+      } else if (usualCarrierOf(f) === raw.type) {
         if ((raw.value ?? null) !== null) instead.set(f, null);
         else if (!instead.has(f)) instead.set(f, [raw]);
         else instead.get(f)?.push(raw);

@@ -1,7 +1,7 @@
 /** Reads the status and the error of a record as `ok`, `fail` or `info`. A status that may mean several things is never guessed. */
 import type { Outcome } from '../../event.ts';
 import { Malformed } from '../../malformed.ts';
-import { carrierOf, type RawOperation } from './raw-operation.ts';
+import { carrierOf, type RawOperation, usualCarrierOf } from './raw-operation.ts';
 
 export interface OutcomeOptions {
   /** What a status or an error text means: `{busy: 'fail'}`. The key `error` stands for all other errors. */
@@ -15,18 +15,27 @@ type Meaning = Outcome | 'absent' | 'error';
 const words: readonly (readonly [Meaning, RegExp])[] = [
   [
     'ok',
-    /^(ok|success(ful)?|succeeded|done|completed?|committed|applied|ack(ed)?|found|created|updated|deleted|stored|true|20[014])$/,
+    /^(ok|success(ful)?|succeeded|done|completed?|committed|applied|ack(ed)?|found|created|updated|deleted|stored|true|20[014]|200ok|201created|204nocontent|noerr(or)?)$/,
   ],
   ['fail', /^(fail(ed|ure)?|abort(ed)?|rejected|refused|rolledback)$/],
   ['info', /^(info|unknown|indeterminate|ambiguous|pending|(err)?(maybe|timed?out)|(context)?deadlineexceeded)$/],
   ['absent', /^((err)?((key)?notfound|no(such)?key)|404)$/],
   ['error', /^(err(or)?|exception|unavailable|5\d\d)$/],
 ];
+/** Found in the errors with which clients report a missing key, but also in others, such as "leader not found". */
+const mayMeanAbsent = /notfound|notexist|doesntexist|nosuchkey|nonode|norows|nodocuments|cachemiss|nil$/;
 const standard: readonly unknown[] = ['invoke', 'ok', 'fail', 'info'];
 
 export class Outcomes {
   private readonly chosen: ReadonlyMap<string, Outcome>;
   private readonly onDoubt: (message: string) => void;
+  /** Those of whole operations. */
+  private readonly statuses = new Set<unknown>();
+  private undefinedStatus: Malformed | null = null;
+  private hasAnswer = false;
+  private writesZero = false;
+  /** The first line on which a read found no key and recorded Go's zero value. */
+  private absentZero: number | null = null;
 
   constructor({ outcomes = {} }: OutcomeOptions, onDoubt: (message: string) => void) {
     this.chosen = new Map(Object.entries(outcomes).map(([word, outcome]) => [plain(word), outcome]));
@@ -36,8 +45,13 @@ export class Outcomes {
   /** The type of a record; undefined if it has neither a status nor an error. Throws `Malformed`. */
   typeOf(raw: RawOperation): unknown {
     const { type = null, error, hasOwnError } = raw;
+    if (raw.call !== undefined) this.statuses.add(type);
+    this.writesZero ||= (raw.input ?? raw.value) === 0 && usualCarrierOf(raw.f) === 'invoke';
     if (type === 'invoke' || (this.chosen.size === 0 && !hasOwnError && standard.includes(type))) return type;
     const status = type === null || type === '' ? undefined : this.ofStatus(raw);
+    const isFailedLookup = status === 'fail' && hasOwnError && raw.call !== undefined && isRead(raw);
+    if (isFailedLookup && !this.chosen.has(plain(type)) && usualMeaningOf(plain(error ?? '')) === 'absent')
+      return this.ofError(raw);
     const readsError = status === undefined || status === 'error' || (status === 'ok' && hasOwnError);
     // Some harnesses report every error as a failure, even one after which the operation may still take effect.
     const isDoubtful =
@@ -50,36 +64,56 @@ export class Outcomes {
     const chosen = this.chosen.get('error');
     if (chosen) return chosen;
     // A read changes nothing, so it makes no difference whether it took effect.
-    if (/^(read|get)$/i.test(String(raw.f))) return 'fail';
+    if (isRead(raw)) {
+      const word = plain(error ?? '');
+      if (mayMeanAbsent.test(word)) {
+        this.onDoubt(
+          `the error on line ${raw.line} may mean that the key was absent; pass --outcome ${word}=ok if it does, or --outcome error=info`,
+        );
+      }
+      return 'fail';
+    }
     this.onDoubt(
       `line ${raw.line} has an error but does not say whether the operation failed; pass --outcome error=info if it may have taken effect, or --outcome error=fail`,
     );
     return 'info';
   }
 
+  /** An undefined status means success if every operation has it, and a read returned a value. Throws `Malformed` otherwise. */
+  finish(): void {
+    if (this.undefinedStatus && (this.statuses.size > 1 || !this.hasAnswer)) throw this.undefinedStatus;
+    if (this.writesZero && this.absentZero !== null)
+      this.onDoubt(`line ${this.absentZero} records 0 for an absent key, but 0 is also written; record null instead`);
+  }
+
   private ofStatus(raw: RawOperation): Exclude<Meaning, 'absent'> {
     const word = plain(raw.type);
     const meaning = word === 'error' ? word : this.meaningOf(word, raw);
     if (meaning) return meaning;
-    throw new Malformed(`the outcome ${JSON.stringify(raw.type)} is not one of invoke, ok, fail and info`, {
+    const error = new Malformed(`the outcome ${JSON.stringify(raw.type)} is not one of invoke, ok, fail and info`, {
       key: 'type',
       hint: `pass --outcome ${word}=info if the operation may have taken effect, or --outcome ${word}=fail if it did not, or --outcome ${word}=ok`,
     });
+    if (raw.call === undefined || this.statuses.size > 1) throw this.undefinedStatus ?? error;
+    this.undefinedStatus ??= error.on(raw);
+    this.hasAnswer ||= usualCarrierOf(raw.f) === 'ok' && Boolean(raw.output ?? raw.value);
+    return 'ok';
   }
 
   /** `OK` in an error field means that there was none. */
   private ofError(raw: RawOperation): Exclude<Meaning, 'absent'> | undefined {
     const word = plain(raw.error);
-    if (/^(ok|success|nil|null|none)$/.test(word)) return undefined;
-    const meaning = words.find(([, pattern]) => pattern.test(word))?.[0];
+    if (/^(ok|success|nil|null|none|noerr(or)?)$/.test(word)) return undefined;
+    const meaning = usualMeaningOf(word);
     return (
       (this.chosen.has(word) || meaning === 'absent' || meaning === 'info' ? this.meaningOf(word, raw) : null) ??
       'error'
     );
   }
 
-  private meaningOf(word: string, { f }: RawOperation): Exclude<Meaning, 'absent'> | undefined {
-    const meaning = this.chosen.get(word) ?? words.find(([, pattern]) => pattern.test(word))?.[0];
+  private meaningOf(word: string, { f, line, output, value }: RawOperation): Exclude<Meaning, 'absent'> | undefined {
+    const meaning = this.chosen.get(word) ?? usualMeaningOf(word);
+    if (meaning === 'absent' && (output ?? value) === 0) this.absentZero ??= line;
     return meaning !== 'absent' ? meaning : carrierOf(f) === 'ok' ? 'ok' : undefined;
   }
 }
@@ -89,6 +123,14 @@ export function meansNever(time: unknown): boolean {
   if (typeof time === 'string' && /^(\+?inf(inity)?|never|(0001|9999)-\d\d-.*)$/i.test(time)) return true;
   const number = Number(time);
   return number >= 2 ** 62 || number === Number.MAX_SAFE_INTEGER || number === 2 ** 53;
+}
+
+function usualMeaningOf(word: string): Meaning | undefined {
+  return words.find(([, pattern]) => pattern.test(word))?.[0];
+}
+
+function isRead({ f }: RawOperation): boolean {
+  return /^(read|get)$/i.test(String(f));
 }
 
 function plain(word: unknown): string {

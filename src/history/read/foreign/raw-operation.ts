@@ -74,3 +74,15 @@ export function carrierOf(f: unknown): 'invoke' | 'ok' | null {
   const name = typeof f === 'string' ? f.toLowerCase() : f;
   return observers.has(name) ? 'ok' : writers.has(name) ? 'invoke' : null;
 }
+
+const otherObservers =
+  /^(r|load|lookup|poll|deq|(poll|remove)first|(remove|delete|extract)min|peek|size|len(gth)?|(is)?empty|swap|get(and)?set)$/;
+const otherWriters = /^(w|set|store|offer|enq|(add|offer)(first|last)|(incr|decr)by)$/;
+
+/** Also knows synonyms. These differ between workloads, as `poll` does, so the result may raise a doubt but must not move a value. */
+export function usualCarrierOf(f: unknown): 'invoke' | 'ok' | null {
+  const known = carrierOf(f);
+  if (known !== null || typeof f !== 'string') return known;
+  const name = f.toLowerCase().replaceAll(/[-_?!]/g, '');
+  return otherObservers.test(name) ? 'ok' : otherWriters.test(name) ? 'invoke' : null;
+}
