@@ -2,6 +2,7 @@
  * A `connection.password` that is not a registered secret: a literal, a default or a short value. Plans and reports are
  * passed around, so they name a variable instead.
  */
+import { isJsonObject } from '../base/json-object.ts';
 import { type Secret, shortestSecret } from '../base/secrets/search.ts';
 import type { DescribedChoice } from '../system/described/stored.ts';
 import { withTexts } from '../system/described/texts.ts';
@@ -36,10 +37,22 @@ export function withoutPassword(plan: Plan, saved?: string): Plan {
     ...plan,
     system: {
       ...system,
-      described: withTexts(described, named),
+      described: withKeywords(withTexts(described, named), described),
       secrets: [...(secrets ?? []), { name, ...(saved && { saved }) }],
     },
   };
+}
+
+/** Restores the words by which a plan is parsed, such as `type: http`, which a short password may equal. */
+function withKeywords<T>(changed: T, original: unknown): T {
+  if (Array.isArray(changed) && Array.isArray(original))
+    return changed.map((each: unknown, at) => withKeywords(each, original[at])) as T;
+  if (!isJsonObject(changed) || !isJsonObject(original)) return changed;
+  const fields = Object.entries(changed).map(([key, value]) => {
+    const isKeyword = /^(type|outcome|primary)$/.test(key) && /^"[a-z-]+"$/.test(JSON.stringify(original[key]));
+    return [key, isKeyword ? original[key] : withKeywords(value, original[key])];
+  });
+  return Object.fromEntries(fields) as T;
 }
 
 /** The inverse of `withoutPassword`. */
