@@ -93,10 +93,9 @@ describe('a history in EDN', () => {
     const files = readdirSync(gallery).filter(name => name.endsWith('.jsonl'));
     const differing = files.filter(name => {
       const back = readText(edn(readHistory(join(gallery, name))), optional);
-      return (
-        [...jsonLines(back)].join('') !==
-        readFileSync(join(gallery, name), 'utf8').replace('{"ordeal":2', '{"ordeal":3')
-      );
+      // The recordings have an earlier format number, which their digest covers.
+      const content = (text: string) => text.replace(/^\{"ordeal":\d+/, '').replace(/"digest":"\w+"\}\n$/, '');
+      return content([...jsonLines(back)].join('')) !== content(readFileSync(join(gallery, name), 'utf8'));
     });
     expect(files.length).toBeGreaterThan(10);
     expect(differing).toEqual([]);
