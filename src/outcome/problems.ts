@@ -1,6 +1,7 @@
 /**
  * Builds the record of a run from the results of its checkers and the facts that the runner saw.
  */
+import { formatDurationMs } from '../base/duration.ts';
 import { exitCode, formatPlace, OrdealError } from '../base/errors.ts';
 import { sum } from '../base/sum.ts';
 import { countOf, showCount } from '../base/text.ts';
@@ -64,6 +65,20 @@ export function failedStart(error: Error): RunRecord {
 export function uncheckedRun(error: Error, facts: RunFacts | null, plan: { readonly workload: string }): RunRecord {
   const crashed = harnessProblem(error).exit !== exitCode.unavailable && facts?.crashed;
   return abortedBy(error, { problems: crashed ? [crashOf(crashed, plan)] : [], end: 'aborted' });
+}
+
+/** An interruption tends to hit a store that hangs, before the deadline that would prove it. */
+export function overdueProblems(
+  { phases, duration }: Pick<Judgement, 'phases' | 'duration'>,
+  deadlineMs: number,
+): readonly Problem[] {
+  const waits = phases.flatMap(({ name, time }, at) =>
+    name === 'final-reads' || name === 'liveness' ? [(phases[at + 1]?.time ?? duration) - time] : [],
+  );
+  const waitedMs = Math.round(Math.max(0, ...waits) / 1e6);
+  if (waitedMs <= deadlineMs) return [];
+  const message = `it had waited ${formatDurationMs(waitedMs)} for the store to recover, longer than converge-within`;
+  return [{ kind: 'undecided', code: 'not-ready', messages: [message] }];
 }
 
 /** A run whose turn never came. */

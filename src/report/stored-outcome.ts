@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { exitCode } from '../base/errors.ts';
 import { decideOldRun } from '../legacy/outcome.ts';
+import type { Policy } from '../outcome/policy.ts';
 import { type Decision, decideRun } from '../outcome/run.ts';
 import { policySchema } from '../outcome/schemas.ts';
 import { decideStored, type StoredRun } from '../outcome/stored-run.ts';
@@ -14,6 +15,7 @@ import { casesSchema, planSchema, type ReadPlan, type ReadVerdict, verdictSchema
 export interface StoredOutcome {
   readonly plan: ReadPlan | null;
   readonly stored: ReadVerdict | null;
+  readonly policy: Policy | null;
   readonly decision: Decision | null;
   readonly run: StoredRun;
 }
@@ -28,5 +30,11 @@ export function readOutcome(directory: RunDirectory): StoredOutcome {
     : stored && decideOldRun(stored, plan ?? { workload: '' });
   const reason = badPlan ?? badVerdict ?? policy?.problem ?? cases?.problem;
   const exit = existsSync(directory.plan) && existsSync(directory.verdict) ? exitCode.usage : exitCode.software;
-  return { plan, stored, decision, run: decideStored(decision, cases?.value ?? [], reason ? { reason, exit } : null) };
+  return {
+    plan,
+    stored,
+    policy: policy?.value ?? null,
+    decision,
+    run: decideStored(decision, cases?.value ?? [], reason ? { reason, exit } : null),
+  };
 }

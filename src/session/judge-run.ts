@@ -14,7 +14,7 @@ import { planRun } from '../config/plan/plan-run.ts';
 import { policyOf, savedPolicy } from '../config/policy.ts';
 import type { Judgement } from '../judge/judging.ts';
 import type { Policy } from '../outcome/policy.ts';
-import { recordOf } from '../outcome/problems.ts';
+import { overdueProblems, recordOf } from '../outcome/problems.ts';
 import { waivedSignatures, withQuarantine } from '../outcome/quarantine.ts';
 import { abortedBy } from '../outcome/record.ts';
 import { decideRun, type Decision } from '../outcome/run.ts';
@@ -85,8 +85,11 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
       ...(notes.length > 0 && { notes }),
       ...(hasHostFailed && { crashed: null, stalled: false, stuck: false, hostDelay: undefined }),
     };
+    const checked = recordOf({ ...judged, results, faultsBefore }, facts, thresholds);
+    const overdue = facts.interrupted && !plan.mayDiverge ? overdueProblems(judged, plan.convergenceDeadlineMs) : [];
     const own = {
-      ...recordOf({ ...judged, results, faultsBefore }, facts, thresholds),
+      ...checked,
+      problems: [...checked.problems, ...overdue],
       scope,
       ...(hasHostFailed && { disturbed: error.message }),
     };

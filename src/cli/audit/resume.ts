@@ -46,7 +46,9 @@ function lastAudit({ out, shard }: AuditFlags): StoredJournal {
     const journal = readJournal(file, problem => {
       throw new OrdealError(problem, { code: 'NOT_A_RUN', hint: 'omit --resume to start a new audit' });
     });
-    if (journal && (!shard || canonicalJson(shard) === canonicalJson(journal.header.shard))) return journal;
+    // One that was rejected has no flags.
+    if (journal?.header.flags && (!shard || canonicalJson(shard) === canonicalJson(journal.header.shard)))
+      return journal;
   }
   throw new OrdealError(`there is no audit to resume in ${out}`, {
     code: 'NO_RUNS',

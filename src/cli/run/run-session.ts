@@ -29,7 +29,7 @@ import { keepAndTell } from '../../session/regressions.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { usesColour } from '../screen.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
-import { type JournalFlags, openJournal } from './open-journal.ts';
+import { type JournalFlags, openJournal, recordRejection } from './open-journal.ts';
 import { readRequest } from './read-request.ts';
 import { regressionsOf } from './regressions.ts';
 import { chosenReporters, ownsOutput, reportCall } from './reporters.ts';
@@ -103,8 +103,11 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   const startedAt = wallTime();
   const prepared = await prepare().catch((thrown: unknown) => {
     const error = explained(thrown);
+    if (!(error instanceof OrdealError)) throw error;
+    const refused = refusedCall(error, target ?? 'toy', startedAt);
     // A CI service shows only what a reporter has written.
-    if (error instanceof OrdealError) reportCall(refusedCall(error, target ?? 'toy', startedAt), asked);
+    reportCall(refused, asked);
+    if (resumable && !flags.dryRun && !flags.resumed) recordRejection(refused, flags.out);
     throw error;
   });
   const { works, isSingle, seed } = prepared;

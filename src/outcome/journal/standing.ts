@@ -46,6 +46,7 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
       return symptoms.length > 0 && symptoms.every(key => known.has(key)) ? 'trial' : null;
     }
     if (path !== null && replaced.has(path)) return 'replaced';
+    if (mayHaveHung(each)) return null;
     if (wasStopped(each) || (role === 'skipped' && each.isBeforeResume)) return 'stopped';
     if (role === 'probe') return isDoubt(each) || result.verdict === 'error' ? null : 'trial';
     if (role === 'shrink') return 'trial';
@@ -59,7 +60,9 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
     const exit = hasFailed(execution) && wasStopped(execution) ? exitCode.fail : result.exit;
     return {
       ...{ execution, excuse, isGuess, wasRetried: excuse !== null },
-      ...(isGuess ? { verdict: 'unknown', exit: exitCode.unknown } : { verdict: result.verdict, exit }),
+      ...(isGuess || mayHaveHung(execution)
+        ? { verdict: 'unknown', exit: exitCode.unknown }
+        : { verdict: result.verdict, exit }),
       ...(role !== 'case' && role !== 'skipped' && { group: result.name }),
     };
   });
@@ -72,6 +75,13 @@ function hasFailed({ result }: Execution): boolean {
 /** By something other than the signal that ended the invocation. */
 function wasStopped({ end, isCutShort = false, isBeforeResume = false }: Execution): boolean {
   return end === 'interrupted' && (isCutShort || isBeforeResume);
+}
+
+/** It was stopped while the recovery of its store was overdue. Running it again would hide a rare deadlock. */
+function mayHaveHung(each: Execution): boolean {
+  const isOverdue =
+    each.contradicted.includes('recovery') && each.violations.every(({ guarantee }) => guarantee !== 'recovery');
+  return isOverdue && wasStopped(each) && !hasFailed(each) && !isTrial(each);
 }
 
 function workloadKey({ result }: Execution): string {

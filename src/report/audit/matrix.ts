@@ -80,9 +80,11 @@ function whyDoubted(
   return isUnsettled ? 'the failing plan of the baseline was not retried' : null;
 }
 
-function whyCutShort({ faults, isCutShort }: AuditRecord, family: FaultFamily): string | null {
+function whyCutShort({ faults, workloads, isCutShort }: AuditRecord, family: FaultFamily): string | null {
   const missing = faults.filter(each => each.family === family && each.unavailable === null && each.effective === 0);
   if (missing.length > 0) return `cut short: not tested under ${enumerate(missing.map(({ kind }) => kind))}`;
+  const idle = workloads.filter(({ unavailable, episodes }) => unavailable === null && episodes === 0);
+  if (idle.length > 0) return `cut short: not tested with ${enumerate(idle.map(({ name }) => name))}`;
   return isCutShort ? 'cut short: the audit has not run to its end' : null;
 }
 

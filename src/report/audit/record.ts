@@ -69,9 +69,9 @@ function recordOf(
       relevant.filter(({ excuse, execution }) => excuse === null || execution.role !== 'shrink'),
       entriesOfType(journal, 'shrunk'),
     ),
-    inconclusive: excused(null)
-      .filter(({ result: { verdict } }) => !isConclusive(verdict) && !isRoutine(verdict))
-      .map(listed),
+    inconclusive: standings
+      .filter(({ excuse, verdict }) => excuse === null && !isConclusive(verdict) && !isRoutine(verdict))
+      .flatMap(({ execution }) => (isConclusive(execution.result.verdict) ? [] : listed(execution))),
     repeated: excused('replaced').map(listed),
     guesses: [...new Set(guesses.map(({ execution }) => guessInWords(execution.result.workload)))],
     notes: Array.from(
@@ -105,5 +105,10 @@ function listed({
   planned,
   path,
 }: Execution): AuditRecord['inconclusive'][number] {
-  return { workload, kinds: planned.map(({ kind }) => kind), reason: reasons[0] ?? title, run: runName(path) };
+  return {
+    workload,
+    kinds: planned.map(({ kind }) => kind),
+    reason: reasons.slice(0, 2).join('; ') || title,
+    run: runName(path),
+  };
 }

@@ -10,9 +10,9 @@ import { evidenceOf } from './evidence.ts';
 import type { EntryOf } from './schema.ts';
 
 export function recoveredEntry({ name, ...start }: EntryOf<'start'>, directory: RunDirectory): EntryOf<'run'> {
-  const { plan, stored, decision: found } = readOutcome(directory);
+  const { plan, stored, policy, decision: found } = readOutcome(directory);
   const decision = found ?? decideRun({ problems: [], end: 'interrupted' });
-  const evidence = evidenceOf(decision, { record: stored?.record });
+  const evidence = evidenceOf(decision, { record: stored?.record, claims: policy?.claims });
   const { workload = '', nemesis = [], seed = '', nodes = [] } = plan ?? {};
   const findings = decision.blocking.map(({ signature, title, messages }) => ({
     ...{ signature, title, cases: 1 },

@@ -103,6 +103,8 @@ test('a killed audit has a page and does not pass, and --resume continues it', a
   expect(resumed).toMatchObject({ exit: 0, report: { episodes: 3 } });
   expect(resumed.runs.map(({ seed }) => seed).toSorted()).toEqual([1, 2, 3].map(n => `${resumed.report?.seed}-${n}`));
   expect((await place.ordeal('report', '.ordeal', '--exit-code')).exit).toBe(0);
+  await place.ordeal('audit', '--quarantine', 'missing.yaml');
+  expect((await place.ordeal('report', '--exit-code')).exit).toBe(64);
   expect(await place.survivors()).toEqual([]);
 }, 180_000);
 

@@ -9,6 +9,7 @@ import { guaranteeOf } from '../../../src/checker/violations.ts';
 import { lastInvocation, sourcesIn } from '../../../src/cli/report-sources.ts';
 import { openJournal } from '../../../src/cli/run/open-journal.ts';
 import { planRun } from '../../../src/config/plan/plan-run.ts';
+import { overdueProblems } from '../../../src/outcome/problems.ts';
 import { labelOfExit } from '../../../src/outcome/verdict.ts';
 import { latestAudits } from '../../../src/report/audit/merge.ts';
 import { callSchema, published } from '../../../src/report/call/call.ts';
@@ -72,7 +73,7 @@ async function runJob(root, steps, { count = 1, known = [], claims = { except: [
     return journal;
   };
   const journals = await Promise.all(Array.from({ length: count }, (_, index) => open(index)));
-  for (const [at, { role, workload, kinds, tookEffect, shard, hours, fate, id }] of steps.entries()) {
+  for (const [at, { role, workload, kinds, tookEffect, shard, hours, fate, id, doubts = [] }] of steps.entries()) {
     vi.setSystemTime(Date.now() + 1_000 + hours * 3_600_000);
     const journal = journals[shard % count];
     const schedule = kinds.map((kind, index) => ({ id: index + 1, kind, parameters: {} }));
@@ -81,7 +82,7 @@ async function runJob(root, steps, { count = 1, known = [], claims = { except: [
     const each = { name: role === 'regression' ? 'regression' : 'toy', planned, purpose: { role } };
     const isDown = fate === 'is interrupted' || fate === 'is killed';
     const outcome = instantRun(journal, each, {
-      ...{ problems: id ? [violation(id, plan)] : [], tookEffect: tookEffect || role === 'regression' },
+      ...{ problems: id ? [violation(id, plan)] : doubts, tookEffect: tookEffect || role === 'regression' },
       ...{ isKilled: fate === 'is killed', isCutShort: fate === 'is cut short' || fate === 'is stopped' },
       end: isDown || fate === 'is stopped' ? 'interrupted' : 'complete',
     });
@@ -206,4 +207,23 @@ test('a shard may be without faults, but not a whole job', async () => {
   const journals = await runJob(place.out, steps, { count: 2 });
   expect(journals.map(journal => journalResult(journal).exit)).toEqual([0, 0]);
   expect(reportOf(await sourcesIn([place.out])).verdict).toBe('vacuous');
+});
+
+test('a run that is stopped while its store is overdue is not resumed away', async () => {
+  const inputs = [
+    fc.constantFrom('is interrupted', 'is killed'),
+    fc.constantFrom('final-reads', 'liveness'),
+    fc.nat(20),
+  ];
+  const property = fc.asyncProperty(...inputs, async (fate, name, seconds) => {
+    using place = new Workplace();
+    const doubts = overdueProblems({ phases: [{ name, time: 0 }], duration: Number(seconds) * 1e9 }, 10_000);
+    const [journal] = await runJob(place.out, [{ ...sound, fate, doubts }, sound]);
+    const { exit, audits } = journalResult(journal);
+    const { state } = audits[0].cells.find(({ guarantee, family }) => guarantee === 'recovery' && family === 'crash');
+    expect([exit, reportOf(await sourcesIn([place.out])).verdict, state, audits[0].inconclusive.length]).toEqual(
+      seconds > 10 ? [2, 'unknown', 'untested', 1] : [0, 'pass', 'held', 0],
+    );
+  });
+  await fc.assert(property, { numRuns: 12 });
 });
