@@ -33,7 +33,9 @@ if (mode === 'node') {
       .catch(() => ({}))
       .then(body => {
         const { code, value = null } = serve(body);
-        response.writeHead(code === 22 ? 409 : 200, { 'content-type': 'application/json' }).end(JSON.stringify({ value }));
+        response
+          .writeHead(code === 22 ? 409 : 200, { 'content-type': 'application/json' })
+          .end(JSON.stringify({ value }));
       });
   });
   server.listen(0, '127.0.0.1', () => console.log(server.address().port));

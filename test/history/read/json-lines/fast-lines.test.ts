@@ -163,13 +163,24 @@ describe('the fast reader', () => {
   test('reads the same as the slow reader when a damaged line has the fields of earlier ones', () => {
     const values = ['5', '"a,b"', '[1, {"time":2}]', 'null', '{"a":"}"}'];
     const repeated = values.flatMap((value, time) =>
-      ['invoke', ['ok', 'fail', 'info'][time % 3]].map(type => `{"process":1,"type":"${type}","f":"add","key":7,"value":${value},"time":${time}}`),
+      ['invoke', ['ok', 'fail', 'info'][time % 3]].map(
+        type => `{"process":1,"type":"${type}","f":"add","key":7,"value":${value},"time":${time}}`,
+      ),
     );
     const piece = fc.constantFrom('', ',"node":"n1"', ',"value":1', ...pieces);
-    const property = fc.property(fc.integer({ min: 3, max: 8 }), fc.integer({ min: 1, max: 80 }), fc.nat(3), piece, (line, at, left, added) => {
-      const [first, ...lines] = repeated.with(line, repeated[line]!.slice(0, at) + added + repeated[line]!.slice(at + left));
-      expect(outcome(lines, first)).toEqual(slowOutcome(lines, first));
-    });
+    const property = fc.property(
+      fc.integer({ min: 3, max: 8 }),
+      fc.integer({ min: 1, max: 80 }),
+      fc.nat(3),
+      piece,
+      (line, at, left, added) => {
+        const [first, ...lines] = repeated.with(
+          line,
+          repeated[line]!.slice(0, at) + added + repeated[line]!.slice(at + left),
+        );
+        expect(outcome(lines, first)).toEqual(slowOutcome(lines, first));
+      },
+    );
     fc.assert(property, { numRuns: runs });
   });
 
