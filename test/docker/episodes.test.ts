@@ -15,5 +15,5 @@ test('episodes of etcd pass on a cluster that has served others', async () => {
   const verdicts = runs.map(run => readFileSync(join(workplace.out, 'runs', run, 'verdict.json'), 'utf8'));
   expect(verdicts).toHaveLength(4);
   expect(verdicts.join()).toContain('the cluster had served 1 other run before');
-  expect([readdirSync(workplace.out).toSorted(), workplace.processes()]).toEqual([['latest', 'runs'], []]);
+  expect([readdirSync(workplace.out).toSorted(), workplace.processes()]).toEqual([['journals', 'latest', 'runs'], []]);
 });

@@ -89,7 +89,10 @@ export function storeContract(store: DockerDescription): void {
       const selfTest = present(workload.selfTest ?? workloadByName(workload.operationsOf ?? '').selfTest);
       const connect = connectFor(name);
       // As in a run: right after a fault, a store may leave the request without an answer.
-      const prepared = async () => (await store.prepare?.(surroundings(name))) ?? null;
+      const prepared = async () => {
+        await store.prepare?.(surroundings(name));
+        return null;
+      };
       const attempt = () =>
         withDeadline({ clock, deadlineMs: 3_000, what: 'preparation' }, prepared).catch(
           (error: Error) => error.message,

@@ -132,7 +132,7 @@ describe('next to a subscriber', () => {
     expect(
       await sql('shop', 'INSERT INTO orders VALUES (7)', "SELECT tablename FROM pg_tables WHERE schemaname = 'public'"),
     ).toEqual(['orders']);
-    await expect.poll(() => sql('copy', 'TABLE orders'), { timeout: 30_000 }).toEqual([7]);
+    await expect.poll(() => sql('copy', 'SELECT id FROM orders'), { timeout: 30_000 }).toEqual([7]);
   }
 
   const publishingTrigger = [
