@@ -4,7 +4,7 @@
  * `plan.json` and `host.json` are written before anything starts, `history.jsonl` grows during the run, and `verdict.json`
  * comes last. So a directory without a verdict belongs to a run that was killed, and its history can still be judged.
  */
-import { mkdirSync, renameSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, renameSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { arch, cpus, platform, release, totalmem } from 'node:os';
 import { basename, join } from 'node:path';
 import { exitCode, OrdealError } from '../base/errors.ts';
@@ -21,7 +21,11 @@ import { storedPlan } from './saved-password.ts';
 export type RunDirectory = Readonly<ReturnType<typeof runDirectory>>;
 
 /** Makes `<root>/runs/<time>-<system>-<workload>-<seed>/`, writes the plan and the host, and points `<root>/latest` to it. */
-export function createRunDirectory(root: string, plan: Plan, { isLatest = true, folder = 'runs' } = {}): RunDirectory {
+export function createRunDirectory(
+  root: string,
+  plan: Plan,
+  { isLatest = true, folder = 'runs', onPath = (_path: string): void => undefined } = {},
+): RunDirectory {
   const stamp = wallTime()
     .replace(/[-:]/g, '')
     .replace('T', '-')
@@ -29,7 +33,7 @@ export function createRunDirectory(root: string, plan: Plan, { isLatest = true, 
   const usual = `${stamp}-${plan.system.name}-${plan.workload}-${plan.seed}`.replace(/[^\w.-]/g, '_');
   return makeOutput(root, () => {
     makeFolder(join(root, folder));
-    const directory = runDirectory(newFolder(join(root, folder, usual)));
+    const directory = runDirectory(newFolder(join(root, folder, usual), onPath));
     mkdirSync(directory.logs);
     writeJson(directory.plan, storedPlan(plan));
     writeJson(directory.host, { version: formatVersion, ...hostFacts() });
@@ -41,12 +45,14 @@ export function createRunDirectory(root: string, plan: Plan, { isLatest = true, 
 const mostCopies = 1_000;
 
 /** Repetitions of a plan may begin in the same millisecond, also in other processes. */
-function newFolder(usual: string, copy = 1): string {
+function newFolder(usual: string, onPath: (path: string) => void, copy = 1): string {
+  const path = copy === 1 ? usual : `${usual}-${copy}`;
+  if (!existsSync(path)) onPath(path);
   try {
-    return createOwnFolder(copy === 1 ? usual : `${usual}-${copy}`).path;
+    return createOwnFolder(path).path;
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'EEXIST' || copy === mostCopies) throw error;
-    return newFolder(usual, copy + 1);
+    return newFolder(usual, onPath, copy + 1);
   }
 }
 

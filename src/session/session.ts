@@ -59,6 +59,8 @@ export interface FinishedRun extends PlannedRun, JudgedRun {
 export interface AttemptOptions extends SessionOptions, Partial<Pick<Policy, 'expect'>>, Pick<RunOptions, 'wrapUp'> {
   /** Whether its directory goes to `trials/` instead of `runs/`. @default false */
   readonly isTrial?: boolean;
+  /** Called before the directory is created, so that a kill leaves none that the journal does not know. */
+  readonly onPath?: (path: string) => void;
   /** Called after a run that was starved. */
   readonly hostDelay?: () => HostDelay;
   /** Called with the decision before it is saved. A rejection is added to the record as an error at teardown. */
@@ -93,7 +95,10 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
   let recorded: Recorded | null = null;
   try {
     policy = policyOf(planned, options);
-    directory = createRunDirectory(out, planned.plan, options.isTrial ? { isLatest: false, folder: 'trials' } : {});
+    directory = createRunDirectory(out, planned.plan, {
+      ...(options.isTrial && { isLatest: false, folder: 'trials' }),
+      onPath: path => options.onPath?.(path),
+    });
     writePolicy(directory, policy);
     options.onDirectory?.(directory);
     await recoverEarlierRuns(planned.system, { ...options, clock, signal });

@@ -170,7 +170,7 @@ export class Pool implements AsyncDisposable {
         {
           ...{ out, isTrial: isTrial(purpose), signal, wrapUp, bail, starvation, expect, onNotice },
           keep: 'failures',
-          onDirectory: ({ path }) => journal?.append({ type: 'start', ...purpose, name, path: journal.pathOf(path) }),
+          onPath: path => journal?.append({ type: 'start', ...purpose, name, path: journal.pathOf(path) }),
           onRecorded: directory => each.onRecorded?.(directory, planned.plan),
           onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
           hostDelay: () => ({ ...delaySince(waitBegan, meter), deadlineMs: planned.plan.convergenceDeadlineMs }),
