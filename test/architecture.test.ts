@@ -80,7 +80,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     ],
     why: 'a verdict and a report are functions of what was recorded',
   }),
-  ...each(['config', 'session', 'cli', 'index.ts', 'vitest.ts', 'fast-check.ts'], {
+  ...each(['config', 'session', 'audit', 'cli', 'index.ts', 'vitest.ts', 'fast-check.ts'], {
     mayImport: ['*'],
     why: 'the highest layer puts everything together',
   }),
@@ -161,7 +161,7 @@ describe('the architecture', () => {
     const compared = new RegExp(
       `\\b(verdict|got)\\)? [=!]== ${verdict}|${verdict}\\]\\.includes|verdict: (?!'not run')${verdict}`,
     );
-    expect(linesWith(compared).filter(line => /^(session|cli)\//.test(line))).toEqual([]);
+    expect(linesWith(compared).filter(line => /^(session|audit|cli)\//.test(line))).toEqual([]);
     // `client` and `replay` test a program, and have no run to decide.
     const exits = linesWith(/exitCode\.(fail|vacuous|limit)\b/);
     expect(exits.filter(line => !/^(outcome\/|legacy\/|cli\/(client|replay)\.ts)/.test(line))).toEqual([]);

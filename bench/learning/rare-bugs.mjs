@@ -9,8 +9,9 @@
 import { Random } from '../../build/base/random.js';
 import { nemesisByName } from '../../build/config/nemesis/nemesis.js';
 import { scheduleOf } from '../../build/fault/schedule.js';
-import { Behaviour } from '../../build/session/audit/behaviour.js';
-import { partOf, searchFor } from '../../build/session/episodes/draw.js';
+import { Behaviour } from '../../build/audit/behaviour.js';
+import { searchFor } from '../../build/audit/learning/learning.js';
+import { partOf } from '../../build/session/episodes/draw.js';
 import { toyBugs } from '../../build/system/toy/bugs.js';
 import { fails, nodes } from './simulated.mjs';
 

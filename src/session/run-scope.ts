@@ -15,9 +15,9 @@ import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import type { RunScope, TriedFault } from '../outcome/scope.ts';
 import { ordealCommand } from '../report/commands.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
-import { bestCapabilities } from './audit/survey/capabilities.ts';
-import { catalogueMoves, whyImpossible, whyUnavailable } from './audit/survey/moves.ts';
-import { suits, supportedWorkloads } from './audit/survey/workloads.ts';
+import { bestCapabilities } from './applicable/capabilities.ts';
+import { catalogueMoves, whyImpossible, whyUnavailable } from './applicable/moves.ts';
+import { suits, supportedWorkloads } from './applicable/workloads.ts';
 
 export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): RunScope {
   const { plan, faults } = planned;

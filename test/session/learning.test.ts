@@ -5,12 +5,13 @@ import { appendFileSync, mkdirSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { learning, searchFor } from '../../src/audit/learning/learning.ts';
 import { present } from '../../src/base/assert.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { lengthOf, type ScheduledFault } from '../../src/fault/fault.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
-import { drawEpisode, searchFor } from '../../src/session/episodes/draw.ts';
-import { recordedBehaviour } from '../../src/session/audit/recorded-behaviour.ts';
+import { drawEpisode } from '../../src/session/episodes/draw.ts';
+import { recordedBehaviour } from '../../src/audit/recorded-behaviour.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { startingWith, withSnapshot } from '../messages.ts';
 
@@ -94,7 +95,9 @@ test('--learn keeps to the nemesis: no more faults at once, no longer ones, and 
 test('an episode is varied when its turn has come, into a plan that can be stored', async () => {
   const drawing = { cases: [{ name: 'toy', request: { system: 'toy' } }], seed: 's' };
   const search = await searchFor(present(drawing.cases[0]), drawing.seed);
-  const episodes = await Promise.all(Array.from({ length: 20 }, (_, at) => drawEpisode(drawing, at + 1, search)));
+  const episodes = await Promise.all(
+    Array.from({ length: 20 }, (_, at) => drawEpisode(drawing, at + 1, learning(search))),
+  );
   const isVaried = episodes.map(({ planned, decide }) => {
     const { plan } = decide?.() ?? planned;
     expect(planSchema.parse(plan)).toEqual(plan);

@@ -264,7 +264,7 @@ test('a case that cannot be started is given up, and the others have their episo
   ];
   const said: string[] = [];
   await using pool = poolIn(workplace);
-  await runEpisodes(await drawnEpisodes({ cases, seed: 's', count: 6, shard: { index: 1, count: 1 } }), {
+  await runEpisodes(drawnEpisodes({ cases, seed: 's', count: 6, shard: { index: 1, count: 1 } }), {
     pool,
     timeIsUp: signal,
     onOutcome: ({ name, got }) => said.push(`${name}: ${got}`),

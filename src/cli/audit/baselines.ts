@@ -11,8 +11,8 @@ import { readAudits } from '../../report/audit/stored.ts';
 import { journalFiles, journalsFolder, readJournal } from '../../report/journal/stored.ts';
 import { findRecords } from '../../report/many-runs/find-runs.ts';
 import { runDirectory } from '../../run/run-directory.ts';
-import { setupIn } from '../../session/audit/replay.ts';
-import type { Subject } from '../../session/audit/subject.ts';
+import { setupIn } from '../../audit/replay.ts';
+import type { Subject } from '../../audit/subject.ts';
 import type { RunFlags } from '../run/run-session.ts';
 
 type Flags = Pick<RunFlags, 'out' | 'shard' | 'seed' | 'resumed'> & { readonly baseline?: string };

@@ -1,6 +1,7 @@
 /**
  * `ordeal run --episodes 200` and `--for 2h`: many short runs side by side. Only what is new is printed while they run.
  */
+import { searchesFor } from '../../audit/learning/learning.ts';
 import { conflict } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
 import { systemClock } from '../../base/time.ts';
@@ -83,7 +84,7 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
   const shown = shownPool({ ...context, status });
   context.onShown(shown.notice);
   try {
-    await runEpisodes(await drawnEpisodes(drawing, flags), {
+    await runEpisodes(drawnEpisodes(drawing, flags.learn ? await searchesFor(drawing) : []), {
       pool: shown.pool,
       timeIsUp,
       ...episodeNews(shown, context),

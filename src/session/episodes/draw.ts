@@ -16,13 +16,8 @@ import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Timetable, timetableOf } from '../../fault/part-of-schedule.ts';
 import { isExcepted } from '../../outcome/claims.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { Planner } from '../audit/planner/planner.ts';
-import type { Episode } from '../audit/planner/space.ts';
-import { recordedBehaviour } from '../audit/recorded-behaviour.ts';
-import { scheduledMoves } from '../audit/survey/moves.ts';
 import type { PooledCase } from '../pool/pool.ts';
 import type { EpisodeSource } from './episodes.ts';
-import { spacingMs, spacingOf } from './spacing.ts';
 
 /** `index` is from 1 to `count`. */
 export interface Shard {
@@ -41,6 +36,9 @@ export interface Drawing {
   readonly shard: Shard;
 }
 
+/** Chooses the faults of the next episode of a case. Null leaves that to the seed. */
+export type Search = () => (Timetable & Pick<PooledCase, 'onRecorded'>) | null;
+
 const withoutFaultsMs = 3_000;
 const mostFaults = 3;
 
@@ -51,11 +49,10 @@ export function* episodeNumbers({ count, shard }: Pick<Drawing, 'count' | 'shard
 /** A job that has a warm cluster runs about so many episodes on it before it takes another case. */
 const aheadForEachCase = 8;
 
-/** With `learn`, the faults of an episode depend on what earlier ones of its case have shown. */
-export async function drawnEpisodes(drawing: Drawing, { learn = false } = {}): Promise<EpisodeSource> {
-  const { cases, seed, shard } = drawing;
+/** With `searches`, the faults of an episode depend on what earlier ones of its case have shown. */
+export function drawnEpisodes(drawing: Drawing, searches: readonly Search[] = []): EpisodeSource {
+  const { cases } = drawing;
   const numbers = episodeNumbers(drawing);
-  const searches = learn ? await Promise.all(cases.map(each => searchFor(each, `${seed}/${shard.index}`))) : [];
   return {
     names: cases.map(({ name }) => name),
     ahead: aheadForEachCase * cases.length,
@@ -87,31 +84,11 @@ function caseOf({ cases, seed }: Pick<Drawing, 'cases' | 'seed'>, number: number
   return present(round.shuffle(cases)[(number - 1) % cases.length]);
 }
 
-/** The audit's planner, restricted to the workload, the cluster and the faults of one case. */
-export async function searchFor({ request }: Drawing['cases'][number], seed: string): Promise<Planner> {
-  const { plan, faults } = await planRun({ ...request, seed, timeLimit: `${spacingMs}ms` });
-  const moves = scheduledMoves(plan.schedule, faults).map(move => ({
-    ...move,
-    isExcepted: isExcepted(move, plan.claims),
-  }));
-  const workloads = [{ name: plan.workload, rank: 1, faults: [], keyCounts: [null], valueSizes: [null] }];
-  // The faults are already stretched, and show how slow the system is.
-  const slower = Math.max(1, ...moves.map(({ forMs }) => Math.round(forMs.high / 2_500)));
-  const fixed = {
-    nodeCounts: [plan.nodes.length],
-    loads: ['usual' as const],
-    stretches: [1],
-    tuning: {},
-    followsNemesis: true,
-  };
-  return new Planner({ ...fixed, workloads, moves, slower, spacing: spacingOf(plan.schedule) }, Random.fromSeed(seed));
-}
-
 /** Rejects with an `OrdealError` for a choice that is not possible. */
 export async function drawEpisode(
   drawing: Pick<Drawing, 'cases' | 'seed'>,
   number: number,
-  search?: Planner,
+  search?: Search,
 ): Promise<PooledCase> {
   const { name, request } = caseOf(drawing, number);
   const seed = `${drawing.seed}-${number}`;
@@ -125,15 +102,14 @@ export async function drawEpisode(
   const part = isIndivisible ? whole.plan : unmixed(partOf(whole.plan, Random.fromSeed(seed).fork('episode')), whole);
   const blind = { name, planned: episode(part), expect: null, sameHistoryAs: null };
   if (!search || isIndivisible || part.schedule.length === 0) return blind;
-  let chosen: Episode | null = null;
+  let chosen: ReturnType<Search> = null;
   return {
     ...blind,
     decide() {
-      chosen = search.next();
-      if (chosen?.schedule.length === 0) chosen = null;
+      chosen = search();
       return episode(chosen ?? part);
     },
-    onRecorded: (directory, { nodes }) => chosen && search.learn(chosen, recordedBehaviour(directory, nodes).features),
+    onRecorded: (directory, plan) => chosen?.onRecorded?.(directory, plan),
   };
 }
 

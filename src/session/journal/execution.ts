@@ -12,7 +12,7 @@ import { planSize } from '../../report/audit/words.ts';
 import { evidenceOf } from '../../report/journal/evidence.ts';
 import { factsOf } from '../../report/journal/journal.ts';
 import { isWrongResponse } from '../../run/self-test/mistake.ts';
-import { guaranteesOf } from '../audit/survey/workloads.ts';
+import { guaranteesOf } from '../applicable/workloads.ts';
 import { callRun, notStarted } from '../call-result.ts';
 import type { CaseOutcome } from '../cases.ts';
 import { answeredIn } from '../write-verdict.ts';

@@ -1,0 +1,64 @@
+/**
+ * Steers the planner by the entries of the journal, so a resumed audit knows what the first one knew.
+ */
+import { symptomOf } from '../diagnosis/signature.ts';
+import type { Execution, Sighting } from '../outcome/journal/execution.ts';
+import { supportOf } from '../outcome/journal/probe.ts';
+import { isConclusive, isRoutine } from '../outcome/verdict.ts';
+import { explains } from '../report/audit/findings.ts';
+import type { Planner } from './planner/planner.ts';
+
+export class Feedback {
+  private readonly planner: Planner;
+  private readonly onNotice: (sentence: string) => void;
+  private readonly startedSizes = new Set<number>();
+  private readonly workingKinds = new Set<string>();
+  private readonly doubted = new Set<string>();
+  private readonly strikes = new Map<string, number>();
+  private readonly known: { readonly symptom: string; readonly kinds: string[] }[] = [];
+
+  constructor(planner: Planner, onNotice: (sentence: string) => void) {
+    this.planner = planner;
+    this.onNotice = onNotice;
+  }
+
+  /** Returns a new violation that is worth shrinking. */
+  take(execution: Execution): Sighting | undefined {
+    const { workload } = execution.result;
+    if (execution.role === 'probe') {
+      if (supportOf(execution) !== 'doubted') return undefined;
+      this.doubted.add(workload);
+      this.planner.noteFinding({ workload, kinds: [] });
+      return undefined;
+    }
+    this.noteTrouble(execution);
+    const news: Sighting[] = [];
+    for (const sighting of execution.violations.filter(({ status }) => status !== 'observed')) {
+      const seen = { symptom: symptomOf({ ...sighting, workload }), kinds: sighting.suspects.map(({ kind }) => kind) };
+      this.planner.noteFinding({ workload, kinds: seen.kinds });
+      const isKnown = this.known.some(each => each.symptom === seen.symptom && explains(each, seen));
+      if (isKnown || sighting.status !== 'violated' || this.doubted.has(workload)) continue;
+      this.known.push(seen);
+      news.push(sighting);
+    }
+    return news[0];
+  }
+
+  /** Episodes without a result often wait for long deadlines, so a choice that has never worked gets only two chances. */
+  private noteTrouble({ end, nodes, isOptionalSize, planned, begun, result }: Execution): void {
+    if (end !== 'not-started') this.startedSizes.add(nodes);
+    if (isOptionalSize && !this.startedSizes.has(nodes)) {
+      this.planner.avoid({ nodes });
+      this.onNotice(`not tested with a cluster of ${nodes}, which did not start: ${result.reasons[0]}`);
+    } else if (isConclusive(result.verdict)) {
+      for (const { kind, effective } of begun) if (effective > 0) this.workingKinds.add(kind);
+    } else if (end !== 'interrupted') {
+      const kinds = planned.map(({ kind }) => kind).toSorted();
+      const region = end === 'not-started' || kinds.length === 0 ? { workload: result.workload } : { kinds };
+      const key = JSON.stringify([region, isRoutine(result.verdict)]);
+      const strikes = (this.strikes.get(key) ?? 0) + 1;
+      this.strikes.set(key, strikes);
+      if (strikes === 2 && !kinds.some(kind => this.workingKinds.has(kind))) this.planner.avoid(region);
+    }
+  }
+}

@@ -1,0 +1,67 @@
+/**
+ * Repeats and shrinks the plan of a finding within a part of the audit's budget.
+ */
+import { join } from 'node:path';
+import { present } from '../base/assert.ts';
+import { orElse } from '../base/or-else.ts';
+import { wallTime } from '../base/time.ts';
+import { loadPlan } from '../config/plan/load-plan.ts';
+import type { Execution } from '../outcome/journal/execution.ts';
+import { planSize } from '../report/audit/words.ts';
+import type { KnownFailure, Plan, PlannedRun } from '../run/plan.ts';
+import { runDirectory, writeJson } from '../run/run-directory.ts';
+import { storedPlan } from '../run/saved-password.ts';
+import type { JournalWriter } from '../session/journal/journal.ts';
+import { type MinimiseOptions, minimisePlan } from '../session/minimise/minimise-plan.ts';
+
+export interface Lead {
+  readonly planned: PlannedRun;
+  readonly execution: Execution;
+  readonly signature: string;
+  readonly title: string;
+  /** The ids of the faults that the diagnosis names. */
+  readonly suspects: readonly number[];
+}
+
+export type ShrunkPlan = Plan & { readonly failure: KnownFailure };
+
+/** Saves the result beside the plan of the episode, and in the journal. Null if there was no time for a repetition. */
+export async function investigate(
+  { planned, execution, signature, title, suspects }: Lead,
+  options: Pick<MinimiseOptions, 'pool' | 'budget' | 'budgetMs' | 'signal'> & { readonly journal: JournalWriter },
+): Promise<ShrunkPlan | null> {
+  const { journal, pool, budget } = options;
+  const path = present(execution.path);
+  const directory = runDirectory(join(journal.out, path));
+  const trial = { name: execution.result.name, purpose: { role: 'shrink' }, discard: budget } as const;
+  // The saved schedule also has the points that faults chose while they ran.
+  const saved = orElse(() => loadPlan({ plan: directory.plan }).schedule, []);
+  const schedule = planned.plan.schedule.map((fault, at) => ({
+    ...fault,
+    parameters: { ...saved[at]?.parameters, ...fault.parameters },
+  }));
+  const replayed = { ...planned, plan: { ...planned.plan, schedule } };
+  const quiet = { onTry: () => undefined, onStep: () => undefined };
+  const { plan, after, example } = await minimisePlan(replayed, {
+    ...options,
+    ...quiet,
+    signature,
+    runs: 3,
+    suspects,
+    pool: { run: (each, unwanted) => pool.run({ ...each, ...trial }, unwanted) },
+  });
+  if (after.runs === 0) return null;
+  const { episode: _, ...smallest } = plan;
+  // If it never failed again, the episode itself is the one failure.
+  const rate =
+    example && after.failed > 0 ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
+  const shrunk = {
+    ...smallest,
+    failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) },
+  };
+  writeJson(directory.minimalPlan, storedPlan(shrunk));
+  const left = execution.begun.filter(each => plan.schedule.some(({ kind }) => kind === (each.plannedAs ?? each.kind)));
+  const needs = plan.schedule.length < schedule.length ? left.map(({ kind, family }) => ({ kind, family })) : null;
+  journal.append({ type: 'shrunk', path, signature, rate, size: planSize(plan), needs });
+  return shrunk;
+}

@@ -1,0 +1,90 @@
+/**
+ * Gives the faults of an episode their times. Each of `atOnce` lanes has one fault after the other.
+ */
+import type { Random } from '../../base/random.ts';
+import type { ScheduledFault } from '../../fault/fault.ts';
+import type { Alignment, Episode, Move, Setup, Space } from './space.ts';
+
+export interface LayoutOptions {
+  readonly space: Pick<Space, 'slower' | 'spacing'>;
+  readonly atOnce: number;
+  readonly random: Random;
+  /** Whether faults are kept however late they begin. */
+  readonly keepsAll?: boolean;
+  /** Whether a fault follows before the cluster has recovered from the last. */
+  readonly hasNoRests?: boolean;
+}
+
+type Timed = Omit<ScheduledFault, 'id'>;
+
+const withoutFaultsMs = 2_500;
+/** How long a fault waits for a state of the system. */
+const patienceMs = 4_000;
+/** Lets a fault that another one builds on finish, and clients write in between. */
+const preparationMs = 3_500;
+/** No fault begins later, so that long faults and long rests do not make an episode endless. */
+const latestBeginMs = 7_000;
+
+export function layOut(setup: Setup, wanted: readonly Move[], options: LayoutOptions): Episode {
+  const { space, atOnce, random, keepsAll, hasNoRests } = options;
+  const { slower, spacing } = space;
+  const marginMs = Math.min(5_000, 1_000 * slower);
+  const gapMs = (): number =>
+    hasNoRests
+      ? random.integer(300, 1_500)
+      : slower * (atOnce === 1 ? random.integer(700, 1_300) : random.integer(100, 900));
+  const lanes = Array.from({ length: atOnce }, (_, lane) => marginMs + (lane === 0 ? 0 : gapMs()));
+  const moves: Move[] = [];
+  const schedule: ScheduledFault[] = [];
+  const timed = (move: Move, beginMs: number, waitsMs = patienceMs * slower): Timed => {
+    const forMs = Math.max(50, Math.round(setup.stretch * random.integer(move.forMs.low, move.forMs.high)));
+    const when = move.when && { when: { state: move.when, forMs } };
+    return { beginMs, endMs: beginMs + forMs + (when ? waitsMs : 0), kind: move.kind, ...move.aim, ...when };
+  };
+  // Variants of one kind may differ in this.
+  const alike = wanted.filter(
+    move => move.isExcepted === wanted[0]?.isExcepted && move.isExclusive === wanted[0]?.isExclusive,
+  );
+  for (const move of alike.flatMap(each => (each.after ? [each.after, each] : [each]))) {
+    const freeMs = Math.min(...lanes);
+    const rested = schedule.map(earlier => {
+      const restMs = move.after ? preparationMs * slower : spacing.restMs(earlier, move);
+      return restMs > 0 ? earlier.endMs + restMs : earlier.beginMs;
+    });
+    const beginMs = Math.max(freeMs, ...rested);
+    if (!keepsAll && schedule.length >= 2 && beginMs > latestBeginMs * slower) break;
+    const outer = timed(move, beginMs);
+    const lengthMs = outer.endMs - beginMs;
+    const inner = move.during && timed(move.during, beginMs + Math.min(marginMs, Math.round(lengthMs / 2)), lengthMs);
+    const faults = inner ? aligned({ outer, inner }, move.alignment) : [outer];
+    for (const fault of faults) schedule.push({ id: schedule.length + 1, ...fault });
+    moves.push(move, ...(move.during ? [move.during] : []));
+    lanes[lanes.indexOf(freeMs)] = Math.max(...faults.map(({ endMs }) => endMs)) + gapMs();
+  }
+  const timeLimitMs = Math.max(withoutFaultsMs, ...schedule.map(({ endMs }) => endMs + marginMs));
+  for (const move of setup.background ?? []) {
+    schedule.push({ id: schedule.length + 1, ...timed(move, marginMs), endMs: timeLimitMs - Math.round(marginMs / 2) });
+    moves.push(move);
+  }
+  return { ...setup, moves, schedule, timeLimitMs };
+}
+
+/** Moves the edges of two faults so that they overlap as `alignment` says. */
+function aligned(
+  { outer, inner }: Record<'outer' | 'inner', Timed>,
+  alignment: Alignment | undefined,
+): readonly Timed[] {
+  if (!alignment) return [{ ...outer, endMs: Math.max(outer.endMs, inner.endMs + 100) }, inner];
+  const lengthMs = inner.endMs - inner.beginMs;
+  if (alignment === 'across-end') {
+    const beginMs = Math.max(outer.beginMs + 1, outer.endMs - Math.ceil(lengthMs / 4));
+    return [outer, { ...inner, beginMs, endMs: beginMs + lengthMs }];
+  }
+  const endMs = outer.endMs + Math.ceil(lengthMs / 2);
+  if (alignment === 'same-begin') return [outer, { ...inner, beginMs: outer.beginMs, endMs }];
+  // The first fault acts alone for its usual length, and is then extended.
+  return [
+    { ...outer, endMs },
+    { ...inner, beginMs: outer.endMs, endMs },
+  ];
+}

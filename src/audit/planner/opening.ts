@@ -1,0 +1,66 @@
+/**
+ * An episode of the first stage, and the choices that such episodes share.
+ */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { Random } from '../../base/random.ts';
+import { usualSetup } from './candidates.ts';
+import { type Episode, fits, type Move, type Setup, type Space, type WorkloadChoice } from './space.ts';
+
+export interface Opening {
+  readonly rank: number;
+  /** Null if the space no longer allows it. */
+  episode(context: OpeningContext): Episode | null;
+}
+
+export interface OpeningContext {
+  readonly space: Space;
+  readonly random: Random;
+  /** False where the system cannot run. */
+  readonly allows: (episode: Episode) => boolean;
+}
+
+/** By rank, with the lists taking turns. */
+export function inOrder(lists: readonly (readonly Opening[])[]): Opening[] {
+  return lists
+    .flatMap(list => [...groupBy(list, ({ rank }) => rank).values()])
+    .flatMap(peers => peers.map((each, turn) => ({ ...each, turn })))
+    .toSorted((one, other) => one.rank - other.rank || one.turn - other.turn);
+}
+
+/** The workload that is likeliest to notice these faults. `turn` chooses among equals. */
+export function workloadFor(
+  moves: readonly Move[],
+  { space, nodes, turn }: { readonly space: Space; readonly nodes: number; readonly turn: number },
+): WorkloadChoice | undefined {
+  const possible = space.workloads.filter(workload => moves.some(move => fits(move, { nodes, workload })));
+  const bestRank = Math.min(...possible.map(generalRank));
+  const best = possible.filter(workload => generalRank(workload) === bestRank);
+  const counting = best.find(({ keepsEveryWrite }) => keepsEveryWrite && moves.some(({ crashes }) => crashes));
+  return counting ?? best[turn % best.length];
+}
+
+/** A workload that was designed for certain faults meets those in scenarios, and yields to its peers elsewhere. */
+export function generalRank({ rank, faults }: WorkloadChoice): number {
+  return faults.length > 0 ? rank + 0.5 : rank;
+}
+
+/** A client that waits for a response sees nothing, and a loss shows only on a key that is not overwritten. */
+export function revealingSetup(space: Space, workload: WorkloadChoice): Setup {
+  const load = space.loads.length > 1 ? 'crowded' : 'usual';
+  return { ...usualSetup(space, workload), load, keys: workload.keyCounts.at(-1) ?? null };
+}
+
+/** The variants of each kind. */
+export function kindsIn(moves: readonly Move[]): readonly (readonly Move[])[] {
+  return [...groupBy(moves, ({ kind }) => kind).values()];
+}
+
+/** In each round, the next variant of every kind. */
+export function inTurns(kinds: readonly (readonly Move[])[], rounds: number): readonly Move[] {
+  return Array.from({ length: rounds }, (_, at) => kinds.map(each => present(each[at % each.length]))).flat();
+}
+
+export function chunksOf<T>(items: readonly T[], size: number): readonly (readonly T[])[] {
+  return Array.from({ length: Math.ceil(items.length / size) }, (_, at) => items.slice(at * size, (at + 1) * size));
+}

@@ -1,0 +1,183 @@
+/**
+ * Chooses the episodes of an audit. It is pure: the space, the seed and the feedback decide everything.
+ *
+ * 1. `singles`: each workload and each fault kind once, the cheapest and most revealing first, and the scenarios.
+ * 2. `pairs`: swarms that cover untried pairs of workload, fault, cluster size, load and tuning.
+ * 3. `focus`: half of the episodes vary one that showed rare behaviour; the others go on covering pairs.
+ *
+ * In every stage, a share of the episodes goes through the variants that earlier ones have discovered. Another share overlaps pairs of
+ * faults, once the most revealing ones have been tried alone.
+ */
+import { present } from '../../base/assert.ts';
+import type { Random } from '../../base/random.ts';
+import { pickKind, pickNodes, randomEpisode, variationOf } from './candidates.ts';
+import { Coverage } from './coverage.ts';
+import { Discoveries } from './discoveries.ts';
+import { Novelty } from './novelty.ts';
+import { inOrder, type Opening, type OpeningContext } from './opening.ts';
+import { Overlaps } from './overlaps.ts';
+import { scenariosOf } from './scenarios.ts';
+import { faultSingles, workloadSingles } from './singles.ts';
+import { type Episode, hasOwnFaults, type Move, type Space } from './space.ts';
+
+export type Stage = 'singles' | 'pairs' | 'focus';
+
+/** The episodes that have all of these. */
+export interface Region {
+  readonly workload?: string;
+  readonly nodes?: number;
+  readonly kinds?: readonly string[];
+}
+
+const candidates = 12;
+/** The second stage ends after so many episodes in a row without a new pair of workload and fault family. */
+const stalePairs = 8;
+const mostDraws = 50;
+const longShare = 0.15;
+/** After the first stage, this share of the episodes keeps away from known findings. */
+const elsewhereShare = 0.5;
+
+export class Planner {
+  stage: Stage = 'singles';
+  /** The position of the last episode in the first stage, if it was one of its openings. */
+  opening: number | undefined;
+  private space: Space;
+  private readonly random: Random;
+  private openings: (Opening & { readonly position: number })[];
+  readonly discoveries = new Discoveries();
+  private readonly coverage = new Coverage();
+  private readonly novelty = new Novelty();
+  private readonly overlaps = new Overlaps();
+  private readonly avoided: Region[] = [];
+  private readonly findings = new Map<string, Region>();
+  private passesOverFindings = false;
+  private drawn = 0;
+  private stale = 0;
+
+  /** Shards divide the first stage among them, and draw different episodes afterwards. */
+  constructor(space: Space, random: Random, { index, count } = { index: 1, count: 1 }) {
+    this.space = space;
+    this.random = random.fork('shard', index);
+    this.openings = inOrder([workloadSingles(space), scenariosOf(space), faultSingles(space)])
+      .map((opening, position) => ({ ...opening, position }))
+      .filter(({ position }) => position % count === index - 1);
+  }
+
+  /** Continues after an earlier planner with the same space and seed. */
+  skip({ episodes, openings }: { readonly episodes: number; readonly openings: readonly number[] }): void {
+    this.drawn += episodes;
+    this.openings = this.openings.filter(({ position }) => !openings.includes(position));
+  }
+
+  /** Null when nothing is left to try. */
+  next(): Episode | null {
+    const random = this.random.fork(this.drawn++);
+    this.opening = undefined;
+    this.passesOverFindings = this.stage !== 'singles' && random.fork('findings').chance(elsewhereShare);
+    // What is tried only once is not given up for a known finding.
+    const context = { space: this.space, random, allows: (each: Episode) => !isAmong(this.avoided, each) };
+    const discovered = this.drawn % (this.stage === 'singles' ? 5 : 3) === 0 ? this.discoveries.next(context) : null;
+    const episode =
+      discovered ??
+      this.nextOverlap(context) ??
+      this.nextOpening(context) ??
+      this.nextVariation(random) ??
+      this.nextSwarm(random);
+    // Only the places of known findings are left.
+    if (!episode && this.passesOverFindings && this.findings.size > 0) return this.next();
+    if (episode) this.coverage.add(episode);
+    return episode;
+  }
+
+  /** `features` describe what the system did; see `behaviour.ts`. */
+  learn(episode: Episode, features: Iterable<string>, discovered: readonly Move[] = []): void {
+    this.discoveries.add(episode, discovered);
+    this.novelty.add(episode, features);
+  }
+
+  /**
+   * A known finding may hide a worse one, so its place is still searched, only less often. A workload that fails without faults yields
+   * to others, which can tell what a fault did.
+   */
+  noteFinding(region: Region): void {
+    if (region.kinds?.length) return void this.findings.set(JSON.stringify(region), region);
+    const { space } = this;
+    const workloads = space.workloads.map(each =>
+      each.name === region.workload ? { ...each, rank: Math.max(each.rank, hasOwnFaults(each, space) ? 2 : 3) } : each,
+    );
+    this.space = { ...space, workloads };
+  }
+
+  /** Stops searching where the system cannot run. Every kind still gets its first episode. */
+  avoid(region: Region): void {
+    this.avoided.push(region);
+    if (region.kinds?.length || (region.workload !== undefined && region.nodes !== undefined)) return;
+    const { workloads, nodeCounts } = this.space;
+    this.space = {
+      ...this.space,
+      workloads: workloads.filter(({ name }) => name !== region.workload),
+      nodeCounts: nodeCounts.filter(nodes => nodes !== region.nodes),
+    };
+  }
+
+  private nextOpening(context: OpeningContext): Episode | null {
+    for (let opening = this.openings.shift(); opening; opening = this.openings.shift()) {
+      const episode = opening.episode(context);
+      if (!episode) continue;
+      this.opening = opening.position;
+      return episode;
+    }
+    if (this.stage === 'singles') this.stage = 'pairs';
+    return null;
+  }
+
+  private nextOverlap(context: OpeningContext): Episode | null {
+    if (this.space.followsNemesis || (this.openings[0]?.rank ?? 2) < 2) return null;
+    return this.drawn % (this.stage === 'singles' ? 4 : 2) === 0 ? this.overlaps.next(context) : null;
+  }
+
+  private nextVariation(random: Random): Episode | null {
+    if (this.stage !== 'focus' || random.chance(0.5)) return null;
+    const unusual = this.novelty.pick(episode => this.allows(episode), random);
+    return unusual && this.best(() => variationOf(unusual, this.space, random), 3);
+  }
+
+  /**
+   * The leading kind, the size and whether faults are long are drawn first. A lone kind or node would never cover as many pairs as a
+   * swarm, and long faults never as many per second.
+   */
+  private nextSwarm(random: Random): Episode | null {
+    const { space } = this;
+    for (let draw = 1; draw <= mostDraws && space.workloads.length > 0; draw++) {
+      const lead =
+        space.moves.length === 0 || draw === mostDraws ? null : present(pickKind(space.moves, random)[0]).kind;
+      const nodeCounts = [pickNodes(space, lead, random.fork('nodes', draw))];
+      const isLong = random.fork('long', draw).chance(longShare);
+      const episode = this.best(() => randomEpisode({ ...space, nodeCounts }, { lead, isLong }, random), candidates);
+      if (!episode || ((lead !== null || episode.workload.needsFault) && episode.moves.length === 0)) continue;
+      this.stale = this.coverage.hasNewPair(episode) ? 0 : this.stale + 1;
+      if (this.stale >= stalePairs) this.stage = 'focus';
+      return episode;
+    }
+    return null;
+  }
+
+  private best(draw: () => Episode, count: number): Episode | null {
+    const allowed = Array.from({ length: count }, draw).filter(episode => this.allows(episode));
+    const values = allowed.map(episode => this.coverage.valueOf(episode));
+    return allowed[values.indexOf(Math.max(...values))] ?? null;
+  }
+
+  private allows(episode: Episode): boolean {
+    return !isAmong([...this.avoided, ...(this.passesOverFindings ? this.findings.values() : [])], episode);
+  }
+}
+
+function isAmong(regions: readonly Region[], episode: Episode): boolean {
+  return regions.some(
+    ({ workload = episode.workload.name, nodes = episode.nodes, kinds = [] }) =>
+      workload === episode.workload.name &&
+      nodes === episode.nodes &&
+      kinds.every(kind => episode.moves.some(move => move.kind === kind)),
+  );
+}

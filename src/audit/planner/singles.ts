@@ -1,0 +1,75 @@
+/**
+ * The first episode of each workload and of each fault kind.
+ *
+ * Starting a cluster costs more than a fault. So minor kinds of one family share an episode, and all but the best workloads
+ * meet the most revealing faults at once.
+ */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { usualSetup } from './candidates.ts';
+import { layOut } from './layout.ts';
+import { chunksOf, inTurns, kindsIn, type Opening, revealingSetup, workloadFor } from './opening.ts';
+import { canMix, fits, hasOwnFaults, type Move, type Space } from './space.ts';
+
+const kindsPerEpisode = 3;
+
+export function workloadSingles({ workloads }: Space): readonly Opening[] {
+  const bestRank = Math.min(...workloads.map(({ rank }) => rank));
+  return workloads
+    .filter(({ needsFault }) => !needsFault)
+    .map(({ name, rank }) => ({
+      rank,
+      episode({ space, random, allows }) {
+        const workload = space.workloads.find(each => each.name === name);
+        if (!workload) return null;
+        // Without faults, only contention reveals anything.
+        const setup = { ...usualSetup(space, workload), load: space.loads[1] ?? 'usual' };
+        const options = { space, random, atOnce: 1 };
+        const best = kindsIn(
+          space.moves.filter(
+            move => move.rank === 1 && move.family !== 'maintenance' && canMix(move) && fits(move, setup),
+          ),
+        );
+        // A finding that needs no fault must not be blamed on one, and is likely once another workload had one.
+        const isCalm =
+          rank === bestRank || hasOwnFaults(workload, space) || workloads.some(each => !space.workloads.includes(each));
+        const episode = layOut(setup, inTurns(best.slice(0, isCalm ? 0 : 4 - rank), 1), options);
+        return allows(episode) ? episode : layOut(setup, [], options);
+      },
+    }));
+}
+
+export function faultSingles({ moves, followsNemesis }: Space): readonly Opening[] {
+  // Few stores test their own operational procedures under load, so these go before the generic faults of their rank.
+  const isEarly = ({ family, rank }: Move): boolean => family === 'maintenance' && rank > 1;
+  const ordered = moves.toSorted((one, other) => Number(isEarly(other)) - Number(isEarly(one)));
+  const alike = groupBy(kindsIn(ordered), variants => {
+    const { kind, family, rank } = present(variants[0]);
+    const isMinor = rank === 3 || (rank === 2 && family === 'network');
+    return isMinor && !followsNemesis && variants.every(canMix) ? `${family} ${rank}` : kind;
+  });
+  return [...alike.values()]
+    .flatMap(kinds => [...groupBy(kinds, ([first]) => JSON.stringify([first?.nodeCounts, first?.workloads])).values()])
+    .flatMap(kinds => chunksOf(kinds, kindsPerEpisode))
+    .toSorted((one, other) => present(one[0]?.[0]).rank - present(other[0]?.[0]).rank)
+    .map(faultSingle);
+}
+
+/** `turn` rotates the workloads among the fault kinds. */
+function faultSingle(kinds: readonly (readonly Move[])[], turn: number): Opening {
+  const { rank, isExclusive } = present(kinds[0]?.[0]);
+  return {
+    rank,
+    episode({ space, random }) {
+      for (const nodes of space.nodeCounts) {
+        const workload = workloadFor(kinds.flat(), { space, nodes, turn });
+        if (!workload) continue;
+        const setup = { ...(rank === 1 ? revealingSetup : usualSetup)(space, workload), nodes };
+        const possible = kindsIn(kinds.flat().filter(move => fits(move, setup)));
+        const moves = inTurns(possible, isExclusive || kinds.length > 1 ? 1 : 4 - rank);
+        return layOut(setup, moves, { space, random, atOnce: 1, keepsAll: kinds.length > 1 });
+      }
+      return null;
+    },
+  };
+}

@@ -1,0 +1,96 @@
+/**
+ * Replays the failing plans of the baseline before the search. A plan names the system as it was then, so only its load and its
+ * faults are taken, and applied to the system under audit.
+ */
+import { OrdealError } from '../base/errors.ts';
+import { groupBy } from '../base/group-by.ts';
+import { orElse } from '../base/or-else.ts';
+import { signalAfter, systemClock } from '../base/time.ts';
+import { loadPlan } from '../config/plan/load-plan.ts';
+import { planSchema } from '../config/plan/schema.ts';
+import { auditRecordsOf } from '../report/audit/record.ts';
+import type { EarlierFinding, ReplaySetup } from '../report/audit/schema.ts';
+import type { Journal } from '../report/journal/schema.ts';
+import type { PlannedRun } from '../run/plan.ts';
+import type { EpisodesOptions } from '../session/episodes/episodes.ts';
+import type { PooledCase } from '../session/pool/pool.ts';
+import { planFor, type Subject } from './subject.ts';
+import type { Survey } from './survey/survey.ts';
+import { tuned, tuningIn, withoutTuningInName } from './tuning.ts';
+
+interface ReplayOptions extends Omit<EpisodesOptions, 'onGivenUp'> {
+  readonly journal: Journal;
+  readonly leftMs: () => number;
+}
+
+/** Per plan and audit. It is enough for a shrunk plan that always failed; others are settled over several audits. */
+const mostReplays = 6;
+const budgetShare = 1 / 3;
+
+/** Each plan has one run before any has a second. */
+export async function replayBaseline(subject: Subject, survey: Survey, options: ReplayOptions): Promise<void> {
+  const { journal, pool, onOutcome } = options;
+  using time = signalAfter(systemClock(), budgetShare * options.leftMs());
+  const unwanted = AbortSignal.any([options.timeIsUp, time.signal]);
+  const replay = async (finding: EarlierFinding): Promise<void> => {
+    const planned = await planReplay(subject, finding);
+    if (!planned || !isWithin(survey, planned)) return;
+    const purpose = { role: 'replay', replayOf: finding.run } as const;
+    const each: PooledCase = {
+      name: subject.name,
+      planned,
+      expect: null,
+      sameHistoryAs: null,
+      purpose,
+      noRetryAfter: unwanted,
+    };
+    const outcome = await pool.run(each, unwanted);
+    if (outcome) onOutcome(outcome, each);
+  };
+  for (let round = 0; round < mostReplays && !unwanted.aborted; round++) {
+    const findings = auditRecordsOf(journal).find(({ name }) => name === subject.name)?.baseline?.findings ?? [];
+    // One replay without a result is allowed for.
+    const due = findings.filter(
+      ({ state, clean }) => state !== 'still failing' && state !== 'fixed' && clean <= round && clean >= round - 1,
+    );
+    await Promise.all([...groupBy(due, ({ run }) => run).values()].flatMap(same => same.slice(0, 1).map(replay)));
+  }
+}
+
+function isWithin({ workloads, faults }: Survey, { plan }: PlannedRun): boolean {
+  return (
+    workloads.some(({ name, unavailable }) => name === plan.workload && unavailable === null) &&
+    plan.schedule.every(fault => faults.some(({ kind, unavailable }) => kind === fault.kind && unavailable === null))
+  );
+}
+
+/** Null if the plan cannot be read. */
+export function setupIn(planFile: string, subject: Subject): ReplaySetup | null {
+  const plan = orElse(() => loadPlan({ plan: planFile }), null);
+  if (!plan) return null;
+  const { seed, schedule, network, rate, concurrency, activeKeys, valueBytes, timeLimitMs, isElastic } = plan;
+  const fields = { seed, schedule, network, rate, concurrency, activeKeys, valueBytes, timeLimitMs, isElastic };
+  return {
+    nodes: plan.nodes.length,
+    tuning: tuningIn(plan, subject),
+    plan: JSON.parse(JSON.stringify(fields)) as ReplaySetup['plan'],
+  };
+}
+
+/** Null if the system no longer accepts it. */
+export async function planReplay(
+  subject: Subject,
+  { workload, setup }: Pick<EarlierFinding, 'workload' | 'setup'>,
+): Promise<PlannedRun | null> {
+  if (!setup) return null;
+  const { nodes, tuning } = setup;
+  try {
+    const over = { ...tuned(subject, tuning), ...(nodes !== subject.base.plan.nodes.length && { nodes }) };
+    const planned = await planFor(subject, workload, over);
+    const plan = planSchema.safeParse({ ...planned.plan, ...setup.plan }).data;
+    return plan ? { ...planned, plan: { ...plan, system: withoutTuningInName(planned.plan.system, tuning) } } : null;
+  } catch (error) {
+    if (error instanceof OrdealError) return null;
+    throw error;
+  }
+}

@@ -1,0 +1,119 @@
+/**
+ * A system under audit, and how the planner's episodes become ordinary plans for it.
+ */
+import { type Claims, strongClaims, type Tuning } from '../base/claims.ts';
+import { conflict } from '../base/errors.ts';
+import { withoutUndefined } from '../base/json-object.ts';
+import { refuseOtherData } from '../checker/consistency/levels.ts';
+import { chooseSystem } from '../config/plan/choose-system.ts';
+import { planRun } from '../config/plan/plan-run.ts';
+import type { RunRequest } from '../config/request.ts';
+import { storePromises } from '../config/store-promises.ts';
+import type { Workload } from '../generator/workload.ts';
+import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
+import { auditNemesis } from '../outcome/quarantine.ts';
+import { describeSystem, type PlannedRun } from '../run/plan.ts';
+import { descriptionOf } from '../system/catalogue.ts';
+import { consistencyOf } from '../config/consistency.ts';
+import { workloadByName } from '../workloads/catalogue.ts';
+import type { Episode, Load } from './planner/space.ts';
+import { refusalOf } from '../session/applicable/refusal.ts';
+import { checkTuning, tuned, withoutTuningInName } from './tuning.ts';
+
+export interface Subject {
+  readonly name: string;
+  readonly request: RunRequest;
+  /** The request as it is, without faults. */
+  readonly base: PlannedRun;
+  readonly claims: Claims;
+  readonly tuning: Tuning;
+  readonly slower: number;
+}
+
+export async function subjectOf(name: string, request: RunRequest): Promise<Subject> {
+  if (request.attach !== undefined)
+    throw conflict(
+      'an audit destroys data, so it cannot attach to a running project',
+      'remove attach, and the audit starts its own clusters',
+    );
+  const { consistency, ...rest } = request;
+  if (consistency !== undefined) consistencyOf(consistency, storePromises());
+  const base = await planRun({ ...(request.workload === undefined ? rest : request), nemesis: [] });
+  const { system, workload, imports } = base.plan;
+  if (workload === ownTestsWorkload)
+    throw conflict('test templates cannot be audited', 'repeat them instead: ordeal run --runs 10');
+  const isOwn = imports?.some(({ type }) => type === 'system');
+  const description = isOwn ? null : descriptionOf(system);
+  const settings = description?.settings.parse(('settings' in system && system.settings) || {}) ?? {};
+  const tuning = Object.entries(request.tuning ?? description?.tuning ?? {}).filter(
+    ([key]) => request.settings?.[key] === undefined,
+  );
+  const subject = {
+    name: name || describeSystem(base.plan),
+    request,
+    base,
+    claims: request.claims ?? description?.claims?.(settings) ?? strongClaims,
+    tuning: Object.fromEntries(tuning),
+    slower: request.slower ?? (isOwn ? 1 : (chooseSystem(request).defaults.slower ?? 1)),
+  };
+  await checkTuning(subject);
+  return subject;
+}
+
+/** A plan without faults. Options that the user chose for one workload carry over only where they make sense. */
+export async function planFor(
+  { request, base, claims }: Subject,
+  name: string,
+  over: RunRequest = {},
+): Promise<PlannedRun> {
+  const { consistency, topology, claims: _, ...rest } = request;
+  const isChosen = request.workload !== undefined && name === base.plan.workload;
+  const hasLevel = consistency !== undefined && (isChosen || acceptsLevel(workloadByName(name), consistency));
+  const planned = await planRun({
+    ...rest,
+    ...(!isChosen && { workload: name }),
+    ...(isChosen && topology && { topology }),
+    ...(hasLevel && { consistency }),
+    nemesis: [],
+    ...over,
+  });
+  return { ...planned, isExploratory: true, plan: { ...planned.plan, claims, nemesis: [auditNemesis] } };
+}
+
+function acceptsLevel({ model, checkers }: Workload, consistency: string): boolean {
+  const levels = consistencyOf(consistency, storePromises()).split(',');
+  return (
+    model !== null && checkers.includes('linearizable') && refusalOf(() => refuseOtherData(levels, model)) === null
+  );
+}
+
+const loads: Readonly<Record<Load, { readonly rate: number; readonly clients: number }>> = {
+  usual: { rate: 1, clients: 1 },
+  crowded: { rate: 2, clients: 3 },
+  busy: { rate: 5, clients: 2 },
+  saturated: { rate: 0, clients: 4 },
+};
+
+export async function planEpisode(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {
+  const { request, base } = subject;
+  const { workload, nodes, keys, valueBytes, schedule, timeLimitMs } = episode;
+  const planned = await planFor(subject, workload.name, {
+    ...tuned(subject, episode.tuning),
+    ...(nodes !== base.plan.nodes.length && { nodes }),
+    ...over,
+  });
+  const { system, rate, concurrency } = planned.plan;
+  const load = loads[episode.load];
+  const plan = {
+    ...planned.plan,
+    system: withoutTuningInName(system, episode.tuning),
+    rate: rate * load.rate,
+    concurrency:
+      request.concurrency === undefined ? Math.max(concurrency, base.plan.concurrency, 4) * load.clients : concurrency,
+    ...withoutUndefined({ activeKeys: keys ?? undefined, valueBytes: valueBytes ?? undefined }),
+    schedule: request.overlap === false ? schedule.map(fault => ({ ...fault, alone: true as const })) : schedule,
+    timeLimitMs,
+    isElastic: true,
+  };
+  return { ...planned, plan };
+}

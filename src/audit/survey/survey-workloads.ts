@@ -1,0 +1,92 @@
+/**
+ * Plans each workload of an audit, and drops those that a correct store would fail or that its client does not understand.
+ */
+import { OrdealError } from '../../base/errors.ts';
+import { includes, isLevel } from '../../checker/transactions/levels.ts';
+import type { AuditRecord } from '../../report/audit/schema.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { requirePossible } from '../../run/run.ts';
+import { isShared } from '../../system/shared/access.ts';
+import { workloadByName } from '../../workloads/catalogue.ts';
+import type { WorkloadChoice } from '../planner/space.ts';
+import { planFor, type Subject } from '../subject.ts';
+import { areWorkloadsGuessed, candidateWorkloads, faultCheckedBy, rankOf } from '../../session/applicable/workloads.ts';
+
+export interface WorkloadSurveyOptions {
+  /** The workloads to which the audit is restricted. They are not probed. */
+  readonly workloads?: readonly string[] | undefined;
+  readonly excluded?: readonly string[] | undefined;
+  /** Runs a plan, and returns why its workload cannot run, or null. @default every guess is accepted */
+  readonly probe?: (planned: PlannedRun) => Promise<string | null>;
+}
+
+interface WorkloadSurvey extends Pick<AuditRecord, 'workloads'> {
+  readonly usable: readonly [PlannedRun, ...PlannedRun[]];
+}
+
+export async function surveyWorkloads(
+  subject: Subject,
+  { workloads: only, excluded = [], probe }: WorkloadSurveyOptions,
+): Promise<WorkloadSurvey> {
+  const { base, request } = subject;
+  const names = only ?? candidateWorkloads(base, request.workload !== undefined).map(({ name }) => name);
+  for (const name of excluded) if (!names.includes(name)) workloadByName(name);
+  const plans = await Promise.all([...new Set(names)].map(name => planFor(subject, name)));
+  plans.forEach(requirePossible);
+  const whyNot = async (planned: PlannedRun): Promise<string | null> => {
+    const { workload } = planned.plan;
+    if (excluded.includes(workload)) return 'left out by --exclude-workload';
+    if (only || (request.workload !== undefined && workload === base.plan.workload)) return null;
+    if (
+      !probe ||
+      !areWorkloadsGuessed(base) ||
+      (faultCheckedBy(planned.workload) && planned.workload.operationsOf === base.plan.workload)
+    )
+      return whyTooWeak(planned, plans);
+    // One client and no faults: a failure then shows a misunderstanding rather than a bug in replication.
+    const quiet = {
+      concurrency: '1',
+      thresholds: [],
+      timeLimit: '1s',
+      convergeWithin: '2s',
+      ...(request.bin !== undefined && { nodes: 1, timeout: '1s' }),
+    };
+    return whyTooWeak(planned, plans) ?? (await probe(await planFor(subject, workload, quiet)));
+  };
+  const reasons = await Promise.all(plans.map(whyNot));
+  const workloads = plans.map(({ plan, workload }, at) => ({
+    name: plan.workload,
+    consistency: plan.consistency ?? (workload.checkers.includes('linearizable') ? 'linearizable' : null),
+    episodes: 0,
+    unavailable: reasons[at] ?? null,
+  }));
+  const [first, ...others] = plans.filter((_, at) => reasons[at] === null);
+  if (first) return { usable: [first, ...others], workloads };
+  const tried = workloads.map(({ name, unavailable }) => `\n  ${name}: ${unavailable}`).join('');
+  throw new OrdealError(`${subject.name} can run none of the workloads${tried}`, {
+    code: 'WORKLOAD_NOT_SUPPORTED',
+    hint: 'name the one that it implements with --workload, to see how it fails',
+  });
+}
+
+function whyTooWeak({ workload }: PlannedRun, all: readonly PlannedRun[]): string | null {
+  const needed = workload.audit?.needsIsolation?.filter(isLevel);
+  const promised = all.flatMap(({ plan }) => plan.consistency?.split(',') ?? []).filter(isLevel);
+  const weak = needed && promised.find(level => !needed.some(other => includes(level, other)));
+  return weak ? `it needs ${needed.join(' or ')}, and only ${weak} is claimed` : null;
+}
+
+export function choiceOf({ workload }: PlannedRun, { base, request }: Subject): WorkloadChoice {
+  const { system } = base.plan;
+  // Other clients may accept only numbers.
+  const takesLists = 'described' in system ? system.described.client.type === 'built-in' : 'settings' in system;
+  return {
+    name: workload.name,
+    rank: request.workload !== undefined && workload.name === base.plan.workload ? 1 : rankOf(workload),
+    faults: workload.audit?.faults ?? [],
+    needsFault: faultCheckedBy(workload) !== undefined,
+    keepsEveryWrite: workload.accounts !== undefined,
+    keyCounts: workload.isKeyed ? [null, 2, 30] : [null],
+    valueSizes: workload.audit?.canPadValues && takesLists && !isShared(base.system) ? [null, 1_000, 10_000] : [null],
+  };
+}

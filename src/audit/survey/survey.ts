@@ -1,0 +1,169 @@
+/**
+ * Builds the planner's space for a system from the catalogues, and records why the rest does not apply.
+ */
+import { unknownName } from '../../base/by-name.ts';
+import { OrdealError } from '../../base/errors.ts';
+import { faultNames } from '../../config/claims.ts';
+import { familyOf } from '../../fault/family.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
+import { targetSize } from '../../fault/target.ts';
+import { isExcepted } from '../../outcome/claims.ts';
+import type { AuditRecord } from '../../report/audit/schema.ts';
+import { changesNodes } from '../../run/nemesis/overlap.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { descriptionOf } from '../../system/catalogue.ts';
+import { isShared } from '../../system/shared/access.ts';
+import type { Move, Space } from '../planner/space.ts';
+import { planFor, type Subject } from '../subject.ts';
+import { type Available, bestCapabilities } from '../../session/applicable/capabilities.ts';
+import {
+  catalogueMoves,
+  kindNames,
+  movesOf,
+  scheduledMoves,
+  whyImpossible,
+  whyUnavailable,
+} from '../../session/applicable/moves.ts';
+import { refusalOf } from '../../session/applicable/refusal.ts';
+import { choiceOf, surveyWorkloads, type WorkloadSurveyOptions } from './survey-workloads.ts';
+import { suits } from '../../session/applicable/workloads.ts';
+
+export interface Survey extends Pick<AuditRecord, 'workloads' | 'faults'> {
+  readonly space: Space;
+  /** The kinds that this host can inject only through the overlay network. */
+  readonly overlayKinds: ReadonlySet<string>;
+  /** The usable variants that a recorded run reveals. */
+  readonly discover: (runDirectory: string) => readonly Move[];
+}
+
+export interface SurveyOptions extends WorkloadSurveyOptions {
+  /** Fault families or kinds to which the audit is restricted. */
+  readonly faults?: readonly string[] | undefined;
+  /** Asks the host. @default an ideal host is assumed, and nothing is started */
+  readonly capabilitiesOf?: (planned: PlannedRun) => Promise<Available>;
+}
+
+export async function survey(subject: Subject, options: SurveyOptions): Promise<Survey> {
+  const { request, slower, tuning } = subject;
+  const { usable, workloads } = await surveyWorkloads(subject, options);
+  const clusters = await clustersOf(subject, usable[0]);
+  const { moves, ...found } = await surveyFaults(subject, { ...options, usable, clusters });
+  const isOfNodes = ({ kind }: Pick<Move, 'kind'>): boolean => changesNodes(faultKind(kind, usable[0].faults).holds);
+  const space: Space = {
+    workloads: usable.map(planned => choiceOf(planned, subject)),
+    moves,
+    nodeCounts: clusters.map(({ plan }) => plan.nodes.length),
+    // Others depend on a shared store, so it gets only the configured load.
+    loads: request.rate === undefined && !isShared(subject.base.system) ? ['usual', 'busy', 'saturated'] : ['usual'],
+    // Long faults outlast failure detectors, and short ones end in the middle of a failover.
+    stretches: [slower, Math.max(1.5 * slower, Math.min(4 * slower, 9)), slower / 3],
+    tuning,
+    slower,
+    // Of two overlapping node faults, the second would mostly find its targets taken and be skipped.
+    spacing: {
+      atOnce: request.overlap === false ? 1 : 2,
+      restMs: (one, other) => (isOfNodes(one) && isOfNodes(other) ? 200 : 0),
+    },
+  };
+  return { space, workloads, ...found };
+}
+
+/** A plan for each cluster size that the system accepts. */
+async function clustersOf(subject: Subject, usual: PlannedRun): Promise<readonly PlannedRun[]> {
+  const isFixed = subject.request.nodes !== undefined || !bestCapabilities(usual)?.capabilities.size;
+  // Copies of a single server, or further copies of a configured one, would not form a cluster.
+  const most = subject.request.described || usual.plan.nodes.length === 1 ? usual.plan.nodes.length : 5;
+  const counts = isFixed ? [] : [3, 1, 5].filter(count => count !== usual.plan.nodes.length && count <= most);
+  const others = await Promise.all(
+    counts.map(nodes => planFor(subject, usual.plan.workload, { nodes }).catch(noneIfRefused)),
+  );
+  return [usual, ...others.flat().filter(planned => refusalOf(() => bestCapabilities(planned)) === null)];
+}
+
+function noneIfRefused(error: unknown): [] {
+  if (error instanceof OrdealError) return [];
+  throw error;
+}
+
+interface FaultSurveyOptions extends SurveyOptions {
+  readonly usable: readonly [PlannedRun, ...PlannedRun[]];
+  readonly clusters: readonly PlannedRun[];
+}
+
+async function surveyFaults(
+  subject: Subject,
+  options: FaultSurveyOptions,
+): Promise<Pick<Survey, 'faults' | 'overlayKinds' | 'discover'> & Pick<Space, 'moves'>> {
+  const {
+    usable,
+    clusters,
+    faults: only,
+    capabilitiesOf = async planned => bestCapabilities(planned) ?? { capabilities: new Set() },
+  } = options;
+  const [usual] = usable;
+  const names = faultNames(usual.faults);
+  for (const name of only ?? []) if (!names.includes(name)) throw unknownName({ kind: 'fault', name }, names);
+  const all = [...catalogueMoves(usual), ...(await configuredMoves(subject))];
+  const whyExcluded = (move: Move): string | null => {
+    if (only && !only.includes(move.kind) && !only.includes(move.family)) return 'not selected by --fault';
+    return clusters.some(cluster => whyImpossible(move, cluster) === null) ? null : whyImpossible(move, usual);
+  };
+  const direct = await capabilitiesOf(usual);
+  const overlaid = { ...usual, plan: { ...usual.plan, network: 'overlay' as const } };
+  const gains = (available: Available | null): readonly Move[] =>
+    all.filter(
+      move =>
+        available &&
+        move.family === 'network' &&
+        !whyExcluded(move) &&
+        whyUnavailable(move, usual, direct) &&
+        !whyUnavailable(move, usual, available),
+    );
+  const mayOverlay =
+    usual.plan.network === undefined &&
+    descriptionOf(usual.plan.system) !== null &&
+    gains(bestCapabilities(overlaid)).length > 0;
+  const byOverlay = mayOverlay ? await capabilitiesOf(overlaid).then(gains, noneIfRefused) : [];
+  const workloadsFor = (move: Move): readonly string[] =>
+    usable.filter(planned => suits(move, planned)).map(({ plan }) => plan.workload);
+  const whyNot = (move: Move): string | null =>
+    whyExcluded(move) ??
+    (byOverlay.includes(move) ? null : whyUnavailable(move, usual, direct)) ??
+    (workloadsFor(move).length > 0 ? null : 'it applies to none of the workloads');
+  const placed = (move: Move): Move => ({
+    ...move,
+    workloads: workloadsFor(move),
+    nodeCounts: clusters.filter(cluster => whyImpossible(move, cluster) === null).map(({ plan }) => plan.nodes.length),
+    isExcepted: isExcepted(move, subject.claims),
+    ...(isClaimedOnce(move, subject) && { isExclusive: true }),
+  });
+  const possible = (some: readonly Move[]): readonly Move[] => some.filter(move => whyNot(move) === null).map(placed);
+  const faults = kindNames(usual.faults).map(kind => {
+    const reasons = all.filter(move => move.kind === kind).map(whyNot);
+    const unavailable = reasons.includes(null)
+      ? null
+      : (reasons[0] ?? 'it needs parameters: use it in the nemesis of the configuration');
+    return { kind, family: familyOf(faultKind(kind, usual.faults)), episodes: 0, effective: 0, unavailable };
+  });
+  const discover = (directory: string): readonly Move[] => possible(discoveredMoves(directory, usual));
+  return { moves: possible(all), faults, discover, overlayKinds: new Set(byOverlay.map(({ kind }) => kind)) };
+}
+
+/** The faults of a nemesis that the user named. The default nemesis of a system is not used, because it may be a hint. */
+async function configuredMoves(subject: Subject): Promise<readonly Move[]> {
+  const { nemesis = [] } = subject.request;
+  const { plan, faults } = await planFor(subject, subject.base.plan.workload, { nemesis, slower: 1, timeLimit: '5m' });
+  return scheduledMoves(plan.schedule, faults).filter(({ kind }) => faultKind(kind, faults).audit?.after === undefined);
+}
+
+function discoveredMoves(directory: string, planned: PlannedRun): readonly Move[] {
+  return kindNames(planned.faults).flatMap(name =>
+    movesOf(name, planned, faultKind(name, planned.faults).audit?.discover?.(directory) ?? []),
+  );
+}
+
+/** Whether a single injection stays inside the claims, while several could add up to a majority. */
+function isClaimedOnce(move: Move, { claims, base }: Subject): boolean {
+  const isMinority = 2 * targetSize(move.aim.target, base.plan.nodes.length) < base.plan.nodes.length;
+  return isExcepted(move, claims) && !isExcepted({ ...move, isMinority }, claims);
+}

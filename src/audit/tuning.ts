@@ -1,0 +1,58 @@
+/**
+ * Applies tuning to a request. A name is a setting of the system or, for custom nodes, an environment variable.
+ */
+import { planRun } from '../config/plan/plan-run.ts';
+import type { RunRequest } from '../config/request.ts';
+import type { Plan, PlannedRun } from '../run/plan.ts';
+import type { PodSpec } from '../runtime/docker/spec.ts';
+import type { Tuning } from '../base/claims.ts';
+
+interface Tunable {
+  readonly request: RunRequest;
+  readonly base: PlannedRun;
+  readonly tuning: Tuning;
+}
+
+export function tuned({ request, base }: Tunable, values: Readonly<Record<string, string>>): RunRequest {
+  const [{ described }, { system }] = [request, base.plan];
+  const entries = Object.entries(values);
+  const settings = entries.filter(([name]) => !described || ('settings' in system && name in (system.settings ?? {})));
+  const variables = Object.fromEntries(entries.filter(entry => !settings.includes(entry)));
+  const over = settings.length > 0 ? { settings: { ...request.settings, ...Object.fromEntries(settings) } } : {};
+  if (!described || settings.length === entries.length) return over;
+  const withVariables = (pod: PodSpec): PodSpec => ({ ...pod, environment: { ...pod.environment, ...variables } });
+  const { choice } = described;
+  const before = choice.described.pods;
+  const pods =
+    before.form === 'alike'
+      ? { ...before, pod: withVariables(before.pod) }
+      : {
+          ...before,
+          pods: Object.fromEntries(Object.entries(before.pods).map(([node, pod]) => [node, withVariables(pod)])),
+        };
+  return { ...over, described: { ...described, choice: { ...choice, described: { ...choice.described, pods } } } };
+}
+
+/** The values with which a plan was tuned. */
+export function tuningIn({ system }: Plan, { tuning }: Tunable): Record<string, string> {
+  const pods = 'described' in system ? system.described.pods : null;
+  const [pod] = pods?.form === 'alike' ? [pods.pod] : Object.values(pods?.pods ?? {});
+  const values = { ...pod?.environment, ...('settings' in system && system.settings) };
+  return Object.fromEntries(Object.entries(values).filter(([name, value]) => tuning[name]?.includes(value)));
+}
+
+/** Tuning is not part of the system's name, by which reports and quarantine entries know it. */
+export function withoutTuningInName(system: Plan['system'], values: Readonly<Record<string, string>>): Plan['system'] {
+  return 'chosen' in system ? { ...system, chosen: system.chosen.filter(key => !(key in values)) } : system;
+}
+
+/** Rejects an unknown setting or value before the audit starts. */
+export async function checkTuning(subject: Tunable): Promise<void> {
+  const { consistency: _, ...request } = subject.request;
+  for (const [name, values] of Object.entries(subject.tuning)) {
+    const place = request.places?.['tuning'];
+    const places = { ...request.places, ...(place && { [`settings.${name}`]: place }) };
+    for (const value of values)
+      await planRun({ ...request, ...tuned(subject, { [name]: value }), nemesis: [], places });
+  }
+}

@@ -1,0 +1,55 @@
+/**
+ * Finds out which faults can be injected into a system: on an ideal host, and on this one.
+ */
+import { mkdirSync } from 'node:fs';
+import { Random } from '../../base/random.ts';
+import { systemClock, withDeadline } from '../../base/time.ts';
+import { askedOperations } from '../../run/carried-out.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { runDirectory } from '../../run/run-directory.ts';
+import type { OpenOptions } from '../../system/system.ts';
+
+export type Available = Parameters<NonNullable<OpenOptions['onCapabilities']>>[0];
+
+/** Null if the system cannot tell without starting. Throws if it rejects the plan. */
+export function bestCapabilities({ plan, system, workload }: PlannedRun): Available | null {
+  return system.atBest?.({ ...plan, workload: askedOperations(workload, system).of }) ?? null;
+}
+
+/** Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images. */
+export async function hostCapabilities(
+  planned: PlannedRun,
+  options: Pick<OpenOptions, 'directory' | 'signal' | 'onProgress'>,
+): Promise<Available> {
+  const { plan, system, workload } = planned;
+  const clock = systemClock();
+  let reported: Available | undefined;
+  mkdirSync(runDirectory(options.directory).logs, { recursive: true });
+  const limit = {
+    clock,
+    signal: options.signal,
+    deadlineMs: system.openDeadlineMs ?? 30_000,
+    what: `start of ${system.name}`,
+  };
+  try {
+    return await withDeadline(limit, async signal => {
+      await using open = await system.open({
+        ...plan,
+        ...options,
+        clock,
+        signal,
+        workload: askedOperations(workload, system).of,
+        random: Random.fromSeed(plan.seed),
+        needs: bestCapabilities(planned)?.capabilities ?? new Set(),
+        onCapabilities(available) {
+          reported = available;
+          throw new Error('only the capabilities were needed');
+        },
+      });
+      return open.cluster;
+    });
+  } catch (error) {
+    if (reported) return reported;
+    throw error;
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * The ways to inject faults: those that the fault kinds declare, and those that a nemesis uses.
+ */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { Random } from '../../base/random.ts';
+import { namesOf } from '../../fault/family.ts';
+import {
+  type FaultKind,
+  type FaultVariant,
+  lengthOf,
+  type Parameters,
+  type ScheduledFault,
+} from '../../fault/fault.ts';
+import { faultKind, faultKinds, requireCapabilities } from '../../fault/kinds/catalogue.ts';
+import { scheduleOf } from '../../fault/schedule.ts';
+import { asksPrimaries } from '../../fault/target.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import type { Available } from './capabilities.ts';
+import type { Move } from './move.ts';
+import { refusalOf } from './refusal.ts';
+
+export function kindNames(own: readonly FaultKind[]): readonly string[] {
+  return [...new Set([...own, ...faultKinds].map(({ name }) => name))];
+}
+
+/** A kind with required parameters and no variants has none. */
+export function catalogueMoves(planned: PlannedRun): readonly Move[] {
+  const groups = planned.plan.groups?.filter(({ faults }) => faults) ?? [];
+  return kindNames(planned.faults)
+    .flatMap(name => movesOf(name, planned))
+    .flatMap(move => {
+      // Other selectors pick a group by the seed, but each group has its own leader.
+      if (groups.length < 2 || !asksPrimaries(move.aim.target)) return [move];
+      return groups.map(({ name: group }) => ({ ...move, aim: { ...move.aim, group } }));
+    });
+}
+
+/** `variants` replace those that the kind declares. */
+export function movesOf(name: string, planned: PlannedRun, variants?: readonly FaultVariant[]): readonly Move[] {
+  const kind = faultKind(name, planned.faults);
+  const [after] = kind.audit?.after === undefined ? [] : movesOf(kind.audit.after, planned);
+  return (variants ?? kind.audit?.variants ?? [{}]).flatMap(variant => {
+    const { target, parameters: given = {}, forMs = 1_500, when } = variant;
+    const parameters = kind.schema.safeParse(given).data as Parameters | undefined;
+    if (!parameters) return [];
+    return {
+      ...traitsOf(kind, parameters),
+      aim: { target: target ?? kind.defaultTarget(parameters), parameters },
+      forMs: { low: Math.round(forMs * 0.6), high: Math.round(forMs * 1.4) },
+      ...(when && { when }),
+      ...(after && { after }),
+    };
+  });
+}
+
+/** Of faults that differ only in numbers, so many are kept. */
+const samples = 3;
+
+/** The distinct faults of a long schedule, with the durations that they have in it. */
+export function scheduledMoves(schedule: readonly ScheduledFault[], own: readonly FaultKind[]): readonly Move[] {
+  const alike = groupBy(schedule, fault =>
+    JSON.stringify(fault, (_, value: unknown) => (typeof value === 'number' ? 0 : value)),
+  );
+  return [...alike.values()].flatMap(faults => {
+    // The time limit may have cut the last one short.
+    const lengths = faults.slice(0, Math.max(1, faults.length - 1)).map(lengthOf);
+    const distinct = [...groupBy(faults, ({ parameters }) => JSON.stringify(parameters)).values()];
+    return distinct.slice(0, samples).map(([fault]): Move => {
+      const { id: _id, beginMs: _begin, endMs: _end, kind, when, ...aim } = present(fault);
+      const forMs = { low: Math.min(...lengths), high: Math.max(...lengths) };
+      return { ...traitsOf(faultKind(kind, own), aim.parameters), aim, forMs, ...(when && { when: when.state }) };
+    });
+  });
+}
+
+function traitsOf(
+  kind: FaultKind,
+  parameters: Parameters,
+): Pick<Move, 'kind' | 'family' | 'alsoInjects' | 'rank' | 'isExclusive' | 'crashes' | 'isMild'> {
+  const { rank = 2, isLast = false, isExclusive = kind.forgets === 'disk', isMild = false } = kind.audit ?? {};
+  return {
+    ...namesOf(kind, parameters),
+    rank: isLast ? rank + 0.5 : rank,
+    isExclusive,
+    isMild,
+    crashes: kind.forgets !== 'nothing',
+  };
+}
+
+/** Why the host or the system cannot inject it; null if they can. */
+export function whyUnavailable(
+  { kind, aim, when }: Move,
+  { system, faults }: PlannedRun,
+  available: Available,
+): string | null {
+  if (when && !system.states?.includes(when)) return `the system cannot report the state ${when}`;
+  const lacking = faultKind(kind, faults)
+    .needs(aim.parameters)
+    .find(need => !available.capabilities.has(need));
+  if (lacking !== undefined) return available.missing?.get(lacking) ?? 'not supported for this kind of system';
+  return refusalOf(() => requireCapabilities([{ id: 1, beginMs: 0, endMs: 1, kind, ...aim }], available, faults));
+}
+
+/** Why the cluster of the plan is too small for it; null if it is not. */
+export function whyImpossible({ kind, aim, forMs }: Move, { plan, faults }: PlannedRun): string | null {
+  const ranges = Object.entries(aim.parameters).map(
+    ([name, value]) => [name, typeof value === 'number' ? { low: value, high: value } : value] as const,
+  );
+  const steps = [{ ...aim, kind, forMs, parameters: Object.fromEntries(ranges) }];
+  const nodes = plan.groups?.flatMap(group => (group.faults ? group.nodes : [])) ?? plan.nodes;
+  const options = { nodes, groups: plan.groups, random: Random.fromSeed(0), timeLimitMs: 2, ownKinds: faults };
+  return refusalOf(() => scheduleOf({ name: kind, hypothesis: '', body: { type: 'steps', steps } }, options));
+}

@@ -1,0 +1,12 @@
+/** The survey asks the ordinary planning code what is possible, and takes its errors as the reasons. */
+import { OrdealError } from '../../base/errors.ts';
+
+export function refusalOf(task: () => unknown): string | null {
+  try {
+    task();
+    return null;
+  } catch (error) {
+    if (error instanceof OrdealError) return error.message;
+    throw error;
+  }
+}

@@ -1,0 +1,97 @@
+/**
+ * An audit as a gate, on real processes: what its probes see and what its faults fail to do reaches the exit code and `ordeal report`.
+ */
+import { once } from 'node:events';
+import { existsSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { execa } from 'execa';
+import { expect, onTestFinished, test } from 'vitest';
+import { callSchema } from '../../src/report/call/call.ts';
+import { workloads } from '../../src/workloads/catalogue.ts';
+import { Workplace } from '../promises/ordeal.ts';
+
+const store = join(import.meta.dirname, 'register-store.cjs');
+
+/** Guesses only these workloads, to save time. */
+const among = (...names) => workloads.flatMap(({ name }) => (names.includes(name) ? [] : ['--exclude-workload', name]));
+
+async function audit(place, ...flags) {
+  const { exit, stdout, stderr } = await place.ordeal(
+    'audit',
+    '--seed',
+    '1',
+    '--rate',
+    '100',
+    '--jobs',
+    '2',
+    '--json',
+    ...flags,
+  );
+  const report = await place.ordeal('report', '--exit-code', '--format', 'text');
+  expect(report.exit, stderr + report.stdout + report.stderr).toBe(exit);
+  return { ...callSchema.parse(JSON.parse(stdout)), texts: [stderr, report.stdout] };
+}
+
+const node = bug => ['--bin', `node ${store} node ${bug}`, '--nodes', '1', '--fault', 'none', '--episodes', '1'];
+
+async function serve(place, bug, system = {}) {
+  const server = execa(process.execPath, [store, 'server', bug], { reject: false });
+  onTestFinished(() => void server.kill());
+  const [port] = await once(server.stdout, 'data');
+  const request = (type, fields) => ({ method: 'POST', path: '/', body: { type, key: '{key}', ...fields } });
+  const functions = {
+    read: { request: request('read'), ok: { status: 200, value: '$.value' } },
+    write: { request: request('write', { value: '{value}' }), ok: 200 },
+    cas: { request: request('cas', { from: '{from}', to: '{to}' }), ok: 200, refused: 409 },
+  };
+  const endpoints = { a: `127.0.0.1:${Number(String(port))}` };
+  writeFileSync(
+    join(place.out, 'ordeal.yaml'),
+    JSON.stringify({ system: { name: 'tiny', 'keep-data': true, endpoints, client: { functions }, ...system } }),
+  );
+}
+
+test.each([
+  ['cas-always', 'lin-kv'],
+  ['delete-ignored', 'lww-map'],
+])(
+  'a probe that shows %s is a finding, with its history and what to do about %s',
+  async (bug, workload) => {
+    using place = new Workplace();
+    const { exit, audits, texts } = await audit(place, ...node(bug), ...among('rw-kv', workload));
+    const [finding] = audits[0].findings;
+    expect([exit, finding]).toMatchObject([2, { workload, isGuess: true }]);
+    expect(existsSync(join(place.out, '.ordeal/runs', finding.run, 'history.jsonl'))).toBe(true);
+    for (const text of texts) expect(text).toContain(`--exclude-workload ${workload}`);
+  },
+  180_000,
+);
+
+test('a workload is left out if the program exits on its operations', async () => {
+  using place = new Workplace();
+  const result = await audit(place, ...node('exits-on-cas'), ...among('rw-kv', 'lin-kv'));
+  expect(result).toMatchObject({
+    exit: 0,
+    uncounted: [{ role: 'probe', workload: 'lin-kv' }],
+    audits: [{ findings: [] }],
+  });
+}, 180_000);
+
+test('a wrong response in the self-test of a probe prevents a pass too', async () => {
+  using place = new Workplace();
+  await serve(place, 'cas-always');
+  const result = await audit(place, '--episodes', '1', ...among('rw-kv', 'lin-kv'));
+  expect(result, result.texts[0]).toMatchObject({
+    exit: 2,
+    runs: [{ workload: 'lin-kv', verdict: 'unknown' }, { verdict: 'pass' }],
+  });
+}, 180_000);
+
+test('a declared fault that never works is vacuous, with its error, although another one works', async () => {
+  using place = new Workplace();
+  const fault = { for: '200ms', begin: 'touch down', end: 'rm -f down', proof: 'test -e down' };
+  await serve(place, 'none', { faults: { works: fault, restart: { ...fault, begin: 'echo denied >&2; exit 3' } } });
+  const { exit, problems, texts } = await audit(place, '-w', 'rw-kv', '--episodes', '3');
+  expect([exit, problems], texts[0]).toMatchObject([3, [{ title: expect.stringContaining('restart') }]]);
+  for (const text of texts) expect(text).toContain('denied');
+}, 180_000);

@@ -1,0 +1,278 @@
+/**
+ * What an audit tries, and in which order. Nothing is started: the survey assumes an ideal host.
+ */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { z } from 'zod';
+import { present } from '../../src/base/assert.ts';
+import { Random } from '../../src/base/random.ts';
+import { planRun } from '../../src/config/plan/plan-run.ts';
+import { planSchema } from '../../src/config/plan/schema.ts';
+import type { RunRequest } from '../../src/config/request.ts';
+import { parseRunFile } from '../../src/config/run-file.ts';
+import { type FaultKind, lengthOf } from '../../src/fault/fault.ts';
+import { checkSchedule } from '../../src/fault/kinds/catalogue.ts';
+import { describeSystem } from '../../src/run/plan.ts';
+import { requirePossible } from '../../src/run/run.ts';
+import { Planner } from '../../src/audit/planner/planner.ts';
+import type { Episode } from '../../src/audit/planner/space.ts';
+import { planEpisode, subjectOf } from '../../src/audit/subject.ts';
+import { survey, type SurveyOptions } from '../../src/audit/survey/survey.ts';
+import { listSystems } from '../../src/system/catalogue.ts';
+
+async function surveyed(request: RunRequest, options: SurveyOptions = {}) {
+  const subject = await subjectOf('', { seed: '1', ...request });
+  return { subject, ...(await survey(subject, options)) };
+}
+
+function draw(planner: Planner, count: number, featuresOf: (episode: Episode) => string[] = () => []): Episode[] {
+  return Array.from({ length: count }, () => {
+    const episode = present(planner.next());
+    planner.learn(episode, featuresOf(episode));
+    return episode;
+  });
+}
+
+const kindsOf = ({ schedule }: Pick<Episode, 'schedule'>) => [...new Set(schedule.map(({ kind }) => kind))];
+const seeded = Random.fromSeed(1);
+const etcd = await surveyed({ system: 'etcd' });
+const etcdKinds = new Set(etcd.space.moves.map(({ kind }) => kind));
+const opening = firstStage(new Planner(etcd.space, seeded));
+const singleCount = opening.length;
+
+function firstStage(planner: Planner): Episode[] {
+  const episodes: Episode[] = [];
+  while (planner.stage === 'singles') episodes.push(...draw(planner, 1));
+  return episodes.slice(0, -1);
+}
+
+test.each([1, 3])('with %i shards, the first stage tries every workload and fault kind', count => {
+  const episodes = Array.from({ length: count }, (_, at) =>
+    firstStage(new Planner(etcd.space, seeded, { index: at + 1, count })),
+  ).flat();
+  // Each shard adds overlaps of its own.
+  const divided = (all: Episode[]) => all.filter(each => !each.background && !each.moves.some(move => move.alignment));
+  expect(divided(episodes)).toHaveLength(divided(opening).length);
+  expect(new Set(episodes.flatMap(kindsOf))).toEqual(etcdKinds);
+  expect(new Set(episodes.map(({ workload }) => workload))).toEqual(new Set(etcd.space.workloads));
+});
+
+test('growth ends the first stage, and leaves the episodes before it as they are', () => {
+  const moves = etcd.space.moves.filter(({ kind }) => kind !== 'grow');
+  const without = firstStage(new Planner({ ...etcd.space, moves }, seeded));
+  const at = opening.findIndex(episode => kindsOf(episode).includes('grow'));
+  expect(opening[at]).toMatchObject({ nodes: 5, schedule: [{ kind: 'grow' }] });
+  expect(at).toBeGreaterThanOrEqual(without.length);
+  expect(opening.slice(0, without.length)).toEqual(without);
+});
+
+test('the first stage crashes a lone node, isolates a leader for long, and pairs workloads with their faults', () => {
+  expect(opening.filter(({ nodes }) => nodes === 1).flatMap(kindsOf)).toEqual(
+    expect.arrayContaining(['kill', 'power-loss', 'disk-stall']),
+  );
+  const partitions = opening.flatMap(({ schedule }) => schedule).filter(({ kind }) => kind === 'partition');
+  expect(Math.max(...partitions.map(lengthOf))).toBeGreaterThanOrEqual(8_000);
+  for (const { name, faults } of etcd.space.workloads)
+    expect(opening.filter(({ workload }) => workload.name === name).flatMap(kindsOf), name).toEqual(
+      expect.arrayContaining(faults.filter(kind => etcdKinds.has(kind))),
+    );
+});
+
+test('each fault kind meets a workload that was designed for it before any second-rank episode', () => {
+  const early = opening.slice(
+    0,
+    opening.findIndex(({ moves }) => moves.some(({ alignment }) => alignment)),
+  );
+  const met = early.flatMap(episode => kindsOf(episode).filter(kind => episode.workload.faults.includes(kind)));
+  expect(met).toEqual(expect.arrayContaining(['maintenance', 'snapshot-transfer', 'disk-stall', 'pause-clients']));
+});
+
+test('swarms often have one node, and overlap two node faults only as an aligned pair', () => {
+  const swarms = draw(new Planner(etcd.space, seeded), singleCount + 100).slice(singleCount);
+  expect(swarms.filter(({ nodes }) => nodes === 1).length).toBeGreaterThan(8);
+  for (const { schedule } of swarms.filter(({ moves }) => moves.every(({ alignment }) => !alignment))) {
+    const own = schedule.filter(({ kind }) => ['kill', 'pause', 'power-loss'].includes(kind));
+    expect(own.filter(({ beginMs }, at) => beginMs < (own[at - 1]?.endMs ?? 0))).toEqual([]);
+  }
+});
+
+test('a new maintenance fault runs during a partition in the first stage', async () => {
+  const audit = { family: 'maintenance' } as const;
+  const tidy: FaultKind = {
+    name: 'tidy',
+    summary: '',
+    holds: 'shards',
+    forgets: 'nothing',
+    prepare: () => null,
+    audit,
+  };
+  const episodes = firstStage(new Planner((await surveyed({ faults: [tidy] })).space, seeded));
+  const [outer, inner] = present(episodes.find(each => kindsOf(each).join() === 'partition,tidy')).schedule;
+  expect(inner.beginMs).toBeGreaterThan(outer.beginMs);
+  expect(inner.endMs).toBeLessThan(outer.endMs);
+});
+
+test('every discovered variant is tried exactly once', async () => {
+  const points = Array.from({ length: 9 }, (_, at) => at + 1);
+  const trip: FaultKind = {
+    ...{ name: 'trip', summary: '', holds: 'process', forgets: 'memory', prepare: () => null },
+    schema: z.object({ at: z.number().optional() }),
+    audit: { discover: () => points.map(at => ({ parameters: { at } })) },
+  };
+  const { space, discover } = await surveyed({ faults: [trip] });
+  const planner = new Planner(space, seeded);
+  const tried = Array.from({ length: 25 }, () => {
+    const episode = present(planner.next());
+    planner.learn(episode, [], discover('no-run'));
+    return episode.schedule.flatMap(({ parameters }) => parameters['at'] ?? []);
+  });
+  expect(tried.flat()).toEqual(points);
+  expect(planner.discoveries.countsOf('trip')).toEqual({ known: 9, tried: 9 });
+});
+
+test('a workload that fails without faults still meets those that it was designed for', () => {
+  const planner = new Planner(etcd.space, seeded);
+  planner.noteFinding({ workload: 'locked-set', kinds: [] });
+  const own = firstStage(planner).filter(({ workload }) => workload.name === 'locked-set');
+  expect(own.flatMap(kindsOf)).toContain('pause-clients');
+});
+
+test('the most revealing faults come first, and later episodes vary every dimension', () => {
+  const episodes = draw(new Planner(etcd.space, seeded), singleCount + 100);
+  expect(episodes.slice(0, 10).flatMap(kindsOf)).toEqual(
+    expect.arrayContaining(['partition', 'kill', 'pause', 'power-loss']),
+  );
+  expect(new Set(episodes.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 5]));
+  for (const key of ['load', 'stretch', 'keys', 'valueBytes'] as const)
+    expect(new Set(episodes.map(episode => episode[key])).size, key).toBeGreaterThanOrEqual(3);
+  expect(new Set(episodes.map(({ tuning }) => tuning['snapshot-count']))).toEqual(
+    new Set([undefined, ...present(etcd.space.tuning['snapshot-count'])]),
+  );
+});
+
+test('a single server is not audited as a cluster, and a built-in one rejects unconnected copies', async () => {
+  const planned = await Promise.all(
+    listSystems().flatMap(({ name }) => (name === 'bin' ? [] : planRun({ system: name }))),
+  );
+  const singles = planned.filter(({ plan }) => plan.nodes.length === 1).map(({ system }) => system.name);
+  expect(singles).toContain('ferretdb');
+  for (const system of singles) {
+    expect((await surveyed({ system }, { faults: ['kill'] })).space.nodeCounts, system).toEqual([1]);
+    const copies = planRun({ system, nodes: 3 }).then(requirePossible);
+    await expect(copies, system).rejects.toMatchObject({ code: 'UNSUPPORTED_NODES' });
+  }
+});
+
+test('what the user fixes is not varied', async () => {
+  const request = { system: 'etcd', nodes: 3, rate: 50, settings: { 'snapshot-count': '77' } };
+  const { space } = await surveyed(request, { workloads: ['g-set'], faults: ['pause', 'flap'] });
+  expect(space).toMatchObject({ nodeCounts: [3], loads: ['usual'], workloads: [{ name: 'g-set' }] });
+  expect(space.tuning).not.toHaveProperty('snapshot-count');
+  expect(new Set(space.moves.map(({ kind }) => kind))).toEqual(new Set(['pause', 'flap']));
+});
+
+test.each<[RunRequest, RunRequest]>([
+  [{ bug: ['forgetful'] }, { bug: ['double-apply'] }],
+  [{ bug: ['resurrect'] }, { bug: ['counter-drift'] }],
+  [{ system: 'mariadb' }, { system: 'mariadb', settings: { flush: '2' } }],
+  [
+    { system: 'etcd', settings: { version: '3.5.2' } },
+    { system: 'etcd', settings: { version: '3.5.5' } },
+  ],
+])('the planner cannot tell %j from %j', async (one, other) => {
+  expect(JSON.stringify((await surveyed(one)).space)).toBe(JSON.stringify((await surveyed(other)).space));
+});
+
+test.each(listSystems().flatMap(({ name }) => (name === 'bin' ? [] : [name])))(
+  'episodes of %s are plans that can be stored and run',
+  async system => {
+    const { subject, space, overlayKinds } = await surveyed({ system });
+    for (const episode of draw(new Planner(space, seeded, { index: 1, count: 6 }), 12)) {
+      const planned = await planEpisode(
+        subject,
+        episode,
+        kindsOf(episode).some(kind => overlayKinds.has(kind)) ? { network: 'overlay' } : {},
+      );
+      requirePossible(planned);
+      checkSchedule(planned.plan.schedule, planned.plan.nodes);
+      expect(describeSystem(planSchema.parse(planned.plan))).toBe(system);
+    }
+  },
+);
+
+test('data is destroyed at most once per episode, and an unclaimed fault never hides another', async () => {
+  const { space } = await surveyed({ system: 'nats' });
+  let rare = 0;
+  fc.assert(
+    fc.property(fc.nat(), seed => {
+      for (const episode of draw(new Planner(space, Random.fromSeed(seed)), 120, () => [`${rare++}`])) {
+        const kinds = kindsOf(episode);
+        if (kinds.includes('wipe') || kinds.includes('replace-member')) expect(episode.schedule).toHaveLength(1);
+        if (kinds.includes('power-loss')) expect(kinds).toHaveLength(1);
+      }
+    }),
+    { numRuns: 2 },
+  );
+});
+
+test('a finding is not hunted again, and the audit ends when nothing is left', () => {
+  const planner = new Planner(etcd.space, seeded);
+  planner.avoid({ workload: 'lin-kv' });
+  planner.avoid({ kinds: ['kill'] });
+  const episodes = draw(planner, singleCount + 30);
+  expect(episodes.filter(({ workload }) => workload.name === 'lin-kv')).toEqual([]);
+  expect(episodes.filter(episode => kindsOf(episode).includes('kill'))).toHaveLength(1);
+  for (const { name } of etcd.space.workloads) planner.avoid({ workload: name });
+  expect(planner.next()).toBeNull();
+});
+
+test('the rest of the time goes where something unusual was seen', async () => {
+  const { space } = await surveyed({}, { workloads: ['lin-kv'] });
+  const hasFlap = (episode: Episode) => kindsOf(episode).includes('flap');
+  const flaps = (featuresOf?: (episode: Episode) => string[]) =>
+    draw(new Planner(space, seeded), 150, featuresOf).filter(hasFlap).length;
+  let rare = 0;
+  expect(flaps(episode => (hasFlap(episode) ? [`${rare++}`] : []))).toBeGreaterThan(2 * flaps());
+});
+
+test('a new fault kind is audited without declaring anything', async () => {
+  const reboot: FaultKind = { name: 'reboot', summary: '', holds: 'process', forgets: 'memory', prepare: () => null };
+  const { space } = await surveyed({ faults: [reboot] });
+  expect(space.moves).toContainEqual(expect.objectContaining({ kind: 'reboot', family: 'crash' }));
+});
+
+test('a fault that the host lacks is untested, with its reason', async () => {
+  const host = { capabilities: new Set(['kill'] as const), missing: new Map([['power', 'not root']] as const) };
+  const { faults, space } = await surveyed({ system: 'redis' }, { capabilitiesOf: async () => host });
+  expect(faults.find(({ kind }) => kind === 'power-loss')?.unavailable).toBe('not root');
+  expect(new Set(space.moves.map(({ kind }) => kind))).toEqual(new Set(['kill', 'restart-loop']));
+});
+
+test.each<[string, RunRequest]>([
+  ['bank', { system: 'postgres', settings: { isolation: 'read-committed' } }],
+  ['append', { system: 'cassandra', settings: { consistency: 'quorum' } }],
+  ['g-counter', { bin: 'node', workload: 'g-set' }],
+])('%s is left out where a correct store would fail it', async (name, request) => {
+  expect((await surveyed(request)).space.workloads.map(workload => workload.name)).not.toContain(name);
+});
+
+test('tuning sets environment variables of custom nodes, and must name a setting of a built-in store', async () => {
+  const text = 'system: {image: mine, nodes: 3, client: etcd}\ntuning: {SNAPSHOTS: [5]}';
+  const { subject, space } = await surveyed(parseRunFile(text, 'ordeal.yaml', { environment: {} }).request);
+  const { plan } = await planEpisode(
+    subject,
+    { ...present(new Planner(space, seeded).next()), tuning: { SNAPSHOTS: '5' } },
+    {},
+  );
+  expect(plan.system).toMatchObject({ described: { pods: { pod: { environment: { SNAPSHOTS: '5' } } } } });
+  await expect(surveyed({ system: 'etcd', tuning: { nope: ['1'] } })).rejects.toMatchObject({
+    code: 'UNKNOWN_SETTING',
+  });
+});
+
+test('a long swarm uses all of its faults', async () => {
+  const { plan } = await planRun({ nemesis: ['swarm'], timeLimit: '10m', seed: '1' });
+  expect(
+    new Set(plan.schedule.map(({ kind, target, parameters }) => JSON.stringify([kind, target, parameters]))).size,
+  ).toBe(8);
+});

@@ -1,0 +1,201 @@
+/**
+ * What an audit does with a finding, on a pool whose runs take no time.
+ */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, onTestFinished, test } from 'vitest';
+import { wallTime } from '../../src/base/time.ts';
+import { baselinesFor } from '../../src/cli/audit/baselines.ts';
+import { openJournal } from '../../src/cli/run/open-journal.ts';
+import { journalResult } from '../../src/report/journal/result.ts';
+import { entriesOfType } from '../../src/report/journal/schema.ts';
+import { Audit } from '../../src/audit/audit.ts';
+import { subjectOf } from '../../src/audit/subject.ts';
+import { survey } from '../../src/audit/survey/survey.ts';
+import { onlyShard } from '../../src/session/episodes/draw.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { instantRun, violation } from '../session/journal/instant-run.ts';
+
+function newOut() {
+  const place = new Workplace();
+  onTestFinished(() => place[Symbol.dispose]());
+  return place.out;
+}
+
+/** `bugs` returns the ids of the violations that a plan shows. `isInterrupted`: Ctrl-C at the first of them. */
+async function auditWith(bugs, options = {}) {
+  const {
+    out = newOut(),
+    mostEpisodes = 20,
+    workloads = ['lin-kv'],
+    faults,
+    isInterrupted,
+    works,
+    resumed,
+    ...request
+  } = options;
+  const subject = await subjectOf('', { seed: '1', ...request });
+  const found = await survey(subject, { workloads, faults });
+  const [baseline] = baselinesFor([subject], { out, resumed });
+  const journal = await openJournal({ command: 'audit', startedAt: wallTime(), shard: onlyShard }, { out, resumed });
+  journal.append({
+    ...{ type: 'audit', name: subject.name, claims: subject.claims, workloads: found.workloads, faults: found.faults },
+    ...{ baseline, needsFaults: true, namedFaults: faults ?? [], namedWorkloads: workloads },
+  });
+  const run = async (each, unwanted) => {
+    const { plan } = each.planned;
+    const problems = bugs(plan).map(id => violation(id, plan));
+    return unwanted.aborted ? null : instantRun(journal, each, { problems, tookEffect: works?.(plan) });
+  };
+  const interrupt = new AbortController();
+  const { signal } = interrupt;
+  const shrunk = [];
+  await new Audit(subject, found, { seed: '1', shard: onlyShard, mostEpisodes }).run({
+    ...{ pool: { run }, journal, signal, timeIsUp: signal, leftMs: () => 900_000 },
+    onOutcome: ({ blocking }) => (isInterrupted && blocking.length > 0 ? interrupt.abort() : undefined),
+    onShrunk: plan => shrunk.push(plan),
+    onNotice: sentence => expect.unreachable(sentence),
+  });
+  journal.append({ type: 'end', interrupted: signal.aborted, seconds: 0 });
+  const { audits, ...call } = journalResult(journal);
+  const cells = Object.fromEntries(audits[0].cells.map(cell => [`${cell.guarantee} ${cell.family}`, cell]));
+  return { ...call, ...audits[0], cells, shrunk, journal, out };
+}
+
+const count = ({ schedule }, wanted) => schedule.filter(({ kind }) => kind === wanted).length;
+const under =
+  (kinds, id = 'lost-write') =>
+  plan =>
+    kinds.some(kind => count(plan, kind) > 0) ? [id] : [];
+const none = () => [];
+
+function quarantineOf(id, nemesis) {
+  const file = join(newOut(), 'known.yaml');
+  const entry = {
+    signature: `${id}:lin-kv`,
+    system: 'toy',
+    nemesis,
+    reason: 'r',
+    issue: 'i',
+    owner: 'o',
+    expires: '2999-01-01',
+  };
+  writeFileSync(file, JSON.stringify([entry]));
+  return file;
+}
+
+test('behaviour outside the claims does not end the search', async () => {
+  const claims = { except: [{ guarantees: ['durability'], reason: 'a cache' }] };
+  expect(await auditWith(() => ['lost-write'], { claims })).toMatchObject({
+    exit: 0,
+    episodes: 20,
+    findings: [{ status: 'observed' }],
+  });
+});
+
+test('a finding is shrunk and gets a rate, and its shrinking runs are kept without counting', async () => {
+  const audit = await auditWith(under(['kill']));
+  expect(audit).toMatchObject({
+    ...{ episodes: 20, runs: { length: 20 }, shrunk: [{ schedule: [{ kind: 'kill' }] }] },
+    findings: [{ families: ['crash'], rate: { failed: 6, runs: 6 } }],
+    cells: { 'durability crash': { state: 'violated' }, 'integrity pause': { state: 'held' } },
+  });
+  expect(new Set(audit.uncounted.map(({ role, verdict }) => `${role} ${verdict}`))).toEqual(new Set(['shrink fail']));
+});
+
+test('one bug under several workloads and faults is one finding, which lists them', async () => {
+  const { findings, cells } = await auditWith(under(['kill', 'pause']), {
+    workloads: ['lin-kv', 'g-set'],
+    mostEpisodes: 30,
+  });
+  expect(findings).toHaveLength(1);
+  expect(new Set(findings[0].appearances.map(({ workload }) => workload))).toEqual(new Set(['lin-kv', 'g-set']));
+  expect(cells).toMatchObject({ 'durability crash': { state: 'violated' }, 'durability pause': { state: 'violated' } });
+});
+
+test('a symptom that never shows without a worse one belongs to its finding', async () => {
+  const options = { faults: ['kill'], mostEpisodes: 3 };
+  const together = await auditWith(plan => (count(plan, 'kill') ? ['two-holders', 'wrong-order'] : []), options);
+  expect(together.findings).toMatchObject([{ title: 'two-holders', appearances: { length: 2 } }]);
+  const apart = await auditWith(plan => [...under(['kill'], 'two-holders')(plan), 'wrong-order'], options);
+  expect(apart.findings).toHaveLength(2);
+});
+
+test('a guarantee that fails without faults holds under none', async () => {
+  const { cells } = await auditWith(({ workload }) => (workload === 'lin-kv' ? ['stale-read'] : []), {
+    mostEpisodes: 4,
+  });
+  expect(cells['consistency partition']).toMatchObject({ state: 'violated', reason: 'also fails without faults' });
+});
+
+test.each([
+  ['under the same fault', under(['kill'], 'phantom')],
+  ['without faults', () => ['phantom']],
+])('a quarantined finding %s does not hide a worse one', async (_, minor) => {
+  const bugs = plan => [...minor(plan), ...(count(plan, 'kill') >= 5 ? ['lost-write'] : [])];
+  const audit = await auditWith(bugs, { nodes: 1, quarantine: quarantineOf('phantom', 'audit') });
+  expect(audit).toMatchObject({ exit: 1, findings: [{ guarantee: 'durability' }, { status: 'quarantined' }] });
+});
+
+test.each([
+  ['lost-write', 'audit', 0],
+  ['lost-write', 'kill-one', 0],
+  ['lost-write', 'none', 0],
+  ['lost-write', 'partition-primary', 1],
+  ['stale-read', 'partition-primary', 0],
+])('%s under kills, quarantined for the nemesis %s, exits with %i', async (id, nemesis, exit) => {
+  const audit = await auditWith(under(['kill'], id), {
+    faults: ['kill'],
+    mostEpisodes: 3,
+    quarantine: quarantineOf(id, nemesis),
+  });
+  expect(audit).toMatchObject({ exit, findings: [{ status: exit === 0 ? 'quarantined' : 'violated' }] });
+});
+
+test.each([
+  ['no fault is tried', { mostEpisodes: 1 }, '--for'],
+  ['no fault works', { mostEpisodes: 4, works: () => false }, 'denied'],
+  [
+    'a fault that the user named never works',
+    { faults: ['kill', 'pause'], works: plan => !count(plan, 'kill') },
+    'denied',
+  ],
+])('an audit is vacuous if %s', async (_, options, reason) => {
+  expect(await auditWith(none, options)).toMatchObject({
+    exit: 3,
+    problems: [{ reason: expect.stringContaining(reason) }],
+  });
+});
+
+test('a resumed audit runs the rest of the first pass, and shrinks what Ctrl-C left unshrunk', async () => {
+  const first = await auditWith(under(['kill']), { isInterrupted: true });
+  expect(first).toMatchObject({
+    ...{ exit: 130, shrunk: [], cells: { 'durability none': { state: 'held', isCutShort: true } } },
+    findings: [{ rate: null, shrinkCommand: expect.stringContaining(first.findings[0].run) }],
+  });
+  const second = await auditWith(under(['kill']), { out: first.out, resumed: first.journal });
+  expect(second).toMatchObject({
+    exit: 1,
+    episodes: 20,
+    baseline: null,
+    findings: [{ run: first.findings[0].run, plan: { isShrunk: true } }],
+  });
+  const openings = ({ journal }) => entriesOfType(journal, 'run').flatMap(({ opening }) => opening ?? []);
+  expect(openings(second)).toEqual(openings(await auditWith(under(['kill']))));
+});
+
+test('a finding of the baseline is fixed only by replays of its plan, however many audits lie between', async () => {
+  const bug = plan => (plan.workload === 'g-set' ? under(['kill'])(plan) : []);
+  const both = { out: newOut(), faults: ['kill'], workloads: ['lin-kv', 'g-set'], mostEpisodes: 1 };
+  const fateIn = async (bugs, options) => {
+    const { exit, baseline, cells } = await auditWith(bugs, { ...both, ...options });
+    return [exit, ...(baseline?.findings ?? []).map(({ state }) => state), cells['durability crash'].state];
+  };
+  expect(await fateIn(bug, { mostEpisodes: 4 })).toEqual([1, 'violated']);
+  expect(await fateIn(bug, { workloads: ['lin-kv'], mostEpisodes: 3 })).toEqual([0, 'not retried', 'untested']);
+  expect(await fateIn(bug)).toEqual([1, 'still failing', 'violated']);
+  expect(await fateIn(none, { works: () => false })).toEqual([3, 'not retried', 'untested']);
+  // It failed in 3 of 3 runs, which takes 13 clean ones.
+  for (const state of ['not reproduced', 'not reproduced', 'fixed'])
+    expect(await fateIn(none)).toEqual([0, state, 'held']);
+});
