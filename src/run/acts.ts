@@ -13,20 +13,18 @@ import type { OpenSystem } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
 import { damagedIn, damageNotes } from './damaged.ts';
 import type { RunFacts } from './facts.ts';
-import { finalReads, replicaOf } from './final-reads.ts';
+import { finalReads } from './final-reads.ts';
 import { type GraceMs, graceForLateTimers } from './late-timers.ts';
 import type { Activity } from './liveness/activity.ts';
 import { checkLiveness } from './liveness/liveness.ts';
 import type { MisconfigurationWatch } from './misconfiguration-watch.ts';
-import { Ledger } from './nemesis/ledger.ts';
-import { type NemesisOptions, RunningNemesis } from './nemesis/nemesis.ts';
+import { Meeting } from './mix/meeting.ts';
+import { SharedFaults } from './mix/shared-faults.ts';
+import type { RunningNemesis } from './nemesis/nemesis.ts';
 import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
 import { savePoints } from './nemesis/points.ts';
-import { slackOf } from './nemesis/schedule-time.ts';
-import { leaderCandidates } from './nemesis/scopes.ts';
 import { OwnTestsRun } from './own-tests.ts';
 import { padValues } from './padded-values.ts';
-import { Roles } from './roles.ts';
 import type { RunOptions } from './run-options.ts';
 import { type SafetyOutcome, safetyAct } from './safety-act.ts';
 import { testClient } from './self-test/self-test.ts';
@@ -44,14 +42,12 @@ interface Acts extends RunOptions {
 
 type Healing = Record<'errors' | 'notReady', string[]> & Pick<RunFacts, 'skipped' | 'unended'>;
 
-/** A fault that waits for a state of the replicas needs their answers at once. */
-const replicaMs = 400;
-
 export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
   const { plan, workload, open, recorder, clock, enough, misconfiguration } = given;
   const died = crashOf(open);
   const signal = AbortSignal.any([given.signal, died, misconfiguration.signal, ...(enough ? [enough] : [])]);
   const acts = { ...given, signal };
+  using mix = given.mix ?? new Meeting().join();
 
   const notes = leaderNote(plan, open);
   for (const note of notes) acts.onNotice?.(note);
@@ -62,23 +58,11 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   await tests?.first();
   if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes);
   if (carryOut) carryOutBy(carryOut, open);
+  await mix.together(null, () => undefined);
   recorder.phase('main');
-  using ledger = new Ledger(acts.directory.ledger);
-  let answer: () => void = () => undefined;
-  using roles = watchRoles(acts);
-  await using nemesis = new RunningNemesis({
-    schedule: plan.schedule,
-    slackMs: slackOf(plan),
-    ownKinds: acts.faults,
-    cluster: open.cluster,
-    answered: new Promise(resolve => (answer = resolve)),
-    ...leaderQuestions(acts, roles),
-    recorder,
-    ledger,
-    clock,
-    random: acts.random.fork('nemesis'),
-    signal,
-  });
+  const faults = await mix.together(acts, all => new SharedFaults(all));
+  await using _ = faults.observedBy(acts);
+  const { nemesis, roles, answer } = faults;
   if (open.tests) {
     answer();
     open.tests.onQuiet = durationMs => nemesis.quiet(durationMs);
@@ -89,7 +73,9 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   await tests?.main();
 
   recorder.phase('heal');
-  const { errors, notReady, ...healing } = await heal(acts, nemesis);
+  const { errors, notReady, ...healing } = structuredClone(
+    await mix.together(acts, all => heal(all.find(each => !each.signal.aborted) ?? acts, nemesis)),
+  );
   const healed = { ...acts, graceMs: graceForLateTimers(acts, clock) };
   notes.push(...effectNotes(healing), ...(await savePoints(acts, nemesis.chosen)));
   const isHealed = errors.length + notReady.length === 0;
@@ -100,6 +86,8 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   // Messages are reported per operation, so those of the probe must not count.
   const traffic = open.traffic?.();
   const stuck = safety && !signal.aborted && (await checkLiveness({ ...healed, safety, isHealed, agreed })).isStuck;
+  // Checking a history blocks the thread, and stopping nodes would disturb the final reads of other workloads.
+  await mix.together(null, () => undefined);
   await tests?.collect();
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
   notes.push(...skippedNote(healing.skipped, plan.schedule.length));
@@ -124,25 +112,8 @@ function crashOf({ cluster }: Acts['open']): AbortSignal {
   return died.signal;
 }
 
-function leaderQuestions({ plan, open, clock, signal }: Acts, roles: Roles | null): Partial<NemesisOptions> {
-  const leadsAlone = open.leadsAlone?.bind(open);
-  const askingReplicas = { open, clock, signal, deadlineMs: replicaMs };
-  return {
-    ...(roles && { primaries: () => roles.ask(), onChange: () => void roles.ask() }),
-    ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
-    ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, askingReplicas) } }),
-  };
-}
-
 function endOfMain({ plan, signal, wrapUp = signal }: Acts, nemesis: RunningNemesis): AbortSignal {
   return AbortSignal.any([signal, wrapUp, plan.isElastic ? nemesis.signalAt(plan.timeLimitMs) : signal]);
-}
-
-function watchRoles({ open, recorder, clock }: Acts): Roles | null {
-  if (!open.role) return null;
-  const { cluster, roleDeadlineMs: deadlineMs } = open;
-  const recorded = leaderCandidates(cluster);
-  return new Roles({ cluster, recorded, role: open.role.bind(open), recorder, clock, deadlineMs });
 }
 
 /** Undoes every fault, and then lets the remaining spares join. Returns what failed. */

@@ -1,0 +1,116 @@
+/**
+ * The nemesis and the watch on roles, of which a cluster has one each, however many runs use it. Their events go into the history of
+ * every run. They last until the last run has left, so a run that ends early takes no fault from the others.
+ */
+import { present } from '../../base/assert.ts';
+import type { Random } from '../../base/random.ts';
+import type { Recorder } from '../../history/record/recorder.ts';
+import { replicaOf } from '../final-reads.ts';
+import { Ledger } from '../nemesis/ledger.ts';
+import { type NemesisOptions, RunningNemesis } from '../nemesis/nemesis.ts';
+import { slackOf } from '../nemesis/schedule-time.ts';
+import { leaderCandidates } from '../nemesis/scopes.ts';
+import { Roles } from '../roles.ts';
+import type { RunOptions } from '../run-options.ts';
+import type { Stage } from '../stage.ts';
+
+export interface Observer extends Stage, Pick<RunOptions, 'directory' | 'faults'> {
+  readonly random: Random;
+}
+
+/** A fault that waits for a state of the replicas needs their answers at once. */
+const replicaMs = 400;
+
+export class SharedFaults {
+  readonly nemesis: RunningNemesis;
+  readonly roles: Roles | null;
+  /** Lets the faults begin. */
+  answer: () => void = () => undefined;
+  private readonly runs: Set<Observer>;
+  private readonly ledger: Ledger;
+  private readonly stop = new AbortController();
+
+  constructor(runs: readonly Observer[]) {
+    const first = { ...present(runs[0]), signal: this.stop.signal };
+    const { plan, open, clock, signal } = first;
+    this.runs = new Set(runs);
+    for (const run of runs) run.signal.addEventListener('abort', () => this.stopIfUnwanted());
+    this.stopIfUnwanted();
+    this.ledger = new Ledger(first.directory.ledger);
+    this.roles = this.watchRoles(first);
+    try {
+      this.nemesis = new RunningNemesis({
+        schedule: plan.schedule,
+        slackMs: slackOf(plan),
+        ownKinds: first.faults,
+        cluster: open.cluster,
+        answered: new Promise(resolve => (this.answer = resolve)),
+        ...leaderQuestions(first, this.roles),
+        recorder: { fault: (phase, fault) => this.record(recorder => recorder.fault(phase, fault)) },
+        ledger: this.ledger,
+        clock,
+        random: first.random.fork('nemesis'),
+        signal,
+      });
+    } catch (error) {
+      this.close();
+      throw error;
+    }
+  }
+
+  /** Disposing of it takes the run out. The last one heals the cluster. */
+  observedBy(run: Observer): AsyncDisposable {
+    return {
+      [Symbol.asyncDispose]: async () => {
+        if (this.runs.size > 1) {
+          this.runs.delete(run);
+          return this.stopIfUnwanted();
+        }
+        await this.nemesis.heal();
+        this.close();
+      },
+    };
+  }
+
+  private close(): void {
+    this.roles?.[Symbol.dispose]();
+    this.ledger[Symbol.dispose]();
+  }
+
+  private stopIfUnwanted(): void {
+    const signals = Array.from(this.runs, ({ signal }) => signal);
+    if (signals.every(({ aborted }) => aborted)) this.stop.abort(signals[0]?.reason);
+  }
+
+  /** A history that cannot be written ends its own run, at the next operation. */
+  private record(write: (recorder: Recorder) => unknown): void {
+    const errors: unknown[] = [];
+    for (const { recorder } of this.runs) {
+      try {
+        write(recorder);
+      } catch (error) {
+        errors.push(error);
+      }
+    }
+    if (errors.length === this.runs.size) throw errors[0];
+  }
+
+  private watchRoles({ open, clock }: Observer): Roles | null {
+    if (!open.role) return null;
+    const { cluster, roleDeadlineMs: deadlineMs } = open;
+    return new Roles({
+      ...{ cluster, recorded: leaderCandidates(cluster), role: open.role.bind(open), clock, deadlineMs },
+      recorder: { role: (node, role) => this.record(recorder => recorder.role(node, role)) },
+    });
+  }
+}
+
+function leaderQuestions({ plan, open, clock, signal }: Observer, roles: Roles | null): Partial<NemesisOptions> {
+  const leadsAlone = open.leadsAlone?.bind(open);
+  const askingReplicas = { open, clock, signal, deadlineMs: replicaMs };
+  return {
+    ...(roles && { primaries: () => roles.ask(), onChange: () => void roles.ask() }),
+    ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
+    ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, askingReplicas) } }),
+  };
+}
