@@ -9,8 +9,10 @@ import { countOf } from '../base/text.ts';
 import { systemClock } from '../base/time.ts';
 import { loadPlan } from '../config/plan/load-plan.ts';
 import { runDirectory } from '../run/run-directory.ts';
+import { dataVariables } from '../runtime/stdio/data-folder.ts';
 import { feed, receivedBy } from '../runtime/stdio/replay.ts';
 import { onInterrupt } from './interrupt.ts';
+import { temporaryFolder } from './temporary-folder.ts';
 
 const examples = `
 Examples:
@@ -47,11 +49,19 @@ async function replay(run: string, command: readonly [string, ...string[]], node
   const say = (sentence: string): void => void process.stderr.write(`ordeal: ${sentence}\n`);
   using interrupt = onInterrupt(() => say('interrupted'));
   const { signal } = interrupt;
+  using data = temporaryFolder('replay');
+  const variables = dataVariables(data.path);
   for (const [at, messages] of lives.entries()) {
     say(
       `${node} ${at === 0 ? 'starts' : 'restarts'}, and receives ${countOf(messages.length, 'message')} once it responds to init`,
     );
-    const { count, failure } = await feed(messages, { command, clock: systemClock(), signal, output: process.stdout });
+    const { count, failure } = await feed(messages, {
+      command,
+      variables,
+      clock: systemClock(),
+      signal,
+      output: process.stdout,
+    });
     if (signal.aborted) return exitCode.interrupted;
     if (count === messages.length && failure === null) continue;
     say(`the program exited after ${countOf(count, 'message')}${failure === null ? '' : `, with ${failure}`}`);

@@ -16,6 +16,7 @@ import type { Program } from './program.ts';
 
 export interface ChildOptions extends Program {
   readonly name: string;
+  readonly variables?: Readonly<Record<string, string>> | undefined;
   readonly reaper: { readonly mark: string };
   /** Where standard error goes: nowhere, or to an open file. */
   readonly errors: 'ignore' | { readonly descriptor: number };
@@ -27,10 +28,18 @@ type Child = ResultPromise<{ stdin: 'pipe'; stdout: 'pipe'; buffer: false; rejec
 };
 
 /** Standard input and output are pipes. Never rejects: the result tells how the process ended. */
-export function startChild({ name, reaper, command: [file = '', ...rest], directory, errors }: ChildOptions): Child {
+export function startChild({
+  name,
+  reaper,
+  command: [file = '', ...rest],
+  directory,
+  errors,
+  variables,
+}: ChildOptions): Child {
   const child = execa(file, rest, {
     ...(directory === undefined ? {} : { cwd: directory }),
     env: {
+      ...variables,
       [childVariables.name]: name,
       [childVariables.harness]: ownerOf(process.pid),
       [childVariables.reaper]: reaper.mark,

@@ -23,6 +23,7 @@ import { MessageLog } from './network/message-log.ts';
 import { MessageNetwork } from './network/network.ts';
 import { Oddities } from './network/oddities.ts';
 import { StdioNode } from './node/node.ts';
+import { dataVariables } from './data-folder.ts';
 import type { Parcel } from './parcel.ts';
 import { type Service, services } from './services/services.ts';
 
@@ -171,6 +172,7 @@ export class StdioCluster implements Cluster {
     return new StdioNode({
       name,
       command: options.command(name),
+      variables: dataVariables(join(options.directory, 'data', name)),
       logPath: join(options.directory, 'nodes', `${name}.log`),
       clock: options.clock,
       reaper: this.reaper,

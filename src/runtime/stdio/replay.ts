@@ -50,6 +50,7 @@ export interface Fed {
 
 export interface FeedOptions {
   readonly command: readonly [string, ...string[]];
+  readonly variables?: Readonly<Record<string, string>>;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Gets what the program prints on standard output. Its standard error goes to ours. */
@@ -63,7 +64,12 @@ export interface FeedOptions {
 export async function feed(messages: readonly Received[], options: FeedOptions): Promise<Fed> {
   const { clock, signal, output } = options;
   const [program, ...words] = options.command;
-  const child = execa(program, words, { buffer: false, reject: false, cancelSignal: signal });
+  const child = execa(program, words, {
+    env: options.variables ?? {},
+    buffer: false,
+    reject: false,
+    cancelSignal: signal,
+  });
   child.stdout.pipe(output, { end: false });
   child.stderr.pipe(process.stderr, { end: false });
   const ended = new AbortController();

@@ -16,6 +16,7 @@ import { LineSplitter, type LineSplitterOptions, maxLineBytes } from '../../proc
 export interface NodeProcessOptions extends Pick<LineSplitterOptions, 'onLine' | 'onOverlong'> {
   readonly node: NodeName;
   readonly command: readonly string[];
+  readonly variables?: Readonly<Record<string, string>> | undefined;
   /** An open file that takes standard error. */
   readonly logDescriptor: number;
   readonly clock: Clock;
@@ -66,7 +67,7 @@ export class NodeProcess {
   constructor(options: NodeProcessOptions) {
     this.options = options;
     const { node: name, command, reaper, logDescriptor: descriptor } = options;
-    this.child = startChild({ name, command, reaper, errors: { descriptor } });
+    this.child = startChild({ name, command, reaper, variables: options.variables, errors: { descriptor } });
     this.stdin = this.child.stdin;
     this.pid = this.child.pid;
     // Node.js would close it when the process exits, and a process in the background would end before it is noticed.

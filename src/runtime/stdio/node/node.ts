@@ -26,6 +26,7 @@ import { type Ending, NodeProcess } from './node-process.ts';
 export interface NodeOptions {
   readonly name: NodeName;
   readonly command: readonly string[];
+  readonly variables?: Readonly<Record<string, string>>;
   readonly logPath: string;
   readonly clock: Clock;
   readonly reaper: ReaperLink;
@@ -175,6 +176,7 @@ export class StdioNode {
     const child = new NodeProcess({
       node: this.name,
       command: this.command,
+      variables: this.options.variables,
       logDescriptor: this.log.descriptor,
       clock,
       reaper,
