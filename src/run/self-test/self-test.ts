@@ -33,13 +33,15 @@ export interface SelfTestOptions extends AskerOptions {
 }
 
 export interface Patience {
-  /** How long a store may take until it gives the first expected answer: it may have to elect a leader. */
+  /** How long a store may take until it acknowledges its first write: it may have to elect a leader. */
   readonly firstMs: number;
   /** How long it may then take for all others. */
   readonly othersMs: number;
+  /** How long it may be unavailable before it acknowledges its first write. @default firstMs */
+  readonly warmUpMs?: number;
 }
 
-const usualPatience: Patience = { firstMs: 10_000, othersMs: 5_000 };
+const usualPatience: Patience = { firstMs: 10_000, othersMs: 5_000, warmUpMs: 45_000 };
 const pauseMs = 50;
 /** Between two rounds. Each may start programs. */
 const longestPauseMs = 1_000;
@@ -83,6 +85,8 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
   const missed = new Map<number, Missed>();
   const fitted = new Set<number>();
   let deadline = clock.now() + patience.firstMs * nanosPerMs;
+  const warmUpEnd = clock.now() + (patience.warmUpMs ?? 0) * nanosPerMs;
+  let hasWritten = false;
   for (let round = 0; ; round++) {
     const trials = test.trials(round);
     let before: Attempt | null = null;
@@ -98,9 +102,14 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
       if (attempt.isNonsense) return { trial, attempt, before };
       if (!trial.fits(attempt.completion)) {
         missed.set(position, { trial, attempt, before });
+        if (!hasWritten && isUnavailable(attempt))
+          deadline = Math.max(deadline, Math.min(warmUpEnd, clock.now() + patience.othersMs * nanosPerMs));
         break;
       }
-      if (fitted.size === 0) deadline = clock.now() + patience.othersMs * nanosPerMs;
+      const isFirstWrite: boolean = !hasWritten && changes(trial) && attempt.completion.type === 'ok';
+      if (isFirstWrite) deadline = clock.now() + patience.othersMs * nanosPerMs;
+      else if (fitted.size === 0) deadline = Math.max(deadline, clock.now() + patience.othersMs * nanosPerMs);
+      hasWritten ||= isFirstWrite;
       fitted.add(position);
       if (writer !== null && before !== null) {
         const asked = clock.now();
@@ -192,6 +201,13 @@ const weights: Readonly<Record<Outcome, number>> = { fail: 1, info: 2, ok: 3 };
 
 function weight(attempt: Attempt): number {
   return isSilence(attempt) ? 0 : weights[attempt.completion.type];
+}
+
+/** A timeout, or a server error in response to a declared request. A response that the client cannot read has a code. */
+function isUnavailable(attempt: Attempt): boolean {
+  const { completion, transcript } = attempt;
+  const isDeclared = transcript !== null && transcript.program === undefined;
+  return isSilence(attempt) || (isDeclared && completion.type !== 'ok' && completion.errorCode === undefined);
 }
 
 /** A store that does not answer in time proves nothing. A program has to answer in any case. */

@@ -4,6 +4,7 @@ import type { Client } from '../../../src/client/client.ts';
 import { echo } from '../../../src/workloads/echo/workload.ts';
 import type { SelfTest } from '../../../src/generator/trial.ts';
 import { lock } from '../../../src/workloads/lock/workload.ts';
+import { workloadByName } from '../../../src/workloads/catalogue.ts';
 import { askedOperations } from '../../../src/run/carried-out.ts';
 import { testClient } from '../../../src/run/self-test/self-test.ts';
 import { FakeClock } from '../../fake-clock.ts';
@@ -64,3 +65,26 @@ test('a lock is released as in a run: by the client that holds it, with its toke
   await tested(clock, { test: lock.selfTest as SelfTest, nodes: ['n1', 'n2'], connect });
   expect(released).toEqual([['n2', 42]]);
 });
+
+test.each([3, 8, 14, 40].flatMap(seconds => ['hang', 'get a server error'].map(how => [how, seconds] as const)))(
+  'warm-up lasts until a write succeeds, when writes %s for %i s',
+  async (how, seconds) => {
+    const clock = new FakeClock();
+    const values = new Map<unknown, unknown>();
+    const connect = async (): Promise<Client> => ({
+      async invoke({ f, key, value }, { signal }) {
+        if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
+        if (clock.now() < seconds * 1e9) {
+          if (how === 'hang') await sleep(clock, 60_000, signal);
+          return { type: 'info', error: 'status 503' };
+        }
+        values.set(key, value);
+        return { type: 'ok' };
+      },
+      transcript: () => ({ request: 'PUT /', answer: null }),
+      [Symbol.asyncDispose]: async () => undefined,
+    });
+    await tested(clock, { test: workloadByName('rw-kv').selfTest as SelfTest, nodes: ['n1'], connect });
+    expect(values.size).toBeGreaterThan(0);
+  },
+);
