@@ -67,6 +67,8 @@ export interface HttpClientOptions extends HttpOptions {
   readonly redirected?: (to: URL) => Endpoint | null;
   /** What a read returns that finds nothing. @default null */
   readonly empty?: unknown;
+  /** Placeholders besides those of the operation. */
+  readonly parts?: Parts;
 }
 
 /** Rejects when it cannot connect. The signal cancels only the connecting. */
@@ -100,7 +102,7 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
     async invoke(invocation, { signal }) {
       const { f } = invocation;
       let { steps, parts } = declaredFor(invocation, spec);
-      parts = { ...parts, [namespacePlaceholder]: ownName(options) };
+      parts = { ...options.parts, ...parts, [namespacePlaceholder]: ownName(options) };
       let mayHaveChanged = false;
       for (const step of steps) {
         const isLast = step === steps.at(-1);

@@ -89,6 +89,7 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   // Checking a history blocks the thread, and stopping nodes would disturb the final reads of other workloads.
   await mix.together(null, () => undefined);
   await tests?.collect();
+  notes.push(...(open.takeNotes?.() ?? []));
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
   notes.push(...skippedNote(healing.skipped, plan.schedule.length));
   notes.push(...(tests?.notes ?? []), ...(await damageNotes(acts)));

@@ -92,6 +92,8 @@ export interface OpenSystem extends AsyncDisposable {
   readonly environment?: RuntimeEnvironment;
   /** What a reader of the run must know about the cluster, in sentences. */
   readonly notes?: readonly string[];
+  /** Called at the end of a run, for notes on what has happened to the cluster since the last call. */
+  readonly takeNotes?: () => readonly string[];
   /** Resolves with an error that ends the run, if the configuration turns out to be unsafe for this store. */
   readonly refusal?: Promise<Error>;
   /** The names of all nodes and supporting services that run now. @default the nodes */

@@ -33,6 +33,7 @@ import { type DeclaredNetworks, namesOf, refuseUndeclared } from './networks.ts'
 import { portsOf, publishedPortsOf } from './ports.ts';
 import { invalidImage, refusalOf } from './refusal.ts';
 import { type Dependencies, dependenciesOf } from './relations.ts';
+import { restartPolicyOf } from './restart.ts';
 import { type Mount, mountsOf, tmpfsOf, type VolumeContext } from './volumes.ts';
 import { buildKeysWithoutEffect, serviceKeysWithoutEffect, type WithoutEffect } from './without-effect.ts';
 
@@ -105,6 +106,7 @@ const serviceKeys: readonly string[] = [
   'networks',
   'post_start',
   'profiles',
+  'restart',
   'scale',
   'secrets',
   'shm_size',
@@ -126,6 +128,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
   const { needs, wishes } = dependenciesOf(present);
   const [hosts, postStart] = [present.get('extra_hosts'), present.get('post_start')];
   const publishedPorts = publishedPortsOf(present);
+  const restart = restartPolicyOf(field);
   const taken = [...mounts.map(({ target }) => target), ...Object.keys(container.tmpfs ?? {})];
   const all = [...mounts, ...granted.mounts.filter(({ target }) => !taken.includes(target))];
   return {
@@ -134,6 +137,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
       ...(Object.keys(granted.texts).length > 0 ? { files: granted.texts } : {}),
       ...(aliases.length > 0 ? { aliases } : {}),
       ...(publishedPorts.length > 0 && { publishedPorts }),
+      ...(restart && { restart }),
       ...(hosts && { extraHosts: extraHostsOf(hosts) }),
       ...(Object.keys(needs).length > 0 ? { dependsOn: needs } : {}),
       ...(postStart ? { postStart: elementsOf(postStart).map(hook => postStartOf(hook, context)) } : {}),
@@ -172,10 +176,9 @@ function withoutEffectIn(members: Members): readonly WithoutEffect[] {
     .map(([key, why]) => ({ key: `build.${key}`, why }));
   const ofService = Object.entries(serviceKeysWithoutEffect).flatMap(([key, why]) => {
     const field = members.get(key);
-    // `restart: no` asks for what happens anyway; YAML 1.1 reads it as false.
     if (!field || field.value === 'no' || field.value === false) return [];
     if (key !== 'deploy') return [{ key, why }];
-    const parts = Object.keys(field.value ?? {}).filter(part => part !== 'replicas' && part !== 'mode');
+    const parts = Object.keys(field.value ?? {}).filter(part => !['replicas', 'mode', 'restart_policy'].includes(part));
     return parts.map(part => ({ key: `deploy.${part}`, why }));
   });
   return [...ofBuild, ...ofService];

@@ -11,6 +11,7 @@ import {
   elementsIfAny,
   type Field,
   invalidValue,
+  memberOf,
   membersOf,
   optional,
   required,
@@ -107,6 +108,18 @@ function unnamedVolume(field: Field, path: string, { service, named }: VolumeCon
 
 function namedVolume(field: Field, name: string, { named, unnamedHint }: VolumeContext): string {
   if (named.has(name)) return name;
+  const written = memberOf(
+    { ...field, path: [], value: field.document.value },
+    ...field.path.slice(0, 3).map(String),
+  ).value;
+  const entry: unknown = Array.isArray(written) ? written[Number(field.path[3])] : null;
+  const [, variable] = /^\$\{?(\w+)/.exec(String(isJsonObject(entry) ? entry['source'] : entry)) ?? [];
+  if (name === '' && variable)
+    throw invalidValue(
+      field,
+      `the variable ${variable} is empty or not set`,
+      `set ${variable} in the environment or in .env`,
+    );
   const hint = unnamedHint ?? `declare it at the top level (volumes: {${name}: }), or write ./${name} for a folder`;
   throw invalidValue(field, `there is no volume "${name}"`, hint);
 }

@@ -17,7 +17,7 @@ function reasons(...lines: readonly string[]): Readonly<Record<string, string>> 
 
 /** Keys of a service. */
 export const serviceKeysWithoutEffect = reasons(
-  'restart stop_signal stop_grace_period pre_stop: only faults stop and restart a node',
+  'stop_signal stop_grace_period pre_stop: only faults stop a node',
   'blkio_config cpu_count cpu_percent cpu_period cpu_quota cpu_rt_period cpu_rt_runtime cpu_shares cpus cpuset: only faults limit a node',
   'mem_limit mem_reservation mem_swappiness memswap_limit: only faults limit a node',
   'oom_kill_disable oom_score_adj pids_limit storage_opt deploy: only faults limit a node',
@@ -40,7 +40,7 @@ export interface WithoutEffect {
   readonly why: string;
 }
 
-/** `restart, stop_signal (only faults stop and restart a node); labels (a run does not need it)` */
+/** `pre_stop, stop_signal (only faults stop a node); labels (a run does not need it)` */
 export function formatWithoutEffect(all: readonly WithoutEffect[]): string {
   const groups = [...groupBy(all, ({ why }) => why)];
   return groups.map(([why, keys]) => `${[...new Set(keys.map(({ key }) => key))].join(', ')} (${why})`).join('; ');

@@ -49,6 +49,7 @@ const container = {
   extraHosts: words.exactOptional(),
   dependsOn: z.record(z.string(), z.enum(['started', 'healthy', 'completed'])).exactOptional(),
   postStart: z.array(z.strictObject({ command: words, ...execution })).exactOptional(),
+  restart: z.strictObject({ always: z.boolean(), attempts: z.int() }).exactOptional(),
   healthy: z
     .strictObject({
       test: words,

@@ -16,9 +16,13 @@ export function leaderNote(plan: Plan, { role }: Pick<OpenSystem, 'role'>): stri
 }
 
 /** Known at the end, of a system that can tell: `hasLed` says whether any node ever said that it leads. */
-export function noLeaderNote({ schedule }: Pick<Plan, 'schedule'>, hasLed: boolean): string[] {
-  if (hasLed || !schedule.some(({ target }) => asksPrimaries(target))) return [];
-  return ['no node ever reported being the leader, so the targets of leader faults were chosen by the seed'];
+export function noLeaderNote({ schedule, system }: Pick<Plan, 'schedule' | 'system'>, hasLed: boolean): string[] {
+  if (hasLed) return [];
+  if (schedule.some(({ target }) => asksPrimaries(target)))
+    return ['no node ever reported being the leader, so the targets of leader faults were chosen by the seed'];
+  const groups = 'described' in system ? (system.described.groups ?? [system.described]) : [];
+  const hasRule = groups.some(({ primary, primaryCommand }) => primary ?? primaryCommand);
+  return hasRule ? ['the primary rule never matched any node; compare it with the response of the leader'] : [];
 }
 
 /** `3 of 5 faults were skipped: fault #1 (kill n2) was not over yet (2); no write had succeeded yet` */

@@ -195,6 +195,11 @@ export class DockerCluster implements Cluster {
     return giveFile(file, { ...options, docker: this.made.engine.docker, run: this.run, containers });
   }
 
+  /** Describes what restart policies have done since the last call. */
+  takeNotes(): readonly string[] {
+    return [...this.pods.values(), ...this.made.parts.support].flatMap(({ restarts }) => restarts.takeNotes());
+  }
+
   /** Reports each line that the node prints, across restarts. */
   onLog(name: NodeName, listener: (line: string) => void): void {
     this.made.parts.nodes.find(({ node }) => node.name === name)?.log.listeners.push(listener);
@@ -253,7 +258,7 @@ export class DockerCluster implements Cluster {
     const first = [...this.made.parts.support, ...nodes];
     requireIndependent(first, spares);
     await startInOrder(first);
-    await Promise.all(nodes.map(node => node.reached('healthy')));
+    await Promise.all(nodes.map(node => node.ready()));
     // Only now are the addresses of supporting containers known, so that the rules do not take them for clients.
     await this.network.apply([]);
   }

@@ -85,6 +85,15 @@ export interface ContainerSpec {
   readonly postStart?: readonly PostStart[];
   /** For containers that depend on this one being healthy. */
   readonly healthy?: HealthCheck;
+  /** For a node, it applies only until the node is ready. @default it is not restarted */
+  readonly restart?: RestartPolicy;
+}
+
+export interface RestartPolicy {
+  /** Whether exit code 0 leads to a restart as well. */
+  readonly always: boolean;
+  /** The most restarts in a row. */
+  readonly attempts: number;
 }
 
 export interface PostStart extends Pick<ContainerSpec, 'user' | 'workingDirectory' | 'environment'> {

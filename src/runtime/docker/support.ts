@@ -5,8 +5,10 @@
 import { join } from 'node:path';
 import type Docker from 'dockerode';
 import { OrdealError } from '../../base/errors.ts';
-import { type Clock, repeatUntil } from '../../base/time.ts';
+import { type Clock, repeatUntil, sleep } from '../../base/time.ts';
 import { type ContainerOptions, createContainer } from './container/container.ts';
+import { healthCheckIn } from './container/health.ts';
+import { Restarts } from './container/restarts.ts';
 import { runPostStart } from './container/post-start.ts';
 import { ContainerLog } from './container/container-log.ts';
 import { unless } from './engine/engine.ts';
@@ -32,6 +34,7 @@ const askEveryMs = 100;
 export interface SupportContainer extends Startable {
   readonly container: Docker.Container;
   readonly log: ContainerLog;
+  readonly restarts: Restarts;
   /** Its addresses. Null before it was started, and when it ended at once. */
   peer: Peer | null;
 }
@@ -54,28 +57,31 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
     },
   });
   const log = new ContainerLog(join(options.directory, 'nodes', `${name}.log`));
+  let mayRestart = spec.restart !== undefined;
   const support: SupportContainer = {
     name,
     dependsOn: spec.dependsOn ?? {},
     container,
     log,
+    restarts: new Restarts(name, spec.restart),
     peer: null,
     async start() {
       await log.follow(container);
       await unless([304], container.start());
       await runPostStart({ ...options, container });
       support.peer = peerIn(network, name, await container.inspect());
+      if (mayRestart) void restartOnFailure(support, options).then(() => (mayRestart = false));
     },
     async reached(condition) {
       if (condition === 'healthy') await requireHealthCheck(name, container);
       const state = await repeatUntil(
         { clock, signal, withinMs: conditionDeadlineMs, everyMs: askEveryMs },
         async () => (await container.inspect()).State,
-        now => now.Status === 'exited' || holds(condition, now),
+        now => (now.Status === 'exited' && !mayRestart) || holds(condition, now),
       );
       if (holds(condition, state)) return;
       const late = `is not ${condition} after ${conditionDeadlineMs / 1000} s`;
-      const what = state.Status === 'exited' ? `exited with code ${state.ExitCode}` : late;
+      const what = state.Status === 'exited' ? `exited with code ${state.ExitCode}${support.restarts.suffix}` : late;
       throw new OrdealError(`${name} ${what}: ${log.lastWords()}`, {
         code: 'SUPPORT_NOT_READY',
         place: { file: log.path },
@@ -86,9 +92,26 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
   return support;
 }
 
+/** Resolves when the container has succeeded, has no attempts left, or is gone. */
+async function restartOnFailure(support: SupportContainer, { clock, network }: SupportOptions): Promise<void> {
+  const { name, container, log, restarts } = support;
+  try {
+    for (;;) {
+      const { StatusCode } = (await container.wait({ condition: 'not-running' })) as { StatusCode: number };
+      if (StatusCode === 0 || !restarts.allows(StatusCode)) return;
+      await sleep(clock, restarts.delayMs);
+      await log.follow(container);
+      await container.start();
+      restarts.count(StatusCode);
+      support.peer ??= peerIn(network, name, await container.inspect());
+    }
+  } catch {
+    // The run has removed it.
+  }
+}
+
 async function requireHealthCheck(name: string, container: Docker.Container): Promise<void> {
-  const [kind = 'NONE'] = (await container.inspect()).Config.Healthcheck?.Test ?? [];
-  if (kind !== 'NONE') return;
+  if (await healthCheckIn(container)) return;
   throw new OrdealError(`${name} never becomes healthy: neither the compose file nor its image has a health check`, {
     code: 'SUPPORT_NOT_READY',
     hint: `give ${name} a healthcheck, or wait for service_started`,

@@ -9,7 +9,7 @@ import { type HttpClientSpec, httpClient } from '../../client/http.ts';
 import { atFirstNode, type NodeContext, type Protocol, portOf } from '../../client/protocol.ts';
 import { withContext } from '../../client/with-context.ts';
 import type { Role } from '../../history/event.ts';
-import type { DockerDescription } from '../docker/description.ts';
+import type { DockerDescription, ProbeContext } from '../docker/description.ts';
 import { allCommands } from '../endpoints/stored.ts';
 import type { SystemDefaults } from '../system.ts';
 import { cleanUpBy, connectHttp, connectProgram, httpLoginProblem, prepareHttp } from './own-clients.ts';
@@ -162,8 +162,13 @@ function forPort(port: number, clientPorts: readonly number[], context: NodeCont
 }
 
 /** A node that answers anything else does not lead. Rejects when it does not answer. */
-async function roleOverHttp(primary: HttpClientSpec, context: NodeContext<Settings>): Promise<Role> {
-  await using client = await httpClient(primary, portOf(context, primary.port));
+async function roleOverHttp(
+  primary: HttpClientSpec,
+  context: NodeContext<Settings> & Partial<ProbeContext>,
+): Promise<Role> {
+  const options = portOf(context, primary.port);
+  const parts = { node: context.node, address: context.address ?? options.endpoint.host };
+  await using client = await httpClient(primary, { ...options, parts });
   const { type } = await client.invoke({ f: 'role', key: null, value: null }, context);
   return { leads: type === 'ok' };
 }

@@ -88,6 +88,8 @@ export interface GroupDescription<S = Readonly<Record<string, unknown>>> extends
 export type PortMap = ReadonlyMap<number, { readonly node: NodeName; readonly port: number }>;
 
 export interface ProbeContext<S = Readonly<Record<string, unknown>>> extends NodeContext<S> {
+  /** Of the node in the network of the run. */
+  readonly address?: string | undefined;
   /** Runs a read-only command in the node. It may be polled; see `probes.ts`. */
   readonly probe: (command: string) => Promise<CommandResult>;
 }

@@ -122,8 +122,7 @@ async function open(description: DockerDescription, settings: Settings, options:
   const connect = connector(description, cluster, { context, options });
   if (tests) return withTests(cluster, tests);
   return {
-    cluster,
-    environment: cluster.environment,
+    ...basicsOf(cluster),
     notes,
     connect: (node, process) => connect(node, process),
     ...(description.clientIsProgram && {
@@ -141,6 +140,10 @@ async function open(description: DockerDescription, settings: Settings, options:
     ...(replica && attach === undefined && { replica: async node => await replica({ ...context, node }) }),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
+}
+
+function basicsOf(cluster: DockerCluster): Pick<OpenSystem, 'cluster' | 'environment' | 'takeNotes'> {
+  return { cluster, environment: cluster.environment, takeNotes: () => cluster.takeNotes() };
 }
 
 /** Leaves out the absent nodes, and the spares that have not joined. */
@@ -171,8 +174,8 @@ function contextsFor(
 
 function withTests(cluster: DockerCluster, tests: RunningTests): OpenSystem {
   return {
+    ...basicsOf(cluster),
     cluster: tests.underFaults,
-    environment: cluster.environment,
     tests,
     connect: async container => tests.connect(container),
     async [Symbol.asyncDispose]() {

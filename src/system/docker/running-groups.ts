@@ -66,7 +66,8 @@ export class RunningGroups {
     };
   }
 
-  private probing({ commands }: DockerCluster, context: NodeContext<Settings>): ProbeContext {
-    return { ...context, probe: command => this.probe({ ...context, commands, command }) };
+  private probing({ commands, nodes }: DockerCluster, context: NodeContext<Settings>): ProbeContext {
+    const address = nodes.find(({ name }) => name === context.node)?.address ?? undefined;
+    return { ...context, address, probe: command => this.probe({ ...context, commands, command }) };
   }
 }

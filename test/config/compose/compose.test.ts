@@ -160,6 +160,17 @@ networks: {back: {driver: bridge}}
     });
   });
 
+  test.each([
+    ['restart: "no"', undefined],
+    ['restart: "on-failure:3"', { always: false, attempts: 3 }],
+    ['restart: "on-failure:500"', { always: false, attempts: 10 }],
+    ['restart: always, deploy: {restart_policy: {condition: none}}', undefined],
+    ['deploy: {restart_policy: {max_attempts: 2}}', { always: true, attempts: 2 }],
+  ])('may have a restart policy, which is bounded: %s', (keys, policy) => {
+    const { services, notices } = start(`services: {db: {image: a, ${keys}}}`, ['db']);
+    expect([services.get('db')?.container.restart, notices]).toEqual([policy, []]);
+  });
+
   test('may have what means nothing in a run, and the user is told once', () => {
     const { services, notices } = start(
       `
@@ -180,7 +191,11 @@ networks: {net: {ipam: {config: [{subnet: 10.0.0.0/24}]}}}
 `,
       ['db'],
     );
-    expect(services.get('db')?.container).toEqual({ image: { name: 'a' }, aliases: ['shop-db'] });
+    expect(services.get('db')?.container).toEqual({
+      image: { name: 'a' },
+      aliases: ['shop-db'],
+      restart: { always: true, attempts: 10 },
+    });
     expect(withSnapshot(notices)).toEqual([
       mentioning('docker-compose.yml', 'mem_limit', 'deploy.resources', 'build.network'),
     ]);

@@ -9,9 +9,11 @@
 import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
-import { type Clock, nanosPerMs, repeatUntil, withDeadline } from '../../../base/time.ts';
+import { type Clock, nanosPerMs, repeatUntil, sleep, withDeadline } from '../../../base/time.ts';
 import { turns } from '../../../base/turns.ts';
 import type { ProcessState } from '../../cluster.ts';
+import { healthCheckIn, untilHealthy } from '../container/health.ts';
+import { Restarts } from '../container/restarts.ts';
 import { runPostStart } from '../container/post-start.ts';
 import type { ContainerLog } from '../container/container-log.ts';
 import { nullIfMissing, statusOf, unless } from '../engine/engine.ts';
@@ -58,10 +60,20 @@ const lateMs = 5_000;
 const deathMs = 10_000;
 const noticedWithinMs = 8_000;
 const lingersMs = 2_000;
+/** Many nodes open their port, fail to join and exit, so a restart policy still applies this long after they seemed ready. */
+const joinsWithinMs = 2_000;
+
+interface Life {
+  isKilled: boolean;
+  readyAt?: number;
+  /** The code with which it exited, if its restart policy applies. */
+  restartsAfter?: number;
+}
 
 export class Pod implements Disposable {
   readonly name: NodeName;
   readonly parts: PodParts;
+  readonly restarts: Restarts;
   /** Asked after an unexpected death: whether an injected kill or I/O error explains it. */
   wasTrapped: (() => Promise<boolean>) | null = null;
   /** The store's container of each version. */
@@ -74,7 +86,7 @@ export class Pod implements Disposable {
   private readonly options: PodOptions;
   private readonly inTurn = turns();
   /** Whether the death of the latest process is expected. Each has its own, because a death may be reported after a restart. */
-  private process = { isKilled: true };
+  private process: Life = { isKilled: true };
   /** Further reasons why its death would be no surprise: a fault takes away what it needs. */
   private readonly excuses = new Set<string>();
   /** Excuses that no longer hold, but are still accepted for a moment: how to cancel their timers. */
@@ -90,6 +102,7 @@ export class Pod implements Disposable {
   constructor(options: PodOptions) {
     this.name = options.node.name;
     this.parts = options;
+    this.restarts = new Restarts(this.name, options.spec.restart);
     this.options = options;
     this.versions = options.upgraded ? [options.container, options.upgraded] : [options.container];
     this.container = options.container;
@@ -132,8 +145,16 @@ export class Pod implements Disposable {
   }
 
   /** The first start. Some nodes need this one only to be started, so that does not wait until it is ready. */
-  firstStart(signal: AbortSignal): Startable {
+  firstStart(signal: AbortSignal): Startable & { ready(): Promise<void> } {
     let ready = Promise.resolve();
+    let healthy: Promise<void> | undefined;
+    const getHealthy = async (): Promise<void> => {
+      const check = await healthCheckIn(this.container);
+      if (!check) return await ready;
+      // Readiness may need the nodes that are waiting for this one, so only its failure counts.
+      const passed = untilHealthy(check, { ...this.options, name: this.name, signal });
+      await Promise.race([passed, ready.then(() => passed)]);
+    };
     return {
       name: this.name,
       dependsOn: this.options.spec.dependsOn ?? {},
@@ -141,12 +162,14 @@ export class Pod implements Disposable {
         await this.startProcess(signal);
         ready = this.inTurn(() => this.getReady(signal));
       },
-      reached: condition => (condition === 'started' ? Promise.resolve() : ready),
+      reached: condition => (condition === 'started' ? Promise.resolve() : (healthy ??= getHealthy())),
+      ready: () => ready,
     };
   }
 
   start(signal?: AbortSignal): Promise<void> {
     return this.inTurn(async () => {
+      this.restarts.reset();
       if ((await this.inspect()).status === 'dead') await this.startProcess(signal);
       await this.getReady(signal);
     });
@@ -239,21 +262,37 @@ export class Pod implements Disposable {
     const ended = this.container
       .wait({ condition: 'not-running', abortSignal: this.closed.signal })
       .then(async ({ StatusCode }: { StatusCode: number }) => {
-        const { log, onTrouble, spec } = this.options;
+        const { log, onTrouble, spec, clock } = this.options;
+        const wasStarting = clock.now() < (watched.readyAt ?? Infinity) + joinsWithinMs * nanosPerMs;
         const wasTrapped = this.wasTrapped?.().catch(() => false);
         await log.ended();
         log.mark(`ended, exit code ${StatusCode}`);
         const advice =
           StatusCode === 0 ? ' (a container stops when its program daemonises; a one-off job cannot be a node)' : '';
-        const sentence = `${this.name} exited with code ${StatusCode}${advice}: ${log.lastWords()}`;
+        const sentence = `${this.name} exited with code ${StatusCode}${this.restarts.suffix}${advice}: ${log.lastWords()}`;
         const isOver = spec.mayEnd === true && StatusCode === 0;
         const isExpected = watched.isKilled || this.isDamaged || this.excuses.size > 0 || isOver;
-        if (!isExpected && !(await wasTrapped)) onTrouble(sentence);
+        if (isExpected || (await wasTrapped)) return sentence;
+        if (wasStarting && this.restarts.allows(StatusCode)) {
+          watched.restartsAfter = StatusCode;
+          this.inTurn(() => this.restart(watched, this.closed.signal)).catch((error: Error) => {
+            if (!this.excuses.has('closing')) onTrouble(error.message);
+          });
+        } else onTrouble(sentence);
         return sentence;
       });
     // At the end of the run the container is removed while this waits.
     ended.catch(() => undefined);
     return ended;
+  }
+
+  /** Does nothing if the node was killed or started in the meantime. */
+  private async restart(ended: Life, signal?: AbortSignal): Promise<void> {
+    if (this.process !== ended || ended.isKilled) return;
+    await sleep(this.options.clock, this.restarts.delayMs, signal);
+    this.restarts.count(present(ended.restartsAfter));
+    await this.startProcess(signal);
+    await this.getReady(signal);
   }
 
   private async getReady(signal?: AbortSignal): Promise<void> {
@@ -284,7 +323,9 @@ export class Pod implements Disposable {
       if (!this.wasReady) this.options.onLate(`${this.name} is not ready yet: ${missing}; ${await this.openPorts()}`);
       missing = await wait(readyDeadlineMs - firstMs);
     }
+    if (this.process.restartsAfter !== undefined) return await this.restart(this.process, signal);
     if (missing === null) {
+      this.process.readyAt = clock.now();
       this.slowestStartMs = Math.max(this.slowestStartMs, (clock.now() - since) / nanosPerMs);
       this.wasReady = true;
       this.starting = null;
