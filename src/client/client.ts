@@ -12,6 +12,11 @@ import { misconfigurationIn } from './misconfiguration.ts';
 export interface InvokeContext {
   /** Aborted at the deadline of the operation. It is created on first use, so a client that ignores it pays nothing. */
   readonly signal: AbortSignal;
+  /**
+   * Set for a final read, which must fetch the data itself and not just list it. If that takes many requests, call `onProgress`
+   * after each response, which restarts the deadline.
+   */
+  readonly final?: { onProgress(): void } | undefined;
 }
 
 /** What a client last asked and heard, for whoever looks for a mistake in its description or its program. */

@@ -3,7 +3,7 @@
  */
 import { present } from '../base/assert.ts';
 import type { Completion, Invocation } from '../history/event.ts';
-import { type Client, withoutEffect } from './client.ts';
+import { type Client, type InvokeContext, withoutEffect } from './client.ts';
 
 export interface Connected {
   /** Closed together with the client. */
@@ -13,7 +13,7 @@ export interface Connected {
 
 /** By the name of the operation. */
 export type WorkloadOperations<Options> = Readonly<
-  Record<string, (options: Options, invocation: Invocation) => Promise<Completion>>
+  Record<string, (options: Options, invocation: Invocation, context?: InvokeContext) => Promise<Completion>>
 >;
 
 /** By the name of the workload. */
@@ -24,9 +24,9 @@ export function connectedClient<Options extends Connected>(options: Options, ope
   const { connection, workload } = options;
   return {
     // The signal is not used: the runner closes the client at the deadline, and that ends whatever it waits for.
-    async invoke(invocation) {
+    async invoke(invocation, context) {
       const operation = present(operations[workload]?.[invocation.f], `${workload} has no operation "${invocation.f}"`);
-      const completion = operation(options, invocation);
+      const completion = operation(options, invocation, context);
       return await (invocation.f === 'read' ? withoutEffect(completion) : completion);
     },
     get ended() {

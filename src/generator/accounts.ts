@@ -3,12 +3,14 @@
  * asking, until everything shows or the time to converge is over. This only decides how long to wait: the checkers judge.
  */
 import { canonicalJson } from '../base/canonical-json.ts';
+import type { Key } from '../base/names.ts';
 import type { Invocation, Outcome } from '../history/event.ts';
 
 export interface Accounts {
   /** Called for each operation when it has ended; for a final read, only if it was answered. */
   take(invocation: Invocation, outcome: Outcome, answer?: unknown): void;
-  areShownBy(answer: unknown): boolean;
+  /** `key` is that of the read. */
+  areShownBy(answer: unknown, key?: Key | null): boolean;
 }
 
 /** The answer is a list with the value of each `f` that was acknowledged. `elementOf` says which value an item of the list stands for. */

@@ -11,6 +11,7 @@ import type { Model } from '../model/model.ts';
 import type { Accounts } from './accounts.ts';
 import type { Backlog, Drain } from './drain.ts';
 import type { Generator } from './generator.ts';
+import type { Inventory } from './inventory.ts';
 import type { Probe } from './probe.ts';
 import type { SelfTest } from './trial.ts';
 
@@ -29,6 +30,9 @@ export type CarryOut = (
   invocation: Invocation,
   ask: (invocation: Invocation) => Promise<Completion>,
 ) => Promise<Completion>;
+
+/** For `through`: the operations are a subset of those of the other workload, whose remaining ones need not work. */
+export const unchanged: CarryOut = (invocation, ask) => ask(invocation);
 
 export interface Workload extends Importable {
   /** One line for `ordeal list workloads`. */
@@ -76,6 +80,8 @@ export interface Workload extends Importable {
   readOn?(read: Invocation, answer: unknown): Invocation | null;
   /** Final reads continue, even if nodes agree, until they account for these writes. @default agreement is enough */
   accounts?(): Accounts;
+  /** Every key of it is read back after healing, and it chooses the keys of the final reads. @default a sample of the keys is read */
+  inventory?(): Inventory;
   /** For consumers that may lag: recorded operations between the final reads and the probe. Waived with liveness. @default none */
   drain?(): Drain;
   /** Instead of `drain`, if that needs to know the earlier operations. Called before the run. @default none */

@@ -25,6 +25,7 @@ import { leaderNote, noLeaderNote, skippedNote } from './nemesis/notes.ts';
 import { savePoints } from './nemesis/points.ts';
 import { OwnTestsRun } from './own-tests.ts';
 import { padValues } from './padded-values.ts';
+import { readBack } from './read-back.ts';
 import type { RunOptions } from './run-options.ts';
 import { type SafetyOutcome, safetyAct } from './safety-act.ts';
 import { testClient } from './self-test/self-test.ts';
@@ -137,12 +138,13 @@ function effectNotes({ unended = [] }: Pick<Healing, 'unended'>): readonly strin
 /** The second act. `unsettled` says what is missing if the nodes never worked together again. */
 async function converge(
   acts: Acts & { readonly graceMs: GraceMs },
-  { nextProcess, ...used }: Pick<SafetyOutcome, 'keys' | 'accounts' | 'nextProcess'>,
+  used: Pick<SafetyOutcome, 'keys' | 'accounts' | 'inventory' | 'nextProcess'>,
   tests: OwnTestsRun | null,
 ): Promise<{ readonly agreed: boolean; readonly stalled: boolean; readonly unsettled: readonly string[] }> {
   acts.recorder.phase('settle');
   const lacking = await settle(acts, acts.plan.convergenceDeadlineMs);
-  const end = await finalReads({ ...acts, ...used, firstProcess: nextProcess, damaged: damagedIn(acts) });
+  const { keys, nextProcess } = used.inventory ? await readBack(acts, used.inventory, used.nextProcess) : used;
+  const end = await finalReads({ ...acts, ...used, keys, firstProcess: nextProcess, damaged: damagedIn(acts) });
   const agreed = end === 'agreed';
   if (!agreed && !acts.signal.aborted) acts.misconfiguration.requireLogins(damagedIn(acts));
   const unsettled = agreed && lacking !== null ? await neverSettled(acts) : [];

@@ -5,7 +5,7 @@ import { OrdealError } from '../base/errors.ts';
 import { enumerate } from '../base/text.ts';
 import type { Client } from '../client/client.ts';
 import type { SelfTest } from '../generator/trial.ts';
-import type { CarryOut, Workload } from '../generator/workload.ts';
+import { type CarryOut, unchanged, type Workload } from '../generator/workload.ts';
 import { workloads } from '../workloads/catalogue.ts';
 import type { OpenSystem, System } from '../system/system.ts';
 import { outcomeOf } from './interpreter/connection.ts';
@@ -43,6 +43,8 @@ function askedAmong(known: readonly string[], workload: Workload): AskedOperatio
   const of = [name, operationsOf].find(each => known.includes(each));
   if (of !== undefined) return { of, carryOut: null, selfTest: workload.selfTest ?? like?.selfTest ?? null };
   const found = Object.entries(workload.through ?? like?.through ?? {}).find(([each]) => known.includes(each));
+  if (found?.[1] === unchanged)
+    return { of: found[0], carryOut: null, selfTest: workload.selfTest ?? like?.selfTest ?? null };
   return found ? { of: found[0], carryOut: found[1], selfTest: testThrough(builtIn(found[0])?.selfTest) } : null;
 }
 

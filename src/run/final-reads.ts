@@ -119,8 +119,10 @@ export async function finalReads(options: FinalReadsOptions): Promise<FinalReads
 }
 
 function isAccountedFor({ subjects }: Standings, { accounts }: FinalReadsOptions): boolean {
-  const answers = [...subjects.values()].flatMap(({ f, said }) => (f === 'replica' ? [] : [...said.values()]));
-  return answers.every(({ value }) => accounts?.areShownBy(value) ?? true);
+  return [...subjects.values()].every(
+    ({ f, key, said }) =>
+      f === 'replica' || [...said.values()].every(({ value }) => accounts?.areShownBy(value, key) ?? true),
+  );
 }
 
 interface Round {
@@ -147,6 +149,7 @@ async function askEveryNode(
     generator: eachThread(() => untilSilent(toTheEnd(reads, inTime))),
     threads: plan.nodes.length,
     isFailure: isSilent,
+    isFinal: true,
     signal,
     firstProcess,
     onEvent(event) {

@@ -7,6 +7,7 @@ import type { Random } from '../base/random.ts';
 import { nanosPerMs, nanosPerSecond } from '../base/time.ts';
 import type { Accounts } from '../generator/accounts.ts';
 import type { Generator } from '../generator/generator.ts';
+import type { Inventory } from '../generator/inventory.ts';
 import { keysForFinalReads } from '../generator/keys.ts';
 import { around } from '../generator/step.ts';
 import { stagger, timeLimit } from '../generator/timing.ts';
@@ -32,6 +33,7 @@ export interface SafetyOutcome {
   readonly keys: readonly Key[];
   /** Null when it is enough that the nodes agree. */
   readonly accounts: Accounts | null;
+  readonly inventory?: Inventory | undefined;
   readonly nextProcess: ProcessId;
   /** The generator of the workload, in the state that it reached. */
   readonly generator: Generator<Invocation>;
@@ -44,6 +46,7 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
   const keys = new Set<Key>();
   const asked = new Map<ProcessId, Invocation>();
   const accounts = options.system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
+  const inventory = workload.inventory?.();
   const { nodes, concurrency, activeKeys } = plan;
   let generator = workload.main({ random, nodes, concurrency, activeKeys });
   const main = tracked(generator, latest => (generator = latest));
@@ -65,11 +68,12 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
       const invocation = present(asked.get(event.process));
       if (event.type === 'ok' && (!readFunctions || isWrite(invocation, readFunctions))) onAnswer();
       accounts?.take(invocation, event.type, event.value);
+      inventory?.take(invocation, event.type);
       // Its process retires.
       if (event.type === 'info') asked.delete(event.process);
     },
   });
-  return { keys: keysForFinalReads([...keys]), accounts, nextProcess, generator };
+  return { keys: keysForFinalReads(inventory?.keys() ?? [...keys]), accounts, inventory, nextProcess, generator };
 }
 
 /** Reports the state of `inner` after each event. */

@@ -5,6 +5,7 @@
 import { enumerate, showCount } from '../base/text.ts';
 import { quotedResponse } from '../client/http-answer.ts';
 import type { ErrorGroup } from '../diagnosis/errors.ts';
+import { unchanged } from '../generator/workload.ts';
 import { workloads } from '../workloads/catalogue.ts';
 import type { Judgement } from '../judge/judging.ts';
 
@@ -14,7 +15,9 @@ export function unlistedAnswers(
   workload: string,
 ): readonly string[] {
   // Its operations may be done by requests of other names.
-  const isIndirect = workloads.some(({ name, through }) => name === workload && through !== undefined);
+  const isIndirect = workloads.some(
+    ({ name, through }) => name === workload && (through?.['lin-kv'] ?? unchanged) !== unchanged,
+  );
   return diagnosis.errors.flatMap(group => {
     const { count, functions } = group;
     const gap = describeGap(group, isIndirect || functions.includes('cas'));

@@ -13,6 +13,8 @@ export interface BuiltInWorkload extends Workload {
   readonly unconditionalWrite?: string;
   /** The kinds of request in an operation, if one function has several. Each must succeed under load. @default its function */
   readonly kindsOf?: (operation: Operation) => readonly string[];
+  /** Whether custom clients run it by `through` unless they list it, so that they need not know its name. @default false */
+  readonly isDerived?: boolean;
   /** The checkers defined in its folder. They join the checker catalogue; `checkers` says which ones run. */
   readonly ownCheckers?: readonly Checker[];
   /** Translates what other tools record for it. Adapters that span workloads are in `judge/adapters`. */

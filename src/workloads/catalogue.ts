@@ -36,6 +36,7 @@ import { shardedSet } from './sharded-set/workload.ts';
 import type { Exchanges } from './shared/maelstrom.ts';
 import { uniqueIds } from './unique-ids/workload.ts';
 import { watch } from './watch/workload.ts';
+import { writeOnce } from './write-once/workload.ts';
 import { writeSkew } from './write-skew/workload.ts';
 
 /** From the simplest to the hardest. */
@@ -49,6 +50,7 @@ export const workloads: readonly BuiltInWorkload[] = [
   lwwMap,
   rwKv,
   linKv,
+  writeOnce,
   fileRegister,
   append,
   casCounter,
@@ -71,6 +73,9 @@ export const workloads: readonly BuiltInWorkload[] = [
   rangeTxn,
   kafkaTxn,
 ];
+
+/** Those that a custom client may be asked for by name. */
+export const clientWorkloads: readonly BuiltInWorkload[] = workloads.filter(({ isDerived }) => !isDerived);
 
 /** Also the one that no client of a store can run, because the system brings its tests along. */
 export const allWorkloads: readonly Workload[] = [...workloads, ownTests];
@@ -96,7 +101,7 @@ export function answersOf({ header, operations }: History): AnswerKind {
 
 /** The first that has all these operations. */
 export function workloadWith(names: readonly string[]): Workload | undefined {
-  return workloads.find(({ functions }) => names.every(name => functions.includes(name)));
+  return clientWorkloads.find(({ functions }) => names.every(name => functions.includes(name)));
 }
 
 /** Throws `UNKNOWN_WORKLOAD`, which names the nearest one. */

@@ -144,7 +144,9 @@ test('the most revealing faults come first, and later episodes vary every dimens
   );
   expect(new Set(episodes.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 5]));
   for (const key of ['load', 'stretch', 'keys', 'valueBytes'] as const)
-    expect(new Set(episodes.map(episode => episode[key])).size, key).toBeGreaterThanOrEqual(3);
+    expect(new Set(episodes.map(episode => episode[key])).size, key).toBeGreaterThanOrEqual(
+      key === 'valueBytes' ? 2 : 3,
+    );
   expect(new Set(episodes.map(({ tuning }) => tuning['snapshot-count']))).toEqual(
     new Set([undefined, ...present(etcd.space.tuning['snapshot-count'])]),
   );

@@ -35,6 +35,7 @@ const exemptions: readonly Exemption[] = [
     stores: ['drops new writes', 'stops replicating'],
     reason: 'the defect changes only what reads return, and the workload has none',
   },
+  { appliesTo: named('write-once'), stores: ['applies twice'], reason: 'a key has only one write' },
   { appliesTo: named('queue'), stores: ['applies twice'], reason: 'at-least-once delivery allows duplicates' },
   {
     appliesTo: named('queue'),

@@ -146,6 +146,7 @@ const references: Record<string, Reference> = {
   'pn-counter': counter,
   'cas-counter': counter,
   'lww-map': registers,
+  'write-once': registers,
   lock: locks,
   watch: directories,
   queue,

@@ -119,7 +119,9 @@ function measure(history: History): Availability {
   const begin = phaseStart(history, 'main')?.time ?? 0;
   const healed = phaseStart(history, 'heal')?.time ?? Number.POSITIVE_INFINITY;
   const columns = columnsOf(history.operations);
-  const counted = countBelow(columns.call, (phaseStart(history, 'final-reads')?.index ?? Infinity) + 1);
+  const finals = phaseStart(history, 'final-reads');
+  const after = finals && (phaseStart(history, 'settle') ?? finals);
+  const counted = countBelow(columns.call, (after?.index ?? Infinity) + 1);
   const { total, byFunction, byNode, okTimes, latencies } = tallied(columns, counted);
   const callTimes = columns.callTime.subarray(0, counted);
   const hasCalls = countBelow(callTimes, begin) < countBelow(callTimes, healed);

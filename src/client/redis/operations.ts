@@ -13,6 +13,17 @@ export interface Exchange {
   completion(reply: Reply): Completion;
 }
 
+const registers: Readonly<Record<string, Exchange>> = {
+  read: {
+    command: ({ key }) => ['GET', registerKey(key)],
+    completion: reply => ({ type: 'ok', value: reply === null ? null : decoded(reply) }),
+  },
+  write: {
+    command: ({ key, value }) => ['SET', registerKey(key), JSON.stringify(value)],
+    completion: reply => okIf(reply === 'OK', reply),
+  },
+};
+
 /** By workload and operation. All but `read` may change data, so that a lost reply leaves their outcome open. */
 export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange>>>> = {
   'g-set': {
@@ -39,15 +50,9 @@ export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange
       }),
     },
   },
+  'rw-kv': registers,
   'lin-kv': {
-    read: {
-      command: ({ key }) => ['GET', registerKey(key)],
-      completion: reply => ({ type: 'ok', value: reply === null ? null : decoded(reply) }),
-    },
-    write: {
-      command: ({ key, value }) => ['SET', registerKey(key), JSON.stringify(value)],
-      completion: reply => okIf(reply === 'OK', reply),
-    },
+    ...registers,
     cas: {
       command: ({ key, value }) => {
         const [from, to] = value as readonly [unknown, unknown];

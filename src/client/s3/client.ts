@@ -5,7 +5,7 @@
  * changed value, so that conflict is a plain `fail`. A cas from null is a single put with `If-None-Match`.
  */
 import type { Completion, Invocation } from '../../history/event.ts';
-import { DefiniteError, messageOf, withoutEffect } from '../client.ts';
+import { DefiniteError, type InvokeContext, messageOf, withoutEffect } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
 import { askAnotherNode } from '../routing.ts';
 import { parsed } from '../stored-json.ts';
@@ -17,7 +17,7 @@ interface S3Options extends Connected {
   readonly pageSize: string;
 }
 
-type Operation = (options: S3Options, invocation: Invocation) => Promise<Completion>;
+type Operation = (options: S3Options, invocation: Invocation, context?: InvokeContext) => Promise<Completion>;
 
 const read = redirectable(async (options, { key }) => {
   const held = await withoutEffect(options.connection.get(objectKey(options, key)));
@@ -46,10 +46,20 @@ const cas = redirectable(async (options, { key, value }) => {
   return { type: 'ok' };
 });
 
-const list = redirectable(async options => {
+/** Names and bodies are often stored by different services, so a final read returns the bodies. */
+const list = redirectable(async (options, _, context) => {
   const prefix = objectKey(options, '');
   const keys = await options.connection.list(prefix, options.pageSize);
-  return { type: 'ok', value: keys.map(key => (key.startsWith(prefix) ? parsed(key.slice(prefix.length)) : key)) };
+  if (!context?.final)
+    return { type: 'ok', value: keys.map(key => (key.startsWith(prefix) ? parsed(key.slice(prefix.length)) : key)) };
+  const bodies: unknown[] = [];
+  for (const key of keys) {
+    context.signal.throwIfAborted();
+    context.final.onProgress();
+    const held = await options.connection.get(key);
+    if (held) bodies.push(key === prefix + held.text ? parsed(held.text) : `${key} holds ${held.text}`);
+  }
+  return { type: 'ok', value: bodies };
 });
 
 export const operations: Operations<S3Options> = {
@@ -69,8 +79,8 @@ function refusedCreate(error: unknown): Completion {
 }
 
 function redirectable(operation: Operation): Operation {
-  return (options, invocation) =>
-    operation(options, invocation).catch((error: unknown) => {
+  return (options, invocation, context) =>
+    operation(options, invocation, context).catch((error: unknown) => {
       const { redirect } = error as S3Failure;
       if (redirect === undefined) throw error;
       return askAnotherNode(messageOf(error), redirect);

@@ -3,7 +3,7 @@
  */
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { isJsonObject } from '../../base/json-object.ts';
-import { workloadByName, workloads } from '../../workloads/catalogue.ts';
+import { clientWorkloads, workloadByName } from '../../workloads/catalogue.ts';
 import type { DescribedClient } from '../../system/described/described.ts';
 import type { DescribedReady } from '../../system/described/ready.ts';
 import { wordsOf } from '../compose/service.ts';
@@ -112,13 +112,13 @@ export function workloadsOf(field: Field | undefined, client: DescribedClient, o
   if (field) {
     return elementsOf(field).map(element => {
       const { name, functions } = withPlace(placeOf(element), () => workloadByName(textOf(element)));
-      if (spoken === null || spoken.includes(name)) return name;
+      if (client.type !== 'http' || functions.every(f => f in client.http.functions)) return name;
       throw invalidValue(element, `${name} needs ${functions.join(', ')}`, 'declare them in client.functions');
     });
   }
   if (client.type === 'built-in') return [];
-  if (spoken === null) return ['lin-kv', ...workloads.map(({ name }) => name).filter(name => name !== 'lin-kv')];
+  if (spoken === null) return ['lin-kv', ...clientWorkloads.map(({ name }) => name).filter(name => name !== 'lin-kv')];
   if (spoken.length > 0) return spoken;
-  const needs = workloads.map(({ name, functions }) => `${name}: ${functions.join(', ')}`).join('; ');
+  const needs = clientWorkloads.map(({ name, functions }) => `${name}: ${functions.join(', ')}`).join('; ');
   throw invalidValue(memberOf(owner, 'client', 'functions'), 'do not match the operations of any workload', needs);
 }

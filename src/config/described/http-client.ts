@@ -90,7 +90,7 @@ export function functionsOf(members: Members, field: Field, dialect: Dialect): H
 /** The workloads whose operations the client supports, those with the most operations first. */
 export function workloadsFor(functions: readonly string[]): readonly string[] {
   return workloads
-    .filter(workload => workload.functions.every(name => functions.includes(name)))
+    .filter(workload => !workload.isDerived && workload.functions.every(name => functions.includes(name)))
     .toSorted((left, right) => right.functions.length - left.functions.length)
     .map(({ name }) => name);
 }

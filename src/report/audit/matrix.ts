@@ -109,8 +109,11 @@ function whyUntested({ faults, findings, held, inconclusive }: AuditRecord, fami
   const own = faults.filter(fault => fault.family === family);
   const [first] = own;
   if (first?.unavailable && own.every(({ unavailable }) => unavailable !== null)) return first.unavailable;
-  if (findings.some(({ families }) => families.includes(family))) return 'another finding got in the way';
-  if (held.some(cell => cell.family === family)) return 'no workload that ran checks it';
+  // A finding that needs no fault appears under every family.
+  const isActive = held.some(cell => cell.family === family);
+  if (findings.some(({ families }) => families.includes(family) || (isActive && families.includes('none'))))
+    return 'another finding got in the way';
+  if (isActive) return 'no workload that ran checks it';
   if (inconclusive.some(({ kinds }) => (first ? own.some(({ kind }) => kinds.includes(kind)) : kinds.length === 0)))
     return 'its episodes were inconclusive';
   if (own.some(({ effective }) => effective > 0)) return 'another finding got in the way';

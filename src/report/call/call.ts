@@ -12,6 +12,7 @@ import { type Scoped, scopeInWords } from '../../outcome/scope.ts';
 import { decideSuite, type SuiteEnding, type SuiteRun } from '../../outcome/suite.ts';
 import { labelOfExit, runVerdicts } from '../../outcome/verdict.ts';
 import { auditReportSchema } from '../audit/schema.ts';
+import { untestedClaims } from '../audit/untested-claims.ts';
 
 const finding = z.strictObject({
   signature: z.string().describe('identifies the finding across seeds, such as lost-write:lin-kv'),
@@ -118,7 +119,10 @@ export function callResult(
   const { exit, counted } = decideSuite(runs, ending);
   const counts = new Set(counted);
   const listed = runs.map(each => (counts.has(each) ? each : { ...each, asExpected: true, exit: exitCode.pass }));
-  const scope = exit === exitCode.pass ? scopeInWords(counted.flatMap(({ tested }) => tested ?? [])) : [];
+  const scope =
+    exit === exitCode.pass
+      ? [...scopeInWords(counted.flatMap(({ tested }) => tested ?? [])), ...untestedClaims(audits ?? [])]
+      : [];
   const optional = {
     ...(scope.length > 0 && { scope: [...scope] }),
     ...(audits && { audits }),

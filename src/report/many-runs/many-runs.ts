@@ -9,6 +9,7 @@ import { decideSuite, type SuiteProblem } from '../../outcome/suite.ts';
 import { labelOfExit } from '../../outcome/verdict.ts';
 import type { FaultOffers } from '../../run/fault-offers.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
+import { untestedClaims } from '../audit/untested-claims.ts';
 import { mergeWithJournals } from '../journal/merged-runs.ts';
 import type { Journal } from '../journal/schema.ts';
 import { encodeIndex } from '../page/encode.ts';
@@ -124,7 +125,7 @@ export function indexOfRuns(source: ReadSource): IndexData {
   });
   const verdict = labelOfExit(exit ?? suite.exit);
   const tested = ordered.flatMap(run => (verdict === 'pass' && nightName(run) === night ? (run.tested ?? []) : []));
-  const decided = { ...data, verdict, audits, scope: scopeInWords(tested) };
+  const decided = { ...data, verdict, audits, scope: [...scopeInWords(tested), ...untestedClaims(audits)] };
   return { ...decided, markdown: indexMarkdown(decided) };
 }
 

@@ -43,6 +43,8 @@ export interface InterpreterOptions extends ConnectionOptions {
   readonly firstProcess?: ProcessId;
   /** Called with every event after it was recorded. */
   readonly onEvent?: (event: InvokeEvent | CompletionEvent) => void;
+  /** Whether the operations are final reads; see `InvokeContext.final`. @default false */
+  readonly isFinal?: boolean;
   /** Which outcomes make a thread back off. @default all that have no result */
   readonly isFailure?: (completion: Completion) => boolean;
 }
@@ -87,7 +89,7 @@ interface InFlight extends Call {
   readonly thread: Thread;
   readonly context: OperationContext;
   readonly begun: Nanos;
-  readonly deadline: Nanos;
+  deadline: Nanos;
   ended: boolean;
 }
 
@@ -194,6 +196,8 @@ class Interpretation {
     const context = new OperationContext();
     const { process } = thread;
     const operation: InFlight = { thread, process, invocation, context, begun, deadline, sent: false, ended: false };
+    if (this.options.isFinal)
+      context.final = { onProgress: () => void (operation.deadline = clock.now() + operationTimeoutMs * nanosPerMs) };
     thread.operation = operation;
     this.inFlight++;
     this.operations++;

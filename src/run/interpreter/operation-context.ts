@@ -7,6 +7,7 @@
 import type { InvokeContext } from '../../client/client.ts';
 
 export class OperationContext implements InvokeContext {
+  final: InvokeContext['final'];
   private controller: AbortController | null = null;
   private reason: Error | null = null;
 

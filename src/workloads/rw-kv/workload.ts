@@ -1,4 +1,5 @@
 /** Linearizable keys, for stores without compare-and-set. */
+import { unchanged } from '../../generator/workload.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { linKv, registers, trials } from '../lin-kv/workload.ts';
 import { maelstrom } from './maelstrom.ts';
@@ -8,8 +9,9 @@ export const rwKv: BuiltInWorkload = {
   ...linKv,
   name: 'rw-kv',
   summary: 'reads and writes only, for a store without compare-and-set; otherwise as lin-kv',
-  audit: { canPadValues: true, faults: ['clock'] },
+  audit: { rank: 2, canPadValues: true, faults: ['clock'] },
   functions: ['read', 'write'],
+  through: { 'lin-kv': unchanged },
   main: options => registers(options, { reads: 0.5, writes: 0.5 }),
   selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
   maelstrom,

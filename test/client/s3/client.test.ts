@@ -9,12 +9,14 @@ import { signerFor } from '../../../src/client/s3/signing.ts';
 import { contextOf } from '../context.ts';
 import { type Answer, scriptedServer } from '../http-server.ts';
 
-async function ask([workload, f, value = null], answers: readonly Answer[]) {
+async function ask([workload, f, value = null], answers: readonly Answer[], final?: { onProgress(): void }) {
   await using server = await scriptedServer(...answers);
   const endpoint = () => ({ host: '127.0.0.1', port: server.port, proxied: false });
   const context = contextOf(s3Protocol, { workload, endpoint, connection: { user: 'u', password: 'p' } });
   await using client = await s3Protocol.connect(context);
-  const { error: _, ...completion } = await client.invoke({ f, key: 3, value }, context).catch(completionOfError);
+  const { error: _, ...completion } = await client
+    .invoke({ f, key: 3, value }, { ...context, final })
+    .catch(completionOfError);
   return { completion, heard: server.heard };
 }
 
@@ -61,6 +63,17 @@ test.each([
   const { completion, heard } = await ask(asked, answers);
   expect(completion).toEqual(expected);
   expect(heard).toHaveLength(answers.length);
+});
+
+test.each<[string, Answer, object]>([
+  ['is intact', [200, '2'], { type: 'ok', value: [1, 2] }],
+  ['is gone', error(404, 'NoSuchKey'), { type: 'ok', value: [1] }],
+  ['is that of another object', [200, '1'], { type: 'ok', value: [1, 'ordeal/g-set/2 holds 1'] }],
+  ['is on a lost volume', error(500, 'InternalError'), { type: 'fail' }],
+])('a final read of a set shows that a listed body %s', async (_, body, expected) => {
+  let steps = 0;
+  const { completion } = await ask(list, [page([1, 2]), [200, '1'], body], { onProgress: () => void steps++ });
+  expect([completion, steps]).toEqual([expected, 2]);
 });
 
 test('a listing continues after a full page', async () => {

@@ -22,6 +22,7 @@ import { lwwMap } from './lww-map.ts';
 import { mutate } from './mutation.ts';
 import { bank, casCounter, counter, counterBounds } from './numbers.ts';
 import { atLeastOnce, atMostOnce } from './queues.ts';
+import { readBack } from './read-back.ts';
 import { append, broadcast, restore, set } from './sets.ts';
 import { watch } from './watch.ts';
 
@@ -37,6 +38,7 @@ const definitions = [
   casCounter,
   bank,
   lwwMap,
+  readBack,
   lock,
   lease,
   watch,

@@ -1,0 +1,145 @@
+/**
+ * Keys that are written, deleted and read back. A read may return any value that was written to its key, or none. In the end, a key
+ * must hold the result of a write that no acknowledged write followed.
+ *
+ * Only final reads prove a loss, and only if no replica has the value. That replicas differ is reported by `convergence`.
+ */
+import type { Key } from '../../base/names.ts';
+import { countOf, showValue } from '../../base/text.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { withoutFollowers } from '../../checker/convergence/followers.ts';
+import { addPhantom } from '../../checker/flaws/answers.ts';
+import type { Flaws } from '../../checker/flaws/flaws.ts';
+import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import { type History, phaseStart } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { valueKey } from '../../model/value.ts';
+import { finalsBegin, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
+import { requireMember } from '../shared/shape.ts';
+
+const kinds = {
+  'lost-value': { noun: 'lost value', violation: 'lost-write' },
+  'lost-delete': { noun: 'lost delete', violation: 'lost-write' },
+  'wrong-value': { noun: 'wrong value', violation: 'phantom' },
+} as const;
+type ReadBackFlaws = Flaws<keyof typeof kinds>;
+
+const operations = { write: {}, delete: {}, read: { shows: 'all' } } as const;
+
+export const readBack: Checker = workloadChecker({
+  name: 'read-back',
+  summary: 'after healing, every key holds its last acknowledged write, unchanged; earlier reads may be stale',
+  judgesEnd: true,
+  kinds,
+  operations,
+  check,
+});
+
+/** A key whose last acknowledged write no replica showed. */
+interface Absence {
+  readonly key: Key;
+  readonly write: Operation;
+  /** The last read of each node after healing. */
+  readonly reads: readonly Operation[];
+}
+
+function check(history: History, flaws: ReadBackFlaws): Conclusion {
+  requireMember(history, {
+    checker: 'read-back',
+    functions: Object.keys(operations),
+    member: 'key',
+    meaning: 'the key',
+  });
+  const finalFrom = finalsBegin(history, f => f !== 'read');
+  const healedFrom = phaseStart(history, 'settle')?.index ?? finalFrom;
+  const absences: Absence[] = [];
+  let written = 0;
+  let unread = 0;
+  for (const [key, ids] of history.operations.byKey()) {
+    if (key === null) continue;
+    const own = Array.from(ids, id => history.operations.get(id));
+    const writes = own.filter(({ f }) => f !== 'read');
+    const responses = own.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
+    const wrong = findWrongValues({ key, writes, responses }, flaws);
+    const write = writes.findLast(({ outcome }) => outcome === 'ok');
+    if (!write) continue;
+    written++;
+    const late = responses.filter(({ call }) => call > healedFrom && call > write.return);
+    const reads = [...new Map(late.map(read => [read.node, read])).values()];
+    const current = writes.filter(each => each.outcome !== 'fail' && each.return > write.call);
+    if (reads.length === 0) unread++;
+    else if (!reads.some(read => current.some(each => shows(read, each))) && !reads.every(read => wrong.includes(read)))
+      absences.push({ key, write, reads });
+  }
+  const proven = absences.filter(({ reads }) => {
+    const finals = reads.filter(({ call }) => call > finalFrom);
+    if (finals.length === 0) return false;
+    const silent = isUnmarked(history) ? [] : silentNodes(history, finals);
+    return silent.length === 0 || withoutFollowers(history, silent).length === 0;
+  });
+  // The final reads cover only a sample of a large loss.
+  if (proven.length > 0) for (const absence of new Set([...proven, ...absences])) addLoss(absence, flaws);
+  else unread += absences.length;
+  const missing = withAdvice(history, `${countOf(unread, 'written key')} could not be read back after healing`);
+  return {
+    stats: { keys: written },
+    summary: `${countOf(written, 'key')} read back, none lost or changed`,
+    missing: nothingWritten(written) ?? (unread > 0 ? missing : null),
+  };
+}
+
+function shows({ output = null }: Operation, { f, input = null }: Operation): boolean {
+  return f === 'delete' ? output === null : output === input || valueKey(output) === valueKey(input);
+}
+
+interface Register {
+  readonly key: Key;
+  readonly writes: readonly Operation[];
+  readonly responses: readonly Operation[];
+}
+
+/** Reports each value once, and returns all reads of such values. */
+function findWrongValues({ key, writes, responses }: Register, flaws: ReadBackFlaws): readonly Operation[] {
+  const wrong = responses.filter(
+    read =>
+      (read.output ?? null) !== null &&
+      !writes.some(write => write.outcome !== 'fail' && write.call < read.return && shows(read, write)),
+  );
+  for (const read of new Map(wrong.toReversed().map(each => [valueKey(each.output), each])).values()) {
+    const did = `responded to read ${showKey(key)} with ${showValue(read.output)}`;
+    const same = writes.filter(write => shows(read, write));
+    const original = writes.findLast(each => each.f === 'write' && each.outcome === 'ok' && each.return < read.call);
+    if (same.length === 0 && original) {
+      flaws.add('wrong-value', () => ({
+        key,
+        explanation: `${acknowledged(original)}, but ${atNode(read)} ${did}${difference(original.input, read.output)}, which was never written there.`,
+        operations: [original.id, read.id],
+      }));
+      continue;
+    }
+    const [write, failed] = [same.find(each => each.outcome !== 'fail'), same.find(each => each.outcome === 'fail')];
+    addPhantom(flaws, 'wrong-value', { read, did, key, written: 'written', write, failed });
+  }
+  return wrong;
+}
+
+/** Long strings are shortened in messages, and may then look alike. */
+function difference(written: unknown, read: unknown): string {
+  if (typeof written !== 'string' || typeof read !== 'string') return '';
+  let at = 0;
+  while (at < written.length && written[at] === read[at]) at++;
+  const length = written.length === read.length ? '' : `length ${read.length} instead of ${written.length}, `;
+  return ` (${length}first difference at offset ${at})`;
+}
+
+function addLoss({ key, write, reads }: Absence, flaws: ReadBackFlaws): void {
+  flaws.add(write.f === 'delete' ? 'lost-delete' : 'lost-value', () => {
+    const responses = reads.map(read => `${atNode(read)} returned ${showValue(read.output ?? null)}`);
+    return {
+      key,
+      explanation: `${acknowledged(write)}, but after healing ${responses.join(', ')}.`,
+      operations: [write.id, ...reads.map(({ id }) => id)],
+    };
+  });
+}
