@@ -58,7 +58,8 @@ export { planRun } from './config/plan/plan-run.ts';
 export type { RunRequest } from './config/request.ts';
 export type { Verdict } from './outcome/verdict.ts';
 export type { Plan, PlannedRun } from './run/plan.ts';
-export { type FinishedRun, runAndJudge, type SessionOptions } from './session/session.ts';
+export { runAndJudge } from './session/run-and-judge.ts';
+export type { FinishedRun, SessionOptions } from './session/session.ts';
 
 /**
  * Write a configuration as a program, for `ordeal run ordeal.config.js`. It has the keys of the YAML file, and your own objects

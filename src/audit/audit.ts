@@ -7,6 +7,7 @@
 import { join } from 'node:path';
 import { present } from '../base/assert.ts';
 import { Random } from '../base/random.ts';
+import { withPlan } from '../config/plan/plan-run.ts';
 import { factsOf } from '../report/journal/journal.ts';
 import type { EntryOf } from '../report/journal/schema.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
@@ -16,19 +17,21 @@ import type { Shard } from '../session/episodes/draw.ts';
 import { type EpisodeSource, type EpisodesOptions, runEpisodes } from '../session/episodes/episodes.ts';
 import { suspectsOf } from '../session/journal/execution.ts';
 import type { JournalWriter } from '../session/journal/journal.ts';
+import { everyOutcome } from '../session/mix/outcomes.ts';
 import type { PooledCase } from '../session/pool/pool.ts';
 import { Feedback } from './feedback.ts';
 import { investigate, type Lead, type ShrunkPlan } from './investigate.ts';
 import { Planner } from './planner/planner.ts';
 import type { Episode } from './planner/space.ts';
 import { PointCoverage } from './point-coverage.ts';
+import { type ProbeOptions, probe } from './probe.ts';
 import { recordedBehaviour } from './recorded-behaviour.ts';
 import { planReplay, replayBaseline, setupIn } from './replay.ts';
 import { ShrinkQueue } from './shrink-queue.ts';
 import { planEpisode, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
 
-export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'> {
+export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'>, Pick<ProbeOptions, 'onDoubt'> {
   /** That to which the pool appends. */
   readonly journal: JournalWriter;
   readonly signal: AbortSignal;
@@ -51,7 +54,7 @@ export class Audit implements EpisodeSource {
   readonly names: readonly [string];
   readonly ahead = 1;
   readonly planner: Planner;
-  readonly survey: Survey;
+  survey: Survey;
   /** The title of the finding that is being shrunk. */
   shrinking: string | null = null;
   private readonly subject: Subject;
@@ -70,13 +73,20 @@ export class Audit implements EpisodeSource {
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
   }
 
-  async next(): Promise<PooledCase | null> {
+  next(): Promise<PooledCase | null> {
+    return this.plan(() => this.planner.next());
+  }
+
+  private async plan(choose: () => Episode | null): Promise<PooledCase | null> {
     const { subject, survey, share, overtime } = this;
     do this.number += share.shard.count;
     while (this.finished.has(this.number));
     const { number } = this;
-    const episode = number <= share.mostEpisodes && this.planner.next();
-    if (!episode) return null;
+    const episode = number <= share.mostEpisodes && choose();
+    if (!episode) {
+      this.number -= share.shard.count;
+      return null;
+    }
     const needsOverlay = episode.moves.some(({ kind }) => survey.overlayKinds.has(kind));
     const { plan, ...objects } = await planEpisode(subject, episode, {
       seed: `${share.seed}-${number}`,
@@ -109,19 +119,21 @@ export class Audit implements EpisodeSource {
     queue.add(await this.catchUp(journal, feedback), { hasBreadth: false });
     // An audit with a tiny budget still finishes its first episode.
     timeIsUp.addEventListener('abort', () => (this.finished.size > 0 ? this.overtime.abort() : undefined));
-    const onOutcome = (outcome: CaseOutcome, { planned }: PooledCase): void => {
+    const onOutcome = (outcome: CaseOutcome, episode: PooledCase): void => {
+      const planned = withPlan(episode.planned, outcome.plan);
       const path = outcome.directory && journal.pathOf(outcome.directory);
       const execution = present(
         journal.entries.findLast((each): each is EntryOf<'run'> => each.type === 'run' && each.path === path),
       );
       this.finished.add(execution.episode);
-      this.appendPoints(journal);
+      if (outcome.alongside === undefined) this.appendPoints(journal);
       options.onOutcome(outcome);
       const found = feedback.take(execution);
       const leads = found ? [{ ...found, execution, planned, suspects: suspectsOf(outcome, found.signature) }] : [];
       queue.add(leads, { hasBreadth: this.planner.stage !== 'singles' });
     };
     try {
+      await this.probeGuesses(feedback, { ...options, onOutcome });
       await replayBaseline(this.subject, this.survey, { ...options, onOutcome });
       await runEpisodes(this, { ...options, onOutcome });
     } finally {
@@ -129,12 +141,39 @@ export class Audit implements EpisodeSource {
     }
   }
 
+  /** Meanwhile, the workloads that are certain meet their first faults. */
+  private async probeGuesses(
+    feedback: Feedback,
+    options: Omit<AuditOptions, 'onOutcome'> & EpisodesOptions,
+  ): Promise<void> {
+    const { probes, workloads } = this.survey;
+    if (probes.length === 0) return;
+    const [{ journal, pool, timeIsUp }, [name]] = [options, this.names];
+    const certain = workloads.map(each => each.name).filter(each => probes.every(({ plan }) => plan.workload !== each));
+    const first = this.finished.size === 0 && (await this.plan(() => this.planner.firstWith(certain)));
+    const since = journal.entries.length;
+    const [, ...reasons] = await Promise.all([
+      first &&
+        pool
+          .run(first, timeIsUp)
+          .then(outcome => outcome && everyOutcome(outcome).map(own => options.onOutcome(own, first))),
+      ...probes.map(planned => probe(planned, { ...options, name, signal: timeIsUp })),
+    ]);
+    const whyNot = new Map(probes.map(({ plan }, at) => [plan.workload, reasons[at]]));
+    for (const [workload, reason] of whyNot) if (reason !== null) this.planner.avoid({ workload });
+    for (const entry of journal.entries.slice(since))
+      if (entry.type === 'run' && entry.role === 'probe' && entry.result.name === name) feedback.take(entry);
+    const probed = workloads.map(each => ({ ...each, unavailable: whyNot.get(each.name) ?? each.unavailable }));
+    this.survey = { ...this.survey, probes: [], workloads: probed };
+    journal.append({ ...present(factsOf(journal).audits.find(each => each.name === name)), workloads: probed });
+  }
+
   /** Takes in the probes, and what ran before the audit was resumed. Returns the findings that still wait to be shrunk. */
   private async catchUp(journal: JournalWriter, feedback: Feedback): Promise<readonly Lead[]> {
     const { subject } = this;
     const earlier = factsOf(journal).executions.filter(({ result }) => result.name === subject.name);
     const done = earlier.filter(({ episode, end }) => episode !== undefined && end !== 'interrupted');
-    const episodes = done.filter(({ role }) => role === 'episode');
+    const episodes = done.filter(({ role, alongside }) => role === 'episode' && alongside === undefined);
     for (const { episode } of episodes) this.finished.add(episode);
     this.planner.skip({ episodes: episodes.length, openings: episodes.flatMap(({ opening }) => opening ?? []) });
     const leads: Lead[] = [];

@@ -6,13 +6,14 @@ import type { Execution, Sighting } from '../outcome/journal/execution.ts';
 import { supportOf } from '../outcome/journal/probe.ts';
 import { isConclusive, isRoutine } from '../outcome/verdict.ts';
 import { explains } from '../report/audit/findings.ts';
-import type { Planner } from './planner/planner.ts';
+import type { Planner, Region } from './planner/planner.ts';
 
 export class Feedback {
   private readonly planner: Planner;
   private readonly onNotice: (sentence: string) => void;
   private readonly startedSizes = new Set<number>();
   private readonly workingKinds = new Set<string>();
+  private hasLastStarted = false;
   private readonly doubted = new Set<string>();
   private readonly strikes = new Map<string, number>();
   private readonly known: { readonly symptom: string; readonly kinds: string[] }[] = [];
@@ -31,7 +32,8 @@ export class Feedback {
       this.planner.noteFinding({ workload, kinds: [] });
       return undefined;
     }
-    this.noteTrouble(execution);
+    if (execution.alongside === undefined) this.noteTrouble(execution);
+    else if (execution.end === 'not-started' && this.hasLastStarted) this.strike({ workload }, execution);
     const news: Sighting[] = [];
     for (const sighting of execution.violations.filter(({ status }) => status !== 'observed')) {
       const seen = { symptom: symptomOf({ ...sighting, workload }), kinds: sighting.suspects.map(({ kind }) => kind) };
@@ -46,7 +48,8 @@ export class Feedback {
 
   /** Episodes without a result often wait for long deadlines, so a choice that has never worked gets only two chances. */
   private noteTrouble({ end, nodes, isOptionalSize, planned, begun, result }: Execution): void {
-    if (end !== 'not-started') this.startedSizes.add(nodes);
+    this.hasLastStarted = end !== 'not-started';
+    if (this.hasLastStarted) this.startedSizes.add(nodes);
     if (isOptionalSize && !this.startedSizes.has(nodes)) {
       this.planner.avoid({ nodes });
       this.onNotice(`not tested with a cluster of ${nodes}, which did not start: ${result.reasons[0]}`);
@@ -55,10 +58,14 @@ export class Feedback {
     } else if (end !== 'interrupted') {
       const kinds = planned.map(({ kind }) => kind).toSorted();
       const region = end === 'not-started' || kinds.length === 0 ? { workload: result.workload } : { kinds };
-      const key = JSON.stringify([region, isRoutine(result.verdict)]);
-      const strikes = (this.strikes.get(key) ?? 0) + 1;
-      this.strikes.set(key, strikes);
-      if (strikes === 2 && !kinds.some(kind => this.workingKinds.has(kind))) this.planner.avoid(region);
+      this.strike(region, { result });
     }
+  }
+
+  private strike(region: Region, { result }: Pick<Execution, 'result'>): void {
+    const key = JSON.stringify([region, isRoutine(result.verdict)]);
+    const strikes = (this.strikes.get(key) ?? 0) + 1;
+    this.strikes.set(key, strikes);
+    if (strikes === 2 && !region.kinds?.some(kind => this.workingKinds.has(kind))) this.planner.avoid(region);
   }
 }

@@ -51,7 +51,8 @@ export async function investigate(
     pool: { run: (each, unwanted) => pool.run({ ...each, ...trial }, unwanted) },
   });
   if (after.runs === 0) return null;
-  const { episode: _, ...smallest } = plan;
+  const earlier = example ? undefined : orElse(() => loadPlan({ plan: directory.planWithPast }).earlier, undefined);
+  const { episode: _, ...smallest } = { ...plan, ...(earlier && { earlier }) };
   // If it never failed again, the episode itself is the one failure.
   const rate =
     example && after.failed > 0 ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };

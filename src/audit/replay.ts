@@ -13,6 +13,7 @@ import type { EarlierFinding, ReplaySetup } from '../report/audit/schema.ts';
 import type { Journal } from '../report/journal/schema.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import type { EpisodesOptions } from '../session/episodes/episodes.ts';
+import { everyOutcome } from '../session/mix/outcomes.ts';
 import type { PooledCase } from '../session/pool/pool.ts';
 import { planFor, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
@@ -45,7 +46,7 @@ export async function replayBaseline(subject: Subject, survey: Survey, options: 
       noRetryAfter: unwanted,
     };
     const outcome = await pool.run(each, unwanted);
-    if (outcome) onOutcome(outcome, each);
+    for (const own of outcome ? everyOutcome(outcome) : []) onOutcome(own, each);
   };
   for (let round = 0; round < mostReplays && !unwanted.aborted; round++) {
     const findings = auditRecordsOf(journal).find(({ name }) => name === subject.name)?.baseline?.findings ?? [];
@@ -73,7 +74,9 @@ export function setupIn(planFile: string, subject: Subject): ReplaySetup | null 
   return {
     nodes: plan.nodes.length,
     tuning: tuningIn(plan, subject),
-    plan: JSON.parse(JSON.stringify(fields)) as ReplaySetup['plan'],
+    plan: JSON.parse(
+      JSON.stringify({ ...fields, alongside: plan.alongside, earlier: plan.earlier }),
+    ) as ReplaySetup['plan'],
   };
 }
 

@@ -4,20 +4,19 @@
 import { type Claims, strongClaims, type Tuning } from '../base/claims.ts';
 import { conflict } from '../base/errors.ts';
 import { withoutUndefined } from '../base/json-object.ts';
-import { refuseOtherData } from '../checker/consistency/levels.ts';
 import { chooseSystem } from '../config/plan/choose-system.ts';
+import { acceptsLevel } from '../config/plan/mix.ts';
 import { planRun } from '../config/plan/plan-run.ts';
 import type { RunRequest } from '../config/request.ts';
 import { storePromises } from '../config/store-promises.ts';
-import type { Workload } from '../generator/workload.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { auditNemesis } from '../outcome/quarantine.ts';
+import { mixOf } from '../run/mix/mix-plan.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { descriptionOf } from '../system/catalogue.ts';
 import { consistencyOf } from '../config/consistency.ts';
 import { workloadByName } from '../workloads/catalogue.ts';
 import type { Episode, Load } from './planner/space.ts';
-import { refusalOf } from '../session/applicable/refusal.ts';
 import { checkTuning, tuned, withoutTuningInName } from './tuning.ts';
 
 export interface Subject {
@@ -38,7 +37,7 @@ export async function subjectOf(name: string, request: RunRequest): Promise<Subj
     );
   const { consistency, ...rest } = request;
   if (consistency !== undefined) consistencyOf(consistency, storePromises());
-  const base = await planRun({ ...(request.workload === undefined ? rest : request), nemesis: [] });
+  const base = await planRun({ ...(request.workload === undefined ? rest : request), nemesis: [], alongside: [] });
   const { system, workload, imports } = base.plan;
   if (workload === ownTestsWorkload)
     throw conflict('test templates cannot be audited', 'repeat them instead: ordeal run --runs 10');
@@ -66,7 +65,7 @@ export async function planFor(
   name: string,
   over: RunRequest = {},
 ): Promise<PlannedRun> {
-  const { consistency, topology, claims: _, ...rest } = request;
+  const { consistency, topology, claims: _claims, alongside: _alongside, ...rest } = request;
   const isChosen = request.workload !== undefined && name === base.plan.workload;
   const hasLevel = consistency !== undefined && (isChosen || acceptsLevel(workloadByName(name), consistency));
   const planned = await planRun({
@@ -80,13 +79,6 @@ export async function planFor(
   return { ...planned, isExploratory: true, plan: { ...planned.plan, claims, nemesis: [auditNemesis] } };
 }
 
-function acceptsLevel({ model, checkers }: Workload, consistency: string): boolean {
-  const levels = consistencyOf(consistency, storePromises()).split(',');
-  return (
-    model !== null && checkers.includes('linearizable') && refusalOf(() => refuseOtherData(levels, model)) === null
-  );
-}
-
 const loads: Readonly<Record<Load, { readonly rate: number; readonly clients: number }>> = {
   usual: { rate: 1, clients: 1 },
   crowded: { rate: 2, clients: 3 },
@@ -94,7 +86,31 @@ const loads: Readonly<Record<Load, { readonly rate: number; readonly clients: nu
   saturated: { rate: 0, clients: 4 },
 };
 
+/** Together, the workloads alongside have about this many times the usual rate. */
+const rateAlongside = 3;
+const leastClients = 4;
+
 export async function planEpisode(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {
+  const { alongside = [], nodes } = episode;
+  const own = await planWorkload(subject, episode, over);
+  const others = await Promise.all(
+    alongside.map(async workload => {
+      const { plan } = await planWorkload(
+        subject,
+        { ...episode, workload, load: 'usual', keys: null, valueBytes: null },
+        over,
+      );
+      return {
+        ...plan,
+        rate: Math.ceil(plan.rate * Math.min(1, rateAlongside / alongside.length)),
+        concurrency: Math.min(plan.concurrency, Math.max(nodes, leastClients)),
+      };
+    }),
+  );
+  return { ...own, plan: mixOf([own.plan, ...others]) };
+}
+
+async function planWorkload(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {
   const { request, base } = subject;
   const { workload, nodes, keys, valueBytes, schedule, timeLimitMs } = episode;
   const planned = await planFor(subject, workload.name, {
@@ -109,7 +125,9 @@ export async function planEpisode(subject: Subject, episode: Episode, over: RunR
     system: withoutTuningInName(system, episode.tuning),
     rate: rate * load.rate,
     concurrency:
-      request.concurrency === undefined ? Math.max(concurrency, base.plan.concurrency, 4) * load.clients : concurrency,
+      request.concurrency === undefined
+        ? Math.max(concurrency, base.plan.concurrency, leastClients) * load.clients
+        : concurrency,
     ...withoutUndefined({ activeKeys: keys ?? undefined, valueBytes: valueBytes ?? undefined }),
     schedule: request.overlap === false ? schedule.map(fault => ({ ...fault, alone: true as const })) : schedule,
     timeLimitMs,

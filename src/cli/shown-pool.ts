@@ -68,5 +68,5 @@ function runningLines({ running }: Pool): readonly string[] {
 
 function activityOf({ planned: { plan }, purpose }: PooledCase): string {
   const role = purpose && purpose.role !== 'episode' ? `${purpose.role}: ` : '';
-  return `${role}${plan.workload} ${underFaults([...new Set(plan.schedule.map(({ kind }) => kind))])}`;
+  return `${role}${plan.workload}${plan.alongside ? ` and ${plan.alongside.length} more` : ''} ${underFaults([...new Set(plan.schedule.map(({ kind }) => kind))])}`;
 }

@@ -70,6 +70,11 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
    * exists, to check permissions. A protocol without it cannot be used on a shared store.
    */
   cleanUp?(this: void, context: CleanUpContext<z.output<S>>): Promise<void>;
+  /**
+   * Whether workloads can share a cluster, each in its namespace. All namespaces must have the same replicas and leader, which is
+   * not so for topics or streams, and `replica` must keep to the namespace. @default false
+   */
+  readonly mixesWorkloads?: boolean;
   /** What the server keeps after `cleanUp`, for the notes of a run. */
   readonly residue?: string;
   /** Workloads that need the whole store, and are not offered on a shared one. */

@@ -29,6 +29,8 @@ export interface RunRequest {
   readonly settings?: Settings;
   /** A built-in workload's name, a custom workload, or the path of a module that exports one. */
   readonly workload?: string | Workload;
+  /** Names of built-in workloads that run at the same time, under the same faults. Each gets its own verdict. */
+  readonly alongside?: readonly string[];
   /** Checkers in addition to the workload's: names, custom checkers, or module paths. */
   readonly checkers?: readonly (string | Checker)[];
   /** Names of nemeses or paths of YAML files; empty for no faults. */

@@ -41,8 +41,10 @@ export interface FaultKind extends Importable {
   readonly addsMember?: boolean;
   /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are rejected. */
   readonly judgedBy?: string;
-  /** Whether the cluster must be made for the fault, or is another one afterwards. Then it serves one run only. @default false */
+  /** Whether the cluster must be made for the fault, or is another one afterwards. Then it serves no further run. @default false */
   readonly needsFreshCluster?: boolean;
+  /** With `needsFreshCluster`: the cluster must be made for the fault, but can serve further runs. @default false */
+  readonly keepsCluster?: boolean;
   /** Checks the parameters and fills in defaults. In a nemesis `delayMs: 100` is written `delay: 100ms`. @default none */
   readonly schema?: z.ZodObject;
   /** @default `one` */
@@ -80,7 +82,7 @@ export interface FaultAuditTraits {
   readonly alsoInjects?: (parameters: Parameters) => string | null;
   /** 1 for cheap faults that often reveal bugs, 3 for those that seldom do. @default 2 */
   readonly rank?: 1 | 2 | 3;
-  /** Whether its first episode comes after all others of its rank. @default false */
+  /** @deprecated It has no effect. */
   readonly isLast?: boolean;
   /** Ways to inject it, the most revealing first. @default the default target and parameters */
   readonly variants?: readonly FaultVariant[];

@@ -86,6 +86,12 @@ export function mayRetry(own: Decision, rechecks: readonly Decision[]): boolean 
   return own.retry === 'harness' && rechecks.every(({ got }) => got !== 'fail');
 }
 
+/** Only a pass shows that every fault was undone and that the replicas agree. A workload that tested too little does not contradict it. */
+export function leavesClusterUsable(runs: readonly Decision[]): boolean {
+  const isIdle = ({ got, observed }: Decision): boolean => got === 'vacuous' && observed.length === 0;
+  return runs.some(({ isClean }) => isClean) && runs.every(each => each.isClean || isIdle(each));
+}
+
 /** Whether the run showed this finding, in quarantine or not. */
 export function shows({ blocking, waived }: Decision, signature: string): boolean {
   return [...blocking, ...waived].some(found => found.signature === signature || found.aliases.includes(signature));

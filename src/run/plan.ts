@@ -73,11 +73,47 @@ export interface Plan {
   readonly thresholds?: readonly string[];
   /** Violations outside these claims do not fail the run. @default every violation fails it */
   readonly claims?: Claims;
+  /** Workloads that run at the same time under the same faults, each as a run of its own. @default none */
+  readonly alongside?: readonly WorkloadPlan[];
+  /** What runs on the same cluster first, in order. @default nothing */
+  readonly earlier?: readonly EarlierPlan[];
   /** The episode number, from 1. Omitted for other runs. */
   readonly episode?: number;
   /** What this plan is known to find. It changes nothing about the run. */
   readonly failure?: KnownFailure;
 }
+
+/** What all runs on a cluster have in common, and what only describes the plan as a whole. */
+export const clusterFields = {
+  version: true,
+  system: true,
+  nodes: true,
+  groups: true,
+  latency: true,
+  network: true,
+  attach: true,
+  imports: true,
+  claims: true,
+  episode: true,
+  failure: true,
+  earlier: true,
+} as const;
+
+/** What the runs of a mix have in common besides. */
+export const mixFields = {
+  seed: true,
+  nemesis: true,
+  schedule: true,
+  timeLimitMs: true,
+  isElastic: true,
+  slower: true,
+  alongside: true,
+} as const;
+
+/** A run on the same cluster as the plan that lists it. */
+export interface EarlierPlan extends Omit<Plan, keyof typeof clusterFields> {}
+/** A workload under the same faults as the plan that lists it. */
+export interface WorkloadPlan extends Omit<EarlierPlan, keyof typeof mixFields> {}
 
 /** A finding, and how often a plan has shown it. */
 export interface KnownFailure {
@@ -97,6 +133,8 @@ export interface PlannedRun {
   readonly plan: Plan;
   readonly workload: Workload;
   readonly system: System;
+  /** Custom workloads, which the other runs of the plan may name. */
+  readonly ownWorkloads?: readonly Workload[];
   /** Kinds of faults of the user's own, which the schedule may name. */
   readonly faults: readonly FaultKind[];
   /** Checkers in addition to the workload's: custom objects, or built-in names. */

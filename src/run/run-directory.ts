@@ -95,6 +95,8 @@ export function runDirectory(path: string) {
     report: join(path, 'report.html'),
     /** The same facts as Markdown. */
     summary: join(path, 'summary.md'),
+    /** The plan, with the runs that its cluster had served before. */
+    planWithPast: join(path, 'plan-with-past.json'),
     /** The smallest plan that `ordeal minimise` has made of this run. */
     minimalPlan: join(path, 'minimal-plan.json'),
   };

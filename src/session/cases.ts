@@ -16,6 +16,8 @@ import { readJsonFile } from '../report/many-runs/read-files.ts';
 import { casesSchema } from '../report/run-report/stored.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
 import { runDirectory, writeJson } from '../run/run-directory.ts';
+import type { MixAttempt } from './mix/mix.ts';
+import { everyOutcome, isSameRun, narrowedTo, withRetries } from './mix/outcomes.ts';
 import type { Attempt } from './session.ts';
 import { writeVerdict } from './write-verdict.ts';
 
@@ -31,7 +33,7 @@ export interface PlannedCase {
 export interface CasesOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
-  readonly run: (planned: PlannedRun, options: Pick<PlannedCase, 'name' | 'expect'>) => Promise<Attempt>;
+  readonly run: (planned: PlannedRun, options: Pick<PlannedCase, 'name' | 'expect'>) => Promise<MixAttempt>;
   /** How often a case is tried again that said nothing about the system. @default 0 */
   readonly retries?: number;
   /** Called before a retry. */
@@ -47,6 +49,10 @@ export interface CaseOutcome extends Attempt {
   readonly expect: CaseExpectation | null;
   readonly plan: Plan;
   readonly seconds: number;
+  /** The other runs that its plan lists. */
+  readonly others?: readonly CaseOutcome[];
+  /** For one of those, the directory of the plan's own run. */
+  readonly alongside?: string | null;
 }
 
 /** Returns the outcomes of the cases that were begun. `rounds` repeat the same cases with other seeds. */
@@ -69,8 +75,8 @@ export async function runCases(
       const properties = outcome.run?.judgement.results.flatMap(result => result.properties ?? []) ?? [];
       if (properties.length > 0) shown.set(name, properties);
       if (outcome.run && outcome.expect) remember(outcome);
-      outcomes.push(outcome);
-      options.onOutcome(outcome);
+      outcomes.push(...everyOutcome(outcome));
+      everyOutcome(outcome).forEach(own => options.onOutcome(own));
     }
   }
   return outcomes;
@@ -92,23 +98,43 @@ export async function tryCase(
   each: PlannedCase,
   recorded: ReadonlyMap<string, Attempt>,
   { retries = 0, ...options }: Omit<CasesOptions, 'onOutcome'> & { readonly dependents?: readonly PlannedCase[] },
-  replaces?: CaseOutcome,
+  replaces: readonly CaseOutcome[] = [],
 ): Promise<CaseOutcome> {
   const { name, expect, planned, sameHistoryAs } = each;
   const begin = options.clock.now();
-  const attempt = await (sameHistoryAs === null
+  const { others, ...attempt }: MixAttempt = await (sameHistoryAs === null
     ? options.run(planned, { name, expect })
     : judgeAgain(each, recorded.get(sameHistoryAs)));
   const seconds = (options.clock.now() - begin) / nanosPerSecond;
-  const outcome = { ...attempt, name, expect, plan: attempt.run?.plan ?? planned.plan, seconds };
-  options.onAttempt?.(outcome, replaces);
-  if (outcome.retry === null || sameHistoryAs !== null || retries <= 0 || options.signal.aborted) return outcome;
+  const replacedBy = (plan: Plan): CaseOutcome | undefined => replaces.find(earlier => isSameRun(earlier.plan, plan));
+  // Each workload that the user named must come to a result, so each is a case.
+  const nameOf = (plan: Plan): string =>
+    replacedBy(plan)?.name ??
+    (plan === planned.plan || planned.isExploratory ? name : `${plan.workload} (with ${name})`);
+  const outcome: CaseOutcome = {
+    ...{ ...attempt, name: nameOf(planned.plan), expect, plan: attempt.run?.plan ?? planned.plan, seconds },
+    ...(others && {
+      others: others.map(other => ({
+        ...other,
+        name: nameOf(other.plan),
+        expect: null,
+        seconds,
+        alongside: attempt.directory,
+      })),
+    }),
+  };
+  for (const own of everyOutcome(outcome)) options.onAttempt?.(own, replacedBy(own.plan));
+  const open = everyOutcome(outcome).filter(({ retry }) => retry !== null);
+  if (open.length === 0 || sameHistoryAs !== null || retries <= 0 || options.signal.aborted) return outcome;
   const rechecks = await Promise.all((options.dependents ?? []).map(other => judgeAgain(other, attempt)));
-  if (!mayRetry(outcome, rechecks)) return outcome;
-  options.onNotice?.(`retrying ${name} after an error: ${outcome.verdict.reasons[0]}`);
-  const next = await tryCase(each, recorded, { ...options, retries: retries - 1 }, outcome);
-  if (next.directory !== null) remember(outcome, 'retried');
-  return next;
+  const retried = open.filter(own => mayRetry(own, rechecks));
+  const again = narrowedTo(planned, retried);
+  if (!again) return outcome;
+  options.onNotice?.(`retrying ${name} after an error: ${retried[0]?.verdict.reasons[0]}`);
+  const narrowed = { ...each, planned: again, expect: retried.includes(outcome) ? expect : null };
+  const next = await tryCase(narrowed, recorded, { ...options, retries: retries - 1 }, retried);
+  if (next.directory !== null) for (const own of retried) remember(own, 'retried');
+  return withRetries(outcome, { retried, next });
 }
 
 /** Only the consistency model may differ: everything else in the plan is how the history came to be. */

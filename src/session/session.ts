@@ -1,12 +1,9 @@
 /**
  * One run from its plan to its verdict: drive the system, judge what was recorded, and leave the verdict and the report
  * in the run directory.
- *
- * The command line makes the same call and only prints, so a program gets the same verdict from the same plan.
  */
-import { AssertionError, present } from '../base/assert.ts';
+import { AssertionError } from '../base/assert.ts';
 import { exitCode, OrdealError } from '../base/errors.ts';
-import { refuseRunDuringImport } from '../base/imports.ts';
 import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/time.ts';
 import { policyOf } from '../config/policy.ts';
 import type { HistoryEvent } from '../history/event.ts';
@@ -56,11 +53,18 @@ export interface FinishedRun extends PlannedRun, JudgedRun {
   readonly reportError: string | null;
 }
 
-export interface AttemptOptions extends SessionOptions, Partial<Pick<Policy, 'expect'>>, Pick<RunOptions, 'wrapUp'> {
+export interface AttemptOptions
+  extends SessionOptions,
+    Partial<Pick<Policy, 'expect'>>,
+    Pick<RunOptions, 'wrapUp' | 'mix'> {
   /** Whether its directory goes to `trials/` instead of `runs/`. @default false */
   readonly isTrial?: boolean;
   /** Called before the directory is created, so that a kill leaves none that the journal does not know. */
   readonly onPath?: (path: string) => void;
+  /** Whether `latest` points to its directory. @default true */
+  readonly isLatest?: boolean;
+  /** Awaited between recording and checking. */
+  readonly beforeCheck?: () => Promise<void>;
   /** Called after a run that was starved. */
   readonly hostDelay?: () => HostDelay;
   /** Called with the decision before it is saved. A rejection is added to the record as an error at teardown. */
@@ -78,14 +82,6 @@ export interface Attempt extends Decision {
   readonly error: Error | null;
 }
 
-/** Rejects with an `OrdealError` when the run cannot begin or an error ends it. The run directory has a verdict even then. */
-export async function runAndJudge(planned: PlannedRun, options: SessionOptions = {}): Promise<FinishedRun> {
-  refuseRunDuringImport();
-  const { run: finished, error } = await attemptRun(planned, options);
-  if (error) throw error;
-  return present(finished);
-}
-
 /** Never rejects: an error is one more problem in the record of the run. */
 export async function attemptRun(planned: PlannedRun, options: AttemptOptions): Promise<Attempt> {
   const { out = '.ordeal', clock = systemClock(), signal = new AbortController().signal } = options;
@@ -96,6 +92,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
   try {
     policy = policyOf(planned, options);
     directory = createRunDirectory(out, planned.plan, {
+      isLatest: options.isLatest ?? true,
       ...(options.isTrial && { isLatest: false, folder: 'trials' }),
       onPath: path => options.onPath?.(path),
     });
@@ -103,6 +100,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     options.onDirectory?.(directory);
     await recoverEarlierRuns(planned.system, { ...options, clock, signal });
     recorded = await record({ ...planned, ...options, policy, clock, signal, directory });
+    await options.beforeCheck?.();
     options.onProgress?.('checking the history');
     const ended = { ...planned, directory, policy, facts: recorded.facts };
     const decide = await judgeRun(ended);

@@ -28,6 +28,9 @@ export function withOwnKeys(client: Client, { firstKey, hasMoved }: OwnKeysOptio
     get ended() {
       return client.ended === true || hasMoved?.() === true;
     },
+    get hasPendingError() {
+      return client.hasPendingError ?? false;
+    },
     invoke: (invocation, context) =>
       client.invoke(invocation.key === null ? invocation : { ...invocation, key: inStore(invocation.key) }, context),
     ...(client.transcript && { transcript: client.transcript.bind(client) }),

@@ -37,8 +37,12 @@ export interface System extends Importable {
   readonly hasNoBacklog?: boolean;
   /** The states that a fault can wait for. If omitted, they are known when the system was opened. */
   readonly states?: readonly AwaitedState[];
-  /** Whether an open system may serve one run after the other, each with keys of its own. @default false */
+  /** Whether an open system may serve several runs, each with keys of its own. @default false */
   readonly isReusable?: boolean;
+  /** Whether an open system has `inNamespace`, so that any of its workloads can share a cluster. @default false */
+  readonly hasNamespaces?: boolean;
+  /** The `needs` that change how a cluster is started. @default all those of faults with `needsFreshCluster` */
+  readonly preparesFor?: readonly Capability[];
   /** Whether several of its clusters can exist at a time: they have neither fixed addresses nor fixed ports. @default false */
   readonly runsSideBySide?: boolean;
   /** How long opening may take. @default 30_000 */
@@ -101,6 +105,8 @@ export interface OpenSystem extends AsyncDisposable {
   /** Set if the system is tested by its own test commands instead of clients. */
   readonly tests?: OwnTests;
   connect(node: NodeName, process: ProcessId): Promise<Client>;
+  /** Prepares a new namespace for a workload. `isFirst`: it leads its mix, so maintenance should act on its data. */
+  inNamespace?(options: OpenOptions & { readonly isFirst: boolean }): Promise<Pick<OpenSystem, 'connect' | 'replica'>>;
   /** A client connected to a closed port, for the self-test. Omitted if its behaviour is known. */
   connectInVain?(process: ProcessId): Promise<Client>;
   /** Whether the node considers itself the leader. Returns null or rejects if unknown. Polled every second. */

@@ -57,15 +57,6 @@ test.each([1, 3])('with %i shards, the first stage tries every workload and faul
   expect(new Set(episodes.map(({ workload }) => workload))).toEqual(new Set(etcd.space.workloads));
 });
 
-test('growth ends the first stage, and leaves the episodes before it as they are', () => {
-  const moves = etcd.space.moves.filter(({ kind }) => kind !== 'grow');
-  const without = firstStage(new Planner({ ...etcd.space, moves }, seeded));
-  const at = opening.findIndex(episode => kindsOf(episode).includes('grow'));
-  expect(opening[at]).toMatchObject({ nodes: 5, schedule: [{ kind: 'grow' }] });
-  expect(at).toBeGreaterThanOrEqual(without.length);
-  expect(opening.slice(0, without.length)).toEqual(without);
-});
-
 test('the first stage crashes a lone node, isolates a leader for long, and pairs workloads with their faults', () => {
   expect(opening.filter(({ nodes }) => nodes === 1).flatMap(kindsOf)).toEqual(
     expect.arrayContaining(['kill', 'power-loss', 'disk-stall']),
@@ -277,4 +268,20 @@ test('a long swarm uses all of its faults', async () => {
   expect(
     new Set(plan.schedule.map(({ kind, target, parameters }) => JSON.stringify([kind, target, parameters]))).size,
   ).toBe(8);
+});
+
+test('the first stage shows nearly every fault kind to every workload, and later ones sometimes run one alone', () => {
+  const possible = new Set(etcd.space.moves.flatMap(({ kind, workloads }) => workloads.map(name => `${name} ${kind}`)));
+  const met = new Set(
+    opening.flatMap(each =>
+      [each.workload, ...each.alongside].flatMap(({ name }) => kindsOf(each).map(kind => `${name} ${kind}`)),
+    ),
+  );
+  expect([...met].filter(pair => !possible.has(pair))).toEqual([]);
+  expect(met.size / possible.size).toBeGreaterThan(0.95);
+  const sizes = draw(new Planner(etcd.space, seeded), singleCount + 50)
+    .slice(singleCount)
+    .map(each => each.alongside.length);
+  expect(sizes.filter(size => size === 0).length).toBeGreaterThan(5);
+  expect(new Set(sizes).size).toBeGreaterThan(4);
 });

@@ -8,7 +8,7 @@ import { shellWord } from '../../src/base/text.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { RunRequest } from '../../src/config/request.ts';
 import type { Verdict } from '../../src/outcome/verdict.ts';
-import { runAndJudge } from '../../src/session/session.ts';
+import { runAndJudge } from '../../src/session/run-and-judge.ts';
 import { mentioning } from '../messages.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-maelstrom-'));

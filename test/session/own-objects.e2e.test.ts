@@ -17,9 +17,9 @@ import {
 import { check } from '../../src/checker/check.ts';
 import { defaultBudget } from '../../src/checker/checker.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
+import { runAndJudge } from '../../src/session/run-and-judge.ts';
 import { bank } from '../../src/workloads/bank/workload.ts';
 import { askedOperations } from '../../src/run/carried-out.ts';
-import { runAndJudge } from '../../src/session/session.ts';
 import { externalSystem } from '../../src/system/external/external.ts';
 import { Story } from '../checker/story.ts';
 import { mentioning, thrownBy, withSnapshot } from '../messages.ts';

@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { planRun } from '../../src/config/plan/plan-run.ts';
-import { runAndJudge } from '../../src/session/session.ts';
+import { runAndJudge } from '../../src/session/run-and-judge.ts';
 import { externalSystem } from '../../src/system/external/external.ts';
 import { Workplace } from '../promises/ordeal.ts';
 

@@ -11,7 +11,7 @@ import { afterAll, expect, test } from 'vitest';
 import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
-import { runAndJudge } from '../../src/session/session.ts';
+import { runAndJudge } from '../../src/session/run-and-judge.ts';
 import { externalSystem } from '../../src/system/external/external.ts';
 import { tells } from '../tells.ts';
 

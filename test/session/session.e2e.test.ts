@@ -12,7 +12,8 @@ import { readMessages } from '../../src/report/run-report/messages.ts';
 import { readNodeLogs } from '../../src/report/run-report/node-logs.ts';
 import { readRun, runReport } from '../../src/report/run-report/run-report.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
-import { type FinishedRun, runAndJudge } from '../../src/session/session.ts';
+import { runAndJudge } from '../../src/session/run-and-judge.ts';
+import { type FinishedRun } from '../../src/session/session.ts';
 import { writeReport } from '../../src/session/write-report.ts';
 import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 

@@ -26,13 +26,18 @@ export function usualSetup({ nodeCounts, loads, stretches }: Space, workload: Wo
 /** A swarm: a few kinds, each injected several times. `lead` is one of them, if the setup allows it. */
 export function randomEpisode(
   space: Space,
-  { lead, isLong }: { readonly lead: string | null; readonly isLong: boolean },
+  {
+    lead,
+    isLong,
+    tuning,
+  }: { readonly lead: string | null; readonly isLong: boolean; readonly tuning?: Setup['tuning'] | undefined },
   random: Random,
 ): Episode {
   const own = space.moves.filter(({ kind }) => kind === lead);
   const suited = space.workloads.filter(({ name }) => own[0]?.workloads?.includes(name) ?? true);
   const stretches = isLong ? [Math.max(...space.stretches)] : space.stretches;
-  const setup = randomSetup({ ...space, stretches, workloads: suited.length > 0 ? suited : space.workloads }, random);
+  const drawn = randomSetup({ ...space, stretches, workloads: suited.length > 0 ? suited : space.workloads }, random);
+  const setup = { ...drawn, ...(tuning && { tuning }) };
   const variants = own.filter(move => fits(move, setup));
   if (variants.length === 0) return layOut(setup, [], { space, random, atOnce: 1 });
   const first = pickVariant(variants, random);

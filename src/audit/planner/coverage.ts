@@ -6,14 +6,18 @@ import { sum } from '../../base/sum.ts';
 import { type Episode, nameOf } from './space.ts';
 
 /** Starting, settling and stopping a cluster. */
-const overheadMs = 5_000;
+export const overheadMs = 5_000;
 const loadCosts = { usual: 1, crowded: 1.05, busy: 1.15, saturated: 1.5 } as const;
 
 export class Coverage {
   private readonly counts = new Map<string, number>();
 
   add(episode: Episode): void {
-    for (const pair of pairsOf(episode).keys()) this.counts.set(pair, (this.counts.get(pair) ?? 0) + 1);
+    const observed = (episode.alongside ?? []).flatMap(({ name }) =>
+      episode.moves.map(({ family }) => `${name} under ${family}`),
+    );
+    for (const pair of new Set([...pairsOf(episode).keys(), ...observed]))
+      this.counts.set(pair, (this.counts.get(pair) ?? 0) + 1);
   }
 
   /** Whether it combines a fault family with a workload for the first time. */

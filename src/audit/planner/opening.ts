@@ -20,6 +20,16 @@ export interface OpeningContext {
   readonly allows: (episode: Episode) => boolean;
 }
 
+export interface Scenario {
+  readonly moves: readonly Move[];
+  /** @default the one that is likeliest to notice the faults */
+  readonly workload?: string;
+  readonly setup?: Partial<Setup>;
+  readonly hasNoRests?: boolean;
+  /** @default by its turn */
+  readonly rank?: number;
+}
+
 /** By rank, with the lists taking turns. */
 export function inOrder(lists: readonly (readonly Opening[])[]): Opening[] {
   return lists
@@ -49,6 +59,10 @@ export function generalRank({ rank, faults }: WorkloadChoice): number {
 export function revealingSetup(space: Space, workload: WorkloadChoice): Setup {
   const load = space.loads.length > 1 ? 'crowded' : 'usual';
   return { ...usualSetup(space, workload), load, keys: workload.keyCounts.at(-1) ?? null };
+}
+
+export function boldestTuning({ tuning }: Space): Setup['tuning'] {
+  return Object.fromEntries(Object.entries(tuning).map(([name, values]) => [name, present(values[0])]));
 }
 
 /** The variants of each kind. */

@@ -10,9 +10,11 @@
  */
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
+import { sum } from '../../base/sum.ts';
 import { pickKind, pickNodes, randomEpisode, variationOf } from './candidates.ts';
-import { Coverage } from './coverage.ts';
+import { Coverage, overheadMs } from './coverage.ts';
 import { Discoveries } from './discoveries.ts';
+import { alongside } from './mixes.ts';
 import { Novelty } from './novelty.ts';
 import { inOrder, type Opening, type OpeningContext } from './opening.ts';
 import { Overlaps } from './overlaps.ts';
@@ -36,6 +38,8 @@ const mostDraws = 50;
 const longShare = 0.15;
 /** After the first stage, this share of the episodes keeps away from known findings. */
 const elsewhereShare = 0.5;
+/** This share of the swarms keeps the size and tuning of the last episode, so that its cluster grows old. */
+const sameClusterShare = 0.75;
 
 export class Planner {
   stage: Stage = 'singles';
@@ -51,6 +55,8 @@ export class Planner {
   private readonly avoided: Region[] = [];
   private readonly findings = new Map<string, Region>();
   private passesOverFindings = false;
+  private readonly failingAnyway = new Set<string | undefined>();
+  private last: Episode | null = null;
   private drawn = 0;
   private stale = 0;
 
@@ -85,8 +91,29 @@ export class Planner {
       this.nextSwarm(random);
     // Only the places of known findings are left.
     if (!episode && this.passesOverFindings && this.findings.size > 0) return this.next();
-    if (episode) this.coverage.add(episode);
-    return episode;
+    return episode && this.mixed(episode, context);
+  }
+
+  /** The first opening with faults that these workloads can have. It takes its turn early. */
+  firstWith(names: readonly string[]): Episode | null {
+    const space = { ...this.space, workloads: this.space.workloads.filter(({ name }) => names.includes(name)) };
+    const context = { space, random: this.random.fork('first'), allows: () => true };
+    for (const opening of this.openings) {
+      const episode = opening.episode(context);
+      if (!episode?.moves.length) continue;
+      this.openings = this.openings.filter(other => other !== opening);
+      this.opening = opening.position;
+      this.drawn++;
+      return this.mixed(episode, context);
+    }
+    return null;
+  }
+
+  /** About how long one job needs for the rest of the first stage. */
+  firstPassMs(): number {
+    const context = { space: this.space, random: this.random.fork('estimate'), allows: () => true };
+    const episodes = this.openings.flatMap(opening => opening.episode(context) ?? []);
+    return sum(episodes.map(({ timeLimitMs }) => timeLimitMs + overheadMs * this.space.slower));
   }
 
   /** `features` describe what the system did; see `behaviour.ts`. */
@@ -101,6 +128,7 @@ export class Planner {
    */
   noteFinding(region: Region): void {
     if (region.kinds?.length) return void this.findings.set(JSON.stringify(region), region);
+    this.failingAnyway.add(region.workload);
     const { space } = this;
     const workloads = space.workloads.map(each =>
       each.name === region.workload ? { ...each, rank: Math.max(each.rank, hasOwnFaults(each, space) ? 2 : 3) } : each,
@@ -118,6 +146,16 @@ export class Planner {
       workloads: workloads.filter(({ name }) => name !== region.workload),
       nodeCounts: nodeCounts.filter(nodes => nodes !== region.nodes),
     };
+  }
+
+  /** A workload stays out of mixes in which it is known to fail, because a failure ends the life of the cluster. */
+  private mixed(episode: Episode, { space, random }: OpeningContext): Episode {
+    const regions = [...this.avoided, ...this.findings.values()];
+    const allows = (each: Episode): boolean => !this.failingAnyway.has(each.workload.name) && !isAmong(regions, each);
+    const options = { space, random: random.fork('mix'), isFirstPass: this.opening !== undefined, allows };
+    this.last = { ...episode, alongside: alongside(episode, options) };
+    this.coverage.add(this.last);
+    return this.last;
   }
 
   private nextOpening(context: OpeningContext): Episode | null {
@@ -151,9 +189,14 @@ export class Planner {
     for (let draw = 1; draw <= mostDraws && space.workloads.length > 0; draw++) {
       const lead =
         space.moves.length === 0 || draw === mostDraws ? null : present(pickKind(space.moves, random)[0]).kind;
-      const nodeCounts = [pickNodes(space, lead, random.fork('nodes', draw))];
+      const stays = this.last?.workload.group !== undefined && random.fork('cluster', draw).chance(sameClusterShare);
+      const same = stays ? this.last : null;
+      const nodeCounts = [same?.nodes ?? pickNodes(space, lead, random.fork('nodes', draw))];
       const isLong = random.fork('long', draw).chance(longShare);
-      const episode = this.best(() => randomEpisode({ ...space, nodeCounts }, { lead, isLong }, random), candidates);
+      const episode = this.best(
+        () => randomEpisode({ ...space, nodeCounts }, { lead, isLong, tuning: same?.tuning }, random),
+        candidates,
+      );
       if (!episode || ((lead !== null || episode.workload.needsFault) && episode.moves.length === 0)) continue;
       this.stale = this.coverage.hasNewPair(episode) ? 0 : this.stale + 1;
       if (this.stale >= stalePairs) this.stage = 'focus';

@@ -5,18 +5,17 @@
 import { present } from '../../base/assert.ts';
 import { usualSetup } from './candidates.ts';
 import { layOut } from './layout.ts';
-import { chunksOf, generalRank, inTurns, kindsIn, type Opening, revealingSetup, workloadFor } from './opening.ts';
-import { canMix, fits, isOutage, type Move, type Setup, type Space } from './space.ts';
-
-interface Scenario {
-  readonly moves: readonly Move[];
-  /** @default the one that is likeliest to notice the faults */
-  readonly workload?: string;
-  readonly setup?: Partial<Setup>;
-  readonly hasNoRests?: boolean;
-  /** @default by its turn */
-  readonly rank?: number;
-}
+import {
+  boldestTuning,
+  generalRank,
+  kindsIn,
+  type Opening,
+  revealingSetup,
+  type Scenario,
+  workloadFor,
+} from './opening.ts';
+import { recipes } from './recipes.ts';
+import { canMix, fits, isOutage, type Move, type Space } from './space.ts';
 
 /** After the most revealing faults alone, and before everything of the second rank. */
 const earlyRank = 1.5;
@@ -24,7 +23,7 @@ const earlyRank = 1.5;
 /** The sorts of scenario take turns. Those after the first few of a sort wait for the last rank. */
 export function scenariosOf(space: Space): readonly Opening[] {
   if (space.followsNemesis) return [];
-  return [longOutages, loneNode, crashStorm, duringOutage, designedPairs, procedures]
+  return [longOutages, ...recipes.flatMap(({ scenarios }) => scenarios ?? []), duringOutage, designedPairs, procedures]
     .flatMap(sort => sort(space).map((scenario, turn) => ({ scenario, turn })))
     .toSorted((one, other) => one.turn - other.turn)
     .map(({ scenario, turn }) => openingOf(scenario, turn));
@@ -42,17 +41,6 @@ function longOutages(space: Space): readonly Scenario[] {
       moves: [prolonged(outage, space)],
       ...(at === 0 && { rank: earlyRank }),
     }));
-}
-
-/** No replica repairs what a single node loses in a crash. The window is narrow, so brief crashes are repeated. */
-function loneNode({ nodeCounts, moves, loads }: Space): readonly Scenario[] {
-  if (nodeCounts.indexOf(1) < 1) return [];
-  const crashes = moves.filter(move => move.crashes && move.rank < 3 && canMix(move) && move.nodeCounts?.includes(1));
-  const brief = inTurns(kindsIn(crashes), 1).filter(({ forMs }) => forMs.high <= 1_500);
-  return chunksOf(brief, 2).map(some => ({
-    moves: Array.from({ length: 5 }, () => some).flat(),
-    setup: { nodes: 1, load: loads[1] ?? 'usual', stretch: 1 },
-  }));
 }
 
 /** Faults that wait for a degraded state, and maintenance that a follower misses or that a crash follows. */
@@ -97,17 +85,6 @@ function designedPairs(space: Space): readonly Scenario[] {
     .toSorted((one, other) => one.turn - other.turn);
 }
 
-/** Crashes at full load, each before the cluster has recovered from the last. A lone node restarts sooner, so it gets more. */
-function crashStorm(space: Space): readonly Scenario[] {
-  const kinds = kindsIn(space.moves.filter(move => move.crashes && move.rank === 1 && canMix(move) && !move.when));
-  const setup = { tuning: boldestTuning(space), load: present(space.loads.at(-1)), stretch: 1 / 3 };
-  return kinds.slice(0, 1).flatMap(variants => {
-    const storm = { moves: inTurns([variants.slice(0, 1), variants], 5), setup, hasNoRests: true };
-    const lone = { ...storm, moves: inTurns([variants.slice(0, 1)], 20), setup: { ...setup, nodes: 1 } };
-    return space.nodeCounts.indexOf(1) > 0 ? [storm, lone] : [storm];
-  });
-}
-
 /**
  * The further variants of procedures that need an episode each, such as an upgrade that is rolled back. No other episode includes
  * them, so the longest comes early.
@@ -127,10 +104,6 @@ function outagesOf({ moves }: Space, target: string): readonly Move[] {
 function prolonged(move: Move, { stretches, slower }: Space): Move {
   const lengthMs = Math.max(move.forMs.high, Math.round((2_000 * Math.max(...stretches)) / slower));
   return { ...move, forMs: { low: lengthMs, high: lengthMs } };
-}
-
-function boldestTuning({ tuning }: Space): Setup['tuning'] {
-  return Object.fromEntries(Object.entries(tuning).map(([name, values]) => [name, present(values[0])]));
 }
 
 function openingOf(scenario: Scenario, turn: number): Opening {

@@ -1,13 +1,14 @@
 /**
  * The first episode of each workload and of each fault kind.
  *
- * Starting a cluster costs more than a fault. So minor kinds of one family share an episode, and all but the best workloads
- * meet the most revealing faults at once.
+ * Minor kinds of one family share an episode. A workload that can join others meets the faults there, and has its own episode for
+ * races. The others meet the most revealing faults at once, because each of their episodes may start a cluster.
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { usualSetup } from './candidates.ts';
 import { layOut } from './layout.ts';
+import { peersOf } from './mixes.ts';
 import { chunksOf, inTurns, kindsIn, type Opening, revealingSetup, workloadFor } from './opening.ts';
 import { canMix, fits, hasOwnFaults, type Move, type Space } from './space.ts';
 
@@ -30,6 +31,11 @@ export function workloadSingles({ workloads }: Space): readonly Opening[] {
             move => move.rank === 1 && move.family !== 'maintenance' && canMix(move) && fits(move, setup),
           ),
         );
+        if (peersOf(workload, space).length > 0) {
+          // The first of a group shows which of its workloads fail without faults.
+          const isAlone = workloads.find(({ group }) => group === workload.group)?.name !== name;
+          return { ...layOut(setup, [], options), isAlone };
+        }
         // A finding that needs no fault must not be blamed on one, and is likely once another workload had one.
         const isCalm =
           rank === bestRank || hasOwnFaults(workload, space) || workloads.some(each => !space.workloads.includes(each));

@@ -36,6 +36,8 @@ export interface WorkloadChoice {
   readonly needsFault?: boolean;
   /** Whether no write replaces another, so that every loss shows. */
   readonly keepsEveryWrite?: boolean;
+  /** Workloads of one group can run at once. @default it needs a cluster to itself */
+  readonly group?: string;
   /** Null stands for the workload's default. */
   readonly keyCounts: readonly (number | null)[];
   readonly valueSizes: readonly (number | null)[];
@@ -62,6 +64,10 @@ export interface Setup {
 }
 
 export interface Episode extends Setup, Timetable {
+  /** Further workloads that observe its faults, at a low rate. */
+  readonly alongside?: readonly WorkloadChoice[];
+  /** Whether its workload must have the cluster to itself. */
+  readonly isAlone?: boolean;
   /** In the order of `schedule`. */
   readonly moves: readonly Move[];
 }

@@ -1,13 +1,16 @@
 /**
  * Plans each workload of an audit, and drops those that a correct store would fail or that its client does not understand.
  */
+import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { includes, isLevel } from '../../checker/transactions/levels.ts';
 import type { AuditRecord } from '../../report/audit/schema.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { requirePossible } from '../../run/run.ts';
+import { separationOf } from '../../session/pool/cluster-kind.ts';
 import { isShared } from '../../system/shared/access.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
+import { recipeFaults } from '../planner/recipes.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
 import { areWorkloadsGuessed, candidateWorkloads, faultCheckedBy, rankOf } from '../../session/applicable/workloads.ts';
@@ -21,7 +24,10 @@ export interface WorkloadSurveyOptions {
 }
 
 interface WorkloadSurvey extends Pick<AuditRecord, 'workloads'> {
+  /** The configured workload comes first. */
   readonly usable: readonly [PlannedRun, ...PlannedRun[]];
+  /** The probes that are still due for those. Only one workload must be certain before the search begins. */
+  readonly probes: readonly PlannedRun[];
 }
 
 export async function surveyWorkloads(
@@ -33,39 +39,42 @@ export async function surveyWorkloads(
   for (const name of excluded) if (!names.includes(name)) workloadByName(name);
   const plans = await Promise.all([...new Set(names)].map(name => planFor(subject, name)));
   plans.forEach(requirePossible);
-  const whyNot = async (planned: PlannedRun): Promise<string | null> => {
-    const { workload } = planned.plan;
-    if (excluded.includes(workload)) return 'left out by --exclude-workload';
-    if (only || (request.workload !== undefined && workload === base.plan.workload)) return null;
-    if (
-      !probe ||
-      !areWorkloadsGuessed(base) ||
-      (faultCheckedBy(planned.workload) && planned.workload.operationsOf === base.plan.workload)
-    )
-      return whyTooWeak(planned, plans);
-    // One client and no faults: a failure then shows a misunderstanding rather than a bug in replication.
-    const quiet = {
-      concurrency: '1',
-      thresholds: [],
-      timeLimit: '1s',
-      convergeWithin: '2s',
-      ...(request.bin !== undefined && { nodes: 1, timeout: '1s' }),
-    };
-    return whyTooWeak(planned, plans) ?? (await probe(await planFor(subject, workload, quiet)));
-  };
-  const reasons = await Promise.all(plans.map(whyNot));
+  const isChosen = ({ plan }: PlannedRun): boolean =>
+    request.workload !== undefined && plan.workload === base.plan.workload;
+  const reasons = plans.map(planned => {
+    if (excluded.includes(planned.plan.workload)) return 'left out by --exclude-workload';
+    return only || isChosen(planned) ? null : whyTooWeak(planned, plans);
+  });
+  const left = (): readonly PlannedRun[] => plans.filter((_, at) => reasons[at] === null);
+  const borrows = ({ workload }: PlannedRun): boolean =>
+    faultCheckedBy(workload) !== undefined && workload.operationsOf === base.plan.workload;
+  const guesses =
+    probe && !only && areWorkloadsGuessed(base) ? left().filter(each => !isChosen(each) && !borrows(each)) : [];
+  while (probe && guesses.length > 0 && left().every(each => guesses.includes(each) || borrows(each))) {
+    const guess = present(guesses.shift());
+    reasons[plans.indexOf(guess)] = await probe(await probePlan(subject, guess));
+  }
   const workloads = plans.map(({ plan, workload }, at) => ({
     name: plan.workload,
     consistency: plan.consistency ?? (workload.checkers.includes('linearizable') ? 'linearizable' : null),
     episodes: 0,
     unavailable: reasons[at] ?? null,
   }));
-  const [first, ...others] = plans.filter((_, at) => reasons[at] === null);
-  if (first) return { usable: [first, ...others], workloads };
+  const [first, ...others] = left().toSorted((one, other) => Number(isChosen(other)) - Number(isChosen(one)));
+  const probes = await Promise.all(guesses.map(guess => probePlan(subject, guess)));
+  if (first) return { usable: [first, ...others], workloads, probes };
   const tried = workloads.map(({ name, unavailable }) => `\n  ${name}: ${unavailable}`).join('');
   throw new OrdealError(`${subject.name} can run none of the workloads${tried}`, {
     code: 'WORKLOAD_NOT_SUPPORTED',
     hint: 'name the one that it implements with --workload, to see how it fails',
+  });
+}
+
+/** One client and no faults: a failure then shows a misunderstanding rather than a bug in replication. */
+function probePlan(subject: Subject, { plan }: PlannedRun): Promise<PlannedRun> {
+  return planFor(subject, plan.workload, {
+    ...{ concurrency: '1', thresholds: [], timeLimit: '1s', convergeWithin: '2s' },
+    ...(subject.request.bin !== undefined && { nodes: 1, timeout: '1s' }),
   });
 }
 
@@ -76,14 +85,18 @@ function whyTooWeak({ workload }: PlannedRun, all: readonly PlannedRun[]): strin
   return weak ? `it needs ${needed.join(' or ')}, and only ${weak} is claimed` : null;
 }
 
-export function choiceOf({ workload }: PlannedRun, { base, request }: Subject): WorkloadChoice {
+export function choiceOf(planned: PlannedRun, { base, request }: Subject): WorkloadChoice {
+  const { workload } = planned;
+  // A plan imports only its own workload.
+  const separation = planned.ownWorkloads ? null : separationOf(planned);
   const { system } = base.plan;
   // Other clients may accept only numbers.
   const takesLists = 'described' in system ? system.described.client.type === 'built-in' : 'settings' in system;
   return {
     name: workload.name,
     rank: request.workload !== undefined && workload.name === base.plan.workload ? 1 : rankOf(workload),
-    faults: workload.audit?.faults ?? [],
+    faults: [...(workload.audit?.faults ?? []), ...recipeFaults(workload.name)],
+    ...(separation && { group: JSON.stringify(separation) }),
     needsFault: faultCheckedBy(workload) !== undefined,
     keepsEveryWrite: workload.accounts !== undefined,
     keyCounts: workload.isKeyed ? [null, 2, 30] : [null],

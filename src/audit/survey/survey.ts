@@ -30,6 +30,8 @@ import { suits } from '../../session/applicable/workloads.ts';
 
 export interface Survey extends Pick<AuditRecord, 'workloads' | 'faults'> {
   readonly space: Space;
+  /** For the workloads of the space that are only guessed to apply. */
+  readonly probes: readonly PlannedRun[];
   /** The kinds that this host can inject only through the overlay network. */
   readonly overlayKinds: ReadonlySet<string>;
   /** The usable variants that a recorded run reveals. */
@@ -45,7 +47,7 @@ export interface SurveyOptions extends WorkloadSurveyOptions {
 
 export async function survey(subject: Subject, options: SurveyOptions): Promise<Survey> {
   const { request, slower, tuning } = subject;
-  const { usable, workloads } = await surveyWorkloads(subject, options);
+  const { usable, workloads, probes } = await surveyWorkloads(subject, options);
   const clusters = await clustersOf(subject, usable[0]);
   const { moves, ...found } = await surveyFaults(subject, { ...options, usable, clusters });
   const isOfNodes = ({ kind }: Pick<Move, 'kind'>): boolean => changesNodes(faultKind(kind, usable[0].faults).holds);
@@ -65,7 +67,7 @@ export async function survey(subject: Subject, options: SurveyOptions): Promise<
       restMs: (one, other) => (isOfNodes(one) && isOfNodes(other) ? 200 : 0),
     },
   };
-  return { space, workloads, ...found };
+  return { space, workloads, probes, ...found };
 }
 
 /** A plan for each cluster size that the system accepts. */

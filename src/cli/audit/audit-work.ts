@@ -19,6 +19,7 @@ import { probe } from '../../audit/probe.ts';
 import type { Subject } from '../../audit/subject.ts';
 import { hostCapabilities } from '../../session/applicable/capabilities.ts';
 import type { SurveyOptions } from '../../audit/survey/survey.ts';
+import type { CaseOutcome } from '../../session/cases.ts';
 import { appendSkipped, hasHadTurn } from '../../session/journal/execution.ts';
 import { keepPlan } from '../../session/regressions.ts';
 import { describeError } from '../failure.ts';
@@ -78,15 +79,19 @@ async function begin(
       probe: planned =>
         probe(planned, {
           ...{ name, journal, pool: shown.pool, signal },
-          onDoubt: outcome => shown.write(`${caseText(outcome)}${guessInWords(planned.plan.workload)}\n`, stream),
+          onDoubt: outcome => shown.write(doubtText(outcome), stream),
         }),
     });
-    const { workloads, faults, space } = audit.survey;
+    const { workloads, faults, space, probes } = audit.survey;
     const { baseline } = entriesOfType(journal, 'audit').find(each => each.name === name) ?? duties;
     const needsFaults = space.moves.length > 0 || duties.namedFaults.some(each => each !== 'none');
     journal.append({ type: 'audit', name, claims, workloads, faults, ...duties, baseline, needsFaults });
-    const counts = `${countOf(usable(workloads), 'workload')}, ${countOf(usable(faults), 'fault kind')}`;
+    const guesses = probes.length > 0 ? ` (and ${probes.length} to be probed)` : '';
+    const counts = `${countOf(usable(workloads) - probes.length, 'workload')}${guesses}, ${countOf(usable(faults), 'fault kind')}`;
     say(`auditing ${name}: ${counts}, seed ${journal.header.seed}`);
+    say(
+      `a first pass takes ${probes.length > 0 ? 'at most' : 'about'} ${showHours(audit.planner.firstPassMs())} with one job`,
+    );
     return [audit];
   } catch (error) {
     if (signal.aborted) return [];
@@ -127,6 +132,10 @@ async function runAudits(audits: readonly Audit[], context: WorkContext & { read
         if (news.onOutcome(outcome)) live.update();
         else live.updateIfDue();
       },
+      onDoubt(outcome) {
+        shown.write(doubtText(outcome), context.stream);
+        live.update();
+      },
       onShrunk(plan) {
         live.update();
         if (flags.regressions !== undefined && !signal.aborted) keepPlan(flags.regressions, plan);
@@ -134,6 +143,10 @@ async function runAudits(audits: readonly Audit[], context: WorkContext & { read
     });
   await Promise.all(audits.map(run));
   return enough.signal.aborted;
+}
+
+function doubtText(outcome: CaseOutcome): string {
+  return `${caseText(outcome)}${guessInWords(outcome.plan.workload)}\n`;
 }
 
 const stages = {

@@ -7,10 +7,11 @@ import { systemClock } from '../../base/time.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ordealCommand } from '../../report/commands.ts';
+import { isOneRun } from '../../run/mix/mix-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { type CaseOutcome, type CasesOptions, type PlannedCase, runCases } from '../../session/cases.ts';
 import { appendRun } from '../../session/journal/execution.ts';
-import { attemptRun } from '../../session/session.ts';
+import { attemptMix } from '../../session/mix/mix.ts';
 import { printError } from '../failure.ts';
 import { textWidth } from '../screen.ts';
 import { progressFor } from './progress.ts';
@@ -22,7 +23,7 @@ type Rounds = readonly (readonly PlannedCase[])[];
 export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
   const rounds = await planRounds(file, runs);
   const [first = [], ...later] = rounds;
-  const isSingle = file.cases === null && runs === 1;
+  const isSingle = file.cases === null && runs === 1 && first.every(({ planned }) => isOneRun(planned.plan));
   return {
     plans: [
       ...first.map((each, at) => ({ ...each, request: file.cases?.[at]?.request ?? file.request })),
@@ -68,7 +69,7 @@ async function runShown(planned: PlannedRun, context: WorkContext & Parameters<C
   const progress = progressFor({ plan: planned.plan, clock, stream: process.stderr, quiet, verbose });
   context.onShown(progress.onProgress);
   try {
-    return await attemptRun(planned, {
+    return await attemptMix(planned, {
       out,
       bail,
       clock,

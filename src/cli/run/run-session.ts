@@ -18,6 +18,7 @@ import { shownDirectories } from '../../report/journal/merged-runs.ts';
 import { journalResult } from '../../report/journal/result.ts';
 import type { ShardRecord } from '../../report/many-runs/shards.ts';
 import { suiteLine } from '../../report/terminal/terminal.ts';
+import { isOneRun } from '../../run/mix/mix-plan.ts';
 import { requirePossible } from '../../run/run.ts';
 import { refusedCall } from '../../session/call-result.ts';
 import type { CaseOutcome } from '../../session/cases.ts';
@@ -217,7 +218,8 @@ export async function planWork(target: string | undefined, flags: WorkFlags): Pr
     regressions === undefined ? [] : [await regressionsOf(regressions, shard ?? onlyShard, file.quarantines)];
   return {
     works: [...first, main],
-    isSingle: !hasEpisodes && file.cases === null && runs === 1,
+    isSingle:
+      !hasEpisodes && file.cases === null && runs === 1 && main.plans.every(({ planned }) => isOneRun(planned.plan)),
     seed,
     configuration: file.written,
   };

@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
-import { countOf, wrap } from '../../base/text.ts';
+import { countOf, enumerate, wrap } from '../../base/text.ts';
 import type { Origin } from '../../config/plan/origins.ts';
 import { expectationInWords } from '../../outcome/policy.ts';
 import type { CallRun } from '../../report/call/call.ts';
@@ -30,6 +30,8 @@ export function planLine(plan: Plan): string {
     `workload ${plan.workload}`,
     ...(plan.consistency === undefined ? [] : [`checked as ${plan.consistency.replaceAll(',', ' or ')}`]),
     countOf(plan.concurrency, 'client'),
+    ...(plan.alongside ? [`alongside ${enumerate(plan.alongside.map(({ workload }) => workload))}`] : []),
+    ...(plan.earlier ? [`after ${countOf(plan.earlier.length, 'earlier run')}`] : []),
     `${plan.timeLimitMs / 1000} s`,
     faults,
     `seed ${plan.seed}`,

@@ -7,6 +7,7 @@ import { expectationNotices, type RunCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import type { CallResult } from '../../report/call/call.ts';
 import type { CaseOutcome, PlannedCase } from '../../session/cases.ts';
+import { mixNotices } from '../../session/mix/mix.ts';
 import type { PoolOptions } from '../../session/pool/pool.ts';
 import type { RunRequest } from '../../config/request.ts';
 import type { ChosenReporter } from './reporters.ts';
@@ -53,7 +54,10 @@ export function casesOrOnlyRun({ request, cases }: RunFile): readonly RunCase[] 
 export async function planCase({ name, request, ...others }: RunCase): Promise<PlannedCase> {
   try {
     const run = await planRun(request);
-    const planned = { ...run, notices: [...(run.notices ?? []), ...expectationNotices(others.expect)] };
+    const planned = {
+      ...run,
+      notices: [...(run.notices ?? []), ...mixNotices(run), ...expectationNotices(others.expect)],
+    };
     return { ...others, name: name || `${planned.plan.system.name} ${planned.plan.workload}`, planned };
   } catch (error) {
     if (name === '' || !(error instanceof OrdealError)) throw error;

@@ -6,6 +6,7 @@ import { parseJsonObject } from '../../base/json-object.ts';
 import type { Role } from '../../history/event.ts';
 import { connectedClient } from '../connected-client.ts';
 import { getOnce, HttpConnection, type HttpOptions } from '../http-connection.ts';
+import { keyPrefix } from '../namespace.ts';
 import { type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { operations, pairs } from './client.ts';
 import { refusal } from './errors.ts';
@@ -39,6 +40,7 @@ export const consulProtocol = {
     const connection = await HttpConnection.opened(agentOf(context));
     return connectedClient({ ...context, connection, reads: context.settings.reads }, operations);
   },
+  mixesWorkloads: true,
   async cleanUp(context) {
     await using connection = new HttpConnection(agentOf(context));
     const path = `/v1/kv/${context.namespace}/?recurse`;
@@ -52,7 +54,7 @@ export const consulProtocol = {
   async replica(context) {
     const { workload } = context;
     await using connection = new HttpConnection(agentOf(context));
-    const held = await pairs({ connection, reads: 'stale' }, `${workload}/`);
+    const held = await pairs({ connection, reads: 'stale' }, `${keyPrefix(context)}${workload}/`);
     return Object.fromEntries(held.map(({ name, value }) => [name, workload === 'g-set' ? true : value]));
   },
   tasks: { compact: { run: takeSnapshot } },

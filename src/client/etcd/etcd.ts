@@ -59,6 +59,7 @@ export const etcdProtocol = {
   preflight,
   prepare,
   residue: 'etcd keeps old revisions until its next compaction',
+  mixesWorkloads: true,
   async cleanUp(context) {
     await using connection = withLogin(new HttpConnection(portOf(context, etcdPort)), context);
     if (context.workload === 'lease') await revokeAll({ ...context, connection }, context.signal);

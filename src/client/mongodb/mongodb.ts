@@ -51,6 +51,7 @@ export const mongodbProtocol = {
     const readConcern = chosen['read-concern'];
     return connectedClient({ connection, workload, namespace, writeConcern, readConcern, isStandalone }, operations);
   },
+  mixesWorkloads: true,
   async cleanUp(context) {
     using connection = (await connectToPrimary(context)).connection;
     const reply = await connection.ask({ drop: collectionOf(context), writeConcern: { w: 'majority' } });

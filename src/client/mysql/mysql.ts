@@ -76,6 +76,7 @@ export const mysqlProtocol = {
     await refuseWritableReplica(connection, context.node);
   },
   prepare: context => prepare(context, { tidb: '-TiDB-' }),
+  mixesWorkloads: true,
   async cleanUp(context) {
     const { database } = loginOf(context.connection, context.settings);
     using connection = await connectTo(context, database);

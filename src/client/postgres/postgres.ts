@@ -75,6 +75,7 @@ export const postgresProtocol = {
     await requireTransactions(connection, context);
   },
   prepare: context => prepare(context, { cockroachdb: 'CockroachDB', yugabytedb: '-YB-' }),
+  mixesWorkloads: true,
   async cleanUp(context) {
     using connection = await connectTo(context);
     // A standby may not have received the tables yet.

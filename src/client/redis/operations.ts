@@ -102,8 +102,8 @@ export function registerKey(key: Invocation['key']): string {
 }
 
 /** The key of the workload, from the name of the register. */
-export function keyOfRegister(name: string): string {
-  return name.slice(registerPrefix.length);
+export function keyOfRegister(name: string, namespace?: string): string {
+  return name.slice(inNamespace(['GET', registerPrefix], namespace)[1]?.length);
 }
 
 /** The write is the last step, so a script that fails has written nothing. */

@@ -8,7 +8,7 @@ import { LoginRejected } from '../client.ts';
 import { misconfigurationIn } from '../misconfiguration.ts';
 import { logIn, type RedisOptions, redisConnection } from './connection.ts';
 import { isLoginError } from './errors.ts';
-import { decoded, elements, keyOfRegister, registerPattern, setKey, texts } from './operations.ts';
+import { decoded, elements, inNamespace, keyOfRegister, registerPattern, setKey, texts } from './operations.ts';
 import { isErrorReply, type Reply, ReplyShapeError } from './resp.ts';
 
 /** Connects, asks, and closes the connection. The deadline is for all of it. */
@@ -64,16 +64,17 @@ export async function copyHeldBy(
   workload: string,
   options: ConnectOptions,
 ): Promise<Readonly<Record<string, unknown>> | null> {
+  const own = (...command: readonly string[]): readonly string[] => inNamespace(command, options.namespace);
   const held = probe(options, async ask => {
-    if (workload === 'g-set') return { [setKey]: elements(plain(await ask('SMEMBERS', setKey))) };
-    const names = texts(plain(await ask('KEYS', registerPattern))).toSorted();
+    if (workload === 'g-set') return { [setKey]: elements(plain(await ask(...own('SMEMBERS', setKey)))) };
+    const names = texts(plain(await ask(...own('KEYS', registerPattern)))).toSorted();
     if (names.length === 0) return {};
     const values = plain(await ask('MGET', ...names));
     if (!Array.isArray(values)) throw new ReplyShapeError(values);
     return Object.fromEntries(
       names.flatMap((name, index) => {
         const value = (values as readonly Reply[])[index] ?? null;
-        return value === null ? [] : [[keyOfRegister(name), decoded(value)]];
+        return value === null ? [] : [[keyOfRegister(name, options.namespace), decoded(value)]];
       }),
     );
   });

@@ -47,6 +47,7 @@ export const redisProtocol = {
     const route = new Route(open, await open());
     return redisClient({ ...context, writes: route, reads: route });
   },
+  mixesWorkloads: true,
   async cleanUp(context) {
     using connection = await openConnection(portOf(context, redisPort));
     await deleteKeys(connection, context);

@@ -67,6 +67,7 @@ export const s3Protocol = {
     }
   },
   residue: 'a versioned bucket keeps old versions and delete markers',
+  mixesWorkloads: true,
   async cleanUp(context) {
     await using bucket = bucketAt(context);
     if (!(await bucket.exists())) return;

@@ -40,6 +40,7 @@ export const zooKeeperProtocol = {
     await using session = await openSession(portOf(atFirstNode(context), zooKeeperPort));
     await createRoot(session);
   },
+  mixesWorkloads: true,
   async cleanUp(context) {
     await using session = await openSession(portOf(context, zooKeeperPort));
     await deleteRoot(session);

@@ -8,6 +8,7 @@ import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { type CompatibleRequest, upgradeObject } from '../../legacy/config-objects.ts';
+import { earlierPlans, plansOfMix } from '../../run/mix/mix-plan.ts';
 import { withoutPassword } from '../../run/password.ts';
 import { offerPassword } from '../../run/saved-password.ts';
 import { commandKind, declaredFaults } from '../../system/endpoints/command-fault.ts';
@@ -22,7 +23,7 @@ import { atPlace, type RunRequest } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
-import { makePlan } from './plan.ts';
+import { makeMixPlan } from './mix.ts';
 
 /**
  * Plans a run, or rejects with an `OrdealError` for an invalid option. With `toRun` false, the plan is only used to check
@@ -39,7 +40,7 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
     checkers: await Promise.all(checkers.map(choice => imported<Checker>('checker', choice))),
     faults: await Promise.all(faults.map(choice => imported<FaultKind>('fault', choice))),
   });
-  const plan = makePlan(asked);
+  const plan = makeMixPlan(asked);
   if (request.plan === undefined) offerPassword(plan);
   // A mistake in it must show before the run, not after.
   if (quarantine !== undefined)
@@ -61,10 +62,13 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
       hint: 'add one to its checkers (linearizable uses its model), or pass --checker',
     });
   }
+  const ownWorkloads = own.filter((object): object is Workload => 'main' in object);
+  for (const { workload: name } of [...earlierPlans(plan), plan].flatMap(plansOfMix)) workloadNamed(name, ownWorkloads);
   const place = request.places?.['described'] ?? request.places?.['system'] ?? request.places?.['bin'];
   return {
     plan,
     workload: judged,
+    ...(ownWorkloads.length > 0 && { ownWorkloads }),
     system:
       find<System>('open', plan.system.name) ??
       atPlace(request, 'system', () => systemFor(choice, withoutPassword(plan).system)),
@@ -78,6 +82,16 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
     ...(saved && { savedQuarantine: saved.quarantine }),
     notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan), ...releaseNotices(plan, own)],
   };
+}
+
+/** Another run that the plan lists, or a variant of the plan. */
+export function withPlan(planned: PlannedRun, plan: Plan): PlannedRun {
+  if (plan.workload === planned.plan.workload) return { ...planned, plan };
+  return { ...planned, plan, workload: judgedAs(plan, workloadNamed(plan.workload, planned.ownWorkloads)) };
+}
+
+function workloadNamed(name: string, own: readonly Workload[] = []): Workload {
+  return own.find(each => each.name === name) ?? workloadByName(name);
 }
 
 function releaseNotices({ system, attach }: Plan, own: readonly Importable[]): readonly string[] {

@@ -7,7 +7,7 @@ import { awaitedStates } from '../../fault/awaited-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
 import { livenessModes } from '../../history/liveness.ts';
 import { claimsSchema } from '../../outcome/schemas.ts';
-import type { Plan } from '../../run/plan.ts';
+import { clusterFields, mixFields, type Plan } from '../../run/plan.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
 import { describedSchema } from '../described/schema.ts';
@@ -15,7 +15,7 @@ import { describedSchema } from '../described/schema.ts';
 const milliseconds = z.number().nonnegative();
 const names = z.array(z.string().min(1));
 
-export const planSchema: z.ZodType<Plan> = z.strictObject({
+const oneRun = z.strictObject({
   version: z.literal(formatVersions),
   seed: z.string(),
   system: z.union([
@@ -119,3 +119,9 @@ export const planSchema: z.ZodType<Plan> = z.strictObject({
     .refine(({ failed, runs }) => failed <= runs, 'failed must not be more than runs')
     .exactOptional(),
 });
+
+const { earlier: _earlier, ...ofCluster } = clusterFields;
+const { alongside: _alongside, ...ofMix } = mixFields;
+const mix = oneRun.extend({ alongside: z.array(oneRun.omit({ ...ofCluster, ...ofMix })).exactOptional() });
+
+export const planSchema: z.ZodType<Plan> = mix.extend({ earlier: z.array(mix.omit(ofCluster)).exactOptional() });

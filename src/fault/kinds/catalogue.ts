@@ -88,9 +88,12 @@ const defaults = {
 
 export type CompleteFaultKind = FaultKind & Required<Pick<FaultKind, keyof typeof defaults>>;
 
+const completed = new Map(faultKinds.map(kind => [kind.name, { ...defaults, ...kind }]));
+
 /** Kinds of the user (`own`) are found first. Throws `UNKNOWN_FAULT`. */
 export function faultKind(name: string, own: readonly FaultKind[] = []): CompleteFaultKind {
-  return { ...defaults, ...byName([...own, ...faultKinds], { kind: 'fault', name }) };
+  const builtIn = own.some(kind => kind.name === name) ? undefined : completed.get(name);
+  return builtIn ?? { ...defaults, ...byName([...own, ...faultKinds], { kind: 'fault', name }) };
 }
 
 /** Throws `UNKNOWN_FAULT`, `UNKNOWN_TARGET` or `INVALID_FAULT`. */

@@ -28,6 +28,7 @@ export const diskStall: FaultKind = {
   holds: 'process',
   forgets: 'memory',
   needsFreshCluster: true,
+  keepsCluster: true,
   schema,
   needs: () => ['stall'],
   prepare: (context, parameters) => stallFault(context, schema.parse(parameters).kill),

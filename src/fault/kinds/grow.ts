@@ -14,7 +14,7 @@ export const fewestFounders = 3;
 export const grow: FaultKind = {
   name: 'grow',
   summary: 'adds a node that was never a member; the cluster is founded without it',
-  audit: { family: 'maintenance', rank: 3, isLast: true, isExclusive: true, variants: [{ forMs: 8_000 }] },
+  audit: { family: 'maintenance', rank: 3, isExclusive: true, variants: [{ forMs: 8_000 }] },
   holds: 'process',
   forgets: 'nothing',
   addsMember: true,

@@ -24,6 +24,7 @@ export const powerLoss: FaultKind = {
   holds: 'disk',
   forgets: 'memory',
   needsFreshCluster: true,
+  keepsCluster: true,
   needs: () => ['kill', 'power'],
   prepare: context =>
     powerFailure(context, async node => {

@@ -25,6 +25,7 @@ export const snapshotTransfer: FaultKind = {
   forgets: 'nothing',
   // Built-in stores keep a shorter log for it.
   needsFreshCluster: true,
+  keepsCluster: true,
   defaultTarget: () => 'followers',
   needs: () => ['partition', 'snapshot-transfer'],
   impossible: ({ target }, nodeCount) =>

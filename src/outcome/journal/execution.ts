@@ -46,6 +46,10 @@ export const executionSchema = purposeSchema.extend({
   path: text.nullable(),
   /** The path of the attempt that this one repeats, after an error or on a starved host. */
   replaces: text.optional(),
+  /** For the further workloads of a mix, the path of the first. Together they are one episode. */
+  alongside: text.optional(),
+  /** Whether it passed, and its directory was not kept. */
+  isRemoved: flag,
   end: z.enum(endings),
   /** Whether the end of the budget shortened or stopped it. */
   isCutShort: flag,
@@ -84,4 +88,9 @@ export interface Execution extends z.infer<typeof executionSchema> {
 /** Probes and shrinking runs, which count only if they show something. */
 export function isTrial({ role }: Purpose): boolean {
   return role === 'probe' || role === 'shrink';
+}
+
+/** One run of each episode. The workloads of a mix all record the same faults. */
+export function onePerEpisode<E extends Execution>(executions: readonly E[]): readonly E[] {
+  return [...new Map(executions.map(each => [each.alongside ?? each.path ?? each, each])).values()];
 }

@@ -7,7 +7,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
 import { decideSuite, type SuiteDecision, type SuiteEnding, type SuiteProblem } from '../suite.ts';
 import { isConclusive } from '../verdict.ts';
-import type { Execution } from './execution.ts';
+import { type Execution, onePerEpisode } from './execution.ts';
 import { type Standing, standingsOf } from './standing.ts';
 
 /** What the audit of one system has to test. */
@@ -60,7 +60,7 @@ type Gap = Pick<SuiteProblem, 'title' | 'reason'>;
 
 /** The episodes in which a fault had its chance. */
 function triesOf(episodes: readonly Execution[]): Execution['planned'] {
-  return episodes.flatMap(({ planned }) => planned.filter(({ error }) => error !== undefined));
+  return onePerEpisode(episodes).flatMap(({ planned }) => planned.filter(({ error }) => error !== undefined));
 }
 
 function brokenFaults(episodes: readonly Execution[], duties: Duties | undefined): readonly Gap[] {

@@ -5,7 +5,7 @@ import { present } from '../../base/assert.ts';
 import type { FaultFamily } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
-import { type Execution, isTrial } from '../../outcome/journal/execution.ts';
+import { type Execution, isTrial, onePerEpisode } from '../../outcome/journal/execution.ts';
 import { guessInWords } from '../../outcome/journal/probe.ts';
 import { type Standing, standingsOf } from '../../outcome/journal/standing.ts';
 import { hasFailure } from '../../outcome/suite.ts';
@@ -37,19 +37,19 @@ function recordOf(
   const conclusive = tests.filter(({ result }) => isConclusive(result.verdict));
   const relevant = standings.filter(({ excuse }) => excuse !== 'unsupported');
   const points = entriesOfType(journal, 'points').filter(each => each.name === name);
-  const begun = conclusive.flatMap(each => each.begun);
+  const begun = onePerEpisode(conclusive).flatMap(each => each.begun);
   const failedSizes = new Map(excused('unsupported-size').map(({ nodes, result }) => [nodes, result.reasons[0]]));
   const guesses = standings.filter(({ isGuess, excuse }) => isGuess && excuse === null);
   return {
     ...{ out: journal.out, name, seed, shard, startedAt, claims },
     seconds: Math.round((standings.at(-1)?.execution.spentMs ?? 0) / 100) / 10,
-    episodes: tests.filter(({ role }) => role === 'episode').length,
+    episodes: onePerEpisode(tests).filter(({ role }) => role === 'episode').length,
     workloads: audit.workloads.map(each => ({
       ...each,
       episodes: conclusive.filter(({ result }) => result.workload === each.name).length,
     })),
     faults: audit.faults.map(fault => {
-      const planned = tests.flatMap(each => each.planned.filter(({ kind }) => kind === fault.kind));
+      const planned = onePerEpisode(tests).flatMap(each => each.planned.filter(({ kind }) => kind === fault.kind));
       const effective = sum(begun.map(each => (each.kind === fault.kind ? each.effective : 0)));
       const error = effective === 0 && planned.find(each => each.error)?.error;
       const seen = points.findLast(({ kind }) => kind === fault.kind);
@@ -93,9 +93,10 @@ function tally(executions: readonly Execution[], what: 'held' | 'contradicted'):
   );
   return Array.from(groupBy(all, ({ guarantee, family }) => `${guarantee} ${family}`).values(), own => {
     const { guarantee, family } = present(own[0]);
+    const episodes = onePerEpisode(own.map(({ each }) => each));
     return {
-      ...{ guarantee, family, episodes: own.length, operations: sum(own.map(({ each }) => each.operations)) },
-      faults: sum(own.flatMap(({ each }) => each.begun.map(fault => (fault.family === family ? fault.effective : 0)))),
+      ...{ guarantee, family, episodes: episodes.length, operations: sum(own.map(({ each }) => each.operations)) },
+      faults: sum(episodes.flatMap(each => each.begun.map(fault => (fault.family === family ? fault.effective : 0)))),
     };
   });
 }

@@ -22,7 +22,13 @@ export function factsOf(journal: Journal): Facts {
     shard: header.shard,
     executions: entries.flatMap((entry, at) =>
       entry.type === 'run'
-        ? [{ ...entry, directory: entry.path && join(out, entry.path), isBeforeResume: at < resumedAt }]
+        ? [
+            {
+              ...entry,
+              directory: entry.isRemoved ? null : entry.path && join(out, entry.path),
+              isBeforeResume: at < resumedAt,
+            },
+          ]
         : [],
     ),
     // A resumed audit surveys its system again.

@@ -34,7 +34,7 @@ export class SharedFaults {
     const first = { ...present(runs[0]), signal: this.stop.signal };
     const { plan, open, clock, signal } = first;
     this.runs = new Set(runs);
-    for (const run of runs) run.signal.addEventListener('abort', () => this.stopIfUnwanted());
+    for (const run of runs) run.signal.addEventListener('abort', this.stopIfUnwanted);
     this.stopIfUnwanted();
     this.ledger = new Ledger(first.directory.ledger);
     this.roles = this.watchRoles(first);
@@ -64,6 +64,7 @@ export class SharedFaults {
       [Symbol.asyncDispose]: async () => {
         if (this.runs.size > 1) {
           this.runs.delete(run);
+          run.signal.removeEventListener('abort', this.stopIfUnwanted);
           return this.stopIfUnwanted();
         }
         await this.nemesis.heal();
@@ -73,14 +74,15 @@ export class SharedFaults {
   }
 
   private close(): void {
+    for (const { signal } of this.runs) signal.removeEventListener('abort', this.stopIfUnwanted);
     this.roles?.[Symbol.dispose]();
     this.ledger[Symbol.dispose]();
   }
 
-  private stopIfUnwanted(): void {
+  private readonly stopIfUnwanted = (): void => {
     const signals = Array.from(this.runs, ({ signal }) => signal);
     if (signals.every(({ aborted }) => aborted)) this.stop.abort(signals[0]?.reason);
-  }
+  };
 
   /** A history that cannot be written ends its own run, at the next operation. */
   private record(write: (recorder: Recorder) => unknown): void {

@@ -78,10 +78,10 @@ function traitsOf(
   kind: FaultKind,
   parameters: Parameters,
 ): Pick<Move, 'kind' | 'family' | 'alsoInjects' | 'rank' | 'isExclusive' | 'crashes' | 'isMild'> {
-  const { rank = 2, isLast = false, isExclusive = kind.forgets === 'disk', isMild = false } = kind.audit ?? {};
+  const { rank = 2, isExclusive = kind.forgets === 'disk', isMild = false } = kind.audit ?? {};
   return {
     ...namesOf(kind, parameters),
-    rank: isLast ? rank + 0.5 : rank,
+    rank,
     isExclusive,
     isMild,
     crashes: kind.forgets !== 'nothing',

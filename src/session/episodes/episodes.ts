@@ -4,6 +4,7 @@
  */
 import { present } from '../../base/assert.ts';
 import type { CaseOutcome } from '../cases.ts';
+import { everyOutcome } from '../mix/outcomes.ts';
 import type { Pool, PooledCase } from '../pool/pool.ts';
 
 export interface EpisodeSource {
@@ -40,7 +41,7 @@ export async function runEpisodes(source: EpisodeSource, options: EpisodesOption
     const state = present(cases.get(episode.name));
     const outcome = await pool.run(episode, state.stop.signal);
     if (outcome === null) return;
-    onOutcome(outcome, episode);
+    for (const own of everyOutcome(outcome)) onOutcome(own, episode);
     if (episode.purpose?.isOptionalSize) return;
     state.hasStarted ||= outcome.end !== 'not-started';
     state.errors = outcome.error === null ? 0 : state.errors + 1;

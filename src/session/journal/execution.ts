@@ -18,7 +18,7 @@ import type { CaseOutcome } from '../cases.ts';
 import { answeredIn } from '../write-verdict.ts';
 import type { JournalWriter } from './journal.ts';
 
-export interface Circumstances extends Purpose, Pick<Execution, 'isCutShort'> {
+export interface Circumstances extends Purpose, Pick<Execution, 'isCutShort' | 'isRemoved'> {
   readonly replaces?: CaseOutcome | undefined;
 }
 
@@ -35,6 +35,7 @@ export function appendRun(
   journal.append({
     ...{ type: 'run', ...circumstances, result, path: directory && journal.pathOf(directory) },
     ...(replaces?.directory && { replaces: journal.pathOf(replaces.directory) }),
+    ...(outcome.alongside && { alongside: journal.pathOf(outcome.alongside) }),
     ...{ episode: plan.episode, nodes: plan.nodes.length, size: planSize(plan) },
     operations: run?.judgement.operationCount ?? 0,
     ...(run ? answeredIn(run.judgement) : { writes: 0, unanswered: [] }),

@@ -15,7 +15,7 @@ import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome } from '../cases.ts';
 import type { Pool } from '../pool/pool.ts';
 import { type Counts, repeat } from '../pool/repeat.ts';
-import { fewerFaults, largerAgain, reductions, type PlanStep, surerPlans } from './smaller-plans.ts';
+import { fewerFaults, fewerWorkloads, largerAgain, reductions, type PlanStep, surerPlans } from './smaller-plans.ts';
 
 export interface MinimiseOptions {
   readonly pool: Pick<Pool, 'run'>;
@@ -95,7 +95,10 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
   const suspects = (): readonly number[] => suspectsIn(best.example, signature) ?? options.suspects;
 
   // Repeating a long plan costs most. Nobody needs its rate if a much smaller one fails every time.
-  const isCertain = await takeOne(fewerFaults(planned, options.suspects).slice(0, boldSteps), runs);
+  const [alone = planned] = fewerWorkloads(planned);
+  const bold = fewerFaults({ ...planned, plan: alone.plan }, options.suspects).slice(0, boldSteps);
+  const isAlone = await takeOne(fewerWorkloads(planned).slice(0, 1), runs);
+  const isCertain = (await takeOne(bold, runs)) || isAlone;
   const isRepeated = !isCertain && planned.plan.timeLimitMs < stepShare * leftMs();
   if (isRepeated) {
     best = await count({ words: 'the original plan', plan: planned.plan }, { needed: 0, runs });

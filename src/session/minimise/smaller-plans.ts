@@ -19,8 +19,10 @@ export interface PlanStep {
 /** One way to make a plan smaller. `suspects` are the ids of the faults that the diagnosis of its last failure names. */
 export type Reduction = (planned: PlannedRun, suspects: readonly number[]) => readonly PlanStep[];
 
-/** Faults, nodes and time come first, because every later step is tried faster then. */
+/** Workloads, faults, nodes and time come first, because every later step is tried faster then. */
 export const reductions: readonly Reduction[] = [
+  fewerWorkloads,
+  shorterPast,
   fewerFaults,
   fewerNodes,
   shorter,
@@ -33,6 +35,26 @@ const margins: Margins = { leadMs: 1_000, tailMs: 1_000 };
 const shortestMs = 200;
 /** A plan with so many is still easy to understand. */
 const fewFaults = 3;
+
+export function fewerWorkloads({ plan: { alongside: all = [], ...plan } }: PlannedRun): readonly PlanStep[] {
+  return partsOf(all).map(alongside => ({
+    words: `${countOf(1 + alongside.length, 'workload')} instead of ${1 + all.length}`,
+    plan: alongside.length === 0 ? plan : { ...plan, alongside },
+  }));
+}
+
+function shorterPast({ plan: { earlier: all = [], ...plan } }: PlannedRun): readonly PlanStep[] {
+  return partsOf(all).map(earlier => ({
+    words: `${countOf(earlier.length, 'earlier run')} instead of ${all.length}`,
+    plan: earlier.length === 0 ? plan : { ...plan, earlier },
+  }));
+}
+
+/** None, and each half. */
+function partsOf<T>(all: readonly T[]): readonly (readonly T[])[] {
+  const half = Math.floor(all.length / 2);
+  return all.length === 0 ? [] : [[], ...(half > 0 ? [all.slice(half), all.slice(0, half)] : [])];
+}
 
 export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): readonly PlanStep[] {
   const { plan } = planned;

@@ -6,19 +6,23 @@
  * pool itself may have caused the overload. Every attempt is appended to the journal.
  */
 import { availableParallelism } from 'node:os';
-import { OrdealError } from '../../base/errors.ts';
+import { orElse } from '../../base/or-else.ts';
 import { removeIfOwn } from '../../base/own-folder.ts';
 import { type Clock, every, systemClock } from '../../base/time.ts';
 import { isTrial, type Purpose } from '../../outcome/journal/execution.ts';
-import type { Plan, PlannedRun } from '../../run/plan.ts';
-import type { RunDirectory } from '../../run/run-directory.ts';
+import type { EarlierPlan, Plan, PlannedRun } from '../../run/plan.ts';
+import { type RunDirectory, runDirectory, writeJson } from '../../run/run-directory.ts';
+import { storedPlan } from '../../run/saved-password.ts';
 import { type CaseOutcome, type CasesOptions, type PlannedCase, remember, tryCase } from '../cases.ts';
 import { appendRun } from '../journal/execution.ts';
 import type { JournalWriter } from '../journal/journal.ts';
-import { attemptRun, type SessionOptions } from '../session.ts';
+import { attemptMix } from '../mix/mix.ts';
+import { everyOutcome, narrowedTo, withRetries } from '../mix/outcomes.ts';
+import type { SessionOptions } from '../session.ts';
+import { clusterKind, mustRunAlone } from './cluster-kind.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
 import { delaySince, type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
-import { clusterKind, mustRunAlone, WarmCluster } from './warm-cluster.ts';
+import { WarmCluster } from './warm-cluster.ts';
 
 export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
   readonly out: string;
@@ -61,7 +65,9 @@ interface Waiting extends Pick<PooledCase, 'name' | 'planned' | 'purpose'> {
 interface AttemptLimits {
   readonly discard: AbortSignal;
   readonly wrapUp: AbortSignal | undefined;
-  readonly replaces: CaseOutcome | undefined;
+  /** The runs of the case that this attempt has. */
+  readonly planned: PlannedRun;
+  readonly replaces: readonly CaseOutcome[];
 }
 
 const mostAttempts = 3;
@@ -80,6 +86,7 @@ export class Pool implements AsyncDisposable {
   private readonly meter: LoadMeter;
   private readonly busy = new Map<WarmCluster, PlannedRun>();
   private readonly repeating = new Set<WarmCluster>();
+  private readonly withEpisodes = new WeakSet<WarmCluster>();
   private readonly closing: Promise<void>[] = [];
   /** The names of the cases that have had a turn. */
   private readonly begun = new Set<string>();
@@ -115,19 +122,23 @@ export class Pool implements AsyncDisposable {
     const onWrapUp = (): void => (this.running.get(shown) === null ? undefined : tooLate.abort());
     each.wrapUp?.addEventListener('abort', onWrapUp);
     const discard = AbortSignal.any([tooLate.signal, ...(each.discard ? [each.discard] : [])]);
-    let starved: CaseOutcome | undefined;
+    let sofar: CaseOutcome | null = null;
+    let limits: AttemptLimits = { discard, wrapUp: each.wrapUp, planned: shown.planned, replaces: [] };
     try {
       for (let attempt = 1; ; attempt++) {
-        // A repetition is not cut short, because it replaces a run that may have found something.
-        const wrapUp: AbortSignal | undefined = starved ? undefined : each.wrapUp;
-        const { outcome, wasStarved } = await this.attempt(shown, job, { discard, wrapUp, replaces: starved });
-        if (outcome === null) return starved ?? null;
-        if (starved) remember(starved, 'retried');
+        const { outcome: next, wasStarved } = await this.attempt(shown, job, limits);
+        if (next === null) return sofar;
+        for (const starved of limits.replaces) remember(starved, 'retried');
+        sofar = sofar ? withRetries(sofar, { retried: limits.replaces, next }) : next;
         // A start that fails at once has not run out of time.
-        const isSlowStart = outcome.end === 'not-started' && outcome.seconds > 10 && wasStarved;
-        const isOpen = (isSlowStart || outcome.retry === 'disturbed') && !each.noRetryAfter?.aborted;
-        if (!isOpen || attempt === mostAttempts || outcome.directory === null) return outcome;
-        starved = outcome;
+        const replaces: readonly CaseOutcome[] = everyOutcome(sofar).filter(
+          ({ end, seconds, retry, directory }) =>
+            directory !== null && (retry === 'disturbed' || (end === 'not-started' && seconds > 10 && wasStarved)),
+        );
+        const planned = narrowedTo(shown.planned, replaces);
+        if (!planned || attempt === mostAttempts || each.noRetryAfter?.aborted) return sofar;
+        // A repetition is not cut short, because it replaces a run that may have found something.
+        limits = { discard, wrapUp: undefined, planned, replaces };
         this.repeated++;
         this.repeating.add(job);
       }
@@ -153,7 +164,7 @@ export class Pool implements AsyncDisposable {
   private async attempt(
     each: PooledCase,
     job: WarmCluster,
-    { discard, wrapUp, replaces }: AttemptLimits,
+    { discard, wrapUp, planned: wanted, replaces }: AttemptLimits,
   ): Promise<{ outcome: CaseOutcome | null; wasStarved: boolean }> {
     const { purpose = { role: 'episode' }, name } = each;
     let isCutShort = false;
@@ -164,42 +175,55 @@ export class Pool implements AsyncDisposable {
     const starvation = (): string | null => starvationIn(loadSince(before, meter));
     const run: CasesOptions['run'] = async (planned, { expect }) => {
       running.set(each, 'starting');
+      // A smaller plan must fail without the past of the episodes.
+      if (purpose.role === 'shrink' && this.withEpisodes.delete(job)) await job.remove(onNotice);
+      if (!isTrial(purpose)) this.withEpisodes.add(job);
       let waitBegan = before;
-      const attempt = await attemptRun(
-        { ...planned, system: job.systemFor(planned) },
-        {
-          ...{ out, isTrial: isTrial(purpose), signal, wrapUp, bail, starvation, expect, onNotice },
-          keep: 'failures',
-          onPath: path => journal?.append({ type: 'start', ...purpose, name, path: journal.pathOf(path) }),
-          onRecorded: directory => each.onRecorded?.(directory, planned.plan),
-          onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
-          hostDelay: () => ({ ...delaySince(waitBegan, meter), deadlineMs: planned.plan.convergenceDeadlineMs }),
-          onEvent(event) {
-            if (event.type === 'phase' && event.name === 'heal') isCutShort = wrapUp?.aborted ?? false;
-            if (event.type !== 'phase' || (event.name !== 'main' && event.name !== 'final-reads')) return;
-            running.set(each, null);
-            waitBegan = meter.sample();
-          },
-          // Only a pass shows that every fault was undone and that the replicas agree.
-          release: async ({ isClean }) => (isClean ? undefined : await job[Symbol.asyncDispose]()),
+      return await attemptMix(planned, {
+        ...{ out, isTrial: isTrial(purpose), signal, wrapUp, bail, starvation, expect, onNotice },
+        cluster: job,
+        keep: 'failures',
+        onPath: path => journal?.append({ type: 'start', ...purpose, name, path: journal.pathOf(path) }),
+        onRecorded: directory => each.onRecorded?.(directory, planned.plan),
+        onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
+        hostDelay: () => ({ ...delaySince(waitBegan, meter), deadlineMs: planned.plan.convergenceDeadlineMs }),
+        onEvent(event) {
+          if (event.type === 'phase' && event.name === 'heal') isCutShort = wrapUp?.aborted ?? false;
+          if (event.type !== 'phase' || (event.name !== 'main' && event.name !== 'final-reads')) return;
+          running.set(each, null);
+          waitBegan = meter.sample();
         },
-      );
-      if (attempt.run === null) await this.remove(job);
-      return attempt;
+      });
     };
     const isStopped = ({ end }: CaseOutcome): boolean => discard.aborted && end === 'interrupted';
-    const onAttempt: CasesOptions['onAttempt'] = (outcome, earlier = replaces) => {
+    const onAttempt: CasesOptions['onAttempt'] = (outcome, earlier) => {
+      // An audit has thousands of these, and the journal has their results.
+      const isSpare = wanted.isExploratory === true && outcome.alongside !== undefined;
       const hasNothing =
         (isStopped(outcome) && isEmpty(outcome)) ||
-        (isTrial(purpose) && outcome.isClean && outcome.waived.length === 0);
+        ((isTrial(purpose) || isSpare) && outcome.isClean && outcome.waived.length === 0);
       const isCut = isStopped(outcome) || (isCutShort && outcome.end !== 'interrupted');
-      if (journal) appendRun(journal, outcome, { ...purpose, replaces: earlier, isCutShort: isCut });
+      if (journal)
+        appendRun(journal, outcome, {
+          ...purpose,
+          ...(outcome.plan.workload !== each.planned.plan.workload || outcome.alongside ? { replayOf: undefined } : {}),
+          replaces: earlier,
+          isCutShort: isCut,
+          ...(isSpare && hasNothing && { isRemoved: true }),
+        });
       if (hasNothing && outcome.directory !== null) removeIfOwn(outcome.directory);
+      else savePast(outcome, job.past);
     };
-    const outcome = await tryCase(each, new Map(), { clock, signal, retries, run, onNotice, onAttempt });
-    remember(outcome, 'short');
+    const outcome = await tryCase(
+      { ...each, planned: wanted },
+      new Map(),
+      { clock, signal, retries, run, onNotice, onAttempt },
+      replaces,
+    );
+    for (const own of everyOutcome(outcome)) remember(own, 'short');
     return {
-      outcome: isStopped(outcome) && outcome.blocking.length === 0 ? null : outcome,
+      outcome:
+        isStopped(outcome) && everyOutcome(outcome).every(({ blocking }) => blocking.length === 0) ? null : outcome,
       wasStarved: outcome.run === null && starvation() !== null,
     };
   }
@@ -208,14 +232,18 @@ export class Pool implements AsyncDisposable {
     const isUnwanted = ({ unwanted }: Waiting): boolean => unwanted.aborted || this.options.signal.aborted;
     for (const { admit } of this.waiting.filter(isUnwanted)) admit(null);
     this.waiting = this.waiting.filter(each => !isUnwanted(each));
-    const warmFor = ({ kind }: Waiting) => this.idle.find(job => kind !== null && job.kind === kind);
+    const warmFor = ({ planned, kind }: Waiting) => this.idle.find(job => job.suits(planned, kind));
     while (this.busy.size < this.limit && this.repeating.size === 0 && ![...this.busy.values()].some(mustRunAlone)) {
       const next =
         this.waiting.find(({ name }) => !this.begun.has(name)) ??
         this.waiting.find(each => each.purpose?.role === this.waiting[0]?.purpose?.role && warmFor(each)) ??
         this.waiting[0];
       if (next === undefined || (mustRunAlone(next.planned) && this.busy.size > 0)) break;
-      const job = warmFor(next) ?? this.idle[0] ?? new WarmCluster({ out: this.options.out, clock: this.clock });
+      const job =
+        warmFor(next) ??
+        this.idle.find(each => !each.isRunning) ??
+        this.idle[0] ??
+        new WarmCluster({ out: this.options.out, clock: this.clock });
       this.waiting = this.waiting.filter(other => other !== next);
       this.idle = this.idle.filter(other => other !== job);
       this.busy.set(job, next.planned);
@@ -228,21 +256,16 @@ export class Pool implements AsyncDisposable {
 
   private close(jobs: readonly WarmCluster[]): void {
     this.idle = this.idle.filter(job => !jobs.includes(job));
-    this.closing.push(...jobs.map(job => this.remove(job)));
-  }
-
-  /** What the runs on a cluster have found stays true when it cannot be removed. */
-  private async remove(job: WarmCluster): Promise<void> {
-    try {
-      await job[Symbol.asyncDispose]();
-    } catch (error) {
-      const { message, hint } = error instanceof OrdealError ? error : { message: String(error), hint: null };
-      this.options.onNotice?.(`a cluster could not be removed: ${message}${hint === null ? '' : `; ${hint}`}`);
-    }
+    this.closing.push(...jobs.map(job => job.remove(this.options.onNotice)));
   }
 }
 
 /** Whether the run ended before it had observed anything. */
 function isEmpty({ run, blocking }: CaseOutcome): boolean {
   return blocking.length === 0 && (run?.judgement.operationCount ?? 0) === 0;
+}
+
+function savePast({ plan, isClean, directory }: CaseOutcome, earlier: readonly EarlierPlan[]): void {
+  if (isClean || directory === null || earlier.length === 0) return;
+  orElse(() => writeJson(runDirectory(directory).planWithPast, storedPlan({ ...plan, earlier })), undefined);
 }

@@ -1,45 +1,29 @@
 /**
- * A cluster that serves one run after the other, because starting and stopping it takes as long as a short run.
+ * A cluster that serves many runs, at once and one after the other. Starting one takes as long as a short run, and some bugs need
+ * a store with data and a past. To each run it is a system like any other.
  *
- * To each run it is a system like any other: the run has keys of its own, and gets the part of the logs that was written meanwhile.
- *
- * How it can mislead: a failure may need what earlier runs have left in the cluster, such as a long log. Its plan then fails less often
- * on a fresh one. A note of the run says how many came before it.
+ * How it can mislead: a failure may need what earlier runs have left, such as a long log. Its plan then fails less often on a new
+ * cluster. So each run also gets a plan that includes what came before.
  */
-import { cpSync, createReadStream, createWriteStream, mkdirSync, readdirSync, statSync } from 'node:fs';
-import { dirname, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
-import { canonicalJson } from '../../base/canonical-json.ts';
+import { cpSync } from 'node:fs';
+import { basename, join } from 'node:path';
+import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { removeIfOwn, uniqueFolder } from '../../base/own-folder.ts';
 import { countOf } from '../../base/text.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
-import { capabilitiesFor, faultKind } from '../../fault/kinds/catalogue.ts';
+import { asEarlier } from '../../run/mix/mix-plan.ts';
 import { deadlines } from '../../run/nemesis/heal.ts';
-import type { PlannedRun } from '../../run/plan.ts';
-import { ownPart, withOwnKeys } from '../../system/own-keys.ts';
+import type { EarlierPlan, PlannedRun } from '../../run/plan.ts';
+import { runDirectory } from '../../run/run-directory.ts';
+import type { Capability } from '../../runtime/cluster.ts';
 import type { OpenOptions, OpenSystem, System } from '../../system/system.ts';
+import { changesCluster, clusterKind, preparationsFor } from './cluster-kind.ts';
+import { type ClusterLogs, copyNewLogs, keyRange, metered, mostShares } from './cluster-share.ts';
 
-/** More than any run uses. With `mostRuns`, all keys have 32 bits. */
-const keysPerRun = 10_000_000;
-/** Comparing what the nodes store takes longer with every run. */
+/** A small part of a node's volume. A full disk is a fault of its own. */
+const mostBytes = 24 * 1024 * 1024;
 const mostRuns = 50;
-
-/** Runs with the same text can share a cluster. Null: this one needs a fresh cluster. */
-export function clusterKind(planned: PlannedRun): string | null {
-  const { plan, system, workload, faults } = planned;
-  if (!system.isReusable || !workload.isKeyed || mustRunAlone(planned)) return null;
-  // Large values would fill the disks of a cluster that serves many runs.
-  if (plan.valueBytes !== undefined) return null;
-  if (plan.schedule.some(({ kind }) => faultKind(kind, faults).needsFreshCluster)) return null;
-  // A user's nodes load libfaketime only for runs with clock faults.
-  const fakesTime = 'described' in plan.system && capabilitiesFor(plan.schedule, faults).has('clock');
-  return canonicalJson([fakesTime, plan.system, plan.nodes, plan.workload, plan.network ?? null, plan.latency]);
-}
-
-export function mustRunAlone({ plan, system }: PlannedRun): boolean {
-  return plan.attach !== undefined || system.runsSideBySide !== true;
-}
 
 export interface WarmOptions {
   /** Gets a folder for the logs of the cluster, as long as that exists. */
@@ -48,19 +32,20 @@ export interface WarmOptions {
   readonly clock: Clock;
 }
 
-interface Started {
+interface Started extends ClusterLogs {
   readonly open: OpenSystem;
-  readonly folder: string;
-  /** How much of each log earlier runs have got. */
-  readonly copiedBytes: Map<string, number>;
-  runs: number;
-  hasCrashed: boolean;
+  readonly kind: string;
+  readonly prepared: readonly Capability[];
+  readonly plans: EarlierPlan[];
+  shares: number;
+  bytes: number;
+  isSpent: boolean;
 }
 
 /** Holds at most one cluster, which it starts when a run asks for it. */
 export class WarmCluster implements AsyncDisposable {
-  /** See `clusterKind`; null while there is no cluster. */
-  kind: string | null = null;
+  /** What had run on the cluster before the latest runs. */
+  past: readonly EarlierPlan[] = [];
   private readonly options: WarmOptions;
   private started: Started | null = null;
 
@@ -68,48 +53,101 @@ export class WarmCluster implements AsyncDisposable {
     this.options = options;
   }
 
-  /** The system of the run, on the cluster that is there if that suits it and is well. */
-  systemFor(planned: PlannedRun): System {
-    const kind = clusterKind(planned);
-    const open = async (options: OpenOptions): Promise<OpenSystem> => {
-      if (kind !== this.kind || !(await this.isWell(options.signal))) await this[Symbol.asyncDispose]();
-      if (kind === null) return await planned.system.open(options);
-      if (this.started) options.onCapabilities?.(this.started.open.cluster);
-      else [this.started, this.kind] = [await this.start(planned.system, options), kind];
-      return shareOf(this.started, options.directory);
-    };
-    return { ...planned.system, open };
+  get isRunning(): boolean {
+    return this.started !== null && !this.started.isSpent;
+  }
+
+  /** Whether the plan would run on the cluster that is there. */
+  suits(planned: PlannedRun, kind = clusterKind(planned)): boolean {
+    const { started } = this;
+    if (started?.kind !== kind || started.isSpent || started.bytes > mostBytes) return false;
+    const hasRoom =
+      started.plans.length < mostRuns && started.shares + (planned.plan.alongside?.length ?? 0) < mostShares;
+    return hasRoom && preparationsFor(planned).every(each => started.prepared.includes(each));
+  }
+
+  /** A system for each run of a mix. The first that is opened starts a cluster, unless the one that is there suits and is well. */
+  systemsFor(runs: readonly PlannedRun[]): readonly System[] {
+    let ready: Promise<Started | null> | undefined;
+    this.past = [];
+    return runs.map((planned, at) => ({
+      ...planned.system,
+      open: async options => {
+        const started = await (ready ??= this.clusterFor(present(runs[0]), options));
+        return started
+          ? await this.shareOf(started, { ...options, isFirst: at === 0 })
+          : await planned.system.open(options);
+      },
+    }));
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
     const { started } = this;
-    [this.started, this.kind] = [null, null];
+    this.started = null;
     if (started === null) return;
     await started.open[Symbol.asyncDispose]();
     removeIfOwn(started.folder);
   }
 
+  /** Never rejects: what the runs on a cluster have found stays true when it cannot be removed. */
+  async remove(onNotice?: (sentence: string) => void): Promise<void> {
+    try {
+      await this[Symbol.asyncDispose]();
+    } catch (error) {
+      const { message, hint } = error instanceof OrdealError ? error : { message: String(error), hint: null };
+      onNotice?.(`a cluster could not be removed: ${message}${hint === null ? '' : `; ${hint}`}`);
+    }
+  }
+
+  /** Null if the run needs a cluster to itself. */
+  private async clusterFor(planned: PlannedRun, options: OpenOptions): Promise<Started | null> {
+    const kind = clusterKind(planned);
+    if (!this.suits(planned, kind) || !(await this.isWell(options.signal))) await this[Symbol.asyncDispose]();
+    if (kind === null) return null;
+    if (this.started) options.onCapabilities?.(this.started.open.cluster);
+    const started = (this.started ??= await this.start(planned, kind, options));
+    this.past = [...started.plans];
+    started.plans.push(asEarlier(planned.plan));
+    started.isSpent ||= changesCluster(planned);
+    return started;
+  }
+
   private async isWell(signal: AbortSignal): Promise<boolean> {
-    const { started } = this;
-    if (started === null || started.hasCrashed || started.runs >= mostRuns) return false;
     const limit = { clock: this.options.clock, signal, deadlineMs: deadlines.askMs, what: 'the cluster' };
-    const isSettled = async (stop: AbortSignal) => ((await started.open.settled?.(stop)) ?? null) === null;
+    const isSettled = async (stop: AbortSignal) => ((await this.started?.open.settled?.(stop)) ?? null) === null;
     return await withDeadline(limit, isSettled).catch(() => false);
   }
 
-  private async start(system: System, options: OpenOptions): Promise<Started> {
+  private async start(planned: PlannedRun, kind: string, options: OpenOptions): Promise<Started> {
     const { out, clock } = this.options;
     const folder = uniqueFolder(join(out, 'cluster-')).path;
-    const open = await system.open({ ...options, clock, directory: folder }).catch((error: unknown) => {
+    const open = await planned.system.open({ ...options, clock, directory: folder }).catch((error: unknown) => {
       cpSync(folder, options.directory, { recursive: true });
       removeIfOwn(folder);
       throw movedTo(error, { from: folder, to: options.directory });
     });
-    const started: Started = { open, folder, copiedBytes: new Map(), runs: 0, hasCrashed: false };
+    const started: Started = {
+      ...{ open, folder, kind, prepared: preparationsFor(planned) },
+      ...{ copiedBytes: new Map(), plans: [], shares: 0, bytes: 0, isSpent: false },
+    };
     void open.cluster.crashed.then(() => {
-      started.hasCrashed = true;
+      started.isSpent = true;
     });
     return started;
+  }
+
+  private async shareOf(started: Started, options: OpenOptions & { readonly isFirst: boolean }): Promise<OpenSystem> {
+    const { open } = started;
+    const [number, since] = [started.shares++, new Map(started.copiedBytes)];
+    const own = { ...open, ...((await open.inNamespace?.(options)) ?? keyRange(open, number)) };
+    const file = basename(runDirectory(options.directory).planWithPast);
+    const note = `the cluster had served ${countOf(this.past.length, 'other run')} before; after a failure, ${file} repeats them too`;
+    return {
+      ...own,
+      ...(this.past.length > 0 && { notes: [...(own.notes ?? []), note] }),
+      connect: async (node, process) => metered(await own.connect(node, process), bytes => (started.bytes += bytes)),
+      [Symbol.asyncDispose]: () => copyNewLogs(started, since, options.directory),
+    };
   }
 }
 
@@ -117,37 +155,4 @@ export class WarmCluster implements AsyncDisposable {
 function movedTo(error: unknown, { from, to }: { readonly from: string; readonly to: string }): unknown {
   if (!(error instanceof OrdealError) || error.place === null) return error;
   return error.with({ place: { ...error.place, file: error.place.file.replace(from, to) } });
-}
-
-function shareOf(started: Started, directory: string): OpenSystem {
-  const { open } = started;
-  const earlier = started.runs++;
-  const keys = { firstKey: earlier * keysPerRun, endKey: (earlier + 1) * keysPerRun };
-  return {
-    ...open,
-    ...(earlier > 0 && {
-      notes: [...(open.notes ?? []), `the cluster had served ${countOf(earlier, 'other run')} before, with other keys`],
-    }),
-    connect: async (node, process) => withOwnKeys(await open.connect(node, process), keys),
-    ...(open.replica && {
-      async replica(node) {
-        const copy = await open.replica?.(node);
-        return copy ? ownPart(copy, keys) : null;
-      },
-    }),
-    [Symbol.asyncDispose]: () => copyNewLogs(started, directory),
-  };
-}
-
-async function copyNewLogs({ folder, copiedBytes }: Started, directory: string): Promise<void> {
-  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-    const [from, to] = [join(folder, name), join(directory, name)];
-    const [found, copied] = [statSync(from), copiedBytes.get(name) ?? 0];
-    // A log shrinks when it reaches its size limit.
-    const start = found.size < copied ? 0 : copied;
-    if (!found.isFile() || found.size <= start) continue;
-    copiedBytes.set(name, found.size);
-    mkdirSync(dirname(to), { recursive: true });
-    await pipeline(createReadStream(from, { start, end: found.size - 1 }), createWriteStream(to));
-  }
 }

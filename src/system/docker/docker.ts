@@ -8,6 +8,7 @@ import type { NodeName, ProcessId } from '../../base/names.ts';
 import type { Client } from '../../client/client.ts';
 import { loadConnection, requireSupported } from '../../client/declared-connection.ts';
 import { followingRedirects } from '../../client/follow-redirects.ts';
+import { newNamespace } from '../../client/namespace.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import { resolverFor } from '../../client/resolver.ts';
 import { type CapabilityOptions, groupedCapabilities } from '../../runtime/docker/capabilities.ts';
@@ -42,6 +43,9 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
       ...(description.leadsAlone ? (['primary-alone'] as const) : []),
     ],
     isReusable: !description.hasOwnTests,
+    hasNamespaces: description.mixesWorkloads ?? false,
+    // A user's nodes load libfaketime only for runs with clock faults.
+    preparesFor: [...preparedAtStart, ...(description.isCustom ? (['clock'] as const) : [])],
     runsSideBySide: description.networkWishes?.fixedAddresses === undefined,
     // Images may have to be built or pulled first.
     openDeadlineMs: 15 * 60_000 + (description.readyDeadlineMs ?? 0),
@@ -65,6 +69,8 @@ function notOffered({ without, membership }: DockerDescription, settings: Settin
   return { ...without, ...(noMembers && { members: noMembers }) };
 }
 
+const preparedAtStart = ['stall', 'power', 'upgrade', 'points', 'snapshot-transfer', 'spares'] as const;
+
 const neverAborted = new AbortController().signal;
 
 /** No service listens on port 1 of this machine. */
@@ -81,6 +87,7 @@ async function open(description: DockerDescription, settings: Settings, options:
   const { readyDeadlineMs, leadsAlone, replica, shards } = description;
   let libraryNotes: readonly string[] = [];
   const notes: string[] = [];
+  let maintained: WorkloadData | undefined;
   const cluster: DockerCluster = await DockerCluster.start({
     ...options,
     onNote: sentence => notes.push(sentence),
@@ -90,7 +97,12 @@ async function open(description: DockerDescription, settings: Settings, options:
     ...description.networkWishes,
     ...members,
     membership: members.replaceable.length > 0 ? of => control(of, signal => contextOf(of, signal)) : undefined,
-    maintenance: of => maintenanceControl({ groups: declared, cluster: of, context: signal => contextOf(of, signal) }),
+    maintenance: of =>
+      maintenanceControl({
+        groups: declared,
+        cluster: of,
+        context: signal => ({ ...contextOf(of, signal), ...maintained }),
+      }),
     shards: shards && (of => shards(contextOf(of, neverAborted))),
     ready: (node, of, signal) =>
       description.hasOwnTests
@@ -125,6 +137,16 @@ async function open(description: DockerDescription, settings: Settings, options:
     ...basicsOf(cluster),
     notes,
     connect: (node, process) => connect(node, process),
+    ...(description.mixesWorkloads && {
+      async inNamespace(run) {
+        const data = { workload: run.workload, empty: run.empty, namespace: newNamespace() };
+        if (run.isFirst) maintained = data;
+        const own = await openNamespace(description, cluster, { context: { ...context, ...data }, options: run });
+        // Replicas get the new tables before the first fault.
+        if (description.prepare) await waitUntilFormed(description, missing, run);
+        return own;
+      },
+    }),
     ...(description.clientIsProgram && {
       connectInVain: process => connect(present(nodes[0]), process, { ...context, endpoint: () => nowhere }),
     }),
@@ -190,6 +212,29 @@ interface Connecting {
   readonly options: OpenOptions;
 }
 
+type WorkloadData = Pick<ClusterContext<Settings>, 'workload' | 'empty' | 'namespace'>;
+
+async function openNamespace(
+  description: DockerDescription,
+  cluster: DockerCluster,
+  { context, options }: Connecting,
+): Promise<Pick<OpenSystem, 'connect' | 'replica'>> {
+  const { replica } = description;
+  // After a failover, the first node may be a standby.
+  const unprepared = preparation(
+    { ...description, isCustom: true },
+    signal => ofMembers(cluster, { ...context, signal }),
+    [],
+  );
+  await waitUntilFormed(description, unprepared, options);
+  if (description.prepare) await cluster.sync();
+  const connect = connector(description, cluster, { context, options });
+  return {
+    connect: (node, process) => connect(node, process),
+    ...(replica && { replica: async node => await replica({ ...context, node }) }),
+  };
+}
+
 /** Clients that know whether the cluster was there before the run. */
 function connector(description: DockerDescription, cluster: DockerCluster, { context, options }: Connecting) {
   const { random, attach } = options;
@@ -202,7 +247,7 @@ function connector(description: DockerDescription, cluster: DockerCluster, { con
       node,
       process,
       random: random.fork('client', process),
-      spawn: (name, program) => cluster.clientProcesses.spawn(name + suffix, program),
+      spawn: (name, program) => cluster.clientProcesses.spawn(freeName(cluster, name + suffix), program),
     });
     if (attach === undefined) return client;
     return withOwnKeys(client, { firstKey, hasMoved: () => cluster.peerOf(node) !== peer });
@@ -213,4 +258,10 @@ function connector(description: DockerDescription, cluster: DockerCluster, { con
     if (process < 0) return own;
     return followingRedirects(own, { ...context, node, connect: to => connect(to, process, reached, `-${to}`) });
   };
+}
+
+/** The workloads of a mix number their clients alike. */
+function freeName({ clientProcesses }: DockerCluster, name: string): string {
+  const taken = clientProcesses.names();
+  return present([name, ...taken.map((_, at) => `${name}.${at + 2}`)].find(each => !taken.includes(each)));
 }

@@ -32,11 +32,13 @@ describe.each([...groupBy(selected, ({ server, profile }) => `${server.client}/$
   test.each(row)('$workload', { timeout: 600_000 }, async cell => {
     const planned = { ...(await planRun(requestFor(cell))), system: cell.system };
     // Workloads that send the same keyed operations share a cluster.
-    const system = cluster.systemFor({
-      ...planned,
-      plan: { ...planned.plan, workload: cell.operations },
-      workload: workloadByName(cell.operations),
-    });
+    const [system] = cluster.systemsFor([
+      {
+        ...planned,
+        plan: { ...planned.plan, workload: cell.operations },
+        workload: workloadByName(cell.operations),
+      },
+    ]);
     let rejected = 0;
     const onEvent = (event: HistoryEvent): void => {
       if ('errorCode' in event && event.errorCode === 'quota-exceeded') rejected++;

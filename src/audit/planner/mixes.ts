@@ -1,0 +1,36 @@
+/**
+ * Chooses the workloads that run alongside that of an episode. Faults are scarce and observers cheap, so most episodes have many.
+ * Some have none, because a race needs one workload at full rate.
+ */
+import type { Random } from '../../base/random.ts';
+import { type Episode, fits, type Space, type WorkloadChoice } from './space.ts';
+
+export interface MixOptions {
+  readonly space: Space;
+  readonly random: Random;
+  /** The first pass is short of time, and shows each fault to every workload. */
+  readonly isFirstPass: boolean;
+  readonly allows: (episode: Episode) => boolean;
+}
+
+const aloneShare = 0.2;
+
+export function alongside(
+  episode: Episode,
+  { space, random, isFirstPass, allows }: MixOptions,
+): readonly WorkloadChoice[] {
+  if (episode.isAlone || episode.load === 'saturated' || (!isFirstPass && random.chance(aloneShare))) return [];
+  const share = isFirstPass ? 1 : random.pick([0.25, 0.5, 1]);
+  return peersOf(episode.workload, space).filter(workload => {
+    const own = { ...episode, workload };
+    return episode.moves.every(move => fits(move, own)) && allows(own) && random.chance(share);
+  });
+}
+
+/** The other workloads that can use its cluster. */
+export function peersOf(
+  { name, group }: WorkloadChoice,
+  { workloads }: Pick<Space, 'workloads'>,
+): readonly WorkloadChoice[] {
+  return workloads.filter(each => group !== undefined && each.group === group && each.name !== name);
+}

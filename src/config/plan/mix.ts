@@ -1,0 +1,34 @@
+/** Plans the workloads that run alongside the chosen one. */
+import { refuseOtherData } from '../../checker/consistency/levels.ts';
+import { orElse } from '../../base/or-else.ts';
+import type { Workload } from '../../generator/workload.ts';
+import { mixOf } from '../../run/mix/mix-plan.ts';
+import type { Plan } from '../../run/plan.ts';
+import { workloadByName } from '../../workloads/catalogue.ts';
+import { consistencyOf } from '../consistency.ts';
+import { atPlace, type RunRequest } from '../request.ts';
+import { storePromises } from '../store-promises.ts';
+import { makePlan } from './plan.ts';
+
+/** The other workloads get the same options, and the chosen consistency level if it applies to their data. */
+export function makeMixPlan(request: RunRequest): Plan {
+  const plan = makePlan(request);
+  const { alongside = [], consistency, topology: _, ...common } = request;
+  const others = [...new Set(alongside)]
+    .filter(name => name !== plan.workload)
+    .map(name => {
+      const workload = atPlace(request, 'alongside', () => workloadByName(name));
+      const level = consistency !== undefined && acceptsLevel(workload, consistency) && { consistency };
+      return makePlan({ ...common, ...level, workload: name, nemesis: plan.nemesis, seed: plan.seed });
+    });
+  return others.length === 0 ? plan : mixOf([plan, ...others]);
+}
+
+export function acceptsLevel({ model, checkers }: Workload, consistency: string): boolean {
+  const levels = consistencyOf(consistency, storePromises()).split(',');
+  if (model === null || !checkers.includes('linearizable')) return false;
+  return orElse(() => {
+    refuseOtherData(levels, model);
+    return true;
+  }, false);
+}

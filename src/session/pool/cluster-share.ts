@@ -1,0 +1,71 @@
+/** One run's view of a cluster that serves several: its own namespace or range of keys, and the logs that were written meanwhile. */
+import { createReadStream, createWriteStream, mkdirSync, readdirSync, statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { pipeline } from 'node:stream/promises';
+import type { Client } from '../../client/client.ts';
+import { ownPart, withOwnKeys } from '../../system/own-keys.ts';
+import type { OpenSystem } from '../../system/system.ts';
+
+/** More than any run uses. With `mostShares`, all keys have 31 bits. */
+const keysPerShare = 10_000_000;
+export const mostShares = 200;
+/** What an operation may add to a store besides its value: a log entry, an index entry, an old version. */
+const overheadBytes = 300;
+
+/** `number` counts the shares of the cluster, from 0. */
+export function keyRange(open: OpenSystem, number: number): Pick<OpenSystem, 'connect' | 'replica'> {
+  const keys = { firstKey: number * keysPerShare, endKey: (number + 1) * keysPerShare };
+  return {
+    connect: async (node, process) => withOwnKeys(await open.connect(node, process), keys),
+    ...(open.replica && {
+      async replica(node) {
+        const copy = await open.replica?.(node);
+        return copy ? ownPart(copy, keys) : null;
+      },
+    }),
+  };
+}
+
+/** Reports an estimate of the space that each operation takes in the store. */
+export function metered(client: Client, onBytes: (bytes: number) => void): Client {
+  return {
+    get ended() {
+      return client.ended ?? false;
+    },
+    get hasPendingError() {
+      return client.hasPendingError ?? false;
+    },
+    invoke(invocation, context) {
+      const { value = null } = invocation;
+      if (value !== null) onBytes(overheadBytes + (typeof value === 'number' ? 0 : JSON.stringify(value).length));
+      return client.invoke(invocation, context);
+    },
+    ...(client.transcript && { transcript: client.transcript.bind(client) }),
+    [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
+  };
+}
+
+export interface ClusterLogs {
+  readonly folder: string;
+  /** How much of each file has been copied. */
+  readonly copiedBytes: Map<string, number>;
+}
+
+/** Copies what was written after `since`. */
+export async function copyNewLogs(
+  { folder, copiedBytes }: ClusterLogs,
+  since: ReadonlyMap<string, number>,
+  directory: string,
+): Promise<void> {
+  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
+    const [from, to] = [join(folder, name), join(directory, name)];
+    const [found, copied] = [statSync(from, { throwIfNoEntry: false }), since.get(name) ?? 0];
+    if (!found?.isFile()) continue;
+    // A log shrinks when it reaches its size limit.
+    const start = found.size < copied ? 0 : copied;
+    if (found.size <= start) continue;
+    copiedBytes.set(name, found.size);
+    mkdirSync(dirname(to), { recursive: true });
+    await pipeline(createReadStream(from, { start, end: found.size - 1 }), createWriteStream(to));
+  }
+}

@@ -1,0 +1,99 @@
+/** Several workloads under one nemesis, on clusters that serve many runs. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { planSchema } from '../../../src/config/plan/schema.ts';
+import { plansOfMix } from '../../../src/run/mix/mix-plan.ts';
+import { tryCase } from '../../../src/session/cases.ts';
+import { reductions } from '../../../src/session/minimise/smaller-plans.ts';
+import { mixNotices } from '../../../src/session/mix/mix.ts';
+import { everyOutcome } from '../../../src/session/mix/outcomes.ts';
+import { Spaces, spoken } from './spaces.ts';
+
+const verdicts = runs => runs.map(({ got }) => got);
+
+test('each workload gets its own verdict and the same fault, whatever happens to the others', {
+  timeout: 60_000,
+}, async () => {
+  const expected = { none: 'pass', forges: 'fail', refuses: 'not run', throws: 'error' };
+  const bugs = fc.array(fc.constantFrom('none', ...Object.keys(expected)), { minLength: 4, maxLength: 4 });
+  await fc.assert(
+    fc.asyncProperty(fc.shuffledSubarray(spoken, { minLength: 2 }), bugs, async (names, drawn) => {
+      const store = new Spaces();
+      store.bugs = Object.fromEntries(names.map((name, at) => [name, drawn[at]]));
+      const runs = await store.run(await store.plan(names));
+      expect(verdicts(runs)).toEqual(names.map(name => expected[store.bugs[name]]));
+      const faults = runs
+        .filter(({ end }) => end === 'complete')
+        .map(({ run }) => run.judgement.faults.map(({ fault }) => fault));
+      for (const own of faults) expect(own).toEqual([{ ...faults[0][0], tookEffect: true }]);
+      expect(store.clusters).toEqual({ started: 1, open: 0 });
+    }),
+    { numRuns: 10, examples: [[spoken, ['throws', 'none', 'refuses', 'forges']]] },
+  );
+});
+
+test('Ctrl-C during a fault ends every workload, and removes the cluster', async () => {
+  const [store, stop] = [new Spaces(), new AbortController()];
+  const onEvent = ({ type }) => type === 'fault' && stop.abort();
+  const runs = await store.run(await store.plan(spoken), { signal: stop.signal, onEvent });
+  expect(runs.map(({ end }) => end)).toEqual(spoken.map(() => 'interrupted'));
+  expect(store.clusters.open).toBe(0);
+});
+
+test('without namespaces, workloads with the same operations get ranges of keys, and the others take turns', async () => {
+  const store = new Spaces({ hasNamespaces: false });
+  const planned = await store.plan(['lin-kv', 'g-set', 'cas-counter']);
+  expect(mixNotices(planned)).toEqual([expect.stringContaining('lin-kv + cas-counter, then g-set')]);
+  expect(verdicts(await store.run(planned))).toEqual(['pass', 'pass', 'pass']);
+  expect(store.clusters).toEqual({ started: 2, open: 0 });
+});
+
+test('a cluster serves other workloads and faults until one of them fails', async () => {
+  const store = new Spaces();
+  const run = async (...given) => verdicts(await store.run(await store.plan(...given), { cluster: store.warm }));
+  expect(await run(['lin-kv', 'g-set'], { kind: 'power-loss' })).toEqual(['pass', 'pass']);
+  expect(await run(['list-append'], { kind: 'kill' })).toEqual(['pass']);
+  expect(store.clusters).toEqual({ started: 1, open: 1 });
+  store.bugs = { 'g-set': 'forges' };
+  expect(await run(['lin-kv', 'g-set'])).toEqual(['pass', 'fail']);
+  expect(store.clusters).toEqual({ started: 1, open: 0 });
+});
+
+test('a failure that needs an old cluster recurs only if the plan includes its past', async () => {
+  const store = new Spaces();
+  store.onSpace = () => (store.bugs = store.spaces.length > 2 ? { 'g-set': 'forges' } : {});
+  await store.run(await store.plan(['lin-kv', 'g-set']), { cluster: store.warm });
+  const last = await store.plan(['g-set'], { seed: '2' });
+  expect(verdicts(await store.run(last, { cluster: store.warm }))).toEqual(['fail']);
+  expect(verdicts(await store.run(last))).toEqual(['pass']);
+  const plan = planSchema.parse({ ...last.plan, earlier: store.warm.past });
+  expect(verdicts(await store.run({ ...last, plan }))).toEqual(['fail', 'pass', 'pass']);
+});
+
+test('a retry repeats only the workloads that ended with an error, and keeps a violation', async () => {
+  const store = new Spaces();
+  store.bugs = { 'lin-kv': 'forges', 'g-set': 'refuses' };
+  const attempts = [];
+  const each = {
+    name: 'case',
+    planned: await store.plan(['lin-kv', 'g-set', 'pn-counter']),
+    expect: null,
+    sameHistoryAs: null,
+  };
+  const outcome = await tryCase(each, new Map(), {
+    ...{ clock: store.clock, signal: new AbortController().signal, retries: 1 },
+    run: planned => store.attempt(planned).finally(() => (store.bugs = {})),
+    onAttempt: ({ name }, replaces) => attempts.push([name, replaces?.got]),
+  });
+  expect(verdicts(everyOutcome(outcome))).toEqual(['fail', 'pass', 'pass']);
+  expect(attempts.slice(3)).toEqual([['g-set (with case)', 'not run']]);
+});
+
+test('the plan of any workload repeats the whole mix, and shrinks to that workload first', async () => {
+  const planned = await new Spaces().plan(spoken);
+  const alone = plans => new Set(plans.map(({ alongside: _, ...plan }) => plan));
+  for (const plan of plansOfMix(planned.plan)) {
+    expect(alone(plansOfMix(planSchema.parse(plan)))).toEqual(alone(plansOfMix(planned.plan)));
+    expect(new Set([reductions[0]({ ...planned, plan }, [])[0].plan])).toEqual(alone([plan]));
+  }
+});
