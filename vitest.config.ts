@@ -19,6 +19,8 @@ export default defineConfig({
     // Two cores are what a CI machine has.
     maxWorkers: 2,
     isolate: false,
+    // Transforming the source takes longer than most test files.
+    experimental: { fsModuleCache: true },
     setupFiles: ['test/seed-properties.ts', 'test/forget-secrets.ts', 'test/restore-environment.ts'],
     projects: [
       {
