@@ -208,7 +208,6 @@ describe('the architecture', () => {
         'a node writes it itself, and takes nothing from the environment by configuration',
       'session/early-violations.ts': 'copies a part of a history, in which they are hidden',
       'session/judge-stream.ts': 'keeps a copy of what the user gave it',
-      'session/pool/warm-cluster.ts': 'copies logs, in which they are hidden',
       'session/pool/cluster-share.ts': 'copies logs, in which they are hidden',
       'system/shared/ledger.ts': 'receives the system with variable names in place of its secrets',
       'system/toy/journal.ts': 'the data of a node, which does not outlive the run',

@@ -171,7 +171,11 @@ export class Planner {
 
   private nextOverlap(context: OpeningContext): Episode | null {
     if (this.space.followsNemesis || (this.openings[0]?.rank ?? 2) < 2) return null;
-    return this.drawn % (this.stage === 'singles' ? 4 : 2) === 0 ? this.overlaps.next(context) : null;
+    const episode = this.drawn % (this.stage === 'singles' ? 4 : 2) === 0 ? this.overlaps.next(context) : null;
+    const { last } = this;
+    if (!episode || last?.workload.group === undefined || this.stage === 'singles') return episode;
+    // It is not worth a new cluster.
+    return episode.nodes === last.nodes ? { ...episode, tuning: last.tuning } : null;
   }
 
   private nextVariation(random: Random): Episode | null {

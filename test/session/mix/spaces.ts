@@ -41,9 +41,12 @@ export class Spaces {
     this.clusters.started++;
     this.clusters.open++;
     this.spaces = [];
+    let whole;
     return {
       cluster: new FakeCluster(options.nodes).with('power'),
-      ...(this.system.hasNamespaces ? { inNamespace: async own => this.space(own) } : this.space(options)),
+      ...(this.system.hasNamespaces
+        ? { inNamespace: async own => this.space(own), connect: () => (whole ??= this.space(options)).connect() }
+        : this.space(options)),
       [Symbol.asyncDispose]: async () => void this.clusters.open--,
     };
   }
