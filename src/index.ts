@@ -75,6 +75,7 @@ export type { FinishedRun, SessionOptions } from './session/session.ts';
  *     });
  */
 
+export type { SystemConfiguration } from './config/described/described.ts';
 export type { RunConfiguration } from './config/run-file.ts';
 export { defineConfig } from './config/run-module.ts';
 

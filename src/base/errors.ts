@@ -37,6 +37,7 @@ export interface OrdealErrorOptions {
   /** @default 64 (usage or configuration) */
   readonly exit?: ExitCode;
   readonly cause?: unknown;
+  readonly others?: readonly OrdealError[] | undefined;
 }
 
 export class OrdealError extends Error {
@@ -45,6 +46,8 @@ export class OrdealError extends Error {
   readonly hint: string | null;
   readonly place: Place | null;
   readonly exit: ExitCode;
+  /** Further mistakes in the same input. */
+  declare readonly others?: readonly OrdealError[];
 
   constructor(message: string, options: OrdealErrorOptions) {
     super(hide(message), options.cause === undefined ? undefined : { cause: options.cause });
@@ -52,13 +55,34 @@ export class OrdealError extends Error {
     this.hint = options.hint ? hide(options.hint) : null;
     this.place = options.place ?? null;
     this.exit = options.exit ?? exitCode.usage;
+    if (options.others?.length) this.others = options.others;
   }
 
   /** A copy with another message, hint or place. */
-  with(changes: Pick<OrdealErrorOptions, 'hint' | 'place'> & { readonly message?: string }): OrdealError {
-    const { message, code, hint, place, exit, cause } = this;
-    return new OrdealError(changes.message ?? message, { code, hint, place, exit, cause, ...changes });
+  with(changes: Pick<OrdealErrorOptions, 'hint' | 'place' | 'others'> & { readonly message?: string }): OrdealError {
+    const { message, code, hint, place, exit, cause, others } = this;
+    return new OrdealError(changes.message ?? message, { code, hint, place, exit, cause, others, ...changes });
   }
+}
+
+/** Like `map`, but continues after an `OrdealError`. Then throws the earliest in the file, with the rest as its `others`. */
+export function mapAll<T, U>(items: Iterable<T>, task: (item: T) => U): U[] {
+  const errors = new Map<string, OrdealError>();
+  const results = [...items].flatMap(item => {
+    try {
+      return [task(item)];
+    } catch (error) {
+      if (!(error instanceof OrdealError)) throw error;
+      for (const each of [error, ...(error.others ?? [])])
+        errors.set(JSON.stringify([each.place, each.message]), each.with({ others: [] }));
+      return [];
+    }
+  });
+  const [first, ...others] = [...errors.values()].toSorted(
+    ({ place: a }, { place: b }) => (a?.line ?? 0) - (b?.line ?? 0) || (a?.column ?? 0) - (b?.column ?? 0),
+  );
+  if (first) throw first.with({ others });
+  return results;
 }
 
 /** The error for choices that do not go together. */

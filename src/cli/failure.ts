@@ -26,7 +26,7 @@ export function describeError(thrown: unknown): string {
   const lines = [`${red('error')} ${error.code}: ${error.message}`];
   if (error.place) lines.push(`   at: ${formatPlace(error.place)}`);
   if (error.hint) lines.push(` hint: ${error.hint}`);
-  return lines.join('\n');
+  return [lines.join('\n'), ...(error.others ?? []).map(describeError)].join('\n\n');
 }
 
 function withStack(error: unknown): string {

@@ -3,7 +3,6 @@
  */
 import { InvalidArgumentError, Option } from 'commander';
 import { parseDurationMs } from '../base/duration.ts';
-import { perShard } from './per-shard.ts';
 
 export function collect(value: string, earlier: readonly string[] = []): readonly string[] {
   return [...earlier, value];
@@ -23,9 +22,14 @@ export function wholeNumber(low: number, high: number): (text: string) => number
   };
 }
 
+export const jobsFlag = {
+  flag: '--jobs <count>',
+  help: 'number of parallel runs (default: as many as CPUs and memory allow)',
+  parse: wholeNumber(1, 256),
+};
+
 export function jobsOption(): Option {
-  const description = 'number of parallel runs (default: as many as CPUs and memory allow)';
-  return perShard(new Option('--jobs <count>', description).argParser(wholeNumber(1, 256)));
+  return new Option(jobsFlag.flag, jobsFlag.help).argParser(jobsFlag.parse);
 }
 
 export function durationMs(text: string): number {

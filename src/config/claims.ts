@@ -2,88 +2,48 @@
  * The configuration keys `claims` and `tuning`.
  */
 import { unknownName } from '../base/by-name.ts';
-import {
-  type ClaimException,
-  type Claims,
-  faultFamilies,
-  type Guarantee,
-  guaranteeNames,
-  strongClaims,
-  type Tuning,
-} from '../base/claims.ts';
-import { isJsonObject, withoutUndefined } from '../base/json-object.ts';
+import { type Claims, faultFamilies, guaranteeNames, strongClaims } from '../base/claims.ts';
+import { isJsonObject } from '../base/json-object.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import { faultKinds } from '../fault/kinds/catalogue.ts';
 import { allWorkloads } from '../workloads/catalogue.ts';
-import { type Form, objectSchema, some, text, textOrNumber, word } from './forms.ts';
 import {
-  booleanOf,
-  elementsOf,
-  entriesOf,
-  type Field,
-  invalidValue,
-  membersOf,
-  oneOrMore,
-  optional,
-  required,
-  someTextOf,
-  wordOf,
-} from './yaml/field.ts';
+  before,
+  block,
+  boolean,
+  either,
+  list,
+  map,
+  nonEmpty,
+  some,
+  text,
+  textOrNumber,
+  word,
+} from './schema/schema.ts';
+import { invalidValue } from './yaml/field.ts';
 
-type OneOrMore<T> = T | readonly T[];
-
-export type ClaimsInput =
-  | 'strong'
-  | {
-      readonly except: readonly {
-        readonly guarantees: OneOrMore<Guarantee>;
-        readonly under?: OneOrMore<string>;
-        readonly majority?: boolean;
-        readonly workloads?: OneOrMore<string>;
-        readonly reason: string;
-      }[];
-    };
-
-const exceptionKeys = {
-  guarantees: { description: 'what is not guaranteed', ...some(word(guaranteeNames)).schema },
-  under: { description: 'fault families or kinds (default: always)', ...some(text).schema },
-  majority: { description: 'only if the faults hit at least half of the nodes', type: 'boolean' },
-  workloads: { description: 'the workloads concerned (default: all)', ...some(text).schema },
-  reason: { description: 'shown in reports', ...text.schema },
-};
-
-export const claims: Form<ClaimsInput, Claims> = {
-  read(field) {
-    if (field.value === 'strong') return strongClaims;
-    if (!isJsonObject(field.value))
-      throw invalidValue(
-        field,
-        'must be "strong" or a map',
-        '{except: [{guarantees: durability, under: crash, reason: in memory}]}',
-      );
-    return { except: elementsOf(required(membersOf(field, ['except']), field, 'except')).map(exceptionOf) };
+const exception = block(
+  {
+    guarantees: nonEmpty(some(word(guaranteeNames))).describe('what is not guaranteed'),
+    under: nonEmpty(some(text)).describe('fault families or kinds (default: always)'),
+    majority: boolean.describe('only if the faults hit at least half of the nodes'),
+    workloads: nonEmpty(some(text)).describe('the workloads concerned (default: all)'),
+    reason: text.describe('shown in reports'),
   },
-  schema: {
-    description:
-      'what the system guarantees: everything (strong), or everything except what is listed; other violations are reported but do not fail',
-    anyOf: [
-      { enum: ['strong'] },
-      objectSchema({ except: { type: 'array', items: objectSchema(exceptionKeys, ['guarantees', 'reason']) } }, [
-        'except',
-      ]),
-    ],
-  },
-};
+  { required: { guarantees: '', reason: '' } },
+);
 
-export const tuning: Form<Readonly<Record<string, OneOrMore<string | number>>>, Tuning> = {
-  read: field => Object.fromEntries([...entriesOf(field)].map(([name, values]) => [name, textsOf(values)])),
-  schema: {
-    description:
-      'values that an audit may try for settings, or for environment variables of custom nodes, that must not affect correctness',
-    type: 'object',
-    additionalProperties: some(textOrNumber).schema,
+const strong = before(
+  field => {
+    if (field.value === 'strong') return field.value;
+    const example = '{except: [{guarantees: durability, under: crash, reason: in memory}]}';
+    throw invalidValue(field, 'must be "strong" or a map', example);
   },
-};
+  word(['strong']),
+).transform(() => strongClaims);
+
+export const claims = either(strong, [isJsonObject, block({ except: list(exception) }, { required: { except: '' } })]);
+export const tuning = map(nonEmpty(some(textOrNumber)));
 
 /** Fault families and kinds. */
 export function faultNames(own: readonly FaultKind[]): readonly string[] {
@@ -103,27 +63,4 @@ export function checkClaims(
     for (const name of exception.workloads ?? [])
       if (!workloads.includes(name)) throw unknownName({ kind: 'workload', name }, workloads);
   }
-}
-
-function exceptionOf(field: Field): ClaimException {
-  const members = membersOf(field, Object.keys(exceptionKeys));
-  return {
-    guarantees: atLeastOne(required(members, field, 'guarantees')).map(each => wordOf(each, guaranteeNames)),
-    ...withoutUndefined({
-      under: optional(members, 'under', textsOf),
-      majority: optional(members, 'majority', booleanOf),
-      workloads: optional(members, 'workloads', textsOf),
-    }),
-    reason: someTextOf(required(members, field, 'reason')),
-  };
-}
-
-function textsOf(field: Field): readonly string[] {
-  return atLeastOne(field).map(someTextOf);
-}
-
-function atLeastOne(field: Field): readonly Field[] {
-  const elements = oneOrMore(field);
-  if (elements.length === 0) throw invalidValue(field, 'must not be empty');
-  return elements;
 }

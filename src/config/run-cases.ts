@@ -2,7 +2,7 @@
  * The cases of a run configuration: each changes some of the choices, and says which verdict is expected.
  */
 import { nearest, suggestion } from '../base/by-name.ts';
-import { isJsonObject, type JsonObject } from '../base/json-object.ts';
+import { isJsonObject } from '../base/json-object.ts';
 import { enumerate } from '../base/text.ts';
 import { checkers } from '../checker/catalogue.ts';
 import { findingIds, nodeDied } from '../checker/violations.ts';
@@ -10,18 +10,19 @@ import { abbreviates, isUsualSpelling } from '../legacy/outcome-names.ts';
 import type { CaseExpectation } from '../outcome/policy.ts';
 import { type RunVerdict, runVerdicts } from '../outcome/verdict.ts';
 import { override, type RunRequest } from './request.ts';
-import { type FileContext, objectSchema, some, text, textOrNumber, word } from './forms.ts';
+import type { FileContext } from './file-context.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
+import { read } from './schema/read.ts';
+import { block, either, some, text, textOrNumber, word } from './schema/schema.ts';
 import {
   elementsOf,
   type Field,
   invalidKey,
   invalidValue,
+  memberOf,
   membersOf,
   oneOrMore,
-  required,
   someTextOf,
-  wordOf,
 } from './yaml/field.ts';
 
 /** A case as a program may write it. */
@@ -33,21 +34,19 @@ export interface CaseChoices extends RunChoices {
   readonly 'same-history-as'?: string;
 }
 
-const verdictSchema = word(runVerdicts).schema;
-const ownKeys: Readonly<Record<Exclude<keyof CaseChoices, keyof RunChoices>, JsonObject>> = {
-  name: { description: 'the name of the case, used in reports and by --case', ...textOrNumber.schema },
-  expect: {
-    description: 'the expected verdict of this case (default: pass)',
-    anyOf: [verdictSchema, objectSchema({ verdict: verdictSchema, anomaly: some(text).schema }, ['verdict'])],
-  },
-  'same-history-as': {
-    description: 'an earlier case whose history is rechecked at another consistency level',
-    ...textOrNumber.schema,
-  },
+const verdicts = word(runVerdicts);
+const expectation = either(verdicts, [
+  isJsonObject,
+  block({ verdict: verdicts, anomaly: some(text) }, { required: { verdict: '' } }),
+]);
+const properties = {
+  name: textOrNumber.describe('the name of the case, used in reports and by --case'),
+  expect: expectation.describe('the expected verdict of this case (default: pass)'),
+  'same-history-as': textOrNumber.describe('an earlier case whose history is rechecked at another consistency level'),
+  ...runKeySchemas,
 };
-const properties = { ...ownKeys, ...runKeySchemas };
 
-export const caseSchema = objectSchema(properties, ['name']);
+export const caseSchema = block(properties, { required: { name: '' } });
 
 export interface RunCase {
   readonly name: string;
@@ -62,13 +61,12 @@ export interface RunCase {
 export function casesOf(field: Field, common: RunRequest, context: FileContext): readonly RunCase[] {
   const cases: RunCase[] = [];
   for (const element of elementsOf(field)) cases.push(caseOf(element, common, context, cases));
-  if (cases.length === 0) throw invalidValue(field, 'has no case', '- {name: bad, expect: fail}');
   return cases;
 }
 
 function caseOf(field: Field, common: RunRequest, context: FileContext, earlier: readonly RunCase[]): RunCase {
   const members = membersOf(field, Object.keys(properties));
-  const nameField = required(members, field, 'name');
+  const nameField = memberOf(field, 'name');
   const name = someTextOf(nameField);
   if (earlier.some(other => other.name === name)) throw invalidValue(nameField, `duplicate case "${name}"`);
   const expect = members.get('expect');
@@ -100,10 +98,10 @@ function recordedCase(field: Field, earlier: readonly RunCase[]): RunCase {
 
 /** `expect: fail`, or `expect: {verdict: fail, anomaly: lost-write}`. */
 function expectationOf(field: Field, request: RunRequest): CaseExpectation {
-  if (!isJsonObject(field.value)) return { verdict: wordOf(field, runVerdicts), anomaly: [] };
-  const members = membersOf(field, ['verdict', 'anomaly']);
-  const verdict = wordOf(required(members, field, 'verdict'), runVerdicts);
-  const anomaly = members.get('anomaly');
+  const written = read(expectation, field);
+  if (typeof written === 'string') return { verdict: written, anomaly: [] };
+  const { verdict } = written;
+  const anomaly = written.anomaly && memberOf(field, 'anomaly');
   if (anomaly && verdict !== 'fail') throw invalidKey(anomaly, `anomaly requires the verdict fail`);
   return { verdict, anomaly: anomaly ? oneOrMore(anomaly).map(each => anomalyOf(each, request)) : [] };
 }

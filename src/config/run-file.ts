@@ -19,29 +19,22 @@
  */
 
 import { basename, dirname, resolve } from 'node:path';
+import type { z } from 'zod';
 import { unknownName } from '../base/by-name.ts';
-import { OrdealError } from '../base/errors.ts';
-import { isJsonObject, type JsonObject } from '../base/json-object.ts';
+import { mapAll, OrdealError } from '../base/errors.ts';
+import { isJsonObject } from '../base/json-object.ts';
+import { orElse } from '../base/or-else.ts';
 import { inJsonText } from '../client/http-request.ts';
 import { spellingsOf, UserEnvironment } from './environment/user-environment.ts';
 import { override, type RunRequest } from './request.ts';
-import { type FileContext, objectSchema, some, text } from './forms.ts';
+import type { FileContext } from './file-context.ts';
 import { type CaseChoices, caseSchema, casesOf, type RunCase } from './run-cases.ts';
-import { choicesOf, type RunChoices, runKeyDefinitions, runKeySchemas } from './run-keys.ts';
+import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
 import { type MatrixChoices, matrixOf, matrixSchema } from './run-matrix.ts';
+import { read, type Typed, zodOf } from './schema/read.ts';
+import { block, list, map, nonEmpty, some, text } from './schema/schema.ts';
 import { parseYaml, readText, type YamlDocument } from './yaml/document.ts';
-import {
-  entriesIfAny,
-  type Field,
-  fieldOf,
-  invalidKey,
-  invalidValue,
-  memberOf,
-  membersOf,
-  oneOrMore,
-  optional,
-  someTextOf,
-} from './yaml/field.ts';
+import { entriesIfAny, entriesOf, type Field, fieldOf, invalidKey, invalidValue, memberOf } from './yaml/field.ts';
 
 /** A whole configuration as a program may write it; see `run-module.ts`. */
 export interface RunConfiguration extends RunChoices {
@@ -54,29 +47,16 @@ export interface RunConfiguration extends RunChoices {
   readonly public?: string | readonly string[];
 }
 
-const ownKeys: Readonly<Record<Exclude<keyof RunConfiguration, keyof RunChoices>, JsonObject>> = {
-  cases: {
-    description: 'one run per case, each with its own options and expected verdict',
-    type: 'array',
-    minItems: 1,
-    items: caseSchema,
-  },
-  matrix: { description: 'lists of option values; each combination adds a case', ...matrixSchema },
-  profiles: {
-    description: 'named sets of overrides, selected with --profile',
-    type: 'object',
-    additionalProperties: objectSchema(runKeySchemas),
-  },
-  public: { description: 'environment variables that are not secret and are not redacted', ...some(text).schema },
-};
-const properties = { ...ownKeys, ...runKeySchemas };
+const ownKeys = {
+  cases: nonEmpty(list(caseSchema), 'has no case', '- {name: bad, expect: fail}').describe(
+    'one run per case, each with its own options and expected verdict',
+  ),
+  matrix: matrixSchema.describe('lists of option values; each combination adds a case'),
+  profiles: map(block(runKeySchemas)).describe('named sets of overrides, selected with --profile'),
+  public: some(text).describe('environment variables that are not secret and are not redacted'),
+} satisfies Record<Exclude<keyof RunConfiguration, keyof RunChoices>, Typed>;
 
-/** For editors. Keys that begin with `x-` only hold anchors. */
-export const runFileSchema = {
-  ...objectSchema(properties),
-  patternProperties: { '^x-': {} },
-  definitions: runKeyDefinitions,
-};
+export const runFileSchema: z.ZodType = zodOf(block({ ...ownKeys, ...runKeySchemas }, { anchors: true }));
 
 export interface RunFile {
   readonly request: RunRequest;
@@ -121,8 +101,8 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
     const hint = `npx ordeal init writes one; or begin with system: {compose: ${basename(file)}, nodes: [...], client: ...}`;
     throw invalidKey(memberOf(top, 'services'), 'this is a compose file, not an ordeal configuration', hint);
   }
-  const members = membersOf(top, Object.keys(properties), { anchors: true });
-  const publicNames = optional(members, 'public', oneOrMore)?.map(someTextOf);
+  const members = new Map([...entriesOf(top)].filter(([, { value }]) => (value ?? null) !== null));
+  const publicNames = orElse(() => read(ownKeys.public, memberOf(top, 'public')), []);
   const environment = new UserEnvironment(options.environment, publicNames);
   // The path contains what HOME and PWD do.
   environment.show(resolve(file));
@@ -133,6 +113,9 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
       environment.perShard(() => environment.lookup(name));
   }
   const context: FileContext = { directory: dirname(resolve(file)), environment };
+  // With a malformed key, the well-formed ones are still read, so that their mistakes are reported too.
+  if (!runFileSchema.safeParse(top.value).success)
+    mapAll([() => read(runFileSchema, top), () => choicesOf(members, context)], task => task());
   const profile = profileOf(top, options.profile, context);
   const request = override(choicesOf(members, context), profile);
   const [listed, matrix] = [members.get('cases'), members.get('matrix')];
@@ -156,8 +139,8 @@ function namesSystem({ request: { system, described, bin } }: RunCase): boolean 
 
 /** All profiles are read, so that a mistake in the nightly one shows at the gate. */
 function profileOf(top: Field, wanted: string | undefined, context: FileContext): RunRequest {
-  const read = (each: Field): RunRequest => choicesOf(membersOf(each, Object.keys(runKeySchemas)), context);
-  const profiles = new Map(Array.from(entriesIfAny(memberOf(top, 'profiles')), ([name, each]) => [name, read(each)]));
+  const written = entriesIfAny(memberOf(top, 'profiles'));
+  const profiles = new Map(mapAll(written, ([name, each]) => [name, choicesOf(entriesOf(each), context)] as const));
   if (wanted === undefined) return {};
   const found = profiles.get(wanted);
   if (found) return found;

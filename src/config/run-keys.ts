@@ -1,12 +1,15 @@
 /**
  * The choices that a run configuration can make, by their keys; a case and a profile can make the same.
  *
- * The table is the only list of them. It says how a key is read, what a program may write in its place (`RunChoices`), and what
- * an editor is told (`docs/ordeal.schema.json`).
+ * The table is the only list of them. It gives the parser, the type `RunChoices`, the editor schema, the reference, the flags of
+ * `run` and `audit`, and the rows of `--explain`.
  */
-import type { Place } from '../base/errors.ts';
-import { isImportable } from '../base/imports.ts';
+import { resolve } from 'node:path';
+import { z } from 'zod';
+import { mapAll, type Place } from '../base/errors.ts';
+import { type Import, type Importable, isImportable } from '../base/imports.ts';
 import { isJsonObject } from '../base/json-object.ts';
+import { shownPath } from '../base/shown-path.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
@@ -15,115 +18,221 @@ import { networkKinds } from '../runtime/docker/spec.ts';
 import { topologyNames } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
 import { claims, tuning } from './claims.ts';
-import { type DescribedInput, describedKeys, describedOf } from './described/described.ts';
+import { type DescribedInput, describedOf, describedSystem } from './described/described.ts';
+import type { FileContext } from './file-context.ts';
+import type { RunRequest } from './request.ts';
+import { read } from './schema/read.ts';
 import {
-  type FileContext,
-  type Form,
-  nameOrPath,
-  objectSchema,
-  own,
-  path,
+  before,
+  boolean,
+  either,
+  integer,
+  map,
+  scalar,
+  type Shape,
   some,
   text,
   textOrNumber,
-  wholeNumber,
   word,
-  yesOrNo,
-} from './forms.ts';
-import type { RunRequest } from './request.ts';
-import { entriesOf, invalidValue, type Members, placeOf, textOf } from './yaml/field.ts';
+  type Schema,
+} from './schema/schema.ts';
+import { entriesOf, invalidValue, type Members, placeOf } from './yaml/field.ts';
 
-interface Key<Input> extends Form<Input, Partial<RunRequest>> {
-  /** The members of a request that it may set. */
-  readonly sets: readonly (keyof RunRequest)[];
+export interface OptionFacts {
+  readonly help: string;
+  /** As commander takes it: `-s, --seed <text>`. */
+  readonly flag?: string;
+  /** The section of the command's help. Without one, the command does not have the flag. */
+  readonly run?: 'system' | 'workload' | 'faults' | 'checks' | 'episodes' | 'output';
+  readonly audit?: 'system' | 'budget' | 'search' | 'checks' | 'output';
+  readonly auditHelp?: string;
+  /** It changes nothing about what is tested, so each shard may have its own value. */
+  readonly perShard?: true;
 }
 
-function choice<K extends keyof RunRequest, Input>(
-  name: K,
-  { read, schema }: Form<Input, NonNullable<RunRequest[K]>>,
+export interface Key<Input = unknown> extends OptionFacts {
+  readonly sets: keyof RunRequest;
+  readonly schema: Schema<unknown, Input>;
+  /** The values that are paths relative to the configuration. */
+  readonly paths?: RegExp;
+}
+
+function key<K extends keyof RunRequest, Input>(
+  sets: K,
+  schema: Schema<RunRequest[K], Input>,
+  facts: Omit<Key, 'sets' | 'schema'>,
 ): Key<Input> {
-  return { sets: [name], read: (field, context) => ({ [name]: read(field, context) }), schema };
+  return { sets, schema, ...facts };
 }
 
-const namedSystem = own<System>('system');
-const system: Key<string | System | DescribedInput> = {
-  sets: ['system', 'described'],
-  read: (field, context) =>
-    isJsonObject(field.value) && !isImportable('system', field.value)
-      ? { described: describedOf(field, context) }
-      : { system: namedSystem.read(field, context) },
-  schema: {
-    description:
-      'a built-in system (ordeal list systems), a module that exports one, or a custom system defined by image, build or compose',
-    anyOf: [namedSystem.schema, objectSchema(Object.fromEntries(describedKeys.map(key => [key, {}])))],
-  },
-};
-
-const settings: Form<Readonly<Record<string, string | number | boolean>>, Readonly<Record<string, string>>> = {
-  read: field => Object.fromEntries([...entriesOf(field)].map(([key, value]) => [key, textOf(value)])),
-  schema: {
-    description: 'settings of the system (ordeal list systems)',
-    type: 'object',
-    additionalProperties: { type: ['string', 'number', 'boolean'] },
-  },
-};
-
-const faults = some(own<FaultKind>('fault'));
-
-/** Says what to write to somebody who has written a map. */
-function notMap<Input, Output>(form: Form<Input, Output>, example: string): Form<Input, Output> {
-  return {
-    schema: form.schema,
-    read(field, context) {
-      if (isJsonObject(field.value)) throw invalidValue(field, 'must be a string, not a map', example);
-      return form.read(field, context);
-    },
-  };
+/** Something custom: a program gives the object itself, a file its name or module. */
+function own<T extends Importable>(type: Import['type']): Schema<string | T, string | T> {
+  const given = before(field => (isImportable(type, field.value) ? field.value : read(text, field)), z.any());
+  return given.meta({ type: 'string' });
 }
+
+function notMap(example: string): typeof text {
+  return before(field => {
+    if (isJsonObject(field.value)) throw invalidValue(field, 'must be a string, not a map', example);
+    return field.value;
+  }, text);
+}
+
+const isFile = /\.(ya?ml(@[\w.-]+)?|[cm]?[jt]s)$/i;
+const isDescribed = (value: unknown): boolean => isJsonObject(value) && !isImportable('system', value);
+// `choicesOf` turns a described system into `described`.
+const anySystem = either(own<System>('system'), [isDescribed, describedSystem]) as Schema<
+  string | System,
+  string | System | DescribedInput
+>;
 
 const keys = {
-  system,
-  settings: choice('settings', settings),
-  bin: choice('bin', text),
-  bug: choice('bug', some(text)),
-  workload: choice('workload', own<Workload>('workload')),
-  checker: choice('checkers', some(own<Checker>('checker'))),
-  fault: choice('faults', {
-    ...faults,
-    schema: { description: 'modules that export custom faults for use in a nemesis', ...faults.schema },
+  system: key('system', anySystem, {
+    help: 'a built-in system (ordeal list systems), a module that exports one, or a custom system defined by image, build, compose or endpoints',
+    paths: isFile,
   }),
-  nemesis: choice('nemesis', some(notMap(nameOrPath, 'partition-primary, or the path of a custom nemesis file'))),
-  slower: choice('slower', wholeNumber({ low: 1, high: 1_000 })),
-  overlap: choice('overlap', {
-    ...yesOrNo,
-    schema: {
-      description: 'whether faults may be active at the same time (default: as the nemeses specify)',
-      ...yesOrNo.schema,
-    },
+  settings: key('settings', map(scalar), {
+    help: 'settings of the system (ordeal list systems)',
+    flag: '--set <key=value>',
+    run: 'system',
+    audit: 'system',
   }),
-  nodes: choice('nodes', wholeNumber({ low: 1, high: 99 })),
-  'time-limit': choice('timeLimit', text),
-  rate: choice('rate', wholeNumber({ low: 0, high: 1_000_000 })),
-  concurrency: choice('concurrency', textOrNumber),
-  timeout: choice('timeout', text),
-  latency: choice('latency', text),
-  'converge-within': choice('convergeWithin', text),
-  liveness: choice('liveness', word(livenessModes)),
-  thresholds: choice('thresholds', some(notMap(text, "['recovery < 15s', 'latency_p99 < 2s']"))),
-  quarantine: choice('quarantine', path),
-  claims: choice('claims', claims),
-  tuning: choice('tuning', tuning),
-  seed: choice('seed', textOrNumber),
-  attach: choice('attach', text),
-  network: choice('network', word(networkKinds)),
-  topology: choice('topology', word(topologyNames)),
-  consistency: choice('consistency', {
-    read: text.read,
-    schema: {
-      description:
-        'consistency levels, such as sequential or snapshot-isolation; at least one must hold (ordeal list consistencies)',
-      type: 'string',
-    },
+  bin: key('bin', text, {
+    help: 'a custom node: a command that speaks the Maelstrom protocol on stdin and stdout',
+    flag: '--bin <command>',
+    run: 'system',
+    audit: 'system',
+  }),
+  bug: key('bug', some(text), {
+    help: 'plant a bug in the toy store (ordeal list bugs)',
+    flag: '--bug <name>',
+    run: 'system',
+    audit: 'system',
+  }),
+  workload: key('workload', own<Workload>('workload'), {
+    help: 'a workload (ordeal list workloads), or a module that exports one',
+    flag: '-w, --workload <name>',
+    run: 'workload',
+    paths: isFile,
+  }),
+  checker: key('checkers', some(own<Checker>('checker')), {
+    help: 'an additional checker (ordeal list checkers), or a module that exports one',
+    flag: '-c, --checker <name>',
+    run: 'checks',
+    paths: isFile,
+  }),
+  fault: key('faults', some(own<FaultKind>('fault')), {
+    help: 'modules that export custom faults for use in a nemesis',
+    paths: isFile,
+  }),
+  nemesis: key('nemesis', some(notMap('partition-primary, or the path of a custom nemesis file')), {
+    help: 'the faults to inject (ordeal list nemeses), or a custom YAML file',
+    flag: '-n, --nemesis <name>',
+    run: 'faults',
+    paths: isFile,
+  }),
+  slower: key('slower', integer(1, 1_000), {
+    help: 'scale fault durations and intervals, for a system whose elections take seconds (default: depends on the system; default time limit: 15s times the factor)',
+    flag: '--slower <factor>',
+    run: 'faults',
+    audit: 'search',
+  }),
+  overlap: key('overlap', boolean, {
+    help: 'whether faults may be active at the same time (default: as the nemeses specify)',
+  }),
+  nodes: key('nodes', integer(1, 99), {
+    help: 'number of nodes (default: depends on the system, mostly 5)',
+    flag: '--nodes <count>',
+    run: 'system',
+    audit: 'search',
+    auditHelp: 'fix the number of nodes (default: varied)',
+  }),
+  'time-limit': key('timeLimit', text, {
+    help: 'duration of the workload (default: 15s)',
+    flag: '--time-limit <duration>',
+    run: 'workload',
+  }),
+  rate: key('rate', integer(0, 1_000_000), {
+    help: 'operations per second across all clients; 0 means unlimited (default: 100)',
+    flag: '--rate <number>',
+    run: 'workload',
+    audit: 'search',
+    auditHelp: 'fix the operations per second; 0 means unlimited (default: varied)',
+  }),
+  concurrency: key('concurrency', textOrNumber, {
+    help: 'number of clients, or a multiple of the nodes (default: 2n)',
+    flag: '--concurrency <number>',
+    run: 'workload',
+    audit: 'search',
+    auditHelp: 'fix the number of clients (default: varied)',
+  }),
+  timeout: key('timeout', text, {
+    help: 'how long a client waits for a response (default: depends on the system, mostly 1s)',
+    flag: '--timeout <duration>',
+    run: 'workload',
+    audit: 'search',
+  }),
+  latency: key('latency', text, {
+    help: 'message latency between nodes: exponential:2ms, uniform:5ms or constant:0ms (default: exponential:2ms)',
+    flag: '--latency <distribution>',
+    run: 'faults',
+  }),
+  'converge-within': key('convergeWithin', text, {
+    help: 'how long the replicas may take to converge after healing, once all of them respond; "never" does not require convergence (default: 10s)',
+    flag: '--converge-within <duration>',
+    run: 'checks',
+    audit: 'checks',
+  }),
+  liveness: key('liveness', word(livenessModes), {
+    help: 'whether the store must accept and show a new write after healing, within three times converge-within (default: required)',
+    flag: '--liveness <mode>',
+    run: 'checks',
+  }),
+  thresholds: key('thresholds', some(notMap("['recovery < 15s', 'latency_p99 < 2s']")), {
+    help: 'a limit on a measurement, such as "recovery < 10s" (ordeal list thresholds)',
+    flag: '-t, --threshold <text>',
+    run: 'checks',
+  }),
+  quarantine: key('quarantine', text, {
+    help: 'a YAML file of known findings that do not fail the run (docs/guides/quarantine.md)',
+    flag: '--quarantine <file>',
+    run: 'checks',
+    audit: 'checks',
+    paths: /./,
+  }),
+  claims: key('claims', claims, {
+    help: 'what the system guarantees: everything (strong), or everything except what is listed; other violations are reported but do not fail',
+  }),
+  tuning: key('tuning', tuning, {
+    help: 'values that an audit may try for settings, or for environment variables of custom nodes, that must not affect correctness',
+  }),
+  seed: key('seed', textOrNumber, {
+    help: 'repeat the random choices of an earlier run (default: a new seed, which is printed)',
+    flag: '-s, --seed <text>',
+    run: 'system',
+    audit: 'system',
+  }),
+  attach: key('attach', text, {
+    help: 'test a running compose project instead of starting one; faults affect only containers labelled ordeal.faults=true',
+    flag: '--attach <project>',
+    run: 'system',
+    perShard: true,
+  }),
+  network: key('network', word(networkKinds), {
+    help: 'how nodes in Docker reach each other; the overlay can delay, duplicate and reorder packets on any kernel (default: direct)',
+    flag: '--network <kind>',
+    run: 'faults',
+  }),
+  topology: key('topology', word(topologyNames), {
+    help: 'the topology sent to nodes in the broadcast workload (default: grid)',
+    flag: '--topology <name>',
+    run: 'workload',
+  }),
+  consistency: key('consistency', text, {
+    help: 'consistency levels, such as sequential or snapshot-isolation; at least one must hold (ordeal list consistencies; default: what the system guarantees)',
+    flag: '--consistency <names>',
+    run: 'checks',
+    audit: 'checks',
   }),
 };
 
@@ -132,26 +241,29 @@ export type RunChoices = {
   readonly [K in keyof typeof keys]?: (typeof keys)[K] extends Key<infer Input> ? Input : never;
 };
 
-export const runKeys: ReadonlyMap<string, Key<unknown>> = new Map(Object.entries(keys));
+export const runKeys: ReadonlyMap<string, Key> = new Map(Object.entries(keys));
 
-/** In a JSON Schema: the definition of each key, and a reference to it. */
-export const runKeyDefinitions = Object.fromEntries(Array.from(runKeys, ([key, { schema }]) => [key, schema]));
-export const runKeySchemas = Object.fromEntries(
-  Array.from(runKeys, ([key]) => [key, { $ref: `#/definitions/${key}` }]),
+export const runKeySchemas: Shape = Object.fromEntries(
+  Array.from(runKeys, ([id, { schema, help }]) => [id, schema.meta({ id, description: help })]),
 );
 
 /** Reads the members that are choices about the run, and remembers where each of them was made. */
 export function choicesOf(members: Members, context: FileContext): RunRequest {
   const places: Record<string, Place> = {};
-  let request: RunRequest = {};
-  for (const [key, field] of members) {
-    const said = runKeys.get(key)?.read(field, context) ?? {};
-    request = { ...request, ...said };
-    for (const name of Object.keys(said)) places[name] = placeOf(field);
-    if (key !== 'settings') continue;
-    for (const [name, value] of entriesOf(field)) {
-      places[`settings.${name}`] = field.document.placeOfKey(value.path);
-    }
-  }
-  return { ...request, places };
+  const choices = mapAll(members, ([name, field]) => {
+    const found = runKeys.get(name);
+    if (!found || (field.value ?? null) === null) return [];
+    const located = (value: unknown): unknown => {
+      if (Array.isArray(value)) return value.map(located);
+      return typeof value === 'string' && found.paths?.test(value)
+        ? shownPath(resolve(context.directory, value))
+        : value;
+    };
+    const sets = name === 'system' && isDescribed(field.value) ? 'described' : found.sets;
+    places[sets] = placeOf(field);
+    for (const [setting, { path }] of name === 'settings' ? entriesOf(field) : [])
+      places[`settings.${setting}`] = field.document.placeOfKey(path);
+    return [[sets, sets === 'described' ? describedOf(field, context) : located(read(found.schema, field))] as const];
+  });
+  return { ...Object.fromEntries(choices.flat()), places };
 }

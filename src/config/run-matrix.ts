@@ -5,19 +5,18 @@
  *       system: [etcd, consul]
  *       nemesis: [kill-one, [partition-primary, pause-one]]
  */
-import { isJsonObject } from '../base/json-object.ts';
-import { type FileContext, objectSchema } from './forms.ts';
+import { isJsonObject, mapValues } from '../base/json-object.ts';
+import type { FileContext } from './file-context.ts';
 import { override, type RunRequest } from './request.ts';
 import type { RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
+import { block, list, nonEmpty } from './schema/schema.ts';
 import { elementsOf, type Field, invalidValue, membersOf } from './yaml/field.ts';
 
 /** A matrix as a program may write it. */
 export type MatrixChoices = { readonly [K in keyof RunChoices]: readonly RunChoices[K][] };
 
-export const matrixSchema = objectSchema(
-  Object.fromEntries(Object.entries(runKeySchemas).map(([key, items]) => [key, { type: 'array', minItems: 1, items }])),
-);
+export const matrixSchema = block(mapValues(runKeySchemas, value => nonEmpty(list(value), 'has no value')));
 
 const mostCases = 1_000;
 
@@ -28,7 +27,6 @@ export function matrixOf(field: Field, common: RunRequest, context: FileContext)
   let combinations: readonly ReadonlyMap<string, Field>[] = [new Map()];
   for (const [key, member] of members) {
     const values = elementsOf(member);
-    if (values.length === 0) throw invalidValue(member, 'has no value');
     combinations = combinations.flatMap(chosen => values.map(value => new Map([...chosen, [key, value]])));
     if (combinations.length > mostCases) throw invalidValue(field, `has more than ${mostCases} combinations`);
   }

@@ -11,7 +11,7 @@ import { OrdealError } from '../base/errors.ts';
 import { importDefault, isOwnObject } from '../base/imports.ts';
 import { isJsonObject } from '../base/json-object.ts';
 import { type RunConfiguration, type RunFile, type RunFileOptions, readRunFile } from './run-file.ts';
-import { type DocumentPath, formatPath, type YamlDocument } from './yaml/document.ts';
+import { documentOf } from './yaml/document.ts';
 
 /** Returns what it is given, so that editors know the keys. */
 export function defineConfig(configuration: RunConfiguration): RunConfiguration {
@@ -42,10 +42,4 @@ function inJson(value: unknown, file: string): string {
       hint: 'a custom object needs a name and a method: open() for a system, main() for a workload, check() for a checker',
     });
   }
-}
-
-/** Lines are not known, but the path of each key is. */
-function documentOf(value: unknown, file: string): YamlDocument {
-  const placeAt = (path: DocumentPath) => ({ file, ...(path.length > 0 ? { key: formatPath(path) } : {}) });
-  return { file, value, placeOfValue: placeAt, placeOfKey: placeAt };
 }

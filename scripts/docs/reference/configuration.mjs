@@ -1,33 +1,64 @@
 /** The configuration reference, from the published schema. */
-import { describedKeys } from '../../../build/config/described/described.js';
 import { read } from '../files.mjs';
-import { code, described, prose, table, typeOf } from './markdown.mjs';
+import { code, prose, table, typeOf } from './markdown.mjs';
+
+const { definitions, properties } = JSON.parse(read('docs/ordeal.schema.json'));
 
 export function configurationPage() {
-  const { definitions, properties } = JSON.parse(read('docs/ordeal.schema.json'));
+  const runKeys = resolved(properties.profiles).additionalProperties.properties;
+  const [image, compose, endpoints] = ['image', 'compose', 'endpoints'].map(kind =>
+    keysOf(definitions[`${kind}-system`]),
+  );
+  const blocks = { ...image, faults: resolved(endpoints.faults).additionalProperties };
   return [
     '# Configuration',
     'See the [guide](../guides/configuration.md) for examples. Durations have a unit: `500ms`, `15s`, `2m`.',
     '## Run keys',
     'Valid at the top level and in cases, profiles and the matrix.',
-    keyTable(definitions),
+    keyTable(runKeys),
     '## Top-level keys',
     'Keys that start with `x-` are ignored and can hold YAML anchors.',
-    keyTable(properties),
+    keyTable(properties, runKeys),
     '## Case keys',
-    keyTable(properties.cases.items.properties),
+    keyTable(properties.cases.items.properties, runKeys),
     '## Custom systems',
-    'Keys under `system`. The container keys, from `image` on, cannot be combined with `compose`.',
-    table(['Key', 'Description'], described(describedKeys, 'system-keys.yaml')),
+    '### One image for all nodes',
+    'Keys under `system`. `client` is required.',
+    keyTable(image),
+    '### Compose',
+    'The container keys, from `image` to `files`, belong in the Compose file. These keys are new or differ; with `--attach`, omit `compose`.',
+    keyTable(compose, image),
+    'Further keys of a group:',
+    keyTable(keysOf(resolved(compose.groups).additionalProperties), compose),
+    '### Endpoints',
+    keyTable(endpoints),
+    ...['client', 'connection', 'tls', 'ready', 'primary', 'membership', 'maintenance', 'backup', 'faults'].flatMap(
+      name => [`### ${code(name)}`, keyTable(keysOf(blocks[name] ?? definitions[name]))],
+    ),
   ];
 }
 
-function keyTable(properties) {
-  const rows = Object.entries(properties)
-    .filter(([, schema]) => !schema.$ref)
-    .map(([key, schema]) => {
-      const [, description, fallback] = /^(.*?)(?: \(default: (.*)\))?$/s.exec(schema.description ?? '');
-      return [code(key), typeOf(schema), prose(fallback), prose(description)];
-    });
+function resolved({ allOf, $ref = allOf?.[0].$ref, ...own }) {
+  const schema = { ...($ref && resolved(definitions[$ref.split('/').at(-1)])), ...own };
+  if (schema.items) schema.items = resolved(schema.items);
+  if (schema.anyOf) schema.anyOf = schema.anyOf.map(resolved).flatMap(each => each.anyOf ?? each);
+  return schema;
+}
+
+/** Of all its alternatives. */
+function keysOf(given) {
+  const schema = resolved(given);
+  return Object.assign({}, ...(schema.anyOf ?? [schema]).map(each => each.properties));
+}
+
+/** Omits the keys that `shown` describes in the same way. */
+function keyTable(keys, shown = {}) {
+  const rows = Object.entries(keys).flatMap(([key, given]) => {
+    const schema = resolved(given);
+    if (shown[key] && resolved(shown[key]).description === schema.description) return [];
+    const [, description, fallback] = /^(.*?)(?: \(default: (.*)\))?$/s.exec(schema.description ?? '');
+    const linked = prose(description).replaceAll(/\(docs\/(\S+?)\)/g, '([details](../$1))');
+    return [[code(key), typeOf(schema), prose(fallback), linked]];
+  });
   return table(['Key', 'Type', 'Default', 'Description'], rows);
 }

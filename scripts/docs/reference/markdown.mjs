@@ -27,9 +27,12 @@ export function summaries(heading, entries) {
 
 /** Describes the values that a JSON Schema allows. */
 export function typeOf(schema) {
-  if (schema.anyOf) return schema.anyOf.map(typeOf).join(' or ');
+  if (schema.anyOf) return [...new Set(schema.anyOf.map(typeOf))].join(' or ');
   if (schema.enum) return codes(schema.enum);
-  if (schema.type === 'array') return `list of ${typeOf(schema.items)}s`;
+  if (schema.type === 'array') {
+    const element = typeOf(schema.items);
+    return /^\w+$/.test(element) ? `list of ${element}s` : `list of (${element})`;
+  }
   const limits = { minimum: '≥', exclusiveMinimum: '>', maximum: '≤', exclusiveMaximum: '<' };
   const bounds = Object.entries(limits)
     .filter(([name]) => Math.abs(schema[name]) < Number.MAX_SAFE_INTEGER)

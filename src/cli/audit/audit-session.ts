@@ -13,9 +13,10 @@ import { Audit } from '../../audit/audit.ts';
 import { type Subject, subjectOf } from '../../audit/subject.ts';
 import { survey } from '../../audit/survey/survey.ts';
 import { checkShard, onlyShard } from '../../session/episodes/draw.ts';
+import { requestIn } from '../run/options.ts';
 import { readRequest } from '../run/read-request.ts';
 import { regressionsOf } from '../run/regressions.ts';
-import { type PlannedWork, requestIn, type RunFlags, runWork } from '../run/run-session.ts';
+import { type PlannedWork, type RunFlags, runWork } from '../run/run-session.ts';
 import { casesOrOnlyRun, type ShownPlan } from '../run/work.ts';
 import { auditWork, type PendingAudit } from './audit-work.ts';
 import { baselinesFor } from './baselines.ts';
@@ -38,24 +39,10 @@ export async function auditSession(target: string | undefined, flags: AuditFlags
 }
 
 export async function planAudits(target: string | undefined, flags: AuditFlags): Promise<PlannedWork> {
-  const {
-    bin,
-    set,
-    bug,
-    nodes,
-    rate,
-    concurrency,
-    slower,
-    timeout,
-    consistency,
-    convergeWithin,
-    quarantine,
-    shard = onlyShard,
-  } = flags;
+  const { shard = onlyShard } = flags;
   const [workload, ...moreWorkloads] = flags.workload ?? [];
   const claims = flags.claims === 'strong' ? strongClaims : undefined;
-  const choices = { bin, set, bug, nodes, rate, concurrency, slower, timeout, consistency, convergeWithin, quarantine };
-  const over = requestIn(withoutUndefined({ ...choices, workload, claims, seed: flags.seed }));
+  const over = { ...requestIn({ ...flags, workload }), ...withoutUndefined({ claims }) };
   const file = await readRequest(target, { over, profile: flags.profile, names: flags.case ?? [] });
   checkShard(flags, file.request.seed);
   const seed = flags.resumed?.header.seed ?? file.request.seed ?? freshSeed();

@@ -10,7 +10,6 @@ import { type JsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { nanosPerMs, signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { originsOf } from '../../config/plan/origins.ts';
 import type { RunRequest } from '../../config/request.ts';
-import { parseSettings } from '../../config/settings.ts';
 import { decideJob } from '../../outcome/journal/journal.ts';
 import { problemInWords } from '../../outcome/suite.ts';
 import { factsOf } from '../../report/journal/journal.ts';
@@ -31,6 +30,7 @@ import { onInterrupt } from '../interrupt.ts';
 import { usesColour } from '../screen.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
 import { type JournalFlags, openJournal, recordRejection } from './open-journal.ts';
+import { requestIn } from './options.ts';
 import { readRequest } from './read-request.ts';
 import { regressionsOf } from './regressions.ts';
 import { chosenReporters, ownsOutput, reportCall } from './reporters.ts';
@@ -75,19 +75,7 @@ export async function runSession(
   flags: RunFlags,
   onOutcome?: (outcome: CaseOutcome) => void,
 ): Promise<ExitCode> {
-  const {
-    explain: _explain,
-    bail: _bail,
-    out: _out,
-    quiet: _quiet,
-    verbose: _verbose,
-    json: _json,
-    reporter: _reporter,
-    retryErrors: _retries,
-    given: _given,
-    ...others
-  } = flags;
-  return await runWork(() => planWork(target, others), { ...flags, target, onOutcome });
+  return await runWork(() => planWork(target, flags), { ...flags, target, onOutcome });
 }
 
 interface SessionFlags extends RunFlags {
@@ -204,14 +192,14 @@ export interface PlannedWork extends Pick<WrittenJob, 'configuration'> {
 }
 
 export async function planWork(target: string | undefined, flags: WorkFlags): Promise<PlannedWork> {
-  const { profile, case: names = [], runs = 1, regressions, jobs, ...others } = flags;
-  const { dryRun: _, episodes, for: forMs, shard, learn, ...choices } = others;
+  const { profile, case: names = [], runs = 1, regressions, jobs, episodes, for: forMs, shard, learn, plan } = flags;
   const hasEpisodes = episodes !== undefined || forMs !== undefined;
   const [needless] = [shard && 'shard', learn && 'learn', regressions === undefined && jobs && 'jobs'].filter(Boolean);
   if (!hasEpisodes && needless) {
     throw conflict(`--${needless} applies only to episodes`, 'add --episodes 200, or --for 1h');
   }
-  const file = await readRequest(target, { over: requestIn(choices), profile, names });
+  const over = { ...requestIn(flags), ...withoutUndefined({ plan }) };
+  const file = await readRequest(target, { over, profile, names });
   const main = hasEpisodes ? await episodesOf(file, flags) : await roundsOf(file, runs);
   const { seed } = file.request;
   const first =
@@ -223,11 +211,6 @@ export async function planWork(target: string | undefined, flags: WorkFlags): Pr
     seed,
     configuration: file.written,
   };
-}
-
-export function requestIn({ set, checker, threshold, ...choices }: ChoiceFlags): RunRequest {
-  const lists = { settings: set && parseSettings(set), checkers: checker, thresholds: threshold };
-  return { ...choices, ...withoutUndefined(lists) };
 }
 
 function planText({ name, planned, sameHistoryAs, request }: ShownPlan, { explain, dryRun }: RunFlags): string {

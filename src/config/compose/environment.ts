@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { readLimited } from '../../base/read-limited.ts';
-import type { FileContext } from '../forms.ts';
+import type { FileContext } from '../file-context.ts';
 import {
   booleanOf,
   elementsOf,

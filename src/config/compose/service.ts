@@ -26,6 +26,7 @@ import {
   wholeNumberOf,
 } from '../yaml/field.ts';
 import { buildOf } from './build.ts';
+import { containerKeys } from './container-keys.ts';
 import { type EnvironmentContext, environmentOf, pairsOf } from './environment.ts';
 import { type DeclaredFiles, grantedFiles } from './granted-files.ts';
 import { healthCheckOf } from './healthcheck.ts';
@@ -72,27 +73,8 @@ export interface Service {
   readonly withoutEffect: readonly WithoutEffect[];
 }
 
-/** The keys that a service has in common with a system without a compose file. */
-export const containerKeys = [
-  'image',
-  'build',
-  'platform',
-  'command',
-  'entrypoint',
-  'environment',
-  'env_file',
-  'ports',
-  'volumes',
-  'tmpfs',
-  'ulimits',
-  'user',
-  'init',
-  'cap_add',
-  'working_dir',
-] as const;
-
 const serviceKeys: readonly string[] = [
-  ...containerKeys,
+  ...Object.keys(containerKeys),
   'expose',
   'hostname',
   'configs',

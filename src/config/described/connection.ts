@@ -2,23 +2,22 @@
  * Reads the `connection` block of a system: `{user, password, database, tls}`. Texts may use `${VARIABLE}`.
  */
 import { dirname, resolve } from 'node:path';
-import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { readLimited } from '../../base/read-limited.ts';
-import { connectionKeys } from '../../client/connection-spec.ts';
 import { type DeclaredConnection, type DeclaredTls, loadTls } from '../../client/declared-connection.ts';
 import type { TlsSpec } from '../../client/tls.ts';
 import type { DescribedClient } from '../../system/described/described.ts';
 import type { Lookup } from '../environment/variables.ts';
-import type { FileContext } from '../forms.ts';
+import type { FileContext } from '../file-context.ts';
+import { read } from '../schema/read.ts';
+import { block, boolean, either, scalar, where } from '../schema/schema.ts';
 import {
-  booleanOf,
+  entriesIfAny,
   type Field,
   invalidKey,
   invalidValue,
   memberOf,
-  membersOf,
   optional,
   placeOf,
   someTextOf,
@@ -27,27 +26,34 @@ import {
 } from '../yaml/field.ts';
 import { onlyInBraces, substituted } from './request-variables.ts';
 
-const text = z.string().exactOptional();
+const tlsBlock = where(
+  block({
+    ca: scalar.describe('PEM file of the certificate authority'),
+    cert: scalar.describe('PEM file of the client certificate'),
+    key: scalar.describe('PEM file of its private key'),
+    'server-name': scalar.describe("the name that the server's certificate must have"),
+    insecure: boolean.describe("skips verification of the server's certificate"),
+  }),
+  ({ cert, key }) => (cert === undefined) === (key === undefined),
+  'needs both cert and key, or neither',
+);
 
-/** The block in `plan.json`. */
-export const connectionSchema: z.ZodType<DeclaredConnection> = z.strictObject({
-  user: text,
-  password: text,
-  database: text,
-  tls: z
-    .strictObject({
-      caFile: text,
-      certFile: text,
-      keyFile: text,
-      serverName: text,
-      insecure: z.boolean().exactOptional(),
-    })
-    .exactOptional(),
-});
+export const tls = either(boolean, [isJsonObject, tlsBlock]).meta({ id: 'tls', description: 'connects with TLS' });
+export const connection = block({
+  user: scalar.describe('user name'),
+  password: scalar.describe('password, usually as ${VARIABLE}'),
+  database: scalar.describe('name or number of the database'),
+  tls,
+}).meta({ id: 'connection', description: 'how clients log in' });
+
+export function misplacedLogin(key: string, field: Field): OrdealError | false {
+  const isLogin = ['user', 'password', 'database', 'connection'].includes(key);
+  return isLogin && invalidKey(field, 'write connection: {user, password, database, tls} next to client');
+}
 
 interface Reading {
   readonly directory: string;
-  readonly read: (field: Field) => string;
+  readonly expand: (field: Field) => string;
 }
 
 /** `system` is the map that holds the block. `client.tls` is an alias of `connection.tls`. */
@@ -56,23 +62,23 @@ export function connectionOf(
   client: DescribedClient,
   context: FileContext,
 ): DeclaredConnection | undefined {
-  const [block, alias] = [memberOf(system, 'connection'), memberOf(system, 'client', 'tls')];
-  const members = new Map(isSet(block) ? membersOf(block, connectionKeys) : []);
+  const [own, alias] = [memberOf(system, 'connection'), memberOf(system, 'client', 'tls')];
+  const members = new Map([...entriesIfAny(own)].filter(([, member]) => isSet(member)));
   if (isSet(alias) && members.has('tls')) throw invalidKey(alias, 'tls is already set in connection');
   if (isSet(alias) && !(client.type === 'http' && client.http.tls)) members.set('tls', alias);
   if (members.size === 0) return undefined;
   const lookup = variablesOf(system, context);
-  const read = (field: Field): string => {
+  const expand = (field: Field): string => {
     const written = textOf(field);
     // A module may have inserted a secret itself, and its dollar signs start no variable.
     if (context.environment.secrets.some(({ value }) => value === written)) return written;
     return context.environment.perShard(() => substituted(onlyInBraces(written), lookup, field));
   };
   return withoutUndefined({
-    user: optional(members, 'user', read) || undefined,
-    password: optional(members, 'password', read),
-    database: optional(members, 'database', read) || undefined,
-    tls: optional(members, 'tls', field => tlsOf(field, { directory: context.directory, read })),
+    user: optional(members, 'user', expand) || undefined,
+    password: optional(members, 'password', expand),
+    database: optional(members, 'database', expand) || undefined,
+    tls: optional(members, 'tls', field => tlsOf(field, { directory: context.directory, expand })),
   });
 }
 
@@ -80,7 +86,7 @@ export function connectionOf(
 export function embeddedTlsOf(field: Field, directory: string): TlsSpec | undefined {
   if (isJsonObject(field.value) && Object.keys(field.value).some(key => key !== 'ca' && key !== 'insecure'))
     return undefined;
-  const declared = tlsOf(field, { directory, read: someTextOf });
+  const declared = tlsOf(field, { directory, expand: someTextOf });
   return declared && loadTls(declared);
 }
 
@@ -100,22 +106,23 @@ function variablesOf(system: Field, { directory, environment }: FileContext): Lo
 }
 
 function tlsOf(field: Field, reading: Reading): DeclaredTls | undefined {
-  if (!isJsonObject(field.value)) return booleanOf(field) ? {} : undefined;
-  const members = membersOf(field, ['ca', 'cert', 'key', 'server-name', 'insecure']);
-  if (members.has('cert') !== members.has('key')) throw invalidValue(field, 'needs both cert and key, or neither');
-  const tls = withoutUndefined({
-    caFile: optional(members, 'ca', each => pemFile(each, 'certificate', reading)),
-    certFile: optional(members, 'cert', each => pemFile(each, 'certificate', reading)),
-    keyFile: optional(members, 'key', each => pemFile(each, 'private key', reading)),
-    serverName: optional(members, 'server-name', reading.read) || undefined,
-    insecure: optional(members, 'insecure', booleanOf),
+  const written = read(tls, field);
+  if (typeof written === 'boolean') return written ? {} : undefined;
+  const file = (key: 'ca' | 'cert' | 'key'): string | undefined =>
+    key in written ? pemFile(memberOf(field, key), key === 'key' ? 'private key' : 'certificate', reading) : undefined;
+  const declared = withoutUndefined({
+    caFile: file('ca'),
+    certFile: file('cert'),
+    keyFile: file('key'),
+    serverName: (written['server-name'] && reading.expand(memberOf(field, 'server-name'))) || undefined,
+    insecure: written.insecure,
   });
-  withPlace(placeOf(field), () => loadTls(tls));
-  return tls;
+  withPlace(placeOf(field), () => loadTls(declared));
+  return declared;
 }
 
-function pemFile(field: Field, kind: 'certificate' | 'private key', { directory, read }: Reading): string {
-  const name = read(field) || someTextOf(field);
+function pemFile(field: Field, kind: 'certificate' | 'private key', { directory, expand }: Reading): string {
+  const name = expand(field) || someTextOf(field);
   if (name.includes('-----BEGIN')) throw invalidValue(field, 'must be the path of a file, not its content');
   const path = resolve(directory, name);
   let content: string;

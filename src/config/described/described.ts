@@ -2,18 +2,21 @@
  * Reads the description of a user's own system: an image for all nodes, or a compose file, and a client.
  */
 
+import type { z } from 'zod';
+import { nearest } from '../../base/by-name.ts';
 import { withoutUndefined } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { DescribedChoice, DescribedSystem } from '../../system/described/described.ts';
-import { containerKeys } from '../compose/service.ts';
-import type { FileContext } from '../forms.ts';
-import { entriesOf, type Field, invalidKey, invalidValue, memberOf, membersOf, required } from '../yaml/field.ts';
+import { containerKeys, withoutBlank } from '../compose/container-keys.ts';
+import type { FileContext } from '../file-context.ts';
+import { read } from '../schema/read.ts';
+import { before, block, either, hasKey, type Values, type Schema } from '../schema/schema.ts';
+import { entriesOf, type Field, invalidKey, invalidValue, memberOf, unknownKey } from '../yaml/field.ts';
 import { clientHint, clientOf, workloadsOf } from './client.ts';
 import { connectionOf } from './connection.ts';
-import { endpointKeys, endpointsChoice } from './endpoints.ts';
-import { groupKeys } from './groups.ts';
+import { endpointKeys, endpointsChoice, endpointsHint } from './endpoints.ts';
 import { layoutOf, usualPorts } from './layout.ts';
-import { composeNodes, imageNodes, runningNodes } from './nodes.ts';
+import { composeKeys, composeNodes, imageKeys, imageNodes, runningKeys, runningNodes } from './nodes.ts';
 import { withVariables } from './request-variables.ts';
 
 export interface Described {
@@ -27,49 +30,79 @@ export interface Described {
   readonly faultsOn?: readonly NodeName[];
 }
 
-const commonKeys = ['name', 'groups', ...groupKeys, 'client', 'connection', 'workloads'] as const;
-const imageKeys = [...containerKeys.filter(key => key !== 'ports'), 'files'] as const;
+const allKeys = Object.keys({ ...composeKeys, ...imageKeys, ...endpointKeys });
+const required = { client: clientHint };
+const hasImage = hasKey('image', 'build');
 
-export const describedKeys = ['compose', ...commonKeys, ...imageKeys, ...endpointKeys] as const;
+const byImage = block(imageKeys, {
+  required,
+  misplaced: (key, at) =>
+    key === 'groups' &&
+    invalidKey(at, 'groups needs a compose file, with a service for each node', 'compose: compose.yaml'),
+});
+const byCompose = block(composeKeys, {
+  required: { ...required, compose: '' },
+  misplaced: (key, at) =>
+    Object.hasOwn(imageKeys, key) &&
+    invalidKey(at, `${key} cannot be combined with compose: write it in the compose file`),
+});
+const byEndpoints = block(endpointKeys, {
+  required: { ...required, endpoints: endpointsHint },
+  misplaced: (key, at) =>
+    allKeys.includes(key) &&
+    invalidKey(at, `${key} cannot be combined with endpoints`, 'ordeal does not start or manage these nodes'),
+});
+const running = block(runningKeys, { required });
 
-/** What a program may write for a described system. The values are checked when they are read. */
-export type DescribedInput = { readonly [K in (typeof describedKeys)[number]]?: unknown };
+/** Without one of the keys that say where the nodes come from, the others cannot be checked. */
+function requireKind(field: Field): unknown {
+  for (const [key, member] of entriesOf(field)) {
+    if (!allKeys.includes(key) && ['image', 'build', 'compose', 'endpoints'].includes(nearest(key, allKeys) ?? ''))
+      throw unknownKey(member, key, allKeys);
+  }
+  if (hasKey('client')(field.value)) return field.value;
+  throw invalidValue(field, 'needs image, build or compose', 'image: NAME, build: FOLDER, compose: FILE');
+}
 
-/** Reads the map at `system:`. Throws an error with the place of the first mistake. */
+type Kinds<Side extends 'input' | 'output'> =
+  | Values<typeof imageKeys, 'client', Side>
+  | Values<typeof composeKeys, 'client' | 'compose', Side>
+  | Values<typeof endpointKeys, 'client' | 'endpoints', Side>
+  | Values<typeof runningKeys, 'client', Side>;
+
+export const describedSystem: Schema<Kinds<'output'>, unknown> = either(
+  before(requireKind, running).meta({ id: 'attached-system' }),
+  [hasKey('endpoints'), byEndpoints.meta({ id: 'endpoints-system' })],
+  [hasKey('compose'), byCompose.meta({ id: 'compose-system' })],
+  [hasImage, before(field => withoutBlank(field, Object.keys(containerKeys)), byImage).meta({ id: 'image-system' })],
+);
+
+/** A custom system with every value typed: `system: {image: 'store', client: 'redis'} satisfies SystemConfiguration`. */
+export type SystemConfiguration = Kinds<'input'>;
+
+type KeysOf<T> = T extends unknown ? keyof T : never;
+
+/** Any value compiles, as released programs expect. It is checked when it is read. */
+export type DescribedInput = { readonly [K in KeysOf<SystemConfiguration>]?: unknown };
+
+/** Reads the map at `system:`. */
 export function describedOf(field: Field, context: FileContext): Described {
   const { environment } = context;
-  const members = entriesOf(field);
-  if (members.has('endpoints')) {
-    const choice = endpointsChoice(field, context, describedKeys);
-    return {
-      choice,
-      nodes: Object.keys(choice.described.endpoints?.addresses ?? {}),
-      notices: [],
-    };
+  const keys = read(describedSystem, field);
+  if ('endpoints' in keys) {
+    const choice = endpointsChoice(keys, field, context);
+    return { choice, nodes: Object.keys(choice.described.endpoints?.addresses ?? {}), notices: [] };
   }
-  const byCompose = members.has('compose');
-  const isRunning = !byCompose && !members.has('image') && !members.has('build');
-  if (isRunning && !members.has('client')) {
-    throw invalidValue(field, 'needs image, build or compose', 'image: NAME, build: FOLDER, compose: FILE');
-  }
-  const misplaced = byCompose && imageKeys.find(key => members.has(key));
-  if (misplaced) {
-    const message = `${misplaced} cannot be combined with compose: write it in the compose file`;
-    throw invalidKey(memberOf(field, misplaced), message);
-  }
-  if (members.has('groups') && !byCompose && !isRunning) {
-    throw invalidKey(
-      memberOf(field, 'groups'),
-      'groups needs a compose file, with a service for each node',
-      'compose: compose.yaml',
-    );
-  }
-  const present = membersOf(field, [...commonKeys, ...(byCompose ? ['compose'] : isRunning ? [] : imageKeys)]);
-  const read = isRunning ? runningNodes : byCompose ? composeNodes : imageNodes;
-  const nodes = read(present, field, context);
-  const clientField = required(present, field, 'client', clientHint);
+  const isRunning = !('compose' in keys) && !hasImage(field.value);
+  const nodes =
+    'compose' in keys
+      ? composeNodes(keys, field, context)
+      : isRunning
+        ? runningNodes(keys as z.output<typeof running>, field)
+        : imageNodes(keys as z.output<typeof byImage>, field, context);
+  const clientField = memberOf(field, 'client');
   const ports = usualPorts(nodes);
-  const written = clientOf(clientField, ports, context);
+  const written = clientOf(keys.client, clientField, ports, context);
   const client =
     written.type === 'http' ? { ...written, http: withVariables(written.http, clientField, environment) } : written;
   const clientPorts = [
@@ -79,7 +112,7 @@ export function describedOf(field: Field, context: FileContext): Described {
   const layout = layoutOf(nodes, { client: written, clientPorts, environment });
   const { ready } = layout.described.groups?.find(({ clients }) => clients) ?? layout.described;
   if (!isRunning && client.type === 'command' && ports.length === 0 && !ready) {
-    const hint = byCompose ? 'add expose: [7000] to each of its services' : 'add ports: [7000] next to client';
+    const hint = 'compose' in keys ? 'add expose: [7000] to each of its services' : 'add ports: [7000] next to client';
     throw invalidValue(clientField, 'the client program cannot reach the store, because no port is declared', hint);
   }
   const described: DescribedSystem = {
@@ -87,7 +120,7 @@ export function describedOf(field: Field, context: FileContext): Described {
     ...layout.described,
     client,
     ...withoutUndefined({ connection: connectionOf(field, client, context) }),
-    workloads: workloadsOf(present.get('workloads'), client, field),
+    workloads: workloadsOf(keys.workloads, client, field),
   };
   const choice = environment.storedByName({ name: nodes.name, bugs: [], described });
   return {

@@ -5,69 +5,51 @@ import { parseAdvertised } from '../../client/routing.ts';
 import { namesIn } from '../../fault/target.ts';
 import type { DescribedChoice, DescribedSystem } from '../../system/described/stored.ts';
 import type { DescribedEndpoints } from '../../system/endpoints/stored.ts';
-import type { FileContext } from '../forms.ts';
-import {
-  booleanOf,
-  entriesOf,
-  type Field,
-  invalidKey,
-  invalidValue,
-  membersOf,
-  oneOrMore,
-  optional,
-  portOf,
-  required,
-  someTextOf,
-} from '../yaml/field.ts';
-import { clientHint, clientOf, workloadsOf } from './client.ts';
-import { commandFaultsOf, variablesIn } from './command-faults.ts';
+import type { FileContext } from '../file-context.ts';
+import { boolean, either, list, map, port as portNumber, some, text, type Values } from '../schema/schema.ts';
+import { entriesOf, type Field, invalidKey, invalidValue, memberOf, oneOrMore, someTextOf } from '../yaml/field.ts';
+import { clientOf, commonKeys, workloadsOf } from './client.ts';
+import { commandFaults, commandFaultsOf, variablesIn } from './command-faults.ts';
 import { connectionOf } from './connection.ts';
-import { traitsOf } from './group-traits.ts';
+import { probeKeys, traitsOf } from './group-traits.ts';
 import { substituted, withVariables } from './request-variables.ts';
 
-export const endpointKeys = ['endpoints', 'faults', 'keep-data', 'namespace-header'] as const;
-const keys: readonly string[] = [
-  ...endpointKeys,
-  'name',
-  'client',
-  'connection',
-  'workloads',
-  'ports',
-  'ready',
-  'primary',
-  'formed',
-];
+export const endpointKeys = {
+  endpoints: either(text, [Array.isArray, list(some(text))], [isJsonObject, map(some(text))]).describe(
+    'addresses of a running store: host:port, a list, or a map by node name; a node has a list if its client uses several ports (docs/guides/endpoints.md)',
+  ),
+  faults: commandFaults.describe('faults as shell commands, by name (docs/guides/endpoints.md#faults)'),
+  'keep-data': boolean.describe("leaves the run's data in the store (default: false)"),
+  'namespace-header': text.describe("the request header in which {run.namespace} selects the run's data"),
+  ...commonKeys,
+  ports: some(portNumber).describe('the ports of the client (default: those of the first node)'),
+  ...probeKeys,
+};
 
-/** `otherKeys` are valid for other kinds of system. */
-export function endpointsChoice(field: Field, context: FileContext, otherKeys: readonly string[]): DescribedChoice {
+export function endpointsChoice(
+  keys: Values<typeof endpointKeys, 'client'>,
+  field: Field,
+  context: FileContext,
+): DescribedChoice {
   const { environment, directory } = context;
-  for (const [key, member] of entriesOf(field)) {
-    if (otherKeys.includes(key) && !keys.includes(key))
-      throw invalidKey(
-        member,
-        `${key} cannot be combined with endpoints`,
-        'ordeal does not start or manage these nodes',
-      );
-  }
-  const members = membersOf(field, keys);
-  const listed = required(members, field, 'endpoints', example);
+  const listed = memberOf(field, 'endpoints');
   const addresses = addressesOf(listed, context);
-  const givenPorts = optional(members, 'ports', oneOrMore)?.map(portOf);
   const ports =
-    givenPorts ?? present(Object.values(addresses)[0]).flatMap(address => parseAdvertised(address).port ?? []);
-  const clientField = required(members, field, 'client', clientHint);
-  const written = clientOf(withPort(clientField, ports[0]), ports, context);
+    keys.ports ?? present(Object.values(addresses)[0]).flatMap(address => parseAdvertised(address).port ?? []);
+  const clientField = memberOf(field, 'client');
+  const written = clientOf(keys.client, withPort(clientField, ports[0]), ports, context);
   if (written.type === 'command' && ports.length === 0)
-    throw invalidValue(listed, 'needs ports for the client program', example);
-  const header = members.get('namespace-header');
-  if (header && written.type !== 'http') throw invalidKey(header, 'namespace-header needs an HTTP or gRPC client');
-  const scope = header && { namespaceHeader: someTextOf(header) };
+    throw invalidValue(listed, 'needs ports for the client program', endpointsHint);
+  const header = keys['namespace-header'];
+  if (header && written.type !== 'http')
+    throw invalidKey(memberOf(field, 'namespace-header'), 'namespace-header needs an HTTP or gRPC client');
+  const scope = withoutUndefined({ namespaceHeader: header });
   const client =
     written.type === 'http'
       ? { ...written, http: withVariables({ ...written.http, ...scope }, clientField, environment) }
       : written;
-  const traits = traitsOf(members, { client: written, ports, environment });
-  const faults = optional(members, 'faults', each => commandFaultsOf(each, Object.keys(addresses))) ?? [];
+  const traits = traitsOf(keys, field, { client: written, ports, environment });
+  const faults = commandFaultsOf(keys.faults ?? {}, memberOf(field, 'faults'), Object.keys(addresses));
   const commands = [
     ...faults.flatMap(fault => Object.values(fault.commands)),
     traits.readyCommand,
@@ -81,15 +63,15 @@ export function endpointsChoice(field: Field, context: FileContext, otherKeys: r
     ...traits,
     ...withoutUndefined({
       connection: connectionOf(field, client, context),
-      keepsData: optional(members, 'keep-data', booleanOf),
+      keepsData: keys['keep-data'],
     }),
-    workloads: workloadsOf(members.get('workloads'), client, field),
+    workloads: workloadsOf(keys.workloads, client, field),
   };
-  const name = optional(members, 'name', someTextOf) ?? (client.type === 'built-in' ? client.system : 'system');
+  const name = keys.name ?? (client.type === 'built-in' ? client.system : 'system');
   return environment.storedByName({ name, bugs: [], described });
 }
 
-const example = 'endpoints: [db1.example.com:5432, db2.example.com:5432]';
+export const endpointsHint = 'endpoints: [db1.example.com:5432, db2.example.com:5432]';
 
 /** The port of an HTTP or gRPC client defaults to that of the addresses. */
 function withPort(client: Field, port: number | undefined): Field {
@@ -103,7 +85,7 @@ function addressesOf(field: Field, context: FileContext): DescribedEndpoints['ad
   const nodes = isJsonObject(field.value)
     ? [...entriesOf(field)]
     : oneOrMore(field).map((each, index) => [`n${index + 1}`, each] as const);
-  if (nodes.length === 0) throw invalidValue(field, 'must contain an address', example);
+  if (nodes.length === 0) throw invalidValue(field, 'must contain an address', endpointsHint);
   return Object.fromEntries(
     nodes.map(([name, member]) => {
       if (!/^[a-z][\w.-]*$/i.test(name) || namesIn(name) === null)
@@ -113,7 +95,7 @@ function addressesOf(field: Field, context: FileContext): DescribedEndpoints['ad
           'use a name such as db1 that is not a fault target',
         );
       const own = oneOrMore(member).map(each => addressOf(each, context));
-      if (own.length === 0) throw invalidValue(member, 'must contain an address', example);
+      if (own.length === 0) throw invalidValue(member, 'must contain an address', endpointsHint);
       return [name, own];
     }),
   );

@@ -1,95 +1,52 @@
-/** Reads how the nodes of one group are reached, checked and maintained. */
-import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
-import type { NodeName } from '../../base/names.ts';
-import type { DescribedClient } from '../../system/described/described.ts';
-import type { DescribedMembership } from '../../system/described/membership.ts';
-import type { GroupTraits, PortsByNode } from '../../system/described/traits.ts';
-import type { UserEnvironment } from '../environment/user-environment.ts';
-import {
-  booleanOf,
-  type Field,
-  invalidValue,
-  type Members,
-  membersOf,
-  oneOrMore,
-  optional,
-  portOf,
-  required,
-  someTextOf,
-} from '../yaml/field.ts';
-import { readyDeadlineOf, readyOf } from './client.ts';
-import { filesOf } from './maintenance.ts';
-import { commandOf, maintenanceOf } from './maintenance-tasks.ts';
-import { primaryOf } from './primary.ts';
-import { readyWithVariables, withVariables } from './request-variables.ts';
+/** How the nodes of one group are checked and maintained. */
+import { withoutUndefined } from '../../base/json-object.ts';
+import type { GroupTraits } from '../../system/described/traits.ts';
+import { some, text, type Values } from '../schema/schema.ts';
+import { type Field, invalidValue, memberOf } from '../yaml/field.ts';
+import type { TraitsContext } from './client.ts';
+import { maintenance, membership } from './maintenance.ts';
+import { leadershipOf, primary } from './primary.ts';
+import { readinessOf, ready } from './ready.ts';
 
-export interface TraitsContext {
-  /** As written, without variables. Null for a group without clients. */
-  readonly client: DescribedClient | null;
-  /** Those of the group's first node. */
-  readonly ports: readonly number[];
-  readonly environment: UserEnvironment;
-}
+export const probeKeys = {
+  ready: ready.meta({ id: 'ready', description: 'readiness probe: an HTTP path, a TCP port, or a map' }),
+  primary: primary.meta({
+    id: 'primary',
+    description:
+      'a request or command that identifies the leader, or client to ask the client program (docs/guides/docker.md#readiness-setup-and-leaders)',
+  }),
+  formed: text.describe(
+    'command that exits with 0 on the first node when the cluster works as a whole; awaited at startup and after healing',
+  ),
+};
 
-export function traitsOf(members: Members, context: TraitsContext): GroupTraits {
+export const traitKeys = {
+  ...probeKeys,
+  setup: some(text).describe('commands to run once on the first node, after all nodes are ready'),
+  membership: membership.meta({
+    id: 'membership',
+    description: 'commands that replace a member (docs/guides/maintenance.md#member-replacement)',
+  }),
+  maintenance: maintenance.meta({
+    id: 'maintenance',
+    description: 'maintenance tasks (docs/guides/maintenance.md#your-own-store)',
+  }),
+};
+
+export function traitsOf(keys: Values<typeof traitKeys>, group: Field, context: TraitsContext): GroupTraits {
+  if (keys.membership && !('data' in keys))
+    throw invalidValue(
+      memberOf(group, 'membership'),
+      'needs the folder that a replaced member loses',
+      'set data next to membership',
+    );
   return withoutUndefined({
-    ...optional(members, 'ready', field => readinessOf(field, context)),
-    ...optional(members, 'primary', field => leadershipOf(field, context)),
-    readyDeadlineMs: optional(members, 'ready', readyDeadlineOf),
-    setup: optional(members, 'setup', oneOrMore)?.map(someTextOf),
-    formed: optional(members, 'formed', someTextOf),
-    membership: optional(members, 'membership', field => membershipOf(field, members)),
-    maintenance: optional(members, 'maintenance', maintenanceOf),
+    ...(keys.ready && readinessOf(keys.ready, memberOf(group, 'ready'), context)),
+    ...(keys.primary && leadershipOf(keys.primary, memberOf(group, 'primary'), context)),
+    readyDeadlineMs: keys.ready?.within,
+    setup: keys.setup,
+    formed: keys.formed,
+    membership: keys.membership,
+    maintenance: keys.maintenance,
   });
-}
-
-/** Reads `7001`, `[7001, 8001]`, or either of them for every node by name. */
-export function nodePortsOf(field: Field, nodes: readonly NodeName[]): PortsByNode {
-  if (nodes.length === 0) throw invalidValue(field, 'needs the names of the nodes', 'nodes: [a, b, c]');
-  const byNode = isJsonObject(field.value) ? membersOf(field, nodes) : null;
-  return Object.fromEntries(
-    nodes.map(node => {
-      const own = byNode ? required(byNode, field, node, 'give the ports of every node') : field;
-      const ports = oneOrMore(own).map(portOf);
-      if (ports.length === 0) throw invalidValue(own, 'must contain a port');
-      return [node, ports];
-    }),
-  );
-}
-
-function readinessOf(field: Field, { client, ports, environment }: TraitsContext): GroupTraits {
-  const readyCommand = commandIn(field, ['within']);
-  if (readyCommand !== null) return { readyCommand };
-  const ready = readyOf(field, client, ports);
-  return ready ? { ready: readyWithVariables(ready, field, environment) } : {};
-}
-
-function leadershipOf(field: Field, { client, ports, environment }: TraitsContext): GroupTraits {
-  const primaryCommand = commandIn(field, []);
-  if (primaryCommand !== null) return { primaryCommand };
-  const asked = primaryOf(field, client, ports);
-  return { primary: asked === 'client' ? asked : withVariables(asked, field, environment) };
-}
-
-function commandIn(field: Field, otherKeys: readonly string[]): string | null {
-  if (!isJsonObject(field.value) || !('command' in field.value)) return null;
-  return someTextOf(required(membersOf(field, ['command', ...otherKeys]), field, 'command'));
-}
-
-function membershipOf(field: Field, group: Members): DescribedMembership {
-  if (!group.has('data'))
-    throw invalidValue(field, 'needs the folder that a replaced member loses', 'set data next to membership');
-  const steps = membersOf(field, ['list', 'drain', 'stop-first', 'remove', 'files', 'add', 'replicate', 'spares']);
-  return {
-    list: commandOf(required(steps, field, 'list', 'a command that prints the names or addresses of the members')),
-    remove: commandOf(required(steps, field, 'remove', 'a command that removes $ORDEAL_MEMBER from the cluster')),
-    ...withoutUndefined({
-      drain: optional(steps, 'drain', commandOf),
-      stopsFirst: optional(steps, 'stop-first', booleanOf),
-      files: optional(steps, 'files', filesOf),
-      add: optional(steps, 'add', commandOf),
-      replicate: optional(steps, 'replicate', commandOf),
-      spares: optional(steps, 'spares', booleanOf),
-    }),
-  };
 }

@@ -1,80 +1,109 @@
-/** Reads which nodes form which group. Without `groups`, the keys of the only group stand directly under `system`. */
+/** Which nodes form which group. Without `groups`, the keys of the only group stand directly under `system`. */
+import { isJsonObject } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import { soleGroup } from '../../fault/scope.ts';
 import type { NodeGroup } from '../../runtime/cluster.ts';
+import type { PortsByNode } from '../../system/described/traits.ts';
+import { read } from '../schema/read.ts';
 import {
-  booleanOf,
-  entriesOf,
-  type Field,
-  invalidKey,
-  invalidValue,
-  type Members,
-  membersOf,
-  optional,
-  required,
-} from '../yaml/field.ts';
-
-export const groupKeys = [
-  'nodes',
-  'ports',
-  'data',
-  'data-size',
-  'ready',
-  'primary',
-  'setup',
-  'formed',
-  'faketime',
-  'membership',
-  'maintenance',
-  'upgrade-to',
-  'backup',
-] as const;
-
-export interface WrittenGroup extends NodeGroup {
-  readonly members: Members;
-}
-
-type ReadNames = (field: Field) => readonly NodeName[];
+  block,
+  boolean,
+  either,
+  list,
+  map,
+  nonEmpty,
+  port,
+  type Shape,
+  some,
+  text,
+  type Values,
+} from '../schema/schema.ts';
+import { type Field, invalidAt, invalidKey, invalidValue, memberOf, membersOf, required } from '../yaml/field.ts';
+import { traitKeys } from './group-traits.ts';
+import { podKeys } from './pod-keys.ts';
 
 const nodesHint = 'list the services that are nodes: [a, b, c]';
+const ports = nonEmpty(some(port), 'must contain a port');
 
-export function writtenGroups(system: Members, owner: Field, namesOf: ReadNames): readonly WrittenGroup[] {
-  const field = system.get('groups');
-  if (!field) return [{ ...soleGroup(namesOf(required(system, owner, 'nodes', nodesHint))), members: system }];
-  for (const key of groupKeys) {
-    const misplaced = system.get(key);
-    if (misplaced) throw invalidKey(misplaced, `${key} cannot be combined with groups`, 'move it into a group');
-  }
-  const groups: WrittenGroup[] = [];
-  for (const [name, each] of entriesOf(field)) {
-    const group = groupOf(name, each, namesOf);
-    for (const earlier of groups) {
-      const shared = group.nodes.find(node => earlier.nodes.includes(node));
-      if (shared !== undefined) throw invalidValue(each, `${shared} is already in the group ${earlier.name}`);
-      const backup = earlier.members.has('backup') && group.members.get('backup');
-      if (backup) throw invalidKey(backup, `only one group can have a backup, and ${earlier.name} has one`);
-    }
-    groups.push(group);
-  }
-  if (!groups.some(({ clients }) => clients)) throw invalidValue(field, 'at least one group must get clients');
-  return groups;
+const nodeKeys = {
+  nodes: list(text).describe('the services under test'),
+  ports: either(ports, [isJsonObject, map(ports)]).meta({
+    id: 'node-ports',
+    description: 'container ports that clients connect to; they can differ by node: {a: 7001, b: 7002}',
+  }),
+  ...traitKeys,
+};
+const roleKeys = {
+  clients: boolean.describe('whether clients connect to this group (default: true)'),
+  faults: boolean.describe('whether faults may hit this group (default: true)'),
+  protocol: text.describe('the built-in client that probes a group without clients'),
+};
+export type GroupKeys = Values<typeof nodeKeys & typeof roleKeys>;
+
+/** The keys of a system whose nodes are services. `more` adds keys to each group. */
+export function serviceKeys<S extends Shape>(more: S) {
+  const group = block({ ...more, ...nodeKeys, ...roleKeys }, { required: { nodes: nodesHint } });
+  const hint = 'use letters, digits, dots, hyphens and underscores';
+  const groups = map(
+    group,
+    (name, at) => !/^\w[\w.-]*$/.test(name) && invalidKey(at, `${JSON.stringify(name)} is not a group name`, hint),
+  );
+  return {
+    ...nodeKeys,
+    ...more,
+    groups: groups.describe(
+      'nodes by role; each group also takes the keys from nodes to backup (docs/guides/node-groups.md)',
+    ),
+  };
 }
 
-function groupOf(name: string, field: Field, namesOf: ReadNames): WrittenGroup {
-  if (!/^\w[\w.-]*$/.test(name)) {
-    throw invalidKey(
-      field,
-      `${JSON.stringify(name)} is not a group name`,
-      'use letters, digits, dots, hyphens and underscores',
-    );
+export interface WrittenGroup<K = Omit<GroupKeys, 'nodes' | 'ports'>> extends NodeGroup {
+  readonly keys: K;
+  readonly field: Field;
+}
+
+export function writtenGroups<K extends GroupKeys>(
+  system: K & { readonly groups?: Readonly<Record<string, K>> },
+  owner: Field,
+  namesOf: (names: readonly string[], field: Field) => readonly NodeName[],
+): readonly WrittenGroup<K>[] {
+  if (!system.groups) {
+    if (!system.nodes) throw invalidAt(owner, 'nodes is missing', nodesHint);
+    return [{ ...soleGroup(namesOf(system.nodes, memberOf(owner, 'nodes'))), keys: system, field: owner }];
   }
-  const members = membersOf(field, [...groupKeys, 'clients', 'faults', 'protocol']);
-  const listed = required(members, field, 'nodes', nodesHint);
-  const nodes = namesOf(listed);
-  if (nodes.length === 0) throw invalidValue(listed, 'must contain a service');
-  const clients = optional(members, 'clients', booleanOf) ?? true;
-  const protocol = members.get('protocol');
-  if (protocol && clients)
-    throw invalidKey(protocol, 'a group with clients speaks the protocol of client', 'add clients: false');
-  return { name, nodes, clients, faults: optional(members, 'faults', booleanOf) ?? true, members };
+  const misplaced = Object.keys({ ...nodeKeys, ...podKeys }).find(key => key in system);
+  if (misplaced)
+    throw invalidKey(memberOf(owner, misplaced), `${misplaced} cannot be combined with groups`, 'move it into a group');
+  const groups: WrittenGroup<K>[] = [];
+  for (const [name, keys] of Object.entries(system.groups)) {
+    const field = memberOf(owner, 'groups', name);
+    const { clients = true, faults = true, protocol } = keys;
+    const nodes = namesOf(keys.nodes ?? [], memberOf(field, 'nodes'));
+    if (nodes.length === 0) throw invalidValue(memberOf(field, 'nodes'), 'must contain a service');
+    if (protocol && clients)
+      throw invalidKey(
+        memberOf(field, 'protocol'),
+        'a group with clients speaks the protocol of client',
+        'add clients: false',
+      );
+    for (const earlier of groups) {
+      const shared = nodes.find(node => earlier.nodes.includes(node));
+      if (shared !== undefined) throw invalidValue(field, `${shared} is already in the group ${earlier.name}`);
+      if ('backup' in earlier.keys && 'backup' in keys)
+        throw invalidKey(memberOf(field, 'backup'), `only one group can have a backup, and ${earlier.name} has one`);
+    }
+    groups.push({ name, nodes, clients, faults, keys, field });
+  }
+  if (groups.some(({ clients }) => clients)) return groups;
+  throw invalidValue(memberOf(owner, 'groups'), 'at least one group must get clients');
+}
+
+export function nodePortsOf({ keys, nodes, field: group }: WrittenGroup): PortsByNode | undefined {
+  if (!('ports' in keys)) return undefined;
+  const field = memberOf(group, 'ports');
+  if (nodes.length === 0) throw invalidValue(field, 'needs the names of the nodes', 'nodes: [a, b, c]');
+  const byNode = isJsonObject(field.value) ? membersOf(field, nodes) : null;
+  const own = (node: NodeName): Field =>
+    byNode ? required(byNode, field, node, 'give the ports of every node') : field;
+  return Object.fromEntries(nodes.map(node => [node, read(ports, own(node))]));
 }

@@ -11,73 +11,76 @@
  */
 import { resolve } from 'node:path';
 import type { Type } from 'protobufjs';
-import { present } from '../../base/assert.ts';
+import { z } from 'zod';
 import { suggestion } from '../../base/by-name.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { driver } from '../../client/driver.ts';
 import { checkTemplate, MessageError, messageTypeOf } from '../../client/grpc/message.ts';
 import { type GrpcMethod, methodsOf } from '../../client/grpc/proto.ts';
-import type { GrpcSpec } from '../../client/grpc/spec.ts';
 import { abandonedCodes, grpcCode, grpcStatuses } from '../../client/grpc/status.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import type { DeclaredRequest } from '../../client/http-request.ts';
 import { type JsonPath, parseJsonPath } from '../../client/json-path.ts';
-import {
-  type Field,
-  invalidValue,
-  memberOf,
-  membersOf,
-  oneOrMore,
-  optional,
-  placeOf,
-  portOf,
-  required,
-  someTextOf,
-  withPlace,
-} from '../yaml/field.ts';
-import { type Dialect, functionsOf, headersOf } from './http-client.ts';
+import { read } from '../schema/read.ts';
+import { block, converted, either, some, text, textOrNumber } from '../schema/schema.ts';
+import { type Field, invalidValue, memberOf, placeOf, someTextOf, withPlace } from '../yaml/field.ts';
+import { misplacedLogin, tls } from './connection.ts';
+import { clientPort, functionsHint, functionsIn, headers, requestsOf } from './http-client.ts';
+import type { Dialect } from './responses.ts';
+
+const longRequest = block({ method: text, message: z.unknown(), metadata: headers }, { required: { method: '' } });
+
+export const grpcDialect = {
+  name: 'grpc',
+  examples: { request: "{method: KV/Get, message: {key: '{key}'}}", status: 'OK' },
+  notFound: grpcCode('NOT_FOUND'),
+  impliedStatus: [grpcCode('OK')],
+  request: either(text, [isJsonObject, longRequest]).transform(requestOf).meta({ id: 'grpc-request' }),
+  status: converted(textOrNumber, statusOf),
+} satisfies Dialect;
+
+export const grpcClient = block(
+  {
+    proto: some(text).describe('the .proto files of a gRPC service'),
+    'import-paths': some(text).describe('folders in which their imports are found'),
+    port: clientPort,
+    tls,
+    metadata: headers.describe('metadata of every gRPC request'),
+    functions: functionsIn(grpcDialect),
+  },
+  { required: { proto: '', functions: functionsHint }, misplaced: misplacedLogin },
+);
 
 /** The directory is that of the configuration. `connection.ts` reads the key `tls`. */
 export function grpcClientOf(field: Field, directory: string): HttpClientSpec {
-  const members = membersOf(field, ['proto', 'import-paths', 'port', 'tls', 'metadata', 'functions']);
-  const pathsOf = (list: Field): readonly string[] => oneOrMore(list).map(each => resolve(directory, someTextOf(each)));
-  const proto = required(members, field, 'proto');
-  const grpc = { files: pathsOf(proto), importPaths: optional(members, 'import-paths', pathsOf) ?? [], directory };
+  const written = read(grpcClient, field);
+  const absolute = (paths: readonly string[] = []): readonly string[] => paths.map(path => resolve(directory, path));
+  const grpc = { files: absolute(written.proto), importPaths: absolute(written['import-paths']), directory };
   driver('@grpc/grpc-js', directory);
-  if (withPlace(placeOf(proto), () => methodsOf(grpc)).length === 0) throw invalidValue(proto, 'defines no service');
-  return {
-    port: portOf(required(members, field, 'port')),
-    grpc,
-    headers: optional(members, 'metadata', headersOf) ?? {},
-    functions: functionsOf(members, field, grpcDialect(grpc)),
-  };
+  const proto = memberOf(field, 'proto');
+  const methods = withPlace(placeOf(proto), () => methodsOf(grpc));
+  if (methods.length === 0) throw invalidValue(proto, 'defines no service');
+  const requests = requestsOf(written, field, (step, at) => grpcStep(step, at, methods));
+  return { grpc, headers: written.metadata ?? {}, ...requests };
 }
 
-export function grpcDialect(spec: GrpcSpec): Dialect {
-  const methods = methodsOf(spec);
-  return {
-    examples: { request: "{method: KV/Get, message: {key: '{key}'}}", status: 'OK' },
-    notFound: grpcCode('NOT_FOUND'),
-    impliedStatus: [grpcCode('OK')],
-    requestOf: field => requestOf(field, methods),
-    statusOf,
-    check: (step, field) => checkPaths(step, field, present(methods.find(({ path }) => path === step.path))),
-  };
+function requestOf(written: string | z.output<typeof longRequest>): DeclaredRequest {
+  const { method, message = {}, metadata } = typeof written === 'string' ? { method: written } : written;
+  return { method: 'POST', path: method, body: message, ...withoutUndefined({ headers: metadata }) };
 }
 
-function requestOf(field: Field, methods: readonly GrpcMethod[]): DeclaredRequest {
-  const members = isJsonObject(field.value)
-    ? membersOf(field, ['method', 'message', 'metadata'])
-    : new Map([['method', field]]);
-  const { path, request } = methodOf(required(members, field, 'method'), methods);
-  const body = members.get('message')?.value ?? {};
+/** Checks a step against the `.proto` files, and completes the name of its method. */
+export function grpcStep(step: HttpStep, field: Field, methods: readonly GrpcMethod[]): HttpStep {
+  const request = memberOf(field, 'request');
+  const method = methodOf(isJsonObject(request.value) ? memberOf(request, 'method') : request, methods);
   try {
-    checkTemplate(request, body);
+    checkTemplate(method.request, step.body);
   } catch (error) {
     if (!(error instanceof MessageError)) throw error;
-    throw invalidValue(memberOf(field, 'message', ...error.path), error.problem);
+    throw invalidValue(memberOf(request, 'message', ...error.path), error.problem);
   }
-  return { method: 'POST', path, body, ...withoutUndefined({ headers: optional(members, 'metadata', headersOf) }) };
+  checkPaths(step, field, method);
+  return { ...step, path: method.path };
 }
 
 /** `Get`, `KV/Get`, `KV.Get` or `store.KV/Get`. */

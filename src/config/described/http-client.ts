@@ -17,74 +17,129 @@
  * `client/http-answer.ts` says which outcome counts when several match. Without a match, the operation is `info`; a read is
  * `fail`. An operation may also be a list of steps, which `keep` parts of their answers for later ones.
  */
+import { z } from 'zod';
 import { nearest } from '../../base/by-name.ts';
+import { mapAll, type OrdealError } from '../../base/errors.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
-import { type HttpOutcome, type HttpSource, isHttpRead, looksAtBody, statusName } from '../../client/http-answer.ts';
+import { type HttpOutcome, isHttpRead, looksAtBody, statusName } from '../../client/http-answer.ts';
 import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
-import { parseJsonPath } from '../../client/json-path.ts';
 import { lifecycleFunctions } from '../../system/described/shared-requests.ts';
 import { workloads } from '../../workloads/catalogue.ts';
+import { read } from '../schema/read.ts';
 import {
-  booleanOf,
+  block,
+  boolean,
+  converted,
+  either,
+  integer,
+  map,
+  nonEmpty,
+  port,
+  scalar,
+  some,
+  where,
+} from '../schema/schema.ts';
+import {
   entriesOf,
   type Field,
+  invalidAt,
   invalidKey,
   invalidValue,
-  type Members,
   memberOf,
-  membersOf,
   oneOrMore,
-  optional,
-  portOf,
-  required,
-  someTextOf,
-  textOf,
   unknownKey,
-  wholeNumberOf,
 } from '../yaml/field.ts';
-import { embeddedTlsOf } from './connection.ts';
+import { embeddedTlsOf, misplacedLogin, tls } from './connection.ts';
 import { type FindMisspelt, refuseMisspelt } from './placeholders.ts';
+import { type Dialect, outcomeKeys, source } from './responses.ts';
 
-/** How HTTP and gRPC differ in writing requests and statuses. */
-export interface Dialect {
-  readonly examples: Readonly<Record<'request' | 'status', string>>;
-  readonly notFound: number;
-  /** The status of a rule that names none, and is `ok` or looks at JSON. Empty: any. */
-  readonly impliedStatus: readonly number[];
-  readonly requestOf: (field: Field) => DeclaredRequest;
-  readonly statusOf: (field: Field) => number;
-  readonly check?: (step: HttpStep, field: Field) => void;
-}
+const outcomes = ['ok', 'fail', 'refused', 'not-found', 'wrong-node'] as const;
+export const functionsHint = 'write the request and the outcomes of each operation';
+export const clientPort = port.describe('the port of each node; required unless endpoints have one');
+export const headers = map(
+  scalar,
+  (name, field) => !/^[\w!#$%&'*+.^`|~-]+$/.test(name) && invalidValue(field, 'is not a valid header name'),
+);
 
-export const httpDialect: Dialect = {
+const verbatim = scalar.meta({ type: 'string' });
+const longRequest = block(
+  {
+    method: where(verbatim, method => /^[A-Z]+$/.test(method), 'is not an HTTP method', 'GET, PUT, POST, DELETE'),
+    path: where(verbatim, path => path.startsWith('/'), 'must begin with a slash', '/kv/{key}'),
+    headers,
+    body: z.unknown(),
+  },
+  { required: { method: '', path: '' } },
+);
+
+export const httpDialect = {
+  name: 'http',
   examples: { request: 'GET /kv/{key}', status: '200' },
   notFound: 404,
   impliedStatus: [],
-  requestOf,
-  statusOf: field => wholeNumberOf(field, { low: 100, high: 599 }),
-};
+  request: either(converted(verbatim, requestOf), [isJsonObject, longRequest]).meta({ id: 'http-request' }),
+  status: integer(100, 599),
+} satisfies Dialect;
+
+export const httpClient = block(
+  {
+    port: clientPort,
+    tls,
+    headers: headers.describe('headers of every HTTP request'),
+    functions: functionsIn(httpDialect),
+  },
+  { required: { functions: functionsHint }, misplaced: misplacedLogin },
+);
+
+export function functionsIn<R, S>(dialect: Dialect<R, S>) {
+  const { name, request, examples } = dialect;
+  const required = {
+    request: `request: ${examples.request}`,
+    ok: `list the responses that mean success, such as ok: ${examples.status}`,
+  };
+  const keys = {
+    request,
+    ...outcomeKeys(dialect),
+    keep: map(source, checkCapture).describe('parts of the response that later steps use as placeholders'),
+    'only-reads': boolean.describe('whether this step changes nothing'),
+  };
+  const step = block(keys, { required, nullable: outcomes }).meta({ id: `${name}-step` });
+  const known = [...new Set(workloads.flatMap(workload => workload.functions)), 'create', ...lifecycleFunctions];
+  const steps = nonEmpty(some(step), 'needs at least one step');
+  return map(steps, (key, field) => !known.includes(key) && unknownKey(field, key, known)).meta({
+    description: 'the request and outcomes of each operation, or a list of such steps',
+    propertyNames: { enum: known },
+  });
+}
+
+type WrittenClient = Pick<z.output<typeof httpClient>, 'port' | 'functions'>;
+type WrittenStep = WrittenClient['functions'][string][number];
+type FinishStep = (step: HttpStep, field: Field) => HttpStep;
 
 /** The directory is that of the configuration. */
 export function httpClientOf(field: Field, directory: string): HttpClientSpec {
-  const members = membersOf(field, ['port', 'tls', 'headers', 'functions']);
-  const tls = optional(members, 'tls', each => embeddedTlsOf(each, directory));
+  const written = read(httpClient, field);
+  const embedded = written.tls && embeddedTlsOf(memberOf(field, 'tls'), directory);
   return {
-    port: portOf(required(members, field, 'port')),
-    ...(tls && { tls }),
-    headers: optional(members, 'headers', headersOf) ?? {},
-    functions: functionsOf(members, field, httpDialect),
+    ...(embedded && { tls: embedded }),
+    headers: written.headers ?? {},
+    ...requestsOf(written, field, step => step),
   };
 }
 
-export function functionsOf(members: Members, field: Field, dialect: Dialect): HttpClientSpec['functions'] {
-  const functions = entriesOf(
-    required(members, field, 'functions', 'write the request and the outcomes of each operation'),
+export function requestsOf(
+  written: WrittenClient,
+  field: Field,
+  finish: FinishStep,
+): Pick<HttpClientSpec, 'port' | 'functions'> {
+  if (written.port === undefined) throw invalidAt(field, 'port is missing');
+  const functions = mapAll(
+    Object.entries(written.functions),
+    ([name, steps]) => [name, stepsOf(steps, memberOf(field, 'functions', name), name, finish)] as const,
   );
-  const known = [...new Set(workloads.flatMap(workload => workload.functions)), 'create', ...lifecycleFunctions];
-  for (const [name, member] of functions) if (!known.includes(name)) throw unknownKey(member, name, known);
-  return Object.fromEntries([...functions].map(([name, member]) => [name, stepsOf(member, name, dialect)]));
+  return { port: written.port, functions: Object.fromEntries(functions) };
 }
 
 /** The workloads whose operations the client supports, those with the most operations first. */
@@ -95,19 +150,15 @@ export function workloadsFor(functions: readonly string[]): readonly string[] {
     .map(({ name }) => name);
 }
 
-const outcomes = ['ok', 'fail', 'refused', 'not-found', 'wrong-node'] as const;
-
-/** Reads one step, or a list of them. */
-function stepsOf(field: Field, name: string, dialect: Dialect): readonly HttpStep[] {
-  const elements = oneOrMore(field);
-  if (elements.length === 0) throw invalidValue(field, 'needs at least one step');
+function stepsOf(steps: readonly WrittenStep[], field: Field, name: string, finish: FinishStep): readonly HttpStep[] {
   let known: readonly string[] = placeholders;
-  return elements.map((element, index) => {
-    const step = stepOf(element, known, dialect);
-    dialect.check?.(step, element);
+  return steps.map((written, index) => {
+    const element = oneOrMore(field)[index] ?? field;
+    refuseMisspelt(element, text => misspeltIn(hide(text), known));
+    const step = finish(stepOf(written, element), element);
     const ok = memberOf(element, 'ok');
     const values = step.outcomes.filter(({ outcome }) => outcome === 'ok').map(({ value }) => value);
-    const isLast = index === elements.length - 1;
+    const isLast = index === steps.length - 1;
     if (isLast && isHttpRead(name) && values.includes(undefined)) {
       throw invalidValue(
         ok,
@@ -125,28 +176,13 @@ function stepsOf(field: Field, name: string, dialect: Dialect): readonly HttpSte
   });
 }
 
-function stepOf(field: Field, known: readonly string[], dialect: Dialect): HttpStep {
-  const members = membersOf(field, ['request', ...outcomes, 'keep', 'only-reads']);
-  refuseMisspelt(field, text => misspeltIn(hide(text), known));
-  const request = dialect.requestOf(required(members, field, 'request', `request: ${dialect.examples.request}`));
-  required(
-    entriesOf(field),
-    field,
-    'ok',
-    `list the responses that mean success, such as ok: ${dialect.examples.status}`,
-  );
-  const [keep, onlyReads] = [members.get('keep'), members.get('only-reads')];
-  const rules = [...entriesOf(field)].flatMap(([key, member]) => {
-    const outcome = outcomes.find(word => word === key);
-    return outcome === undefined ? [] : rulesOf(member, outcome, dialect);
-  });
+function stepOf(written: WrittenStep, field: Field): HttpStep {
+  // In the order of the file.
+  const given = [...entriesOf(field).keys()].flatMap(key => outcomes.filter(outcome => outcome === key));
+  const rules = given.flatMap(outcome => written[outcome] ?? []);
   refuseContradiction(field, rules);
-  return {
-    ...request,
-    outcomes: rules,
-    ...(keep ? { keep: keepOf(keep) } : {}),
-    ...(onlyReads ? { onlyReads: booleanOf(onlyReads) } : {}),
-  };
+  const { request, keep, 'only-reads': onlyReads } = written;
+  return { ...request, outcomes: rules, ...withoutUndefined({ keep, onlyReads }) };
 }
 
 /** An answer cannot mean both that the operation took effect and that it did not. */
@@ -165,15 +201,11 @@ function refuseContradiction(step: Field, rules: readonly HttpOutcome[]): void {
   }
 }
 
-function keepOf(field: Field): NonNullable<HttpStep['keep']> {
-  return Object.fromEntries(
-    [...entriesOf(field)].map(([name, member]) => {
-      if (!/^[a-z]\w*$/i.test(name))
-        throw invalidKey(member, `"${name}" cannot be a placeholder`, 'use letters and digits');
-      if (!placeholders.some(known => known === name)) return [name, sourceOf(member)];
-      throw invalidKey(member, `{${name}} is already a field of the operation`, 'choose another name, such as version');
-    }),
-  );
+function checkCapture(name: string, field: Field): OrdealError | false {
+  if (!/^[a-z]\w*$/i.test(name))
+    return invalidKey(field, `"${name}" cannot be a placeholder`, 'use letters and digits');
+  if (!placeholders.some(known => known === name)) return false;
+  return invalidKey(field, `{${name}} is already a field of the operation`, 'choose another name, such as version');
 }
 
 /**
@@ -198,134 +230,14 @@ function misspeltIn(text: string, known: readonly string[]): ReturnType<FindMiss
   return null;
 }
 
-function requestOf(field: Field): DeclaredRequest {
-  if (!isJsonObject(field.value)) {
-    const match = /^([A-Z]+)\s+(\/\S*)$/.exec(textOf(field).trim());
-    if (match) return { method: match[1] as string, path: match[2] as string };
-    if (/^[A-Z]+\s+\//.test(textOf(field).trim())) throw invalidValue(field, 'has a space in its path', 'write %20');
+function requestOf(field: Field<string>): DeclaredRequest {
+  const [, method, path] = /^([A-Z]+)\s+(\/.*)$/s.exec(field.value.trim()) ?? [];
+  if (!method || !path)
     throw invalidValue(
       field,
       'must be a method and a path',
       'GET /kv/{key}, or a map with method, path, headers, body',
     );
-  }
-  const members = membersOf(field, ['method', 'path', 'headers', 'body']);
-  const path = required(members, field, 'path');
-  if (!textOf(path).startsWith('/')) throw invalidValue(path, 'must begin with a slash', '/kv/{key}');
-  const method = required(members, field, 'method');
-  if (!/^[A-Z]+$/.test(textOf(method))) throw invalidValue(method, 'is not an HTTP method', 'GET, PUT, POST, DELETE');
-  const given = withoutUndefined({
-    headers: optional(members, 'headers', headersOf),
-    body: members.get('body')?.value,
-  });
-  return { method: textOf(method), path: textOf(path), ...given };
-}
-
-export function headersOf(field: Field): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    [...entriesOf(field)].map(([name, member]) => {
-      if (/^[\w!#$%&'*+.^`|~-]+$/.test(name)) return [name, textOf(member)];
-      throw invalidValue(member, 'is not a valid header name');
-    }),
-  );
-}
-
-/** Reads `404`, `[404, 409]`, a map, or a list of maps. `not-found: null` means 404. */
-function rulesOf(field: Field, outcome: HttpOutcome['outcome'], dialect: Dialect): readonly HttpOutcome[] {
-  if (field.value === null) {
-    if (outcome === 'not-found') return [{ outcome, status: [dialect.notFound] }];
-    throw invalidValue(
-      field,
-      'does not specify which responses it matches',
-      `${outcome}: ${dialect.examples.status}, or ${outcome}: {status: ${dialect.examples.status}}`,
-    );
-  }
-  if (isJsonObject(field.value)) return [ruleOf(field, outcome, dialect)];
-  const list = oneOrMore(field);
-  if (list.length > 0 && list.every(({ value }) => isJsonObject(value)))
-    return list.map(element => ruleOf(element, outcome, dialect));
-  return [{ outcome, status: statusOf(field, dialect) }];
-}
-
-function ruleOf(field: Field, outcome: HttpOutcome['outcome'], dialect: Dialect): HttpOutcome {
-  const hasValue = outcome === 'ok' || outcome === 'wrong-node';
-  const members = membersOf(field, hasValue ? ['status', 'json', 'body', 'value'] : ['status', 'json', 'body']);
-  const value = members.get('value');
-  return { ...answerOf(members, field, outcome, dialect), ...(value ? { value: sourceOf(value) } : {}) };
-}
-
-/** Reads which answers are meant, by `status`, `json` and `body`. */
-export function answerOf(
-  members: Members,
-  owner: Field,
-  outcome: HttpOutcome['outcome'],
-  dialect: Dialect,
-): HttpOutcome {
-  const [status, json, body] = ['status', 'json', 'body'].map(key => members.get(key));
-  const implied = outcome === 'ok' || json ? dialect.impliedStatus : [];
-  if (!status && !json && !body && implied.length === 0)
-    throw invalidValue(owner, 'does not specify which responses it matches', `status: ${dialect.examples.status}`);
-  return {
-    outcome,
-    status: status ? statusOf(status, dialect) : implied,
-    ...(json ? { json: conditionsOf(json) } : {}),
-    ...(body ? { body: expressionOf(body) } : {}),
-  };
-}
-
-function statusOf(field: Field, dialect: Dialect): readonly number[] {
-  const all = oneOrMore(field).map(dialect.statusOf);
-  if (all.length === 0) throw invalidValue(field, 'must contain a status', `[${dialect.examples.status}]`);
-  return all;
-}
-
-function conditionsOf(field: Field): NonNullable<HttpOutcome['json']> {
-  const pairs = [...entriesOf(field)].map(([path, member]) => {
-    const { value } = member;
-    if (parseJsonPath(path) === null) throw notPath(member, path);
-    if (typeof value === 'number' && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER))
-      throw invalidValue(member, 'cannot be represented exactly as a number', 'write its decimal digits in quotes');
-    if (value === null || ['string', 'number', 'boolean'].includes(typeof value)) return [path, value];
-    throw invalidValue(member, 'must be a string, a number, true, false or null');
-  });
-  return Object.fromEntries(pairs) as NonNullable<HttpOutcome['json']>;
-}
-
-function notPath(field: Field, path: string): Error {
-  return invalidValue(
-    field,
-    `${JSON.stringify(path)} is not a JSON path`,
-    "$.node.value, $.items[0], $.items[*].id, $['a.b'], $['{key}']",
-  );
-}
-
-function sourceOf(field: Field): HttpSource {
-  if (!isJsonObject(field.value)) return pathOf(field);
-  const members = membersOf(field, ['body', 'header', 'base64']);
-  const [[kind, member] = [], second] = members;
-  if (!member || second) throw invalidValue(field, 'needs one of body, header and base64');
-  if (kind === 'header') return { header: someTextOf(member) };
-  if (kind === 'base64') return { base64: pathOf(member) };
-  const body = expressionOf(member);
-  // With an empty alternative the expression matches any text, and the result contains all its groups.
-  if ((new RegExp(`${body}|`).exec('')?.length ?? 0) < 2) {
-    throw invalidValue(field, 'needs a capture group for the value', "{body: 'value=(\\d+)'}");
-  }
-  return { body };
-}
-
-function pathOf(field: Field): string {
-  const text = someTextOf(field);
-  if (text === 'body' || parseJsonPath(text) !== null) return text;
-  throw notPath(field, text);
-}
-
-function expressionOf(field: Field): string {
-  const text = textOf(field);
-  try {
-    RegExp(text);
-    return text;
-  } catch (error) {
-    throw invalidValue(field, (error as Error).message);
-  }
+  if (/\s/.test(path)) throw invalidValue(field, 'has a space in its path', 'write %20');
+  return { method, path };
 }

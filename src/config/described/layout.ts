@@ -8,9 +8,8 @@ import type { DescribedClient, DescribedSystem } from '../../system/described/de
 import { portsOf } from '../../system/described/stored.ts';
 import type { DescribedGroup, GroupTraits, PortsByNode } from '../../system/described/traits.ts';
 import type { UserEnvironment } from '../environment/user-environment.ts';
-import { optional, someTextOf } from '../yaml/field.ts';
-import { nodePortsOf, traitsOf } from './group-traits.ts';
-import type { WrittenGroup } from './groups.ts';
+import { traitsOf } from './group-traits.ts';
+import { nodePortsOf, type WrittenGroup } from './groups.ts';
 import { inferenceNotices, inferredGroups, withGuessedPorts } from './inferred-groups.ts';
 import type { Nodes } from './nodes.ts';
 
@@ -54,17 +53,17 @@ export function layoutOf({ groups: written, containers: { pods } }: Nodes, conte
 }
 
 function groupOf(group: WrittenGroup, pods: Pods, { client, environment }: LayoutContext): DescribedGroup {
-  const { members, ...plain } = group;
+  const { keys, field, ...plain } = group;
   return {
     ...plain,
-    ...withoutUndefined({ nodePorts: givenPorts(group, pods), protocol: optional(members, 'protocol', someTextOf) }),
-    ...traitsOf(members, { client: group.clients ? client : null, ports: firstPorts(group, pods), environment }),
+    ...withoutUndefined({ nodePorts: givenPorts(group, pods), protocol: keys.protocol }),
+    ...traitsOf(keys, field, { client: group.clients ? client : null, ports: firstPorts(group, pods), environment }),
   };
 }
 
 /** With one image for all nodes, `ports` belongs to the container. */
-function givenPorts({ members, nodes }: WrittenGroup, { form }: Pods): PortsByNode | undefined {
-  return form === 'alike' ? undefined : optional(members, 'ports', field => nodePortsOf(field, nodes));
+function givenPorts(group: WrittenGroup, { form }: Pods): PortsByNode | undefined {
+  return form === 'alike' ? undefined : nodePortsOf(group);
 }
 
 function firstPorts(group: WrittenGroup, pods: Pods): readonly number[] {

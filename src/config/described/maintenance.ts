@@ -1,66 +1,57 @@
-/** Reads what disk, clock, upgrade and backup faults need to know about the nodes of a group. */
-import { posix } from 'node:path';
-import { withoutUndefined } from '../../base/json-object.ts';
-import { findFaketime, type PodSpec } from '../../runtime/docker/spec.ts';
-import { invalidImage } from '../compose/refusal.ts';
-import {
-  entriesOf,
-  type Field,
-  invalidKey,
-  invalidValue,
-  type Members,
-  membersOf,
-  optional,
-  required,
-  someTextOf,
-  textOf,
-} from '../yaml/field.ts';
+/** The `maintenance` and `membership` blocks: commands that an operator would run in a node. */
+import type { OrdealError } from '../../base/errors.ts';
+import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
+import { anyTask } from '../../runtime/maintenance.ts';
+import { block, boolean, converted, either, list, map, nonEmpty, scalar, some, text, where } from '../schema/schema.ts';
+import { type Field, invalidKey, memberOf, someTextOf } from '../yaml/field.ts';
+import { files } from './pod-keys.ts';
 
-export function withMaintenance(pod: PodSpec, members: Members): PodSpec {
-  const refusal = invalidImage(members.get('upgrade-to'));
-  if (refusal) throw refusal;
-  const sizeBytes = optional(members, 'data-size', field => sizeOf(field, members));
-  const more = withoutUndefined({
-    data: pod.data && { ...pod.data, ...withoutUndefined({ sizeBytes }) },
-    faketimeLibrary: optional(members, 'faketime', faketimeOf),
-    upgradeTo: optional(members, 'upgrade-to', image => ({ name: someTextOf(image) })),
-    backup: optional(members, 'backup', field => backupOf(field, members)),
-  });
-  return { ...pod, ...more };
-}
+const program = converted(nonEmpty(list(scalar), 'must name a program'), field =>
+  field.value.with(0, someTextOf(memberOf(field, 0))),
+);
+const command = either(text, [Array.isArray, program]).meta({ id: 'node-command' });
+const log = where(
+  some(text),
+  texts => texts.length > 0 && !texts.some(each => each.includes('\n')),
+  'must be part of one log line, or a list of alternatives',
+);
+const task = either(
+  command.transform(only => ({ command: only })),
+  [isJsonObject, block({ command, log }, { required: { command: '' } })],
+);
+const transfer = block({ command, log }, { required: { log: 'text that a node logs when it receives a snapshot' } });
 
-function backupOf(field: Field, members: Members): PodSpec['backup'] {
-  if (!members.has('data'))
-    throw invalidValue(field, 'needs the folder that a restore replaces', 'set data next to backup');
-  const commands = membersOf(field, ['take', 'restore']);
-  const command = (key: 'take' | 'restore'): string => someTextOf(required(commands, field, key));
-  return { take: command('take'), restore: command('restore') };
-}
+export const maintenance = block({
+  tasks: map(task, checkName).describe('commands by name, each optionally with the log text that proves it'),
+  thresholds: map(log, checkName).describe('log texts by name, which show that the store did maintenance by itself'),
+  'snapshot-transfer': transfer.describe(
+    'the log text of a received snapshot, and optionally a command that forces one',
+  ),
+}).transform(({ 'snapshot-transfer': given, ...others }) => withoutUndefined({ ...others, transfer: given }));
 
-function sizeOf(field: Field, members: Members): number {
-  if (!members.has('data')) throw invalidValue(field, 'needs a data folder', 'set data next to data-size');
-  const [, count, unit] = /^([1-9]\d{0,4}) ?([mg])(i?b)?$/.exec(someTextOf(field).toLowerCase()) ?? [];
-  if (count === undefined)
-    throw invalidValue(field, `${JSON.stringify(field.value)} is not a size`, 'write 512m or 2g');
-  return Number(count) * 2 ** (unit === 'g' ? 30 : 20);
-}
+const required = {
+  list: 'a command that prints the names or addresses of the members',
+  remove: 'a command that removes $ORDEAL_MEMBER from the cluster',
+};
 
-function faketimeOf(field: Field): string | undefined {
-  if (typeof field.value !== 'boolean') return absoluteOf(field);
-  return field.value ? findFaketime : undefined;
-}
+export const membership = block(
+  {
+    list: command.describe(required.list),
+    drain: command.describe('a command to run before the removal'),
+    'stop-first': boolean.describe('whether the member is stopped before its removal'),
+    remove: command.describe(required.remove),
+    files: files.describe('files to write before the member restarts'),
+    add: command.describe('a command to run before the member restarts'),
+    replicate: command.describe('a command to run after the member restarts'),
+    spares: boolean.describe('lets the cluster grow (docs/guides/maintenance.md#growth)'),
+  },
+  { required },
+).transform(({ 'stop-first': stopsFirst, ...others }) => ({ ...others, ...withoutUndefined({ stopsFirst }) }));
 
-export function absoluteOf(field: Field): string {
-  const path = someTextOf(field);
-  if (/^\/+[^/]/.test(path)) return posix.resolve(path);
-  throw invalidValue(field, `${JSON.stringify(path)} is not an absolute path in the container`);
-}
-
-export function filesOf(field: Field): Readonly<Record<string, string>> {
-  return Object.fromEntries(
-    [...entriesOf(field)].map(([path, text]) => {
-      if (path.startsWith('/')) return [path, textOf(text)];
-      throw invalidKey(text, `${JSON.stringify(path)} is not an absolute path in the container`);
-    }),
+function checkName(name: string, field: Field): OrdealError | false {
+  const hint = `use one word, such as compact; "${anyTask}" is reserved`;
+  return (
+    (name === anyTask || !/^[a-z][\w-]*$/i.test(name)) &&
+    invalidKey(field, `${JSON.stringify(name)} cannot be used as a name`, hint)
   );
 }

@@ -6,35 +6,28 @@
 import { basename, resolve } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
-import { isJsonObject } from '../../base/json-object.ts';
+import { mapValues } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import { soleGroup } from '../../fault/scope.ts';
 import type { PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedSystem } from '../../system/described/described.ts';
 import { misspeltPlaceholder } from '../../system/described/placeholders.ts';
 import { type Compose, imageName, loadCompose } from '../compose/compose.ts';
+import { containerKeys, ignored } from '../compose/container-keys.ts';
 import { allCapabilities, invalidImage } from '../compose/refusal.ts';
 import { containerOf, type Service } from '../compose/service.ts';
 import { startedWith } from '../compose/started.ts';
 import { mountText } from '../compose/volumes.ts';
-import type { FileContext } from '../forms.ts';
-import {
-  elementsOf,
-  type Field,
-  invalidValue,
-  type Members,
-  membersOf,
-  oneOrMore,
-  optional,
-  placeOf,
-  required,
-  someTextOf,
-  wholeNumberOf,
-} from '../yaml/field.ts';
-import { type WrittenGroup, writtenGroups } from './groups.ts';
-import { absoluteOf, filesOf, withMaintenance } from './maintenance.ts';
+import type { FileContext } from '../file-context.ts';
+import { integer, nonEmpty, some, text, type Values } from '../schema/schema.ts';
+import { type Field, invalidValue, memberOf, membersOf, placeOf } from '../yaml/field.ts';
+import { commonKeys } from './client.ts';
+import { traitKeys } from './group-traits.ts';
+import { type GroupKeys, serviceKeys, type WrittenGroup, writtenGroups } from './groups.ts';
+import { containerPath, files, podKeys, withPodKeys } from './pod-keys.ts';
 import { refuseMisspelt } from './placeholders.ts';
 
+type ServiceKeys = GroupKeys & Values<typeof podKeys>;
 type Containers = Pick<DescribedSystem, 'pods' | 'support' | 'fixedAddresses' | 'ipv6'>;
 
 export interface Nodes {
@@ -44,12 +37,35 @@ export interface Nodes {
   readonly notices: readonly string[];
 }
 
-export function imageNodes(members: Members, owner: Field, context: FileContext): Nodes {
+export const imageKeys = {
+  ...commonKeys,
+  ...containerKeys,
+  files: files.describe('contents of files to create, by absolute path; accepts placeholders'),
+  nodes: integer(1, 99).describe('number of nodes (default: 3)'),
+  ...traitKeys,
+  ...podKeys,
+  data: containerPath.describe('data directory inside each node, for disk faults'),
+};
+export const composeKeys = {
+  compose: nonEmpty(some(text), 'must name a file').describe(
+    'path of a Compose file, or a list of files to merge (docs/guides/docker.md#compose-support)',
+  ),
+  ...commonKeys,
+  ...serviceKeys(podKeys),
+};
+export const runningKeys = {
+  ...commonKeys,
+  ...serviceKeys(mapValues<unknown, unknown>(podKeys, () => ignored) as Record<keyof typeof podKeys, typeof ignored>),
+};
+
+export function imageNodes(keys: Values<typeof imageKeys>, owner: Field, context: FileContext): Nodes {
+  const members = membersOf(owner, Object.keys(imageKeys));
   const { directory, environment } = context;
   const image = members.has('build') ? undefined : members.get('image');
   const refusal = allCapabilities(members.get('cap_add')) ?? invalidImage(image);
   if (refusal) throw refusal;
-  const name = shownName(members, directory);
+  const folder = typeof keys.build === 'string' ? basename(resolve(directory, keys.build)) : 'system';
+  const name = keys.name ?? keys.image ?? folder;
   const { container, mounts, ports } = containerOf(members, owner, {
     directory,
     environment,
@@ -60,55 +76,36 @@ export function imageNodes(members: Members, owner: Field, context: FileContext)
   });
   for (const key of ['command', 'entrypoint', 'environment', 'files', 'backup'])
     refuseMisspelt(members.get(key), misspeltPlaceholder);
-  const [count, data, files] = [members.get('nodes'), members.get('data'), members.get('files')];
-  const size = count ? wholeNumberOf(count, { low: 1, high: 99 }) : 3;
-  const pod: PodSpec = {
-    ...withVolumes({ container, mounts }, data ? absoluteOf(data) : null),
-    ...(files ? { files: filesOf(files) } : {}),
-    ports,
-  };
-  const names = Array.from({ length: size }, (_, index) => `n${index + 1}`);
-  const pods = { form: 'alike', pod: withMaintenance(pod, members), count: size } as const;
-  return { name, groups: [{ ...soleGroup(names), members }], containers: { pods }, notices: [] };
-}
-
-/** As the user wrote it, or the folder from which the image is built. */
-function shownName(members: Members, directory: string): string {
-  const given = members.get('name') ?? members.get('image');
-  if (given) return someTextOf(given);
-  const build = members.get('build');
-  return build && !isJsonObject(build.value) ? basename(resolve(directory, someTextOf(build))) : 'system';
+  const { nodes: count = 3, data = null } = keys;
+  const pod: PodSpec = { ...withVolumes({ container, mounts }, data), ...(keys.files && { files: keys.files }), ports };
+  const names = Array.from({ length: count }, (_, index) => `n${index + 1}`);
+  const pods = { form: 'alike', pod: withPodKeys(pod, keys, owner), count } as const;
+  return { name, groups: [{ ...soleGroup(names), keys, field: owner }], containers: { pods }, notices: [] };
 }
 
 /** What else is known of them is asked when the project that runs is known. */
-export function runningNodes(members: Members, owner: Field): Nodes {
-  const isListed = members.has('nodes') || members.has('groups');
-  const groups = isListed
-    ? writtenGroups(members, owner, field => elementsOf(field).map(someTextOf))
-    : [{ ...soleGroup([]), members }];
-  const containers: Containers = { pods: { form: 'each', pods: {} } };
-  return { name: optional(members, 'name', someTextOf) ?? '', groups, containers, notices: [] };
+export function runningNodes(keys: Values<typeof runningKeys>, field: Field): Nodes {
+  const groups = writtenGroups<GroupKeys>(keys.groups ? keys : { nodes: [], ...keys }, field, names => names);
+  return { name: keys.name ?? '', groups, containers: { pods: { form: 'each', pods: {} } }, notices: [] };
 }
 
-export function composeNodes(members: Members, owner: Field, context: FileContext): Nodes {
-  const field = required(members, owner, 'compose');
-  const [file, ...overrides] = oneOrMore(field).map(each => relativeTo(context.directory, someTextOf(each)));
-  if (file === undefined) throw invalidValue(field, 'must name a file');
+export function composeNodes(keys: Values<typeof composeKeys, 'compose'>, owner: Field, context: FileContext): Nodes {
+  const field = memberOf(owner, 'compose');
+  const [file = '', ...overrides] = keys.compose.map(path => relativeTo(context.directory, path));
   const compose = loadCompose({
     file,
     overrides: Array.isArray(field.value) ? overrides : undefined,
     environment: context.environment,
     namedAt: placeOf(field),
   });
-  const groups = writtenGroups(members, owner, listed => nodeNames(listed, compose));
+  const groups = writtenGroups<ServiceKeys>(keys, owner, (listed, at) => nodeNames(listed, at, compose));
   const names = groups.flatMap(({ nodes }) => nodes);
   const { services, notices } = startedWith(names, compose);
   const containers = composeContainers({ ...compose, services }, names, (name, service) => {
     const group = present(groups.find(({ nodes }) => nodes.includes(name)));
-    const data = optional(group.members, 'data', each => dataOf(each, group.nodes));
-    return withMaintenance(podOf(service, data?.get(name) ?? null), group.members);
+    return withPodKeys(podOf(service, dataOf(group, name)), group.keys, group.field);
   });
-  return { name: optional(members, 'name', someTextOf) ?? compose.name, groups, containers, notices };
+  return { name: keys.name ?? compose.name, groups, containers, notices };
 }
 
 /** A pod for each service that is a node; all others support them. */
@@ -138,12 +135,11 @@ function relativeTo(directory: string, path: string): string {
 }
 
 /** A service with replicas stands for all of them. */
-function nodeNames(field: Field, { services, replicas }: Compose): readonly NodeName[] {
-  const names = elementsOf(field).flatMap(element => {
-    const name = someTextOf(element);
+function nodeNames(listed: readonly string[], field: Field, { services, replicas }: Compose): readonly NodeName[] {
+  const names = listed.flatMap((name, index) => {
     const all = replicas.get(name) ?? (services.has(name) ? [name] : undefined);
     if (all) return all;
-    throw invalidValue(element, `there is no service "${name}"`, suggestion(name, [...replicas.keys()]));
+    throw invalidValue(memberOf(field, index), `there is no service "${name}"`, suggestion(name, [...replicas.keys()]));
   });
   if (names.length === 0) throw invalidValue(field, 'must contain a service');
   const twice = names.find((name, index) => names.indexOf(name) !== index);
@@ -151,10 +147,9 @@ function nodeNames(field: Field, { services, replicas }: Compose): readonly Node
   return names;
 }
 
-function dataOf(field: Field, nodes: readonly NodeName[]): ReadonlyMap<string, string> {
-  const entries =
-    typeof field.value === 'string' ? nodes.map(name => [name, field] as const) : [...membersOf(field, nodes)];
-  return new Map(entries.map(([name, path]) => [name, absoluteOf(path)]));
+function dataOf({ keys: { data }, field, nodes }: WrittenGroup<ServiceKeys>, node: NodeName): string | null {
+  if (typeof data !== 'object') return data ?? null;
+  return membersOf(memberOf(field, 'data'), nodes).has(node) ? present(data[node]) : null;
 }
 
 export function podOf({ container, mounts, ports, healthy }: Service, data: string | null): PodSpec {

@@ -4,7 +4,6 @@
 import { z } from 'zod';
 import { faultFamilies } from '../../base/claims.ts';
 import type { DescribedSystem } from '../../system/described/described.ts';
-import { connectionSchema } from './connection.ts';
 
 const texts = z.record(z.string(), z.string());
 const words = z.array(z.string());
@@ -111,7 +110,7 @@ const http = z.strictObject({
 });
 
 const nodeCommand = z.union([z.string(), words]);
-const script = z.string().exactOptional();
+const text = z.string().exactOptional();
 
 const traits = {
   nodePorts: z.record(z.string(), ports).exactOptional(),
@@ -125,9 +124,9 @@ const traits = {
   primary: z.union([z.literal('client'), http]).exactOptional(),
   setup: words.exactOptional(),
   readyDeadlineMs: z.number().positive().exactOptional(),
-  readyCommand: script,
-  primaryCommand: script,
-  formed: script,
+  readyCommand: text,
+  primaryCommand: text,
+  formed: text,
   maintenance: z
     .strictObject({
       tasks: z.record(z.string(), z.strictObject({ command: nodeCommand, log: words.exactOptional() })).exactOptional(),
@@ -166,6 +165,21 @@ const endpoints = z.strictObject({
   variables: z.array(z.strictObject({ name: z.string(), isSecret: z.boolean() })),
 });
 
+const connection = z.strictObject({
+  user: text,
+  password: text,
+  database: text,
+  tls: z
+    .strictObject({
+      caFile: text,
+      certFile: text,
+      keyFile: text,
+      serverName: text,
+      insecure: z.boolean().exactOptional(),
+    })
+    .exactOptional(),
+});
+
 export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
   pods: z.union([
     z.strictObject({ form: z.literal('alike'), pod, count: z.int().positive() }),
@@ -182,7 +196,7 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
     z.strictObject({ type: z.literal('command'), command: words, directory: z.string() }),
     z.strictObject({ type: z.literal('own-tests') }),
   ]),
-  connection: connectionSchema.exactOptional(),
+  connection: connection.exactOptional(),
   ...traits,
   groups: z
     .array(

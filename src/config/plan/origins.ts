@@ -24,12 +24,11 @@ export function originsOf(request: RunRequest, { plan, system }: PlannedRun): re
   const usual = defaultsOf(plan, chooseSystem(isOwn ? { ...request, system } : request).defaults);
   return [...runKeys].flatMap(([choice, { sets }]): readonly Origin[] => {
     if (choice === 'settings') return settingsOf(request, plan);
-    const given = sets.find(name => request[name] !== undefined);
-    if (given) return [{ choice, value: inWords(request[given]), from: placeIn(request, given) }];
-    return sets.flatMap(name => {
-      const [value, from] = usual[name] ?? [];
-      return value === undefined || from === undefined ? [] : [{ choice, value: String(value), from }];
-    });
+    const given = sets === 'system' && request.described ? 'described' : sets;
+    if (request[given] !== undefined)
+      return [{ choice, value: inWords(request[given]), from: placeIn(request, given) }];
+    const [value, from] = usual[sets] ?? [];
+    return value === undefined || from === undefined ? [] : [{ choice, value: String(value), from }];
   });
 }
 

@@ -124,6 +124,12 @@ export function parseYaml(
   };
 }
 
+/** For a value from a program. Lines are not known, but the path of each key is. */
+export function documentOf(value: unknown, file: string): YamlDocument {
+  const placeAt = (path: DocumentPath) => ({ file, ...(path.length > 0 ? { key: formatPath(path) } : {}) });
+  return { file, value, placeOfValue: placeAt, placeOfKey: placeAt };
+}
+
 /** The parser creates an `Error` for each bad token. Capturing their stacks takes seconds in a large file that is not YAML. */
 function withoutStackTraces<T>(work: () => T): T {
   const { stackTraceLimit } = Error;

@@ -10,10 +10,10 @@ import { OrdealError, type Place } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
 import type { DocumentPath, YamlDocument } from './document.ts';
 
-export interface Field {
+export interface Field<T = unknown> {
   readonly document: YamlDocument;
   readonly path: DocumentPath;
-  readonly value: unknown;
+  readonly value: T;
   /** The code of the errors: `INVALID_CONFIGURATION`. */
   readonly code: string;
 }

@@ -1,0 +1,87 @@
+/** The keys that a system with one image for all nodes shares with a Compose service. `containerOf` interprets both. */
+import { z } from 'zod';
+import { isJsonObject, mapValues } from '../../base/json-object.ts';
+import { unsupportedBuildKey } from './build.ts';
+import { buildKeysWithoutEffect } from './without-effect.ts';
+import {
+  before,
+  block,
+  boolean,
+  either,
+  integer,
+  list,
+  map,
+  port,
+  scalar,
+  some,
+  text,
+  textOrNumber,
+  word,
+} from '../schema/schema.ts';
+import type { Field } from '../yaml/field.ts';
+
+/** As in Compose, an empty string counts as a missing key. */
+export function withoutBlank({ value }: Field, keys: readonly string[]): unknown {
+  return Object.fromEntries(
+    Object.entries(value as object).filter(([key, each]) => each !== '' || !keys.includes(key)),
+  );
+}
+
+export const ignored = z.unknown().describe('has no effect');
+export const words = either(scalar.meta({ type: 'string' }), [Array.isArray, list(scalar)]);
+const pairs = either(map(scalar.nullable()), [Array.isArray, list(scalar)]);
+const limit = integer(-1, Number.MAX_SAFE_INTEGER);
+const buildKeys = { context: text, dockerfile: text, target: text, args: pairs };
+const build = block(
+  { ...mapValues(buildKeysWithoutEffect, () => ignored), ...buildKeys },
+  { misplaced: unsupportedBuildKey },
+);
+const longPort = block(
+  {
+    target: port,
+    protocol: scalar,
+    published: ignored,
+    mode: ignored,
+    host_ip: ignored,
+    name: ignored,
+    app_protocol: ignored,
+  },
+  { required: { target: '' } },
+);
+const longVolume = block(
+  {
+    type: word(['bind', 'volume', 'tmpfs']),
+    source: scalar,
+    target: text,
+    read_only: boolean,
+    consistency: ignored,
+    bind: ignored,
+    volume: ignored,
+    tmpfs: ignored,
+  },
+  { required: { type: '', target: '' } },
+);
+
+export const containerKeys = {
+  image: text.describe('image for every node'),
+  build: either(text, [isJsonObject, before(field => withoutBlank(field, Object.keys(buildKeys)), build)]).describe(
+    'build context, as in Compose',
+  ),
+  platform: text.describe('platform of the image, such as linux/amd64'),
+  command: words.describe('container command; accepts placeholders (docs/guides/docker.md#one-image-for-all-nodes)'),
+  entrypoint: words.describe('container entrypoint; accepts placeholders'),
+  environment: pairs.describe('environment variables; accepts placeholders'),
+  env_file: some(
+    either(text, [isJsonObject, block({ path: text, required: boolean }, { required: { path: '' } })]),
+  ).describe('files of environment variables, whose values are secrets (docs/guides/secrets.md)'),
+  ports: list(either(textOrNumber, [isJsonObject, longPort])).describe('container ports that clients connect to'),
+  volumes: list(either(text, [isJsonObject, longVolume])).describe('bind mounts; for a volume per node, use data'),
+  tmpfs: some(text).describe('in-memory mounts, as in Compose'),
+  ulimits: map(
+    either(limit, [isJsonObject, block({ soft: limit, hard: limit }, { required: { soft: '', hard: '' } })]),
+  ).describe('resource limits, as in Compose'),
+  user: textOrNumber.describe('user that runs the command'),
+  init: boolean.describe('whether to run an init process'),
+  cap_add: list(text).describe('additional Linux capabilities; ALL is rejected'),
+  working_dir: text.describe('working directory of the command'),
+};

@@ -1,0 +1,61 @@
+/** What disk, clock, upgrade and backup faults need to know about the nodes of a group. */
+import { posix } from 'node:path';
+import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
+import { findFaketime, type PodSpec } from '../../runtime/docker/spec.ts';
+import { invalidImage } from '../compose/refusal.ts';
+import { block, boolean, converted, either, map, scalar, text, type Values, where } from '../schema/schema.ts';
+import { type Field, invalidKey, invalidValue, memberOf } from '../yaml/field.ts';
+
+const notAbsolute = 'is not an absolute path in the container';
+export const containerPath = where(text, path => /^\/+[^/]/.test(path), `%s ${notAbsolute}`).transform(path =>
+  posix.resolve(path),
+);
+export const files = map(
+  scalar,
+  (path, field) => !path.startsWith('/') && invalidKey(field, `${JSON.stringify(path)} ${notAbsolute}`),
+);
+
+export const podKeys = {
+  data: either(containerPath, [isJsonObject, map(containerPath.nullish())]).describe(
+    'data directory inside each node, for disk faults; it can differ by node: {a: /data}',
+  ),
+  'data-size': converted(text, bytesOf).describe('size of the volume at data (default: 256m)'),
+  faketime: either(containerPath, [value => typeof value === 'boolean', boolean]).describe(
+    'path of libfaketime in the image, or true to search for it; it does not affect Go or statically linked programs (default: searched by runs with clock faults)',
+  ),
+  'upgrade-to': converted(text, imageOf).describe(
+    'image for rolling upgrades (docs/guides/maintenance.md#rolling-upgrades)',
+  ),
+  backup: block(
+    { take: text.describe('command that takes a backup'), restore: text.describe('command that restores it') },
+    { required: { take: '', restore: '' } },
+  ).describe('backup and restore (docs/guides/maintenance.md#backup-and-restore)'),
+};
+
+export function withPodKeys(pod: PodSpec, keys: Values<typeof podKeys>, group: Field): PodSpec {
+  const { data, 'data-size': sizeBytes, faketime, 'upgrade-to': upgradeTo, backup } = keys;
+  if (sizeBytes && !data)
+    throw invalidValue(memberOf(group, 'data-size'), 'needs a data folder', 'set data next to data-size');
+  if (backup && !data)
+    throw invalidValue(
+      memberOf(group, 'backup'),
+      'needs the folder that a restore replaces',
+      'set data next to backup',
+    );
+  const faketimeLibrary = faketime === true ? findFaketime : faketime || undefined;
+  const sized = pod.data && { ...pod.data, ...withoutUndefined({ sizeBytes }) };
+  return { ...pod, ...withoutUndefined({ data: sized, faketimeLibrary, upgradeTo, backup }) };
+}
+
+function bytesOf(field: Field<string>): number {
+  const [, count, unit] = /^([1-9]\d{0,4}) ?([mg])(i?b)?$/.exec(field.value.toLowerCase()) ?? [];
+  if (count === undefined)
+    throw invalidValue(field, `${JSON.stringify(field.value)} is not a size`, 'write 512m or 2g');
+  return Number(count) * 2 ** (unit === 'g' ? 30 : 20);
+}
+
+function imageOf(field: Field<string>): PodSpec['image'] {
+  const refusal = invalidImage(field);
+  if (refusal) throw refusal;
+  return { name: field.value };
+}
