@@ -125,3 +125,18 @@ export function messageOf(error: unknown): string {
   if (error instanceof Error) return error.message || error.name;
   return String(error);
 }
+
+/** The same client, whose operations go through `invoke`. */
+export function withInvoke(client: Client, invoke: Client['invoke']): Client {
+  return {
+    get ended() {
+      return client.ended ?? false;
+    },
+    get hasPendingError() {
+      return client.hasPendingError ?? false;
+    },
+    invoke,
+    ...(client.transcript && { transcript: client.transcript.bind(client) }),
+    [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
+  };
+}

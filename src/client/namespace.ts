@@ -5,7 +5,7 @@
 import { randomBytes } from 'node:crypto';
 import { OrdealError } from '../base/errors.ts';
 import type { Key } from '../base/names.ts';
-import type { Client } from './client.ts';
+import { type Client, withInvoke } from './client.ts';
 
 /** A valid identifier in every store. The length is fixed, so no namespace is a prefix of another. */
 export const namespacePattern = /^ordeal_[0-9a-f]{12}$/;
@@ -41,21 +41,14 @@ export function withOwnKeyNames(client: Client, run: Namespaced): Client {
 
 /** Passes the key of each operation through `change` before the client sees it. */
 export function withKeys(client: Client, change: (key: Key) => Key): Client {
-  return {
-    get ended() {
-      return client.ended ?? false;
-    },
-    get hasPendingError() {
-      return client.hasPendingError ?? false;
-    },
-    invoke: async (invocation, context) =>
+  return withInvoke(
+    client,
+    async (invocation, context) =>
       await client.invoke(
         invocation.key === null ? invocation : { ...invocation, key: change(invocation.key) },
         context,
       ),
-    ...(client.transcript && { transcript: client.transcript.bind(client) }),
-    [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
-  };
+  );
 }
 
 /** Refuses a run that could touch other data, or could not remove its own. */

@@ -59,6 +59,8 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   await tests?.first();
   if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes);
   if (carryOut) carryOutBy(carryOut, open);
+  const recalled = acts.earlierData?.recall(acts, firstProcess);
+  if (recalled) notes.push(recalled.note);
   await mix.together(null, () => undefined);
   recorder.phase('main');
   const faults = await mix.together(acts, all => new SharedFaults(all));
@@ -72,6 +74,8 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
     ? null
     : await safetyAct({ ...acts, signal: endOfMain(acts, nemesis), firstProcess, onAnswer: answer });
   await tests?.main();
+  for (const write of recalled?.writes ?? [])
+    for (const each of [safety?.inventory, safety?.accounts]) each?.take(write, 'ok');
 
   recorder.phase('heal');
   const { errors, notReady, ...healing } = structuredClone(

@@ -1,6 +1,7 @@
 /** What a run is given: its plan, where it records, what ends it early, and whom it tells. */
 import type { Clock } from '../base/time.ts';
 import type { HistoryEvent } from '../history/event.ts';
+import type { EarlierData } from './mix/earlier-data.ts';
 import type { Attendee } from './mix/meeting.ts';
 import type { PlannedRun } from './plan.ts';
 import type { RunDirectory } from './run-directory.ts';
@@ -14,6 +15,8 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   readonly enough?: AbortSignal;
   /** Set if other runs use the cluster at the same time, under the same faults and on the same clock. */
   readonly mix?: Attendee;
+  /** Set if the cluster serves one run after the other. */
+  readonly earlierData?: EarlierData;
   /** Ends the main phase early. Healing, final reads and checks follow as usual. */
   readonly wrapUp?: AbortSignal | undefined;
   /** Called with every event that was recorded, for live progress. */

@@ -56,7 +56,7 @@ export interface FinishedRun extends PlannedRun, JudgedRun {
 export interface AttemptOptions
   extends SessionOptions,
     Partial<Pick<Policy, 'expect'>>,
-    Pick<RunOptions, 'wrapUp' | 'mix'> {
+    Pick<RunOptions, 'wrapUp' | 'mix' | 'earlierData'> {
   /** Whether its directory goes to `trials/` instead of `runs/`. @default false */
   readonly isTrial?: boolean;
   /** Called before the directory is created, so that a kill leaves none that the journal does not know. */

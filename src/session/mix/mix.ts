@@ -91,7 +91,7 @@ async function attemptTogether(
         { ...planned, system: present(systems[at]) },
         {
           ...(at === 0 ? options : ofOthers(options)),
-          ...{ clock, mix, onNotice },
+          ...{ clock, mix, onNotice, earlierData: cluster.data },
           // Node warns of more than ten listeners on one signal.
           ...(at > 0 && options.signal && { signal: AbortSignal.any([options.signal]) }),
           beforeCheck: () => check.together(null, () => undefined).then(() => takeTurn(at)),

@@ -1,8 +1,10 @@
 /** Which runs can use the same cluster, at once or one after the other, and how their data is kept apart. */
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { orElse } from '../../base/or-else.ts';
+import { namesOf } from '../../fault/family.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import { capabilitiesFor, faultKind } from '../../fault/kinds/catalogue.ts';
+import { isExcepted } from '../../outcome/claims.ts';
 import { askedOperations } from '../../run/carried-out.ts';
 import { isOneRun } from '../../run/mix/mix-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -47,4 +49,11 @@ export function changesCluster({ plan, faults }: PlannedRun): boolean {
   const changes = ({ needsFreshCluster = false, keepsCluster }: FaultKind): boolean =>
     needsFreshCluster && !keepsCluster;
   return plan.schedule.some(({ kind }) => changes(faultKind(kind, faults)));
+}
+
+/** Whether the claims have an exception for one of its faults. A later run must not be blamed for what that fault did. */
+export function mayLoseData({ plan, faults }: PlannedRun): boolean {
+  return plan.schedule.some(({ kind, parameters }) =>
+    isExcepted(namesOf(faultKind(kind, faults), parameters), plan.claims),
+  );
 }

@@ -2,7 +2,7 @@
 import { createReadStream, createWriteStream, mkdirSync, readdirSync, statSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
-import type { Client } from '../../client/client.ts';
+import { type Client, withInvoke } from '../../client/client.ts';
 import { ownPart, withOwnKeys } from '../../system/own-keys.ts';
 import type { OpenSystem } from '../../system/system.ts';
 
@@ -28,21 +28,11 @@ export function keyRange(open: OpenSystem, number: number): Pick<OpenSystem, 'co
 
 /** Reports an estimate of the space that each operation takes in the store. */
 export function metered(client: Client, onBytes: (bytes: number) => void): Client {
-  return {
-    get ended() {
-      return client.ended ?? false;
-    },
-    get hasPendingError() {
-      return client.hasPendingError ?? false;
-    },
-    invoke(invocation, context) {
-      const { value = null } = invocation;
-      if (value !== null) onBytes(overheadBytes + (typeof value === 'number' ? 0 : JSON.stringify(value).length));
-      return client.invoke(invocation, context);
-    },
-    ...(client.transcript && { transcript: client.transcript.bind(client) }),
-    [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
-  };
+  return withInvoke(client, (invocation, context) => {
+    const { value = null } = invocation;
+    if (value !== null) onBytes(overheadBytes + (typeof value === 'number' ? 0 : JSON.stringify(value).length));
+    return client.invoke(invocation, context);
+  });
 }
 
 export interface ClusterLogs {

@@ -12,13 +12,14 @@ import { OrdealError } from '../../base/errors.ts';
 import { removeIfOwn, uniqueFolder } from '../../base/own-folder.ts';
 import { countOf } from '../../base/text.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
+import { EarlierData } from '../../run/mix/earlier-data.ts';
 import { asEarlier } from '../../run/mix/mix-plan.ts';
 import { deadlines } from '../../run/nemesis/heal.ts';
 import type { EarlierPlan, PlannedRun } from '../../run/plan.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import type { Capability } from '../../runtime/cluster.ts';
 import type { OpenOptions, OpenSystem, System } from '../../system/system.ts';
-import { changesCluster, clusterKind, preparationsFor } from './cluster-kind.ts';
+import { changesCluster, clusterKind, mayLoseData, preparationsFor } from './cluster-kind.ts';
 import { type ClusterLogs, copyNewLogs, keyRange, metered, mostShares } from './cluster-share.ts';
 
 /** A small part of a node's volume. A full disk is a fault of its own. */
@@ -46,6 +47,7 @@ interface Started extends ClusterLogs {
 export class WarmCluster implements AsyncDisposable {
   /** What had run on the cluster before the latest runs. */
   past: readonly EarlierPlan[] = [];
+  readonly data = new EarlierData();
   private readonly options: WarmOptions;
   private started: Started | null = null;
 
@@ -84,6 +86,7 @@ export class WarmCluster implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     const { started } = this;
     this.started = null;
+    this.data.forget();
     if (started === null) return;
     await started.open[Symbol.asyncDispose]();
     removeIfOwn(started.folder);
@@ -109,6 +112,7 @@ export class WarmCluster implements AsyncDisposable {
     this.past = [...started.plans];
     started.plans.push(asEarlier(planned.plan));
     started.isSpent ||= changesCluster(planned);
+    if (mayLoseData(planned)) this.data.forget();
     return started;
   }
 

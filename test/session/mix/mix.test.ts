@@ -97,3 +97,22 @@ test('the plan of any workload repeats the whole mix, and shrinks to that worklo
     expect(new Set([reductions[0]({ ...planned, plan }, [])[0].plan])).toEqual(alone([plan]));
   }
 });
+
+test.each([
+  ['keeps it', false, [], 'pass'],
+  ['loses it', true, [], 'fail'],
+  [
+    'loses it under a fault that it need not survive',
+    true,
+    [{ guarantees: ['durability'], under: ['kill'], reason: 'in memory' }],
+    'pass',
+  ],
+])('data of an earlier run is read back from a store that %s', async (_, loses, except, got) => {
+  const store = new Spaces();
+  const run = async (name, options) =>
+    await store.attempt(await store.plan([name], { ...options, claims: { except } }), { cluster: store.warm });
+  expect(verdicts([await run('write-once'), await run('g-set', { kind: 'kill' })])).toEqual(['pass', 'pass']);
+  if (loses) store.spaces[0].forget();
+  expect(await run('write-once', { seed: '2' })).toMatchObject({ got, anomaly: got === 'fail' ? 'lost-write' : null });
+  expect(store.clusters.started).toBe(1);
+});

@@ -1,0 +1,115 @@
+/**
+ * A sample of what earlier runs wrote to a cluster, which later runs read back after their own faults. Compaction and snapshots may
+ * lose old data and keep the new.
+ *
+ * The earlier writes are copied to the start of the later history, under keys such as `earlier-2/17`, so the usual checker finds a
+ * loss. Their place in the order is true; their times are not.
+ */
+import type { Key, NodeName, ProcessId } from '../../base/names.ts';
+import type { Random } from '../../base/random.ts';
+import { countOf } from '../../base/text.ts';
+import { type Client, withInvoke } from '../../client/client.ts';
+import type { Invocation } from '../../history/event.ts';
+import type { OpenSystem } from '../../system/system.ts';
+import { failedToConnect } from '../interpreter/connection.ts';
+import type { Stage } from '../stage.ts';
+
+interface Written {
+  readonly workload: string;
+  readonly connect: OpenSystem['connect'];
+  /** Null for a key whose value is not certain, because it had another write or none was acknowledged. */
+  readonly keys: Map<Key, { readonly node: NodeName; readonly value: unknown } | null>;
+}
+
+export interface Recalled {
+  readonly writes: readonly Invocation[];
+  readonly note: string;
+}
+
+const rememberedKeys = 200;
+const sampleSize = 20;
+
+export class EarlierData {
+  private runs: Written[] = [];
+
+  /** For a new cluster, and after a fault under which the store may lose data. */
+  forget(): void {
+    this.runs = [];
+  }
+
+  /**
+   * For a workload that reads its keys back. From now on its writes are remembered, and its clients also reach the sample of one
+   * earlier run, whose writes are recorded as those of `process`.
+   */
+  recall(
+    { open, workload, recorder, random }: Stage & { readonly random: Random },
+    process: ProcessId,
+  ): Recalled | null {
+    if (!workload.inventory) return null;
+    const earlier = this.runs.filter(run => run.workload === workload.name);
+    const own = remembering(workload.name, open.connect.bind(open));
+    this.runs.push(own);
+    open.connect = own.connect;
+    if (earlier.length === 0) return null;
+    const run = random.fork('earlier run').pick(earlier);
+    const certain = [...run.keys].flatMap(([key, write]) =>
+      write ? [{ ...write, key, name: `earlier-${earlier.indexOf(run) + 1}/${key}` }] : [],
+    );
+    const sample = random.fork('earlier keys').shuffle(certain).slice(0, sampleSize);
+    if (sample.length === 0) return null;
+    const keys = new Map<Key | null, Key>(sample.map(({ name, key }) => [name, key]));
+    open.connect = async (node, id) => withEarlierKeys(await own.connect(node, id), keys, () => run.connect(node, id));
+    recorder.phase('warmup');
+    const writes = sample.map(({ name, node, value }) => ({ f: 'write', key: name, value, node, process }));
+    for (const write of writes) {
+      recorder.invoke(write);
+      recorder.complete(process, { type: 'ok' });
+    }
+    const copied = `the writes of ${countOf(writes.length, 'key')} named earlier-* are copied from an earlier run on this cluster`;
+    return { writes, note: `${copied}; any fault since then may have lost them` };
+  }
+}
+
+function remembering(workload: string, connect: OpenSystem['connect']): Written {
+  const keys: Written['keys'] = new Map();
+  const rewritten = new Set<Key>();
+  return {
+    workload,
+    keys,
+    async connect(node, process) {
+      const client = await connect(node, process);
+      return withInvoke(client, async (invocation, context) => {
+        const { f, key, value } = invocation;
+        if (f === 'read' || key === null || (!keys.has(key) && keys.size >= rememberedKeys))
+          return await client.invoke(invocation, context);
+        if (keys.has(key)) rewritten.add(key);
+        keys.set(key, null);
+        const completion = await client.invoke(invocation, context);
+        if (f === 'write' && completion.type === 'ok' && !rewritten.has(key)) keys.set(key, { node, value });
+        return completion;
+      });
+    },
+  };
+}
+
+/** The second connection is opened when it is first needed. */
+function withEarlierKeys(client: Client, keys: ReadonlyMap<Key | null, Key>, connect: () => Promise<Client>): Client {
+  let second: Promise<Client> | undefined;
+  const closeSecond = async (): Promise<void> => {
+    const closing = second?.then(old => old[Symbol.asyncDispose]());
+    second = undefined;
+    await closing?.catch(() => undefined);
+  };
+  const routed = withInvoke(client, async (invocation, context) => {
+    const key = keys.get(invocation.key);
+    if (key === undefined) return await client.invoke(invocation, context);
+    const old = await (second ??= connect()).catch(failedToConnect);
+    try {
+      return 'type' in old ? old : await old.invoke({ ...invocation, key }, context);
+    } finally {
+      if ('type' in old || old.ended) void closeSecond();
+    }
+  });
+  routed[Symbol.asyncDispose] = async () => void (await Promise.all([client[Symbol.asyncDispose](), closeSecond()]));
+  return routed;
+}
