@@ -122,7 +122,7 @@ function unmixed(part: Timetable, { plan, faults }: PlannedRun): Timetable {
 }
 
 /** Some faults that follow each other in the whole. */
-export function partOf({ schedule, timeLimitMs }: Timetable, random: Random): Timetable {
+function partOf({ schedule, timeLimitMs }: Timetable, random: Random): Timetable {
   if (schedule.length === 0) return { schedule, timeLimitMs: Math.min(timeLimitMs, withoutFaultsMs) };
   const count = random.integer(1, Math.min(mostFaults, schedule.length));
   const first = random.integer(0, schedule.length - count);
