@@ -8,6 +8,7 @@ import { join } from 'node:path';
 import { present } from '../base/assert.ts';
 import { Random } from '../base/random.ts';
 import { withPlan } from '../config/plan/plan-run.ts';
+import { type FailoverTimes, failoverLimitMs, untilFailover } from '../fault/until-failover.ts';
 import { factsOf } from '../report/journal/journal.ts';
 import type { EntryOf } from '../report/journal/schema.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
@@ -62,6 +63,7 @@ export class Audit implements EpisodeSource {
   private readonly points = new PointCoverage();
   private readonly overtime = new AbortController();
   private readonly finished = new Set<number | undefined>();
+  private readonly failoverTimes: FailoverTimes[] = [];
   private number: number;
 
   constructor(subject: Subject, survey: Survey, share: Share) {
@@ -88,7 +90,7 @@ export class Audit implements EpisodeSource {
       return null;
     }
     const needsOverlay = episode.moves.some(({ kind }) => survey.overlayKinds.has(kind));
-    const { plan, ...objects } = await planEpisode(subject, episode, {
+    const { plan, ...objects } = await planEpisode(subject, this.withFailovers(episode), {
       seed: `${share.seed}-${number}`,
       ...(needsOverlay && { network: 'overlay' }),
     });
@@ -128,6 +130,7 @@ export class Audit implements EpisodeSource {
       this.finished.add(execution.episode);
       if (outcome.alongside === undefined) this.appendPoints(journal);
       options.onOutcome(outcome);
+      this.failoverTimes.push(execution);
       const found = feedback.take(execution);
       const leads = found ? [{ ...found, execution, planned, suspects: suspectsOf(outcome, found.signature) }] : [];
       queue.add(leads, { hasBreadth: this.planner.stage !== 'singles' });
@@ -177,6 +180,7 @@ export class Audit implements EpisodeSource {
     for (const { episode } of episodes) this.finished.add(episode);
     this.planner.skip({ episodes: episodes.length, openings: episodes.flatMap(({ opening }) => opening ?? []) });
     const leads: Lead[] = [];
+    for (const execution of done) this.failoverTimes.push(execution);
     for (const execution of earlier.filter(({ role }) => role !== 'shrink' && role !== 'skipped')) {
       const found = feedback.take(execution);
       if (!found || journal.entries.some(each => each.type === 'shrunk' && each.path === execution.path)) continue;
@@ -185,6 +189,13 @@ export class Audit implements EpisodeSource {
       if (planned) leads.push({ ...found, execution, planned, suspects: [] });
     }
     return leads;
+  }
+
+  /** Shortened faults are meant to end in the middle of a failover. */
+  private withFailovers(episode: Episode): Episode {
+    const { slower, base } = this.subject;
+    const limitMs = episode.nodes > 1 && episode.stretch >= slower ? failoverLimitMs(this.failoverTimes, slower) : 0;
+    return { ...episode, schedule: untilFailover(episode.schedule, limitMs, base.faults) };
   }
 
   private learn(episode: Episode, directory: RunDirectory, nodes: readonly string[]): void {

@@ -90,6 +90,8 @@ export interface FaultAuditTraits {
   readonly isExclusive?: boolean;
   /** Whether a cluster keeps working under it, so that it can last for a whole episode behind other faults. @default false */
   readonly isMild?: boolean;
+  /** Whether a leader that it hits should be replaced. An audit then holds it until that has happened. @default false */
+  readonly causesFailover?: (parameters: Parameters) => boolean;
   /** A kind that must be injected before this one. */
   readonly after?: string;
   /** Further variants that a recorded run reveals, such as its crash points. Called after every episode; each is tried once. */
@@ -180,6 +182,8 @@ export interface ScheduledFault {
   readonly parameters: Parameters;
   /** The fault waits for `state`, then lasts `forMs`, all between `beginMs` and `endMs`. */
   readonly when?: { readonly state: AwaitedState; readonly forMs: number };
+  /** The fault lasts up to this much longer, until another node has taken over and acknowledged a write. Needs `Plan.isElastic`. */
+  readonly failoverWithinMs?: number;
   /** No other fault may be active at the same time. */
   readonly alone?: true;
 }
@@ -192,5 +196,6 @@ export function lengthOf({ beginMs, endMs, when }: Pick<ScheduledFault, 'beginMs
 /** The fault in a run that is stretched or shortened. */
 export function scaled(fault: ScheduledFault, scale: (timeMs: number) => number): ScheduledFault {
   const when = fault.when && { ...fault.when, forMs: scale(fault.when.forMs) };
-  return { ...fault, beginMs: scale(fault.beginMs), endMs: scale(fault.endMs), ...(when && { when }) };
+  const held = fault.failoverWithinMs !== undefined && { failoverWithinMs: scale(fault.failoverWithinMs) };
+  return { ...fault, ...held, beginMs: scale(fault.beginMs), endMs: scale(fault.endMs), ...(when && { when }) };
 }

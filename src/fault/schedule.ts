@@ -17,6 +17,7 @@ import type { AwaitedState } from './awaited-state.ts';
 import type { FaultKind, Parameters, ScheduledFault } from './fault.ts';
 import { faultKind } from './kinds/catalogue.ts';
 import { checkAim, scopesOf, soleGroup, whyNotIn } from './scope.ts';
+import { usualFailoverLimitMs } from './until-failover.ts';
 
 /** Includes both bounds. */
 export interface Range {
@@ -37,6 +38,8 @@ export interface FaultStep {
   readonly forMs: Range;
   /** The state of the system for which the fault waits before it begins. */
   readonly when?: AwaitedState;
+  /** What the fault waits for before it ends. */
+  readonly until?: 'failover';
   /** Named as in the plan (`delayMs`). */
   readonly parameters: Readonly<Record<string, string | boolean | Range>>;
   readonly place?: Place;
@@ -172,6 +175,7 @@ function draftFault(step: FaultStep, { random, timeLimitMs, first, beginMs, ownK
     ...(group !== undefined && { group }),
     parameters,
     ...(when && { when }),
+    ...(step.until && { failoverWithinMs: usualFailoverLimitMs }),
   };
 }
 

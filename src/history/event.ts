@@ -107,6 +107,10 @@ export interface FaultRecord {
    * is that of the system. Missing in the `begin` event, and where no node was changed.
    */
   readonly releasedAt?: Nanos;
+  /** If it hit a leader that was then replaced: the time until another node acknowledged a write. Missing in the `begin` event. */
+  readonly failoverMs?: number;
+  /** How long it lasted, if it waited for a failover in vain. Missing in the `begin` event. */
+  readonly noFailoverWithinMs?: number;
 }
 
 /** The kind that the fault counts as in coverage and claims. */

@@ -72,7 +72,13 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   }
   const safety = tests
     ? null
-    : await safetyAct({ ...acts, signal: endOfMain(acts, nemesis), firstProcess, onAnswer: answer });
+    : await safetyAct({
+        ...acts,
+        signal: endOfMain(acts, nemesis),
+        firstProcess,
+        failovers: nemesis.failovers,
+        onAnswer: answer,
+      });
   await tests?.main();
   for (const write of recalled?.writes ?? [])
     for (const each of [safety?.inventory, safety?.accounts]) each?.take(write, 'ok');
@@ -96,7 +102,7 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   await tests?.collect();
   notes.push(...(open.takeNotes?.() ?? []));
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
-  notes.push(...skippedNote(healing.skipped, plan.schedule.length));
+  notes.push(...skippedNote(healing.skipped, plan.schedule.length), ...nemesis.failovers.notes());
   notes.push(...(tests?.notes ?? []), ...(await damageNotes(acts)));
   if (!isHealed) notes.push('there were no final reads, because not everything could be healed');
   return {

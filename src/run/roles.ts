@@ -60,6 +60,12 @@ export class Roles implements Disposable {
     });
   }
 
+  /** The recorded nodes whose last response was that they lead. */
+  leaders(): readonly NodeName[] {
+    const { recorded = [...this.last.keys()] } = this.options;
+    return recorded.filter(node => this.last.get(node)?.role.leads);
+  }
+
   /** Asks every node now. Returns whether any of them says yes. Never rejects. */
   async anySays(question: NonNullable<OpenSystem['leadsAlone']>): Promise<boolean> {
     const { nodes } = this.options.cluster;

@@ -12,10 +12,12 @@ import { keysForFinalReads } from '../generator/keys.ts';
 import { around } from '../generator/step.ts';
 import { stagger, timeLimit } from '../generator/timing.ts';
 import { keysOf } from '../generator/workload.ts';
-import type { Invocation } from '../history/event.ts';
+import type { Invocation, InvokeEvent } from '../history/event.ts';
 import { isWrite, readFunctionsOf } from '../workloads/writes.ts';
 import { declaredProbe } from './liveness/declared-probe.ts';
+import type { Failovers } from './nemesis/failovers.ts';
 import { slackOf } from './nemesis/schedule-time.ts';
+import { WaitingReads } from './nemesis/waiting-reads.ts';
 import type { PlannedRun } from './plan.ts';
 import { takesClients } from './spares.ts';
 import { askClients, type Stage } from './stage.ts';
@@ -24,6 +26,7 @@ export interface SafetyOptions extends Stage, Pick<PlannedRun, 'system'> {
   /** That of the run. */
   readonly random: Random;
   readonly firstProcess: ProcessId;
+  readonly failovers: Failovers;
   /** Lets the faults begin. Where writes are known it takes one, so that a store that a fault stops is known to have worked. */
   readonly onAnswer: () => void;
 }
@@ -44,21 +47,23 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
   const { plan, workload, signal, firstProcess, onAnswer } = options;
   const random = options.random.fork('workload');
   const keys = new Set<Key>();
-  const asked = new Map<ProcessId, Invocation>();
+  const asked = new Map<ProcessId, InvokeEvent>();
   const accounts = options.system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
   const inventory = workload.inventory?.();
   const { nodes, concurrency, activeKeys } = plan;
   let generator = workload.main({ random, nodes, concurrency, activeKeys });
   const main = tracked(generator, latest => (generator = latest));
-  const readFunctions = declaredProbe(options) && readFunctionsOf(workload, []);
+  const reads = readFunctionsOf(workload, []);
+  const readFunctions = declaredProbe(options) && reads;
   const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
   const paced = stagger({ meanIntervalNanos, random: random.fork('stagger') }, main);
+  await using waiting = new WaitingReads(options, options.failovers, firstProcess);
   const nextProcess = await askClients(options, {
     generator: timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced),
     threads: concurrency,
     takesClients: node => takesClients(options, node),
     signal,
-    firstProcess,
+    firstProcess: waiting.nextProcess,
     onEvent(event) {
       if (event.type === 'invoke') {
         for (const key of keysOf(workload, event)) keys.add(key);
@@ -67,6 +72,7 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
       }
       const invocation = present(asked.get(event.process));
       if (event.type === 'ok' && (!readFunctions || isWrite(invocation, readFunctions))) onAnswer();
+      if (event.type === 'ok' && isWrite(invocation, reads)) waiting.noteWrite(invocation);
       accounts?.take(invocation, event.type, event.value);
       inventory?.take(invocation, event.type);
       // Its process retires.

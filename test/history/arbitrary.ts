@@ -107,6 +107,8 @@ export const anyDrafts: fc.Arbitrary<readonly EventDraft[]> = fc.array(choice, {
         actedAs: 'power-loss',
         alsoInjected: 'torn-write',
         releasedAt: 7,
+        failoverMs: 8,
+        noFailoverWithinMs: 9,
         cutFrom: 3,
         cutUntil: 6,
       };

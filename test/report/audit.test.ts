@@ -61,3 +61,12 @@ test('only a violation that was not shrunk has the command that shrinks it', () 
     expect(text).toContain(`\n${text.startsWith('#') ? '' : '  '}${command}\n`);
   }
 });
+
+test('a row counts successful operations and failovers, unless a record is too old to have them', () => {
+  const old = auditRecord({ shard: { index: 1, count: 2 } });
+  const first = { ...old, held: old.held.map(cell => ({ ...cell, succeeded: 20, failovers: 2 })) };
+  const second = { ...first, shard: { index: 2, count: 2 } };
+  expect(cellsOf(first, second)['durability pause']).toMatchObject({ operations: 200, succeeded: 40, failovers: 4 });
+  expect(latestAudits([first, second]).map(auditText).join()).toMatch(/pause .* 40 \/ 6 \/ 4\n/);
+  expect(latestAudits([old, second]).map(auditText).join()).toMatch(/pause .* 200 \/ 6\n/);
+});

@@ -96,12 +96,13 @@ const stepHint = '- wait: 1s, or - {fault: partition, shape: halves, for: 2s}';
 function faultOf(field: Field, own: readonly FaultKind[]): FaultStep {
   const kind = kindOf(field, own);
   const schemas = Object.entries<z.ZodType>(kind.schema.shape);
-  const members = mapOf(field, ['fault', 'target', 'for', 'when', ...schemas.map(([name]) => yamlName(name))]);
+  const members = mapOf(field, ['fault', 'target', 'for', 'when', 'until', ...schemas.map(([name]) => yamlName(name))]);
   const named = optional(members, 'target', stringOf);
   const duration = needed(field, 'for');
   const forMs = durationRangeOf(duration);
   if (forMs.low < 50) throw invalidValue(duration, `${written(duration.value)} is too small`, 'at least 50ms');
   const when = optional(members, 'when', state => wordOf(state, awaitedStates));
+  const until = optional(members, 'until', event => wordOf(event, ['failover'] as const));
   const parameters = Object.fromEntries(
     schemas
       .filter(([name, schema]) => members.has(yamlName(name)) || !schema.safeParse(undefined).success)
@@ -115,7 +116,7 @@ function faultOf(field: Field, own: readonly FaultKind[]): FaultStep {
   if (contradiction !== null) throw invalidAt(field, contradiction);
   // The target can still be wrong, which shows only when the nodes are known.
   const place = placeOf(members.get('target') ?? field);
-  return { kind: kind.name, ...aim, forMs, parameters, place, ...(when && { when }) };
+  return { kind: kind.name, ...aim, forMs, parameters, place, ...(when && { when }), ...(until && { until }) };
 }
 
 function kindOf(field: Field, own: readonly FaultKind[]): CompleteFaultKind {

@@ -61,7 +61,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
   const seed = request.seed ?? freshSeed();
   const { claims } = request;
   if (claims) atPlace(request, 'claims', () => checkClaims(claims, { faults: ownKinds, workload: workload.name }));
-  return {
+  const plan: Plan = {
     version: formatVersion,
     seed,
     system,
@@ -104,6 +104,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ...convergenceOf(request, defaults.convergenceDeadlineMs ?? 10_000),
     ...(request.liveness === undefined ? {} : { liveness: request.liveness }),
   };
+  return plan.schedule.some(({ failoverWithinMs }) => failoverWithinMs) ? { ...plan, isElastic: true } : plan;
 }
 
 /** Replicas that need not converge are still waited for, because other checkers judge their final reads. */

@@ -81,6 +81,7 @@ const oneRun = z.strictObject({
       group: z.string().exactOptional(),
       parameters: z.record(z.string(), z.union([z.string(), z.number(), z.boolean()])),
       when: z.strictObject({ state: z.enum(awaitedStates), forMs: milliseconds }).exactOptional(),
+      failoverWithinMs: milliseconds.exactOptional(),
       alone: z.literal(true).exactOptional(),
     }),
   ),

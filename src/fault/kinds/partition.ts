@@ -72,6 +72,7 @@ export const partition: FaultKind = {
   audit: {
     family: 'partition',
     rank: 1,
+    causesFailover: ({ shape }) => shape === 'isolate',
     variants: [
       { target: 'primaries', parameters: { shape: 'isolate' } },
       { parameters: { shape: 'random-halves' } },

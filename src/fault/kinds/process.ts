@@ -19,6 +19,7 @@ export const kill: FaultKind = {
   summary: 'kills processes with SIGKILL, and restarts them at the end',
   audit: {
     rank: 1,
+    causesFailover: () => true,
     variants: [
       { target: 'all', forMs: 500 },
       { target: 'primaries', forMs: 800 },
@@ -46,7 +47,7 @@ const terminateSchema = z.strictObject({ graceMs: z.number().int().min(0).max(lo
 export const terminate: FaultKind = {
   name: 'terminate',
   summary: 'stops processes with SIGTERM, or SIGKILL after a grace period, and restarts them at the end',
-  audit: { rank: 3, variants: [{ target: 'primaries' }, { target: 'all' }] },
+  audit: { rank: 3, causesFailover: () => true, variants: [{ target: 'primaries' }, { target: 'all' }] },
   holds: 'process',
   forgets: 'memory',
   schema: terminateSchema,
@@ -87,7 +88,7 @@ const pauseSchema = z.strictObject({
 export const pause: FaultKind = {
   name: 'pause',
   summary: 'pauses processes and resumes them at the end',
-  audit: { rank: 1, variants: [{ target: 'primaries' }, { target: 'minority' }] },
+  audit: { rank: 1, causesFailover: () => true, variants: [{ target: 'primaries' }, { target: 'minority' }] },
   holds: 'process',
   forgets: 'nothing',
   schema: pauseSchema,

@@ -61,6 +61,8 @@ const faultMembers = [
   'alsoInjected',
   'evidence',
   'releasedAt',
+  'failoverMs',
+  'noFailoverWithinMs',
   'damaged',
 ];
 const roleMembers = ['type', 'node', 'leads', 'term'];
@@ -248,6 +250,8 @@ function decodeFault(line: Members): FaultRecord {
     ...(raw['alsoInjected'] === undefined ? {} : { alsoInjected: members.string('alsoInjected') }),
     ...(raw['evidence'] === undefined ? {} : { evidence: members.string('evidence') }),
     ...(raw['releasedAt'] === undefined ? {} : { releasedAt: members.whole('releasedAt') }),
+    ...(raw['failoverMs'] === undefined ? {} : { failoverMs: members.whole('failoverMs') }),
+    ...(raw['noFailoverWithinMs'] === undefined ? {} : { noFailoverWithinMs: members.whole('noFailoverWithinMs') }),
     ...(raw['damaged'] === undefined ? {} : { damaged: members.strings('damaged') }),
   };
 }

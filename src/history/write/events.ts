@@ -23,6 +23,8 @@ export function eventsOf(history: History): readonly HistoryEvent[] {
       damaged: _5,
       actedAs: _6,
       alsoInjected: _7,
+      failoverMs: _8,
+      noFailoverWithinMs: _9,
       ...begun
     } = fault;
     // The `end` event has what was measured. Without one, the `begin` event keeps it.

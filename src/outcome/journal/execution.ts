@@ -57,7 +57,12 @@ export const executionSchema = purposeSchema.extend({
   nodes: count,
   size: text,
   operations: count,
+  /** The operations that ended `ok`. */
+  succeeded: count.optional(),
   writes: count,
+  /** By the kind of fault that caused each; see `FaultRecord.failoverMs`. */
+  failovers: z.array(z.object({ kind: text, ms: count })).optional(),
+  noFailoverWithinMs: count.optional(),
   /** The functions that the store never processed. */
   unanswered: z.array(text),
   /** Whether the self-test ended the run because the store accepted an operation and responded wrongly. */

@@ -18,7 +18,10 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
   const isHere = (other: Pick<AuditCell, 'guarantee' | 'family'>): boolean =>
     other.guarantee === guarantee && other.family === family;
   const held = record.held.filter(isHere);
-  const total = (key: 'episodes' | 'operations' | 'faults'): number => sum(held.map(each => each[key]));
+  const total = (key: 'episodes' | 'operations' | 'faults' | 'succeeded' | 'failovers'): number =>
+    sum(held.map(each => each[key] ?? 0));
+  // Records of earlier releases lack these counts.
+  const hasCounts = held.length > 0 && held.every(({ succeeded }) => succeeded !== undefined);
   const findings = record.findings.flatMap((each, at) =>
     each.guarantee === guarantee && each.families.includes(family) ? [at] : [],
   );
@@ -50,6 +53,7 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
       faults: total('faults'),
       findings,
     },
+    ...(hasCounts && { succeeded: total('succeeded'), failovers: total('failovers') }),
     reason: reasons[state],
     ...(cutShort !== null && { isCutShort: true }),
     was: was === state ? null : was,

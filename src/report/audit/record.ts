@@ -97,8 +97,14 @@ function tally(executions: readonly Execution[], what: 'held' | 'contradicted'):
     return {
       ...{ guarantee, family, episodes: episodes.length, operations: sum(own.map(({ each }) => each.operations)) },
       faults: sum(episodes.flatMap(each => each.begun.map(fault => (fault.family === family ? fault.effective : 0)))),
+      succeeded: sum(own.map(({ each }) => each.succeeded ?? 0)),
+      failovers: sum(episodes.map(each => failoversUnder(family, each))),
     };
   });
+}
+
+function failoversUnder(family: FaultFamily, { failovers = [], begun }: Execution): number {
+  return failovers.filter(({ kind }) => begun.some(fault => fault.kind === kind && fault.family === family)).length;
 }
 
 function listed({

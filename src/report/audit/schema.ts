@@ -10,7 +10,13 @@ const text = z.string();
 const count = z.int().nonnegative();
 const family = z.enum(faultFamilies);
 const place = { guarantee: z.enum(guaranteeNames), family };
-const evidence = { episodes: count, operations: count, faults: count.describe('faults that took effect') };
+const evidence = {
+  episodes: count,
+  operations: count,
+  faults: count.describe('faults that took effect'),
+  succeeded: count.exactOptional().describe('operations that ended ok'),
+  failovers: count.exactOptional().describe('faults during which a new leader took over and a write succeeded'),
+};
 const state = z.enum(['held', 'violated', 'not claimed', 'untested']);
 const unavailable = text.nullable().describe('why it could not be tried');
 export const pointsSchema = z.object({ known: count, tried: count });

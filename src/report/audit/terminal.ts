@@ -17,10 +17,12 @@ import {
 } from './words.ts';
 
 export function auditText(audit: AuditReport): string {
+  const isOld = audit.cells.some(({ episodes, succeeded }) => episodes > 0 && succeeded === undefined);
+  const counted = isOld ? (['operations', 'faults'] as const) : (['succeeded', 'faults', 'failovers'] as const);
   const rows = rowsOf(audit).map(({ label, cells, untested }) => {
     if (untested !== null) return columns([label, `${stateMarks.untested} untested: ${untested}`]);
-    const most = (key: 'operations' | 'faults'): string => showCount(Math.max(...cells.map(cell => cell[key])));
-    return columns([label, ...cells.map(cellText), `${most('operations')} / ${most('faults')}`]);
+    const counts = counted.map(key => showCount(Math.max(...cells.map(cell => cell[key] ?? 0))));
+    return columns([label, ...cells.map(cellText), counts.join(' / ')]);
   });
   const findings = audit.findings.flatMap(finding => [
     '',
@@ -32,7 +34,7 @@ export function auditText(audit: AuditReport): string {
   const lines = [
     auditHeadline(audit),
     '',
-    columns(['(episodes)', ...guaranteeNames, 'ops / faults']),
+    columns(['(episodes)', ...guaranteeNames, isOld ? 'ops / faults' : 'ok ops / faults / failovers']),
     ...rows,
     ...(audit.cells.some(({ isCutShort }) => isCutShort) ? ['  * cut short; see the notes below'] : []),
     ...findings,

@@ -39,11 +39,12 @@ export function rowsOf({ cells }: AuditReport): readonly MatrixRow[] {
   );
 }
 
-export function evidenceInWords({ episodes, operations, faults, family }: AuditCell): string {
+export function evidenceInWords({ episodes, operations, succeeded, faults, failovers, family }: AuditCell): string {
   return [
     countOf(episodes, 'episode'),
-    countOf(operations, 'operation'),
+    succeeded === undefined ? countOf(operations, 'operation') : countOf(succeeded, 'successful operation'),
     ...(family === 'none' ? [] : [countOf(faults, 'effective fault')]),
+    ...(family === 'none' || failovers === undefined ? [] : [countOf(failovers, 'failover')]),
   ].join(', ');
 }
 

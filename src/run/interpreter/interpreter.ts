@@ -214,7 +214,7 @@ class Interpretation {
   private end(operation: InFlight, completion: Completion): void {
     if (operation.ended) return;
     const { thread, process } = operation;
-    const event = this.complete(process, completion);
+    const event = recordCompletion(this.options.recorder, process, completion);
     operation.ended = true;
     thread.operation = null;
     this.inFlight--;
@@ -226,17 +226,6 @@ class Interpretation {
     this.options.onEvent?.(event);
     this.free(operation, event);
     this.wake();
-  }
-
-  /** An answer that cannot be written as JSON cannot be judged, so its outcome is unknown. `coverage` then lets no run pass. */
-  private complete(process: ProcessId, completion: Completion): CompletionEvent {
-    const { recorder } = this.options;
-    try {
-      return recorder.complete(process, completion);
-    } catch (error) {
-      if (!(error instanceof OrdealError && error.code === 'UNRECORDABLE_VALUE')) throw error;
-      return recorder.complete(process, { type: 'info', error: error.message, errorCode: 'unrecordable-value' });
-    }
   }
 
   /** Makes the thread available again: at once, or after a pause if its operations fail repeatedly. */
@@ -311,5 +300,19 @@ class Interpretation {
       operation.context.abort(new Error('the run has ended'));
     }
     await Promise.all(this.threads.map(thread => thread.connection.close()));
+  }
+}
+
+/** An answer that cannot be written as JSON cannot be judged, so its outcome is unknown. `coverage` then lets no run pass. */
+export function recordCompletion(
+  recorder: OperationRecorder,
+  process: ProcessId,
+  completion: Completion,
+): CompletionEvent {
+  try {
+    return recorder.complete(process, completion);
+  } catch (error) {
+    if (!(error instanceof OrdealError && error.code === 'UNRECORDABLE_VALUE')) throw error;
+    return recorder.complete(process, { type: 'info', error: error.message, errorCode: 'unrecordable-value' });
   }
 }

@@ -111,7 +111,7 @@ function leaderQuestions({ plan, open, clock, signal }: Observer, roles: Roles |
   const leadsAlone = open.leadsAlone?.bind(open);
   const askingReplicas = { open, clock, signal, deadlineMs: replicaMs };
   return {
-    ...(roles && { primaries: () => roles.ask(), onChange: () => void roles.ask() }),
+    ...(roles && { primaries: () => roles.ask(), leaders: () => roles.leaders(), onChange: () => void roles.ask() }),
     ...(roles && leadsAlone && { primaryAlone: () => roles.anySays(leadsAlone) }),
     ...(open.replica && { replicas: { nodes: plan.nodes, of: node => replicaOf(node, askingReplicas) } }),
   };

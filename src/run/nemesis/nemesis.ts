@@ -31,12 +31,13 @@ import { showAim } from '../../fault/scope.ts';
 import type { FaultRecord } from '../../history/event.ts';
 import type { SkippedFault } from '../../history/skipped-fault.ts';
 import { Admission, type AdmissionOptions, type AdmittedFault, overBefore } from './admission.ts';
+import { type FailoverOptions, Failovers } from './failovers.ts';
 import { deadlines, endDeadlineMs, healCluster, isHealed } from './heal.ts';
 import type { LedgerLine } from './ledger.ts';
 import { changesNodes, nameOf } from './overlap.ts';
 import { ScheduleTime } from './schedule-time.ts';
 
-export interface NemesisOptions extends Omit<AdmissionOptions, 'links' | 'time'> {
+export interface NemesisOptions extends Omit<AdmissionOptions, 'links' | 'time'>, Pick<FailoverOptions, 'leaders'> {
   readonly recorder: { fault(phase: 'begin' | 'end', record: FaultRecord): unknown };
   readonly ledger: { write(line: LedgerLine): void };
   /** When aborted, no fault begins any more, and active faults end at once. */
@@ -64,6 +65,7 @@ export class RunningNemesis implements AsyncDisposable {
   readonly skipped: SkippedFault[] = [];
   /** See `Effect.parameters`. By the id of the fault. */
   readonly chosen = new Map<number, Parameters>();
+  readonly failovers: Failovers;
   private healed: Promise<void> | null = null;
   private readonly options: NemesisOptions;
   private readonly links: LinkTable;
@@ -89,6 +91,7 @@ export class RunningNemesis implements AsyncDisposable {
     requireCapabilities(options.schedule, options.cluster, options.ownKinds);
     requireStates(options.schedule, state => stateQuestion(state, options) !== null);
     this.options = options;
+    this.failovers = new Failovers(options);
     this.links = new LinkTable(options.cluster.network);
     this.time = new ScheduleTime(options.clock, options.slackMs);
     this.signal = AbortSignal.any([options.signal, this.finished.signal]);
@@ -185,6 +188,10 @@ export class RunningNemesis implements AsyncDisposable {
     const description = noted(fault.description);
     const { targets, groups } = fault;
     const record = { id, kind: name, targets, description, ...(groups && { groups }), forgets };
+    // A node that restarts loses its connections.
+    const hasWaitingClients = planned.failoverWithinMs !== undefined && forgets === 'nothing';
+    if (hasWaitingClients) await this.connectClients(record);
+    const startWatch = this.failovers.watch(record);
     ledger.write({ ...record, phase: 'begin' });
     this.open.set(id, { record, holds });
     recorder.fault('begin', record);
@@ -194,6 +201,7 @@ export class RunningNemesis implements AsyncDisposable {
     this.inForceUntil.set(id, Infinity);
     const failure = await this.begin(fault);
     const cutFrom = clock.now();
+    if (failure === null) startWatch();
     this.options.onChange?.();
     const effect = failure === null ? await this.lastAndMeasure(fault, planned) : noEffect(failure);
     const cut = groups && { cutFrom, cutUntil: clock.now() };
@@ -203,7 +211,10 @@ export class RunningNemesis implements AsyncDisposable {
     const kinds = { ...(actedAs && { actedAs }), ...(alsoInjected && { alsoInjected }) };
     let measured = { ...record, ...cut, ...outcome, tookEffect, ...kinds, evidence };
     this.open.set(id, { record: measured, holds });
-    if (!(await this.undo(fault, planned))) return false;
+    if (hasWaitingClients) await this.sendWaitingRequests(id);
+    const isUndone = await this.undo(fault, planned);
+    measured = { ...measured, ...this.failovers.finish(id) };
+    if (!isUndone) return false;
     if (failure === null && fault.effectAfterEnd && !this.options.signal.aborted)
       measured = { ...measured, ...(await this.measure(fault, fault.effectAfterEnd.bind(fault))) };
     const releasedAt = this.inForceUntil.get(id);
@@ -225,8 +236,26 @@ export class RunningNemesis implements AsyncDisposable {
 
   private async lastAndMeasure(fault: Fault, planned: ScheduledFault): Promise<Effect> {
     const untilMs = Math.min(planned.endMs, this.time.nowMs() + lengthOf(planned));
-    if (!this.admission.isQuiet) await this.time.until(untilMs, AbortSignal.any([this.signal, this.calm.signal]));
+    const signal = this.admission.isQuiet ? AbortSignal.abort() : AbortSignal.any([this.signal, this.calm.signal]);
+    await this.time.until(untilMs, signal);
+    const mostMs = planned.failoverWithinMs;
+    // Another fault may be what prevents the failover, and waiting would prolong that one too.
+    const canFailOver = this.open.size === 1 && this.failovers.isObservedOutside(fault.targets);
+    if (mostMs !== undefined && canFailOver)
+      await this.time.holdFor(this.failovers.wait(planned.id, { mostMs, signal }), mostMs);
     return await this.measure(fault, () => fault.effect());
+  }
+
+  private async connectClients({ id, targets: [node] }: FaultRecord): Promise<void> {
+    if (node === undefined) return;
+    const connected = Promise.all(Array.from(this.failovers.workloads, each => each.connect(id, node)));
+    await this.within(connectMs, 'waiting clients', () => connected).catch(() => undefined);
+  }
+
+  private async sendWaitingRequests(id: number): Promise<void> {
+    if (this.signal.aborted) return;
+    for (const each of this.failovers.workloads) each.send(id);
+    await this.time.holdFor(sleep(this.options.clock, deliveryMs), deliveryMs);
   }
 
   private async measure(fault: Fault, effect: () => Promise<Effect>): Promise<Effect> {
@@ -312,6 +341,9 @@ export class RunningNemesis implements AsyncDisposable {
 
 /** How long one step may hold an elastic schedule. A hold prolongs the other active faults, which may be what the step waits for. */
 const holdsMs = { alone: 30_000, overlapping: 4_000 };
+/** How long a fault waits for clients to connect to its target, and for their requests to arrive there. */
+const connectMs = 1_000;
+const deliveryMs = 50;
 const betweenStartsMs = 500;
 const patienceAfterAbortMs = 5_000;
 

@@ -4,6 +4,8 @@
 import type { Guarantee } from '../../base/claims.ts';
 import { guaranteeOf } from '../../checker/violations.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
+import { actualKind } from '../../history/event.ts';
+import type { FaultWindow } from '../../history/history.ts';
 import { exceptionFor } from '../../outcome/claims.ts';
 import { type Execution, isTrial, type Purpose } from '../../outcome/journal/execution.ts';
 import { standingsOf } from '../../outcome/journal/standing.ts';
@@ -39,6 +41,7 @@ export function appendRun(
     ...{ episode: plan.episode, nodes: plan.nodes.length, size: planSize(plan) },
     operations: run?.judgement.operationCount ?? 0,
     ...(run ? answeredIn(run.judgement) : { writes: 0, unanswered: [] }),
+    ...(run && { succeeded: run.judgement.availability.total.ok, ...failoversIn(run.judgement.faults) }),
     ...(isWrongResponse(error) && { failsSelfTest: true }),
     planned: plannedFaults(outcome, circumstances.isCutShort === true),
     ...evidenceOf(outcome, { record: run?.record, claims: plan.claims, checks, suspectedKinds }),
@@ -63,6 +66,16 @@ export function hasHadTurn(journal: JournalWriter, name: string): boolean {
 /** The ids of the faults that the diagnosis names. */
 export function suspectsOf({ run }: CaseOutcome, signature: string): readonly number[] {
   return run?.judgement.diagnosis.findings.find(each => each.signature === signature)?.cases[0].faults ?? [];
+}
+
+function failoversIn(windows: readonly FaultWindow[]): Pick<Execution, 'failovers' | 'noFailoverWithinMs'> {
+  const faults = windows.map(({ fault }) => fault);
+  return {
+    failovers: faults.flatMap(each =>
+      each.failoverMs === undefined ? [] : { kind: actualKind(each), ms: each.failoverMs },
+    ),
+    noFailoverWithinMs: faults.find(each => each.noFailoverWithinMs)?.noFailoverWithinMs,
+  };
 }
 
 /** A fault has an error only if it had its chance. */

@@ -52,8 +52,10 @@ export function instantRun(journal, { name, planned, purpose }, events = {}) {
       results: [{ checker: 'liveness', validity: 'valid' }],
       diagnosis: { findings: [], errors: [] },
     },
-    ...{ availability: { byFunction: {} }, coverage: { writes: { ok: 1 } } },
-    faults: plan.schedule.map(fault => ({ fault: { ...fault, tookEffect, evidence: 'denied' } })),
+    ...{ availability: { byFunction: {}, total: { ok: 1 } }, coverage: { writes: { ok: 1 } } },
+    faults: plan.schedule.map(fault => ({
+      fault: { ...fault, tookEffect, evidence: 'denied', failoverMs: fault.kind === 'pause' ? 700 : undefined },
+    })),
   };
   const outcome = {
     ...decideWithoutHistory(record, { directory, policy }),

@@ -201,6 +201,17 @@ test.each([
     expect(reportOf(sources).verdict).toBe(verdict);
 });
 
+test('a failover counts in the row of the fault that caused it', async () => {
+  using place = new Workplace();
+  const step = { ...sound, kinds: ['pause', 'kill'] };
+  const [journal] = await runJob(place.out, [step, step]);
+  const cells = journalResult(reloaded(journal)).audits[0].cells.filter(each => each.guarantee === 'recovery');
+  expect(Object.fromEntries(cells.map(cell => [cell.family, cell]))).toMatchObject({
+    pause: { succeeded: 2, failovers: 2 },
+    crash: { succeeded: 2, failovers: 0 },
+  });
+});
+
 test('a shard may be without faults, but not a whole job', async () => {
   using place = new Workplace();
   const steps = [0, 1].map(shard => ({ ...sound, kinds: [], shard }));
