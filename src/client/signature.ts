@@ -27,6 +27,8 @@ export interface Product {
   readonly program?: RegExp;
   /** Matches settings that only this server has. */
   readonly marker?: RegExp;
+  /** The same for a line of a mounted configuration file. */
+  readonly fileMarker?: RegExp;
   /** Must match as well. */
   readonly when?: RegExp;
   /** The name of its group, if it serves other nodes instead of clients. */
@@ -54,7 +56,7 @@ interface Login {
 
 /**
  * A constant, or a pattern whose first matching group is the value. Patterns search the settings of a service: a line each for
- * `service=NAME`, `image=NAME` and its command, one `NAME=value` per variable, and then the files that it mounts.
+ * `service=NAME`, `image=NAME`, `tag=TAG` and its command, one `NAME=value` per variable, and then the files that it mounts.
  */
 export type Setting = string | RegExp;
 

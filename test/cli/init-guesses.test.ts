@@ -131,3 +131,98 @@ test.each([
   const { schedule } = makePlan(guessed(several('a', { image: 'etcd' }, size)).request);
   expect(new Set(schedule.map(({ kind }) => kind))).toEqual(new Set(kinds));
 });
+
+const shard = { image: 'mongo', command: 'mongod --shardsvr' };
+const inShell = (role: string, after: string[] = []) => ({
+  image: 'x/log',
+  command: ['bash', '-c', `bin/log ${role}`],
+  depends_on: after,
+});
+
+test.each([
+  [
+    'the arbiter of a shard',
+    { s: shard, arb: shard, r: { image: 'mongo', command: 'mongos --configdb c' } },
+    {},
+    { groups: { arbiter: { ports: 27018 } } },
+  ],
+  [
+    'roles in tags',
+    { f: { image: 'apache/doris:fe-3' }, ...several('b', { image: 'apache/doris:be-3' }) },
+    {},
+    { ...client('mysql', 9030), groups: { store: { nodes: ['f'] } } },
+  ],
+  [
+    'a store on an object store',
+    { ...several('m', { image: 'minio/minio' }, 4), ...several('f', { image: 'starrocks/fe-ubuntu' }) },
+    {},
+    { ...client('mysql', 9030), nodes: names('f') },
+  ],
+  [
+    'an HTTP port that is not the first',
+    several('q', { image: 'q', command: 'q --http-address :2', expose: [1, 2] }),
+    {},
+    { client: { port: 2 } },
+  ],
+  [
+    'a port that only the proxy declares',
+    { ...several('q', { image: 'q' }), lb: { image: 'haproxy', ports: ['7:7'], depends_on: names('q') } },
+    {},
+    { client: { port: 7 } },
+  ],
+  [
+    'roles in shell lines',
+    { ...several('disk', inShell('bookie')), front: inShell('broker', ['disk1']) },
+    {},
+    { groups: { store: { nodes: ['front'] } } },
+  ],
+  [
+    'a server known by its mounted file',
+    several('a', { build: '.', volumes: ['./p:/s.properties'] }),
+    { p: 'advertised.listeners=IN://a1:9192' },
+    client('kafka', 9192),
+  ],
+  [
+    'a cluster setting in TOML',
+    several('a', { image: 'kv', expose: [6379], volumes: ['./p:/kv.toml'] }),
+    { p: '[cluster]\nenabled = true' },
+    client('redis-cluster', 6379),
+  ],
+  [
+    'a server known by its Dockerfile',
+    { m: { build: '.', command: 'master', volumes: ['/data'] }, s: { build: '.', command: 's3' } },
+    { Dockerfile: 'FROM debian\nENTRYPOINT ["weed"]' },
+    { ...client('s3', 8333), groups: { store: { nodes: ['s'] }, master: { data: '/data' } } },
+  ],
+])('%s', (_, services, files, expected) => {
+  const { system, text } = guessed(services, files);
+  expect(system).toMatchObject(expected);
+  expect(text).toMatch(/^workload: .*# guess:/m);
+});
+
+test.each([
+  [['./NODE:/srv/x'], '/srv/x'],
+  [['/var/log/x', '/cache', '/var/lib/x'], '/var/lib/x'],
+  [['/srv/NODE'], { a: '/srv/a', b: '/srv/b' }],
+  [['./shared:/data'], undefined],
+  [['./NODE:/data:ro', './NODE.conf:/x.conf', './c-NODE:/x/config'], undefined],
+])('the volumes %j give the data folder %j', (volumes, data) => {
+  const node = (name: string) => ({ image: 'etcd', volumes: volumes.map(each => each.replace('NODE', name)) });
+  expect(guessed({ a: node('a'), b: node('b') }).system.data).toEqual(data);
+});
+
+test('a folder with the sources of the project is not taken for data', () => {
+  expect(guessed({ a: { image: 'etcd', volumes: ['.:/data'] } }).system.data).toBeUndefined();
+});
+
+test('an unset variable in a volume is named', () => {
+  expect(() => guessed({ a: { image: 'etcd', volumes: ['${NO_SUCH_DIR}:/data'] } })).toThrow('NO_SUCH_DIR');
+});
+
+test('the source of a node needs a program, and then decides its workload', () => {
+  using folder = temporaryFolder('guesses');
+  writeFileSync(join(folder.path, 'main.go'), 'import "github.com/jepsen-io/maelstrom" // type add_ok delta read_ok');
+  expect(() => initialFile(folder.path)).toThrow(expect.objectContaining({ code: 'PROGRAM_NOT_BUILT' }));
+  writeFileSync(join(folder.path, 'node'), '\0 init_ok type add_ok element delta read_ok', { mode: 0o755 });
+  expect(initialFile(folder.path).text).toMatch(/^workload: g-counter +# guess:/m);
+});

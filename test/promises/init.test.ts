@@ -18,6 +18,7 @@ test.each([
   if (program !== null) copyFileSync(program, join(workplace.out, 'node.py'));
   const written = await workplace.ordeal('init');
   expect([written.exit, written.stdout]).toEqual([0, expect.stringContaining('next:  npx ordeal run ordeal.yaml')]);
+  expect(written.stderr.includes('toy store')).toBe(program === null);
   // With some seeds no fault might take effect in so short a run.
   const flags = ['--profile', 'gate', '--time-limit', '4s', '--timeout', '1s', '--seed', '5'];
   const { exit, stdout, stderr } = await workplace.ordeal('run', 'ordeal.yaml', ...flags);

@@ -31,6 +31,7 @@ CLUSTER_CLOSED: A node was used after teardown began, usually following an inter
 CLUSTER_NOT_FORMED: The nodes started but did not form a cluster in time. See `nodes/` in the run directory.
 COMPOSE_REQUIRED: The project uses override files, `include` or another [feature that needs Docker Compose](../guides/docker.md#compose-support).
 CONFLICTING_FLAGS: The given flags or configuration keys cannot be combined, or one requires another.
+CURL_DOES_NOT_WORK: No two of the [`curl` examples](../guides/init.md#http-stores) wrote a key and read it back. The message shows the responses.
 DANGEROUS_VOLUME: A mount would give a container control of the host. Mount only the directories that it needs.
 DEPENDS_ON_SPARE: A service depends on a node that starts only when the cluster [grows](../guides/maintenance.md#growth). Remove that dependency.
 DISK_UNAVAILABLE: A file-backed disk could not be created. It needs root, e2fsprogs and util-linux.
@@ -55,6 +56,7 @@ INTERNAL: Recorded in `verdict.json` for an unexpected exception in ordeal or a 
 INTERRUPTED: The run was interrupted before it recorded anything to check.
 INVALID_COMPOSE: The Compose file is invalid or uses an [unsupported feature](../guides/docker.md#compose-support).
 INVALID_CONFIGURATION: A [configuration key](configuration.md) is unknown, missing or has an invalid value.
+INVALID_CURL: A [`curl` example](../guides/init.md#http-stores) cannot be parsed, or uses an unsupported option or an unset variable.
 INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
 INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step.
 INVALID_PROTO: A `.proto` file of a [gRPC client](../guides/grpc-clients.md) is unreadable, has a syntax error or uses an undefined type.
@@ -116,6 +118,7 @@ OVERLAY_SILENT: The overlay cannot reach some nodes. A host firewall may be drop
 OVERLAY_UNAVAILABLE: The overlay needs Linux and a local Docker Engine. Use `--network direct`.
 PORT_NOT_PUBLISHED: The host cannot reach container addresses, so the client's port must be published.
 POST_START_FAILED: A Compose `post_start` command failed. It runs immediately after its container starts.
+PROGRAM_NOT_BUILT: The folder has the source of a Maelstrom node but no program. Build it before running `ordeal init`.
 PROJECT_IN_USE: Another run is attached to this Compose project. Wait for it to finish.
 PROJECT_NOT_RUNNING: All containers of the attached project are stopped. Start them first.
 RECORDING_INCOMPLETE: Some transactions could not be saved, so races may be missed. Check free space.

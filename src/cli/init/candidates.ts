@@ -1,9 +1,10 @@
 /** Guesses from its definition what each service is: a known server, an unknown one, or a job or tool beside the store. */
-import { type Product, type Signature, settingIn } from '../../client/signature.ts';
+import { option, type Product, type Signature, settingIn, variable } from '../../client/signature.ts';
 import { signatures } from '../../client/signatures.ts';
 import type { Compose } from '../../config/compose/compose.ts';
 import type { Service } from '../../config/compose/service.ts';
 import { looksLikeJob, looksLikeTool } from './auxiliary.ts';
+import { dataFoldersOf } from './data-folder.ts';
 import { type ServiceSettings, settingsOf, wordsIn } from './service-settings.ts';
 
 export interface Known {
@@ -22,6 +23,10 @@ export interface Candidate extends ServiceSettings {
   readonly isTool: boolean;
   /** Whether it was seen to keep running. */
   readonly stays?: boolean;
+  /** Whether the curl examples are sent to its port. */
+  readonly isAsked?: boolean;
+  /** Where it may keep its data, the most likely first. */
+  readonly data: readonly string[];
   /** A tool or a job. */
   readonly isAuxiliary: boolean;
   readonly port: number | undefined;
@@ -48,14 +53,27 @@ export function candidatesOf({ services }: Compose): readonly Candidate[] {
       service,
       known,
       isTool,
+      data: dataFoldersOf(
+        service,
+        settings,
+        all.map(([, each]) => each),
+      ),
       isAuxiliary: isAwaited || isTool || looksLikeJob(ownWords, settings, known?.by === 'command'),
       isVariant: known?.signature.variant?.settings.test(settings.text) ?? false,
       tls: known?.product.tls?.test(settings.text) ?? false,
     };
   });
   return candidates.map(each =>
-    hasOwnPort(each, candidates) ? { ...each, port: each.ports[0], portFrom: 'declared' } : each,
+    hasOwnPort(each, candidates)
+      ? { ...each, port: each.ports[0], portFrom: 'declared' }
+      : { ...each, port: each.port ?? proxiedPort(each, candidates) },
   );
+}
+
+/** A proxy tends to publish the port of the nodes behind it. */
+function proxiedPort({ name }: Candidate, all: readonly Candidate[]): number | undefined {
+  if (all.some(other => !other.isAuxiliary && other.port !== undefined)) return undefined;
+  return all.find(({ isTool, service }) => isTool && service.container.dependsOn?.[name])?.ports[0];
 }
 
 /** Nodes that each declare another port, and never the default, probably set it where we cannot see it. */
@@ -73,6 +91,7 @@ function recognise(name: string, { image, programs, text, ownText, ports }: Serv
     ['command', ({ program }) => programs.some(word => program?.test(word))],
     ['image', product => product.image?.test(image)],
     ['settings', ({ marker }) => marker?.test(ownText)],
+    ['settings', ({ fileMarker }) => fileMarker?.test(text)],
     [
       'service name',
       product => product.image?.test(stemOf(name)) && (ports.length === 0 || ports.includes(product.port)),
@@ -96,13 +115,23 @@ export function knownByPort(ports: readonly number[]): Known | null {
   return found ? { ...found, by: 'port' } : null;
 }
 
+/** An unknown server gets HTTP requests. */
+const httpPort = [
+  option('(?:http|api)(?:[-_.](?:addr|address|port|listen|bind))?'),
+  variable('\\w*HTTP_(?:PORT|ADDR|ADDRESS)'),
+];
+
 function portOf(
   { text, ports }: ServiceSettings,
   known: Known | null,
   { healthy }: Service,
 ): Pick<Candidate, 'port' | 'portFrom'> {
   const checked = portIn(/https?:\/\/\S+/.exec(healthy?.test.join(' ') ?? '')?.[0]);
-  if (!known) return { port: portIn(/ --?port[ =](\d+)/.exec(text)?.[1]) ?? checked ?? ports[0], portFrom: 'declared' };
+  if (!known)
+    return {
+      port: portIn(settingIn(text, httpPort)) ?? portIn(/ --?port[ =](\d+)/.exec(text)?.[1]) ?? checked ?? ports[0],
+      portFrom: 'declared',
+    };
   const set = known.product.portSettings?.map(each => portIn(settingIn(text, [each]))).find(Boolean);
   return set ? { port: set, portFrom: 'settings' } : { port: known.product.port, portFrom: 'usual' };
 }

@@ -7,8 +7,11 @@ import { composeFileIn, settingsIn } from '../../config/compose/project.ts';
 import { startedWith } from '../../config/compose/started.ts';
 import { UserEnvironment } from '../../config/environment/user-environment.ts';
 import { type Candidate, candidatesOf } from './candidates.ts';
-import { connectionBlock } from './connection-block.ts';
-import { describedClient } from './described-client.ts';
+import { connectionBlock, exampleConnection } from './connection-block.ts';
+import { curlHint, type Example } from './curl/examples.ts';
+import type { Learned } from './curl/learn.ts';
+import type { Rules } from './curl/rules.ts';
+import { describedClient, learnedClient } from './described-client.ts';
 import { type FoundSystem, guess, inYaml } from './found-system.ts';
 import { type Group, type Layout, layoutOf } from './layout.ts';
 
@@ -18,6 +21,9 @@ export interface FoundProject {
   readonly compose: Compose;
   readonly environment: UserEnvironment;
   readonly candidates: readonly Candidate[];
+  readonly examples?: readonly Example[];
+  readonly learned?: Learned;
+  readonly primary?: Rules | null;
   /** Whether a run without faults has passed. */
   readonly isProven?: boolean;
 }
@@ -35,27 +41,30 @@ export function findProject(folder: string, given: readonly string[] = []): Foun
 }
 
 /** Throws when ordeal cannot run the nodes. */
-export function composeSystem({ files, compose, environment, candidates, isProven }: FoundProject): FoundSystem {
+export function composeSystem(project: FoundProject): FoundSystem {
+  const { files, compose, environment, candidates, isProven, learned, examples = [] } = project;
   const layout = layoutOf(candidates);
   const { front, behind } = layout;
   const [own, others] = [namesOf(front), behind.flatMap(({ members }) => namesOf(members))];
   const nodes = [...own, ...others];
   const support = [...startedWith(nodes, compose).services.keys()].filter(name => !nodes.includes(name));
   const sample = front.find(({ known }) => known) ?? front.find(({ port }) => port);
-  const client = describedClient({
-    known: sample?.known ?? null,
-    speaks: sample?.speaks,
-    isVariant: front.some(({ isVariant }) => isVariant),
-    port: sample?.port,
-    portDoubt: portDoubt(front),
-    backends: behind.flatMap(({ members }) => members),
-  });
-  const primaryOnly = front.length > 1 && sample?.known?.product.primaryOnly;
+  const client = learned
+    ? learnedClient(learned, sample?.port)
+    : describedClient({
+        known: sample?.known ?? null,
+        speaks: sample?.speaks,
+        isVariant: front.some(({ isVariant }) => isVariant),
+        port: sample?.port,
+        portDoubt: isProven ? null : portDoubt(front),
+        backends: behind.flatMap(({ members }) => members),
+      });
+  const primaryOnly = !learned && front.length > 1 && sample?.known?.product.primaryOnly;
   const settings = primaryOnly ? `settings: ${inYaml(primaryOnly)}  # replicas may lag; remove to read them too\n` : '';
-  const connection = connectionBlock(front, environment);
+  const connection = learned ? exampleConnection(front, examples) : connectionBlock(front, environment);
   const lines = [
     `compose: ${inYaml(files.length > 1 ? files : files[0])}`,
-    ...nodeLines(layout),
+    ...nodeLines(layout, project),
     ...(connection.line ? [connection.line + guess(isProven ? null : "from the nodes' settings and defaults")] : []),
   ];
   const more = (words: string, names: readonly string[]): string =>
@@ -63,20 +72,30 @@ export function composeSystem({ files, compose, environment, candidates, isProve
   return {
     found: `${files.join(', ')} with ${countOf(own.length, 'node')}: ${own.join(', ')}${more('with faults also on', others)}${more('supported by', support)}${client.found}`,
     system: `system:\n${indented(lines).join('\n')}\n${client.system}${settings}`,
-    todo: [client.todo ?? [], connection.todo].flat().join('\nto do: ') || undefined,
+    todo:
+      [
+        client.todo ?? [],
+        client.isTemplate && sample?.speaks !== 'grpc'
+          ? `or let init write them: npx ordeal init --force ${curlHint}`
+          : [],
+        connection.todo,
+      ]
+        .flat()
+        .join('\nto do: ') || undefined,
     isTemplate: client.isTemplate,
   };
 }
 
-function nodeLines({ front, behind, rivals }: Layout): readonly string[] {
-  const unseen = portDoubt(front) && 'from images, commands and depends_on';
+function nodeLines({ front, behind, rivals }: Layout, { primary, isProven }: FoundProject): readonly string[] {
+  const unseen = isProven ? null : portDoubt(front) && 'from images, commands and depends_on';
   const doubt = rivals.length > 0 ? `the store could also be ${namesOf(rivals).join(', ')}` : unseen;
   const isUniform = behind.length === 0 && new Set(front.map(({ image }) => image)).size === 1;
   const ports = portsOf(front);
   const lines = [
-    `nodes: ${inYaml(namesOf(front))}${guess(doubt ?? (isUniform ? null : 'these serve the clients'))}`,
+    `nodes: ${inYaml(namesOf(front))}${guess(doubt ?? (isUniform || isProven ? null : 'these serve the clients'))}`,
     ...(typeof ports === 'object' ? [`ports: ${inYaml(ports)}${guess(portDoubt(front))}`] : []),
-    "# data: /data  # a node's data directory, for disk faults",
+    dataLine(front, isProven),
+    ...(primary ? [`primary: ${inYaml(primary)}${guess(isProven ? null : 'it matched one node')}`] : []),
   ];
   if (behind.length === 0) return lines;
   const name = behind.some(group => group.name === 'store') ? 'front' : 'store';
@@ -84,8 +103,23 @@ function nodeLines({ front, behind, rivals }: Layout): readonly string[] {
 }
 
 function groupLine({ name, members, protocol }: Group): string {
-  const group = { nodes: namesOf(members), clients: false, protocol, ports: portsOf(members) };
+  const group = { nodes: namesOf(members), clients: false, protocol, ports: portsOf(members), data: dataOf(members) };
   return `${inYaml(name || 'others')}: ${inYaml(group)}${guess('the store depends on these')}`;
+}
+
+function dataLine(nodes: readonly Candidate[], isProven = false): string {
+  const data = dataOf(nodes);
+  if (data === undefined) return "# data: /data  # a node's data directory, for disk faults";
+  const others = [...new Set(nodes.flatMap(node => node.data.slice(1)))];
+  const doubt = others.length > 0 ? `disk faults do not reach ${others.join(', ')}` : null;
+  return `data: ${inYaml(data)}${guess(isProven ? null : 'from the volumes', doubt)}`;
+}
+
+/** One path if the nodes agree. Disk faults need one on every node of a group. */
+function dataOf(nodes: readonly Candidate[]): string | Readonly<Record<string, string>> | undefined {
+  const entries = nodes.flatMap(({ name, data: [path] }) => (path === undefined ? [] : [[name, path] as const]));
+  if (entries.length < nodes.length) return undefined;
+  return new Set(entries.map(([, path]) => path)).size === 1 ? entries[0]?.[1] : Object.fromEntries(entries);
 }
 
 /** One number if the nodes agree. A node that declares no port gets that of the others. */

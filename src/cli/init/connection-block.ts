@@ -3,12 +3,24 @@ import { protocols } from '../../client/catalogue.ts';
 import { type Setting, settingIn } from '../../client/signature.ts';
 import type { UserEnvironment } from '../../config/environment/user-environment.ts';
 import type { Candidate } from './candidates.ts';
+import type { Example } from './curl/examples.ts';
 import { inYaml } from './found-system.ts';
 
 interface Block {
   /** Null when the nodes seem to need nothing. */
   readonly line: string | null;
   readonly todo: readonly string[];
+}
+
+/** For a client that was learned from curl examples. */
+export function exampleConnection(nodes: readonly Candidate[], examples: readonly Example[]): Block {
+  const [, user, password] = /^([^:]*):(.*)$/.exec(examples.find(({ login }) => login)?.login ?? '') ?? [];
+  const all = {
+    ...(user && { user }),
+    ...(password && { password }),
+    ...(nodes.some(({ tls }) => tls) && { tls: { insecure: true } }),
+  };
+  return { line: Object.keys(all).length > 0 ? `connection: ${inYaml(all)}` : null, todo: [] };
 }
 
 export function connectionBlock(nodes: readonly Candidate[], environment: UserEnvironment): Block {

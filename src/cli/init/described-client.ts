@@ -4,6 +4,7 @@
  */
 import { genericSignatures } from '../../client/signatures.ts';
 import type { Candidate, Known } from './candidates.ts';
+import type { Learned } from './curl/learn.ts';
 import { type FoundSystem, guess, inYaml } from './found-system.ts';
 
 interface Server {
@@ -56,5 +57,24 @@ export function describedClient({
       speaks === 'grpc'
         ? `port ${port} seems to speak gRPC: replace the requests with calls from your .proto file`
         : 'adapt the port and requests to your store',
+  };
+}
+
+export function learnedClient({ functions, isDeferred }: Learned, port: number | undefined): FoundSystem {
+  const lines = Object.entries(functions).flatMap(([name, rules]) => [
+    `      ${name}:`,
+    ...Object.entries(rules).map(([key, rule]) => `        ${Array.isArray(rules) ? '-' : `${key}:`} ${inYaml(rule)}`),
+  ]);
+  return {
+    system: `  client:
+    port: ${port}
+    # From your curl examples. An unlisted response counts as an unknown outcome.
+    functions:
+${lines.join('\n')}
+`,
+    found: '; using your curl examples',
+    todo: isDeferred
+      ? 'the store responds to writes with 202 Accepted, which counts as an acknowledgement; if it has a synchronous write, use that'
+      : undefined,
   };
 }

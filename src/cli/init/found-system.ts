@@ -8,7 +8,8 @@ export interface FoundSystem {
   readonly found: string;
   /** In YAML, with comments. */
   readonly system: string;
-  readonly workload?: string;
+  /** The workloads to try, the most likely first. @default the usual one of the system, then simpler ones */
+  readonly workloads?: readonly string[];
   /** What is left for the user to do before the first run. */
   readonly todo?: string | undefined;
   /** Whether the client's requests are only examples. */
@@ -25,5 +26,13 @@ export function guess(...reasons: readonly (string | null)[]): string {
 
 /** On one line, in quotes only where it needs them. */
 export function inYaml(value: unknown): string {
-  return stringify(value, { collectionStyle: 'flow', flowCollectionPadding: false, lineWidth: 0 }).trim();
+  // Only double quotes keep a line break on one line.
+  if (JSON.stringify(value).includes('\\n')) return JSON.stringify(value);
+  return stringify(value, {
+    collectionStyle: 'flow',
+    flowCollectionPadding: false,
+    lineWidth: 0,
+    singleQuote: true,
+    aliasDuplicateObjects: false,
+  }).trim();
 }

@@ -5,14 +5,17 @@ import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { knownByPort } from './candidates.ts';
 import { describedClient } from './described-client.ts';
-import type { FoundSystem } from './found-system.ts';
+import { type FoundSystem, guess, inYaml } from './found-system.ts';
 import { lastStage } from './service-settings.ts';
 
 /** Null when there is no Dockerfile. */
 export function imageSystem(folder: string): FoundSystem | null {
   const path = join(folder, 'Dockerfile');
   if (!existsSync(path)) return null;
-  const { ports } = lastStage(readFileSync(path, 'utf8'));
+  const {
+    ports,
+    volumes: [volume],
+  } = lastStage(readFileSync(path, 'utf8'));
   const known = knownByPort(ports);
   const client = describedClient({
     known,
@@ -26,7 +29,7 @@ export function imageSystem(folder: string): FoundSystem | null {
   nodes: 1
   # With more nodes, tell each where the others are: {node}, {address} and {nodes:http://{peer}:2380} expand to names and addresses.
   # command: [--name, '{node}', --peers, '{nodes:http://{peer}:2380}']
-  # data: /data  # the data directory of a node
+  ${volume ? `data: ${inYaml(volume)}${guess('from VOLUME')}` : '# data: /data  # the data directory of a node'}
 ${client.system}`,
     todo: client.todo,
   };

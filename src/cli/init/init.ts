@@ -11,15 +11,20 @@ import { shellWord } from '../../base/text.ts';
 import { makePlan } from '../../config/plan/plan.ts';
 import { parseRunFile } from '../../config/run-file.ts';
 import { composeSystem, type FoundProject, findProject } from './compose-system.ts';
+import { examplesIn } from './curl/examples.ts';
 import { configurationName as file, type FoundSystem, inYaml } from './found-system.ts';
 import { foundTests } from './found-tests.ts';
+import { withExamples } from './http-store.ts';
 import { imageSystem } from './image-system.ts';
-import { stdioProgram } from './stdio-program.ts';
-import { mayObserve, tryProject } from './trial-run.ts';
+import { missingFaults } from './missing-faults.ts';
+import { plannedFrom, type Proof } from './self-test.ts';
+import { rejectUncompiled, stdioProgram } from './stdio-program.ts';
+import { mayObserve, type Trial, tryProgram, tryProject } from './trial-run.ts';
 
 interface Flags {
   readonly force?: boolean;
   readonly observe?: boolean;
+  readonly curl?: readonly string[];
 }
 
 export const subcommand = new Command('init')
@@ -32,14 +37,20 @@ export const subcommand = new Command('init')
   )
   .option(
     '--observe',
-    'start the compose project to find its nodes, ports and protocol, and self-test the result (default: ask in a terminal)',
+    'start the compose project or program to find its nodes, ports, protocol and workload, and self-test the result (default: ask in a terminal, for a compose project)',
   )
   .option('--no-observe', 'start nothing, and guess from the files')
+  .option(
+    '--curl <command>',
+    'an example request of an HTTP store, from which the client is written: repeat it for any setup, a write and a read (implies --observe)',
+    (command: string, earlier?: readonly string[]) => [...(earlier ?? []), command],
+  )
   .option('--force', `overwrite an existing ${file}, and write it even if Antithesis tests are found`)
   .action(init);
 
-async function init(files: readonly string[], { force = false, observe }: Flags): Promise<void> {
-  const tests = force || files.length > 0 ? null : foundTests('.');
+async function init(files: readonly string[], flags: Flags): Promise<void> {
+  const { force = false } = flags;
+  const tests = force || flags.curl || files.length > 0 ? null : foundTests('.');
   if (tests !== null) {
     process.stdout.write(
       `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are not Antithesis tests\n`,
@@ -48,38 +59,74 @@ async function init(files: readonly string[], { force = false, observe }: Flags)
   }
   if (!force && existsSync(file))
     throw new OrdealError(`${file} already exists`, { code: 'FILE_EXISTS', hint: '--force replaces it' });
-  const guessed = findProject('.', files);
-  if (observe && !guessed) {
-    const hint = 'name it: ordeal init --observe FILE';
-    throw new OrdealError('--observe needs a compose file, and this folder has none', {
-      code: 'CANNOT_READ_COMPOSE',
-      hint,
-    });
-  }
-  const trial = guessed && (observe ?? (await mayObserve(guessed))) ? await tryProject(guessed) : null;
-  const { text, found, todo } = initialFile('.', trial?.project ?? guessed);
+  const project = findProject('.', files);
+  const guessed = systemIn('.', project);
+  const trial = await tryOut(guessed, project, flags);
+  const proof = trial?.proof ?? null;
+  const { text, found, todo } = initialFile('.', trial?.found ?? guessed, proof);
   write(text, force);
   const again = ['npx ordeal init --observe --force', ...files.map(name => shellWord(name))].join(' ');
+  const canTry = !trial && (project || guessed.workloads);
   const lines = [
     `found: ${found}`,
-    `wrote: ${file}${trial?.project.isProven ? ' (self-test passed)' : trial?.failure ? ' (self-test failed)' : ''}`,
-    text.includes('# guess:') && `to do: check the lines marked "guess"${guessed && !trial ? `, or run ${again}` : ''}`,
+    `wrote: ${file}${proof ? ` (${resultOf(proof)})` : ''}`,
+    text.includes('# guess:') && `to do: check the lines marked "guess"${canTry ? `, or run ${again}` : ''}`,
     todo && `to do: ${todo}`,
     `next:  npx ordeal run ${file} --profile gate`,
     `night: ${audit}`,
+    ...(guessed === toy ? [] : missingFaults(await plannedFrom(text))),
   ];
   process.stdout.write(hide(`${lines.filter(Boolean).join('\n')}\n`));
-  if (trial?.failure) throw trial.failure;
+  if (guessed === toy) process.stderr.write(`warning: ${file} tests ordeal's toy store, and none of your code\n`);
+  if (proof?.failure) throw proof.failure;
+}
+
+/** Null if nothing may be started. */
+async function tryOut(
+  guessed: FoundSystem,
+  project: FoundProject | null,
+  { observe, curl = [] }: Flags,
+): Promise<Trial | null> {
+  const examples = examplesIn(curl);
+  const hasExamples = examples.length > 0;
+  if (hasExamples && observe === false)
+    throw new OrdealError('--curl must start the project to see its responses', {
+      code: 'INVALID_CURL',
+      hint: 'omit --no-observe',
+    });
+  if (project)
+    return hasExamples || (observe ?? (await mayObserve(project)))
+      ? await tryProject(withExamples(project, examples))
+      : null;
+  if (!hasExamples && !observe) return null;
+  if (!hasExamples && guessed.workloads) return await tryProgram(guessed);
+  throw new OrdealError(`${hasExamples ? '--curl' : '--observe'} needs a compose file, and this folder has none`, {
+    code: 'CANNOT_READ_COMPOSE',
+    hint: 'name it: ordeal init --observe FILE',
+  });
+}
+
+function resultOf({ works, failure }: Proof): string {
+  if (!failure) return 'self-test passed';
+  return works ? 'the client works, but the store did not pass a run without faults' : 'self-test failed';
 }
 
 const audit = `npx ordeal audit ${file} --for 30m`;
 
+function systemIn(folder: string, project: FoundProject | null): FoundSystem {
+  const found = project ? composeSystem(project) : (stdioProgram(folder) ?? imageSystem(folder));
+  if (!found) rejectUncompiled(folder);
+  return found ?? toy;
+}
+
 /** A configuration that can be planned. What the system usually runs stands in it, to be changed. */
 export function initialFile(
   folder: string,
-  project: FoundProject | null = findProject(folder),
+  found: FoundSystem = systemIn(folder, findProject(folder)),
+  proof: Proof | null = null,
 ): FoundSystem & { readonly text: string } {
-  const found = project ? composeSystem(project) : (stdioProgram(folder) ?? imageSystem(folder) ?? toy);
+  const chosen = proof?.workload ?? found.workloads?.[0];
+  const doubt = proof?.works || found === toy ? '' : 'guess: not confirmed by a write and a read; ';
   const { request } = parseRunFile(found.system, join(folder, file), { environment: process.env });
   const {
     workload,
@@ -88,13 +135,17 @@ export function initialFile(
     groups = [],
   } = makePlan({
     ...request,
-    ...(found.workload ? { workload: found.workload } : {}),
+    ...(chosen ? { workload: chosen } : {}),
   });
-  const [faults, summary] = gateFaults(found, Math.max(nodes.length, groups.flatMap(group => group.nodes).length));
+  const [faults, summary] = gateFaults(
+    found,
+    Math.max(nodes.length, groups.flatMap(group => group.nodes).length),
+    nodes.length > 1 && proof?.hasLeader === true,
+  );
   const text = `${schemaLine(folder)}# On every change: npx ordeal run ${file} --profile gate
 # Every night:     ${audit}
 ${found.system}
-workload: ${workload}  # what the clients do (npx ordeal list workloads)
+workload: ${workload}  # ${doubt}what the clients do (npx ordeal list workloads)
 nemesis: ${inYaml(nemesis)}  # the faults to inject (npx ordeal list nemeses)
 
 profiles:  # named overrides; any option is allowed here
@@ -104,18 +155,25 @@ profiles:  # named overrides; any option is allowed here
   return { ...found, text };
 }
 
-function gateFaults({ isVolatile }: FoundSystem, nodes: number): readonly [nemesis: string, summary: string] {
+function gateFaults(
+  { isVolatile }: FoundSystem,
+  nodes: number,
+  hasLeader: boolean,
+): readonly [nemesis: string, summary: string] {
   if (isVolatile)
     return [
       '[partition-random-halves, pause-one]',
       'if the nodes persist their data, use nemesis: gate, which adds kills',
     ];
+  if (hasLeader) return ['gate', 'partitions, and pauses and kills of the leader'];
   return nodes > 1 ? ['gate', 'partitions, pauses and kills'] : ['gate-one-node', 'pauses and kills'];
 }
 
 const toy: FoundSystem = {
   found: 'nothing to test yet, so using the built-in toy store',
-  system: `system: toy  # or another one (npx ordeal list systems), or a description of your own store
+  todo: 'this folder has no compose file, Dockerfile or Maelstrom node; to test your store, run npx ordeal init --force path/to/compose.yaml',
+  system: `# No store was found. A pass says nothing about your code until you replace the next line.
+system: toy  # or another one (npx ordeal list systems), or a description of your own store
 # bug: stale-read  # see how a bug is caught (npx ordeal list bugs)
 `,
 };

@@ -32,7 +32,10 @@ export function layoutOf(all: Family): Layout {
       each => !each.known?.product.isAgent,
     ),
   );
-  const stores = preferring(families, family => !families.some(other => coordinates(family, other)));
+  const stores = preferring(
+    preferring(families, isAsked),
+    family => !families.some(other => coordinates(family, other)),
+  );
   const rank = (family: Family): readonly number[] =>
     [
       family.length > 1,
@@ -48,8 +51,10 @@ export function layoutOf(all: Family): Layout {
         .map((value, at) => value - (rank(a)[at] ?? 0))
         .find(Boolean) ?? 0,
   );
-  const [front, ...roles] = rolesOf(store);
-  const coordinators = families.filter(family => coordinates(family, store) && family.every(each => canRun(each, all)));
+  const [front, ...roles] = rolesOf(store).toSorted((a, b) => Number(isAsked(b.members)) - Number(isAsked(a.members)));
+  const coordinators = families.filter(
+    family => (coordinates(family, store) || holdsDataOf(family, store)) && family.every(each => canRun(each, all)),
+  );
   const below = coordinators.flatMap(members => {
     const known = members[0]?.known;
     return known && uses(store, members) && !known.product.backend
@@ -59,6 +64,21 @@ export function layoutOf(all: Family): Layout {
   const rivals = families.filter(family => family !== store && !below.some(({ members }) => members === family));
   const running = all.filter(each => each.stays && !each.isTool && !servers.includes(each));
   return { front: front?.members ?? [], behind: [...roles, ...below], rivals: [...rivals.flat(), ...running] };
+}
+
+function isAsked(family: Family): boolean {
+  return family.some(each => each.isAsked);
+}
+
+/** Faults on a stateless front end alone would say nothing about durability. */
+function holdsDataOf(lower: Family, upper: Family): boolean {
+  return lower.every(({ data }) => data.length > 0) && upper.every(({ data }) => data.length === 0);
+}
+
+/** The last command of a shell line starts the server. */
+function withoutShell(words: readonly string[]): readonly string[] {
+  if (!/\b(ba)?sh$/.test(words[0] ?? '') || !words[1]?.startsWith('-')) return words;
+  return words.slice(Math.max(2, words.lastIndexOf('exec') + 1));
 }
 
 /** A group without clients gets no connection settings. */
@@ -130,7 +150,12 @@ function rolesOf(store: Family): readonly Group[] {
   }
   // Roles of an unknown store differ in their names, and also in their images or subcommands.
   const kindOf = ({ image, words }: Candidate): string =>
-    [image, ...words.slice(0, 2).filter(word => /^[a-z/][a-z/_-]+$/.test(word))].join(' ');
+    [
+      image,
+      ...withoutShell(words)
+        .slice(0, 2)
+        .filter(word => /^[a-z/][a-z/_-]+$/.test(word)),
+    ].join(' ');
   const kinds = Array.from(groupBy(store, kindOf).values(), members => ({
     name: stemOf(members[0]?.name ?? ''),
     members,

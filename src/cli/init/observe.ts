@@ -27,8 +27,14 @@ export interface ObserveOptions {
 /** How long nothing must change: when all servers answer, when only the expected nodes do, and otherwise. */
 const quietMs = { all: 2_000, nodes: 15_000, none: 60_000 };
 const longestMs = 180_000;
+const mostRestarts = 10;
 
-export async function observe(project: FoundProject, options: ObserveOptions): Promise<FoundProject> {
+/** `inquire` gets the result while the containers still run. */
+export async function observe(
+  project: FoundProject,
+  options: ObserveOptions,
+  inquire: (seen: FoundProject, cluster: DockerCluster) => Promise<FoundProject>,
+): Promise<FoundProject> {
   const { clock, signal, onProgress } = options;
   const { front, behind } = layoutOf(project.candidates);
   const expected = [...front, ...behind.flatMap(({ members }) => members)];
@@ -57,12 +63,10 @@ export async function observe(project: FoundProject, options: ObserveOptions): P
     if (clock.now() > Math.min(changed + quietMs[stage] * nanosPerMs, begin + longestMs * nanosPerMs)) break;
     await sleep(clock, 500, signal);
   }
-  return {
-    ...project,
-    candidates: project.candidates.map(each =>
-      withSighting({ ...each, stays: seen.get(each)?.exitCode === null }, seen.get(each)),
-    ),
-  };
+  const candidates = project.candidates.map(each =>
+    withSighting({ ...each, stays: seen.get(each)?.exitCode === null }, seen.get(each)),
+  );
+  return await inquire({ ...project, candidates }, cluster);
 }
 
 /** Every service runs as a node, whose sockets can be listed, except for jobs that others wait for. */
@@ -75,9 +79,9 @@ async function start(
     expected.map(({ name }) => name),
     compose,
   );
-  const isAwaited = (name: string, condition: string): boolean =>
-    [...services.values()].some(({ container }) => container.dependsOn?.[name] === condition);
-  const nodes = [...services.keys()].filter(name => !isAwaited(name, 'completed'));
+  const isAwaited = (name: string): boolean =>
+    [...services.values()].some(({ container }) => container.dependsOn?.[name] === 'completed');
+  const nodes = [...services.keys()].filter(name => !isAwaited(name));
   const { pods: _, ...shared } = composeContainers({ ...compose, services }, nodes, (_name, service) =>
     podOf(service, null),
   );
@@ -94,10 +98,7 @@ async function start(
       const likely = new Set([ports, port ?? [], known ? [] : wellKnown].flat());
       return { ...podOf(present(services.get(name)), null), ports: [...likely], mayEnd: true };
     },
-    async ready(name, cluster) {
-      const health = isAwaited(name, 'healthy') ? (await cluster.stateOf(name)).Health : undefined;
-      return !health || health.Status === 'healthy' ? null : `its health check says ${health.Status}`;
-    },
+    ready: async () => null,
   });
 }
 
@@ -108,8 +109,13 @@ interface Looking extends ObserveOptions {
 
 async function look(candidate: Candidate, { cluster, before, clock, signal }: Looking): Promise<Sighting> {
   const { name, known, port: likely } = candidate;
+  // No node is known to be ready yet, so its restart policy still applies.
+  if (candidate.service.container.restart && before?.exitCode && (before.restarts ?? 0) < mostRestarts) {
+    await cluster.processes.start(name).catch(() => undefined);
+    return { exitCode: null, ports: new Map(), restarts: (before.restarts ?? 0) + 1 };
+  }
   const { Running, ExitCode } = await cluster.stateOf(name);
-  if (!Running) return { exitCode: ExitCode, ports: new Map() };
+  if (!Running) return { ...before, exitCode: ExitCode, ports: new Map() };
   const isExpected = (greeted?: Greeted | null): boolean => Boolean(greeted && greeted.signature === known?.signature);
   const greet = async (port: number): Promise<Greeted | null> => {
     const earlier = before?.ports.get(port) ?? null;
@@ -122,9 +128,13 @@ async function look(candidate: Candidate, { cluster, before, clock, signal }: Lo
   const main = likely !== undefined && listening.includes(likely) ? await greet(likely) : null;
   // Peer ports are left alone once the client port is found.
   const greeted = listening.map(
-    async port => [port, port === likely ? main : isExpected(main) ? null : await greet(port)] as const,
+    async port =>
+      [
+        port,
+        port === likely ? main : isExpected(main) || (main && candidate.isAsked) ? null : await greet(port),
+      ] as const,
   );
-  return { exitCode: null, ports: new Map(await Promise.all(greeted)) };
+  return { ...before, exitCode: null, ports: new Map(await Promise.all(greeted)) };
 }
 
 function describe({ exitCode, ports }: Sighting): string {

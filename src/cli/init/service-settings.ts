@@ -12,6 +12,8 @@ export interface ServiceSettings {
   readonly programs: readonly string[];
   /** From the compose file and the Dockerfile. */
   readonly ports: readonly number[];
+  /** The `VOLUME` paths of the Dockerfile. */
+  readonly volumes: readonly string[];
   /** See `Setting`. */
   readonly text: string;
   /** The part of `text` that does not come from mounted files. */
@@ -19,11 +21,11 @@ export interface ServiceSettings {
 }
 
 export function settingsOf(name: string, service: Service): ServiceSettings {
-  const { image: spec, entrypoint = [], command = [], environment = {}, files = {} } = service.container;
+  const { image: spec, entrypoint, command, environment = {}, files = {} } = service.container;
   const dockerfile = spec.build ? textIn(resolve(spec.build.directory, spec.build.dockerfile ?? 'Dockerfile')) : '';
   const stage = lastStage(dockerfile);
   const image = (spec.build ? stage.base : spec.name).replace(/^.*\//, '').replace(/[:@].*/, '');
-  const line = [...entrypoint, ...command]
+  const line = [...(entrypoint ?? stage.entrypoint), ...(command ?? (entrypoint ? [] : stage.command))]
     .join(' ')
     .replaceAll(/(?<!\\)\n\s*(?=[\w/])/g, ' ; ')
     .replaceAll(/\\?\s+/g, ' ');
@@ -34,7 +36,13 @@ export function settingsOf(name: string, service: Service): ServiceSettings {
       /\$(\w+)|\$\{(\w+)\}/g,
       (all, plain?: string, braced?: string) => environment[plain ?? braced ?? ''] ?? all,
     );
-  const ownText = [`service=${name}`, `image=${image}`, `command= ${expand(line)} `, ...variables].join('\n');
+  const ownText = [
+    `service=${name}`,
+    `image=${image}`,
+    `tag=${/:([^/]*)$/.exec(spec.build ? stage.base : spec.name)?.[1] ?? ''}`,
+    `command= ${expand(line)} `,
+    ...variables,
+  ].join('\n');
   const copied = spec.build ? stage.copied.map(path => resolve(spec.build?.directory ?? '', path)) : [];
   const contents = [...mountedFiles(service, line), ...copied.filter(path => configuration.test(path))].map(textIn);
   const words = line.match(/[^\s"';&|()]+/g) ?? [];
@@ -43,6 +51,7 @@ export function settingsOf(name: string, service: Service): ServiceSettings {
     words,
     programs: programsIn(words, line),
     ports: [...new Set([...service.ports, ...stage.ports])],
+    volumes: stage.volumes,
     text: [ownText, ...[...contents, ...Object.values(files)].map(expand)].join('\n'),
     ownText,
   };
@@ -95,12 +104,25 @@ interface Stage {
   /** The TCP ports that it exposes. */
   readonly ports: readonly number[];
   readonly copied: readonly string[];
+  readonly volumes: readonly string[];
+  readonly entrypoint: readonly string[];
+  readonly command: readonly string[];
 }
 
 export function lastStage(dockerfile: string): Stage {
   const [last = ''] = dockerfile.split(/^\s*FROM\s/im).slice(-1);
   const words = [...last.matchAll(/^\s*EXPOSE\s+(.+)$/gim)].flatMap(([, ports = '']) => ports.trim().split(/\s+/));
+  const given = (instruction: string): readonly (readonly string[])[] =>
+    Array.from(
+      last.replaceAll(/\\\n/g, ' ').matchAll(new RegExp(`^\\s*${instruction}\\s+(.+)$`, 'gim')),
+      ([, rest = '']) => rest.match(/[^\s"[\],]+/g) ?? [],
+    );
   return {
+    volumes: given('VOLUME')
+      .flat()
+      .filter(path => /^\/[^$]+$/.test(path)),
+    entrypoint: given('ENTRYPOINT').at(-1) ?? [],
+    command: given('CMD').at(-1) ?? [],
     base: /^\s*(?:--\S+\s+)?(\S*)/.exec(last)?.[1] ?? '',
     ports: words.flatMap(word => /^(\d+)(?:\/tcp)?$/i.exec(word)?.[1] ?? []).map(Number),
     copied: Array.from(last.matchAll(/^\s*(?:COPY|ADD)\s+(?:--ch\S+\s+)*(\S+)/gim), ([, path = '']) => path),

@@ -6,12 +6,14 @@ import type { Candidate } from './candidates.ts';
 export interface Sighting {
   /** Null while it runs. */
   readonly exitCode: number | null;
+  readonly restarts?: number;
   /** The ports that it listens on; null where no protocol was recognised. */
   readonly ports: ReadonlyMap<number, Greeted | null>;
 }
 
 /** Whether the service has shown what it is. Many servers open their peer ports long before the one for clients. */
-export function isSettled({ known, port }: Candidate, { exitCode, ports }: Sighting): boolean {
+export function isSettled({ known, port, isAsked }: Candidate, { exitCode, ports }: Sighting): boolean {
+  if (isAsked) return exitCode !== null || ports.has(port ?? 0);
   const answers = [...ports.values()].filter(each => each !== null);
   if (exitCode !== null || answers.some(each => isSpecific(each) || each.signature === known?.signature)) return true;
   if (known && !known.product.backend) return false;
@@ -27,6 +29,8 @@ export function withSighting(candidate: Candidate, sighting: Sighting | undefine
     const isServer = exitCode === null ? known !== null || likely !== undefined : exitCode !== 0;
     return { ...candidate, isAuxiliary: candidate.isAuxiliary || !isServer };
   }
+  if (candidate.isAsked && ports.has(likely ?? 0))
+    return { ...candidate, portFrom: 'observed', tls: ports.get(likely ?? 0)?.tls ?? false };
   const score = ([port, greeted]: readonly [number, Greeted | null]): number => {
     const protocol =
       !greeted || known?.product.backend ? 0 : greeted.signature === known?.signature ? 6 : isSpecific(greeted) ? 4 : 2;

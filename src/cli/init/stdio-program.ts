@@ -4,6 +4,8 @@
  */
 import { accessSync, constants, readdirSync, readFileSync } from 'node:fs';
 import { extname, join } from 'node:path';
+import { OrdealError } from '../../base/errors.ts';
+import { orElse } from '../../base/or-else.ts';
 import { shellWord } from '../../base/text.ts';
 import { exchanges } from '../../workloads/catalogue.ts';
 import type { Exchange } from '../../workloads/shared/maelstrom.ts';
@@ -30,8 +32,31 @@ export function stdioProgram(folder: string): FoundSystem | null {
     found: `${first.name} speaks the Maelstrom protocol${also}`,
     system: `bin: ${inYaml(first.command)}  # one process per node; paths are relative to the working directory\n`,
     isVolatile: true,
-    workload: workloadIn(first.content),
+    workloads: workloadsIn(
+      first.content,
+      sourcesIn(folder)
+        .map(({ content }) => content)
+        .join('\n'),
+    ),
   };
+}
+
+/** Throws if the folder has only the source of a node. */
+export function rejectUncompiled(folder: string): void {
+  const [source] = sourcesIn(folder);
+  if (!source) return;
+  throw new OrdealError(`${source.name} looks like a Maelstrom node, but this folder has no program that runs it`, {
+    code: 'PROGRAM_NOT_BUILT',
+    hint: 'build it into this folder and run init again, or name it: ordeal run --bin PROGRAM --workload NAME',
+  });
+}
+
+function sourcesIn(folder: string): readonly Omit<Program, 'command'>[] {
+  return ['.', 'src', 'src/bin']
+    .flatMap(inner => orElse(() => readdirSync(join(folder, inner)), []).map(name => join(inner, name)))
+    .filter(name => /\.(go|rs|c|cc|cpp|java|kt|cs|zig|hs|ml|ts|exs?|clj)$/.test(name))
+    .map(name => ({ name, content: orElse(() => readFileSync(join(folder, name), 'utf8'), '') }))
+    .filter(({ content }) => /init_?ok|(import|use|jepsen-io\/).*maelstrom/i.test(content));
 }
 
 interface Program {
@@ -60,13 +85,19 @@ function isExecutable(path: string): boolean {
   }
 }
 
-/** The workload with the most operations of which all fields and answers are mentioned. */
-function workloadIn(content: string): string {
+/**
+ * The workloads of which all fields and answers are mentioned, those with the most first. A compiled program also contains every word
+ * of its runtime, so its source counts for more.
+ */
+function workloadsIn(content: string, source: string): readonly string[] {
+  const isInSource = (words: readonly string[]): number => Number(words.every(word => source.includes(word)));
   const candidates = Object.entries(exchanges)
     .map(([name, operations]) => ({ name, words: Object.entries(operations).flatMap(wordsOf) }))
     .filter(({ words }) => words.every(word => content.includes(word)))
-    .toSorted((left, right) => right.words.length - left.words.length);
-  return candidates[0]?.name ?? 'lin-kv';
+    .toSorted(
+      (left, right) => isInSource(right.words) - isInSource(left.words) || right.words.length - left.words.length,
+    );
+  return candidates.length > 0 ? candidates.map(({ name }) => name) : ['lin-kv'];
 }
 
 function wordsOf([f, exchange]: readonly [string, Exchange]): readonly string[] {

@@ -1,4 +1,4 @@
-/** The part of `ordeal init` that needs an engine: the user's consent, the observation, and the run that proves the result. */
+/** The part of `ordeal init` that starts the store: the user's consent, the observation, and the run that proves the result. */
 import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,18 +7,18 @@ import { exitCode, OrdealError } from '../../base/errors.ts';
 import { removeIfOwn, uniqueFolder } from '../../base/own-folder.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { systemClock } from '../../base/time.ts';
-import { planRun } from '../../config/plan/plan-run.ts';
-import { parseRunFile } from '../../config/run-file.ts';
 import { connectEngine } from '../../runtime/docker/engine/engine.ts';
-import { attemptRun } from '../../session/session.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { composeSystem, type FoundProject } from './compose-system.ts';
-import { configurationName, type FoundSystem } from './found-system.ts';
+import { type Example, examplesIn } from './curl/examples.ts';
+import type { FoundSystem } from './found-system.ts';
+import { learnStore, withExamples } from './http-store.ts';
 import { type ObserveOptions, observe } from './observe.ts';
+import { neverStarted, type Proof, selfTest } from './self-test.ts';
 
 /** Asks only in a terminal, and only if there is an engine. */
 export async function mayObserve({ files }: FoundProject): Promise<boolean> {
-  if (!process.stdin.isTTY || !process.stderr.isTTY || process.env['CI']) return false;
+  if (!isInteractive()) return false;
   if (!(await connectEngine(systemClock()).catch(() => null))) return false;
   // In the terminal's line mode, Ctrl-C ends the process as usual.
   const lines = createInterface({ input: process.stdin, terminal: false });
@@ -30,29 +30,88 @@ export async function mayObserve({ files }: FoundProject): Promise<boolean> {
   return /^\s*y(es)?\s*$/i.test(value);
 }
 
+function isInteractive(): boolean {
+  return process.stdin.isTTY && process.stderr.isTTY && !process.env['CI'];
+}
+
+/** Empty if the user has none. A mistake is shown, and the question repeated. */
+async function askForExamples({ signal, onProgress }: ObserveOptions): Promise<readonly Example[]> {
+  for (;;) {
+    onProgress('Paste curl commands that write a key and read it back, then an empty line (or only that, to skip):');
+    const lines = createInterface({ input: process.stdin, terminal: false, signal });
+    let text = '';
+    for await (const line of lines) {
+      if (line.trim() === '') break;
+      text += `${line}\n`;
+    }
+    lines.close();
+    signal.throwIfAborted();
+    try {
+      return examplesIn(text === '' ? [] : [text]);
+    } catch (error) {
+      onProgress((error as Error).message);
+    }
+  }
+}
+
 export interface Trial {
-  readonly project: FoundProject;
-  /** Why the configuration did not pass its self-test. */
-  readonly failure: Error | null;
+  readonly found: FoundSystem;
+  /** Null if there is no client to test. */
+  readonly proof: Proof | null;
+}
+
+export function tryProgram(found: FoundSystem): Promise<Trial> {
+  return inTemporaryFolder(async options => ({ found, proof: await selfTest(found, options) }));
+}
+
+export function tryProject(guessed: FoundProject): Promise<Trial> {
+  return inTemporaryFolder(async options => {
+    const project = await observe(guessed, options, async (seen, cluster) => {
+      const asks = !seen.examples && isInteractive() && composeSystem(seen).isTemplate;
+      const given = asks ? withExamples(seen, await askForExamples(options)) : seen;
+      return given.examples ? await learnStore(given, cluster, options) : given;
+    });
+    const found = composeSystem(project);
+    if (found.isTemplate) return { found, proof: null };
+    const proof = await selfTest(found, options);
+    return (proof.works ? null : await withoutData(project, proof, options)) ?? proven(project, proof);
+  });
+}
+
+function proven(project: FoundProject, proof: Proof): Trial {
+  const isRefuted = proof.works && !proof.hasLeader;
+  return { found: composeSystem({ ...project, isProven: proof.works, ...(isRefuted && { primary: null }) }), proof };
+}
+
+/** Nodes that ran on their own volumes may not start on the small, empty disk that `data` gives them. */
+async function withoutData(project: FoundProject, failed: Proof, options: ObserveOptions): Promise<Trial | null> {
+  if (!neverStarted(failed) || !project.candidates.some(({ data, stays }) => stays && data.length > 0)) return null;
+  options.onProgress('trying again without data');
+  const plain = { ...project, candidates: project.candidates.map(each => ({ ...each, data: [] })) };
+  const proof = await selfTest(composeSystem(plain), options);
+  if (!proof.works) return null;
+  const { found } = proven(plain, proof);
+  const why = `data is not set, because the nodes do not start on an empty disk of 256 MiB: ${failed.failure?.message}`;
+  return { found: { ...found, todo: [found.todo ?? [], why].flat().join('\nto do: ') }, proof };
 }
 
 /** The logs are kept if anything fails. */
-export async function tryProject(guessed: FoundProject): Promise<Trial> {
+async function inTemporaryFolder(task: (options: ObserveOptions) => Promise<Trial>): Promise<Trial> {
   const onProgress = (sentence: string): void => void process.stderr.write(`${hide(sentence)}\n`);
-  using interrupt = onInterrupt(() => onProgress('interrupted: removing the containers'));
+  using interrupt = onInterrupt(() => onProgress('interrupted: removing the nodes'));
   const { signal } = interrupt;
   const directory = uniqueFolder(join(tmpdir(), 'ordeal-init-')).path;
   mkdirSync(join(directory, 'nodes'));
-  const options = { directory, clock: systemClock(), signal, onProgress };
   try {
-    const project = await observe(guessed, options);
-    const found = composeSystem(project);
-    const failure = found.isTemplate ? null : await selfTest(found, options);
+    const trial = await task({ directory, clock: systemClock(), signal, onProgress });
     signal.throwIfAborted();
-    if (!failure) removeIfOwn(directory);
-    return { project: { ...project, isProven: !found.isTemplate && !failure }, failure };
+    if (!trial.proof?.failure) removeIfOwn(directory);
+    return trial;
   } catch (cause) {
-    if (!signal.aborted) throw cause;
+    if (!signal.aborted) {
+      onProgress(`the logs of the nodes are in ${join(directory, 'nodes')}`);
+      throw cause;
+    }
     removeIfOwn(directory);
     throw new OrdealError('interrupted; nothing was written', {
       code: 'INTERRUPTED',
@@ -60,21 +119,4 @@ export async function tryProject(guessed: FoundProject): Promise<Trial> {
       cause,
     });
   }
-}
-
-/** A short run without faults, on fresh containers that are started from the very text that is written. */
-async function selfTest(
-  { system }: FoundSystem,
-  { directory, signal, onProgress }: ObserveOptions,
-): Promise<Error | null> {
-  onProgress('running the self-test');
-  const text = `${system}nemesis: none\ntime-limit: 2s\n`;
-  const { request } = parseRunFile(text, configurationName, { environment: process.env });
-  const attempt = await attemptRun(await planRun(request), { out: directory, keep: 'failures', signal, onProgress });
-  if (attempt.isClean || attempt.error) return attempt.error;
-  return new OrdealError(`a run without faults did not pass: ${attempt.verdict.reasons[0] ?? attempt.got}`, {
-    code: 'SELF_TEST_FAILED',
-    exit: attempt.exit,
-    hint: `npx ordeal report ${attempt.directory}`,
-  });
 }

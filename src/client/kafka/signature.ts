@@ -9,6 +9,7 @@ const broker: Product = {
   image: /kafka(-native|-kraft)?$|^cp-server$|^confluent-local$|automq/,
   program: /^kafka-server-start/,
   marker: /^KAFKA_(CFG_)?(BROKER_ID|NODE_ID|ADVERTISED_\w+)=/m,
+  fileMarker: /^(process\.roles|advertised\.listeners|broker\.id) *=/m,
   port: 9092,
   portSettings: [
     new RegExp(`advertised.listeners=${listener}`, 'i'),

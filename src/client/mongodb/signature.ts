@@ -22,6 +22,12 @@ export const mongodbSignature: Signature = {
   protocol: 'mongodb',
   products: [
     { ...mongod, when: /--configdb|configDB:|_MODE=mongos/ },
+    {
+      ...mongod,
+      backend: 'arbiter',
+      when: /^service=.*arb(iter)?(?![a-z])[^]*(--|clusterRole: *"?)shardsvr/m,
+      port: 27018,
+    },
     { ...mongod, backend: 'arbiter', when: /^service=.*arb(iter)?(?![a-z])|_MODE=arbiter/m },
     { ...mongod, backend: 'config', when: /_MODE=configsvr/ },
     { ...mongod, backend: 'shards', when: /_MODE=shardsvr/ },

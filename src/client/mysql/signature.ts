@@ -1,6 +1,8 @@
 /** Recognises MySQL and compatible servers. */
 import { option, type Signature, variable } from '../signature.ts';
 
+const doris = { family: 'doris', image: /^doris|^(fe|be|cn|allin1)-ubuntu$/ };
+
 export const mysqlSignature: Signature = {
   protocol: 'mysql',
   products: [
@@ -30,6 +32,9 @@ export const mysqlSignature: Signature = {
       logins: [{ user: ['root'] }],
       database: ['test'],
     },
+    // Doris and its fork StarRocks have their role in the name or the tag of the image.
+    { ...doris, when: /^(image|tag)=(.*[-.])?(be|cn)\b/m, backend: 'backends', port: 9050 },
+    { ...doris, port: 9030, portSettings: [option('query_port')], logins: [{ user: ['root'] }] },
     { family: 'mysql', program: /^ndb_mgmd$/, backend: 'management', port: 1186 },
     { family: 'mysql', program: /^ndb(mt)?d$/, backend: 'data', port: 2202, portSettings: [option('ServerPort')] },
     {

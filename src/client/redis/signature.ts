@@ -34,7 +34,8 @@ export const redisSignature: Signature = {
   },
   variant: {
     protocol: 'redis-cluster',
-    settings: /cluster[-_](enabled|mode)[ =]+"?yes|^(REDIS|VALKEY)_NODES=|^image=(redis|valkey)-cluster$/m,
+    settings:
+      /cluster[-_](enabled|mode)[ =:]+"?(yes|true)|^\[cluster\][^[]*^enabled? *= *true|^(REDIS|VALKEY)_NODES=|^image=(redis|valkey)-cluster$/m,
     answer: /cluster_enabled:1/,
   },
 };

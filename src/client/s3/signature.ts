@@ -1,7 +1,12 @@
 /** Recognises object stores with the S3 API. */
 import { httpGreeting, option, type Signature, variable } from '../signature.ts';
 
-const seaweed = { family: 'seaweedfs', image: /seaweedfs/, program: /^weed$/ };
+const seaweed = {
+  family: 'seaweedfs',
+  image: /seaweedfs/,
+  program: /^weed$/,
+  logins: [{ user: [variable('AWS_ACCESS_KEY_ID')], password: [variable('AWS_SECRET_ACCESS_KEY')] }],
+};
 
 export const s3Signature: Signature = {
   protocol: 's3',
@@ -31,5 +36,6 @@ export const s3Signature: Signature = {
       ],
     },
   ],
-  greeting: { send: httpGreeting('GET /'), answer: /^x-amz-request-id:|<ListAllMyBucketsResult|<Code>AccessDenied/im },
+  // Not the x-amz headers, which the other roles of a store may send as well.
+  greeting: { send: httpGreeting('GET /'), answer: /<ListAllMyBucketsResult|<Error\b[^]*<Code>/ },
 };

@@ -10,12 +10,12 @@ const build = packageFile('src/system/redis/image');
 /** Neither the program nor its port can be read from this. */
 const hidden = (flags: string) => ({ build, entrypoint: ['sh', '-c', `exec /usr/bin/red?s-server ${flags}`] });
 
-async function observed(services: object) {
+async function observed(services: object, ...flags: readonly string[]) {
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'cluster.yml'), stringify({ services }));
   writeFileSync(join(workplace.out, '.env'), 'STORE_KEY=hunter2-hunter2');
   vi.stubEnv('TMPDIR', workplace.out);
-  const ended = await workplace.ordeal('init', 'cluster.yml', '--observe').finally(() => vi.unstubAllEnvs());
+  const ended = await workplace.ordeal('init', 'cluster.yml', '--observe', ...flags).finally(() => vi.unstubAllEnvs());
   const text = readFileSync(join(workplace.out, 'ordeal.yaml'), 'utf8');
   return { ...ended, text, system: parse(text).system };
 }
@@ -35,4 +35,30 @@ test('a node that crashes fails the self-test instead of being left out', async 
   const { exit, stderr, system } = await observed({ a: hidden('--protected-mode no'), b: hidden('--no-such-flag') });
   expect([exit, system.nodes]).toEqual([64, ['a', 'b']]);
   expect(stderr).toContain('NODE_NOT_READY');
+});
+
+test('two curl lines give a client, a data folder and a primary rule', async () => {
+  const member = (name: string, port: number) => ({
+    build: packageFile('examples/compose-store'),
+    command: ['sh', '-c', `sed 's/{"role": .*}/{"leader": PRIMARY}/' /store.py > /s.py; exec python3 /s.py`],
+    environment: { MEMBER: name, PRIMARY: 'a' },
+    ports: [`${port}:8080`],
+    volumes: ['/data'],
+  });
+  const lines = `curl -X PUT localhost:9001/kv/colour -d '{"value": "red"}'\ncurl localhost:9001/kv/colour`;
+  const { exit, stdout, stderr, system, text } = await observed(
+    { a: member('a', 9001), b: member('b', 9002) },
+    '--curl',
+    lines,
+  );
+  expect(exit, stderr).toBe(0);
+  expect(system).toMatchObject({
+    nodes: ['a', 'b'],
+    data: '/data',
+    primary: { json: { '$.leader': '{node}' } },
+    client: { port: 8080, functions: { read: { request: 'GET /kv/{key}' } } },
+  });
+  expect(text).not.toContain('guess');
+  expect(stdout).toMatch(/rolling-upgrade +upgrade-to: /);
+  expect(stdout).not.toMatch(/data: |primary: /);
 });

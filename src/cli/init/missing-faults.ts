@@ -1,0 +1,63 @@
+/** Lists the faults that a configuration cannot have yet, each with the line that would add it. */
+import { bestCapabilities } from '../../session/applicable/capabilities.ts';
+import { catalogueMoves } from '../../session/applicable/moves.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import type { Capability } from '../../runtime/cluster.ts';
+
+const data = 'data: /path/to/data';
+const membership = 'membership: {list: COMMAND, remove: COMMAND, add: COMMAND, spares: true}';
+
+const lines: Readonly<Partial<Record<Capability, string>>> = {
+  disk: data,
+  wipe: data,
+  damage: data,
+  stall: data,
+  power: data,
+  points: data,
+  members: membership,
+  spares: membership,
+  upgrade: 'upgrade-to: IMAGE',
+  backup: 'backup: {take: COMMAND, restore: COMMAND}',
+  clock: 'faketime: true  # needs libfaketime in the image',
+  maintenance: 'maintenance: {tasks: {compact: COMMAND}}',
+  'snapshot-transfer': 'maintenance: {snapshot-transfer: {command: COMMAND, log: TEXT}}',
+};
+
+/** As lines of output. */
+export function missingFaults(planned: PlannedRun): readonly string[] {
+  const { plan, system } = planned;
+  const available = bestCapabilities(planned)?.capabilities ?? new Set();
+  const kinds = [...groupBy(catalogueMoves(planned), ({ kind }) => kind)].flatMap(([kind, moves]) => {
+    const lacking = moves.map(({ aim }) =>
+      faultKind(kind, planned.faults)
+        .needs(aim.parameters)
+        .find(need => !available.has(need)),
+    );
+    const line = lacking.every(Boolean) && lacking[0] && lines[lacking[0]];
+    return line ? [{ kind, line }] : [];
+  });
+  const namesOf = (some: Readonly<typeof kinds>): string => some.map(({ kind }) => kind).join(', ');
+  if (!('described' in plan.system))
+    return [
+      `unavailable without containers: ${namesOf(kinds)}`,
+      '  system: {compose: FILE, nodes: [...], data: /path/to/data, client: ...}',
+    ];
+  if (plan.nodes.length > 1 && !system.states?.includes('new-primary'))
+    kinds.unshift({
+      kind: 'faults on the leader',
+      line: "primary: {command: COMMAND}  # or {request: 'GET /status', json: {$.role: leader}}",
+    });
+  return [
+    `unavailable faults, and the line under ${plan.groups ? 'a group' : 'system'} that adds them:`,
+    ...Array.from(
+      groupBy(kinds, ({ line }) => line),
+      ([line, some]) =>
+        `  ${namesOf(some)}${namesOf(some).length > 22 ? `\n${' '.repeat(26)}` : ' '.repeat(24 - namesOf(some).length)}${line}`,
+    ),
+    ...(process.platform === 'linux' && process.getuid?.() === 0
+      ? []
+      : ['  power-loss, torn-write and disk-stall also need ordeal to run as root, on the Linux host of the engine']),
+  ];
+}

@@ -1,0 +1,77 @@
+/** Proves a configuration by short runs without faults, on fresh nodes that are started from the very text that is written. */
+import { present } from '../../base/assert.ts';
+import { OrdealError } from '../../base/errors.ts';
+import { planRun } from '../../config/plan/plan-run.ts';
+import { parseRunFile } from '../../config/run-file.ts';
+import type { HistoryEvent } from '../../history/event.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { attemptRun } from '../../session/session.ts';
+import { configurationName, type FoundSystem } from './found-system.ts';
+import type { ObserveOptions } from './observe.ts';
+
+export interface Proof {
+  readonly workload: string;
+  /** Whether the nodes started, and the client could write and read. */
+  readonly works: boolean;
+  /** Whether exactly one node reported being the leader. */
+  readonly hasLeader: boolean;
+  /** Why the run did not pass. */
+  readonly failure: Error | null;
+}
+
+/** A server that speaks only part of a protocol may still run these. */
+const simpler = ['lin-kv', 'rw-kv'];
+
+/** Tries workloads until the store understands one. A violation is reported, and never avoided by choosing another workload. */
+export async function selfTest(found: FoundSystem, options: ObserveOptions): Promise<Proof> {
+  const { plan, system } = await plannedFrom(found.system);
+  const names = found.workloads ?? new Set([plan.workload, ...simpler.filter(name => system.workloads.includes(name))]);
+  let first: Proof | undefined;
+  for (const workload of names) {
+    const proof = await tryWorkload(found, workload, options);
+    if (proof.works) return proof;
+    first ??= proof;
+    if (neverStarted(proof)) break;
+  }
+  return present(first);
+}
+
+export function neverStarted({ failure }: Proof): boolean {
+  return (
+    failure instanceof OrdealError && ['NODE_NOT_READY', 'NODE_NOT_STARTED', 'SUPPORT_NOT_READY'].includes(failure.code)
+  );
+}
+
+export function plannedFrom(text: string): Promise<PlannedRun> {
+  return planRun(parseRunFile(text, configurationName, { environment: process.env }).request);
+}
+
+async function tryWorkload(
+  { system }: FoundSystem,
+  workload: string,
+  { directory, signal, onProgress }: ObserveOptions,
+): Promise<Proof> {
+  onProgress(`running the self-test with ${workload}`);
+  const planned = await plannedFrom(`${system}workload: ${workload}\nnemesis: none\ntime-limit: 2s\n`);
+  const leaders = new Set<string>();
+  const pending = new Map<number, string>();
+  const succeeded = new Set<string | undefined>();
+  const onEvent = (event: HistoryEvent): void => {
+    if (event.type === 'role') leaders[event.leads ? 'add' : 'delete'](event.node);
+    else if (event.type === 'invoke') pending.set(event.process, event.f);
+    else if (event.type === 'ok') succeeded.add(pending.get(event.process));
+  };
+  const attempt = await attemptRun(planned, { out: directory, keep: 'failures', signal, onProgress, onEvent });
+  signal.throwIfAborted();
+  // Only a client for containers is self-tested. A program that is given the wrong workload may respond with anything.
+  const isUnderstood =
+    !planned.system.clientIsKnown && !attempt.error && succeeded.size >= Math.min(2, planned.workload.functions.length);
+  const proof = { workload, works: attempt.isClean || isUnderstood, hasLeader: leaders.size === 1 };
+  if (attempt.isClean || attempt.error) return { ...proof, failure: attempt.error };
+  const failure = new OrdealError(`a run without faults did not pass: ${attempt.verdict.reasons[0] ?? attempt.got}`, {
+    code: 'SELF_TEST_FAILED',
+    exit: attempt.exit,
+    hint: `npx ordeal report ${attempt.directory}${isUnderstood ? `; if the store allows stale reads, add claims: {except: [{guarantees: consistency, reason: stale reads}]} for the audit` : ''}`,
+  });
+  return { ...proof, failure };
+}
