@@ -37,7 +37,7 @@ export interface Patience {
   readonly firstMs: number;
   /** How long it may then take for all others. */
   readonly othersMs: number;
-  /** How long it may be unavailable before it acknowledges its first write. @default firstMs */
+  /** How long it may keep timing out, or be unavailable before its first write. @default firstMs */
   readonly warmUpMs?: number;
 }
 
@@ -100,9 +100,10 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
       const until = Math.min(deadline, clock.now() + (patience.othersMs / 2) * nanosPerMs);
       const attempt = await askAll({ ...options, nodes: nodesFor(trial, writer, options.nodes), asker, trial, until });
       if (attempt.isNonsense) return { trial, attempt, before };
-      if (!trial.fits(attempt.completion)) {
+      if (!trial.fits(attempt.completion) || (isSilence(attempt) && clock.now() < warmUpEnd)) {
         missed.set(position, { trial, attempt, before });
-        if (!hasWritten && isUnavailable(attempt))
+        // Some stores accept one write and then stall, while their other parts are still starting.
+        if (hasWritten ? isSilence(attempt) : isUnavailable(attempt))
           deadline = Math.max(deadline, Math.min(warmUpEnd, clock.now() + patience.othersMs * nanosPerMs));
         break;
       }

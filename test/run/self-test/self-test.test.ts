@@ -88,3 +88,19 @@ test.each([3, 8, 14, 40].flatMap(seconds => ['hang', 'get a server error'].map(h
     expect(values.size).toBeGreaterThan(0);
   },
 );
+
+test('warm-up outlasts a stall that follows the first write', async () => {
+  const clock = new FakeClock();
+  const values = new Map<unknown, unknown>();
+  const connect = async (): Promise<Client> => ({
+    async invoke({ f, key, value }, { signal }) {
+      if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
+      if (values.size > 0 && clock.now() < 15e9) await sleep(clock, 60_000, signal);
+      values.set(key, value);
+      return { type: 'ok' };
+    },
+    [Symbol.asyncDispose]: async () => undefined,
+  });
+  await tested(clock, { test: workloadByName('rw-kv').selfTest as SelfTest, nodes: ['n1'], connect });
+  expect(clock.now()).toBeGreaterThan(15e9);
+});
