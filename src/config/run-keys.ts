@@ -115,6 +115,11 @@ const keys = {
     run: 'workload',
     paths: isFile,
   }),
+  alongside: key('alongside', some(text), {
+    help: 'a further built-in workload that runs at the same time, under the same faults',
+    flag: '--alongside <name>',
+    run: 'workload',
+  }),
   checker: key('checkers', some(own<Checker>('checker')), {
     help: 'an additional checker (ordeal list checkers), or a module that exports one',
     flag: '-c, --checker <name>',
