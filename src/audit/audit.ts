@@ -129,6 +129,7 @@ export class Audit implements EpisodeSource {
       );
       this.finished.add(execution.episode);
       if (outcome.alongside === undefined) this.appendPoints(journal);
+      else this.planner.isStarved = outcome.run?.facts.starved !== undefined;
       options.onOutcome(outcome);
       this.failoverTimes.push(execution);
       const found = feedback.take(execution);

@@ -86,12 +86,10 @@ const loads: Readonly<Record<Load, { readonly rate: number; readonly clients: nu
   saturated: { rate: 0, clients: 4 },
 };
 
-/** Together, the workloads alongside have about this many times the usual rate. */
-const rateAlongside = 3;
 const leastClients = 4;
 
 export async function planEpisode(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {
-  const { alongside = [], nodes } = episode;
+  const { alongside = [], rateAlongside = 1, nodes } = episode;
   const own = await planWorkload(subject, episode, over);
   const others = await Promise.all(
     alongside.map(async workload => {

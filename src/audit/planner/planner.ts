@@ -45,6 +45,8 @@ export class Planner {
   stage: Stage = 'singles';
   /** The position of the last episode in the first stage, if it was one of its openings. */
   opening: number | undefined;
+  /** Whether the last mix overloaded the host. The next one is then lighter. */
+  isStarved = false;
   private space: Space;
   private readonly random: Random;
   private openings: (Opening & { readonly position: number })[];
@@ -153,7 +155,7 @@ export class Planner {
     const regions = [...this.avoided, ...this.findings.values()];
     const allows = (each: Episode): boolean => !this.failingAnyway.has(each.workload.name) && !isAmong(regions, each);
     const options = { space, random: random.fork('mix'), isFirstPass: this.opening !== undefined, allows };
-    this.last = { ...episode, alongside: alongside(episode, options) };
+    this.last = { ...episode, alongside: alongside(episode, options), rateAlongside: this.isStarved ? 1.5 : 3 };
     this.coverage.add(this.last);
     return this.last;
   }

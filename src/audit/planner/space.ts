@@ -66,6 +66,8 @@ export interface Setup {
 export interface Episode extends Setup, Timetable {
   /** Further workloads that observe its faults, at a low rate. */
   readonly alongside?: readonly WorkloadChoice[];
+  /** Their total rate, as a multiple of the usual one. */
+  readonly rateAlongside?: number;
   /** Whether its workload must have the cluster to itself. */
   readonly isAlone?: boolean;
   /** In the order of `schedule`. */

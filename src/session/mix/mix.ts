@@ -11,7 +11,7 @@ import { Meeting } from '../../run/mix/meeting.ts';
 import { earlierPlans, isOneRun, mixOf, plansOfMix } from '../../run/mix/mix-plan.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { requirePossible } from '../../run/run.ts';
-import { clusterKind } from '../pool/cluster-kind.ts';
+import { changesCluster, clusterKind, mustRunAlone } from '../pool/cluster-kind.ts';
 import { WarmCluster } from '../pool/warm-cluster.ts';
 import { type Attempt, type AttemptOptions, attemptRun } from '../session.ts';
 
@@ -39,7 +39,9 @@ export async function attemptMix(planned: PlannedRun, options: MixOptions): Prom
   const attempts: PlannedAttempt[] = [];
   for (const group of groups) {
     if (options.signal?.aborted && group !== main) continue;
-    const isKept = options.cluster !== undefined || group !== groups.at(-1);
+    // An idle cluster would hold on to its fixed addresses.
+    const isKept =
+      group !== groups.at(-1) || (options.cluster !== undefined && !mustRunAlone(planned) && !changesCluster(planned));
     const own = await attemptTogether(group, { ...(group === main ? options : ofOthers(options)), cluster, isKept });
     attempts[group === main ? 'unshift' : 'push'](...own);
   }
