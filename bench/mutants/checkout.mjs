@@ -119,6 +119,10 @@ async function invoke({ hooks, parts }, { command, configuration, flags, system,
   };
   const undo = [
     keepListeners(),
+    // Ctrl-C must end the benchmark, not one simulated command.
+    replace(process, 'on', (name, listener) =>
+      name.startsWith('SIG') ? process : process.addListener(name, listener),
+    ),
     replace(process, 'argv', ['node', 'ordeal', command, join(out, 'ordeal.yaml'), ...flags, '--out', out, '--quiet']),
     ...[process.stdout, process.stderr].map(stream => replace(stream, 'write', text => Boolean((output += text)))),
   ];
@@ -145,7 +149,7 @@ function replace(object, key, value) {
   return () => (object[key] = before);
 }
 
-/** A command that is abandoned at its first finding never removes its signal handlers. */
+/** A command that is abandoned at its first finding never removes its listeners. */
 function keepListeners() {
   const before = new Set(process.eventNames().flatMap(name => process.listeners(name)));
   return () => {

@@ -2,8 +2,8 @@
  * How soon audits find mechanical mutants of the toy stores, in simulated time.
  *
  *     npm run build && npm ci --prefix bench/mutants
- *     node bench/mutants/run.mjs RELEASE [NAME=CHECKOUT...] [--half tuning|held-out] [--sample 20] [--seeds 5]
- *         [--seconds 120] [--start-seconds 5] [--split 1] [--only NAME,...] [--list] [--out .ordeal/mutants]
+ *     node bench/mutants/run.mjs RELEASE [NAME=CHECKOUT...] [--half tuning|held-out] [--sample 10] [--seeds 5]
+ *         [--seconds 120] [--start-seconds 5] [--split 1] [--only NAME,...] [--keep-harmless] [--list] [--out .ordeal/mutants]
  *
  * RELEASE is a built checkout of the baseline. It supplies the stores that are mutated, and two contenders: its audit (`release`) and
  * its random episodes (`swarm`). The others are the audits of the named checkouts, by default `current=.`.
@@ -16,6 +16,7 @@ import { join, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import { loadCheckout } from './checkout.mjs';
 import { compileMutant, digest, generateMutants, halfOf, stores } from './mutants.mjs';
+import { failsOnlyUnderFaults } from './stress.mjs';
 import { simulatedSystem } from './system.mjs';
 import { mutantTable, summaryTable } from './tables.mjs';
 
@@ -27,12 +28,13 @@ const { values: flags, positionals } = parseArgs({
   allowPositionals: true,
   options: {
     half: text('tuning'),
-    sample: text('20'),
+    sample: text('10'),
     seeds: text('5'),
     seconds: text('120'),
     'start-seconds': text('5'),
     split: text('1'),
     only: text(''),
+    'keep-harmless': { type: 'boolean' },
     list: { type: 'boolean' },
     out: text('.ordeal/mutants'),
   },
@@ -51,7 +53,8 @@ const mutants = await screening('mutants', () => generateMutants(releasePath));
 
 for (const store of Object.keys(stores)) {
   const original = { id: store, store };
-  if (!(await passesWithoutFaults(original))) throw new Error(`the unchanged ${store} store does not pass`);
+  if ((await isHarmful(original)) || !(await passesWithoutFaults(original)))
+    throw new Error(`the unchanged ${store} store does not pass`);
   for (const contender of contenders) {
     const { finding, errors } = await trial(contender, original, 1);
     if (finding || errors.length > 0)
@@ -64,17 +67,16 @@ let screened = 0;
 for (const mutant of halfOf(mutants, flags)) {
   if (rows.length === sample) break;
   screened++;
+  if (!flags['keep-harmless'] && !(await isHarmful(mutant))) continue;
   if (!(await passesWithoutFaults(mutant))) continue;
   const results = contenders.map(() => []);
-  // Most survivors are harmless and use up every budget, so only those that some contender finds get further seeds.
+  // A miss uses up the budget, so only mutants that some contender finds get further seeds.
   for (let seed = 1; seed <= (results.flat().some(({ finding }) => finding) ? seeds : 1); seed++)
     for (const [at, contender] of contenders.entries()) results[at].push(await trial(contender, mutant, seed));
   rows.push({ mutant, results });
   console.error(`${rows.length} of ${sample} mutants`);
 }
-console.log(
-  `${mutants.length} mutants. Of ${screened} from the ${flags.half} half, ${rows.length} pass without faults.\n`,
-);
+console.log(`${mutants.length} mutants. Of ${screened} from the ${flags.half} half, ${rows.length} were kept.\n`);
 const names = contenders.map(({ name }) => name);
 if (flags.list) console.log(`${mutantTable(names, rows)}\n`);
 console.log(summaryTable(names, rows, budget));
@@ -92,6 +94,12 @@ async function loadContenders(named) {
   return wanted
     .map(name => all.find(each => each.name === name) ?? usage(`--only: no contender is called ${name}`))
     .map(each => ({ ...each, cached: cache(each.command, each.checkout.version, budget, startSeconds) }));
+}
+
+function isHarmful(mutant) {
+  return screening(`${mutant.id}/stress`, async () =>
+    failsOnlyUnderFaults({ store: mutant.store, code: await compileMutant(releasePath, mutant) }),
+  );
 }
 
 function passesWithoutFaults(mutant) {

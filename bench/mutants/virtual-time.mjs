@@ -24,6 +24,13 @@ export class VirtualTime {
     };
   }
 
+  /** For code without promises. */
+  skip(delayMs) {
+    const end = { isReached: false };
+    this.clock().schedule(delayMs, () => (end.isReached = true));
+    while (!end.isReached) this.#advance(() => false);
+  }
+
   async runUntil(isDone) {
     for (await microtasks(); !isDone(); await microtasks()) {
       if (process.getActiveResourcesInfo().some(isFileRequest)) await setImmediate();
