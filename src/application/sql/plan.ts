@@ -161,6 +161,8 @@ function formOf(select: Node, catalog: Catalog): 'rows' | 'groups' | 'other' {
   const combining = ['distinctClause', 'intoClause', 'valuesLists'].some(clause => select[clause] !== undefined);
   const hasSets = nodesIn(groupClause, ['GroupingSet']).length > 0;
   if (op !== 'SETOP_NONE' || !targetList || combining || hasSets) return 'other';
+  // The parser makes up the `*` of `TABLE x`, so there is no place for more columns.
+  if (firstLocation(targetList as readonly Node[]) < 0) return 'other';
   if (groupClause ?? havingClause) return 'groups';
   const calls = nodesIn([targetList, sortClause], ['FuncCall'], ['SubLink']).filter(call => !call['over']);
   const areAggregates = calls.map(call => catalog.isAggregate(calledBy(call)));

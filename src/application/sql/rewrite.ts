@@ -46,7 +46,11 @@ export function insertInto(text: string, insertion: Insertion): Rewritten {
   const edits: readonly Edit[] =
     'before' in insertion
       ? [
-          { at: place(insertion.before), removed: 0, text: `${columns.join(', ')}, ` },
+          {
+            at: place(insertion.before),
+            removed: 0,
+            text: `${spaceBefore(text, place(insertion.before))}${columns.join(', ')}, `,
+          },
           ...(insertion.ordinals ?? []).map(ordinal => {
             const [digits = ''] = /^\d+/.exec(text.slice(place(ordinal))) ?? [];
             return { at: place(ordinal), removed: digits.length, text: String(Number(digits) + marked.length) };
@@ -69,6 +73,11 @@ export function insertInto(text: string, insertion: Insertion): Rewritten {
       return position - shift;
     },
   };
+}
+
+/** `SELECT(count(*))` has no space after its keyword. */
+function spaceBefore(text: string, at: number): string {
+  return /\w/.test(text.charAt(at - 1)) ? ' ' : '';
 }
 
 function quoted(name: string): string {

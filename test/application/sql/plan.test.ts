@@ -68,6 +68,8 @@ describe('a statement tells the versions of its rows by columns that are inserte
     'select name from rooms group by rollup (name)',
     'select id from rooms union select room from bookings',
     'select * from a_view',
+    'table rooms',
+    'with x as (select 1) (TABLE ONLY rooms) order by 1;',
     'with x as (select 1) select * from x, a_view',
   ])('but not where that could change the result: %s', text => {
     expect(rowPlan(text)).toMatchObject({ rewritten: null, isSeen: false });
@@ -186,4 +188,27 @@ test.each([
   ['with d as (delete from rooms) update rooms set seats = 1', { kind: 'unseen', renames: 'nobody' }],
 ])('%s is known for what it is', (text, expected) => {
   expect(plan(text)).toEqual(expected);
+});
+
+test('a rewritten statement is valid SQL, whatever its form', () => {
+  const queries = [
+    'table rooms',
+    'select from rooms',
+    'select*from rooms',
+    'select"id"from rooms',
+    'select all(id)from rooms',
+    'select(count(*))from rooms',
+  ];
+  const forms = [
+    '?',
+    '(?) order by (1)',
+    '; /* é */ ? -- end',
+    'with x as (?) ? for update;',
+    'insert into rooms ?',
+    'insert into rooms ? returning*',
+  ];
+  for (const text of queries.flatMap(query => forms.map(form => form.replaceAll('?', query)))) {
+    const rewritten = rowPlan(text).rewritten?.text ?? text;
+    expect(() => parse(rewritten), rewritten).not.toThrow();
+  }
 });
