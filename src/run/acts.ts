@@ -103,7 +103,7 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   notes.push(...(open.takeNotes?.() ?? []));
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));
   notes.push(...skippedNote(healing.skipped, plan.schedule.length), ...nemesis.failovers.notes());
-  notes.push(...(tests?.notes ?? []), ...(await damageNotes(acts)));
+  notes.push(...(tests?.notes ?? []), ...(await damageNotes(acts)), ...(open.cluster.power?.limits?.() ?? []));
   if (!isHealed) notes.push('there were no final reads, because not everything could be healed');
   return {
     errors,

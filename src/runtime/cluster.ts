@@ -215,6 +215,8 @@ export interface StallControl {
 
 /** The disks of the nodes, which can lose what was not synced, as when the power of a machine fails. */
 export interface PowerControl {
+  /** What the faults so far could not discard, as notes for the verdict. */
+  limits?(): readonly string[];
   /** The node must be dead. Resolves with whether something is gone that was never synced, when the disk can be used again. */
   lose(node: NodeName): Promise<boolean>;
   /** As `lose`, but a seeded part of the unsynced pages survives. */

@@ -4,8 +4,10 @@ import { randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
-import { afterAll, beforeAll, expect, onTestFinished, test } from 'vitest';
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from 'vitest';
 import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
+import { requireCapabilities } from '../../src/fault/kinds/catalogue.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
 import { removeRun } from '../../src/runtime/docker/leftovers.ts';
 import { labelsOf } from '../../src/runtime/docker/labels.ts';
 import { createOwnVolume, lentContainer } from '../../src/runtime/docker/ownership.ts';
@@ -69,6 +71,29 @@ test('where a disk is not mounted, the file system around its folder is not froz
   expect(calls()).toBe('');
   await stallControl(() => decoy).stall('n1');
   expect(calls()).toBe('fsfreeze --freeze\n');
+});
+
+test('where the mounts of the engine are hidden, disk faults are refused', async () => {
+  // Every volume seems to lie on the decoy's file system.
+  const { prototype } = Docker.Volume;
+  const inspect = Reflect.get(prototype, 'inspect');
+  const hiding = vi.spyOn(prototype, 'inspect').mockImplementation(async function (this: Docker.Volume) {
+    return { ...(await inspect.call(this)), Mountpoint: decoy.folder };
+  });
+  onTestFinished(() => hiding.mockRestore());
+  const calls = stub(['fsfreeze'], 'readlink "$2" >>"$(dirname "$0")/log"');
+  using hidden = await textCluster({ nodes: ['n1'], needs: new Set(['stall', 'power']) });
+  {
+    await using cluster = hidden.cluster;
+    for (const nemesis of ['disk-stall', 'power-loss', 'torn-write']) {
+      const { schedule } = makePlan({ system: 'redis', nodes: 1, nemesis: [nemesis] });
+      expect(() => requireCapabilities(schedule, cluster)).toThrow(
+        expect.objectContaining({ code: 'FAULT_UNAVAILABLE', exit: 69 }),
+      );
+    }
+  }
+  expect(calls()).not.toContain(decoy.folder);
+  expect(await hidden.leftovers()).toEqual([]);
 });
 
 test('a stall is proven in any language', async () => {

@@ -130,6 +130,7 @@ test('after a torn write, each block is whole and no older than its last sync', 
     expect(await read()).toEqual(files);
   }
   expect(tornFiles).toBeGreaterThan(0);
+  expect(cluster.power.limits()).toHaveLength(1);
 });
 
 test('a power loss discards direct writes and sync_file_range, unless they were synced', async () => {

@@ -36,6 +36,8 @@ interface Outage {
 const scriptMs = 30_000;
 /** How `timeout` ends then. */
 const killed = 128 + 9;
+const keptByTear =
+  'torn writes spared unsynced direct writes, creations, renames and truncations; power-loss discards those';
 const trace = '.ordeal-unsynced';
 
 export function powerControl(
@@ -43,6 +45,7 @@ export function powerControl(
   shellOf: (node: NodeName) => Shell,
 ): Required<PowerControl> {
   const outages = new Map<NodeName, Outage>();
+  let hasTorn = false;
 
   async function restore(node: NodeName): Promise<void> {
     const outage = outages.get(node);
@@ -63,10 +66,12 @@ export function powerControl(
   }
   return {
     restore,
+    limits: () => (hasTorn ? [keptByTear] : []),
     lose: node => during(node, outage => cutPower(outage, dropDriveCache)),
     tear: (node, random) =>
       during(node, async outage => {
         const torn = await tearWrites(shellOf(node), () => cutPower(outage), random);
+        hasTorn ||= torn.unsyncedPages > 0;
         // With nothing to tear this counts as a power loss, so it must lose all that one does.
         return torn.unsyncedPages > 0 ? torn : { ...torn, isLost: await cutPower(outage, dropDriveCache) };
       }),
