@@ -1,0 +1,69 @@
+/** Loops that repeat a declined request have no count. They end with their connection, which is closed at the operation's deadline. */
+import { expect, test } from 'vitest';
+import { systemClock } from '../../src/base/time.ts';
+import { openConnection } from '../../src/client/kafka/connection.ts';
+import { rebalancing } from '../../src/client/kafka/errors.ts';
+import { askCoordinator, whileBusy } from '../../src/client/kafka/transactions/coordinator.ts';
+import { GroupMember } from '../../src/client/kafka/transactions/group.ts';
+import { natsProtocol } from '../../src/client/nats/nats.ts';
+import { redisProtocol } from '../../src/client/redis/redis.ts';
+import { bytes, int16, int32 } from '../../src/client/wire.ts';
+import { binaryServer } from './binary-server.ts';
+import { contextOf } from './context.ts';
+import { outcome } from './outcome.ts';
+import { scriptedServer } from './redis/scripted-server.ts';
+import { connect } from './redis/servers.ts';
+
+const clock = systemClock();
+const rounds = 6;
+
+test.each([
+  ['joining a group', broker => new GroupMember().assignment(broker)],
+  [
+    'waiting for a coordinator',
+    broker => whileBusy(clock, rebalancing, () => askCoordinator(broker, { api: 12, version: 1, fields: [] })),
+  ],
+])('Kafka: %s', async (_, loop) => {
+  let requests = 0;
+  await using server = await binaryServer(received => {
+    if (++requests === rounds) broker[Symbol.dispose]();
+    return bytes(Buffer.concat([received.subarray(8, 12), int32(0), int16(rebalancing)]));
+  });
+  const broker = await openConnection({ endpoint: server.endpoint, clock, deadlineMs: 10_000 });
+  await expect(loop(broker)).rejects.toBeInstanceOf(Error);
+  expect(requests).toBe(rounds);
+});
+
+test.each(['read', 'cas'])('NATS: a %s that is never confirmed', async f => {
+  let requests = 0;
+  const server = await scriptedServer({
+    words: request => request.split('\r\n'),
+    banner: 'INFO {"server_name":"n1","version":"2.9.10","headers":true,"jetstream":true}',
+    answer(lines) {
+      if (lines.includes('PING')) return 'PONG';
+      const [, , inbox] = lines.find(each => /^H?PUB /.test(each))?.split(' ') ?? [];
+      if (inbox === undefined) return 'hang';
+      if (++requests === rounds) void client[Symbol.asyncDispose]();
+      const body = JSON.stringify(
+        requests % 2 ? { message: { seq: 7, data: btoa('1') } } : { error: { code: 400, err_code: 10_164 } },
+      );
+      return `MSG ${inbox} 1 ${body.length}\r\n${body}`;
+    },
+  });
+  const client = await connect(natsProtocol, { servers: { 'n1:4222': server }, nodes: ['n1'], workload: 'lin-kv' });
+  const result = await outcome(client, { f, key: 3, value: [5, 6] });
+  await server.stop();
+  expect([result.split(':')[0], requests]).toEqual(['fail', rounds]);
+});
+
+test('Redis: a snapshot that never completes', async () => {
+  let requests = 0;
+  const stop = new AbortController();
+  await using server = await binaryServer(() => {
+    if (++requests === rounds) stop.abort();
+    return Buffer.from('+rdb_bgsave_in_progress:1\r\n');
+  });
+  const context = { ...contextOf(redisProtocol, { endpoint: () => server.endpoint }), clock, signal: stop.signal };
+  await expect(redisProtocol.tasks['checkpoint'].run(context)).rejects.toBeInstanceOf(Error);
+  expect(requests).toBe(rounds);
+});
