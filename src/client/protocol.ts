@@ -59,12 +59,12 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
    */
   ready(context: NodeContext<z.output<S>>): Promise<string | null>;
   /** Throws `NOT_ISOLATED` if writing to this node would harm its other users. Called before the first write to a shared store. */
-  preflight?(this: void, context: NodeContext<z.output<S>>): Promise<void>;
+  preflight?(this: void, context: NodeContext<z.output<S>> & { readonly allowsFull?: boolean }): Promise<void>;
   /**
    * Creates what the workload needs in the store, such as a table or a topic. Called when all nodes are ready, and again until
    * it succeeds. May return notes for the run, such as how many replicas the store granted.
    */
-  prepare?(context: ClusterContext<z.output<S>>): Promise<readonly string[] | void>;
+  prepare?(context: ClusterContext<z.output<S>>): Promise<readonly string[] | Prepared | void>;
   /**
    * Removes everything that carries the namespace. Called for each node, of which one must succeed. It is also called before anything
    * exists, to check permissions. A protocol without it cannot be used on a shared store.
@@ -169,4 +169,11 @@ export function settingLines({ shape }: z.ZodObject): readonly string[] {
     const usual = schema instanceof z.ZodDefault ? String(schema.parse(undefined)) : '';
     return `--set ${name}=${words}  ${(schema as z.ZodType).description ?? ''}${usual && ` (default: ${usual})`}`;
   });
+}
+
+/** What preparing a store found out about it. */
+export interface Prepared {
+  readonly notes: readonly string[];
+  /** Set if the server is another product than `promises` assumes: by assumed level, the one that it documents. */
+  readonly documentedLevels?: Readonly<Record<string, string>>;
 }

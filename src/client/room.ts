@@ -16,13 +16,16 @@ const mebibyte = 2 ** 20;
 /** A margin for a short run, not a bound: a long one can write more. */
 const marginBytes = 8 * mebibyte;
 
-export function requireRoom(node: NodeName, { usedBytes, limitBytes, setting, harm }: Room): void {
+export function requireRoom(
+  { node, allowsFull }: { readonly node: NodeName; readonly allowsFull?: boolean },
+  { usedBytes, limitBytes, setting, harm }: Room,
+): void {
   const isFull = limitBytes > 0 && limitBytes - usedBytes < Math.min(marginBytes, limitBytes / 4);
-  if (!isFull) return;
+  if (!isFull || allowsFull) return;
   const [used, limit] = [usedBytes, limitBytes].map(bytes => (bytes / mebibyte).toFixed(1));
   throw notIsolated(
     `${node} uses ${used} of ${limit} MiB, so the run's writes could ${harm}`,
-    `free some space, raise ${setting}, or test another instance`,
+    `free some space, raise ${setting}, or accept this with system.allow-full: true`,
   );
 }
 

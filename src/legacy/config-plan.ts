@@ -19,8 +19,19 @@ const formerConstants = new Map<unknown, JsonObject>([
 
 /** Takes a plan that has not been validated yet, and leaves whatever is malformed to the schema. */
 export function upgradePlan(plan: unknown): unknown {
-  if (!isJsonObject(plan) || plan['version'] !== 1) return withFormerTransactions(plan);
+  if (!isJsonObject(plan) || plan['version'] !== 1) return withFormerTransactions(allowingFull(plan));
   return updateAt(plan, ['system'], upgradeSystem);
+}
+
+/** Plans of format 2 ran on a shared store however full it was. */
+function allowingFull(plan: unknown): unknown {
+  if (!isJsonObject(plan) || plan['version'] !== 2) return plan;
+  return updateAt(plan, ['system', 'described'], stored => {
+    const { endpoints, client } = stored;
+    return endpoints && isJsonObject(client) && client['type'] === 'built-in'
+      ? { allowsFull: true, ...stored }
+      : stored;
+  });
 }
 
 /** The Kafka client, which `end-txn` identifies, spoke only transactions v1 before it had `txn-protocol`. */

@@ -34,6 +34,8 @@ export interface RunFacts {
   readonly crossings?: Crossings;
   /** Notes to show with the verdict, if any. */
   readonly notes?: readonly string[];
+  /** By consistency level of the plan, the one that is checked instead, because the server turned out to be another product. */
+  readonly documentedLevels?: Readonly<Record<string, string>>;
   /** Missing for systems whose nodes do not talk through the harness. */
   readonly traffic?: Traffic;
   /** The model of the operations that the tests of the system have recorded; missing when they have not. */

@@ -1,31 +1,63 @@
 /**
- * A `connection.password` that is not a registered secret: a literal, a default or a short value. Plans and reports are
+ * A `connection.password`, or a token in a header, that is not a registered secret: a literal, a default or a short value. Plans and reports are
  * passed around, so they name a variable instead.
  */
 import { isJsonObject } from '../base/json-object.ts';
 import { type Secret, shortestSecret } from '../base/secrets/search.ts';
-import type { DescribedChoice } from '../system/described/stored.ts';
+import type { DescribedChoice, StoredSecret } from '../system/described/stored.ts';
 import { withTexts } from '../system/described/texts.ts';
 import type { Plan } from './plan.ts';
 
 /** In a description with secrets: a dollar sign, or the name of a secret. */
 const marks = /\$\$|\$\{[^}]*\}/g;
 
-/** Null if there is none, or it is stored by name. */
-export function literalPassword({ described, secrets }: DescribedChoice): string | null {
-  const password = described.connection?.password;
-  if (!password || !secrets) return password || null;
-  return password.match(marks)?.some(mark => mark !== '$$') ? null : password.replaceAll('$$', '$');
+const credentialHeader = /authorization$|cookie|token|(api|access|auth)[-_]?key|secret|password/i;
+
+/** With the variables that stand for them, and the longest first, because one may contain another. */
+export function literalCredentials({ described, secrets }: DescribedChoice): readonly Secret[] {
+  const isLiteral = (text: string): boolean => !secrets || !text.match(marks)?.some(mark => mark !== '$$');
+  const password = described.connection?.password ?? '';
+  const tokens = [...new Set(tokensIn(described))].filter(token => token !== password && isLiteral(token));
+  const found = [
+    ...(password && isLiteral(password) ? [{ name: 'ORDEAL_PASSWORD', value: password }] : []),
+    ...tokens.map((value, at) => ({ name: at === 0 ? 'ORDEAL_TOKEN' : `ORDEAL_TOKEN_${at + 1}`, value })),
+  ];
+  const unused = (name: string): string => (secrets?.some(secret => secret.name === name) ? unused(`${name}_`) : name);
+  return found
+    .map(({ name, value }) => ({ name: unused(name), value: secrets ? value.replaceAll('$$', '$') : value }))
+    .toSorted((one, other) => other.value.length - one.value.length);
 }
 
-/** The result runs like the original once the variable is set. For `saved`, see `StoredSecret`. */
-export function withoutPassword(plan: Plan, saved?: string): Plan {
-  const { system } = plan;
-  if (!('described' in system) || literalPassword(system) === null) return plan;
+/** Without a scheme such as `Bearer`. A value with a placeholder is computed, and so no credential. */
+function tokensIn(part: unknown): readonly string[] {
+  if (Array.isArray(part)) return part.flatMap(tokensIn);
+  if (!isJsonObject(part)) return [];
+  const own = Object.entries(isJsonObject(part['headers']) ? part['headers'] : {})
+    .flatMap(([name, value]) =>
+      credentialHeader.test(name) && typeof value === 'string' ? [value.replace(/^\w+ +/, '')] : [],
+    )
+    .filter(token => token.length >= shortestSecret && !/\{[\w.:-]+\}/.test(token));
+  // Parsing a plan reorders its fields, which must not renumber the tokens.
+  return [
+    ...own,
+    ...Object.keys(part)
+      .toSorted()
+      .flatMap(key => tokensIn(part[key])),
+  ];
+}
+
+type Whereabouts = Pick<StoredSecret, 'saved' | 'configuration'>;
+
+/** The result runs like the original once the variables are set. */
+export function withoutPassword(plan: Plan, keep?: (credential: Secret) => Whereabouts): Plan {
+  if (!('described' in plan.system)) return plan;
+  const system = literalCredentials(plan.system).reduce((rest, each) => without(rest, each, keep?.(each)), plan.system);
+  return system === plan.system ? plan : { ...plan, system };
+}
+
+function without(system: DescribedChoice, { name, value }: Secret, whereabouts?: Whereabouts): DescribedChoice {
   const { described, secrets } = system;
-  const password = described.connection?.password ?? '';
-  let name = 'ORDEAL_PASSWORD';
-  while (secrets?.some(secret => secret.name === name)) name += '_';
+  const password = secrets ? value.replaceAll('$', () => '$$') : value;
   const literal = password.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);
   // A short password is part of many words. A long one may follow a flag directly, as in `-pSECRET`.
   const wanted = password.length < shortestSecret ? String.raw`(?<!\w)${literal}(?!\w)` : literal;
@@ -34,12 +66,9 @@ export function withoutPassword(plan: Plan, saved?: string): Plan {
   const named = (text: string): string =>
     text.replace(pattern, found => (found === password ? `\${${name}}` : secrets ? found : '$$'));
   return {
-    ...plan,
-    system: {
-      ...system,
-      described: withKeywords(withTexts(described, named), described),
-      secrets: [...(secrets ?? []), { name, ...(saved && { saved }) }],
-    },
+    ...system,
+    described: withKeywords(withTexts(described, named), described),
+    secrets: [...(secrets ?? []), { name, ...whereabouts }],
   };
 }
 
@@ -55,7 +84,7 @@ function withKeywords<T>(changed: T, original: unknown): T {
   return Object.fromEntries(fields) as T;
 }
 
-/** The inverse of `withoutPassword`. */
+/** The inverse of `withoutPassword`, for one credential. */
 export function withPassword({ secrets = [], ...system }: DescribedChoice, { name, value }: Secret): DescribedChoice {
   const others = secrets.filter(secret => secret.name !== name);
   const dollar = others.length > 0 ? '$$' : '$';

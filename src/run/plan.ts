@@ -49,6 +49,8 @@ export interface Plan {
    * @default 'linearizable'
    */
   readonly consistency?: string;
+  /** Set if the user chose `consistency` for a built-in client, so that it applies whatever product the server is. */
+  readonly isConsistencyChosen?: boolean;
   /** How many clients work at the same time. */
   readonly concurrency: number;
   /** How many keys are in use at a time. @default as the workload sees fit */

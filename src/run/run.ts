@@ -17,6 +17,7 @@ import { Recorder } from '../history/record/recorder.ts';
 import { withRole } from '../legacy/system.ts';
 import { bothActs } from './acts.ts';
 import { askedOperations } from './carried-out.ts';
+import { correctLevel } from './correct-level.ts';
 import { countCrossings, withCrossings } from './crossings.ts';
 import type { RunFacts } from './facts.ts';
 import { Hits } from './hits.ts';
@@ -38,6 +39,7 @@ export async function run(options: RunOptions): Promise<RunFacts> {
     options.onStopError(error);
   });
   const { facts, recorded } = present(result);
+  if (facts.documentedLevels) correctLevel(options.directory.history, facts.documentedLevels);
   const { model, error } = addRecorded(options.directory.history, recorded);
   const errors = error === undefined ? facts.errors : [...facts.errors, error];
   return { ...facts, errors, ...(model === undefined ? {} : { model }) };
@@ -97,6 +99,7 @@ async function record(options: RunOptions, onResult: (result: Recorded) => void)
     facts: {
       ...hideIn(withCrossings(facts, crossed())),
       interrupted: signal.aborted,
+      ...(open.documentedLevels && !plan.isConsistencyChosen && { documentedLevels: open.documentedLevels }),
       ...(untouched.length > 0 && { untouched }),
       reach: {
         workloads: options.system.workloads,

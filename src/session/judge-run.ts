@@ -130,10 +130,10 @@ function messagesOf({ traffic }: RunFacts, operations: number): readonly CheckRe
 /** Exported for tests. */
 export function checkersFor(
   planned: JudgedPlan,
-  facts: Pick<RunFacts, 'interrupted' | 'endedEarly' | 'model'>,
+  facts: Pick<RunFacts, 'interrupted' | 'endedEarly' | 'model' | 'documentedLevels'>,
 ): readonly (string | Checker)[] {
   const ofTests = facts.model === undefined ? [] : [planned.plan.consistency ?? 'linearizable'];
-  const chosen = [...ofTests, ...plannedCheckers(planned)];
+  const chosen = [...ofTests, ...plannedCheckers(planned, facts.documentedLevels)];
   const hasNoEnd = facts.interrupted || facts.endedEarly !== undefined;
   return hasNoEnd
     ? chosen.filter(checker => !(typeof checker === 'object' ? checker : checkerByName(checker)).judgesEnd)
@@ -141,8 +141,13 @@ export function checkersFor(
 }
 
 /** The checkers of the workload, with the consistency model that the plan chose, and those that were asked for. */
-export function plannedCheckers({ plan, workload, checkers }: JudgedPlan): readonly (string | Checker)[] {
-  return [...workload.checkers.map(name => (name === 'linearizable' ? (plan.consistency ?? name) : name)), ...checkers];
+export function plannedCheckers(
+  { plan, workload, checkers }: JudgedPlan,
+  documentedLevels: RunFacts['documentedLevels'] = {},
+): readonly (string | Checker)[] {
+  const { consistency = 'linearizable', isConsistencyChosen } = plan;
+  const level = isConsistencyChosen ? consistency : (documentedLevels[consistency] ?? consistency);
+  return [...workload.checkers.map(name => (name === 'linearizable' ? level : name)), ...checkers];
 }
 
 function faultsLeft({ ledger }: RunDirectory): readonly string[] {

@@ -7,7 +7,7 @@ import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
 import { withValues } from '../../src/config/environment/user-environment.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
-import { parseRunFile } from '../../src/config/run-file.ts';
+import { loadRunFile, parseRunFile } from '../../src/config/run-file.ts';
 import { withoutPassword } from '../../src/run/password.ts';
 import { createRunDirectory } from '../../src/run/run-directory.ts';
 import { keepPlan, loadRegressions } from '../../src/session/regressions.ts';
@@ -72,4 +72,43 @@ test('on another machine, a regression plan takes the password from the variable
   await expect(loadRegressions(folder.path)).rejects.toMatchObject({ code: 'MISSING_VARIABLE' });
   const { plan } = await planRun(request);
   expect((await loadRegressions(folder.path))[0]?.planned.plan.system).toEqual(plan.system);
+});
+
+test('literal tokens are not stored, and a replay in another checkout finds them in the configuration', async () => {
+  using folder = temporaryFolder('test');
+  const tokens = fc.stringMatching(/^Zq1234[1$.\\"]{0,3}$/);
+  let count = 0;
+  const property = fc.asyncProperty(tokens, tokens, tokens, async (password, common, own) => {
+    const functions = {
+      read: { request: 'GET /{key}', ok: { status: 200, value: '$.value' } },
+      write: { request: { method: 'PUT', path: '/{key}', headers: { 'X-Api-Key': own } }, ok: 200 },
+    };
+    const client = { port: 80, headers: { 'proxy-authorization': `Bearer ${common}` }, functions };
+    const system = { image: 'store', client, workloads: ['rw-kv'], connection: { user: `user${count++}`, password } };
+    const configuration = join(folder.path, 'ordeal.yaml');
+    writeFileSync(configuration, JSON.stringify({ system }));
+    const plan = makePlan(loadRunFile(configuration, { environment }).request);
+    const stored = JSON.stringify(withoutPassword(plan, () => ({ saved: '0'.repeat(32), configuration })));
+    expect(stored).not.toContain('Zq');
+    writeFileSync(join(folder.path, 'plan.json'), stored);
+    expect((await planRun({ plan: join(folder.path, 'plan.json') })).plan).toEqual(plan);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(50) });
+});
+
+test('a plan alone replays with a new password only if that does nothing but protect its own containers', async () => {
+  using folder = temporaryFolder('test');
+  const replay = async (command: readonly string[]) => {
+    process.env['XDG_STATE_HOME'] = join(folder.path, 'ci');
+    const { plan } = createRunDirectory(
+      folder.path,
+      makePlan(requestWith({ user: 'alone', password: 'valkey' }, command)),
+    );
+    process.env['XDG_STATE_HOME'] = join(folder.path, 'laptop');
+    return ((await planRun({ plan })).plan.system as DescribedChoice).described;
+  };
+  const { pods, connection } = await replay(['serve', '--requirepass', 'valkey']);
+  expect(pods).toMatchObject({ pod: { command: ['serve', '--requirepass', connection?.password] } });
+  for (const command of [['serve'], ['valkey-server', '--requirepass', 'valkey']])
+    await expect(replay(command)).rejects.toMatchObject({ code: 'MISSING_VARIABLE' });
 });

@@ -1,5 +1,5 @@
 /** However a run on an existing store ends, its faults are undone, its data is removed, and other data is unchanged. */
-import { readFileSync, writeFileSync } from 'node:fs';
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test, vi } from 'vitest';
 import { existing, functions, outage, secrets, sharedStore } from './shared-store.ts';
@@ -78,6 +78,8 @@ describe.concurrent('a run by endpoints', () => {
   test('keeps the prefix of its keys when a header only mentions the run, and replays without a stored password', async () => {
     using store = await sharedStore({ client: { headers: { 'user-agent': 'ordeal {run.namespace}' }, functions } });
     for (const words of [['ordeal.yaml'], ['--plan', 'latest/plan.json']]) {
+      // As on another machine.
+      rmSync(store.path('state'), { recursive: true, force: true });
       const { exit, stdout, stderr } = await store.workplace.ordeal('run', ...words);
       expect([exit, store.left(), leaks(store.files('runs').map(read))], stdout + stderr).toEqual([0, nothing, []]);
     }
@@ -89,6 +91,20 @@ describe.concurrent('a run by endpoints', () => {
     const { exit, stdout, stderr } = await store.workplace.ordeal('run', 'ordeal.yaml');
     expect([exit, store.left()], stdout + stderr).toEqual([64, nothing]);
     expect(read(store.workplace.latest('verdict.json'))).toContain('"NOT_ISOLATED"');
+  });
+
+  test.each([
+    ['x-account', 0],
+    ['x-ignored', 69],
+  ])('deletes everything under a header only if the store honours it: %s', async (header, expected) => {
+    const all = { read: functions.read, write: functions.write, 'clean-up': { request: 'DELETE /', ok: 204 } };
+    using store = await sharedStore({
+      ready: { within: '3s' },
+      client: { headers: { [header]: '{run.namespace}' }, functions: all },
+    });
+    const { exit, stdout, stderr } = await store.workplace.ordeal('run', 'ordeal.yaml');
+    expect([exit, store.data], stdout + stderr).toMatchObject([expected, existing]);
+    if (expected === 0) expect(store.left()).toEqual(nothing);
   });
 
   test('writes nothing to a store that does not let it delete', async () => {

@@ -30,12 +30,14 @@ export async function sharedStore(system: object = {}) {
   const behaviour = { deletes: true, losesWrites: false };
   async function respond(request: IncomingMessage, response: ServerResponse): Promise<unknown> {
     const { method, headers } = request;
-    const [url = ''] = request.url?.split('?') ?? [];
+    const [url = ''] = `${String(headers['x-account'] ?? '')}${request.url}`.split('?');
     const body = await text(request).catch(() => '');
     if (headers.authorization !== `Basic ${btoa(`tester:${secrets.literal}`)}`) return response.writeHead(401).end();
     if (method === 'GET') return response.writeHead(url in data ? 200 : 404).end(data[url]);
     if (method === 'DELETE' && !behaviour.deletes) return response.writeHead(405).end();
-    if (method === 'DELETE') delete data[url];
+    if (method === 'DELETE' && url.endsWith('/'))
+      for (const key of Object.keys(data).filter(each => each.startsWith(url))) delete data[key];
+    else if (method === 'DELETE') delete data[url];
     else if (!(behaviour.losesWrites && existsSync(path('down')))) data[url] = body;
     return response.writeHead(204).end();
   }

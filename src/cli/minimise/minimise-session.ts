@@ -94,7 +94,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   // An episode that has passed keeps no history.
   const { decision } = readOutcome(directory);
   if (decision?.blocking.length === 0) throw nothingFound(directory.verdict);
-  const { diagnosis } = readRun(directory);
+  const { diagnosis, facts } = readRun(directory);
   const out = writable(flags.out ?? directory.path);
   const regressions = flags.regressions === undefined ? null : writable(flags.regressions);
   const planned = await planRun({ plan: directory.plan });
@@ -131,7 +131,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
 
   const request = {
     file: (example?.run?.directory ?? directory).history,
-    checkers: plannedCheckers(planned),
+    checkers: plannedCheckers(planned, facts.documentedLevels),
     excused: waivedSignatures(policyOf(planned)),
     model: planned.workload.model ?? undefined,
   };

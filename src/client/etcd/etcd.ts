@@ -91,7 +91,7 @@ async function ready(context: NodeContext<Settings>): Promise<string | null> {
 async function preflight(context: NodeContext<Settings>): Promise<void> {
   // A proxy may not serve metrics.
   const metrics = (await getOnce(portOf(context, etcdPort), '/metrics').catch(() => null))?.body ?? '';
-  requireRoom(context.node, {
+  requireRoom(context, {
     usedBytes: statistic(metrics, 'etcd_mvcc_db_total_size_in_bytes'),
     limitBytes: statistic(metrics, 'etcd_server_quota_backend_bytes'),
     setting: '--quota-backend-bytes',

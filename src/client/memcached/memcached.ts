@@ -35,7 +35,7 @@ export const memcachedProtocol = {
       ([, slab, used]) => Number(used) * statistic(slabs, `${slab}:chunk_size`),
     );
     const usedBytes = chunks.reduce((sum, bytes) => sum + bytes, 0);
-    requireRoom(context.node, {
+    requireRoom(context, {
       usedBytes,
       limitBytes: statistic(general, 'limit_maxbytes'),
       setting: '--memory-limit',

@@ -4,7 +4,14 @@
 import { z } from 'zod';
 import { type Client, withoutEffect } from '../client.ts';
 import { connectionKeys } from '../connection-spec.ts';
-import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import {
+  atFirstNode,
+  type ClusterContext,
+  type NodeContext,
+  type Prepared,
+  type Protocol,
+  portOf,
+} from '../protocol.ts';
 import { askAnotherNode } from '../routing.ts';
 import { isSingle, prepareTables, sqlClient, sqlWorkloads } from '../sql/client.ts';
 import { type Dialect, giveUp, type SqlConnection } from '../sql/connection.ts';
@@ -52,6 +59,13 @@ const promised: Readonly<Record<Settings['isolation'], string>> = {
   serializable: 'strict-serializable',
   'repeatable-read': 'strict-snapshot-isolation',
   'read-committed': 'monotonic-atomic-view',
+};
+
+/** The levels of the distributed databases in `products.ts`. */
+export const documented: typeof promised = {
+  serializable: 'serializable',
+  'repeatable-read': 'snapshot-isolation',
+  'read-committed': 'read-committed',
 };
 
 export const postgresProtocol = {
@@ -103,13 +117,18 @@ export const postgresProtocol = {
 export async function prepare(
   context: ClusterContext<Settings>,
   otherProducts: Readonly<Record<string, string>> = {},
-): Promise<readonly string[]> {
+): Promise<Prepared> {
   using connection = await connectTo(atFirstNode(context));
   const { namespace } = context;
   const create = (): Promise<void> => prepareTables({ ...context, connection, dialect });
   await (namespace === undefined ? create() : createUnpublished(connection, namespace, create));
   const observers = namespace === undefined ? [] : await observerNotes(connection);
-  return [...observers, ...(await otherProductNotes(connection, otherProducts))];
+  const product = await otherProductNotes(connection, otherProducts);
+  const { isolation } = context.settings;
+  return {
+    notes: [...observers, ...product],
+    ...(product.length > 0 && { documentedLevels: { [promised[isolation]]: documented[isolation] } }),
+  };
 }
 
 function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {

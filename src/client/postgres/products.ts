@@ -6,13 +6,7 @@
 import type { Protocol } from '../protocol.ts';
 import { isSingle } from '../sql/client.ts';
 import { withDefaultPort } from '../with-context.ts';
-import { postgresProtocol, prepare } from './postgres.ts';
-
-const documented = {
-  serializable: 'serializable',
-  'repeatable-read': 'snapshot-isolation',
-  'read-committed': 'read-committed',
-} as const;
+import { documented, postgresProtocol, prepare } from './postgres.ts';
 
 // No node is the primary, and PostgreSQL's maintenance statements are missing or do nothing.
 const { role: _role, tasks: _tasks, ...common } = postgresProtocol;

@@ -35,7 +35,7 @@ export const redisProtocol = {
     );
     // The user may lack the permission, and some proxies disconnect a client that sends INFO.
     if (typeof memory !== 'string') return;
-    requireRoom(context.node, {
+    requireRoom(context, {
       usedBytes: statistic(memory, 'used_memory') - (statistic(memory, 'mem_not_counted_for_evict') || 0),
       limitBytes: statistic(memory, 'maxmemory'),
       setting: 'maxmemory',

@@ -9,5 +9,5 @@ export async function otherProductNotes(
   const version = String((await optionalRows(connection, 'SELECT version()'))[0]?.[0]);
   return Object.entries(versions)
     .filter(([, mark]) => version.includes(mark))
-    .map(([name]) => `the server documents other guarantees than this client assumes: use client: ${name}`);
+    .map(([name]) => `the server is another product, whose documented levels apply by default: use client: ${name}`);
 }

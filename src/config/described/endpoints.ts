@@ -20,6 +20,9 @@ export const endpointKeys = {
   ),
   faults: commandFaults.describe('faults as shell commands, by name (docs/guides/endpoints.md#faults)'),
   'keep-data': boolean.describe("leaves the run's data in the store (default: false)"),
+  'allow-full': boolean.describe(
+    'runs on a nearly full Redis, memcached or etcd, at the risk of evicting keys or blocking writes (default: false)',
+  ),
   'namespace-header': text.describe("the request header in which {run.namespace} selects the run's data"),
   ...commonKeys,
   ports: some(portNumber).describe('the ports of the client (default: those of the first node)'),
@@ -63,6 +66,7 @@ export function endpointsChoice(
     ...traits,
     ...withoutUndefined({
       connection: connectionOf(field, client, context),
+      allowsFull: keys['allow-full'],
       keepsData: keys['keep-data'],
     }),
     workloads: workloadsOf(keys.workloads, client, field),

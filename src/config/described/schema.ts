@@ -186,6 +186,7 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
     z.strictObject({ form: z.literal('each'), pods: z.record(z.string(), pod) }),
   ]),
   endpoints: endpoints.exactOptional(),
+  allowsFull: z.boolean().exactOptional(),
   keepsData: z.boolean().exactOptional(),
   support: z.record(z.string(), z.strictObject(container)).exactOptional(),
   fixedAddresses: z.strictObject({ subnet: z.string(), of: texts }).exactOptional(),

@@ -24,6 +24,7 @@ import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
 import { makeMixPlan } from './mix.ts';
+import { withCredentials } from './replay-credentials.ts';
 
 /**
  * Plans a run, or rejects with an `OrdealError` for an invalid option. With `toRun` false, the plan is only used to check
@@ -40,8 +41,9 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
     checkers: await Promise.all(checkers.map(choice => imported<Checker>('checker', choice))),
     faults: await Promise.all(faults.map(choice => imported<FaultKind>('fault', choice))),
   });
-  const plan = makeMixPlan(asked);
-  if (request.plan === undefined) offerPassword(plan);
+  const plan = toRun ? await withCredentials(makeMixPlan(asked)) : makeMixPlan(asked);
+  const place = request.places?.['described'] ?? request.places?.['system'] ?? request.places?.['bin'];
+  if (request.plan === undefined) offerPassword(plan, place?.file);
   // A mistake in it must show before the run, not after.
   if (quarantine !== undefined)
     atPlace(request, 'quarantine', () => loadQuarantine(quarantine, declaredFaults(plan.system)));

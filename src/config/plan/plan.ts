@@ -94,6 +94,8 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ...(request.attach === undefined ? {} : { attach: request.attach }),
     ...atPlace(request, 'topology', () => topology(request, workload)),
     ...atPlace(request, 'consistency', () => consistency(request, workload, promises)),
+    ...(request.consistency !== undefined &&
+      request.described?.choice.described.client.type === 'built-in' && { isConsistencyChosen: true }),
     concurrency: atPlace(request, 'concurrency', () =>
       concurrency(request.concurrency ?? defaults.concurrency ?? '2n', nodes.length),
     ),

@@ -30,6 +30,7 @@ const oneRun = z.strictObject({
         .array(
           z.strictObject({
             name: z.string().min(1),
+            configuration: z.string().exactOptional(),
             saved: z
               .string()
               .regex(/^[0-9a-f]{32}$/)
@@ -90,6 +91,7 @@ const oneRun = z.strictObject({
   attach: z.string().min(1).exactOptional(),
   topology: z.enum(topologyNames).exactOptional(),
   consistency: z.string().refine(isConsistency, 'must list levels, such as sequential').exactOptional(),
+  isConsistencyChosen: z.boolean().exactOptional(),
   concurrency: z.int().positive(),
   isElastic: z.boolean().exactOptional(),
   activeKeys: z.int().positive().exactOptional(),

@@ -5,11 +5,10 @@ import { join } from 'node:path';
 import { orElse } from '../../base/or-else.ts';
 import { uniqueFolder } from '../../base/own-folder.ts';
 import { type Clock, every, repeatUntil, systemClock } from '../../base/time.ts';
-import { passwordVariable } from '../../client/declared-connection.ts';
 import { withValues } from '../../config/environment/user-environment.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
 import { Ledger, openFaults } from '../../run/nemesis/ledger.ts';
-import { literalPassword } from '../../run/password.ts';
+import { literalCredentials } from '../../run/password.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { restoredPlan } from '../../run/saved-password.ts';
 import { ownerOf } from '../../runtime/processes/owner.ts';
@@ -52,11 +51,8 @@ export async function recover(found: StoreLedger, { clock, signal }: RecoveryOpt
   if ((await ledger.state()) !== 'abandoned') return false;
   ledger.tryWrite({ type: 'owners', owners: [ownerOf(process.pid)] });
   try {
-    const password = orElse(() => savedPassword(ledger), null);
-    await undo(
-      ledger,
-      withValues(ledger.header.system, { ...(password && { [passwordVariable]: password }), ...process.env }),
-    );
+    const saved = orElse(() => savedCredentials(ledger), {});
+    await undo(ledger, withValues(ledger.header.system, { ...saved, ...process.env }));
     return true;
   } catch (error) {
     ledger.tryWrite({ type: 'owners', owners: [] });
@@ -84,10 +80,11 @@ async function undo(ledger: StoreLedger, choice: DescribedChoice): Promise<void>
   orElse(() => closeFaults(runDirectory(ledger.header.runDirectory).ledger), undefined);
 }
 
-/** A password that is written in the configuration is found through the run's plan. */
-function savedPassword({ header }: StoreLedger): string | null {
+/** Credentials that are written in the configuration are found through the run's plan. */
+function savedCredentials({ header }: StoreLedger): Readonly<Record<string, string>> {
   const { system } = restoredPlan(loadPlan({ plan: runDirectory(header.runDirectory).plan }));
-  return 'described' in system ? literalPassword(system) : null;
+  const credentials = 'described' in system ? literalCredentials(system) : [];
+  return Object.fromEntries(credentials.map(({ name, value }) => [name, value]));
 }
 
 /** Keeps the report of the killed run from warning about faults that have been undone. */

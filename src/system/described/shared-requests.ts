@@ -14,6 +14,9 @@ export const lifecycleFunctions = ['prepare', 'clean-up', 'clean-up-key'];
 const scopeHeader =
   /(^|[-_])(tenant|namespace|ns|scope|database|db|schema|keyspace|bucket|table|collection|prefix)(id)?($|[-_])/i;
 
+/** Headers that describe a request or its sender. */
+const descriptiveHeader = /^(user-agent|referer|from|via|baggage)$|trace|request-id|correlation/i;
+
 function mentions(part: unknown, ...names: readonly string[]): boolean {
   const text = JSON.stringify(part);
   return names.some(name => text.includes(`{${name}}`) || text.includes(`{${name}:base64}`));
@@ -41,9 +44,34 @@ function isConfined(
   return isNamed;
 }
 
+/**
+ * Whether only a header of unknown meaning keeps `clean-up` from other data. It may then be sent only after reads have shown that the
+ * store honours the header.
+ */
+export function needsScopeProof(http: HttpClientSpec): boolean {
+  const { 'clean-up': cleanUp, read = [] } = http.functions;
+  if (!cleanUp || isConfined(cleanUp, http, namespacePlaceholder) || !mentions(read, 'key')) return false;
+  const naming = read
+    .flatMap(({ headers }) => Object.entries({ ...http.headers, ...headers }))
+    .filter(([name, value]) => !descriptiveHeader.test(name) && mentions(value, namespacePlaceholder));
+  // Reads prove nothing about the header if something else keeps them apart.
+  if (read.some(({ path, body }) => mentions([path, body], namespacePlaceholder))) return false;
+  return (
+    naming.length > 0 &&
+    naming.every(([namespaceHeader]) =>
+      Object.values(http.functions).every(steps =>
+        isConfined(steps, { ...http, namespaceHeader }, namespacePlaceholder),
+      ),
+    )
+  );
+}
+
 /** Keys stay numbers if the requests keep runs apart without them. */
 export function needsKeyPrefix(http: HttpClientSpec): boolean {
-  return !Object.values(http.functions).every(steps => isConfined(steps, http, namespacePlaceholder));
+  return (
+    !needsScopeProof(http) &&
+    !Object.values(http.functions).every(steps => isConfined(steps, http, namespacePlaceholder))
+  );
 }
 
 /** Whether the names of keys do not show that they are the run's, but a read can. */
@@ -57,7 +85,7 @@ export function requireIsolated(http: HttpClientSpec, { keepsData }: { readonly 
   const functions = Object.entries(http.functions);
   for (const [name, steps] of functions) {
     const names = [namespacePlaceholder, ...(name === 'prepare' || name === 'clean-up' ? [] : ['key'])];
-    if (isConfined(steps, http, ...names)) continue;
+    if (isConfined(steps, http, ...names) || (name === 'clean-up' && needsScopeProof(http))) continue;
     throw notIsolated(
       `client.functions.${name} could touch data that does not belong to the run`,
       `use ${names.map(each => `{${each}}`).join(' or ')} in each of its requests, except those with only-reads: true; if a header selects the data, name it in system.namespace-header`,

@@ -22,8 +22,10 @@ export interface DescribedChoice {
 /** An environment variable whose value must not be stored in a plan. */
 export interface StoredSecret {
   readonly name: string;
-  /** For a literal password: the name of its file in the state directory of the user who made the plan. */
+  /** For a literal credential: the name of its file in the state directory of the user who made the plan. */
   readonly saved?: string;
+  /** For a literal credential: the configuration that has it, relative to the folder in which the plan was made. */
+  readonly configuration?: string;
   /** Where to look when the environment does not have it. */
   readonly from?: {
     readonly file: string;
@@ -48,6 +50,8 @@ export interface DescribedSystem extends NetworkWishes, GroupTraits {
   readonly endpoints?: DescribedEndpoints;
   /** Whether a run leaves its data in a shared store. @default false */
   readonly keepsData?: boolean;
+  /** Whether a run may write to a shared store that is nearly full. @default false */
+  readonly allowsFull?: boolean;
   readonly support?: SupportSpec;
   readonly client: DescribedClient;
   readonly connection?: DeclaredConnection;

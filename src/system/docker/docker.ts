@@ -112,7 +112,8 @@ async function open(description: DockerDescription, settings: Settings, options:
       if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
   }).catch((error: unknown) => throwWithNotes(notes, error));
-  const unprepared = preparation(description, signal => ofMembers(cluster, contextOf(cluster, signal)), notes);
+  const prepared = { notes };
+  const unprepared = preparation(description, signal => ofMembers(cluster, contextOf(cluster, signal)), prepared);
   const missing = async (signal: AbortSignal, absent: readonly NodeName[] = []): Promise<string | null> => {
     const asked = ofMembers(cluster, { ...contextOf(cluster, signal), absent });
     return (await description.formed?.(asked)) ?? (await groups.formed(cluster, asked));
@@ -135,7 +136,7 @@ async function open(description: DockerDescription, settings: Settings, options:
   if (tests) return withTests(cluster, tests);
   return {
     ...basicsOf(cluster),
-    notes,
+    ...prepared,
     connect: (node, process) => connect(node, process),
     ...(description.mixesWorkloads && {
       async inNamespace(run) {

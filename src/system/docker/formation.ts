@@ -54,14 +54,17 @@ export async function missingNow(
 export function preparation(
   description: DockerDescription,
   contextOf: (signal: AbortSignal) => ClusterContext<Readonly<Record<string, unknown>>>,
-  notes: string[],
+  found: { readonly notes: string[]; documentedLevels?: Readonly<Record<string, string>> },
 ): Missing {
   let attempts = 0;
   return async signal => {
     const { nodes, ...context } = contextOf(signal);
     const first = description.isCustom ? attempts++ % nodes.length : 0;
     const rotated = [...nodes.slice(first), ...nodes.slice(0, first)];
-    notes.push(...((await description.prepare?.({ ...context, nodes: rotated })) ?? []).map(hide));
+    const prepared = (await description.prepare?.({ ...context, nodes: rotated })) ?? [];
+    const { notes, ...others } = 'notes' in prepared ? prepared : { notes: prepared };
+    found.notes.push(...notes.map(hide));
+    Object.assign(found, others);
     return null;
   };
 }

@@ -39,7 +39,7 @@ export async function openSharedStore(
 ): Promise<SharedStore> {
   const { description, choice, stored } = access;
   const { nodes, workload, empty, storeId, hasFaults, clock, signal } = options;
-  const { keepsData } = choice.described;
+  const { keepsData, allowsFull = false } = choice.described;
   const namespace = newNamespace();
   const context = { ...contextOf(access, { nodes, workload, namespace }), empty };
   const connect = connector(access, context, options.random);
@@ -53,7 +53,7 @@ export async function openSharedStore(
     await startStep({ ...limits, failure: 'the cluster has not formed', hint: waitHint }, queries.settled);
   for (const node of nodes)
     await startStep({ ...limits, failure: `${node} could not be inspected`, hint: waitHint }, async stop => {
-      await description.preflight?.({ ...context, node, signal: stop });
+      await description.preflight?.({ ...context, node, allowsFull, signal: stop });
       return null;
     });
   if (!keepsData) {
@@ -69,10 +69,10 @@ export async function openSharedStore(
   const runDirectory = resolve(options.directory);
   const ledger = StoreLedger.create({ namespace, storeId, system: stored, nodes, workload, runDirectory, hasFaults });
   const close = guard(access, ledger);
-  const notes: string[] = [];
+  const prepared: { readonly notes: string[] } = { notes: [] };
   try {
     await requireUndisturbed(ledger);
-    const prepare = preparation(description, stop => ({ ...context, signal: stop }), notes);
+    const prepare = preparation(description, stop => ({ ...context, signal: stop }), prepared);
     const hint = 'the user needs permission to create names that start with ordeal_';
     // An attempt is not abandoned on Ctrl-C: it could create a table after the clean-up.
     await startStep(
@@ -92,7 +92,8 @@ export async function openSharedStore(
     // Each question may need a TLS handshake and a login, or ssh.
     roleDeadlineMs: 4_000,
     ledger,
-    notes: [`the data of this run is named ${namespace} and ${fate}`, ...notes],
+    ...prepared,
+    notes: [`the data of this run is named ${namespace} and ${fate}`, ...prepared.notes],
     refusal: keys.refusal,
     connect: async (node, process) => keys.guard(await connect(node, process), ledger),
     [Symbol.asyncDispose]: close,

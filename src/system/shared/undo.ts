@@ -6,8 +6,10 @@ import { Random } from '../../base/random.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import { messageOf } from '../../client/client.ts';
+import { needsScopeProof } from '../described/shared-requests.ts';
 import { connector, contextOf, type SharedContext, type StoreAccess } from './access.ts';
 import type { StoreLedger } from './ledger.ts';
+import { hasScopedData } from './scope-proof.ts';
 
 export const defaultReadyMs = 60_000;
 const removalMs = 120_000;
@@ -44,12 +46,15 @@ export async function removeData(access: StoreAccess, context: SharedContext, ke
   const { nodes } = context;
   const cleanUp = present(access.description.cleanUp);
   const connect = connector(access, context, Random.fromSeed(0));
+  const { client } = access.choice.described;
+  const needsProof = client.type === 'http' && needsScopeProof(client.http);
   const errors: unknown[] = [];
   for (const [index, node] of nodes.entries()) {
     const limit = { ...context, deadlineMs: removalMs + perKeyMs * keys.length, what: 'the clean-up' };
-    await withDeadline(limit, signal =>
-      cleanUp({ ...context, node, keys, signal, connect: () => connect(node, -1 - nodes.length - index) }),
-    ).catch((error: unknown) => errors.push(error));
+    await withDeadline(limit, async signal => {
+      if (needsProof && !(await hasScopedData(access, { ...context, node, signal }, keys))) return;
+      await cleanUp({ ...context, node, keys, signal, connect: () => connect(node, -1 - nodes.length - index) });
+    }).catch((error: unknown) => errors.push(error));
   }
   if (errors.length < nodes.length) return;
   const reasons = errors.map((error, index) => `${nodes[index]}: ${messageOf(error)}`);

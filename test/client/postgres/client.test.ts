@@ -177,7 +177,10 @@ test.each([
   ['PostgreSQL 15.18', []],
 ])('the notes for %s name the clients %j', async (version, clients) => {
   await using server = await scriptedServer({ 'SELECT version()': { rows: [version] } });
-  const notes = await postgresProtocol.prepare(contextOf(postgresProtocol, { endpoint: () => server.endpoint }));
+  const { notes, documentedLevels } = await postgresProtocol.prepare(
+    contextOf(postgresProtocol, { endpoint: () => server.endpoint }),
+  );
+  expect(documentedLevels).toEqual(clients[0] && { 'strict-serializable': 'serializable' });
   expect(notes).toEqual(clients.map(name => expect.stringContaining(`client: ${name}`)));
 });
 

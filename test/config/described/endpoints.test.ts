@@ -3,6 +3,7 @@ import { expect, test } from 'vitest';
 import { protocols } from '../../../src/client/catalogue.ts';
 import { describedOf } from '../../../src/config/described/described.ts';
 import { UserEnvironment, withValues } from '../../../src/config/environment/user-environment.ts';
+import { upgradePlan } from '../../../src/legacy/config-plan.ts';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { parseYaml } from '../../../src/config/yaml/document.ts';
@@ -86,7 +87,8 @@ test.each([
 
 test.each([
   ['NOT_ISOLATED', 'user-agent', {}],
-  ['NOT_ISOLATED', 'x-account', {}],
+  ['NOT_ISOLATED', 'x-request-id', {}],
+  ['accepted', 'x-account', {}],
   ['accepted', 'x-account', { 'namespace-header': 'X-Account' }],
   ['accepted', 'X-Tenant-Id', {}],
 ])('deleting everything is %s with the namespace in the header %s and %j', (expected, header, declared) => {
@@ -150,4 +152,10 @@ test('addresses map to the ports of the client in order, and only listed hosts a
     '::1 4',
   ]);
   expect([nodeAt('localhost', 3), nodeAt('db.test.', 6379), nodeAt('other.test', 6379)]).toEqual(['b', 'c', null]);
+});
+
+test('only a plan of format 2 runs on a full store without allow-full', () => {
+  const plan = makePlan({ described: read({ client: 'redis' }) });
+  expect(upgradePlan({ ...plan, version: 2 })).toHaveProperty('system.described.allowsFull', true);
+  expect(upgradePlan(plan)).not.toHaveProperty('system.described.allowsFull');
 });

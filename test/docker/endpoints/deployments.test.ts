@@ -66,6 +66,7 @@ testWith('redis', 'a nearly full cache is refused, and keeps its keys', async ()
   );
   await expect(store.run({ endpoints: store.address(6379), client: 'redis' })).rejects.toMatchObject(refused);
   expect(await store.shell('redis-cli --scan')).toBe('other');
+  expectPass(await store.run({ endpoints: store.address(6379), client: 'redis', 'allow-full': true }));
   await store.shell('redis-cli config set maxmemory 40mb');
   expectPass(await store.run({ endpoints: store.address(6379), client: 'redis' }));
 });

@@ -64,8 +64,8 @@ export async function runningStore(request: Parameters<typeof planRun>[0], syste
       await runAndJudge({ ...first, system: { ...own, open } }, { out, keep: 'failures' });
     },
     async run(configuration: Configuration, over: object = {}) {
-      const { verdict, facts } = await runAndJudge(await plan(configuration, over), { out });
-      return { ...verdict, notes: facts.notes ?? [] };
+      const { verdict, facts, directory } = await runAndJudge(await plan(configuration, over), { out });
+      return { ...verdict, notes: facts.notes ?? [], facts, directory };
     },
     async [Symbol.asyncDispose](): Promise<void> {
       using _ = workplace;

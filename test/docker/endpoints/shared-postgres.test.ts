@@ -5,8 +5,10 @@ import { packageFile } from '../../../src/base/package-files.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import { openConnection } from '../../../src/client/postgres/connection.ts';
 import { portOf } from '../../../src/client/protocol.ts';
+import { readHistory } from '../../../src/history/read/read.ts';
 import { connectEngine } from '../../../src/runtime/docker/engine/engine.ts';
 import { ensureImage } from '../../../src/runtime/docker/engine/image.ts';
+import { checkersFor } from '../../../src/session/judge-run.ts';
 import { postgres } from '../../../src/system/postgres/postgres.ts';
 import { type Configuration, type RunningStore, runningStore, variantOf } from './running-store.ts';
 
@@ -104,6 +106,17 @@ describe('through PgBouncer', () => {
 test.each(['cockroachdb', 'yugabytedb'])('the %s client works, and demands no real-time order', async client => {
   expect((await store.plan({ ...at(direct), client })).plan.consistency).toBe('serializable');
   expect((await store.run({ ...at(direct), client })).verdict).toBe('pass');
+});
+
+test('the postgres client checks a server that calls itself CockroachDB at its level, unless the user chose one', async () => {
+  await sql('postgres', 'CREATE DATABASE other OWNER app', 'ALTER DATABASE other SET search_path = public, pg_catalog');
+  await sql('other', "CREATE FUNCTION version() RETURNS text RETURN 'CockroachDB CCL v24.3.1'");
+  for (const over of [{}, { consistency: 'strict-serializable' }]) {
+    const { verdict, facts, directory } = await store.run(at(direct, 'other'), over);
+    const [checker] = checkersFor(await store.plan(at(direct, 'other'), over), facts);
+    const level = over.consistency ?? 'serializable';
+    expect([verdict, checker, readHistory(directory.history).header.consistency]).toEqual(['pass', level, level]);
+  }
 });
 
 describe('next to a subscriber', () => {

@@ -1,0 +1,43 @@
+/** Finds the literal credentials of a stored plan on another machine than the one that saved them. */
+import { randomBytes } from 'node:crypto';
+import { withPassword } from '../../run/password.ts';
+import type { Plan } from '../../run/plan.ts';
+import { offerPassword, restoredPlan } from '../../run/saved-password.ts';
+import type { DescribedChoice, StoredSecret } from '../../system/described/stored.ts';
+import { loadRunFile } from '../run-file.ts';
+import { importRunFile } from '../run-module.ts';
+
+/** Leaves those that it cannot find to their variables. */
+export async function withCredentials(stored: Plan): Promise<Plan> {
+  const [first] = missingIn(stored);
+  if (!first) return stored;
+  const file = first.configuration;
+  // The file may be absent here, or have changed.
+  for (const system of file ? await systemsIn(file).catch(() => []) : []) offerPassword({ ...stored, system }, file);
+  const plan = restoredPlan(stored);
+  if (!('described' in plan.system) || plan.attach !== undefined) return plan;
+  let { system } = plan;
+  for (const { name } of missingIn(plan))
+    if (isArbitrary(system, name))
+      system = withPassword(system, { name, value: `Pw_1${randomBytes(8).toString('hex')}` });
+  return { ...plan, system };
+}
+
+function missingIn({ system }: Plan): readonly StoredSecret[] {
+  return ('described' in system ? (system.secrets ?? []) : []).filter(({ name, saved }) => saved && !process.env[name]);
+}
+
+async function systemsIn(file: string): Promise<readonly DescribedChoice[]> {
+  const options = { environment: process.env };
+  const read = /\.[cm]?[jt]s$/i.test(file) ? await importRunFile(file, options) : loadRunFile(file, options);
+  return [read, ...(read?.cases ?? [])].flatMap(each => each?.request.described?.choice ?? []);
+}
+
+/** Whether any value will do: the plan itself gives it to the containers, and uses it only as a credential. */
+function isArbitrary({ described }: DescribedChoice, name: string): boolean {
+  const mark = `\${${name}}`;
+  const leads = JSON.stringify(described).split(mark).slice(0, -1);
+  const isCredential = (lead: string): boolean =>
+    /(pass|pwd|secret|token|auth|bearer|api.?key)\w*\W{1,4}$/i.test(lead.slice(-60));
+  return JSON.stringify(described.pods).includes(mark) && leads.every(isCredential);
+}

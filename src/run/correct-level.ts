@@ -1,0 +1,14 @@
+/** A history's header is written before the server is known. `ordeal check` takes its level from there, and must agree with the run. */
+import { renameSync, writeFileSync } from 'node:fs';
+import { readHistory } from '../history/read/read.ts';
+import { eventsOf } from '../history/write/events.ts';
+import { jsonLines } from '../history/write/jsonl.ts';
+
+export function correctLevel(file: string, documentedLevels: Readonly<Record<string, string>>): void {
+  const history = readHistory(file);
+  const consistency = documentedLevels[history.header.consistency ?? ''];
+  if (consistency === undefined) return;
+  const lines = jsonLines({ ...history, header: { ...history.header, consistency } }, eventsOf(history));
+  writeFileSync(`${file}.new`, [...lines].join(''));
+  renameSync(`${file}.new`, file);
+}
