@@ -23,6 +23,8 @@ export interface JudgeTask {
   readonly guessesInitial?: boolean;
   /** Whether an adapter took the responses of `put` for previous values. */
   readonly guessesSwaps?: boolean;
+  /** The functions that were taken to return a counter's new value, each with the counter's name for it. */
+  readonly guessedCounts?: readonly (readonly [string, string])[];
   /** Null: the checkers of the workload. */
   readonly checkers: readonly string[] | null;
   /** Whether the first key that is not linearizable decides. */

@@ -8,7 +8,7 @@ const synonyms: Readonly<Record<string, readonly string[]>> = {
   put: ['write', 'set', 'store', 'w'],
   delete: ['del', 'remove'],
   cas: ['compareandset', 'compareandswap'],
-  acquire: ['lock'],
+  acquire: ['lock', 'trylock', 'tryacquire'],
   release: ['unlock'],
   enqueue: ['offer', 'add', 'put', 'push', 'enq', 'addlast', 'offerlast'],
   dequeue: ['poll', 'take', 'remove', 'pop', 'deq', 'pollfirst', 'removefirst'],

@@ -11,6 +11,7 @@ import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { History } from '../../history/history.ts';
 import { beginningWith } from '../../model/beginning.ts';
 import { modelByName } from '../../model/catalogue.ts';
+import { withCounts } from '../../model/counted.ts';
 import { withInspections } from '../../model/inspected.ts';
 import type { Model } from '../../model/model.ts';
 import { holdingOf } from '../../model/transactional.ts';
@@ -48,7 +49,8 @@ export function consistent(
     summary: `the history is ${asked.join(' or ')}`,
     anomalies: asked.map(name => `not-${name}`),
     check(history, budget, announce) {
-      const data = withInspections(chosen ?? modelOf(history), history.operations.functions);
+      const { functions } = history.operations;
+      const data = withCounts(withInspections(chosen ?? modelOf(history), functions), functions);
       const beginning = begun(data);
       refuseOtherData(asked, data);
       const holding = holdingOf(data);

@@ -8,9 +8,11 @@ import type { History } from '../../history/history.ts';
 import { fileName } from '../../history/read/read.ts';
 import { type TestOptions, testOptionsOf } from '../../history/read/store-folder.ts';
 import type { JudgeTask } from '../task.ts';
-import type { Adapted, Adapter } from '../../workloads/shared/adapter.ts';
+import { type Adapted, type Adapter, usesOnly } from '../../workloads/shared/adapter.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { counter, queue, set } from './collections.ts';
+import { withReturnedCounts } from './counts.ts';
+import { withDeclinedAsFailed } from './declined.ts';
 import { hasDoubt, levelsOf, withDoubtsThatMatter } from './doubts.ts';
 import { fromElle } from './elle-levels.ts';
 import { etcdReport } from './etcd.ts';
@@ -69,15 +71,19 @@ function translate(read: History, requested: JudgeTask): Prepared {
     (packedOf(history.operations) ? [transactions] : adapters).find(
       one => (isOpen || one.serves.some(name => names.includes(name))) && one.recognises(history),
     );
-  const plain = inLowerCase(read);
+  const lower = inLowerCase(read);
+  // Jepsen's counters and sets, which only add and read, have checkers of their own.
+  const mayCount = isOpen ? !usesOnly(lower, 'add', 'read') : model === 'counter' && names.length === 1;
+  const { history: plain, guessed } = mayCount ? withReturnedCounts(lower) : { history: lower, guessed: [] };
   const hasCas = isOpen || model === 'key-value' || model === 'cas-register';
   const { history: swapped, isGuessed } = hasCas
     ? withSwapsAsCas(plain, requested.initial)
     : { history: plain, isGuessed: false };
   const direct = adapterOf(swapped);
-  const given = direct || (model === null && !isOpen) ? swapped : withoutSynonyms(swapped, model);
+  const renamed = direct || (model === null && !isOpen) ? swapped : withoutSynonyms(swapped, model);
+  const given = withDeclinedAsFailed(renamed, model);
   const adapter = given === swapped ? direct : adapterOf(given);
-  const asked = { ...requested, guessesSwaps: isGuessed };
+  const asked = { ...requested, guessesSwaps: isGuessed, guessedCounts: guessed };
   if (!adapter || given.operations.length === 0) return { history: given, task: asked };
   // Its checker covers linearizability, for which it has no model.
   if (adapter === etcdReport && asked.consistency === 'linearizable') asked.consistency = null;

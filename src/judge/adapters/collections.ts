@@ -2,6 +2,7 @@
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
+import { addAndGet } from '../../model/counted.ts';
 import { changeOf, counter as counterModel } from '../../model/counter.ts';
 import { type Adapter, reads, some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
 
@@ -67,7 +68,7 @@ function lastReadsAmidWrites({ operations }: History): readonly number[] {
 export const counter: Adapter = {
   workload: 'a counter',
   serves: ['counter', 'counter-bounds'],
-  recognises: history => usesOnly(history, ...counterModel.functions) && !usesOnly(history, 'read'),
+  recognises: history => usesOnly(history, ...counterModel.functions, addAndGet) && !usesOnly(history, 'read'),
   adapt: (history, { levels }) => ({
     model: 'counter',
     // Only Maelstrom marks final reads, and only its counters may be stale before them.

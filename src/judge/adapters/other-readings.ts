@@ -10,6 +10,7 @@ import type { Doubt, SuspectedField } from '../../history/imported.ts';
 import { byRecordedTimes, withTiesConcurrent } from '../../history/read/foreign/time-order.ts';
 import { eventsOf } from '../../history/write/events.ts';
 import type { JudgeTask } from '../task.ts';
+import { withPreviousCounts } from './counts.ts';
 import { ambiguous } from './doubts.ts';
 import { withBlindWrites } from './swaps.ts';
 
@@ -92,6 +93,18 @@ function* otherValues(history: History, task: JudgeTask): Generator<OtherReading
       task,
       message: 'the verdict depends on whether put returns the previous value',
       hint: 'pass --rename put=swap if it does; otherwise record null as its result',
+    };
+  }
+  const { guessedCounts = [] } = task;
+  if (guessedCounts.length > 0) {
+    const flags = (form: string): string =>
+      guessedCounts.map(([f, own]) => `--rename ${f}=${form.replace('F', own)}`).join(' ');
+    yield {
+      questions: ['invalid'],
+      history: () => withPreviousCounts(history),
+      task,
+      message: 'the verdict depends on whether a change returns the new count or the previous one',
+      hint: `pass ${flags('F-and-get')} for the new count, or ${flags('get-and-F')}`,
     };
   }
   if (task.guessesInitial && (task.model === 'multi-register' || columnsOf(history.operations).values.includes(0))) {

@@ -25,6 +25,7 @@ test.for<[object, string, string]>([
   [{ status: 'ok', Error: 'connection reset' }, 'unknown', 'unknown'],
   [{ status: 'failed', Error: 'i/o timeout' }, 'unknown', 'unknown'],
   [{ status: 'busy' }, 'MALFORMED_HISTORY', 'MALFORMED_HISTORY'],
+  [{ status: 'overwritten' }, 'AMBIGUOUS_HISTORY', 'pass'],
   [{ Ok: false }, 'AMBIGUOUS_HISTORY', 'unknown'],
 ])('a put with the output %j', ([output, ...expected]) => {
   expect(verdicts(output)).toEqual(expected);
@@ -134,11 +135,11 @@ test('the zero value of an absent key does not confirm a write of 0', () => {
   expect(checked(dump([{ Op: 'Put', Key: 'k', Value: 0 }, {}], get({ Value: 0, Err: 'ErrNoKey' })))).toBe('unknown');
 });
 
-test.for([0, 'STATUS_OK'])('the status %j means success only if every operation has it', Status => {
+test.for([0, 'STATUS_OK'])('the status %j means success if every write has it', Status => {
   const text = (Value: string, last: unknown) => dump(put('a', { Status }), get({ Value, Status: last }));
   expect(
     [text('a', Status), text('z', Status), text('a', 7), text('a', 'ok'), text('', Status)].map(one => checked(one)),
-  ).toEqual(['pass', 'fail', 'MALFORMED_HISTORY', 'MALFORMED_HISTORY', 'MALFORMED_HISTORY']);
+  ).toEqual(['pass', 'fail', 'pass', 'pass', 'AMBIGUOUS_HISTORY']);
 });
 
 test('a type in the input is not the function if another field names that', () => {
@@ -164,4 +165,68 @@ test('a swap may return "" only for an absent key', () => {
   const swap = (Value: string, previous: string): Dumped => [{ Op: 'Swap', Key: 'k', Value }, { Value: previous }];
   const text = (previous: string) => dump(get({ Value: '' }), swap('a', ''), swap('b', previous), get({ Value: 'b' }));
   expect(['a', ''].map(previous => checked(text(previous)))).toEqual(['pass', 'fail']);
+});
+
+test('writes and reads may have statuses of their own', () => {
+  const text = (Value: string, Status: string) =>
+    dump(put('a', { Status: 'written' }), put('b', { Status }), get({ Value, Status: 'hit' }));
+  const texts = [text('b', 'written'), text('a', 'written'), text('z', 'queued'), text('a', 'queued')];
+  expect(texts.map(one => checked(one))).toEqual(['pass', 'fail', 'fail', 'AMBIGUOUS_HISTORY']);
+});
+
+test.for([
+  ['ok', 'b', 'a'],
+  ['fail', 'a', 'b'],
+])('the type %s stands beside a named error, unless a violation depends on it', ([type, ...values]) => {
+  const texts = [...values, 'z'].map(Value =>
+    dump(put('a'), put('b', {}, { type, why: 'i/o timeout' }), get({ Value })),
+  );
+  const all = (more = {}) => texts.map(text => checked(text, { reading: { fields: { error: 'why' }, ...more } }));
+  expect(all()).toEqual(['pass', 'AMBIGUOUS_HISTORY', 'fail']);
+  expect(all({ outcomes: { error: 'info' } })).toEqual(['pass', 'pass', 'fail']);
+});
+
+test('returned counts are checked', () => {
+  const amounts = fc.array(fc.integer({ min: 1, max: 3 }), { minLength: 3, maxLength: 12 });
+  const names = fc.constantFrom('incr', 'incrBy', 'addAndGet', 'getAndAdd');
+  const property = fc.property(
+    amounts,
+    names,
+    fc.nat(),
+    fc.constantFrom({}, { model: 'counter' }),
+    (all, f, wrong, flags) => {
+      const text = (error: number) => {
+        let sum = 0;
+        // Each overlaps its neighbours.
+        return jsonl(
+          all.map((input, at) => {
+            const output = (sum += input) - (f === 'getAndAdd' ? input : 0) + (at === wrong % all.length ? error : 0);
+            return { process: at % 2, f, input, output, call: 10 * at + 1, return: 10 * at + 15 };
+          }),
+        );
+      };
+      expect([0, 1].map(error => checked(text(error), flags))).toEqual(['pass', 'fail']);
+    },
+  );
+  fc.assert(property, { numRuns: fuzzRuns(100) });
+});
+
+test('counts that fit only as previous values need a name', () => {
+  const text = edn('0 incr nil -> 0', '1 incr nil -> 1', '0 get nil -> 2');
+  const { verdict, advice } = outcomeOf(text);
+  const followed = [...advice.matchAll(/incr=([\w-]+)/g)].map(([, incr]) =>
+    checked(text, { reading: { renames: { incr: incr! } } }),
+  );
+  expect([verdict, ...followed]).toEqual(['AMBIGUOUS_HISTORY', 'fail', 'pass']);
+});
+
+test.for([
+  ['queue', '0 offer 1 -> true; 1 offer 2 -> false; 0 poll nil -> 1; 0 poll nil', 'pass'],
+  ['queue', '0 offer 1 -> true; 1 offer 2 -> false; 0 poll nil -> 1; 0 poll nil -> 2', 'fail'],
+  ['queue', '0 offer 1 -> false; 0 poll nil -> 1', 'UNSUPPORTED_OPERATION'],
+  ['mutex', '0 lock nil -> true; 1 lock nil -> false; 0 unlock nil', 'pass'],
+  [undefined, '0 tryLock nil -> true; 1 tryLock nil -> false; 1 tryLock nil -> true; 0 unlock nil', 'fail'],
+  ['counter', '0 incr nil -> 0; 1 incr nil -> 0; 0 get nil -> 2', 'UNSUPPORTED_OPERATION'],
+])('%s: %s is %s', ([model, text, expected]) => {
+  expect(checked(edn(...text!.split('; ')), { model })).toBe(expected);
 });

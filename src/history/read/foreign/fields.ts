@@ -80,6 +80,11 @@ export class Fields {
     return this.chosen.find(([, own]) => own === name)?.[0] ?? byAlias.get(plainName(name));
   }
 
+  /** Whether the user named the field. */
+  isChosen(field: FieldName): boolean {
+    return this.chosen.some(([own]) => own === field);
+  }
+
   /** What the file calls a field. */
   nameOf(field: FieldName): string {
     return [...this.renamed].find(([, own]) => own === field)?.[0] ?? field;

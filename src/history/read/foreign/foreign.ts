@@ -59,7 +59,7 @@ export class ForeignReader {
     });
     this.records = new Records(this.operations, {
       fields: this.fields,
-      outcomes: new Outcomes(options, message => this.operations.doubt('outcome', message)),
+      outcomes: new Outcomes(options, this.fields, message => this.operations.doubt('outcome', message)),
       byTime: options.order === 'time' || options.mergeWith !== undefined,
     });
   }

@@ -11,7 +11,7 @@ import { isTransaction } from '../../access.ts';
 import type { Doubt, SuspectedField } from '../../imported.ts';
 import { Malformed } from '../../malformed.ts';
 import { type FieldName, plainName } from './fields.ts';
-import { carrierOf, type RawOperation, usualCarrierOf } from './raw-operation.ts';
+import { type Assumption, carrierOf, type RawOperation, usualCarrierOf } from './raw-operation.ts';
 import { isDescriptive } from './suspected-fields.ts';
 
 const lookalikes = {
@@ -34,7 +34,7 @@ interface Usage {
 }
 
 interface Suspicion {
-  readonly doubt: Doubt;
+  readonly doubt?: Doubt;
   readonly field: SuspectedField & { readonly values: Map<number, unknown> };
 }
 
@@ -80,7 +80,14 @@ export class IgnoredFields {
     }
   }
 
-  /** Each prevents a pass, and a failure that depends on the operations which it contradicts. Throws `Malformed`. */
+  /** `index` is that of the completion. */
+  assume({ name, hint }: Assumption, index: number): void {
+    if (!this.doubted.has(name))
+      this.doubted.set(name, { field: { name, role: 'outcome', questions: 'invalid', values: new Map(), hint } });
+    this.doubted.get(name)?.field.values.set(index, true);
+  }
+
+  /** Each prevents a pass if it has a doubt, and a failure that depends on the operations which it contradicts. Throws `Malformed`. */
   suspicions(): readonly Suspicion[] {
     const likeliestFirst = [...this.usages].toSorted(([, a], [, b]) => +(b.role === 'value') - +(a.role === 'value'));
     for (const [name, { role, instead, denials }] of likeliestFirst) {

@@ -262,6 +262,7 @@ export class ForeignOperations {
     } else if (type === 'invoke' && this.isGuessed && this.header === null && Array.isArray(value)) {
       if (this.evidenceOf(raw) === 'yes') throw this.otherThanBefore(f, true);
     }
+    if (raw.assumed && type !== 'invoke') this.ignored.assume(raw.assumed, raw.index as number);
     if (raw.others) {
       this.ignored.observe(raw, { f, isOrdered: this.isOrdered });
       this.suspected.observe(raw, f);

@@ -1,4 +1,4 @@
-/** Reads the status and the error of a record as `ok`, `fail` or `info`. A status that may mean several things is never guessed. */
+/** Reads the status and the error of a record as `ok`, `fail` or `info`. No violation is reported that depends on a guess. */
 import type { Outcome } from '../../event.ts';
 import { Malformed } from '../../malformed.ts';
 import { carrierOf, type RawOperation, usualCarrierOf } from './raw-operation.ts';
@@ -26,7 +26,19 @@ const words: readonly (readonly [Meaning, RegExp])[] = [
 const mayMeanAbsent = /notfound|notexist|doesntexist|nosuchkey|nonode|norows|nodocuments|cachemiss|nil$/;
 const standard: readonly unknown[] = ['invoke', 'ok', 'fail', 'info'];
 
+/** Undefined statuses that cannot be taken for success. */
+const mayMeanFailure =
+  /^(no|un|[345]\d\d$|-\d|false$)|err|fail|abort|reject|refus|den[iy]|busy|conflict|mismatch|retry|again|cancel|time|expire|exceed|lost|drop|wrong|invalid|stale|thrott|overload|full|closed|reset|crash|maybe|nack|redirect/;
+
+interface FieldNames {
+  nameOf(field: 'type' | 'error'): string;
+  isChosen(field: 'type' | 'error'): boolean;
+}
+
 export class Outcomes {
+  private readonly fields: FieldNames;
+  private readonly writeStatuses = new Set<unknown>();
+  private hasAssumedStatus = false;
   private readonly chosen: ReadonlyMap<string, Outcome>;
   private readonly onDoubt: (message: string) => void;
   /** Those of whole operations. */
@@ -37,7 +49,8 @@ export class Outcomes {
   /** The first line on which a read found no key and recorded Go's zero value. */
   private absentZero: number | null = null;
 
-  constructor({ outcomes = {} }: OutcomeOptions, onDoubt: (message: string) => void) {
+  constructor({ outcomes = {} }: OutcomeOptions, fields: FieldNames, onDoubt: (message: string) => void) {
+    this.fields = fields;
     this.chosen = new Map(Object.entries(outcomes).map(([word, outcome]) => [plain(word), outcome]));
     this.onDoubt = onDoubt;
   }
@@ -46,6 +59,8 @@ export class Outcomes {
   typeOf(raw: RawOperation): unknown {
     const { type = null, error, hasOwnError } = raw;
     if (raw.call !== undefined) this.statuses.add(type);
+    if (raw.call !== undefined && usualCarrierOf(raw.f) !== 'ok') this.writeStatuses.add(type);
+    this.hasAnswer ||= raw.call !== undefined && hasValue(raw);
     this.writesZero ||= (raw.input ?? raw.value) === 0 && usualCarrierOf(raw.f) === 'invoke';
     if (type === 'invoke' || (this.chosen.size === 0 && !hasOwnError && standard.includes(type))) return type;
     const status = type === null || type === '' ? undefined : this.ofStatus(raw);
@@ -63,6 +78,13 @@ export class Outcomes {
     if (meaning !== 'error') return meaning;
     const chosen = this.chosen.get('error');
     if (chosen) return chosen;
+    // A history that is valid with the stated outcome is also valid with an unknown one.
+    if (!isRead(raw) && (type === 'fail' || (type === 'ok' && this.fields.isChosen('error')))) {
+      const hint =
+        'pass --outcome error=info if an operation with an error may have taken effect, or --outcome error=fail';
+      raw.assumed = { name: this.fields.nameOf('error'), hint };
+      return type;
+    }
     // A read changes nothing, so it makes no difference whether it took effect.
     if (isRead(raw)) {
       const word = plain(error ?? '');
@@ -79,8 +101,14 @@ export class Outcomes {
     return 'info';
   }
 
-  /** An undefined status means success if every operation has it, and a read returned a value. Throws `Malformed` otherwise. */
-  finish(): void {
+  /** An undefined status means success if every write has it, and a read returned a value. Throws `Malformed`. */
+  finish(intervals: readonly RawOperation[]): void {
+    if (this.hasAssumedStatus && this.hasAnswer && this.writeStatuses.size === 1) {
+      const name = this.fields.nameOf('type');
+      for (const raw of intervals)
+        if (raw.assumed?.name === name && (this.statuses.size === 1 || usualCarrierOf(raw.f) !== 'ok'))
+          raw.assumed = undefined;
+    }
     if (this.undefinedStatus && (this.statuses.size > 1 || !this.hasAnswer)) throw this.undefinedStatus;
     if (this.writesZero && this.absentZero !== null)
       this.onDoubt(`line ${this.absentZero} records 0 for an absent key, but 0 is also written; record null instead`);
@@ -90,13 +118,20 @@ export class Outcomes {
     const word = plain(raw.type);
     const meaning = word === 'error' ? word : this.meaningOf(word, raw);
     if (meaning) return meaning;
+    const hint = `pass --outcome ${word}=info if the operation may have taken effect, or --outcome ${word}=fail if it did not, or --outcome ${word}=ok`;
+    const name = this.fields.nameOf('type');
+    // A status inside the response may describe anything, such as whether a cache was hit.
+    if (raw.call !== undefined && name.includes('.') && !this.fields.isChosen('type') && !mayMeanFailure.test(word)) {
+      if (!hasValue(raw)) raw.assumed = { name, hint };
+      this.hasAssumedStatus = true;
+      return 'ok';
+    }
     const error = new Malformed(`the outcome ${JSON.stringify(raw.type)} is not one of invoke, ok, fail and info`, {
       key: 'type',
-      hint: `pass --outcome ${word}=info if the operation may have taken effect, or --outcome ${word}=fail if it did not, or --outcome ${word}=ok`,
+      hint,
     });
     if (raw.call === undefined || this.statuses.size > 1) throw this.undefinedStatus ?? error;
     this.undefinedStatus ??= error.on(raw);
-    this.hasAnswer ||= usualCarrierOf(raw.f) === 'ok' && Boolean(raw.output ?? raw.value);
     return 'ok';
   }
 
@@ -127,6 +162,10 @@ export function meansNever(time: unknown): boolean {
 
 function usualMeaningOf(word: string): Meaning | undefined {
   return words.find(([, pattern]) => pattern.test(word))?.[0];
+}
+
+function hasValue({ f, output, value }: RawOperation): boolean {
+  return usualCarrierOf(f) === 'ok' && Boolean(output ?? value);
 }
 
 function isRead({ f }: RawOperation): boolean {

@@ -37,6 +37,8 @@ export function rawOperation(line: number, members: readonly unknown[]) {
     others: undefined as Map<string, unknown> | undefined,
     /** Whether the error is part of the response, or was named by the user. It then overrides the status `ok`. */
     hasOwnError: false,
+    /** Set if the outcome is only the likeliest meaning of the record. No violation may depend on it. */
+    assumed: undefined as Assumption | undefined,
     /** Whether the value is a keyword. In a `fail` or an `info`, that is the reason and not a value. */
     isKeyword: false,
     /** Whether the value is tagged as a pair of a key and a value. */
@@ -48,6 +50,12 @@ export function rawOperation(line: number, members: readonly unknown[]) {
     /** Set when files are merged. */
     file: undefined as string | undefined,
   };
+}
+
+export interface Assumption {
+  /** The field that puts the outcome in question. */
+  readonly name: string;
+  readonly hint: string;
 }
 
 export interface Form {

@@ -69,7 +69,7 @@ export class Records {
 
   /** Throws `Malformed`. */
   finish(): void {
-    this.outcomes.finish();
+    this.outcomes.finish(this.held);
     if (this.layout === 'intervals') rejectEnvelopes(this.held, this.fields.nameOf('output'));
     // Intervals come in any order. Those of a process follow each other.
     const held = this.layout === 'intervals' ? this.held.toSorted(byInterval) : this.held;
