@@ -159,16 +159,24 @@ async function bundlePackage() {
 async function bundleLauncher() {
   const setup = ({ onResolve }) =>
     onResolve({ filter: /\/main\.ts$/ }, () => ({ path: './chunks/main.js', external: true }));
-  await build({
-    entryPoints: ['src/cli/launch.ts'],
-    outfile: 'dist/ordeal.js',
-    bundle: true,
-    format: 'esm',
-    platform: 'node',
-    logLevel: 'warning',
-    plugins: [{ name: 'commands', setup }],
-  });
-  chmodSync('dist/ordeal.js', 0o755);
+  const asScript = {
+    format: 'cjs',
+    define: { 'import.meta.url': 'scriptUrl' },
+    banner: { js: "'use strict';\nconst scriptUrl = require('node:url').pathToFileURL(__filename);" },
+  };
+  // Scripts that do not use the installed command know it as `ordeal.js`.
+  for (const [outfile, form] of Object.entries({ 'dist/ordeal.cjs': asScript, 'dist/ordeal.js': { format: 'esm' } })) {
+    await build({
+      ...form,
+      entryPoints: ['src/cli/launch.ts'],
+      outfile,
+      bundle: true,
+      platform: 'node',
+      logLevel: 'warning',
+      plugins: [{ name: 'commands', setup }],
+    });
+    chmodSync(outfile, 0o755);
+  }
 }
 
 /**
@@ -263,5 +271,5 @@ function writeManifest() {
 /** Makes `npx ordeal` work in a clone. */
 function linkCommand() {
   rmSync('node_modules/.bin/ordeal', { force: true });
-  symlinkSync('../../dist/ordeal.js', 'node_modules/.bin/ordeal');
+  symlinkSync('../../dist/ordeal.cjs', 'node_modules/.bin/ordeal');
 }

@@ -18,7 +18,7 @@ import { temporaryDirectory } from './temporary.mjs';
 const [awdit, rounds = 3] = process.argv.slice(2);
 assert(awdit, 'usage: node bench/checker/awdit.mjs PATH_OF_AWDIT [ROUNDS]');
 const file = join(temporaryDirectory(), 'history.txt');
-const ordeal = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
+const ordeal = fileURLToPath(new URL('../../dist/ordeal.cjs', import.meta.url));
 const limitSeconds = 120;
 const cell = ({ seconds, megabytes }) => `${seconds.toFixed(2)} / ${Math.round(megabytes)}`;
 

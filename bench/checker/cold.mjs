@@ -19,7 +19,7 @@ import { temporaryDirectory } from './temporary.mjs';
 
 const directory = temporaryDirectory();
 const file = join(directory, 'history.jsonl');
-const ordeal = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
+const ordeal = fileURLToPath(new URL('../../dist/ordeal.cjs', import.meta.url));
 const count = number => Math.round(number).toLocaleString('en');
 const ms = ({ seconds }) => count(1_000 * seconds);
 const sizeOf = ({ name, operations, clients }) => [name, count(operations), clients];
@@ -45,6 +45,8 @@ function start() {
 function comparison() {
   const porcupine = buildPorcupine(directory);
   const ratios = [];
+  let belowStart = 0;
+  const empty = measured([process.execPath, '-e', '0']);
   const rows = compared.map(spec => {
     const ours = measured(checkOf(spec));
     const limit = Math.max(limitSeconds, Math.ceil(5 * ours.seconds));
@@ -54,13 +56,14 @@ function comparison() {
     const cells = [...sizeOf(spec), `${ms(ours)} / ${count(ours.megabytes)}`];
     if (theirs.isKilled) return [...cells, `Over ${limit} s`, ''];
     assert.match(theirs.stdout, isValid ? /"valid"/ : /"invalid"/, spec.name);
+    if (theirs.seconds < empty.seconds) belowStart++;
     ratios.push(ours.seconds / theirs.seconds);
     return [...cells, `${ms(theirs)} / ${count(theirs.megabytes)}`, ratios.at(-1).toFixed(2)];
   });
   const mean = Math.exp(ratios.reduce((sum, ratio) => sum + Math.log(ratio), 0) / ratios.length);
   return `${table(['History', 'Operations', 'Clients', 'ordeal (ms / MB)', 'Porcupine (ms / MB)', 'Ratio'], rows)}
 
-On the ${ratios.length} that both finish, the geometric mean is **${mean.toFixed(2)} times Porcupine**, which is faster on small, easy histories. Its times include parsing with Go's \`encoding/json\`; ordeal's include explaining failures.`;
+On the ${ratios.length} that both finish, the geometric mean is **${mean.toFixed(2)} times Porcupine**, which is faster on small, easy histories: it finishes ${belowStart} of them before an empty Node process has started (${ms(empty)} ms). Its times include parsing with Go's \`encoding/json\`; ordeal's include explaining failures.`;
 }
 
 function hardHistories() {

@@ -2,7 +2,7 @@
 /**
  * The executable. `check` often has less to do than Node needs to load its modules, so the build also packs it into
  * one script, which starts from a code cache. Every other command is an ordinary module, and so is `check --report`, which
- * would double the size of the script.
+ * would double the size of the script. The installed command is CommonJS, so `check` does not start Node's loader of ES modules.
  */
 import { runCached } from './code-cache.ts';
 
@@ -17,5 +17,5 @@ if (command === 'check' && !words.some(word => word.startsWith('--report'))) {
   runCached(new URL('chunks/check-script.js', import.meta.url), usage.map(word => word.split('=')[0]).join(' '));
 } else {
   enableCompileCache();
-  await import('./main.ts');
+  void import('./main.ts');
 }

@@ -7,7 +7,7 @@ import { describe, expect, test } from 'vitest';
 import { scratchDirectory } from '../history/files.ts';
 import { mentioning, startingWith, withSnapshot } from '../messages.ts';
 
-const main = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
+const main = fileURLToPath(new URL('../../dist/ordeal.cjs', import.meta.url));
 
 interface Answer {
   readonly exit: number | null;

@@ -15,7 +15,7 @@ test('npx does not build a clone again', async () => {
   for (const folder of ['dist', 'node_modules']) mkdirSync(join(clone, folder));
   symlinkSync(resolve('node_modules/esbuild'), join(clone, 'node_modules/esbuild'));
   writeFileSync(join(clone, 'dist/package.json'), '{}');
-  writeFileSync(join(clone, 'dist/ordeal.js'), '#!/bin/sh\necho as it was built\n', { mode: 0o755 });
+  writeFileSync(join(clone, 'dist/ordeal.cjs'), '#!/bin/sh\necho as it was built\n', { mode: 0o755 });
   const { stdout } = await execa('npx', ['--offline', '--cache', join(workplace.out, 'cache'), 'ordeal'], {
     cwd: clone,
   });

@@ -2,7 +2,7 @@
  * Finds the access that wrote a value. Everything that is concluded from a read depends on this, so each value may be written only
  * once to a key.
  *
- * A hash table in which each key has a place of its own. A key is used for a while and then no more, so what is needed next is usually
+ * In general, a hash table in which each key has a place of its own. A key is used for a while and then no more, so what is needed next is usually
  * in the cache of the processor.
  */
 import { type Transactions, write } from './columns.ts';
@@ -15,7 +15,28 @@ export interface Writes {
   readonly repeated: readonly [number, number] | null;
 }
 
-export function writesOf({ kind, key, value, keys }: Transactions): Writes {
+export function writesOf(transactions: Transactions): Writes {
+  return byValue(transactions) ?? byKeyAndValue(transactions);
+}
+
+/** Tests often number the writes of all keys in one sequence. A read then looks near the last ones. Null for other values. */
+function byValue({ kind, key, value }: Transactions): Writes | null {
+  const limit = kind.length + 1;
+  /** For each value an access plus one, and then its key. */
+  const slots = new Int32Array(2 * limit);
+  let count = 0;
+  for (let access = 0; access < kind.length; access++) {
+    if (kind[access] !== write) continue;
+    const own = value[access]!;
+    if (own < 0 || own >= limit || slots[2 * own] !== 0) return null;
+    slots[2 * own] = access + 1;
+    slots[2 * own + 1] = key[access]!;
+    count++;
+  }
+  return { count, repeated: null, find: (itsKey, own) => (slots[2 * own + 1] === itsKey ? slots[2 * own]! - 1 : -1) };
+}
+
+function byKeyAndValue({ kind, key, value, keys }: Transactions): Writes {
   const first = new Int32Array(keys.length + 1);
   let count = 0;
   for (let access = 0; access < kind.length; access++) {

@@ -54,7 +54,7 @@ function readersOfWrittenZeros({ operations }: History): readonly number[] {
 
 class PlumeLines {
   readonly sessions = new Sessions();
-  private readonly known = new Map<Key, { readonly process: number; readonly ids: Map<Key, number> }>();
+  private readonly known = new Map<Key, { readonly process: number; readonly ids: TransactionIds }>();
   private readonly processes = new Set<number>();
   private readonly numbers = new Int32Array(4);
   private line = 0;
@@ -107,7 +107,7 @@ class PlumeLines {
 
   private enter(session: Key, transaction: Key): void {
     let own = this.known.get(session);
-    if (!own) this.known.set(session, (own = { process: this.newProcess(session), ids: new Map() }));
+    if (!own) this.known.set(session, (own = { process: this.newProcess(session), ids: new TransactionIds() }));
     this.session = session;
     this.transaction = transaction;
     this.id = own.ids.get(transaction) ?? this.sessions.begin(own.process, transaction === aborted ? 'fail' : 'ok');
@@ -120,5 +120,27 @@ class PlumeLines {
     while (this.processes.has(process)) process++;
     this.processes.add(process);
     return process;
+  }
+}
+
+/** A session usually numbers its transactions in ascending order, so the map is made only when one may have occurred before. */
+class TransactionIds {
+  private readonly names: number[] = [];
+  private readonly ids: number[] = [];
+  private highest = aborted;
+  private map: Map<Key, number> | null = null;
+
+  get(name: Key): number | undefined {
+    if (this.map === null && typeof name === 'number' && (name > this.highest || name === aborted)) return undefined;
+    this.map ??= new Map(this.names.map((each, at) => [each, this.ids[at]!]));
+    return this.map.get(name);
+  }
+
+  /** Must follow `get`. */
+  set(name: Key, id: number): void {
+    if (this.map) return void this.map.set(name, id);
+    this.highest = name as number;
+    this.names.push(this.highest);
+    this.ids.push(id);
   }
 }
