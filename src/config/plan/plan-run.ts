@@ -66,7 +66,6 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
   }
   const ownWorkloads = own.filter((object): object is Workload => 'main' in object);
   for (const { workload: name } of [...earlierPlans(plan), plan].flatMap(plansOfMix)) workloadNamed(name, ownWorkloads);
-  const place = request.places?.['described'] ?? request.places?.['system'] ?? request.places?.['bin'];
   return {
     plan,
     workload: judged,

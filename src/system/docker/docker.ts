@@ -225,7 +225,7 @@ async function openNamespace(
   const unprepared = preparation(
     { ...description, isCustom: true },
     signal => ofMembers(cluster, { ...context, signal }),
-    [],
+    { notes: [] },
   );
   await waitUntilFormed(description, unprepared, options);
   if (description.prepare) await cluster.sync();
