@@ -137,3 +137,13 @@ test('a stale read that makes most of a large graph cyclic is found', () => {
   );
   expect(checked(`${chain.join('')}r(1,1,499,${count})\n`, { consistency: 'read-atomic' })).toBe('fail');
 });
+
+test('the lines of a transaction belong together, however a session numbers and interleaves them', () => {
+  const names = fc.array(fc.constantFrom('-2', '0', '1', '2', '3', '18446744073709551615'), { minLength: 1 });
+  const property = fc.property(names, all => {
+    const writesBy = (name: string) => all.flatMap((own, at) => (own === name ? [['w', 1, at + 1]] : []));
+    const text = all.map((name, at) => `w(1,${at + 1},0,${name})\n`).join('');
+    expect(contents(text)).toEqual(Array.from(new Set(all), name => [0, writesBy(name)]));
+  });
+  fc.assert(property, { numRuns: fuzzRuns(200) });
+});
