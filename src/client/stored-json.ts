@@ -12,3 +12,9 @@ export function parsed(text: string): unknown {
     return text;
   }
 }
+
+/** The inverse of `parsed`. A string that is not JSON is stored as it is, so that the store sees empty values and control characters. */
+export function storedText(value: unknown): string {
+  const isRaw = typeof value === 'string' && !/\p{Surrogate}/u.test(value) && parsed(value) === value;
+  return isRaw ? value : JSON.stringify(value);
+}

@@ -52,6 +52,14 @@ export interface RunRequest {
   readonly convergeWithin?: string;
   /** Whether the store must accept and show a new write after healing. @default 'required' */
   readonly liveness?: LivenessMode;
+  /** Kinds of key and value besides small integers, or `all` or `none`. */
+  readonly dataKinds?: readonly string[];
+  readonly maxValueBytes?: number;
+  readonly coldKeys?: number;
+  /** Patterns of uneven load, or `all` or `none`. */
+  readonly load?: readonly string[];
+  /** A duration without requests between healing and the final reads. */
+  readonly idle?: string;
   /** Bounds on metrics, such as `latency_p99 < 2s`. Crossing one gives the verdict `limit`. */
   readonly thresholds?: readonly string[];
   /** The path of a YAML file with findings that are known and do not fail the run. */

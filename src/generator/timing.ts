@@ -43,9 +43,21 @@ export function stagger<T>(
   options: { readonly meanIntervalNanos: Nanos; readonly random: Random },
   inner: Generator<T>,
 ): Generator<T> {
-  const { meanIntervalNanos, random } = options;
+  return staggerWithBursts({ ...options, isBurst: () => false }, inner);
+}
+
+/** Limits a burst to 20,000 operations per second, which bounds its history and lets simulated time pass. */
+const burstGapNanos = 50_000;
+
+/** As `stagger`, but without delays whenever `isBurst` holds. */
+export function staggerWithBursts<T>(
+  options: { readonly meanIntervalNanos: Nanos; readonly random: Random; readonly isBurst: (time: Nanos) => boolean },
+  inner: Generator<T>,
+): Generator<T> {
+  const { meanIntervalNanos, random, isBurst } = options;
   if (meanIntervalNanos <= 0) return inner;
-  const gap = (index: number): Nanos => Math.round(random.fork(index).fraction() * 2 * meanIntervalNanos);
+  const gap = (index: number, time: Nanos): Nanos =>
+    isBurst(time) ? burstGapNanos : Math.round(random.fork(index).fraction() * 2 * meanIntervalNanos);
   return paced(gap, { index: 0, due: null }, inner);
 }
 
@@ -61,7 +73,7 @@ interface Pace {
   readonly due: Nanos | null;
 }
 
-function paced<T>(gap: (index: number) => Nanos, pace: Pace, inner: Generator<T>): Generator<T> {
+function paced<T>(gap: (index: number, time: Nanos) => Nanos, pace: Pace, inner: Generator<T>): Generator<T> {
   const wrap = (changed: Generator<T>): Generator<T> => paced(gap, pace, changed);
   const self: Generator<T> = {
     next(context) {
@@ -70,7 +82,7 @@ function paced<T>(gap: (index: number) => Nanos, pace: Pace, inner: Generator<T>
       const step = inner.next(context);
       if (step.kind !== 'invoke') return around(step, self, inner, wrap);
       const begin = due === null ? context.time : Math.max(due, context.time - catchUpNanos);
-      const after: Pace = { index: index + 1, due: begin + gap(index) };
+      const after: Pace = { index: index + 1, due: begin + gap(index, context.time) };
       return { kind: 'invoke', value: step.value, next: paced(gap, after, step.next) };
     },
     after(event, thread) {

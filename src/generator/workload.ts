@@ -21,6 +21,8 @@ export interface WorkloadOptions {
   readonly concurrency: number;
   /** How many keys a workload with `isKeyed` uses at a time. @default as it sees fit */
   readonly activeKeys?: number | undefined;
+  /** Values of the run's data kinds that the store has accepted. @default none */
+  readonly samples?: readonly unknown[] | undefined;
   /** The commands of a test template. */
   readonly commands?: readonly TestCommand[];
 }
@@ -80,7 +82,7 @@ export interface Workload extends Importable {
   readOn?(read: Invocation, answer: unknown): Invocation | null;
   /** Final reads continue, even if nodes agree, until they account for these writes. @default agreement is enough */
   accounts?(): Accounts;
-  /** Every key of it is read back after healing, and it chooses the keys of the final reads. @default a sample of the keys is read */
+  /** Each of its keys gets a `read` after healing, and it chooses the keys of the final reads. @default a sample of the keys is read */
   inventory?(): Inventory;
   /** For consumers that may lag: recorded operations between the final reads and the probe. Waived with liveness. @default none */
   drain?(): Drain;

@@ -48,6 +48,7 @@ export const scopeSchema: z.ZodType<RunScope> = z.object({
     }),
   ),
   applicable: z.object({ workloads: texts, faults: z.array(fault) }),
+  untriedData: texts.exactOptional(),
   command: text.nullable(),
 });
 

@@ -31,6 +31,8 @@ export interface RunScope {
   readonly faults: readonly TriedFault[];
   /** What the system supports on a host without restrictions. */
   readonly applicable: { readonly workloads: readonly string[]; readonly faults: readonly NamedFault[] };
+  /** The kinds of data, and `cold-keys`, that the store did not get or rejected. Omitted if none of its workloads has keys. */
+  readonly untriedData?: readonly string[];
   /** Audits the system. Null if it cannot be audited from the command line. */
   readonly command: string | null;
 }
@@ -52,6 +54,9 @@ export function scopeInWords(runs: readonly Scoped[]): readonly string[] {
       name => !workloads.includes(name),
     );
     const untouched = (own[0]?.untouched ?? []).filter(name => own.every(run => run.untouched.includes(name)));
+    const untriedData = unique(own.flatMap(run => run.untriedData ?? [])).filter(kind =>
+      own.every(run => run.untriedData?.includes(kind) ?? true),
+    );
     const gaps = [
       ...listed(
         'faults',
@@ -62,6 +67,7 @@ export function scopeInWords(runs: readonly Scoped[]): readonly string[] {
         6,
       ),
       ...listed('workloads', otherWorkloads, 3),
+      ...listed('data', untriedData, 10),
       ...listed('services without requests or faults', untouched, 10),
     ];
     const on = bySystem.size > 1 ? ` on ${system}` : '';

@@ -6,11 +6,13 @@
 import { throwWithNotes } from '../base/errors.ts';
 import type { ProcessId } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
+import { sleep } from '../base/time.ts';
 import type { Leadership } from '../checker/convergence/leadership.ts';
 import type { SelfTest } from '../generator/trial.ts';
 import type { Recorder } from '../history/record/recorder.ts';
 import type { OpenSystem } from '../system/system.ts';
 import { askedOperations, carryOutBy } from './carried-out.ts';
+import { type ColdData, writeColdData } from './cold-data.ts';
 import { damagedIn, damageNotes } from './damaged.ts';
 import type { RunFacts } from './facts.ts';
 import { finalReads } from './final-reads.ts';
@@ -18,6 +20,7 @@ import { type GraceMs, graceForLateTimers } from './late-timers.ts';
 import type { Activity } from './liveness/activity.ts';
 import { checkLiveness } from './liveness/liveness.ts';
 import type { MisconfigurationWatch } from './misconfiguration-watch.ts';
+import type { Recalled } from './mix/earlier-data.ts';
 import { Meeting } from './mix/meeting.ts';
 import { SharedFaults } from './mix/shared-faults.ts';
 import type { RunningNemesis } from './nemesis/nemesis.ts';
@@ -44,7 +47,7 @@ interface Acts extends RunOptions {
 type Healing = Record<'errors' | 'notReady', string[]> & Pick<RunFacts, 'skipped' | 'unended'>;
 
 export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted'>> {
-  const { plan, workload, open, recorder, clock, enough, misconfiguration } = given;
+  const { plan, open, recorder, clock, enough, misconfiguration } = given;
   const died = crashOf(open);
   const signal = AbortSignal.any([given.signal, died, misconfiguration.signal, ...(enough ? [enough] : [])]);
   const acts = { ...given, signal };
@@ -53,14 +56,9 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   const notes = leaderNote(plan, open);
   for (const note of notes) acts.onNotice?.(note);
   notes.push(...(open.notes ?? []));
-  const { carryOut, selfTest } = askedOperations(workload, acts.system);
   const tests = open.tests ? new OwnTestsRun({ ...acts, tests: open.tests }) : null;
-  const firstProcess = await checkClient(acts, selfTest);
-  await tests?.first();
-  if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes);
-  if (carryOut) carryOutBy(carryOut, open);
-  const recalled = acts.earlierData?.recall(acts, firstProcess);
-  if (recalled) notes.push(recalled.note);
+  const { firstProcess, recalled, cold } = await warmUp(acts, tests);
+  notes.push(...(recalled ? [recalled.note] : []), ...(cold?.notes ?? []));
   await mix.together(null, () => undefined);
   recorder.phase('main');
   const faults = await mix.together(acts, all => new SharedFaults(all));
@@ -77,6 +75,7 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
         signal: endOfMain(acts, nemesis),
         firstProcess,
         failovers: nemesis.failovers,
+        samples: cold?.values,
         onAnswer: answer,
       });
   await tests?.main();
@@ -92,7 +91,7 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   const isHealed = errors.length + notReady.length === 0;
   const used = safety ?? { keys: [], accounts: null, nextProcess: firstProcess };
   const canSettle = !signal.aborted && isHealed;
-  const { agreed = false, stalled, unsettled = [] } = canSettle ? await converge(healed, used, tests) : {};
+  const { agreed = false, stalled, unsettled = [] } = canSettle ? await converge(healed, { ...used, cold }, tests) : {};
   notReady.push(...unsettled);
   // Messages are reported per operation, so those of the probe must not count.
   const traffic = open.traffic?.();
@@ -111,10 +110,30 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
     ...healing,
     ...(stalled && { stalled }),
     ...(stuck && { stuck }),
+    ...(cold && { dataKinds: cold.kinds }),
     crashed: died.aborted ? (died.reason as Error).message : null,
     ...(traffic && { traffic }),
     ...(notes.length > 0 ? { notes } : {}),
   };
+}
+
+interface WarmedUp {
+  readonly firstProcess: ProcessId;
+  readonly recalled: Recalled | null | undefined;
+  readonly cold: ColdData | null;
+}
+
+/** Tests the client, and writes the data that precedes the workload. */
+async function warmUp(acts: Acts, tests: OwnTestsRun | null): Promise<WarmedUp> {
+  const { plan, workload, open } = acts;
+  const { carryOut, selfTest } = askedOperations(workload, acts.system);
+  const afterSelfTest = await checkClient(acts, selfTest);
+  await tests?.first();
+  if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes);
+  if (carryOut) carryOutBy(carryOut, open);
+  const recalled = acts.earlierData?.recall(acts, afterSelfTest);
+  const cold = await writeColdData(acts, afterSelfTest);
+  return { firstProcess: cold?.nextProcess ?? afterSelfTest, recalled, cold };
 }
 
 /** Aborts when a node exits unexpectedly. The reason says which and how. */
@@ -148,18 +167,23 @@ function effectNotes({ unended = [] }: Pick<Healing, 'unended'>): readonly strin
 /** The second act. `unsettled` says what is missing if the nodes never worked together again. */
 async function converge(
   acts: Acts & { readonly graceMs: GraceMs },
-  used: Pick<SafetyOutcome, 'keys' | 'accounts' | 'inventory' | 'nextProcess'>,
+  used: Pick<SafetyOutcome, 'keys' | 'accounts' | 'inventory' | 'nextProcess'> & { readonly cold: ColdData | null },
   tests: OwnTestsRun | null,
 ): Promise<{ readonly agreed: boolean; readonly stalled: boolean; readonly unsettled: readonly string[] }> {
   acts.recorder.phase('settle');
+  await idle(acts);
   const lacking = await settle(acts, acts.plan.convergenceDeadlineMs);
-  const { keys, nextProcess } = used.inventory ? await readBack(acts, used.inventory, used.nextProcess) : used;
+  const { keys, nextProcess } = await readBack(acts, used);
   const end = await finalReads({ ...acts, ...used, keys, firstProcess: nextProcess, damaged: damagedIn(acts) });
   const agreed = end === 'agreed';
   if (!agreed && !acts.signal.aborted) acts.misconfiguration.requireLogins(damagedIn(acts));
   const unsettled = agreed && lacking !== null ? await neverSettled(acts) : [];
   await tests?.last();
   return { agreed, stalled: end === 'stalled', unsettled };
+}
+
+async function idle({ plan, clock, signal, wrapUp = signal }: Acts): Promise<void> {
+  if (plan.idleMs) await sleep(clock, plan.idleMs, AbortSignal.any([signal, wrapUp])).catch(() => undefined);
 }
 
 /** Returns the number of the next process. Throws when the client does not understand the system. */

@@ -32,6 +32,8 @@ export interface RunFacts {
   readonly untouched?: readonly string[];
   /** How often the store crossed each of its maintenance thresholds. Missing if it declares none. */
   readonly crossings?: Crossings;
+  /** The kinds of data that the store accepted, and `cold-keys` if it got any. */
+  readonly dataKinds?: readonly string[];
   /** Notes to show with the verdict, if any. */
   readonly notes?: readonly string[];
   /** By consistency level of the plan, the one that is checked instead, because the server turned out to be another product. */

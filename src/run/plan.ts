@@ -3,6 +3,7 @@
  * and the same plan makes the same choices. It is plain JSON, and the unit of reproduction (`ordeal run --plan plan.json`).
  */
 import type { Claims } from '../base/claims.ts';
+import type { DataAndLoad } from '../base/data-kinds.ts';
 import type { FormatVersion } from '../base/format-version.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
@@ -20,7 +21,7 @@ import type { DescribedChoice } from '../system/described/described.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System, SystemChoice } from '../system/system.ts';
 
-export interface Plan {
+export interface Plan extends DataAndLoad {
   readonly version: FormatVersion;
   readonly seed: string;
   readonly system: SystemChoice | DescribedChoice;

@@ -3,14 +3,15 @@
  */
 import { present } from '../base/assert.ts';
 import type { Key, ProcessId } from '../base/names.ts';
-import type { Random } from '../base/random.ts';
+import { Random } from '../base/random.ts';
 import { nanosPerMs, nanosPerSecond } from '../base/time.ts';
 import type { Accounts } from '../generator/accounts.ts';
 import type { Generator } from '../generator/generator.ts';
 import type { Inventory } from '../generator/inventory.ts';
 import { keysForFinalReads } from '../generator/keys.ts';
+import { loadWindows, withPauses } from '../generator/load.ts';
 import { around } from '../generator/step.ts';
-import { stagger, timeLimit } from '../generator/timing.ts';
+import { staggerWithBursts, timeLimit } from '../generator/timing.ts';
 import { keysOf } from '../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../history/event.ts';
 import { isWrite, readFunctionsOf } from '../workloads/writes.ts';
@@ -27,6 +28,8 @@ export interface SafetyOptions extends Stage, Pick<PlannedRun, 'system'> {
   readonly random: Random;
   readonly firstProcess: ProcessId;
   readonly failovers: Failovers;
+  /** See `WorkloadOptions`. */
+  readonly samples?: readonly unknown[] | undefined;
   /** Lets the faults begin. Where writes are known it takes one, so that a store that a fault stops is known to have worked. */
   readonly onAnswer: () => void;
 }
@@ -51,13 +54,12 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
   const accounts = options.system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
   const inventory = workload.inventory?.();
   const { nodes, concurrency, activeKeys } = plan;
-  let generator = workload.main({ random, nodes, concurrency, activeKeys });
+  let generator = workload.main({ random, nodes, concurrency, activeKeys, samples: options.samples });
   const main = tracked(generator, latest => (generator = latest));
   const reads = readFunctionsOf(workload, []);
   const readFunctions = declaredProbe(options) && reads;
-  const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
-  const paced = stagger({ meanIntervalNanos, random: random.fork('stagger') }, main);
   await using waiting = new WaitingReads(options, options.failovers, firstProcess);
+  const paced = underLoad(options, random.fork('stagger'), main);
   const nextProcess = await askClients(options, {
     generator: timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced),
     threads: concurrency,
@@ -80,6 +82,22 @@ export async function safetyAct(options: SafetyOptions): Promise<SafetyOutcome> 
     },
   });
   return { keys: keysForFinalReads(inventory?.keys() ?? [...keys]), accounts, inventory, nextProcess, generator };
+}
+
+function underLoad(
+  { plan, workload, clock }: Stage,
+  random: Random,
+  main: Generator<Invocation>,
+): Generator<Invocation> {
+  const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
+  // The workloads of a mix have the same seed, and so fall silent together.
+  const loadAt = loadWindows(plan.load ?? [], Random.fromSeed(plan.seed).fork('load'), clock.now());
+  const paced = staggerWithBursts(
+    { meanIntervalNanos, random, isBurst: time => loadAt(time)?.pattern === 'bursts' },
+    main,
+  );
+  if (!plan.load) return paced;
+  return withPauses({ loadAt, nodeCount: plan.nodes.length, readFunctions: readFunctionsOf(workload, []) }, paced);
 }
 
 /** Reports the state of `inner` after each event. */

@@ -70,7 +70,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     ...window,
     fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
   }));
-  const scope = scopeOf(planned, faults);
+  const scope = scopeOf(planned, faults, found.dataKinds);
   const faultsBefore = await earlyViolations(
     { plan, workload, request, judged: { ...judged, faults }, scope },
     policy.claims,

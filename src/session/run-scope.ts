@@ -2,6 +2,7 @@
  * Collects the scope of a run for its record.
  */
 import { present } from '../base/assert.ts';
+import { dataKinds } from '../base/data-kinds.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { NodeName } from '../base/names.ts';
 import { orElse } from '../base/or-else.ts';
@@ -15,11 +16,16 @@ import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import type { RunScope, TriedFault } from '../outcome/scope.ts';
 import { ordealCommand } from '../report/commands.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
+import { keyAccessOf } from '../workloads/catalogue.ts';
 import { bestCapabilities } from './applicable/capabilities.ts';
 import { catalogueMoves, whyImpossible, whyUnavailable } from './applicable/moves.ts';
 import { suits, supportedWorkloads } from './applicable/workloads.ts';
 
-export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): RunScope {
+export function scopeOf(
+  planned: PlannedRun,
+  windows: readonly FaultWindow[],
+  triedData: readonly string[] = [],
+): RunScope {
   const { plan, faults } = planned;
   const available = orElse(() => bestCapabilities(planned), null);
   const workloads = supportedWorkloads(planned);
@@ -58,6 +64,9 @@ export function scopeOf(planned: PlannedRun, windows: readonly FaultWindow[]): R
       workloads: workloads.map(({ name }) => name),
       faults: [...new Map(moves.map(({ kind, family }) => [kind, { kind, family }])).values()],
     },
+    ...(workloads.some(keyAccessOf) && {
+      untriedData: [...dataKinds, 'cold-keys'].filter(kind => !triedData.includes(kind)),
+    }),
     command: auditCommand(planned),
   };
 }

@@ -5,6 +5,7 @@
  * `leadsAlone` faults that wait for `primary-alone`; `replica` the comparison of what the nodes store, and with `role`
  * faults that wait for `primary-ahead`.
  */
+import type { DataKind } from '../base/data-kinds.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Importable } from '../base/imports.ts';
 import type { NodeName, ProcessId } from '../base/names.ts';
@@ -35,6 +36,8 @@ export interface System extends Importable {
    * missing, so a loss takes longer to report. @default false
    */
   readonly hasNoBacklog?: boolean;
+  /** The kinds of data that its client is known to carry unchanged. A run uses no others. @default the configuration says */
+  readonly dataKinds?: readonly DataKind[];
   /** The states that a fault can wait for. If omitted, they are known when the system was opened. */
   readonly states?: readonly AwaitedState[];
   /** Whether an open system may serve several runs, each with keys of its own. @default false */

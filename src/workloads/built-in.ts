@@ -1,5 +1,6 @@
 /** A workload that ships with ordeal. It brings its checkers and its Maelstrom mapping, so that no other list names them. */
 import type { Checker } from '../checker/checker.ts';
+import type { KeyAccess } from '../generator/key-access.ts';
 import type { Probe } from '../generator/probe.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { Operation } from '../history/operation.ts';
@@ -15,6 +16,8 @@ export interface BuiltInWorkload extends Workload {
   readonly kindsOf?: (operation: Operation) => readonly string[];
   /** Whether custom clients run it by `through` unless they list it, so that they need not know its name. @default false */
   readonly isDerived?: boolean;
+  /** Lets a run add cold keys and samples to its data. @default it cannot */
+  readonly keyAccess?: KeyAccess | undefined;
   /** The checkers defined in its folder. They join the checker catalogue; `checkers` says which ones run. */
   readonly ownCheckers?: readonly Checker[];
   /** Translates what other tools record for it. Adapters that span workloads are in `judge/adapters`. */

@@ -1,6 +1,7 @@
 /** The workloads that come with ordeal, by name. */
 import { byName } from '../base/by-name.ts';
 import type { Checker } from '../checker/checker.ts';
+import type { KeyAccess } from '../generator/key-access.ts';
 import { ownTests } from '../generator/test-commands/own-tests.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { AnswerKind } from '../history/event.ts';
@@ -28,6 +29,7 @@ import { lwwMap } from './lww-map/workload.ts';
 import { pnCounter } from './pn-counter/workload.ts';
 import { queue } from './queue/workload.ts';
 import { rangeTxn } from './range-txn/workload.ts';
+import { recreate } from './recreate/workload.ts';
 import { restoredSet } from './restored-set/workload.ts';
 import { rwKv } from './rw-kv/workload.ts';
 import { rwRegister } from './rw-register/workload.ts';
@@ -51,6 +53,7 @@ export const workloads: readonly BuiltInWorkload[] = [
   rwKv,
   linKv,
   writeOnce,
+  recreate,
   fileRegister,
   append,
   casCounter,
@@ -108,4 +111,9 @@ export function workloadWith(names: readonly string[]): Workload | undefined {
 export function workloadByName(name: string): Workload {
   if (name === ownTests.name) return ownTests;
   return byName(workloads, { kind: 'workload', name });
+}
+
+/** A custom copy of a built-in workload has none, because its checkers may not expect other keys. */
+export function keyAccessOf(workload: Workload): KeyAccess | undefined {
+  return workloads.find(each => each === workload)?.keyAccess;
 }

@@ -147,6 +147,7 @@ const references: Record<string, Reference> = {
   'cas-counter': counter,
   'lww-map': registers,
   'write-once': registers,
+  recreate: registers,
   lock: locks,
   watch: directories,
   queue,

@@ -27,14 +27,15 @@ const unchangedDefaults: Record<string, Settings> = {
     'catch-up-entries': 'auto',
     'batch-limit': '10000',
     'batch-ms': '100',
+    freelist: 'default',
   },
   zookeeper: { version: '3.8.6' },
-  redis: { 'restore-as': 'auto' },
+  redis: { 'restore-as': 'auto', storage: 'default' },
   'redis-sentinel': { 'down-after': '1000' },
   // `txn-protocol` affects only kafka-txn, whose plans are tested below.
   kafka: { isolation: 'read-committed', 'end-txn': 'once', 'txn-protocol': 'newest' },
   minio: { addressing: 'path' },
-  postgres: { reads: 'any', buffers: '16MB', version: 'image' },
+  postgres: { reads: 'any', buffers: '16MB', wal: 'default', version: 'image' },
   mariadb: { 'log-size': '16M' },
   galera: { 'log-size': '16M' },
 };

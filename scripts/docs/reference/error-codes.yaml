@@ -138,8 +138,10 @@ UNKNOWN_CHECKER: No such [checker](models.md#checkers).
 UNKNOWN_CLIENT: No such [built-in client](clients.md).
 UNKNOWN_COMMAND: No such [command](cli.md).
 UNKNOWN_CONSISTENCY: No such [consistency level](models.md#consistency-levels).
+UNKNOWN_DATA_KIND: No such [kind of data](../guides/audit.md#data-and-load).
 UNKNOWN_FAULT: No such [fault](faults.md). Load custom faults with the `fault` key.
 UNKNOWN_FORMAT: The history format could not be detected, or `--format` names an unsupported one.
+UNKNOWN_LOAD: No such [pattern of load](../guides/audit.md#data-and-load).
 UNKNOWN_MODEL: No such [model](models.md#models).
 UNKNOWN_NEMESIS: No such [nemesis](nemeses.md), or its file is unreadable. Paths must end in `.yaml` or `.yml`.
 UNKNOWN_NODE: The run, system or Compose project has no node with this name.

@@ -115,6 +115,9 @@ export function availabilityOf(history: History): Availability {
   return found;
 }
 
+/** More operations than this before the main phase are not a self-test but cold keys, which would outweigh the workload. */
+const mostTrials = 100;
+
 function measure(history: History): Availability {
   const begin = phaseStart(history, 'main')?.time ?? 0;
   const healed = phaseStart(history, 'heal')?.time ?? Number.POSITIVE_INFINITY;
@@ -122,7 +125,11 @@ function measure(history: History): Availability {
   const finals = phaseStart(history, 'final-reads');
   const after = finals && (phaseStart(history, 'settle') ?? finals);
   const counted = countBelow(columns.call, (after?.index ?? Infinity) + 1);
-  const { total, byFunction, byNode, okTimes, latencies } = tallied(columns, counted);
+  const early = countBelow(columns.call, phaseStart(history, 'main')?.index ?? 0);
+  const { total, byFunction, byNode, okTimes, latencies } = tallied(columns, {
+    first: early > mostTrials ? early : 0,
+    counted,
+  });
   const callTimes = columns.callTime.subarray(0, counted);
   const hasCalls = countBelow(callTimes, begin) < countBelow(callTimes, healed);
   const answers = okTimes.subarray(countBelow(okTimes, begin), countBelow(okTimes, healed));
@@ -150,7 +157,10 @@ interface Tallies extends Pick<Availability, 'total' | 'byFunction' | 'byNode'> 
 }
 
 /** `counted`: how many operations precede the final reads. */
-function tallied(columns: OperationColumns, counted: number): Tallies {
+function tallied(
+  columns: OperationColumns,
+  { first, counted }: Readonly<Record<'first' | 'counted', number>>,
+): Tallies {
   const { f, node, outcome, callTime, returnTime, functions, nodes } = columns;
   const { ok, fail, info } = outcomeCodes;
   // Each row has a count for the three outcome codes, and a fourth for refusals.
@@ -162,7 +172,7 @@ function tallied(columns: OperationColumns, counted: number): Tallies {
     const code = outcome[id] === fail && isRefused(columns, id) ? refused : outcome[id]!;
     byFunction[4 * f[id]! + code]!++;
     byNode[4 * node[id]! + code]!++;
-    if (id >= counted) continue;
+    if (id < first || id >= counted) continue;
     const at = total[code]!++;
     if (code === ok) latencies[at] = (okTimes[at] = returnTime[id]!) - callTime[id]!;
   }

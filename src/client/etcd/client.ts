@@ -5,9 +5,9 @@
  */
 import type { JsonObject } from '../../base/json-object.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import type { Connected, Operations } from '../connected-client.ts';
+import type { Connected, Operations, WorkloadOperations } from '../connected-client.ts';
 import { keyPrefix, type Namespaced } from '../namespace.ts';
-import { parsed } from '../stored-json.ts';
+import { parsed, storedText } from '../stored-json.ts';
 import { call, type Gateway } from './gateway.ts';
 import { guard } from './guard.ts';
 import { base64, everything, keyValues, prefixes } from './keys.ts';
@@ -20,16 +20,20 @@ export interface EtcdClientOptions extends Connected, Namespaced {
   readonly adds: 'plain' | 'guarded';
 }
 
+const registers: WorkloadOperations<EtcdClientOptions> = {
+  async read({ connection, reads, namespace }, { key }) {
+    const range = { key: register({ namespace }, key), serializable: reads === 'serializable' };
+    const [pair] = keyValues(await call(connection, 'kv/range', range));
+    return { type: 'ok', value: pair ? parsed(pair.value) : null };
+  },
+  write: ({ connection, namespace }, { key, value }) =>
+    put(connection, register({ namespace }, key), base64(storedText(value))),
+};
+
 export const operations: Operations<EtcdClientOptions> = {
   lease: leaseOperations,
   'lin-kv': {
-    async read({ connection, reads, namespace }, { key }) {
-      const range = { key: register({ namespace }, key), serializable: reads === 'serializable' };
-      const [pair] = keyValues(await call(connection, 'kv/range', range));
-      return { type: 'ok', value: pair ? parsed(pair.value) : null };
-    },
-    write: ({ connection, namespace }, { key, value }) =>
-      put(connection, register({ namespace }, key), base64(JSON.stringify(value))),
+    ...registers,
     async cas({ connection, namespace }, { key: name, value }) {
       const [from, to] = value as readonly [unknown, unknown];
       const key = register({ namespace }, name);
@@ -37,9 +41,16 @@ export const operations: Operations<EtcdClientOptions> = {
       const compare =
         from === null
           ? { key, target: 'CREATE', result: 'EQUAL', create_revision: '0' }
-          : { key, target: 'VALUE', result: 'EQUAL', value: base64(JSON.stringify(from)) };
-      const done = await putIf(connection, compare, { key, value: base64(JSON.stringify(to)) });
+          : { key, target: 'VALUE', result: 'EQUAL', value: base64(storedText(from)) };
+      const done = await putIf(connection, compare, { key, value: base64(storedText(to)) });
       return done ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the current value differs' };
+    },
+  },
+  recreate: {
+    ...registers,
+    async delete({ connection, namespace }, { key }) {
+      await call(connection, 'kv/deleterange', { key: register({ namespace }, key) });
+      return { type: 'ok' };
     },
   },
   'list-append': { txn: transaction },

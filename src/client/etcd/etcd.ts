@@ -2,6 +2,7 @@
  * The protocol of etcd 3, through its JSON gateway.
  */
 import { z } from 'zod';
+import { dataKinds } from '../../base/data-kinds.ts';
 import type { JsonObject } from '../../base/json-object.ts';
 import { compiledFile } from '../../base/package-files.ts';
 import { DeadlineError, withDeadline } from '../../base/time.ts';
@@ -52,6 +53,7 @@ export const etcdProtocol = {
   summary: 'etcd 3, over its JSON gateway',
   settings,
   workloads: () => Object.keys(prefixes),
+  dataKinds,
   ports: [etcdPort],
   connectionKeys: ['user', 'password', 'tls'],
   operationTimeoutMs: workload => (workload in lockDeadlinesMs ? lockedTimeoutMs : null),

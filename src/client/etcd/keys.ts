@@ -17,6 +17,8 @@ export const prefixes = {
   lock: 'locks/',
   watch: 'watch/',
   lease: 'lease/',
+  // It uses the same registers.
+  recreate: 'lin-kv/',
 } as const;
 export type EtcdWorkload = keyof typeof prefixes;
 

@@ -62,6 +62,8 @@ export const mysqlProtocol = {
   settings,
   workloads: () => sqlWorkloads,
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],
+  // The tables use the server's collation and character set, which may ignore case and replace characters.
+  dataKinds: ['empty', 'large', 'large-integers'],
   ports: [mysqlPort],
   connectionKeys,
   // Transactions wait for the locks of others.

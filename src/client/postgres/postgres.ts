@@ -2,6 +2,7 @@
  * PostgreSQL's own protocol, spoken to the node that the client belongs to.
  */
 import { z } from 'zod';
+import { dataKinds } from '../../base/data-kinds.ts';
 import { type Client, withoutEffect } from '../client.ts';
 import { connectionKeys } from '../connection-spec.ts';
 import {
@@ -74,6 +75,7 @@ export const postgresProtocol = {
   settings,
   workloads: () => sqlWorkloads,
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],
+  dataKinds,
   ports: [postgresPort],
   connectionKeys,
   takesPasswordAlone: true,

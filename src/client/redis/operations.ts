@@ -1,10 +1,10 @@
 /**
  * The commands for the operations of each workload, and the meaning of their replies.
  *
- * Values are stored as JSON text, so that every value can be read back unchanged. A compare-and-set compares the texts.
+ * Values are stored as `storedText`, so that every value can be read back unchanged. A compare-and-set compares the texts.
  */
 import type { Completion, Invocation } from '../../history/event.ts';
-import { parsed } from '../stored-json.ts';
+import { parsed, storedText } from '../stored-json.ts';
 import { type Reply, ReplyShapeError } from './resp.ts';
 
 export interface Exchange {
@@ -19,7 +19,7 @@ const registers: Readonly<Record<string, Exchange>> = {
     completion: reply => ({ type: 'ok', value: reply === null ? null : decoded(reply) }),
   },
   write: {
-    command: ({ key, value }) => ['SET', registerKey(key), JSON.stringify(value)],
+    command: ({ key, value }) => ['SET', registerKey(key), storedText(value)],
     completion: reply => okIf(reply === 'OK', reply),
   },
 };
@@ -51,12 +51,19 @@ export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange
     },
   },
   'rw-kv': registers,
+  recreate: {
+    ...registers,
+    delete: {
+      command: ({ key }) => ['DEL', registerKey(key)],
+      completion: reply => okIf(reply === 0 || reply === 1, reply),
+    },
+  },
   'lin-kv': {
     ...registers,
     cas: {
       command: ({ key, value }) => {
         const [from, to] = value as readonly [unknown, unknown];
-        return ['EVAL', compareAndSet, '1', registerKey(key), JSON.stringify(from), JSON.stringify(to)];
+        return ['EVAL', compareAndSet, '1', registerKey(key), storedText(from), storedText(to)];
       },
       completion: reply =>
         reply === 0
@@ -78,7 +85,7 @@ export function inNamespace(command: readonly string[], namespace: string | unde
 }
 
 /** Those for servers that have all keys. */
-export const workloads: readonly string[] = ['g-set', 'lin-kv'];
+export const workloads: readonly string[] = ['g-set', 'lin-kv', 'recreate'];
 
 const prefix = 'ordeal:';
 /** Matches every key of a workload. */

@@ -2,6 +2,7 @@
  * The protocol of Redis, spoken to one server; Valkey and others understand it as well.
  */
 import { z } from 'zod';
+import { dataKinds } from '../../base/data-kinds.ts';
 import { connectionKeys } from '../connection-spec.ts';
 import { portOf, type Protocol } from '../protocol.ts';
 import { requireRoom, statistic } from '../room.ts';
@@ -21,6 +22,7 @@ export const redisProtocol = {
   summary: 'Redis, over RESP',
   settings: z.strictObject({}),
   workloads: () => workloads,
+  dataKinds,
   ports: [redisPort],
   tasks: redisTasks(redisPort),
   connectionKeys,

@@ -11,7 +11,17 @@ import { type Client, CodedFailure, withoutEffect } from '../client.ts';
 import { connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import { createRangeTable, executeOnRanges, rangeWorkload } from './ranges.ts';
-import { addRow, allRows, changeText, createTables, insertText, type Rows, readText, replaceText } from './rows.ts';
+import {
+  addRow,
+  allRows,
+  changeText,
+  createTables,
+  deleteRow,
+  insertText,
+  type Rows,
+  readText,
+  replaceText,
+} from './rows.ts';
 import { committingEach, inTransaction, type TransactionOptions } from './transaction.ts';
 
 type Numbered = Rows & TransactionOptions;
@@ -71,6 +81,13 @@ const operations: Operations<Numbered> = {
     },
   },
   'rw-kv': registers,
+  recreate: {
+    ...registers,
+    async delete(options, { key }) {
+      await deleteRow(options, key ?? '');
+      return { type: 'ok' };
+    },
+  },
   'g-set': {
     async add(options, { value }) {
       await addRow(options, JSON.stringify(value));

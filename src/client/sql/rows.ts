@@ -85,6 +85,10 @@ export async function replaceText(
   return (await connection.query(statement, [to, String(key), from])).changed > 0;
 }
 
+export async function deleteRow({ connection, ...tables }: Rows, key: Key): Promise<void> {
+  await connection.query(`DELETE FROM ${tableOf(tables, key)} WHERE id = ?`, [String(key)]);
+}
+
 /** The elements of a set are rows of the first table. */
 const elements = (tables: Tables): string => `${prefixOf(tables)}_0`;
 

@@ -35,6 +35,7 @@ import { storePromises } from '../store-promises.ts';
 import { nemesisByName } from '../nemesis/nemesis.ts';
 import { atPlace, type RunRequest } from '../request.ts';
 import { type ChosenSystem, chooseSystem } from './choose-system.ts';
+import { dataAndLoad } from './data-and-load.ts';
 import { loadPlan } from './load-plan.ts';
 
 /**
@@ -100,6 +101,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
       concurrency(request.concurrency ?? defaults.concurrency ?? '2n', nodes.length),
     ),
     rate: request.rate ?? 100,
+    ...dataAndLoad(request),
     timeLimitMs,
     ...(request.slower === undefined ? {} : { slower }),
     operationTimeoutMs: duration(request, 'timeout', defaults.operationTimeoutMs ?? 1_000),

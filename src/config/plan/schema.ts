@@ -2,6 +2,7 @@
  * The form of `plan.json`. Unknown keys are refused, because somebody may believe that they have an effect.
  */
 import { z } from 'zod';
+import { dataKinds, loadPatterns, mostColdKeys, mostValueBytes } from '../../base/data-kinds.ts';
 import { formatVersions } from '../../base/format-version.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
@@ -100,6 +101,11 @@ const oneRun = z.strictObject({
     .positive()
     .max(2 ** 20)
     .exactOptional(),
+  dataKinds: z.array(z.enum(dataKinds)).exactOptional(),
+  maxValueBytes: z.int().positive().max(mostValueBytes).exactOptional(),
+  coldKeys: z.int().nonnegative().max(mostColdKeys).exactOptional(),
+  load: z.array(z.enum(loadPatterns)).exactOptional(),
+  idleMs: milliseconds.exactOptional(),
   rate: z.number().nonnegative(),
   timeLimitMs: milliseconds,
   slower: z.number().positive().exactOptional(),

@@ -46,6 +46,10 @@ const givenSettings = etcdProtocol.settings.extend({
     .regex(/^[1-9]\d{0,8}$/, 'must be a positive integer')
     .default('10000')
     .describe('writes per commit of the backend (backend-batch-limit)'),
+  freelist: z
+    .enum(['default', 'array'])
+    .default('default')
+    .describe('how the backend tracks free pages (backend-bbolt-freelist-type)'),
   'batch-ms': z
     .string()
     .regex(/^[1-9]\d{0,4}$/, 'must be a positive integer')
@@ -74,7 +78,13 @@ export const etcd = {
             },
           ],
   }),
-  tuning: { 'snapshot-count': ['10', '1000'], 'catch-up-entries': ['10'], 'batch-limit': ['10'], 'batch-ms': ['1'] },
+  tuning: {
+    'snapshot-count': ['10', '1000'],
+    'catch-up-entries': ['10'],
+    'batch-limit': ['10'],
+    'batch-ms': ['1'],
+    freelist: ['array'],
+  },
   expected: {
     keeps: 'every write, and linearizable reads, under any fault',
     breaks: { finds: 'stale reads', settings: { reads: 'serializable' }, nemesis: 'partition-primary' },
@@ -134,6 +144,7 @@ function configuration(context: PodContext<Settings>, cluster: 'new' | 'existing
     'max-snapshots': 2,
     'backend-batch-limit': Number(chosen['batch-limit']),
     'backend-batch-interval': Number(chosen['batch-ms']) * 1e6,
+    ...(chosen.freelist === 'array' && { 'backend-bbolt-freelist-type': 'array' }),
     // Old values are deleted every five minutes; otherwise they would fill the volume in a long run.
     'auto-compaction-mode': 'revision',
     'auto-compaction-retention': '10000',

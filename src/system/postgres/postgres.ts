@@ -21,6 +21,12 @@ const settings = postgresProtocol.settings.extend({
     .default('on')
     .describe('whether a transaction is in the log on disk before it is acknowledged (synchronous_commit)'),
   buffers: z.enum(['16MB', '1MB']).default('16MB').describe('the size of the page cache (shared_buffers)'),
+  wal: z
+    .enum(['default', 'compressed', 'small', 'unrecycled'])
+    .default('default')
+    .describe(
+      'how the log is written: with compressed page images, with small buffers and frequent checkpoints, or to new, sparse files',
+    ),
   image: imageSetting({ program: 'postgres', example: 'postgres:18', builtIn: 'PostgreSQL from Debian' }),
   version: versionSetting,
   maintenance: maintenanceSetting('a vacuum after 20 dead rows'),
@@ -30,7 +36,7 @@ type Settings = z.output<typeof settings>;
 export const postgres = {
   ...postgresProtocol,
   summary: 'PostgreSQL 15, a single server or with a standby that serves reads',
-  tuning: { buffers: ['1MB'] },
+  tuning: { buffers: ['1MB'], wal: ['compressed', 'small', 'unrecycled'] },
   expected: {
     keeps: 'the isolation that it guarantees, and every transaction that it has acknowledged',
     breaks: {
@@ -66,10 +72,17 @@ const frequentVacuum = {
   log_autovacuum_min_duration: 0,
 };
 
+const walParameters: Readonly<Record<Settings['wal'], Readonly<Record<string, string>>>> = {
+  default: {},
+  compressed: { wal_compression: 'on', wal_log_hints: 'on' },
+  small: { wal_buffers: '32kB', checkpoint_timeout: '30s' },
+  unrecycled: { wal_recycle: 'off', wal_init_zero: 'off' },
+};
+
 function pod({
   node,
   nodes,
-  settings: { image, version, standby, lock, buffers, maintenance, 'synchronous-commit': synchronous },
+  settings: { image, version, standby, lock, buffers, wal, maintenance, 'synchronous-commit': synchronous },
 }: PodContext<Settings>): NodeSpec {
   const [first] = nodes;
   const expected = standby === 'on' ? 2 : 1;
@@ -89,6 +102,7 @@ function pod({
     parameters: {
       synchronous_commit: synchronous,
       shared_buffers: buffers,
+      ...walParameters[wal],
       ...(maintenance === 'frequent' && frequentVacuum),
     },
   });

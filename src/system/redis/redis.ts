@@ -25,6 +25,12 @@ const settings = redisProtocol.settings.extend({
   persistence: persistenceSetting,
   image: imageSetting,
   'rewrite-after': rewriteSetting,
+  storage: z
+    .enum(['default', 'plain-log', 'lazy-free'])
+    .default('default')
+    .describe(
+      'plain-log: a rewritten log holds commands, not a snapshot; lazy-free: memory is freed in the background',
+    ),
   'restore-as': z
     .enum(['auto', 'dump.rdb'])
     .default('auto')
@@ -33,12 +39,18 @@ const settings = redisProtocol.settings.extend({
     ),
 });
 
+const storageDirectives: Readonly<Record<z.output<typeof settings>['storage'], readonly string[]>> = {
+  default: [],
+  'plain-log': ['aof-use-rdb-preamble no'],
+  'lazy-free': ['lazyfree-lazy-user-del yes', 'lazyfree-lazy-server-del yes'],
+};
+
 export const redis = {
   ...redisProtocol,
   summary: 'Redis, a single server',
   oldRelease,
   claims: () => ({ except: [tornLog] }),
-  tuning: { 'rewrite-after': ['64mb'] },
+  tuning: { 'rewrite-after': ['64mb'], storage: ['plain-log', 'lazy-free'] },
   expected: {
     keeps: 'every write, because its log is synced each time',
     breaks: { finds: 'lost elements', settings: { persistence: 'snapshot' }, nemesis: 'kill-one' },
@@ -52,7 +64,11 @@ export const redis = {
     return {
       image: image(chosen.image),
       entrypoint: ['redis-server'],
-      command: asArguments([...serverDirectives(chosen.persistence), ...rewriteDirectives(chosen['rewrite-after'])]),
+      command: asArguments([
+        ...serverDirectives(chosen.persistence),
+        ...rewriteDirectives(chosen['rewrite-after']),
+        ...storageDirectives[chosen.storage],
+      ]),
       data: { path: dataPath },
       backup: {
         take: `redis-cli -e SAVE && cp ${dataPath}/dump.rdb $ORDEAL_BACKUP`,

@@ -38,6 +38,8 @@ const contenders = 4;
 
 export const fileRegister: BuiltInWorkload = {
   ...linKv,
+  // A file must be created before it can be written.
+  keyAccess: undefined,
   name: 'file-register',
   summary: 'files that are read, written and created exclusively; of several clients that create one, exactly one wins',
   operationsOf: 'lin-kv',

@@ -11,6 +11,7 @@ import type { Random } from '../../base/random.ts';
 import { type Ended, folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { holdWritesWhileStale } from '../../generator/hold-writes.ts';
+import { registerAccess } from '../../generator/key-access.ts';
 import { onNumberedKeys } from '../../generator/keys.ts';
 import {
   accepted,
@@ -49,6 +50,7 @@ export const linKv: BuiltInWorkload = {
   readFunctions: ['read'],
   answers: 'register',
   isKeyed: true,
+  keyAccess: registerAccess,
   model: casRegister,
   checkers: ['linearizable', 'convergence'],
   main: options => registers(options, { reads: 0.4, writes: 0.15 }),

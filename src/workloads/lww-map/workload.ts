@@ -7,6 +7,7 @@
  */
 import { assert } from '../../base/assert.ts';
 import type { Generator } from '../../generator/generator.ts';
+import { singleKeys } from '../../generator/key-access.ts';
 import { eachThread } from '../../generator/threads.ts';
 import { accepted, notFound, returned, type Trial } from '../../generator/trial.ts';
 import { generate } from '../../generator/values.ts';
@@ -31,6 +32,7 @@ export const lwwMap: BuiltInWorkload = {
   unconditionalWrite: 'put',
   readFunctions: ['get'],
   answers: 'other',
+  keyAccess: { ...singleKeys({ read: 'get', write: 'put' }), keyOf: number => `k${number}` },
   model: null,
   checkers: ['overwritten', 'convergence'],
   main: options => eachThread(thread => changes(options, thread)),

@@ -4,6 +4,7 @@
 import type { Random } from '../../base/random.ts';
 import { folded } from '../../generator/folded.ts';
 import type { Generator } from '../../generator/generator.ts';
+import { firstColdKey } from '../../generator/key-access.ts';
 import type { Invocation } from '../../history/event.ts';
 import { type Select, type Statement, widestRange } from '../../history/select.ts';
 
@@ -23,7 +24,7 @@ export function rangeTransactions(random: Random): Generator<Invocation> {
  * so one more transaction selects all rows.
  */
 export function finalTransactions(keys: readonly number[]): readonly Invocation[] {
-  const count = Math.max(-1, ...keys) + blockKeys;
+  const count = Math.max(-1, ...keys.filter(key => key < firstColdKey)) + blockKeys;
   const everything = Array.from({ length: Math.ceil(count / widestRange) }, (_, part): Select => {
     const from = part * widestRange;
     return ['select', { from, to: Math.min(from + widestRange, count) - 1 }, null];

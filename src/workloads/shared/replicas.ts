@@ -39,9 +39,12 @@ export function missingReplicas(history: History, types: OperationTypes): string
     : `${enumerate(missing)} never responded to a final ${f}, so writes may be missing there`;
 }
 
-function writtenKeys({ operations }: History, read: string): readonly Operation['key'][] {
+/** Without cold keys, which are written earlier and reach the final reads only as a sample. */
+function writtenKeys(history: History, read: string): readonly Operation['key'][] {
   const keys = new Set<Operation['key']>();
-  for (const { f, outcome, key } of operations) if (f !== read && outcome === 'ok' && key !== null) keys.add(key);
+  const begin = phaseStart(history, 'main')?.index ?? -1;
+  for (const { f, outcome, key, call } of history.operations)
+    if (call > begin && f !== read && outcome === 'ok' && key !== null) keys.add(key);
   return [...keys];
 }
 

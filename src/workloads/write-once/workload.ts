@@ -3,8 +3,9 @@
  * store has healed.
  */
 import { registerInventory } from '../../generator/inventory.ts';
+import { registerAccess } from '../../generator/key-access.ts';
 import { generate } from '../../generator/values.ts';
-import { type CarryOut, unchanged } from '../../generator/workload.ts';
+import { type CarryOut, unchanged, type WorkloadOptions } from '../../generator/workload.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { trials } from '../lin-kv/workload.ts';
 import { probe } from '../rw-kv/probe.ts';
@@ -29,14 +30,15 @@ export const writeOnce: BuiltInWorkload = {
   through: { 'rw-kv': unchanged, 'lin-kv': unchanged, 'lww-map': throughMap },
   isDerived: true,
   isKeyed: true,
+  keyAccess: registerAccess,
   model: null,
   checkers: ['read-back', 'convergence'],
-  main: ({ random }) =>
+  main: options =>
     generate(index => {
       const key = index - Math.floor(index / period);
       return index % period === period - 1
-        ? { f: 'read', key: Math.floor(random.fork(index).fraction() * key), value: null }
-        : { f: 'write', key, value: key + 1 };
+        ? { f: 'read', key: Math.floor(options.random.fork(index).fraction() * key), value: null }
+        : { f: 'write', key, value: valueFor(key, options) };
     }),
   selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
   finalReads: keys => keys.map(key => ({ f: 'read', key, value: null })),
@@ -45,3 +47,10 @@ export const writeOnce: BuiltInWorkload = {
   ownCheckers: [readBack],
   probe,
 };
+
+/** Some keys get a sample, so that those are written during faults too. They become rarer, because large ones would fill the disk. */
+export function valueFor(key: number, { random, samples = [] }: WorkloadOptions): unknown {
+  if (samples.length === 0) return key + 1;
+  const draw = random.fork('sample', key);
+  return draw.chance(Math.min(0.1, 50 / (key + 1))) ? draw.pick(samples) : key + 1;
+}

@@ -86,6 +86,7 @@ describe('settings', () => {
       'catch-up-entries': 'auto',
       'batch-limit': '10000',
       'batch-ms': '100',
+      freelist: 'default',
     });
     for (const setting of Object.values(etcd.settings.shape)) expect(setting.description).toMatch(/.{20}/);
   });
@@ -106,6 +107,7 @@ describe('settings', () => {
       'lock',
       'watch',
       'lease',
+      'recreate',
     ]);
     for (const name of names) expect(workloadByName(name).name).toBe(name);
     expect(etcd.defaults(settings)).toEqual({ workload: 'lin-kv', nodes: 3, nemesis: ['swarm'] });

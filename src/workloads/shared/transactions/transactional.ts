@@ -7,6 +7,7 @@ import type { Completion } from '../../../history/event.ts';
 import { isNothing, listAppend, rwRegister } from '../../../model/transactional.ts';
 import type { BuiltInWorkload } from '../../built-in.ts';
 import { type Shape, transactions, type Writing } from './generate.ts';
+import { batchedKeys } from './key-access.ts';
 import { statementKinds } from './kinds.ts';
 import { transactionProbe } from './probe.ts';
 
@@ -17,6 +18,7 @@ export function transactional(writing: Writing, places: number, shape: Shape) {
     readFunctions: [],
     kindsOf: statementKinds,
     probe: transactionProbe(writing),
+    keyAccess: batchedKeys(writing),
     answers: 'other',
     model: writing === 'append' ? listAppend : rwRegister,
     checkers: ['linearizable', 'convergence'],

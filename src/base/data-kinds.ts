@@ -1,0 +1,23 @@
+/** The kinds of key and value, and the patterns of load, that a run can use besides small integers at an even rate. */
+export const dataKinds = ['empty', 'large', 'binary', 'unicode', 'large-integers', 'similar-keys'] as const;
+export type DataKind = (typeof dataKinds)[number];
+
+export const loadPatterns = ['bursts', 'silence', 'slow-readers'] as const;
+export type LoadPattern = (typeof loadPatterns)[number];
+
+export const mostColdKeys = 1_000_000;
+export const mostValueBytes = 2 ** 20;
+
+/** Part of a plan. */
+export interface DataAndLoad {
+  /** Samples of these kinds are written before the first fault, and read back after healing. @default none */
+  readonly dataKinds?: readonly DataKind[];
+  /** The size of the largest sample. @default 100_000 */
+  readonly maxValueBytes?: number;
+  /** How many keys are written beside those of the workload before the first fault, and read back after healing. @default 0 */
+  readonly coldKeys?: number;
+  /** Patterns that interrupt the even rate, in turn. @default none */
+  readonly load?: readonly LoadPattern[];
+  /** How long the healed store gets no requests before its data is read. @default 0 */
+  readonly idleMs?: number;
+}

@@ -1,0 +1,53 @@
+/** Plans the data and the load of a run. */
+import { suggestion } from '../../base/by-name.ts';
+import { type DataAndLoad, dataKinds, loadPatterns } from '../../base/data-kinds.ts';
+import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
+import { conflict, OrdealError } from '../../base/errors.ts';
+import { atPlace, type RunRequest } from '../request.ts';
+
+export function dataAndLoad(request: RunRequest): DataAndLoad {
+  const { dataKinds: kinds, load, maxValueBytes, coldKeys, idle, thresholds = [] } = request;
+  const patterns =
+    load && atPlace(request, 'load', () => chosen(load, loadPatterns, { kind: 'load', code: 'UNKNOWN_LOAD' }));
+  if (patterns?.includes('silence') && thresholds.some(text => /^\s*recovery\b/.test(text)))
+    throw conflict(
+      'recovery cannot be measured while the clients are silent',
+      'omit the threshold, or silence from load',
+    );
+  return {
+    ...(kinds && {
+      dataKinds: atPlace(request, 'dataKinds', () =>
+        chosen(kinds, dataKinds, { kind: 'data kind', code: 'UNKNOWN_DATA_KIND' }),
+      ),
+    }),
+    ...(maxValueBytes !== undefined && { maxValueBytes }),
+    ...(coldKeys !== undefined && { coldKeys }),
+    ...(patterns && { load: patterns }),
+    ...(idle !== undefined && { idleMs: atPlace(request, 'idle', () => idleMs(idle)) }),
+  };
+}
+
+/** Each entry is `all`, `none`, or names with commas between them. */
+function chosen<W extends string>(
+  given: readonly string[],
+  words: readonly W[],
+  { kind, code }: Readonly<Record<'kind' | 'code', string>>,
+): readonly W[] {
+  const known = ['all', 'none', ...words];
+  const names = given.flatMap(text => text.split(',')).map(name => name.trim());
+  const unknown = names.find(name => !known.includes(name));
+  if (unknown !== undefined)
+    throw new OrdealError(`there is no ${kind} "${unknown}"`, { code, hint: suggestion(unknown, known) });
+  if (names.includes('none') && names.some(name => name !== 'none'))
+    throw conflict(`none cannot be combined with another ${kind}`, 'omit none');
+  return words.filter(word => names.includes(word) || names.includes('all'));
+}
+
+function idleMs(text: string): number {
+  const ms = parseDurationMs(text);
+  if (ms !== null) return ms;
+  throw new OrdealError(`idle: "${text}" ${whyNoDuration(text)}`, {
+    code: 'BAD_DURATION',
+    hint: 'use a number and a unit: 70s, 5m',
+  });
+}

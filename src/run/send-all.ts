@@ -1,0 +1,68 @@
+/** Sends a list of requests once each, as fast as the store responds, and records them. */
+import { present } from '../base/assert.ts';
+import type { NodeName, ProcessId } from '../base/names.ts';
+import type { Generator } from '../generator/generator.ts';
+import { done } from '../generator/step.ts';
+import type { Completion, Invocation } from '../history/event.ts';
+import { isFailure } from './interpreter/backoff.ts';
+import { askClients, type Stage } from './stage.ts';
+
+export interface Sending {
+  /** They are emptied. Nodes may share one. */
+  readonly queues: ReadonlyMap<NodeName, Invocation[]>;
+  /** Whether each node gets one request at a time. @default false */
+  readonly isSerial?: boolean;
+  /** Whether a thread stops, given how many of its requests have failed in a row. */
+  readonly givesUp: (failures: number) => boolean;
+  readonly see: (invocation: Invocation, completion: Completion) => void;
+  readonly firstProcess: ProcessId;
+}
+
+/** A thread costs a connection, or even a process. */
+const requestsPerThread = 100;
+const mostThreads = 16;
+
+/** Returns the number of the next process. */
+export async function sendAll(
+  stage: Stage,
+  { queues, isSerial, givesUp, see, firstProcess }: Sending,
+): Promise<ProcessId> {
+  const nodes = [...queues.keys()];
+  let count = 0;
+  for (const queue of new Set(queues.values())) {
+queue.reverse();
+count += queue.length;
+}
+  const wanted = isSerial ? 1 : Math.min(mostThreads, 2 * stage.plan.concurrency, count / requestsPerThread);
+  const threads = nodes.length * Math.max(1, Math.floor(wanted / nodes.length));
+  const failures = new Map<number, number>();
+  const inFlight = new Map<number, Invocation>();
+  // It may keep state, because only the interpreter calls it, and that sends whatever it gets.
+  const generator: Generator<Invocation> = {
+    next({ thread, node }) {
+      const value = givesUp(failures.get(thread) ?? 0) ? undefined : queues.get(present(node))?.pop();
+      if (value === undefined) return done;
+      inFlight.set(thread, value);
+      return { kind: 'invoke', value, next: generator };
+    },
+    after(event, thread) {
+      if (event.type === 'invoke') return generator;
+      failures.set(thread, isSilent(event) ? (failures.get(thread) ?? 0) + 1 : 0);
+      see(present(inFlight.get(thread)), event);
+      return generator;
+    },
+  };
+  return await askClients(stage, {
+    generator,
+    nodes,
+    threads,
+    isFailure: isSilent,
+    signal: stage.signal,
+    firstProcess,
+  });
+}
+
+/** A node that names another one may lead the next key. */
+function isSilent(completion: Completion): boolean {
+  return isFailure(completion) && completion.errorCode !== 'wrong-node';
+}

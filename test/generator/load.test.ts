@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import type { LoadPattern } from '../../src/base/data-kinds.ts';
+import { Random } from '../../src/base/random.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
+import { loadWindows, withPauses } from '../../src/generator/load.ts';
+import { samplesOf } from '../../src/generator/samples.ts';
+import { staggerWithBursts, timeLimit } from '../../src/generator/timing.ts';
+import { repeat } from '../../src/generator/values.ts';
+import { simulate } from './simulate.ts';
+
+/** How many operations each of two threads begins while the pattern lasts. Each takes 10 ms, and the usual rate is 20 per second. */
+function during(pattern: LoadPattern, seed: number): readonly number[] {
+  const random = Random.fromSeed(seed);
+  const loadAt = loadWindows([pattern], random, 0);
+  const isBurst = (time: number): boolean => loadAt(time)?.pattern === 'bursts';
+  const paced = staggerWithBursts(
+    { meanIntervalNanos: 50e6, random, isBurst },
+    repeat({ f: 'read', key: 0, value: null }),
+  );
+  const shaped = timeLimit(3e9, withPauses({ loadAt, nodeCount: 1, readFunctions: ['read'] }, paced));
+  const all = simulate(shaped, { threads: 2, nodes: ['n1'], latencyNanos: () => 10e6 });
+  return [0, 1].map(own => all.filter(({ thread, begin }) => thread === own && loadAt(begin)).length);
+}
+
+test.each([1, 2, 3])(
+  'a burst keeps all clients busy, a silence none, and a slow reader stops alone (seed %i)',
+  seed => {
+    expect(Math.min(...during('bursts', seed))).toBeGreaterThan(35);
+    expect(during('silence', seed)).toEqual([0, 0]);
+    expect(during('slow-readers', seed).map(count => count > 1)).toEqual([true, false]);
+  },
+);
+
+test.each([1, 300, 70_000])('the largest sample has max-value-bytes: %i', maxValueBytes => {
+  const samples = samplesOf(makePlan({ dataKinds: ['all'], maxValueBytes }), Random.fromSeed(1));
+  expect(Math.max(...samples.map(({ value }) => Buffer.byteLength(String(value))))).toBe(maxValueBytes);
+});
+
+test.each([
+  [{ dataKinds: ['larg'] }, 'UNKNOWN_DATA_KIND'],
+  [{ load: ['burst'] }, 'UNKNOWN_LOAD'],
+  [{ dataKinds: ['none,large'] }, 'CONFLICTING_FLAGS'],
+  [{ load: ['all'], thresholds: ['recovery < 1s'] }, 'CONFLICTING_FLAGS'],
+  [{ idle: 'long' }, 'BAD_DURATION'],
+])('%j is rejected', (request, code) => {
+  expect(() => makePlan(request)).toThrow(expect.objectContaining({ code }));
+});
