@@ -20,6 +20,7 @@ import { suspectsOf } from '../session/journal/execution.ts';
 import type { JournalWriter } from '../session/journal/journal.ts';
 import { everyOutcome } from '../session/mix/outcomes.ts';
 import type { PooledCase } from '../session/pool/pool.ts';
+import { DataAndLoadSampler } from './data-and-load.ts';
 import { Feedback } from './feedback.ts';
 import { investigate, type Lead, type ShrunkPlan } from './investigate.ts';
 import { Planner } from './planner/planner.ts';
@@ -60,6 +61,7 @@ export class Audit implements EpisodeSource {
   shrinking: string | null = null;
   private readonly subject: Subject;
   private readonly share: Share;
+  private readonly data: DataAndLoadSampler;
   private readonly points = new PointCoverage();
   private readonly overtime = new AbortController();
   private readonly finished = new Set<number | undefined>();
@@ -71,6 +73,7 @@ export class Audit implements EpisodeSource {
     this.subject = subject;
     this.survey = survey;
     this.share = share;
+    this.data = new DataAndLoadSampler(subject);
     this.number = share.shard.index - share.shard.count;
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
   }
@@ -97,7 +100,7 @@ export class Audit implements EpisodeSource {
     return {
       ...{
         name: subject.name,
-        planned: { ...objects, plan: { ...plan, episode: number } },
+        planned: { ...objects, plan: { ...this.data.addTo(plan), episode: number } },
         expect: null,
         sameHistoryAs: null,
       },

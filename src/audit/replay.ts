@@ -70,12 +70,14 @@ export function setupIn(planFile: string, subject: Subject): ReplaySetup | null 
   const plan = orElse(() => loadPlan({ plan: planFile }), null);
   if (!plan) return null;
   const { seed, schedule, network, rate, concurrency, activeKeys, valueBytes, timeLimitMs, isElastic } = plan;
+  const { dataKinds, maxValueBytes, coldKeys, load, idleMs } = plan;
+  const data = { dataKinds, maxValueBytes, coldKeys, load, idleMs };
   const fields = { seed, schedule, network, rate, concurrency, activeKeys, valueBytes, timeLimitMs, isElastic };
   return {
     nodes: plan.nodes.length,
     tuning: tuningIn(plan, subject),
     plan: JSON.parse(
-      JSON.stringify({ ...fields, alongside: plan.alongside, earlier: plan.earlier }),
+      JSON.stringify({ ...fields, ...data, alongside: plan.alongside, earlier: plan.earlier }),
     ) as ReplaySetup['plan'],
   };
 }

@@ -16,6 +16,7 @@ import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { descriptionOf } from '../system/catalogue.ts';
 import { consistencyOf } from '../config/consistency.ts';
 import { workloadByName } from '../workloads/catalogue.ts';
+import { withoutDataAndLoad } from './data-and-load.ts';
 import type { Episode, Load } from './planner/space.ts';
 import { checkTuning, tuned, withoutTuningInName } from './tuning.ts';
 
@@ -76,7 +77,7 @@ export async function planFor(
     nemesis: [],
     ...over,
   });
-  return { ...planned, isExploratory: true, plan: { ...planned.plan, claims, nemesis: [auditNemesis] } };
+  return { ...planned, isExploratory: true, plan: { ...withoutDataAndLoad(planned.plan), claims, nemesis: [auditNemesis] } };
 }
 
 const loads: Readonly<Record<Load, { readonly rate: number; readonly clients: number }>> = {

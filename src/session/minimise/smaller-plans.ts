@@ -23,6 +23,7 @@ export type Reduction = (planned: PlannedRun, suspects: readonly number[]) => re
 export const reductions: readonly Reduction[] = [
   fewerWorkloads,
   shorterPast,
+  plainerData,
   fewerFaults,
   fewerNodes,
   shorter,
@@ -48,6 +49,16 @@ function shorterPast({ plan: { earlier: all = [], ...plan } }: PlannedRun): read
     words: `${countOf(earlier.length, 'earlier run')} instead of ${all.length}`,
     plan: earlier.length === 0 ? plan : { ...plan, earlier },
   }));
+}
+
+function plainerData({ plan }: PlannedRun): readonly PlanStep[] {
+  const { idleMs, coldKeys, load = [], dataKinds = [] } = plan;
+  return [
+    ...(idleMs ? [{ words: 'no idle time', plan: { ...plan, idleMs: 0 } }] : []),
+    ...(coldKeys ? [{ words: 'no cold keys', plan: { ...plan, coldKeys: 0 } }] : []),
+    ...partsOf(load).map(part => ({ words: `load: ${part.join(', ') || 'even'}`, plan: { ...plan, load: part } })),
+    ...partsOf(dataKinds).map(part => ({ words: `data kinds: ${part.join(', ') || 'none'}`, plan: { ...plan, dataKinds: part } })),
+  ];
 }
 
 /** None, and each half. */

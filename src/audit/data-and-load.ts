@@ -1,0 +1,112 @@
+/**
+ * Samples the data and the load of each episode. What a configuration states is a limit here, not a value for every episode.
+ *
+ * Cold keys and idle time are expensive, so they are rationed by the planned time of the episodes so far.
+ */
+import { type DataAndLoad, type LoadPattern, loadPatterns } from '../base/data-kinds.ts';
+import { Random } from '../base/random.ts';
+import type { RunRequest } from '../config/request.ts';
+import type { KeyAccess } from '../generator/key-access.ts';
+import { mixOf, plansOfMix } from '../run/mix/mix-plan.ts';
+import type { Plan, PlannedRun } from '../run/plan.ts';
+import { isShared } from '../system/shared/access.ts';
+import { workloads } from '../workloads/catalogue.ts';
+
+interface Subject {
+  readonly base: PlannedRun;
+  readonly request: RunRequest;
+}
+
+const usualColdKeys = 20_000;
+/** Outlasts timeouts and background jobs of one minute. */
+const usualIdleMs = 65_000;
+const patternShare = 0.15;
+/** The first episodes show how the store behaves under an even load. */
+const evenMs = 45_000;
+const coldEveryMs = 120_000;
+const [firstIdleMs, idleEveryMs] = [120_000, 1_200_000];
+
+export class DataAndLoadSampler {
+  private readonly limits: Limits;
+  private plannedMs = 0;
+  private coldAtMs = evenMs;
+  private idleAtMs = firstIdleMs;
+
+  constructor(subject: Subject) {
+    this.limits = limitsOf(subject);
+  }
+
+  /** Call it once for each episode, in order. */
+  addTo(episode: Plan): Plan {
+    const { dataKinds, coldKeys, idleMs } = this.limits;
+    const random = Random.fromSeed(episode.seed).fork('data and load');
+    const plans = plansOfMix(episode);
+    const keyed = plans.filter(plan => accessOf(plan) && plan.valueBytes === undefined);
+    const takers = dataKinds.length > 0 ? keyed.filter(plan => accessOf(plan)?.takesSamples) : [];
+    const sampled = takers.length > 0 ? random.pick(takers) : undefined;
+    const filled = coldKeys > 0 && keyed.length > 0 && this.takesColdKeys(episode) ? keyed[0] : undefined;
+    const isIdle = idleMs > 0 && this.takesIdleTime();
+    const patterns = this.limits.load.filter(() => this.plannedMs >= evenMs && random.chance(patternShare));
+    this.plannedMs += episode.timeLimitMs;
+    const loadOf = (plan: Plan): readonly LoadPattern[] => {
+      // Some bugs need size and load together.
+      if (filled) return this.limits.load.filter(each => each === 'bursts' && plan === filled);
+      // One workload is enough to saturate the store, but silence takes all of them.
+      if (patterns.includes('bursts')) return plan === episode ? ['bursts'] : [];
+      return patterns;
+    };
+    return mixOf(
+      plans.map(plan => ({
+        ...plan,
+        ...(plan === sampled && { dataKinds }),
+        ...(plan === filled && { coldKeys }),
+        ...(isIdle && { idleMs }),
+        ...(loadOf(plan).length > 0 && { load: loadOf(plan) }),
+      })),
+    );
+  }
+
+  /** Maintenance lasts long enough to race with writes only on a large table, so such an episode may have its turn early. */
+  private takesColdKeys({ schedule }: Plan): boolean {
+    const isMaintained = this.plannedMs >= evenMs && schedule.some(({ kind }) => kind === 'maintenance');
+    if (this.plannedMs + (isMaintained ? coldEveryMs : 0) < this.coldAtMs) return false;
+    this.coldAtMs = Math.max(this.coldAtMs, this.plannedMs) + coldEveryMs;
+    return true;
+  }
+
+  private takesIdleTime(): boolean {
+    if (this.plannedMs < this.idleAtMs) return false;
+    this.idleAtMs += idleEveryMs;
+    return true;
+  }
+}
+
+/** An audit starts from plans without the limits, and adds to each episode what it has sampled. */
+export function withoutDataAndLoad({ dataKinds: _kinds, coldKeys: _keys, load: _load, idleMs: _idle, ...plan }: Plan): Plan {
+  return plan;
+}
+
+type Limits = Required<Omit<DataAndLoad, 'maxValueBytes'>>;
+
+function limitsOf({ base: { plan, system }, request }: Subject): Limits {
+  // Other users of a shared store would feel the size and the load.
+  const isOwn = !isShared(system);
+  const dataKinds = plan.dataKinds ?? (isOwn ? (system.dataKinds ?? []) : []);
+  const isRealStore = isOwn && (dataKinds.length > 0 || (!plan.dataKinds && hasBuiltInClient(plan)));
+  // Thresholds are chosen for an even load.
+  const patterns = isOwn && !plan.thresholds?.length ? loadPatterns : [];
+  return {
+    dataKinds,
+    coldKeys: plan.coldKeys ?? (isRealStore ? usualColdKeys : 0),
+    idleMs: plan.idleMs ?? (isRealStore ? usualIdleMs : 0),
+    load: plan.load ?? patterns.filter(each => each !== 'bursts' || request.rate === undefined),
+  };
+}
+
+function hasBuiltInClient({ system }: Plan): boolean {
+  return 'described' in system ? system.described.client.type === 'built-in' : 'settings' in system;
+}
+
+function accessOf({ workload }: Plan): KeyAccess | undefined {
+  return workloads.find(({ name }) => name === workload)?.keyAccess;
+}
