@@ -82,7 +82,13 @@ export class DataAndLoadSampler {
 }
 
 /** An audit starts from plans without the limits, and adds to each episode what it has sampled. */
-export function withoutDataAndLoad({ dataKinds: _kinds, coldKeys: _keys, load: _load, idleMs: _idle, ...plan }: Plan): Plan {
+export function withoutDataAndLoad({
+  dataKinds: _kinds,
+  coldKeys: _keys,
+  load: _load,
+  idleMs: _idle,
+  ...plan
+}: Plan): Plan {
   return plan;
 }
 

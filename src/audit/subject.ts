@@ -77,7 +77,11 @@ export async function planFor(
     nemesis: [],
     ...over,
   });
-  return { ...planned, isExploratory: true, plan: { ...withoutDataAndLoad(planned.plan), claims, nemesis: [auditNemesis] } };
+  return {
+    ...planned,
+    isExploratory: true,
+    plan: { ...withoutDataAndLoad(planned.plan), claims, nemesis: [auditNemesis] },
+  };
 }
 
 const loads: Readonly<Record<Load, { readonly rate: number; readonly clients: number }>> = {

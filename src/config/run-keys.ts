@@ -173,20 +173,39 @@ const keys = {
     auditHelp: 'fix the number of clients (default: varied)',
   }),
   'data-kinds': key('dataKinds', some(text), {
- help: `keys and values besides small integers: all, none, or some of ${dataKinds.join(', ')} (default: none; in an audit, those that a built-in client carries)`, flag: '--data-kinds <kinds>', run: 'workload', audit: 'search',
-}),
+    help: `keys and values besides small integers: all, none, or some of ${dataKinds.join(', ')} (default: none; in an audit, those that a built-in client carries)`,
+    flag: '--data-kinds <kinds>',
+    run: 'workload',
+    audit: 'search',
+  }),
   'max-value-bytes': key('maxValueBytes', integer(1, mostValueBytes), {
- help: 'size of the largest value of the data kinds (default: 100000)', flag: '--max-value-bytes <number>', run: 'workload', audit: 'search',
-}),
+    help: 'size of the largest value of the data kinds (default: 100000)',
+    flag: '--max-value-bytes <number>',
+    run: 'workload',
+    audit: 'search',
+  }),
   'cold-keys': key('coldKeys', integer(0, mostColdKeys), {
- help: 'keys that are written before the faults and read back after healing (default: 0)', flag: '--cold-keys <count>', run: 'workload', audit: 'search', auditHelp: 'keys that some episodes write first and read back at the end (default: 20000 with a built-in client or any data kind)',
-}),
-  'load': key('load', some(text), {
- help: `patterns that interrupt the even rate: all, none, or some of ${loadPatterns.join(', ')} (default: none; in an audit, varied)`, flag: '--load <patterns>', run: 'workload', audit: 'search',
-}),
-  'idle': key('idle', text, {
- help: 'time without requests between healing and the final reads (default: 0s)', flag: '--idle <duration>', run: 'workload', audit: 'search', auditHelp: 'time without requests at the end of an occasional episode (default: 65s with a built-in client or any data kind)',
-}),
+    help: 'keys that are written before the faults and read back after healing (default: 0)',
+    flag: '--cold-keys <count>',
+    run: 'workload',
+    audit: 'search',
+    auditHelp:
+      'keys that some episodes write first and read back at the end (default: 20000 with a built-in client or any data kind)',
+  }),
+  load: key('load', some(text), {
+    help: `patterns that interrupt the even rate: all, none, or some of ${loadPatterns.join(', ')} (default: none; in an audit, varied)`,
+    flag: '--load <patterns>',
+    run: 'workload',
+    audit: 'search',
+  }),
+  idle: key('idle', text, {
+    help: 'time without requests between healing and the final reads (default: 0s)',
+    flag: '--idle <duration>',
+    run: 'workload',
+    audit: 'search',
+    auditHelp:
+      'time without requests at the end of an occasional episode (default: 65s with a built-in client or any data kind)',
+  }),
   timeout: key('timeout', text, {
     help: 'how long a client waits for a response (default: depends on the system, mostly 1s)',
     flag: '--timeout <duration>',

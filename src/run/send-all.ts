@@ -30,9 +30,9 @@ export async function sendAll(
   const nodes = [...queues.keys()];
   let count = 0;
   for (const queue of new Set(queues.values())) {
-queue.reverse();
-count += queue.length;
-}
+    queue.reverse();
+    count += queue.length;
+  }
   const wanted = isSerial ? 1 : Math.min(mostThreads, 2 * stage.plan.concurrency, count / requestsPerThread);
   const threads = nodes.length * Math.max(1, Math.floor(wanted / nodes.length));
   const failures = new Map<number, number>();

@@ -20,8 +20,14 @@ async function sampled(request: RunRequest) {
 test.each<[RunRequest, object]>([
   [{ system: 'etcd' }, { kinds: 6, load: 3, coldKeys: Array(5).fill(20_000), idleMs: [65_000] }],
   [{ bin: 'node' }, { kinds: 0, load: 3, coldKeys: [], idleMs: [] }],
-  [{ bin: 'node', dataKinds: ['large'], coldKeys: 70, rate: 50 }, { kinds: 1, load: 2, coldKeys: Array(5).fill(70), idleMs: [65_000] }],
-  [{ system: 'etcd', load: ['none'], coldKeys: 0, idle: '0s' }, { kinds: 6, load: 0, coldKeys: [], idleMs: [] }],
+  [
+    { bin: 'node', dataKinds: ['large'], coldKeys: 70, rate: 50 },
+    { kinds: 1, load: 2, coldKeys: Array(5).fill(70), idleMs: [65_000] },
+  ],
+  [
+    { system: 'etcd', load: ['none'], coldKeys: 0, idle: '0s' },
+    { kinds: 6, load: 0, coldKeys: [], idleMs: [] },
+  ],
 ])('an audit of %j samples data and load within its limits', async (request, expected) => {
   expect(await sampled(request)).toEqual(expected);
 });

@@ -8,6 +8,7 @@ import { execa } from 'execa';
 import { expect, onTestFinished, test } from 'vitest';
 import { callSchema } from '../../src/report/call/call.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
+import { scriptedServer } from '../client/redis/scripted-server.ts';
 import { Workplace } from '../promises/ordeal.ts';
 
 const store = join(import.meta.dirname, 'register-store.cjs');
@@ -75,6 +76,27 @@ test('a workload is left out if the program exits on its operations', async () =
     uncounted: [{ role: 'probe', workload: 'lin-kv' }],
     audits: [{ findings: [] }],
   });
+}, 180_000);
+
+test('a Redis-like store with only GET and SET, and stale reads, has its durability tested', async () => {
+  using place = new Workplace();
+  const values = new Map<string, string>();
+  await using server = await scriptedServer({
+    answer([command, key = '', value = '']) {
+      const held = values.get(key);
+      if (command === 'GET') return held === undefined ? '$-1' : `$${held.length}\r\n${held}`;
+      if (command !== 'SET') return command === 'PING' ? '+PONG' : `-ERR unknown command '${command}'`;
+      setTimeout(() => values.set(key, value), 50);
+      return '+OK';
+    },
+  });
+  const system = { client: 'redis', 'keep-data': true, endpoints: { a: `127.0.0.1:${server.endpoint.port}` } };
+  const claims = { except: [{ guarantees: 'consistency', reason: 'reads may be stale' }] };
+  writeFileSync(join(place.out, 'ordeal.yaml'), JSON.stringify({ system, claims, workload: 'write-once' }));
+  const { exit, audits, texts } = await audit(place, '--episodes', '1', ...among('write-once', 'lin-kv'));
+  expect(exit, texts[0]).toBe(0);
+  expect(audits[0].workloads.filter(({ unavailable }) => !unavailable)).toMatchObject([{ name: 'write-once' }]);
+  expect(audits[0].cells).toContainEqual(expect.objectContaining({ guarantee: 'durability', state: 'held' }));
 }, 180_000);
 
 test('a wrong response in the self-test of a probe prevents a pass too', async () => {

@@ -49,7 +49,9 @@ export async function surveyWorkloads(
   const borrows = ({ workload }: PlannedRun): boolean =>
     faultCheckedBy(workload) !== undefined && workload.operationsOf === base.plan.workload;
   const guesses =
-    probe && !only && areWorkloadsGuessed(base) ? left().filter(each => !isChosen(each) && !borrows(each)) : [];
+    probe && !only && (areWorkloadsGuessed(base) || mayLackCommands(base))
+      ? left().filter(each => !isChosen(each) && !borrows(each))
+      : [];
   while (probe && guesses.length > 0 && left().every(each => guesses.includes(each) || borrows(each))) {
     const guess = present(guesses.shift());
     reasons[plans.indexOf(guess)] = await probe(await probePlan(subject, guess));
@@ -68,6 +70,12 @@ export async function surveyWorkloads(
     code: 'WORKLOAD_NOT_SUPPORTED',
     hint: 'name the one that it implements with --workload, to see how it fails',
   });
+}
+
+/** A store that speaks a known protocol, and is configured for get and put, may implement nothing else of it. */
+function mayLackCommands({ plan: { system }, workload }: PlannedRun): boolean {
+  const isUnlisted = 'described' in system && system.described.workloads.length === 0;
+  return isUnlisted && workload.functions.every(f => f === 'read' || f === 'write');
 }
 
 /** One client and no faults: a failure then shows a misunderstanding rather than a bug in replication. */

@@ -12,6 +12,7 @@ import { makePlan } from '../../config/plan/plan.ts';
 import { parseRunFile } from '../../config/run-file.ts';
 import { composeSystem, type FoundProject, findProject } from './compose-system.ts';
 import { examplesIn } from './curl/examples.ts';
+import { dataKindsLine } from './data-kinds.ts';
 import { configurationName as file, type FoundSystem, inYaml } from './found-system.ts';
 import { foundTests } from './found-tests.ts';
 import { withExamples } from './http-store.ts';
@@ -147,6 +148,7 @@ export function initialFile(
 ${found.system}
 workload: ${workload}  # ${doubt}what the clients do (npx ordeal list workloads)
 nemesis: ${inYaml(nemesis)}  # the faults to inject (npx ordeal list nemeses)
+${dataKindsLine(request)}
 
 profiles:  # named overrides; any option is allowed here
   gate: {time-limit: 15s, nemesis: ${faults}}  # ${summary}

@@ -57,7 +57,10 @@ function plainerData({ plan }: PlannedRun): readonly PlanStep[] {
     ...(idleMs ? [{ words: 'no idle time', plan: { ...plan, idleMs: 0 } }] : []),
     ...(coldKeys ? [{ words: 'no cold keys', plan: { ...plan, coldKeys: 0 } }] : []),
     ...partsOf(load).map(part => ({ words: `load: ${part.join(', ') || 'even'}`, plan: { ...plan, load: part } })),
-    ...partsOf(dataKinds).map(part => ({ words: `data kinds: ${part.join(', ') || 'none'}`, plan: { ...plan, dataKinds: part } })),
+    ...partsOf(dataKinds).map(part => ({
+      words: `data kinds: ${part.join(', ') || 'none'}`,
+      plan: { ...plan, dataKinds: part },
+    })),
   ];
 }
 

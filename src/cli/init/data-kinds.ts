@@ -1,0 +1,26 @@
+/** The `data-kinds` line of a new configuration. It allows what the client can carry, because a mangled value would fail a correct store. */
+import { type DataKind, dataKinds } from '../../base/data-kinds.ts';
+import { protocols } from '../../client/catalogue.ts';
+import type { RunRequest } from '../../config/request.ts';
+import type { DescribedClient } from '../../system/described/stored.ts';
+import { inYaml } from './found-system.ts';
+
+export function dataKindsLine({ described }: RunRequest): string {
+  const kinds = described ? carriedBy(described.choice.described.client) : [];
+  const others = dataKinds.filter(kind => !kinds.includes(kind));
+  const value = others.length === 0 ? 'all' : kinds.length === 0 ? 'none' : inYaml(kinds);
+  const advice = others.length === 0 ? '' : `; add those that your client can carry: ${others.join(', ')}`;
+  return `data-kinds: ${value}  # keys and values besides small integers${advice}`;
+}
+
+function carriedBy(client: DescribedClient): readonly DataKind[] {
+  if (client.type === 'built-in') return protocols.find(({ name }) => name === client.system)?.dataKinds ?? [];
+  if (client.type !== 'http' || client.http.grpc) return [];
+  const write = JSON.stringify(client.http.functions['write'] ?? null);
+  // A placeholder must be a whole string or a part of the URL. Inside a statement, it may have to be a number.
+  const takesText = (name: string): boolean => new RegExp(`"\\{${name}(:base64)?\\}\\\\?"|/\\{${name}\\}`).test(write);
+  return [
+    ...(takesText('value') ? (['large', 'unicode', 'large-integers'] as const) : []),
+    ...(takesText('key') ? (['similar-keys'] as const) : []),
+  ];
+}
