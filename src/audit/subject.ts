@@ -48,9 +48,10 @@ export async function subjectOf(name: string, request: RunRequest): Promise<Subj
   const tuning = Object.entries(request.tuning ?? description?.tuning ?? {}).filter(
     ([key]) => request.settings?.[key] === undefined,
   );
+  const hasQuorums = !description || 'described' in system || description.survivesMinority;
   const subject = {
     name: name || describeSystem(base.plan),
-    request,
+    request: hasQuorums ? { quorum: 'auto' as const, ...request } : request,
     base,
     claims: request.claims ?? description?.claims?.(settings) ?? strongClaims,
     tuning: Object.fromEntries(tuning),

@@ -11,6 +11,7 @@ import type { Checker, CheckResult } from './checker.ts';
 import { createFlaws, type Flaw } from './flaws/flaws.ts';
 import { inMs } from './measure/answer-times.ts';
 import { showError } from './measure/frequent-error.ts';
+import { checkQuorum } from './quorum.ts';
 
 const checker = 'liveness';
 
@@ -18,6 +19,7 @@ const kinds = {
   'writes-unavailable': { noun: 'write outage', violation: 'writes-unavailable' },
   'write-not-visible': { noun: 'invisible write', violation: 'write-not-visible' },
   'unresponsive-node': { noun: 'unresponsive node', violation: 'no-answer' },
+  'replica-not-recovered': { noun: 'failed quorum', violation: 'replica-not-recovered' },
 } as const;
 
 const notProbed = {
@@ -72,25 +74,45 @@ function checkProbe(probe: LivenessRecord): CheckResult {
   for (const attempt of silent) report('unresponsive-node', `${attempt.node} served no request`, [attempt]);
   if (rejected.length > 0) report('writes-unavailable', 'no node accepted a write to an existing key', rejected);
   for (const attempt of hung) report('unresponsive-node', `${attempt.node} responded to no write`, [attempt]);
-  const summary = accepted && problems.length === 0 ? describeSuccess(probe, accepted) : problems.join('; ');
-  const stats = { status, writeMs: inMs(longest(writes)), checkMs: inMs(longest(checks)) };
+  const quorum = probe.quorum && checkQuorum(probe.quorum);
+  if (quorum?.evidence) {
+    const { attempts } = quorum.evidence;
+    problems.push(quorum.summary);
+    flaws.add('replica-not-recovered', () =>
+      explain(quorum.summary, attempts, 'survive the loss of a minority, set quorum to off'),
+    );
+  }
+  const parts =
+    accepted && problems.length === 0
+      ? [describeSuccess(probe, accepted), ...(quorum ? [quorum.summary] : [])]
+      : problems;
+  const summary = parts.join('; ');
+  const stats = {
+    status,
+    writeMs: inMs(longest(writes)),
+    checkMs: inMs(longest(checks)),
+    ...(quorum && { quorum: quorum.status }),
+  };
+  if (quorum?.status === 'unclear' && problems.length === 0)
+    return { checker, validity: 'unknown', reason: 'unclear', detail: quorum.summary, summary: quorum.summary, stats };
   return { ...flaws.result({ stats, summary, missing: null }), summary };
 }
 
 function describeSuccess({ visibility, checks }: LivenessRecord, accepted: ProbeAttempt): string {
   if (visibility === 'none') return `${accepted.node} still processed a write after healing; it was not read back`;
-  const showing = checks.filter(({ result }) => result === 'ok').length;
+  const showing = new Set(checks.flatMap(({ result, node, servedBy = node }) => (result === 'ok' ? servedBy : [])))
+    .size;
   return `${accepted.node} accepted a new write after healing, and ${showing} of ${countOf(checks.length, 'node')} showed it`;
 }
 
-function explain(problem: string, attempts: readonly ProbeAttempt[]): Flaw {
+function explain(problem: string, attempts: readonly ProbeAttempt[], waiver = 'recover, set liveness to waived'): Flaw {
   const lines = [
     `After all faults were healed, ${problem}:`,
     ...attempts.map(({ node, count, exchange }) => `- ${node}, tried ${times(count)}: ${showError(exchange, 300)}`),
     ...(attempts.some(({ result }) => result === 'stale')
       ? ['A read of a set must include the earlier elements too.']
       : []),
-    'If the store only needs longer, raise converge-within. If it need not recover, set liveness to waived.',
+    `If the store only needs longer, raise converge-within. If it need not ${waiver}.`,
   ];
   return { explanation: lines.join('\n'), operations: [] };
 }

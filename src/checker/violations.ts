@@ -133,6 +133,12 @@ const table = {
     'after healing, no node accepted a new write before the deadline',
     'by a deadline',
   ],
+  'replica-not-recovered': [
+    'recovery',
+    'A replica did not recover',
+    'after healing, a bare majority of the nodes did not accept a write or return the earlier data',
+    'by a deadline',
+  ],
   'write-not-visible': [
     'recovery',
     'New writes do not become visible',

@@ -41,6 +41,8 @@ export function followingRedirects(own: Client, options: Following): Client {
       last = withPendingError() ?? own;
       for (;;) {
         const completion = await last.invoke(invocation, context);
+        const servedBy = last === own ? undefined : asked.at(-1);
+        if (completion.type === 'ok' && servedBy) return { servedBy, ...completion };
         const next = isClosed ? null : targetOf(completion, options);
         // During an election, nodes may name each other.
         if (next === null || asked.includes(next)) return completion;

@@ -62,9 +62,13 @@ export interface HttpStep extends DeclaredRequest {
   readonly onlyReads?: boolean;
 }
 
+export interface RedirectTarget extends Endpoint {
+  readonly node?: string;
+}
+
 export interface HttpClientOptions extends HttpOptions {
   /** Where another node of the cluster is reached to which a redirect leads; null for the same node. Throws for any other address. */
-  readonly redirected?: (to: URL) => Endpoint | null;
+  readonly redirected?: (to: URL) => RedirectTarget | null;
   /** What a read returns that finds nothing. @default null */
   readonly empty?: unknown;
   /** Placeholders besides those of the operation. */
@@ -86,16 +90,21 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
     const answering: Answering = { request, answer: null };
     last = answering;
     let answer = (answering.answer = await connection.exchange(request, signal));
+    let servedBy: string | undefined;
     for (let hops = 0; hops < mostRedirects; hops++) {
       const { status } = answer;
       const next = outcomes.some(outcome => outcome.status.includes(status)) ? null : nextFor(answer, options);
       if (next === null) break;
+      servedBy = next.endpoint.node;
       await using other = new HttpConnection({ ...secured, endpoint: next.endpoint, tls: tlsAt(next.endpoint, tls) });
       answer = answering.answer = await other.exchange({ ...request, path: next.path }, signal);
     }
     const completion = completionOf(outcomes, f, answer, { empty: options.empty, keep });
     const goesOn = completion.type === 'ok' && completion.value === undefined;
-    return { completion, kept: goesOn ? keptFrom(keep, answer) : null };
+    return {
+      completion: servedBy && completion.type === 'ok' ? { ...completion, servedBy } : completion,
+      kept: goesOn ? keptFrom(keep, answer) : null,
+    };
   }
 
   return {
@@ -154,7 +163,7 @@ const mostRedirects = 3;
 function nextFor(
   { status, headers }: HttpAnswer,
   { redirected }: Pick<HttpClientOptions, 'redirected'>,
-): { readonly endpoint: Endpoint; readonly path: string } | null {
+): { readonly endpoint: RedirectTarget; readonly path: string } | null {
   // `URL` would make a slash of a backslash, and a secret with one could not be found any more.
   const location = headers.location?.replaceAll('\\', '%5C');
   if (![301, 302, 307, 308].includes(status) || location === undefined || !URL.canParse(location)) return null;

@@ -22,7 +22,7 @@ import {
 } from './schema/schema.ts';
 import { invalidValue } from './yaml/field.ts';
 
-const exception = block(
+const claimException = block(
   {
     guarantees: nonEmpty(some(word(guaranteeNames))).describe('what is not guaranteed'),
     under: nonEmpty(some(text)).describe('fault families or kinds (default: always)'),
@@ -42,7 +42,10 @@ const strong = before(
   word(['strong']),
 ).transform(() => strongClaims);
 
-export const claims = either(strong, [isJsonObject, block({ except: list(exception) }, { required: { except: '' } })]);
+export const claims = either(strong, [
+  isJsonObject,
+  block({ except: list(claimException) }, { required: { except: '' } }),
+]);
 export const tuning = map(nonEmpty(some(textOrNumber)));
 
 /** Fault families and kinds. */

@@ -7,7 +7,7 @@ import type { Place } from '../base/errors.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
-import type { LivenessMode } from '../history/liveness.ts';
+import type { LivenessMode, QuorumMode } from '../history/liveness.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
 import type { Described } from './described/described.ts';
@@ -60,6 +60,8 @@ export interface RunRequest {
   readonly load?: readonly string[];
   /** A duration without requests between healing and the final reads. */
   readonly idle?: string;
+  /** Whether minorities are paused after healing, so that each replica is needed for a quorum. @default 'off' */
+  readonly quorum?: QuorumMode;
   /** Bounds on metrics, such as `latency_p99 < 2s`. Crossing one gives the verdict `limit`. */
   readonly thresholds?: readonly string[];
   /** The path of a YAML file with findings that are known and do not fail the run. */

@@ -14,7 +14,7 @@ import { shownPath } from '../base/shown-path.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
-import { livenessModes } from '../history/liveness.ts';
+import { livenessModes, quorumModes } from '../history/liveness.ts';
 import { networkKinds } from '../runtime/docker/spec.ts';
 import { topologyNames } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
@@ -228,6 +228,12 @@ const keys = {
     flag: '--liveness <mode>',
     run: 'checks',
   }),
+  quorum: key('quorum', word(quorumModes), {
+    help: 'after healing, pause minorities so that each replica is needed for a quorum; auto accepts a store that is not built to survive that (default: off, but auto in most audits)',
+    flag: '--quorum <mode>',
+    run: 'checks',
+    audit: 'checks',
+  }),
   thresholds: key('thresholds', some(notMap("['recovery < 15s', 'latency_p99 < 2s']")), {
     help: 'a limit on a measurement, such as "recovery < 10s" (ordeal list thresholds)',
     flag: '-t, --threshold <text>',
@@ -268,7 +274,8 @@ const keys = {
     flag: '--topology <name>',
     run: 'workload',
   }),
-  consistency: key('consistency', text, {
+  // Released programs may pass a value of any type.
+  consistency: key<'consistency', unknown>('consistency', text, {
     help: 'consistency levels, such as sequential or snapshot-isolation; at least one must hold (ordeal list consistencies; default: what the system guarantees)',
     flag: '--consistency <names>',
     run: 'checks',

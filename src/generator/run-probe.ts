@@ -131,12 +131,13 @@ export class Attempts {
 
   /** Resolves to whether the task succeeded. */
   async make(node: NodeName, task: Task): Promise<boolean> {
-    let last: Pick<ProbeAttempt, 'exchange' | 'isOverQuota'> = { exchange: '' };
+    let last: Pick<ProbeAttempt, 'exchange' | 'isOverQuota' | 'servedBy'> = { exchange: '' };
     const send: ProbeClient['send'] = async invocation => {
       const completion = await this.options.send(node, invocation);
       last = {
         exchange: describeExchange(invocation, completion),
         ...(completion.errorCode === 'quota-exceeded' && { isOverQuota: true }),
+        ...(typeof completion.servedBy === 'string' && { servedBy: completion.servedBy }),
       };
       return completion;
     };

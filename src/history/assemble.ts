@@ -67,6 +67,7 @@ export class HistoryAssembly {
   private readonly phases: PhaseEvent[] = [];
   private readonly replicas: ReplicaEvent[] = [];
   private readonly roles: RoleEvent[] = [];
+  private readonly servedBy = new Map<number, string>();
   private liveness: LivenessEvent | null = null;
   private lastIndex = -1;
   private lastTime = 0;
@@ -92,6 +93,7 @@ export class HistoryAssembly {
       event.type !== 'role' &&
       event.type !== 'liveness'
     ) {
+      if (event.type === 'ok' && event.servedBy !== undefined) this.servedBy.set(event.index, event.servedBy);
       this.fill(event);
       this.addRow(this.row, mayEcho);
       return;
@@ -154,6 +156,7 @@ export class HistoryAssembly {
       replicas: this.replicas,
       roles: this.roles,
       ...(this.liveness && { liveness: this.liveness }),
+      ...(this.servedBy.size > 0 && { servedBy: this.servedBy }),
       duration: this.lastTime,
     };
   }

@@ -33,6 +33,8 @@ export interface Completion<O = unknown> {
   readonly errorCode?: OperationErrorCode;
   /** With the code `wrong-node`: the node to ask instead, by any name or address that it advertises. Not recorded. */
   readonly redirect?: string;
+  /** With `ok`: the node that executed the operation, if the client was sent on to another than its own. */
+  readonly servedBy?: NodeName;
 }
 
 /**

@@ -56,6 +56,8 @@ export interface History {
   readonly roles: readonly RoleEvent[];
   /** Missing when the run ended early, and in histories of older releases and other tools. */
   readonly liveness?: LivenessEvent;
+  /** The nodes that served redirected operations, by the index of the completion. */
+  readonly servedBy?: ReadonlyMap<number, string>;
   /** The lines of the events in the file. Missing when the history was not read from a file. */
   readonly lines?: LineNumbers;
   /** What else was recorded of the transactions of an application, by the id of the operation. Missing in other histories. */

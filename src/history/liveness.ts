@@ -29,6 +29,8 @@ export interface ProbeAttempt {
   readonly exchange: string;
   /** Whether that response had the error code `quota-exceeded`. */
   readonly isOverQuota?: boolean;
+  /** The node that sent that response, if the request was redirected. */
+  readonly servedBy?: NodeName;
 }
 
 export interface ProbeObservations {
@@ -48,6 +50,7 @@ export interface LivenessRecord extends ProbeObservations {
   readonly status: (typeof probeStatuses)[number];
   /** The functions of the workload that do not write. */
   readonly readFunctions: readonly string[];
+  readonly quorum?: QuorumRecord;
 }
 
 export const noObservations: ProbeObservations = { visibility: 'none', serving: [], writes: [], checks: [] };
@@ -64,4 +67,31 @@ export function unmetChecks({ visibility, serving, checks }: Omit<ProbeObservati
   const nobodyResponds = isUnseen && stale.length === 0;
   const silent = checks.filter(({ node, result }) => result === 'failed' && (nobodyResponds || serving.includes(node)));
   return { stale, silent };
+}
+
+/** `required`: the store must survive the loss of any minority. `auto`: it is only held to what it shows that it can do. */
+export const quorumModes = ['required', 'auto', 'off'] as const;
+export type QuorumMode = (typeof quorumModes)[number];
+
+/** `no-write`: a new write was not accepted or not shown. `unreadable` and `lost` are about the earlier data. */
+export const turnResults = ['ok', 'no-write', 'unreadable', 'lost'] as const;
+
+/** One step of the quorum proof: the store is probed while a minority is paused. */
+export interface QuorumTurn {
+  readonly paused: readonly NodeName[];
+  /** The rest of their group, which is the smallest majority. */
+  readonly needed: readonly NodeName[];
+  readonly result: (typeof turnResults)[number];
+  /** The attempts at the step that failed. */
+  readonly attempts: readonly ProbeAttempt[];
+}
+
+/** Why the store is expected to survive: its configuration says so, or it replaced its leader during the run. */
+export const quorumBases = ['required', 'failover', 'none'] as const;
+
+export interface QuorumRecord {
+  readonly basis: (typeof quorumBases)[number];
+  readonly turns: readonly QuorumTurn[];
+  /** For display: why there are no turns. */
+  readonly skipped?: string;
 }

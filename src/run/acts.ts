@@ -95,9 +95,9 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   notReady.push(...unsettled);
   // Messages are reported per operation, so those of the probe must not count.
   const traffic = open.traffic?.();
-  const stuck = safety && !signal.aborted && (await checkLiveness({ ...healed, safety, isHealed, agreed })).isStuck;
-  // Checking a history blocks the thread, and stopping nodes would disturb the final reads of other workloads.
-  await mix.together(null, () => undefined);
+  const probing = safety && !signal.aborted ? { ...healed, safety, isHealed, agreed } : null;
+  const { isStuck: stuck, error } = await checkLiveness(probing, mix);
+  if (error) errors.push(error);
   await tests?.collect();
   notes.push(...(open.takeNotes?.() ?? []));
   if (roles) notes.push(...noLeaderNote(plan, roles.hasLed));

@@ -61,7 +61,15 @@ export function carryOutBy(carryOut: CarryOut, open: OpenSystem): void {
       get ended() {
         return client.ended === true && !client.hasPendingError;
       },
-      invoke: (given, context) => carryOut(given, invocation => outcomeOf(client, { invocation, context })),
+      async invoke(given, context) {
+        let servedBy: string | undefined;
+        const completion = await carryOut(given, async invocation => {
+          const step = await outcomeOf(client, { invocation, context });
+          servedBy = step.servedBy ?? servedBy;
+          return step;
+        });
+        return servedBy === undefined ? completion : { ...completion, servedBy };
+      },
       [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
     };
   };

@@ -14,7 +14,7 @@ import type { Checker } from '../checker/checker.ts';
 import type { OtherRuns } from '../checker/properties/properties.ts';
 import type { FaultKind, ScheduledFault } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
-import type { LivenessMode } from '../history/liveness.ts';
+import type { LivenessMode, QuorumMode } from '../history/liveness.ts';
 import type { NodeGroup } from '../runtime/cluster.ts';
 import type { Latency } from '../runtime/link/link-state.ts';
 import type { DescribedChoice } from '../system/described/described.ts';
@@ -72,6 +72,8 @@ export interface Plan extends DataAndLoad {
   readonly mayDiverge?: boolean;
   /** Whether the store must still work after healing. @default 'required' */
   readonly liveness?: LivenessMode;
+  /** Whether minorities are paused after healing, so that each replica is needed for a quorum. @default 'off' */
+  readonly quorum?: QuorumMode;
   /** Bounds on metrics, such as `latency_p99 < 2s`. @default none */
   readonly thresholds?: readonly string[];
   /** Violations outside these claims do not fail the run. @default every violation fails it */

@@ -72,6 +72,7 @@ export async function runStore(store: Store, options: Options) {
     detectsDamage: damaged === 'exits',
     unsyncedPages: [...(unsyncedPages ?? [])],
   });
+  const paused = () => plan.nodes.filter(node => cluster.states.get(node)?.status === 'paused');
   const onEvent = (event: HistoryEvent) => {
     if (neverRecovers && event.type === 'fault' && event.fault.id === schedule.length) cluster.staysDead = true;
     if (event.type === 'fault') backed.onFault(event);
@@ -94,6 +95,7 @@ export async function runStore(store: Store, options: Options) {
             invocation,
             writes: isWrite(invocation, reads),
             nowMs: clock.now() / nanosPerMs,
+            paused: paused(),
             ...moment,
           }) ?? (await new Promise<never>(() => undefined)),
       }),
@@ -111,5 +113,5 @@ export async function runStore(store: Store, options: Options) {
   const { judgement, verdict, record } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();
   const liveness = judgement.results.find(({ checker }) => checker === 'liveness');
   const violations = judgement.diagnosis.findings.map(({ violation }) => violation);
-  return { ...verdict, violations, liveness, judgement, directory, record, facts };
+  return { ...verdict, violations, liveness, judgement, directory, record, facts, paused: paused() };
 }

@@ -3,6 +3,7 @@ import type { Completion, Invocation, PhaseName } from '../../src/history/event.
 import type { Reference } from './reference.ts';
 
 export interface Request {
+  readonly paused: readonly string[];
   readonly node: string;
   readonly invocation: Invocation;
   readonly writes: boolean;

@@ -77,7 +77,8 @@ describe('following redirects', () => {
       fc.record({ a: response, b: response, c: response }),
       async (responses: Record<string, Completion>) => {
         const { client, write, asked, open } = cluster(responses);
-        const completion = await write();
+        const { servedBy, ...completion } = await write();
+        expect(servedBy).toBe(completion.type === 'ok' ? asked.slice(1).at(-1) : undefined);
         await client[Symbol.asyncDispose]();
         expect(asked.map(node => responses[node])).toEqual([
           ...asked.slice(1).map(to => askAnotherNode('', to)),

@@ -202,7 +202,7 @@ export class FakeCluster implements Cluster {
   readonly owners = new Map<string, NodeName>();
   /** Shards of which some nodes do not know yet that they have moved. */
   readonly halfway = new Set<string>();
-  private readonly states = new Map<NodeName, ProcessState>();
+  readonly states = new Map<NodeName, ProcessState>();
   private readonly counts = new Map<string, LinkCounters>();
   private nextPid: number;
 

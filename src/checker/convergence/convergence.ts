@@ -28,7 +28,7 @@ import type { Checker, CheckResult } from '../checker.ts';
 import { createFlaws, type Flaw } from '../flaws/flaws.ts';
 import { atNode, moment, showKey } from '../flaws/words.ts';
 import { lackingElements } from './compare-answers.ts';
-import { finalOperations, finalStatements } from './final-reads.ts';
+import { finalOperations, finalStatements, lastAnswers } from './final-reads.ts';
 import { confirmedFollowers, leadershipIn } from './followers.ts';
 import { findSilence, type Silence, type Unreadable } from './silence.ts';
 import {
@@ -90,11 +90,14 @@ function check(history: History): CheckResult {
   const last = statements.at(-1);
   const copies = last && 'copies' in last ? last.copies.size : 0;
   const { when, notes, afterMs } = timeOfAgreement(history, asked, standings);
+  const compared = Math.max(copies, mostServers(history));
+  const isPartial = compared > 0 && compared < history.header.nodes.length - absent.length;
   const result = flaws.result({
     stats: {
       subjects: new Set(asked.map(subjectName)).size,
       nodes: nodes.length,
       copies,
+      ...(isPartial && { compared }),
       differences: differing.length,
       ...afterMs,
     },
@@ -105,7 +108,9 @@ function check(history: History): CheckResult {
           ? 'only the leader of a key serves it, so not all replicas were compared'
           : nodes.length === 1
             ? 'the only replica responded'
-            : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
+            : isPartial && history.servedBy
+              ? redirectedInWords(compared, nodes)
+              : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
       ...(absent.length > 0 ? [`${enumerate(absent)} had damaged files and served no final read`] : []),
       ...notes,
     ].join('; '),
@@ -123,6 +128,22 @@ function check(history: History): CheckResult {
   const count = elementsOrKeys(differing, asked.every(({ key }) => key === null) ? kind : 'other');
   const others = silent.length === 0 ? '' : `, and ${countOf(silent.length, 'silent replica')}`;
   return { ...result, summary: `the replicas disagree${count === null ? '' : ` on ${count}`}${others}` };
+}
+
+/** The most nodes that served the same final read themselves. */
+function mostServers(history: History): number {
+  const bySubject = groupBy(
+    lastAnswers(history, () => true),
+    subjectName,
+  );
+  const serverOf = (read: Operation): NodeName | null => history.servedBy?.get(read.return) ?? read.node;
+  return [...bySubject.values()].reduce((most, reads) => Math.max(most, new Set(reads.map(serverOf)).size), 0);
+}
+
+function redirectedInWords(compared: number, nodes: readonly NodeName[]): string {
+  return compared === 1
+    ? 'not tested: each final read was redirected to one node, so no replicas were compared'
+    : `${compared} of ${nodes.length} replicas converged; the others redirected their reads`;
 }
 
 /** `3 keys`, `10 elements`; null when nothing can be counted. Without lists, the own copy of a set has a key for each element. */

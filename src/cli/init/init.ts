@@ -151,7 +151,7 @@ nemesis: ${inYaml(nemesis)}  # the faults to inject (npx ordeal list nemeses)
 ${dataKindsLine(request)}
 
 profiles:  # named overrides; any option is allowed here
-  gate: {time-limit: 15s, nemesis: ${faults}}  # ${summary}
+  gate: {time-limit: 15s, nemesis: ${faults}, quorum: auto}  # ${summary}
   nightly: {time-limit: 10m, nemesis: ${faults}}  # the same for longer; the audit covers more
 `;
   return { ...found, text };

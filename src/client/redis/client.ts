@@ -62,7 +62,8 @@ async function perform(exchange: Exchange, invocation: Invocation, options: Redi
   }
   const completion = exchange.completion(reply);
   if (wait > 0 && !isRead && completion.type === 'ok') await confirm(connection, wait);
-  return completion;
+  const servedBy = route.servedBy?.();
+  return servedBy && completion.type === 'ok' ? { ...completion, servedBy } : completion;
 }
 
 /** The write has happened. Whatever goes wrong from here on, nobody knows whether it will last. */

@@ -30,6 +30,7 @@ const mostRedirects = 5;
 export function clusterRoute({ nodes, own, open, nodeAt }: ClusterRouteOptions): ServerRoute {
   const connections = connectionsBy(node => open(node).catch(couldNotConnect));
   const owners = new Map<string, NodeName>();
+  let last = own;
 
   async function ask(command: readonly string[]): Promise<Reply> {
     const key = command[keyPosition(command)] ?? '';
@@ -44,6 +45,7 @@ export function clusterRoute({ nodes, own, open, nodeAt }: ClusterRouteOptions):
       const redirect = redirectIn(reply);
       if (redirect === null || redirects === mostRedirects) {
         if (!isErrorReply(reply) && !isAsking) owners.set(key, node);
+        last = node;
         return reply;
       }
       node = advertisedNode({ nodeAt }, redirect);
@@ -52,11 +54,13 @@ export function clusterRoute({ nodes, own, open, nodeAt }: ClusterRouteOptions):
   }
   /** `KEYS` lists only what the node that is asked holds itself. */
   async function askAll(command: readonly string[]): Promise<Reply> {
+    last = own;
     const replies = await Promise.all(nodes.map(async node => await (await connections.to(node)).ask(command)));
     return replies.find(isErrorReply) ?? replies.flatMap(texts);
   }
   return {
     connection: async () => ({ ask: command => (command[0] === 'KEYS' ? askAll(command) : ask(command)) }),
+    servedBy: () => (last === own ? undefined : last),
     [Symbol.dispose]: () => connections[Symbol.dispose](),
   };
 }

@@ -13,6 +13,8 @@ export type Asking = Pick<RedisConnection, 'ask'>;
 
 export interface ServerRoute extends Disposable {
   connection(): Promise<Asking>;
+  /** The node that replied to the last command, if it was not the client's own. */
+  servedBy?(): string | undefined;
 }
 
 export class Route implements ServerRoute {

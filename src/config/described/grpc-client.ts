@@ -101,7 +101,7 @@ function methodOf(field: Field, methods: readonly GrpcMethod[]): GrpcMethod {
 
 function statusOf(field: Field): number {
   const name = someTextOf(field);
-  const plain = (text: string): string => text.replaceAll('_', '').toUpperCase();
+  const plain = (written: string): string => written.replaceAll('_', '').toUpperCase();
   const code = grpcStatuses.findIndex((each, index) => [plain(each), String(index)].includes(plain(name)));
   if (code < 0) throw invalidValue(field, `${name} is not a gRPC status`, suggestion(name, grpcStatuses));
   if (abandonedCodes.has(code)) throw invalidValue(field, `the outcome after ${name} is unknown`, 'leave it unlisted');
@@ -114,9 +114,9 @@ function checkPaths({ outcomes, keep = {} }: HttpStep, step: Field, { response, 
     .filter(({ status }) => status.includes(grpcCode('OK')))
     .flatMap(({ json = {}, value = 'body' }) => [...Object.keys(json), value]);
   for (const source of [...sources, ...Object.values(keep)]) {
-    const text = typeof source === 'string' ? source : 'base64' in source ? source.base64 : '';
-    const problem = pathProblem(parseJsonPath(text) ?? [], response, responseStream);
-    if (problem !== null) throw invalidValue(step, `${text} is not in ${response.name}`, problem);
+    const written = typeof source === 'string' ? source : 'base64' in source ? source.base64 : '';
+    const problem = pathProblem(parseJsonPath(written) ?? [], response, responseStream);
+    if (problem !== null) throw invalidValue(step, `${written} is not in ${response.name}`, problem);
   }
 }
 

@@ -107,6 +107,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     operationTimeoutMs: duration(request, 'timeout', defaults.operationTimeoutMs ?? 1_000),
     ...convergenceOf(request, defaults.convergenceDeadlineMs ?? 10_000),
     ...(request.liveness === undefined ? {} : { liveness: request.liveness }),
+    ...(request.quorum && { quorum: request.quorum }),
   };
   return plan.schedule.some(({ failoverWithinMs }) => failoverWithinMs) ? { ...plan, isElastic: true } : plan;
 }

@@ -6,7 +6,7 @@ import { dataKinds, loadPatterns, mostColdKeys, mostValueBytes } from '../../bas
 import { formatVersions } from '../../base/format-version.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
-import { livenessModes } from '../../history/liveness.ts';
+import { livenessModes, quorumModes } from '../../history/liveness.ts';
 import { claimsSchema } from '../../outcome/schemas.ts';
 import { clusterFields, mixFields, type Plan } from '../../run/plan.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
@@ -112,6 +112,7 @@ const oneRun = z.strictObject({
   operationTimeoutMs: milliseconds.positive(),
   convergenceDeadlineMs: milliseconds,
   mayDiverge: z.boolean().exactOptional(),
+  quorum: z.enum(quorumModes).exactOptional(),
   liveness: z.enum(livenessModes).exactOptional(),
   thresholds: names.exactOptional(),
   claims: claimsSchema.exactOptional(),

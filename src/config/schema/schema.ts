@@ -54,7 +54,7 @@ export function integer(low: number, high: number): Schema<number, number> {
 }
 
 export function word<const W extends string>(words: readonly W[]): Schema<W, W> {
-  return before(field => wordOf(field, words), z.enum(words)) as Schema<W, W>;
+  return before(field => wordOf(field, words), z.enum(words));
 }
 
 export function durationMs(leastMs = 0): Schema<number, string> {

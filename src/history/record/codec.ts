@@ -105,6 +105,7 @@ export function writeEvent(out: JsonBytes, event: HistoryEvent): JsonBytes {
       if (event.value !== undefined) out.ascii(',"value":').value(event.value);
       if (event.error !== undefined) out.ascii(',"error":').value(event.error);
       if (event.errorCode !== undefined) out.ascii(',"errorCode":').value(event.errorCode);
+      if (event.servedBy !== undefined) out.ascii(',"servedBy":').value(event.servedBy);
   }
   return out.ascii('}\n');
 }
@@ -120,12 +121,14 @@ export function encodeEvent(event: HistoryEvent): string {
  * Returns a completion without undefined members. Spreading would do the same, but takes longer than writing the line.
  */
 export function completionEvent(
-  parts: Omit<CompletionEvent, 'error' | 'errorCode'> & {
+  parts: Omit<CompletionEvent, 'error' | 'errorCode' | 'servedBy'> & {
+    servedBy?: string | undefined;
     error: string | undefined;
     errorCode?: OperationErrorCode | undefined;
   },
 ): CompletionEvent {
-  const { index, time, process, type, value, error, errorCode } = parts;
+  const { index, time, process, type, value, error, errorCode, servedBy } = parts;
+  if (servedBy !== undefined) return { ...completionEvent({ ...parts, servedBy: undefined }), servedBy };
   if (errorCode !== undefined) return { ...completionEvent({ index, time, process, type, value, error }), errorCode };
   if (error === undefined) {
     return value === undefined ? { index, time, process, type } : { index, time, process, type, value };
@@ -175,7 +178,7 @@ const completed = ['index', 'time', 'process', 'type', 'f', 'key', 'value', 'nod
 /** The members that a line may have, by type. */
 const eventMembers: Readonly<Record<HistoryEvent['type'], readonly string[]>> = {
   invoke: ['index', 'time', 'process', 'type', 'f', 'key', 'value', 'node'],
-  ok: completed,
+  ok: [...completed, 'servedBy'],
   fail: completed,
   info: completed,
   fault: ['index', 'time', 'type', 'phase', 'fault'],
@@ -190,6 +193,7 @@ function decodeEvent(members: Members): HistoryEvent {
   const type = members.oneOf('type', types);
   members.only(eventMembers[type]);
   if (members.raw['errorCode'] !== undefined) members.oneOf('errorCode', errorCodes);
+  if (members.raw['servedBy'] !== undefined) members.string('servedBy');
   if (type === 'invoke' || type === 'ok' || type === 'fail' || type === 'info') return decodeOperation(members);
   const place = { index: members.whole('index'), time: members.time() };
   return { ...place, ...decodeOther(members, type) };
@@ -215,7 +219,7 @@ const operationTypes = ['invoke', 'ok', 'fail', 'info'] as const;
  * several times as fast.
  */
 export function decodeOperation(members: Members): InvokeEvent | CompletionEvent {
-  const { value, f, key, node, error, errorCode } = members.raw;
+  const { value, f, key, node, error, errorCode, servedBy } = members.raw;
   const type = members.oneOf('type', operationTypes);
   const isInvocation = type === 'invoke';
   return {
@@ -229,6 +233,7 @@ export function decodeOperation(members: Members): InvokeEvent | CompletionEvent
     node: isInvocation || node !== undefined ? members.node() : undefined,
     error: isInvocation || error === undefined ? undefined : members.string('error'),
     errorCode: isInvocation ? undefined : knownErrorCode(errorCode),
+    servedBy: typeof servedBy === 'string' ? servedBy : undefined,
   } as InvokeEvent | CompletionEvent;
 }
 

@@ -153,6 +153,7 @@ export class Recorder implements AsyncDisposable {
         value: hideIn(value),
         error: hideIn(error),
         errorCode,
+        servedBy: type === 'ok' && typeof completion.servedBy === 'string' ? completion.servedBy : undefined,
       });
     const event = writeOrRefuse(this.waiting, () => `the completion of process ${process}`, make);
     this.ledger.complete(process, type);

@@ -38,7 +38,18 @@ export function eventsOf(history: History): readonly HistoryEvent[] {
     const index = completion[id] as number;
     if (index < 0) continue;
     const { returnTime: time, outcome: type } = operation;
-    events.push(completionEvent({ index, time, process, type, value: output, error: error ?? undefined, errorCode }));
+    events.push(
+      completionEvent({
+        index,
+        time,
+        process,
+        type,
+        value: output,
+        error: error ?? undefined,
+        errorCode,
+        servedBy: history.servedBy?.get(index),
+      }),
+    );
   }
   return events.toSorted((a, b) => a.index - b.index);
 }

@@ -9,6 +9,8 @@ import type { Backlog } from '../../generator/drain.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import type { CompletionEvent, HistoryEvent, InvokeEvent, PhaseName } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
+import { EarlierData } from './earlier-data.ts';
+import { Leaders } from './leaders.ts';
 import { Successes } from './successes.ts';
 
 export class Activity {
@@ -19,6 +21,8 @@ export class Activity {
   /** The last successful invocation of each function in the main phase. Read-only transactions are left out. */
   readonly lastSuccess = new Map<string, InvokeEvent>();
   readonly successes = new Successes();
+  readonly leaders = new Leaders();
+  readonly earlier = new EarlierData();
   /** The result of the last successful final read. */
   lastFinalResult: unknown;
   /** The functions invoked in the main phase, likewise. */
@@ -42,6 +46,7 @@ export class Activity {
   }
 
   see(event: HistoryEvent): void {
+    this.leaders.see(event);
     if (event.type === 'invoke') this.invoke(event);
     else if ('process' in event) this.complete(event);
     else if (event.type === 'phase') this.phase = event.name;
@@ -74,6 +79,8 @@ export class Activity {
     this.pending.delete(process);
     if (invocation === undefined || invocation.node === null) return;
     this.backlog?.see(invocation, { type, value });
+    if (type === 'info') this.earlier.seeLate(invocation);
+    if (this.phase === 'final-reads') this.earlier.seeFinalRead(invocation, { type, value });
     const { node, f } = invocation;
     if (this.phase === 'final-reads' && (type === 'ok' || this.finalReaders.has(node)))
       this.finalReaders.set(node, type === 'ok');

@@ -100,8 +100,13 @@ function heldIn({ run, plan, end, got }: CaseOutcome): Guarantee[] {
   const broken = new Set(problems.flatMap(problem => (problem.kind === 'violation' ? [guaranteeOf(problem.id)] : [])));
   // A loss and a wrong read can hide each other.
   if (broken.has('durability') || broken.has('consistency')) broken.add('durability').add('consistency');
+  // Replicas of which only one served reads have not shown that they converge.
   const ifValid = (name: string, guarantee: Guarantee): readonly Guarantee[] =>
-    run.judgement.results.some(({ checker, validity }) => checker === name && validity === 'valid') ? [guarantee] : [];
+    run.judgement.results.some(
+      ({ checker, validity, stats }) => checker === name && validity === 'valid' && stats['compared'] !== 1,
+    )
+      ? [guarantee]
+      : [];
   return [
     ...guaranteesOf(run.workload),
     ...ifValid('convergence', 'convergence'),

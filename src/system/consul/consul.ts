@@ -24,6 +24,7 @@ export const consul = {
     breaks: { finds: 'stale reads', settings: { reads: 'stale' }, nemesis: 'partition-follower' },
   },
   settings,
+  survivesMinority: true,
   defaults: (_settings, workload = 'lin-kv') => ({ workload, nodes: 3, nemesis: ['swarm'] }),
   without: { wipe: 'a server that has lost its data comes back as another one, and an operator must remove the first' },
   pod,

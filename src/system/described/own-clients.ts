@@ -47,7 +47,7 @@ export async function connectProgram(program: Program, context: OwnClientContext
 
 export async function connectHttp(http: HttpClientSpec, context: OwnClientContext): Promise<Client> {
   const options = portOf(context, http.port);
-  const redirected = (to: URL): Endpoint | null => {
+  const redirected = (to: URL): (Endpoint & { readonly node: NodeName }) | null => {
     const port = Number(to.port) || (to.protocol === 'https:' ? 443 : 80);
     // A server builds a redirect to itself from the Host header.
     const own = [`${options.endpoint.host}:${options.endpoint.port}`, http.headers['host'], http.headers['Host']];
@@ -55,7 +55,7 @@ export async function connectHttp(http: HttpClientSpec, context: OwnClientContex
     const node = advertisedNode(context, { host: to.hostname, port });
     return node === context.node
       ? null
-      : context.endpoint(node, context.portsOf(node).includes(port) ? port : http.port);
+      : { ...context.endpoint(node, context.portsOf(node).includes(port) ? port : http.port), node };
   };
   const client = await httpClient(http, { ...options, tls: context.connection.tls, empty: context.empty, redirected });
   return needsKeyPrefix(http) ? withOwnKeyNames(client, context) : client;

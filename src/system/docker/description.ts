@@ -29,6 +29,8 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
    * an audit reports unsafe settings. @default no exceptions
    */
   claims?(settings: z.output<S>): Claims;
+  /** Whether any majority of its nodes can serve all data, so that audits make the quorum proof. @default false */
+  readonly survivesMinority?: boolean;
   /** Set if these settings run an outdated built-in image. A version or an image that the user names does not count. */
   oldRelease?(settings: z.output<S>): OldRelease | null;
   readonly tuning?: Tuning;

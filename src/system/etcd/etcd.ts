@@ -90,6 +90,7 @@ export const etcd = {
     breaks: { finds: 'stale reads', settings: { reads: 'serializable' }, nemesis: 'partition-primary' },
   },
   settings,
+  survivesMinority: true,
   defaults,
   without: { wipe: 'a member that has lost its data must be removed and added again by an operator' },
   ports: [etcdPort, metricsPort],

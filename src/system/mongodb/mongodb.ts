@@ -28,6 +28,7 @@ export const mongodb = {
     },
   },
   settings,
+  survivesMinority: true,
   defaults: (_settings, workload = 'lin-kv') => ({ workload, nodes: 3, nemesis: ['swarm'], slower: 2 }),
   without: { wipe: 'a member that has lost its data may vote for one that lacks what a majority had' },
   pod,

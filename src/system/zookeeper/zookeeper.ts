@@ -32,6 +32,7 @@ export const zooKeeper = {
     breaks: { finds: 'stale reads', settings: { reads: 'local' }, nemesis: 'partition-follower' },
   },
   settings,
+  survivesMinority: true,
   defaults: () => ({ workload: 'lin-kv', nemesis: ['partition-random-halves'], nodes: 3 }),
   pod,
   formed,

@@ -49,6 +49,13 @@ describe('a key that another node has', () => {
     expect(heard).toEqual(['n1 SET', 'n2 SET', 'n2 EVAL', 'n1 SET']);
   });
 
+  test('is credited to that node', async () => {
+    const { client } = await served({ n1: ['-MOVED 866 10.0.0.2:6379', '+OK'], n2: ['+OK'] });
+    const serverOf = async (key: number) =>
+      (await client.invoke({ f: 'write', key, value: 5 }, new AbortController())).servedBy;
+    expect([await serverOf(3), await serverOf(3), await serverOf(4)]).toEqual(['n2', 'n2', undefined]);
+  });
+
   test('and that is on its way to a third one is asked for there once, with the permission to do so', async () => {
     const { client, heard } = await served({
       n1: ['-MOVED 866 10.0.0.2:6379'],

@@ -49,7 +49,7 @@ export function instantRun(journal, { name, planned, purpose }, events = {}) {
   const judgement = {
     ...{
       operationCount: 1,
-      results: [{ checker: 'liveness', validity: 'valid' }],
+      results: [{ checker: 'liveness', stats: {}, validity: 'valid' }],
       diagnosis: { findings: [], errors: [] },
     },
     ...{ availability: { byFunction: {}, total: { ok: 1 } }, coverage: { writes: { ok: 1 } } },

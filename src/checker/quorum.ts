@@ -1,0 +1,61 @@
+/**
+ * Checks the quorum proof of a liveness record.
+ *
+ * A store with a fixed primary, or with unreplicated shards, does not survive every minority. So unless that is required, an outage
+ * counts only if it singles out a node. A primary with a fixed synchronous standby does that too, so without evidence of a failover
+ * the result is `unclear`.
+ */
+import type { NodeName } from '../base/names.ts';
+import { enumerate } from '../base/text.ts';
+import type { QuorumRecord, QuorumTurn } from '../history/liveness.ts';
+
+export interface QuorumResult {
+  readonly status: 'proven' | 'untested' | 'unclear' | 'broken';
+  readonly summary: string;
+  readonly evidence?: QuorumTurn;
+}
+
+const inWords: Readonly<Record<QuorumTurn['result'], string>> = {
+  ok: 'the store worked',
+  'no-write': 'no write completed',
+  unreadable: 'earlier data could not be read',
+  lost: 'earlier data was missing',
+};
+
+export function checkQuorum({ basis, turns, skipped }: QuorumRecord): QuorumResult {
+  if (turns.length === 0)
+    return { status: 'untested', summary: `quorums were not tested: ${skipped ?? 'no turn ran'}` };
+  const failed = turns.filter(({ result }) => result !== 'ok');
+  const useless = uselessNodes(turns);
+  const evidence = failed.find(
+    ({ result, needed }) => basis === 'required' || result === 'lost' || needed.some(node => useless.includes(node)),
+  );
+  if (evidence) {
+    // `required` stops at the first failure, which does not single out a node.
+    const culprit =
+      basis !== 'required' && useless.length > 0 ? `${enumerate(useless)} did not count towards a quorum: ` : '';
+    const summary = `${culprit}${describe(evidence)}`;
+    if (basis !== 'none') return { status: 'broken', summary, evidence };
+    return {
+      status: 'unclear',
+      summary: `${summary}; set quorum to required if the store must survive that, or else to off`,
+    };
+  }
+  if (failed[0]) return { status: 'untested', summary: `${describe(failed[0])}, which only quorum: required forbids` };
+  const minorities = enumerate(turns.map(({ paused }) => paused.join('+')));
+  return { status: 'proven', summary: `it also worked with ${minorities} paused in turn` };
+}
+
+/** The nodes without which the store writes, but never when it depends on them. */
+function uselessNodes(turns: readonly QuorumTurn[]): readonly NodeName[] {
+  const writing = turns.filter(({ result }) => result !== 'no-write');
+  const isNeededIn = (some: readonly QuorumTurn[], node: NodeName): boolean =>
+    some.some(({ needed }) => needed.includes(node));
+  return [...new Set(writing.flatMap(({ paused }) => paused))].filter(
+    node => isNeededIn(turns, node) && !isNeededIn(writing, node),
+  );
+}
+
+function describe({ paused, result }: QuorumTurn): string {
+  return `with ${enumerate(paused)} paused, ${inWords[result]}`;
+}

@@ -1,0 +1,41 @@
+/** What the final reads returned, as far as no later or delayed write can have changed it: registers, and the elements of sets. */
+import { canonicalJson } from '../../base/canonical-json.ts';
+import type { Key } from '../../base/names.ts';
+import type { ProbeCheck } from '../../generator/probe.ts';
+import type { Workload } from '../../generator/workload.ts';
+import type { Completion, Invocation } from '../../history/event.ts';
+
+const mostKeys = 20;
+
+export class EarlierData {
+  private readonly results = new Map<Key | null, readonly [read: Invocation, value: unknown]>();
+  private readonly changing = new Set<Key | null>();
+
+  seeFinalRead({ f, key, value }: Invocation, completion: Completion): void {
+    if (f === 'read' && completion.type === 'ok') this.results.set(key, [{ f, key, value }, completion.value ?? null]);
+  }
+
+  /** For a request that may take effect after the final reads. */
+  seeLate({ f, key }: Invocation): void {
+    if (f !== 'read') this.changing.add(key);
+  }
+
+  /** One for each key of an even sample. Empty for workloads whose data may vanish legitimately. */
+  checks({ functions }: Pick<Workload, 'functions'>): readonly ProbeCheck[] {
+    const hasOnly = (...names: readonly string[]): boolean => functions.every(f => names.includes(f));
+    const all = [...this.results.values()].flatMap(([read, before]): readonly ProbeCheck[] => {
+      if (Array.isArray(before) && hasOnly('read', 'add', 'broadcast'))
+        return [async client => includesAll(await client.call(read), before)];
+      if (before === null || !hasOnly('read', 'write', 'cas')) return [];
+      const isKept = (now: unknown): boolean =>
+        this.changing.has(read.key) ? now !== null : canonicalJson(now) === canonicalJson(before);
+      return [async client => isKept((await client.call(read)) ?? null)];
+    });
+    return all.filter((_, at) => at % Math.ceil(all.length / mostKeys) === 0);
+  }
+}
+
+function includesAll(now: unknown, before: readonly unknown[]): boolean {
+  const shown = new Set(Array.isArray(now) ? now.map(canonicalJson) : []);
+  return before.every(element => shown.has(canonicalJson(element)));
+}

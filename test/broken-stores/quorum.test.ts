@@ -1,0 +1,103 @@
+/** Stores whose nodes forward requests, so that only the loss of other nodes shows whether a replica has recovered. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { fuzzRuns } from '../fuzz-runs.ts';
+import { runStore } from './run-store.ts';
+import { except, type Request, type Store, unavailable } from './stores.ts';
+
+const options = { workload: 'rw-kv', rate: 40, quorum: 'auto' } as const;
+const isPaused = ({ paused }: Request, node: string): boolean => paused.includes(node);
+
+/** Needs a majority, towards which `stuck` no longer counts after the fault. */
+function majority(count: number, stuck?: string): Store {
+  return except(({ paused, hit }) => {
+    const absent = new Set([...paused, ...(hit && stuck ? [stuck] : [])]);
+    return absent.size * 2 >= count ? unavailable : undefined;
+  });
+}
+
+/** Every node redirects to the leader, which changes at the fault. */
+function redirecting(store: Store): Store {
+  return reference => {
+    const respond = store(reference);
+    return request => {
+      const [completion, leader] = [respond(request), request.hit ? 'n2' : 'n1'];
+      return completion?.type === 'ok' && request.node !== leader ? { ...completion, servedBy: leader } : completion;
+    };
+  };
+}
+
+test('a redirected read is not credited to the replica that was asked', async () => {
+  const { verdict, judgement, liveness } = await runStore(redirecting(majority(3, 'n1')), {
+    ...options,
+    quorum: 'off',
+  });
+  expect(verdict).toBe('pass');
+  expect(judgement.results.find(({ checker }) => checker === 'convergence')?.stats).toMatchObject({ compared: 1 });
+  expect(liveness?.summary).toContain('1 of 3 nodes');
+});
+
+test('a cluster fails exactly if a replica is stuck, and all nodes run afterwards', async () => {
+  const cases = fc.record({
+    nodes: fc.integer({ min: 3, max: 7 }),
+    stuck: fc.option(fc.nat(6), { freq: 2 }),
+    quorum: fc.constantFrom('auto' as const, 'required' as const),
+    workload: fc.constantFrom('rw-kv', 'lin-kv', 'g-set', 'g-counter', 'list-append', 'bank'),
+  });
+  const property = fc.asyncProperty(cases, async ({ stuck, ...request }) => {
+    const node = stuck === null ? undefined : `n${(stuck % request.nodes) + 1}`;
+    const store = redirecting(majority(request.nodes, node));
+    const { violations, liveness, paused } = await runStore(store, { ...options, ...request });
+    expect(violations).toEqual(node ? ['replica-not-recovered'] : []);
+    expect(liveness?.stats['quorum']).toBe(node ? 'broken' : 'proven');
+    if (node && request.quorum === 'auto') expect(liveness?.summary).toMatch(new RegExp(`^${node} did not count`));
+    expect(paused).toEqual([]);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(20), seed: 1 });
+});
+
+const outage = (isDown: (request: Request) => boolean): Store =>
+  except(request => (isDown(request) ? unavailable : undefined));
+
+test.each<[string, string, Store]>([
+  ['the fixed primary n1', 'pass', outage(request => isPaused(request, 'n1'))],
+  ['the fixed primary n3', 'pass', outage(request => isPaused(request, 'n3'))],
+  ['writes to all nodes', 'pass', outage(({ paused }) => paused.length > 0)],
+  ['unreplicated shards', 'pass', outage(request => isPaused(request, `n${(Number(request.invocation.key) % 3) + 1}`))],
+  ['a stuck replica and no sign of a leader', 'unknown', majority(3, 'n1')],
+])('a store with %s is %s, and fails if a quorum is required', async (_, expected, store) => {
+  expect((await runStore(store, options)).verdict).toBe(expected);
+  expect((await runStore(store, { ...options, quorum: 'required' })).violations).toEqual(['replica-not-recovered']);
+});
+
+test.each(['rw-kv', 'g-set'])('in %s, a follower that takes over without the earlier data fails', async workload => {
+  const written: unknown[] = [];
+  const store = except(request => {
+    if (!isPaused(request, 'n2')) return undefined;
+    const { key, value } = request.invocation;
+    if (request.writes) written.push(value);
+    if (request.writes || written.includes(key)) return undefined;
+    return { type: 'ok', value: key === null ? written : null };
+  });
+  const { violations, liveness } = await runStore(redirecting(store), { ...options, workload });
+  expect(violations).toEqual(['replica-not-recovered']);
+  expect(liveness?.summary).toContain('earlier data was missing');
+});
+
+test('an interruption resumes the paused nodes', async () => {
+  const stop = new AbortController();
+  const store = except(({ phase, paused }) => {
+    if (phase === 'liveness' && paused.length > 0) stop.abort();
+    return undefined;
+  });
+  const { facts, paused, violations } = await runStore(store, { ...options, signal: stop.signal });
+  expect([facts.interrupted, paused, violations]).toEqual([true, [], []]);
+});
+
+test.each([{ nodes: 2 }, { workload: 'queue' }])('a required proof that cannot run with %j says so', async request => {
+  const { liveness } = await runStore(
+    except(() => undefined),
+    { ...options, ...request, quorum: 'required' },
+  );
+  expect(liveness?.stats['quorum']).toBe('untested');
+});
