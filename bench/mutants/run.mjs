@@ -3,7 +3,7 @@
  *
  *     npm run build && npm ci --prefix bench/mutants
  *     node bench/mutants/run.mjs RELEASE [NAME=CHECKOUT...] [--half tuning|held-out] [--sample 10] [--seeds 5]
- *         [--seconds 120] [--start-seconds 5] [--split 1] [--only NAME,...] [--keep-harmless] [--list] [--out .ordeal/mutants]
+ *         [--seconds 120] [--start-seconds 5] [--split 1] [--only NAME,...] [--keep-harmless] [--no-control] [--list] [--out .ordeal/mutants]
  *
  * RELEASE is a built checkout of the baseline. It supplies the stores that are mutated, and two contenders: its audit (`release`) and
  * its random episodes (`swarm`). The others are the audits of the named checkouts, by default `current=.`.
@@ -35,6 +35,7 @@ const { values: flags, positionals } = parseArgs({
     split: text('1'),
     only: text(''),
     'keep-harmless': { type: 'boolean' },
+    'no-control': { type: 'boolean' },
     list: { type: 'boolean' },
     out: text('.ordeal/mutants'),
   },
@@ -51,7 +52,7 @@ const contenders = await loadContenders(positionals.length > 1 ? positionals.sli
 const screening = cache('screening');
 const mutants = await screening('mutants', () => generateMutants(releasePath));
 
-for (const store of Object.keys(stores)) {
+for (const store of flags['no-control'] ? [] : Object.keys(stores)) {
   const original = { id: store, store };
   if ((await isHarmful(original)) || !(await passesWithoutFaults(original)))
     throw new Error(`the unchanged ${store} store does not pass`);

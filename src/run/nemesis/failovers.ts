@@ -7,7 +7,7 @@
  */
 import type { Nanos, NodeName } from '../../base/names.ts';
 import { countOf } from '../../base/text.ts';
-import { type Clock, nanosPerMs, sleep } from '../../base/time.ts';
+import { type Clock, nanosPerMs, repeatUntil, sleep } from '../../base/time.ts';
 import type { FaultRecord } from '../../history/event.ts';
 
 export interface FailoverOptions {
@@ -53,6 +53,14 @@ export class Failovers {
 
   constructor(options: FailoverOptions) {
     this.options = options;
+  }
+
+  /** Resolves when a leader is known, or after `withinMs`. During an election, or on a busy host, no node may have claimed the role. */
+  async findLeader(withinMs: number, signal: AbortSignal): Promise<void> {
+    const { clock, leaders, primaries } = this.options;
+    if (!leaders || !primaries) return;
+    const repetition = { clock, signal, withinMs, everyMs: refreshEveryMs };
+    await repeatUntil(repetition, primaries, () => leaders().length > 0).catch(() => undefined);
   }
 
   /** Call before the fault begins, and call the result once it is in force. */

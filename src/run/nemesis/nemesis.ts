@@ -162,6 +162,8 @@ export class RunningNemesis implements AsyncDisposable {
 
   /** From the begin of one fault to its end. Never rejects. */
   private async runFault(planned: ScheduledFault): Promise<void> {
+    if (planned.failoverWithinMs !== undefined && this.open.size === 0 && this.options.leaders?.().length === 0)
+      await this.time.holdFor(this.failovers.findLeader(findLeaderMs, this.signal), holdsMs.alone);
     const admitted = await this.admission.admit(planned).catch((error: Error) => {
       this.errors.push(`${nameOf(planned, [])} could not be prepared: ${error.message}`);
       return error.message;
@@ -344,6 +346,7 @@ const holdsMs = { alone: 30_000, overlapping: 4_000 };
 /** How long a fault waits for clients to connect to its target, and for their requests to arrive there. */
 const connectMs = 1_000;
 const deliveryMs = 50;
+const findLeaderMs = 3_000;
 const betweenStartsMs = 500;
 const patienceAfterAbortMs = 5_000;
 

@@ -60,6 +60,11 @@ test('without roles, a write elsewhere ends the wait, but proves no failover', a
   expect([verdict, faults[0]?.failoverMs, faults[0]?.noFailoverWithinMs]).toEqual(['fail', undefined, undefined]);
 });
 
+test('a fault that waits for a failover first waits for a leader to be known', async () => {
+  const { faults } = await runSlowElection({ electionMs: 1_000, rolesFromMs: 2_000 }, { schedule: [held] });
+  expect(faults).toMatchObject([{ targets: ['n1'], failoverMs: expect.any(Number) }]);
+});
+
 test('an interruption ends the wait at once', async () => {
   const { faults } = await runSlowElection({ electionMs: 60_000, abortAtMs: 2_000 }, { schedule: [held] });
   expect(faults.map(({ ms, noFailoverWithinMs }) => [ms, noFailoverWithinMs])).toEqual([[1_500, undefined]]);

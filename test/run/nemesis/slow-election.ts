@@ -21,6 +21,7 @@ interface Options {
   readonly electionMs: number;
   readonly isStale?: boolean;
   readonly hidesRoles?: boolean;
+  readonly rolesFromMs?: number;
   readonly abortAtMs?: number;
 }
 
@@ -48,7 +49,7 @@ export async function runSlowElection(options: Options, changes: Partial<Plan>) 
 }
 
 function openStore(
-  { electionMs, isStale, hidesRoles }: Options,
+  { electionMs, isStale, hidesRoles, rolesFromMs = 0 }: Options,
   nodes: readonly string[],
   clock: FakeClock,
 ): OpenSystem {
@@ -84,6 +85,7 @@ function openStore(
     };
     return { ...disposable, invoke };
   };
-  const role = async (node: string) => (paused.has(node) ? null : { leads: node === leader });
+  const role = async (node: string) =>
+    paused.has(node) || clock.now() < rolesFromMs * 1e6 ? null : { leads: node === leader };
   return { ...disposable, cluster, connect, ...(!hidesRoles && { role }) };
 }
