@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { examplesIn } from '../../src/cli/init/curl/examples.ts';
 import { learnClient, type Send } from '../../src/cli/init/curl/learn.ts';
+import { dataKindsLine } from '../../src/cli/init/data-kinds.ts';
 import { learnedClient } from '../../src/cli/init/described-client.ts';
 import { findPrimaryRule } from '../../src/cli/init/primary-rule.ts';
 import { completionOf, outcomesFor } from '../../src/client/http-answer.ts';
@@ -70,7 +71,8 @@ test('a learned client reads what it wrote, and finds other keys missing', async
     const follower: Send = async () => answer(503);
     const learned = await learn(`${needsSetup ? 'curl h/tables -d t\n' : ''}${lines}`, [follower, send]);
     const text = `system:\n  image: x\n${learnedClient(learned, 80).system}`;
-    const { described } = parseRunFile(text, 'ordeal.yaml', { environment: {} }).request;
+    const { request } = parseRunFile(text, 'ordeal.yaml', { environment: {} });
+    const { described } = request;
     const { http } = described!.choice.described.client as { http: HttpClientSpec };
     const invoke = async (f: string, parts: Record<string, number>, via = send) => {
       const step = http.functions[f]![0]!;
@@ -82,6 +84,10 @@ test('a learned client reads what it wrote, and finds other keys missing', async
     expect(await invoke('write', { key: 0, value: 42 })).toEqual({ type: 'ok' });
     expect(await invoke('read', { key: 0 })).toEqual({ type: 'ok', value: 42 });
     expect(await invoke('read', { key: 1 })).toMatchObject({ type: 'ok', value: null });
+    if (/^data-kinds: [^#]*unicode/.test(dataKindsLine(request))) {
+      for (const key of data.keys()) data.set(key, 'a, b');
+      expect(await invoke('read', { key: 0 })).toEqual({ type: 'ok', value: 'a, b' });
+    }
     const broken: Send = async () => answer(missing('', 0).status === 200 ? 200 : 500, 'Error: no leader');
     for (const f of ['read', 'write']) expect((await invoke(f, { key: 0, value: 1 }, broken)).type).toBe('info');
   });
@@ -125,4 +131,14 @@ test.each([
     send: async () => answer(200, JSON.stringify(status(node))),
   }));
   expect((await findPrimaryRule(nodes, []))?.['json']).toEqual(json);
+});
+
+test.each([200, 202])('only a store that defers its writes may serve stale reads: status %i', async status => {
+  const data = new Map<string, string>();
+  const send: Send = async ({ path, body }) =>
+    body === null ? answer(data.has(path) ? 200 : 404, data.get(path)) : (data.set(path, body), answer(status));
+  const { system, workloads } = learnedClient(await learn('curl h/a -d b\ncurl h/a', [send]), 80);
+  expect([workloads, system.includes('guarantees: consistency')]).toEqual(
+    status === 202 ? [['write-once'], true] : [undefined, false],
+  );
 });

@@ -83,6 +83,7 @@ export function composeSystem(project: FoundProject): FoundSystem {
         .flat()
         .join('\nto do: ') || undefined,
     isTemplate: client.isTemplate,
+    ...(client.workloads && { workloads: client.workloads }),
   };
 }
 

@@ -16,6 +16,9 @@ export function dataKindsLine({ described }: RunRequest): string {
 function carriedBy(client: DescribedClient): readonly DataKind[] {
   if (client.type === 'built-in') return protocols.find(({ name }) => name === client.system)?.dataKinds ?? [];
   if (client.type !== 'http' || client.http.grpc) return [];
+  // Patterns for responses were learned from numbers, and would cut off or reject other values.
+  const reads = client.http.functions['read']?.flatMap(({ outcomes }) => outcomes) ?? [];
+  if (reads.some(({ body, value }) => body !== undefined || (typeof value === 'object' && 'body' in value))) return [];
   const write = JSON.stringify(client.http.functions['write'] ?? null);
   // A placeholder must be a whole string or a part of the URL. Inside a statement, it may have to be a number.
   const takesText = (name: string): boolean => new RegExp(`"\\{${name}(:base64)?\\}\\\\?"|/\\{${name}\\}`).test(write);

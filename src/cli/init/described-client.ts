@@ -60,6 +60,9 @@ export function describedClient({
   };
 }
 
+/** Such a store says itself that a read need not show the write yet. */
+const deferredClaims = 'claims: {except: [{guarantees: consistency, reason: writes return 202 Accepted}]}\n';
+
 export function learnedClient({ functions, isDeferred }: Learned, port: number | undefined): FoundSystem {
   const lines = Object.entries(functions).flatMap(([name, rules]) => [
     `      ${name}:`,
@@ -71,10 +74,11 @@ export function learnedClient({ functions, isDeferred }: Learned, port: number |
     # From your curl examples. An unlisted response counts as an unknown outcome.
     functions:
 ${lines.join('\n')}
-`,
+${isDeferred ? deferredClaims : ''}`,
+    ...(isDeferred && { workloads: ['write-once'] }),
     found: '; using your curl examples',
     todo: isDeferred
-      ? 'the store responds to writes with 202 Accepted, which counts as an acknowledgement; if it has a synchronous write, use that'
+      ? 'the store responds to writes with 202 Accepted, so reads may be stale, but accepted writes must survive; to test consistency too, give a synchronous write'
       : undefined,
   };
 }

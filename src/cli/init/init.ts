@@ -11,14 +11,14 @@ import { shellWord } from '../../base/text.ts';
 import { makePlan } from '../../config/plan/plan.ts';
 import { parseRunFile } from '../../config/run-file.ts';
 import { composeSystem, type FoundProject, findProject } from './compose-system.ts';
-import { examplesIn } from './curl/examples.ts';
+import { curlHint, examplesIn } from './curl/examples.ts';
 import { dataKindsLine } from './data-kinds.ts';
 import { configurationName as file, type FoundSystem, inYaml } from './found-system.ts';
 import { foundTests } from './found-tests.ts';
 import { withExamples } from './http-store.ts';
 import { imageSystem } from './image-system.ts';
 import { missingFaults } from './missing-faults.ts';
-import { plannedFrom, type Proof } from './self-test.ts';
+import { neverStarted, plannedFrom, type Proof } from './self-test.ts';
 import { rejectUncompiled, stdioProgram } from './stdio-program.ts';
 import { mayObserve, type Trial, tryProgram, tryProject } from './trial-run.ts';
 
@@ -73,6 +73,12 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
     `wrote: ${file}${proof ? ` (${resultOf(proof)})` : ''}`,
     text.includes('# guess:') && `to do: check the lines marked "guess"${canTry ? `, or run ${again}` : ''}`,
     todo && `to do: ${todo}`,
+    project &&
+      proof &&
+      !proof.works &&
+      !neverStarted(proof) &&
+      !flags.curl &&
+      `to do: if this is the wrong client and the store has an HTTP API, run npx ordeal init --force ${curlHint}`,
     `next:  npx ordeal run ${file} --profile gate`,
     `night: ${audit}`,
     ...(guessed === toy ? [] : missingFaults(await plannedFrom(text))),

@@ -53,8 +53,7 @@ export function missingFaults(planned: PlannedRun): readonly string[] {
     `unavailable faults, and the line under ${plan.groups ? 'a group' : 'system'} that adds them:`,
     ...Array.from(
       groupBy(kinds, ({ line }) => line),
-      ([line, some]) =>
-        `  ${namesOf(some)}${namesOf(some).length > 22 ? `\n${' '.repeat(26)}` : ' '.repeat(24 - namesOf(some).length)}${line}`,
+      ([line, some]) => `  ${namesOf(some).padEnd(28)}  ${line}`,
     ),
     ...(process.platform === 'linux' && process.getuid?.() === 0
       ? []

@@ -24,11 +24,15 @@ const simpler = ['lin-kv', 'rw-kv'];
 
 /** Tries workloads until the store understands one. A violation is reported, and never avoided by choosing another workload. */
 export async function selfTest(found: FoundSystem, options: ObserveOptions): Promise<Proof> {
-  const { plan, system } = await plannedFrom(found.system);
-  const names = found.workloads ?? new Set([plan.workload, ...simpler.filter(name => system.workloads.includes(name))]);
+  const { plan } = await plannedFrom(found.system);
+  const names = found.workloads ?? new Set([plan.workload, ...simpler]);
   let first: Proof | undefined;
   for (const workload of names) {
-    const proof = await tryWorkload(found, workload, options);
+    const planning = plannedFrom(`${found.system}workload: ${workload}\nnemesis: none\ntime-limit: 2s\n`);
+    // The client may not offer the simpler ones.
+    const planned = await (first ? planning.catch(() => null) : planning);
+    if (!planned) continue;
+    const proof = await tryWorkload(planned, options);
     if (proof.works) return proof;
     first ??= proof;
     if (neverStarted(proof)) break;
@@ -46,13 +50,9 @@ export function plannedFrom(text: string): Promise<PlannedRun> {
   return planRun(parseRunFile(text, configurationName, { environment: process.env }).request);
 }
 
-async function tryWorkload(
-  { system }: FoundSystem,
-  workload: string,
-  { directory, signal, onProgress }: ObserveOptions,
-): Promise<Proof> {
+async function tryWorkload(planned: PlannedRun, { directory, signal, onProgress }: ObserveOptions): Promise<Proof> {
+  const { workload } = planned.plan;
   onProgress(`running the self-test with ${workload}`);
-  const planned = await plannedFrom(`${system}workload: ${workload}\nnemesis: none\ntime-limit: 2s\n`);
   const leaders = new Set<string>();
   const pending = new Map<number, string>();
   const succeeded = new Set<string | undefined>();
@@ -71,7 +71,7 @@ async function tryWorkload(
   const failure = new OrdealError(`a run without faults did not pass: ${attempt.verdict.reasons[0] ?? attempt.got}`, {
     code: 'SELF_TEST_FAILED',
     exit: attempt.exit,
-    hint: `npx ordeal report ${attempt.directory}${isUnderstood ? `; if the store allows stale reads, add claims: {except: [{guarantees: consistency, reason: stale reads}]} for the audit` : ''}`,
+    hint: `npx ordeal report ${attempt.directory}${isUnderstood ? `; if the store allows stale reads, set workload: write-once, and for audits claims: {except: [{guarantees: consistency, reason: stale reads}]}` : ''}`,
   });
   return { ...proof, failure };
 }

@@ -62,3 +62,12 @@ test('two curl lines give a client, a data folder and a primary rule', async () 
   expect(stdout).toMatch(/rolling-upgrade +upgrade-to: /);
   expect(stdout).not.toMatch(/data: |primary: /);
 });
+
+// Each workload that the server rejects takes 10 s, so this needs ORDEAL_GREETINGS=all.
+if (process.env['ORDEAL_GREETINGS'] === 'all')
+  test('a server with only GET and SET gets rw-kv', { timeout: 600_000 }, async () => {
+    const without = ['SADD', 'EVAL', 'EVALSHA', 'WATCH'].map(name => `--rename-command ${name} no-${name}`);
+    const { exit, stderr, text } = await observed({ a: hidden(`--protected-mode no ${without.join(' ')}`) });
+    expect(exit, stderr).toBe(0);
+    expect(text).toMatch(/^workload: rw-kv/m);
+  });
