@@ -22,7 +22,7 @@ export interface ColdData {
   readonly access: KeyAccess;
   /** The sample values that the store accepted. */
   readonly values: readonly unknown[];
-  /** The kinds of which it accepted a sample, and `cold-keys` if it got any. */
+  /** The kinds of which it accepted a sample, and `cold-keys` if it got most of them. */
   readonly kinds: readonly string[];
   readonly notes: readonly string[];
   readonly nextProcess: ProcessId;
@@ -64,7 +64,7 @@ export async function writeColdData(options: Options, firstProcess: ProcessId): 
     inventory: loader.inventory,
     access,
     values: accepted.flatMap(({ key, value }) => (key === undefined ? [value] : [])),
-    kinds: [...new Set(accepted.map(({ kind }) => kind)), ...(written > 0 ? ['cold-keys'] : [])],
+    kinds: [...new Set(accepted.map(({ kind }) => kind)), ...(written > coldKeys / 2 ? ['cold-keys'] : [])],
     notes,
     nextProcess: loader.nextProcess,
   };

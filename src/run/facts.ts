@@ -32,7 +32,7 @@ export interface RunFacts {
   readonly untouched?: readonly string[];
   /** How often the store crossed each of its maintenance thresholds. Missing if it declares none. */
   readonly crossings?: Crossings;
-  /** The kinds of data that the store accepted, and `cold-keys` if it got any. */
+  /** The kinds of data that the store accepted, and `cold-keys` if it got most of them. */
   readonly dataKinds?: readonly string[];
   /** Notes to show with the verdict, if any. */
   readonly notes?: readonly string[];
