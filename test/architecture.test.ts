@@ -205,8 +205,11 @@ describe('the architecture', () => {
       'run/saved-password.ts': 'a password, in a file that only the user can read',
       'runtime/docker/engine/go-program.ts': 'the Dockerfile of a program, which has its name and nothing else',
       'runtime/log-limit.ts': 'moves text within a log',
+      'runtime/node-records.ts': 'times and sizes',
       'runtime/processes/process-log.ts':
         'a node writes it itself, and takes nothing from the environment by configuration',
+      'session/bundle/archive.ts': 'packs files in which they are hidden',
+      'session/bundle/bundle.ts': 'passes every text through session/evidence/redaction.ts',
       'session/early-violations.ts': 'copies a part of a history, in which they are hidden',
       'session/judge-stream.ts': 'keeps a copy of what the user gave it',
       'session/pool/cluster-share.ts': 'copies logs, in which they are hidden',

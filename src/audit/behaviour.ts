@@ -7,10 +7,10 @@
  */
 import type { NodeName } from '../base/names.ts';
 import type { EventDraft } from '../history/event.ts';
+import { kindOf } from '../report/log-kinds.ts';
 
 /** A talkative node has so many kinds of lines that their pairs would say little, and cost much. */
 const mostKindsOfLines = 40;
-const longestLine = 200;
 
 export class Behaviour {
   readonly features = new Set<string>();
@@ -60,9 +60,4 @@ export class Behaviour {
     this.features.add(last === undefined ? `node: ${what}` : `node: ${last}, ${what}`);
     this.lastEvents.set(node, what);
   }
-}
-
-/** Without the words that have a digit: times, names of nodes, counts, ids. */
-function kindOf(text: string): string {
-  return text.slice(0, longestLine).replace(/[\w.:-]*\d[\w.:-]*/g, '#');
 }

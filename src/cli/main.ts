@@ -30,6 +30,7 @@ const commands: Readonly<Record<string, CommandEntry>> = {
     summary: 'shrink a failure to a small plan and a minimal history',
     load: () => import('./minimise/minimise.ts'),
   },
+  bundle: { summary: 'pack a failed run into one archive for a bug report', load: () => import('./bundle.ts') },
   replay: { summary: 'replay the recorded messages of one node, for debugging', load: () => import('./replay.ts') },
   convert: { summary: 'write a recorded history in another format', load: () => import('./convert.ts') },
   client: { summary: 'test a client program against the client protocol', load: () => import('./client.ts') },
@@ -41,9 +42,16 @@ const commands: Readonly<Record<string, CommandEntry>> = {
     summary: 'show which faults this host supports, and what killed runs left behind',
     load: () => import('./doctor/doctor.ts'),
   },
+  completion: {
+    summary: 'print a completion script for bash, zsh or fish',
+    async load() {
+      const all = () => Promise.all(Object.values(commands).map(async ({ load }) => (await load()).subcommand));
+      return { subcommand: (await import('./completion.ts')).completionCommand(all) };
+    },
+  },
 };
 
-const summaries = Object.entries(commands).map(([name, { summary }]) => `  ${name.padEnd(8)}  ${summary}`);
+const summaries = Object.entries(commands).map(([name, { summary }]) => `  ${name.padEnd(10)}  ${summary}`);
 const overview = `Usage: ordeal COMMAND [options]
 
 Jepsen-style testing for distributed stores: injects network and node faults, records every operation, and checks the
@@ -75,13 +83,14 @@ Exit codes:
 
 async function main([name, ...flags]: readonly string[]): Promise<void> {
   if (name === 'help' && flags.length > 0) return await main([...flags, '--help']);
+  if (name === 'minimize') return await main(['minimise', ...flags]);
   if (name === 'test') return await main(['run', ...(await import('./run/maelstrom-flags.ts')).asTest(flags)]);
   if (name === undefined) {
     process.stderr.write(overview);
     process.exitCode = exitCode.usage;
   } else if (['--help', '-h', 'help'].includes(name)) {
     process.stdout.write(overview);
-  } else if (['--version', '-V'].includes(name)) {
+  } else if (['--version', '-V', '-v', 'version'].includes(name)) {
     process.stdout.write(`${ordealVersion()}\n`);
   } else {
     const entry = Object.hasOwn(commands, name) ? commands[name] : undefined;

@@ -5,7 +5,7 @@
 import { existsSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
-import { OrdealError } from '../base/errors.ts';
+import { conflict, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
 import type { StoredRun } from '../outcome/stored-run.ts';
@@ -40,6 +40,7 @@ For a history that another tool recorded: ordeal check history.edn --model regis
 interface ReportFlags {
   readonly format: 'html' | 'markdown' | 'text';
   readonly out?: string;
+  readonly open?: boolean;
   readonly exitCode?: boolean;
 }
 
@@ -61,8 +62,10 @@ export const subcommand = new Command('report')
     '--exit-code',
     'exit with the code of the most severe run, taking expected verdicts and missing shards into account',
   )
+  .option('--open', 'open the page in the default browser, or in the program that BROWSER names')
   .addHelpText('after', examples)
   .action(async (paths: readonly string[], flags: ReportFlags) => {
+    if (flags.open && flags.format !== 'html') throw conflict('--open needs an HTML report', 'omit --format');
     const suite = await reportOn(paths, flags);
     if (!flags.exitCode) return;
     for (const { surprises, path } of suite.counted)
@@ -100,6 +103,7 @@ async function reportRun(path: string, flags: ReportFlags): Promise<Reported> {
     if (out === undefined) writeReportFiles(directory, report());
     else writePage(out, report());
     process.stdout.write(`${shownPath(out ?? directory.report)}\n`);
+    if (flags.open) await show(out ?? directory.report);
   } else process.stdout.write(format === 'text' ? runText(run) : report().data.markdown);
   return decideSuite([{ ...readOutcome(directory).run, path }]);
 }
@@ -134,7 +138,14 @@ async function reportMany(sources: Sources, flags: ReportFlags & { readonly out:
   const text = indexText(index, { colour: usesColour() });
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
+  if (flags.open) await show(path);
   return decideSuite(index.runs, { isIncomplete: index.missingShards.length > 0, problems: index.problems ?? [] });
+}
+
+async function show(page: string): Promise<void> {
+  const { openInBrowser } = await import('../runtime/processes/open-file.ts');
+  const problem = await openInBrowser(page);
+  if (problem !== null) process.stderr.write(`the page was not opened: ${problem}; set BROWSER to your browser\n`);
 }
 
 function refuseFile(path: string): void {

@@ -12,6 +12,7 @@ import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
 import type { Described } from './described/described.ts';
 import { withPlace } from './yaml/field.ts';
+import type { EvidenceWishes } from '../base/evidence.ts';
 
 export type Settings = Readonly<Record<string, string>>;
 
@@ -66,6 +67,10 @@ export interface RunRequest {
   readonly thresholds?: readonly string[];
   /** The path of a YAML file with findings that are known and do not fail the run. */
   readonly quarantine?: string;
+  /** What to copy from the nodes if the run fails. */
+  readonly evidence?: EvidenceWishes;
+  /** Whether the first cluster that fails outlives this process. */
+  readonly leaveRunning?: boolean;
   /** What the system guarantees. @default everything; in an audit, what a built-in store declares */
   readonly claims?: Claims;
   /** Values that an audit may try for harmless settings. @default those that a built-in store declares */

@@ -20,6 +20,7 @@ import { topologyNames } from '../system/maelstrom/topology.ts';
 import type { System } from '../system/system.ts';
 import { claims, tuning } from './claims.ts';
 import { type DescribedInput, describedOf, describedSystem } from './described/described.ts';
+import { evidence } from './evidence.ts';
 import type { FileContext } from './file-context.ts';
 import type { RunRequest } from './request.ts';
 import { read } from './schema/read.ts';
@@ -248,6 +249,16 @@ const keys = {
   }),
   claims: key('claims', claims, {
     help: 'what the system guarantees: everything (strong), or everything except what is listed; other violations are reported but do not fail',
+  }),
+  evidence: key('evidence', evidence, {
+    help: 'what to copy from the nodes in Docker when a run fails (default: their data folders)',
+  }),
+  'leave-running': key('leaveRunning', boolean, {
+    help: 'leave the first Docker cluster that fails running, and print how to enter and remove it',
+    flag: '--leave-running',
+    run: 'output',
+    audit: 'output',
+    perShard: true,
   }),
   tuning: key('tuning', tuning, {
     help: 'values that an audit may try for settings, or for environment variables of custom nodes, that must not affect correctness',

@@ -65,7 +65,6 @@ export function anomalyCase(history: History, anomaly: Anomaly, refusal: Refusal
     actual: null,
     operations: parts,
     faults: causes.faults.map(({ fault }) => fault.id),
-    weight: causes.during === null ? 0 : 1,
   };
 }
 

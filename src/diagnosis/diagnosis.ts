@@ -16,6 +16,7 @@ import type { History } from '../history/history.ts';
 import { anomalyCase } from './anomaly-case.ts';
 import { type ErrorGroup, errorGroups } from './errors.ts';
 import type { Case, Finding, FoundCase, Refusal } from './finding.ts';
+import { earliestFirst, withIncident } from './incident.ts';
 import { lostWrites } from './missed-writes.ts';
 import { phantomCases } from './phantoms.ts';
 import { valueCases } from './registers/registers.ts';
@@ -76,7 +77,7 @@ export function findingsOf(
     const doubtfulFirst = [...own.filter(({ doubt }) => doubt), ...own.filter(({ doubt }) => !doubt)];
     const bySignature = groupBy(violation === 'stale-read' ? doubtfulFirst : own, each => signatureOf(history, each));
     return Array.from(bySignature, ([signature, cases]): Finding => {
-      const { title = usual, shownAs = title, subject, doubt } = present(clearestOfEachKey(cases)[0]);
+      const { title = usual, shownAs = title, subject, doubt } = present(firstOfEachKey(history, cases)[0]);
       return {
         violation,
         signature,
@@ -93,7 +94,7 @@ function casesOf(
   found: readonly CheckedCase[],
   count: number | null,
 ): Pick<Finding, 'checker' | 'cases' | 'leftOut' | 'counts'> {
-  const cases = clearestOfEachKey(found);
+  const cases = firstOfEachKey(history, found);
   const [first, ...others] = cases.slice(0, mostCases).map(each => asCase(history, each));
   const { checker, key } = present(cases[0]);
   // Nobody knows the keys of the cases that were not explained.
@@ -129,13 +130,12 @@ function counted(results: readonly Refusal[], violation: Violation): number | nu
   return Math.max(0, ...counts);
 }
 
-function clearestOfEachKey(cases: readonly CheckedCase[]): readonly CheckedCase[] {
-  const inOrder = cases.toSorted(
-    (one, other) =>
-      Number(other.isLate ?? false) - Number(one.isLate ?? false) ||
-      Number(one.shownAs !== undefined) - Number(other.shownAs !== undefined) ||
-      other.weight - one.weight,
-  );
+/** Cases that leave no doubt come first, because the first case gives the finding its title. */
+function firstOfEachKey(history: History, cases: readonly CheckedCase[]): readonly CheckedCase[] {
+  const byDoubt = groupBy(cases, ({ isLate, shownAs }) => (isLate ? 0 : 2) + Number(shownAs !== undefined));
+  const inOrder = [...byDoubt]
+    .toSorted(([one], [other]) => one - other)
+    .flatMap(([, same]) => earliestFirst(history, same));
   const keys = new Set<Key>();
   return inOrder.filter(({ key }) => key === null || (!keys.has(key) && keys.add(key)));
 }
@@ -143,7 +143,7 @@ function clearestOfEachKey(cases: readonly CheckedCase[]): readonly CheckedCase[
 function asCase(history: History, found: FoundCase): Case {
   const { key, expected, actual, operations, faults } = found;
   const sentences = [...found.sentences, ...hiddenDifference(operations.map(({ id }) => history.operations.get(id)))];
-  return { key, sentences, expected, actual, operations, faults };
+  return withIncident(history, { key, sentences, expected, actual, operations, faults });
 }
 
 /** Ids of all operations that a reader of the diagnosis may want to see. */

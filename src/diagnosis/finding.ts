@@ -1,7 +1,7 @@
 /**
  * What a diagnosis consists of: findings, and cases of each.
  */
-import type { Key } from '../base/names.ts';
+import type { Key, Nanos } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import type { Violation } from '../checker/violations.ts';
 
@@ -14,7 +14,7 @@ export interface Finding {
   readonly title: string;
   /** Name of the checker that found it. */
   readonly checker: string;
-  /** The clearest first; at most one for each key. */
+  /** The earliest first; at most one for each key. */
   readonly cases: readonly [Case, ...Case[]];
   /** How many cases are not listed. */
   readonly leftOut: number;
@@ -58,6 +58,14 @@ export interface Case {
   readonly operations: readonly CitedOperation[];
   /** Ids of the faults that can have made it possible, the likeliest first. */
   readonly faults: readonly number[];
+  /** Omitted if it cites no operation, or the history has no times. */
+  readonly incident?: Incident;
+}
+
+/** The two moments between which something went wrong. */
+export interface Incident {
+  readonly from: Nanos;
+  readonly to: Nanos;
 }
 
 export interface Claim {
@@ -74,12 +82,11 @@ export interface CitedOperation {
   readonly remark: string | null;
 }
 
-/** A case, its violation, and how much it says: cases with a higher weight come first. */
+/** A case and its violation. */
 export interface FoundCase extends Case {
   readonly violation: Violation;
   /** @default that of the violation */
   readonly title?: string;
-  readonly weight: number;
   /** The title for readers, where the usual one would say more than this case proves. The signature stays. */
   readonly shownAs?: string | undefined;
   /** The second half of the signature. @default the workload */

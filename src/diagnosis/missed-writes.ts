@@ -280,7 +280,6 @@ function lostCase(
       ...reads.map(({ id }) => ({ id, part: 'wrong', remark: `lacks ${showValue(value, 24)}` }) as const),
     ].toSorted((one, other) => one.id - other.id),
     faults: causes.faults.map(({ fault }) => fault.id),
-    weight: causes.during === null ? 0 : 1,
     removals: () =>
       all.map(lost =>
         adding.has(lost.f) && reads.every(({ output }) => typeof output !== 'string')

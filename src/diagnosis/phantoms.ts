@@ -54,7 +54,6 @@ function phantomCase(read: Operation, element: unknown): FoundCase {
     actual: null,
     operations: [{ id: read.id, part: 'wrong', remark: `has ${showValue(element, 24)}` }],
     faults: [],
-    weight: 0,
     removals: () => [{ key: read.key, element }],
   };
 }

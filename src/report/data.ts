@@ -49,6 +49,7 @@ export interface ReportData extends Pick<History, 'header' | 'truncated' | 'note
     readonly leads: boolean;
     readonly term: number | null;
     readonly index: number;
+    readonly time?: Nanos;
   }[];
   readonly availability: Availability;
   readonly coverage: Coverage;
@@ -64,6 +65,12 @@ export interface ReportData extends Pick<History, 'header' | 'truncated' | 'note
     readonly environment: RuntimeEnvironment | null;
   } | null;
   readonly logs: readonly NodeLogText[];
+  /** When the nodes ran, and what they used. */
+  readonly usage?: readonly NodeUsage[];
+  /** Milliseconds since 1970 at time zero. Omitted for a history that was judged without its run. */
+  readonly zeroMs?: number;
+  /** Set if the page is in its run directory. */
+  readonly files?: RunFiles;
   /** The command that repeats the run. */
   readonly reproduce: string;
   /** The content of the report as Markdown. */
@@ -93,12 +100,37 @@ export interface ReportFault {
 export interface NodeLogText {
   readonly node: NodeName;
   readonly lines: readonly LogLine[];
-  /** Lines from the middle of a long log that the report does not hold. They follow the first `after` lines. */
+  /** All lines that the report does not hold. The first of them follows the first `after` lines. */
   readonly leftOut: { readonly count: number; readonly after: number } | null;
+  /** Where they are, if in several places. */
+  readonly gaps?: readonly { readonly count: number; readonly after: number }[];
+  /** How many lines lack their end. @default 0 */
+  readonly truncated?: number;
+}
+
+export interface NodeUsage {
+  readonly node: NodeName;
+  /** `to` is null if it was not started again. */
+  readonly down: readonly { readonly from: Nanos; readonly to: Nanos | null }[];
+  /** `cores` is the mean CPU use of the interval, and `memoryBytes` was measured at its end. */
+  readonly samples: readonly {
+    readonly from: Nanos;
+    readonly to: Nanos;
+    readonly cores: number;
+    readonly memoryBytes: number;
+  }[];
+}
+
+export interface RunFiles {
+  /** Paths relative to the page. */
+  readonly kept: readonly { readonly path: string; readonly bytes: number }[];
+  readonly omitted: readonly string[];
+  /** The page of the audit that made the run. */
+  readonly audit?: string;
 }
 
 export interface LogLine {
-  /** Null when the line has no timestamp. */
+  /** When it arrived, or else its own timestamp. Null when neither is known. */
   readonly time: Nanos | null;
   /** Set if the log does not say the part of the second: the line was written in the second that begins at `time`. */
   readonly isWholeSecond?: boolean;

@@ -44,6 +44,21 @@ export function showTime(nanos: number, hasTimes: boolean): string {
   return `${(nanos / nanosPerSecond).toFixed(3)} s`;
 }
 
+/** `03:12:07.045`, in UTC. `zeroMs` is the wall-clock time of the run's beginning. */
+export function showClock(nanos: number, zeroMs: number): string {
+  const ms = Math.round(zeroMs + nanos / nanosPerMs);
+  const part = (unitMs: number, most: number): string =>
+    String(Math.floor(ms / unitMs) % most).padStart(most > 60 ? 3 : 2, '0');
+  return `${part(3_600_000, 24)}:${part(60_000, 60)}:${part(1000, 60)}.${part(1, 1000)}`;
+}
+
+/** `between 2.000 s and 2.110 s (03:12:07.045 to 03:12:07.155 UTC)` */
+export function incidentInWords({ from, to }: { readonly from: number; readonly to: number }, zeroMs?: number): string {
+  const ends = showTime(from, true) === showTime(to, true) ? [to] : [from, to];
+  const clock = zeroMs === undefined ? '' : ` (${ends.map(time => showClock(time, zeroMs)).join(' to ')} UTC)`;
+  return `${ends.length === 1 ? 'at' : 'between'} ${ends.map(time => showTime(time, true)).join(' and ')}${clock}`;
+}
+
 export const monthNames = ['Jan', 'Feb', 'Mar', 'Apr', 'May', 'Jun', 'Jul', 'Aug', 'Sep', 'Oct', 'Nov', 'Dec'];
 
 /** `2026-11-21 03:12:07 UTC`; null when the history does not say when it was recorded. */

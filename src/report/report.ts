@@ -17,7 +17,8 @@ import { markdownSummary } from './markdown/markdown.ts';
 import { reportOperations } from './operations.ts';
 import { noMessages } from './run-report/messages.ts';
 
-export interface ReportSource extends Pick<ReportData, 'title' | 'results' | 'diagnosis' | 'verdict' | 'reproduce'> {
+export interface ReportSource
+  extends Pick<ReportData, 'title' | 'results' | 'diagnosis' | 'verdict' | 'reproduce' | 'usage' | 'zeroMs'> {
   readonly history: History;
   /** What the run was meant to do. @default not known */
   readonly expectation?: Expectation;
@@ -53,13 +54,15 @@ export function historyReport(source: ReportSource): Report {
     hasTimes: isTimed,
     faults: reportFaults(history, span),
     phases: phases.map(({ name, index, time }) => ({ name, index, time: time * span })),
-    roles: roles.map(({ node, leads, term = null, index }) => ({ node, leads, term, index })),
+    roles: roles.map(({ node, leads, term = null, index, time }) => ({ node, leads, term, index, time: time * span })),
     availability: availabilityOf(history),
     coverage: coverageOf(history, source.expectation),
     divergence: stretched(divergenceOf(history), span),
     staleness: stalenessOf(history),
     run,
     logs,
+    ...(source.usage && { usage: source.usage }),
+    ...(source.zeroMs !== undefined && { zeroMs: source.zeroMs }),
     reproduce,
     leftOut: { values: cut, messages: source.messagesLeftOut ?? 0, anomalies },
   };

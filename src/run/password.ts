@@ -55,7 +55,7 @@ export function withoutPassword(plan: Plan, keep?: (credential: Secret) => Where
   return system === plan.system ? plan : { ...plan, system };
 }
 
-function without(system: DescribedChoice, { name, value }: Secret, whereabouts?: Whereabouts): DescribedChoice {
+export function without(system: DescribedChoice, { name, value }: Secret, whereabouts?: Whereabouts): DescribedChoice {
   const { described, secrets } = system;
   const password = secrets ? value.replaceAll('$', () => '$$') : value;
   const literal = password.replaceAll(/[\\^$.*+?()[\]{}|]/g, String.raw`\$&`);

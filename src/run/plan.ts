@@ -4,6 +4,7 @@
  */
 import type { Claims } from '../base/claims.ts';
 import type { DataAndLoad } from '../base/data-kinds.ts';
+import type { EvidenceWishes } from '../base/evidence.ts';
 import type { FormatVersion } from '../base/format-version.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
@@ -82,6 +83,8 @@ export interface Plan extends DataAndLoad {
   readonly alongside?: readonly WorkloadPlan[];
   /** What runs on the same cluster first, in order. @default nothing */
   readonly earlier?: readonly EarlierPlan[];
+  /** What to copy from the nodes if the run fails. @default their data folders */
+  readonly evidence?: EvidenceWishes;
   /** The episode number, from 1. Omitted for other runs. */
   readonly episode?: number;
   /** What this plan is known to find. It changes nothing about the run. */
@@ -99,6 +102,7 @@ export const clusterFields = {
   attach: true,
   imports: true,
   claims: true,
+  evidence: true,
   episode: true,
   failure: true,
   earlier: true,
@@ -148,6 +152,8 @@ export interface PlannedRun {
   readonly otherRuns?: OtherRuns;
   /** The configuration file that names the system, if any. */
   readonly configuration?: string;
+  /** Whether the first cluster that fails outlives this process. @default false */
+  readonly leaveRunning?: boolean;
   /** See `Policy`. */
   readonly isExploratory?: boolean;
   /** Files that list findings which do not fail the run. */

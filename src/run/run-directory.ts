@@ -108,9 +108,9 @@ export function removeRecordings({ path, plan, policy, verdict, host, environmen
 }
 
 /** A reader sees the whole file or none. */
-export function writeJson(path: string, value: unknown): void {
+export function writeJson(path: string, value: unknown, indent = 2): void {
   try {
-    writeFileSync(`${path}.part`, `${JSON.stringify(hideInOwnWords(value), null, 2)}\n`);
+    writeFileSync(`${path}.part`, `${JSON.stringify(hideInOwnWords(value), null, indent)}\n`);
     renameSync(`${path}.part`, path);
   } catch (error) {
     rmSync(`${path}.part`, { force: true });

@@ -6,6 +6,7 @@
 import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { CommandControl } from './command-result.ts';
+import type { Hold } from './holds.ts';
 import type { MaintenanceControl } from './maintenance.ts';
 import type { SpareControl } from './spares.ts';
 import type { DamageControl, TornWrites } from './storage.ts';
@@ -357,6 +358,8 @@ export interface Cluster extends AsyncDisposable {
   readonly shards?: ShardControl;
   /** Present with the capabilities `maintenance` and `snapshot-transfer`, and for a store that declares thresholds. */
   readonly maintenance?: MaintenanceControl;
+  /** Postpones the removal of the cluster. Present if evidence can be taken from its nodes. */
+  readonly hold?: () => Hold;
   /** The names of the maintenance tasks of all nodes. */
   readonly tasks?: readonly string[];
   readonly capabilities: ReadonlySet<Capability>;

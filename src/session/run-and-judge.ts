@@ -12,7 +12,7 @@ import type { FinishedRun, SessionOptions } from './session.ts';
  */
 export async function runAndJudge(planned: PlannedRun, options: SessionOptions = {}): Promise<FinishedRun> {
   refuseRunDuringImport();
-  const own = await attemptMix(planned, options);
+  const own = await attemptMix(planned, { ...options, stopsEarly: options.onRecorded !== undefined });
   const all = [own, ...(own.others ?? [])];
   const { exit } = decideSuite(all.map(each => ({ verdict: each.verdict.verdict, exit: each.exit })));
   const { run, error } = all.find(each => each.exit === exit) ?? own;

@@ -10,11 +10,13 @@ import type { HistoryEvent } from '../history/event.ts';
 import { defaultPolicy, type Policy } from '../outcome/policy.ts';
 import { failedStart, uncheckedRun } from '../outcome/problems.ts';
 import type { Decision } from '../outcome/run.ts';
+import { readTrace, type Trace } from '../report/leads/trace.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
 import type { HostDelay, RunFacts } from '../run/facts.ts';
 import type { RunOptions } from '../run/run-options.ts';
 import { run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import { EvidenceKeeper } from './evidence/evidence.ts';
 import { type DecidedRun, judgeRun } from './judge-run.ts';
 import { recoverEarlierRuns } from './recovery/recovery.ts';
 import { watchAnswers } from './watch-answers.ts';
@@ -36,7 +38,7 @@ export interface SessionOptions {
   readonly starvation?: () => string | null;
   /** Called when the run has a directory, which it keeps even if it cannot start. */
   readonly onDirectory?: (directory: RunDirectory) => void;
-  /** Called after recording has ended and the nodes have stopped, before checking and cleanup. */
+  /** Called after recording has ended and the nodes have stopped, before checking and cleanup. No evidence is then copied from them. */
   readonly onRecorded?: (directory: RunDirectory) => void;
   /** Called with every event of the history as it is recorded. */
   readonly onEvent?: (event: HistoryEvent) => void;
@@ -51,6 +53,8 @@ export interface FinishedRun extends PlannedRun, JudgedRun {
   readonly seconds: number;
   /** Why there is no report; null when it was written. The verdict does not depend on it. */
   readonly reportError: string | null;
+  /** The kinds of log lines and errors of an audit's run, for comparing it with others. */
+  readonly trace?: Trace | undefined;
 }
 
 export interface AttemptOptions
@@ -59,6 +63,8 @@ export interface AttemptOptions
     Pick<RunOptions, 'wrapUp' | 'mix' | 'earlierData'> {
   /** Whether its directory goes to `trials/` instead of `runs/`. @default false */
   readonly isTrial?: boolean;
+  /** See `EvidenceOptions`. @default false */
+  readonly stopsEarly?: boolean;
   /** Called before the directory is created, so that a kill leaves none that the journal does not know. */
   readonly onPath?: (path: string) => void;
   /** Whether `latest` points to its directory. @default true */
@@ -89,6 +95,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
   let policy = defaultPolicy;
   let directory: RunDirectory | null = null;
   let recorded: Recorded | null = null;
+  await using evidence = new EvidenceKeeper(planned, { ...options, signal });
   try {
     policy = policyOf(planned, options);
     directory = createRunDirectory(out, planned.plan, {
@@ -99,19 +106,22 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     writePolicy(directory, policy);
     options.onDirectory?.(directory);
     await recoverEarlierRuns(planned.system, { ...options, clock, signal });
-    recorded = await record({ ...planned, ...options, policy, clock, signal, directory });
+    recorded = await record({ ...planned, ...options, system: evidence.system, policy, clock, signal, directory });
     await options.beforeCheck?.();
     options.onProgress?.('checking the history');
     const ended = { ...planned, directory, policy, facts: recorded.facts };
     const decide = await judgeRun(ended);
-    const late = await options.release?.(decide(recorded.error).decision).catch(asError);
+    const first = decide(recorded.error).decision;
+    const unremoved = await evidence.finish(first, directory).catch(asError);
+    const late = (await options.release?.(first).catch(asError)) ?? unremoved;
     const { decision, error, ...judged } = decide(recorded.error ?? late ?? null);
     const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error);
     options.onProgress?.('writing the report');
+    const trace = traceOf({ ...ended, ...judged, decision }, options);
     const reportError = writeReport(directory, judged, options.keep === 'failures' && decision.isClean);
     await noticeSignals();
     const seconds = (clock.now() - begin) / nanosPerSecond;
-    const finished = { ...planned, ...judged, directory, seconds, reportError };
+    const finished = { ...planned, ...judged, directory, seconds, reportError, trace };
     return { ...decision, run: finished, directory: directory.path, error, recheck };
   } catch (thrown) {
     const cause = signal.aborted ? interruption(thrown) : directory ? causeOfEnd(thrown, directory) : thrown;
@@ -120,6 +130,22 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     const decision = decideWithoutHistory(problems, { directory, policy, error });
     return { ...decision, run: null, directory: directory?.path ?? null, error };
   }
+}
+
+function traceOf(
+  {
+    isExploratory,
+    directory,
+    judgement,
+    decision,
+  }: Pick<FinishedRun, 'isExploratory' | 'directory' | 'judgement'> & Pick<DecidedRun, 'decision'>,
+  { isLatest = true }: AttemptOptions,
+): Trace | undefined {
+  const hasViolations = [decision.blocking, decision.waived, decision.observed].some(({ length }) => length > 0);
+  // The further workloads of a mix have the same logs as its first.
+  return isExploratory
+    ? readTrace(directory, judgement, { hasViolations, withLogs: hasViolations || isLatest })
+    : undefined;
 }
 
 function asError(thrown: unknown): Error {

@@ -8,6 +8,7 @@ import { hide } from '../base/secrets/secrets.ts';
 import { shownPath } from '../base/shown-path.ts';
 import type { Report } from '../report/data.ts';
 import { writeWhole } from '../report/page/page.ts';
+import { runFiles } from '../report/run-report/run-files.ts';
 import { type RecordedRun, readRun, runReport, writePage } from '../report/run-report/run-report.ts';
 import { withoutPassword } from '../run/password.ts';
 import { type RunDirectory, removeRecordings } from '../run/run-directory.ts';
@@ -17,7 +18,7 @@ import { type JudgedRun, writeVerdict } from './write-verdict.ts';
 export function writeReport(directory: RunDirectory, judged: JudgedRun, isBrief = false): string | null {
   try {
     if (isBrief) removeRecordings(directory);
-    writeVerdict(directory.verdict, judged);
+    writeVerdict(directory.verdict, judged, isBrief);
     if (isBrief) return 'the run passed, and only failures are saved';
     writeReportFiles(directory, redactedReport(readRun(directory), hide(shownPath(directory.plan))));
     return null;
@@ -32,6 +33,6 @@ export function redactedReport(run: RecordedRun, planPath: string): Report {
 }
 
 export function writeReportFiles(directory: RunDirectory, report: Report): void {
-  writePage(directory.report, report);
+  writePage(directory.report, { ...report, data: { ...report.data, files: runFiles(directory, report.data) } });
   writeWhole(directory.summary, report.data.markdown);
 }

@@ -28,14 +28,19 @@ export function writePolicy({ path, policy: file }: RunDirectory, policy: Policy
   makeOutput(path, () => writeJson(file, { version: formatVersion, ...policy }));
 }
 
-export function writeVerdict(path: string, { facts, record, ...judged }: JudgedRun): void {
-  writeJson(path, {
-    version: formatVersion,
-    ...verdictRecord(judged),
-    facts,
-    record,
-    answered: answeredIn(judged.judgement),
-  });
+/** `isCompact`: on one line, for the thousands of passing episodes of a nightly run. */
+export function writeVerdict(path: string, { facts, record, ...judged }: JudgedRun, isCompact = false): void {
+  writeJson(
+    path,
+    {
+      version: formatVersion,
+      ...verdictRecord(judged),
+      facts,
+      record,
+      answered: answeredIn(judged.judgement),
+    },
+    isCompact ? 0 : 2,
+  );
 }
 
 export function answeredIn({ availability, coverage }: Judgement): Pick<Execution, 'writes' | 'unanswered'> {

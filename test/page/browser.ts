@@ -6,6 +6,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
+import axe from 'axe-core';
 import { type Browser, chromium, type Page } from 'playwright-core';
 import { afterAll, beforeAll, expect } from 'vitest';
 import type { Report } from '../../src/report/data.ts';
@@ -23,6 +24,7 @@ export interface OpenPage extends AsyncDisposable {
 export interface OpenOptions {
   /** The part of the address after `#`. */
   readonly hash?: string;
+  readonly followsLinks?: boolean;
   readonly dark?: boolean;
   readonly width?: number;
   readonly height?: number;
@@ -32,6 +34,8 @@ export interface OpenOptions {
 export function useBrowser(): {
   /** Writes the page, opens it, and waits until it is drawn. */
   readonly openHtml: (html: string, options?: OpenOptions) => Promise<OpenPage>;
+  /** Opens a page where it is. It may link to other files. */
+  readonly openFile: (path: string, options?: OpenOptions) => Promise<OpenPage>;
   readonly openReport: (report: Report, options?: OpenOptions) => Promise<OpenPage>;
 } {
   let browser: Browser;
@@ -55,6 +59,7 @@ export function useBrowser(): {
   };
   return {
     openHtml,
+    openFile: (path, options) => open(browser, pathToFileURL(path).href, { ...options, followsLinks: true }),
     openReport: (report, options) =>
       openHtml(
         pageHtml({
@@ -86,6 +91,7 @@ async function open(browser: Browser, url: string, options: OpenOptions): Promis
   if (lateFramesMs > 0) await page.addInitScript(delayFrames, lateFramesMs);
   const complaints: string[] = [];
   page.on('request', request => {
+    if (options.followsLinks && request.isNavigationRequest() && request.url().startsWith('file:')) return;
     if (request.url().split('#')[0] !== url && !request.url().startsWith('data:'))
       complaints.push(`requested ${request.url()}`);
   });
@@ -114,4 +120,26 @@ async function open(browser: Browser, url: string, options: OpenOptions): Promis
 export async function settled(page: Page): Promise<void> {
   await page.evaluate(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))));
   await page.waitForSelector('html:not([data-address-is-late])', { state: 'attached' });
+}
+
+/** What axe-core rates as serious or critical, once every panel has been drawn. */
+export async function accessibilityViolations(page: Page): Promise<readonly string[]> {
+  for (const panel of await page.locator('section.panel:visible').all()) {
+    await panel.evaluate(node => node.scrollIntoView());
+    await settled(page);
+  }
+  await page.evaluate(axe.source);
+  return await page.evaluate(async () => {
+    scrollTo(0, 0);
+    const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({
+      resultTypes: ['violations'],
+      preload: false,
+      rules: { 'label-content-name-mismatch': { enabled: true } },
+    });
+    return violations
+      .filter(({ impact }) => impact === 'serious' || impact === 'critical')
+      .flatMap(({ id, nodes }) =>
+        nodes.slice(0, 5).map(({ html, any }) => `${id}: ${html.slice(0, 100)} ${any[0]?.message ?? ''}`),
+      );
+  });
 }

@@ -139,7 +139,7 @@ describe('several valid orders', () => {
 
 describe('anomalies without an order', () => {
   test('are listed, and drawn with the operations that they cite', async () => {
-    await using opened = await openReport(lostElements);
+    await using opened = await openReport(lostElements, { hash: 'anomaly=0' });
     const { page } = opened;
     expect(await page.textContent('.anomalies .which')).toBe('Anomaly 1 of 2');
     expect(await texts(page, '.bar .words')).toEqual(['add 1#0', 'read → [2]#2', 'read → [1]#3']);
@@ -150,7 +150,7 @@ describe('anomalies without an order', () => {
     expect(await texts(page, '.bar .words')).toEqual(['add 2#1', 'read → [2]#2', 'read → [1]#3']);
     await page.locator('#counterexample .anomalies .list button').first().click();
     await settled(page);
-    expect(page.url()).not.toContain('anomaly=');
+    expect(page.url()).toContain('anomaly=0');
   });
 });
 

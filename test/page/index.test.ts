@@ -8,7 +8,7 @@ import type { IndexData } from '../../src/report/many-runs/data.ts';
 import { indexHtml } from '../../src/report/many-runs/many-runs.ts';
 import { auditRecord, lostWrites } from '../report/audit-records.ts';
 import { indexOf, lostWrite, staleRead, type Told, told, unfinished } from '../report/many-runs/runs.ts';
-import { type OpenOptions, settled, useBrowser } from './browser.ts';
+import { accessibilityViolations, type OpenOptions, settled, useBrowser } from './browser.ts';
 
 const { openHtml } = useBrowser();
 
@@ -314,4 +314,9 @@ test('an audit shows the state of each guarantee, its findings as text, and what
   expect(await Promise.all(['held', 'violated', 'not claimed'].map(state => cells(state).count()))).toEqual([1, 1, 2]);
   expect(await cells('violated').innerText()).toContain(lostWrites.title);
   expect(await cells('violated').locator('.tag').innerText()).toContain('held');
+});
+
+test('the page of many runs has no serious accessibility violation', async () => {
+  await using opened = await openIndex(week);
+  expect(await accessibilityViolations(opened.page)).toEqual([]);
 });

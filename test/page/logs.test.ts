@@ -90,7 +90,14 @@ test('lines can be searched in upper or lower case, and shown in a column for ea
   await panel.getByLabel('layout').selectOption('columns');
   expect(await rowsOf(panel)).toEqual(['1.005 s||… 17 lines of this log not in the report …', '2.015 s||vote']);
   await panel.getByLabel('containing').fill('nowhere');
-  expect(await panel.innerText()).toContain('No lines containing “nowhere” in any log.');
+  expect(await panel.innerText()).toContain('No lines containing “nowhere” in the searched part of the logs.');
+  expect(await panel.innerText()).toContain('The search cannot see 17 omitted lines of nodes/n2.log.');
+  await panel.getByLabel('containing').fill('^(vote|write)');
+  expect(await panel.locator('.log-line').count()).toBe(0);
+  await panel.getByLabel('regular expression').check();
+  expect(await panel.locator('.log-line .line').allTextContents()).toEqual(['write x', 'vote']);
+  await panel.getByLabel('containing').fill('(');
+  expect(await panel.getByLabel('containing').getAttribute('aria-invalid')).toBe('true');
 });
 
 test('lines that were written during the selected operation are highlighted', async () => {

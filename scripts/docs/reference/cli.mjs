@@ -1,6 +1,7 @@
 /** The CLI reference, from the command definitions. */
 import { pathToFileURL } from 'node:url';
 import { groupBy } from '../../../build/base/group-by.js';
+import { completionCommand } from '../../../build/cli/completion.js';
 import { reporters } from '../../../build/cli/run/reporters.js';
 import { filesIn, read } from '../files.mjs';
 import { code, prose, table } from './markdown.mjs';
@@ -10,6 +11,7 @@ export const commands = await Promise.all(
     .filter(path => read(path).includes('export const subcommand'))
     .map(async path => (await import(pathToFileURL(path).href)).subcommand),
 );
+commands.push(completionCommand(async () => commands));
 
 export function cliPage() {
   return [

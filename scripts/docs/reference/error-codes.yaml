@@ -13,6 +13,7 @@ BAD_SETTING: A [setting](systems.md) is not `key=value`, has an invalid value or
 BAD_THRESHOLD: A [threshold](thresholds.md) has an unknown metric or an invalid bound.
 BIN_NOT_STARTED: The `--bin` program could not be executed. Check its path and permissions.
 BUG_OF_ANOTHER_STORE: The planted bug does not apply to this workload. Omit `--workload`.
+BUNDLE_TOO_LARGE: The project files that the plan uses exceed 256 MiB. Pass `--no-project`, or extend `.dockerignore`.
 CANNOT_COPY: A writable bind mount could not be copied for the run. Mount it with `:ro`.
 CANNOT_IMPORT: A custom module failed to load or lacks the required export. TypeScript needs Node 22.18.
 CANNOT_READ_COMPOSE: The Compose file is missing or unreadable. Its path is relative to the configuration.
@@ -21,6 +22,7 @@ CANNOT_READ_HISTORY: The history file is missing or unreadable.
 CANNOT_READ_QUARANTINE: The quarantine file is missing or unreadable.
 CANNOT_START: The command given to `record` or `replay` could not be executed. Put it after `--`.
 CANNOT_WRITE: "`ordeal init` could not write the configuration. Check the directory's permissions."
+CANNOT_WRITE_BUNDLE: A file for the bundle could not be read, or the archive could not be saved.
 CANNOT_WRITE_HISTORY: Recording or converting a history failed. Check free space and the output path.
 CANNOT_WRITE_REPORT: The HTML report could not be saved. Check free space and the output path.
 CHECKER: Recorded in `verdict.json` when a checker threw or returned an invalid result.
@@ -136,6 +138,7 @@ UNKNOWN_BUG: No such planted bug. See `ordeal list bugs`.
 UNKNOWN_CASE: The configuration has no case with this name.
 UNKNOWN_CHECKER: No such [checker](models.md#checkers).
 UNKNOWN_CLIENT: No such [built-in client](clients.md).
+UNKNOWN_CLUSTER: "`doctor --remove` names no cluster that `--leave-running` kept. `ordeal doctor` lists them."
 UNKNOWN_COMMAND: No such [command](cli.md).
 UNKNOWN_CONSISTENCY: No such [consistency level](models.md#consistency-levels).
 UNKNOWN_DATA_KIND: No such [kind of data](../guides/audit.md#data-and-load).

@@ -12,7 +12,7 @@ import { faultKinds } from '../../fault/kinds/catalogue.ts';
 import { DockerCluster } from '../../runtime/docker/cluster.ts';
 import { canHaveOwnGroups, removeOwnGroups, runsWithLeftGroups } from '../../runtime/docker/container/cgroup.ts';
 import { connectEngine, type Engine } from '../../runtime/docker/engine/engine.ts';
-import { type DockerRun, findDockerRuns, removeDockerLeftovers } from '../../runtime/docker/leftovers.ts';
+import { type DockerRun, findDockerRuns, removeDockerLeftovers, removeRun } from '../../runtime/docker/leftovers.ts';
 import { endLeftovers, findLeftovers } from '../../runtime/processes/leftovers.ts';
 import { systemFor } from '../../system/catalogue.ts';
 import { dockerSystem } from '../../system/docker/docker.ts';
@@ -32,9 +32,29 @@ export const subcommand = new Command('doctor')
     'a configuration with system.endpoints: connect to that store and inject each of its faults once',
   )
   .option('--clean', 'only remove resources left by killed runs')
-  .action(async (configuration: string | undefined, { clean = false }: { readonly clean?: boolean }) => {
-    process.exitCode = await examine(clean, configuration);
-  });
+  .option('--remove <run>', 'only remove a cluster that --leave-running kept')
+  .action(
+    async (
+      configuration: string | undefined,
+      { clean = false, remove }: { readonly clean?: boolean; readonly remove?: string },
+    ) => {
+      if (remove === undefined) process.exitCode = await examine(clean, configuration);
+      else await removeKept(remove);
+    },
+  );
+
+async function removeKept(name: string): Promise<void> {
+  const { docker } = await connectEngine(systemClock());
+  const kept = (await findDockerRuns(docker)).filter(({ isKept }) => isKept);
+  const found = kept.find(({ run }) => run === name);
+  if (!found)
+    throw new OrdealError(`no cluster "${name}" was left running`, {
+      code: 'UNKNOWN_CLUSTER',
+      hint: `left running: ${kept.map(({ run }) => run).join(', ') || 'none'}`,
+    });
+  await removeRun(docker, name);
+  process.stdout.write(`removed ${describeRun(found)}\n`);
+}
 
 const marks = { ok: '✓ ', failed: '✗ ', skipped: '- ', hint: '' } as const;
 
@@ -88,7 +108,10 @@ async function leftovers(engine: Engine | OrdealError, clean: boolean): Promise<
   ];
   const living: Checkup = runs
     .filter(({ isLeft }) => !isLeft)
-    .map(run => ['skipped', `${describeRun(run)}: appears to be in use`]);
+    .map(run => [
+      'skipped',
+      `${describeRun(run)}: ${run.isKept ? `left running; remove it with: ordeal doctor --remove ${run.run}` : 'appears to be in use'}`,
+    ]);
   if (found.length === 0)
     return [processes ? ['ok', 'nothing'] : ['skipped', 'processes: can only be listed on Linux'], ...living];
   if (!clean) {

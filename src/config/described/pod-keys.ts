@@ -47,7 +47,7 @@ export function withPodKeys(pod: PodSpec, keys: Values<typeof podKeys>, group: F
   return { ...pod, ...withoutUndefined({ data: sized, faketimeLibrary, upgradeTo, backup }) };
 }
 
-function bytesOf(field: Field<string>): number {
+export function bytesOf(field: Field<string>): number {
   const [, count, unit] = /^([1-9]\d{0,4}) ?([mg])(i?b)?$/.exec(field.value.toLowerCase()) ?? [];
   if (count === undefined)
     throw invalidValue(field, `${JSON.stringify(field.value)} is not a size`, 'write 512m or 2g');

@@ -38,7 +38,7 @@ export function loadPlan(request: RunRequest): Plan {
 }
 
 /** Stands for the current folder at the beginning of a path. */
-const here = '{cwd}';
+export const here = '{cwd}';
 
 /** A plan that also works in another checkout of the project: its paths below the current folder do not name that folder. */
 export function portable(plan: Plan): Plan {

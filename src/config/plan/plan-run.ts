@@ -32,7 +32,7 @@ import { withCredentials } from './replay-credentials.ts';
  */
 export async function planRun(choices: CompatibleRequest, { toRun = true } = {}): Promise<PlannedRun> {
   // `imported` upgrades the objects of older releases.
-  const { quarantine, ...request } = choices as RunRequest;
+  const { quarantine, leaveRunning, ...request } = choices as RunRequest;
   const { system, workload, checkers = [], faults = [] } = request;
   const asked = await attachedRequest({
     ...request,
@@ -79,6 +79,7 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
     ],
     checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
     ...(place && { configuration: place.file }),
+    ...(leaveRunning && { leaveRunning }),
     quarantines: quarantine === undefined ? [] : [quarantine],
     ...(saved && { savedQuarantine: saved.quarantine }),
     notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan), ...releaseNotices(plan, own)],

@@ -70,6 +70,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ...(groups && { groups }),
     workload: workload.name,
     ...thresholdsOf(request),
+    ...(request.evidence && { evidence: request.evidence }),
     ...(claims && { claims }),
     ...importsOf(request),
     nemesis,

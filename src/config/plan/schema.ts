@@ -12,6 +12,7 @@ import { clusterFields, mixFields, type Plan } from '../../run/plan.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
 import { describedSchema } from '../described/schema.ts';
+import { commandName } from '../evidence.ts';
 
 const milliseconds = z.number().nonnegative();
 const names = z.array(z.string().min(1));
@@ -116,6 +117,14 @@ const oneRun = z.strictObject({
   liveness: z.enum(livenessModes).exactOptional(),
   thresholds: names.exactOptional(),
   claims: claimsSchema.exactOptional(),
+  evidence: z
+    .strictObject({
+      data: z.boolean().exactOptional(),
+      files: names.exactOptional(),
+      commands: z.record(z.string().regex(commandName), z.union([z.string(), z.array(z.string())])).exactOptional(),
+      maxBytes: z.int().positive().exactOptional(),
+    })
+    .exactOptional(),
   episode: z.int().positive().exactOptional(),
   failure: z
     .strictObject({

@@ -1,6 +1,7 @@
 /**
  * What went wrong on keys that hold a single value, as one case for each key and violation.
  */
+import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { Key } from '../../base/names.ts';
 import { nanosPerSecond } from '../../base/time.ts';
@@ -70,41 +71,34 @@ interface KeyClues extends ClueContext {
   readonly versions: Versions;
 }
 
-/** Of the clues that lasted longest, so many are looked at more closely. */
+/** Of the earliest clues, and of those that lasted longest, so many are looked at more closely. */
 const mostWeighed = 50;
-/** In seconds. A fault that was active says more than any length of time. */
-const weightOfFault = 1e6;
 
 const foundByCas = 'A compare-and-set saw a value that was never written';
 
 /**
- * Takes the clue that says most: one that leaves no doubt, that a fault explains, and with the longest time between promise and answer.
+ * Takes the earliest clue that leaves no more doubt than those with the longest time between promise and answer.
  * But a stale read with which the key ends may be a loss, which no read that was only late must hide.
  */
 function caseOf(history: History, { clues, versions, settled, sides }: KeyClues): FoundCase {
   const last = versions.sightings.at(-1)?.operation;
   const ending = clues.filter(({ violation, operation }) => violation === 'stale-read' && operation === last);
-  const weighed = (ending.length > 0 ? ending : clues)
-    .map(clue => ({ clue, seconds: secondsBetween(clue) }))
-    .toSorted((one, other) => other.seconds - one.seconds)
-    .slice(0, mostWeighed)
-    .map(({ clue, seconds }) => {
-      const causes = causesOf(history, { promised: beginningOf(clue, versions), broken: clue.operation });
-      const mayBeLost = clue.violation === 'stale-read' && !isNewerFoundLater(clue, versions);
-      return { clue, causes, mayBeLost, weight: seconds + (causes.during === null ? 0 : weightOfFault) };
-    });
-  const certain = weighed.filter(({ mayBeLost }) => !mayBeLost);
-  const best = (certain.length > 0 ? certain : weighed).reduce((one, other) =>
-    other.weight > one.weight ? other : one,
-  );
-  const { clue, causes, mayBeLost, weight } = best;
+  const candidates = ending.length > 0 ? ending : clues;
+  const isDoubtful = (each: Clue): boolean => each.violation === 'stale-read' && !isNewerFoundLater(each, versions);
+  const byTime = (one: Clue, other: Clue): number => one.operation.return - other.operation.return;
+  const longest = candidates
+    .toSorted((one, other) => secondsBetween(other) - secondsBetween(one))
+    .slice(0, mostWeighed);
+  const mayBeLost = longest.every(isDoubtful);
+  const earliest = [...candidates.toSorted(byTime).slice(0, mostWeighed), ...longest.toSorted(byTime)];
+  const clue = present(earliest.find(each => isDoubtful(each) === mayBeLost));
+  const causes = causesOf(history, { promised: beginningOf(clue, versions), broken: clue.operation });
   const closing = [...rivalLeaders(history, causes, clue.operation), ...(mayBeLost ? [notFoundLater()] : [])];
   const { operations, sentences, expected, actual } = storyOf({ clue, versions, settled, causes, sides });
   const remarks = { lost: 'acknowledged, then lost', wrong: expected && `expected ${expected.value}`, before: null };
   const isCas = clue.violation === 'phantom' && clue.operation.f === 'cas';
   return {
     violation: clue.violation,
-    weight,
     shownAs: mayBeLost ? staleOrLost.title : isCas ? foundByCas : undefined,
     key: clue.operation.key,
     isLate: clue.violation === 'stale-read' && !mayBeLost,

@@ -14,6 +14,7 @@ import { findingStatuses } from '../../outcome/journal/execution.ts';
 import type { Standing } from '../../outcome/journal/standing.ts';
 import type { PlacedExecution } from '../journal/journal.ts';
 import type { EntryOf } from '../journal/schema.ts';
+import { leadsOf } from '../leads/leads.ts';
 import type { Appearance, AuditFinding } from './schema.ts';
 
 export function findingsIn(
@@ -36,7 +37,11 @@ export function findingsIn(
       };
     }),
   );
-  return mergeFindings(sightings);
+  const executions = standings.map(({ execution }) => execution);
+  return mergeFindings(sightings).map(finding => {
+    const example = executions.find(({ path }) => runName(path) === finding.run);
+    return { ...finding, ...(example && leadsOf(example, finding.signature, executions)) };
+  });
 }
 
 /** Relative to `runs/`. */

@@ -2,6 +2,8 @@
  * An audit as Markdown.
  */
 import { guaranteeNames } from '../../base/claims.ts';
+import { showForeign } from '../format.ts';
+import { leadsInWords } from '../leads/words.ts';
 import { markdownBlock, markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
@@ -34,6 +36,16 @@ export function auditMarkdown(audit: AuditReport): string {
       ...appearancesInWords(finding).flatMap(line => [`- ${markdownLine(line)}`, '']),
       markdownBlock(commandsOf(finding).join('\n')),
       '',
+      ...(finding.leads?.lines.length
+        ? [
+            markdownBlock(
+              leadsInWords(finding)
+                .map(line => showForeign(line, 500))
+                .join('\n'),
+            ),
+            '',
+          ]
+        : []),
     ]),
     ...sectionsOf(audit).flatMap(({ title, lines }) => [
       `#### ${markdownLine(title)}`,

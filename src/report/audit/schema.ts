@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { faultFamilies, guaranteeNames } from '../../base/claims.ts';
 import { findingStatuses } from '../../outcome/journal/execution.ts';
 import { claimsSchema } from '../../outcome/schemas.ts';
+import { incidentSchema, leadsSchema } from '../leads/schema.ts';
 
 const text = z.string();
 const count = z.int().nonnegative();
@@ -45,6 +46,8 @@ const finding = appearance.extend({
     .exactOptional()
     .describe('its workload was only guessed to apply, so it makes the audit unknown'),
   accompanies: text.exactOptional().describe('a worse symptom that every run with this one had too'),
+  incident: incidentSchema.exactOptional().describe('when it first went wrong in its run'),
+  leads: leadsSchema.exactOptional().describe('what its run has and passing episodes lack'),
   appearances: z.array(appearance).exactOptional().describe('the workloads and faults under which it appeared'),
 });
 

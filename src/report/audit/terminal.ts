@@ -4,6 +4,7 @@
 import { guaranteeNames } from '../../base/claims.ts';
 import { showCount } from '../../base/text.ts';
 import { showForeign } from '../format.ts';
+import { leadsInWords } from '../leads/words.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
 import {
   appearancesInWords,
@@ -28,7 +29,7 @@ export function auditText(audit: AuditReport): string {
     '',
     `${stateMarks[finding.status === 'observed' ? 'not claimed' : 'violated']} ${findingInWords(finding)}`,
     `  ${reproductionInWords(finding)}`,
-    ...[...appearancesInWords(finding), ...commandsOf(finding)].map(line => `  ${line}`),
+    ...[...appearancesInWords(finding), ...commandsOf(finding), ...leadsInWords(finding)].map(line => `  ${line}`),
   ]);
   const sections = sectionsOf(audit).flatMap(({ title, lines }) => ['', title, ...lines.map(line => `  ${line}`)]);
   const lines = [

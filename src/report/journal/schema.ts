@@ -6,6 +6,7 @@ import { executionSchema, faultNamesSchema, purposeSchema } from '../../outcome/
 import { scopeSchema } from '../../outcome/schemas.ts';
 import { auditRecordSchema, pointsSchema, rateSchema } from '../audit/schema.ts';
 import { callSchema } from '../call/call.ts';
+import { traceShape } from '../leads/schema.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
@@ -35,7 +36,7 @@ const result = z.object({
 
 const entries = {
   start: purposeSchema.extend({ type: z.literal('start'), ...stamp, name: text, path: text }),
-  run: executionSchema.extend({ type: z.literal('run'), ...stamp, result }),
+  run: executionSchema.extend({ type: z.literal('run'), ...stamp, result, ...traceShape }),
   audit: auditRecordSchema.pick({ name: true, claims: true, workloads: true, faults: true, baseline: true }).extend({
     ...{ type: z.literal('audit'), ...stamp },
     ...{ needsFaults: z.boolean(), namedFaults: texts, namedWorkloads: texts },

@@ -10,6 +10,7 @@ import { firstIssueOnly } from '../../base/limits.ts';
 import { readJsonText } from '../../base/read-limited.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
+import { withIncidents } from '../../diagnosis/incident.ts';
 import { upgradeVerdictFile } from '../../legacy/report-verdict.ts';
 import { policySchema } from '../../outcome/schemas.ts';
 import { labelOf, type Verdict } from '../../outcome/verdict.ts';
@@ -32,7 +33,9 @@ import { pageHtml, writeWhole } from '../page/page.ts';
 import { historyReport } from '../report.ts';
 import { readOutcome } from '../stored-outcome.ts';
 import { readMessages } from './messages.ts';
+import { momentsOf } from './logs/choose-blocks.ts';
 import { readNodeLogs } from './node-logs.ts';
+import { readUsage } from './node-usage.ts';
 import { planSchema, verdictSchema } from './stored.ts';
 
 /** The content of `verdict.json`. */
@@ -83,7 +86,10 @@ export function titleOf({ system, workload, seed }: HistoryHeader): string {
 
 /** `planPath` is the path of the plan as the reader would write it. */
 export function runReport(run: RecordedRun, planPath: string): Report {
-  const { directory, plan, facts, verdict, results, diagnosis, history } = run;
+  const { directory, plan, facts, verdict, results, history } = run;
+  const diagnosis = { ...run.diagnosis, findings: run.diagnosis.findings.map(each => withIncidents(history, each)) };
+  const zeroMs = wallClockOfZero(history);
+  const logs = readNodeLogs(directory.logs, zeroMs, momentsOf({ diagnosis, faults: history.faults }));
   // A workload of the user is not loaded, because a report never runs code.
   const functions = allWorkloads.find(({ name }) => name === plan.workload)?.functions;
   const { messages, leftOut } = readMessages(
@@ -109,7 +115,9 @@ export function runReport(run: RecordedRun, planPath: string): Report {
       // Not every system describes its environment.
       environment: existsSync(directory.environment) ? (readFacts(directory.environment) as RuntimeEnvironment) : null,
     },
-    logs: readNodeLogs(directory.logs, wallClockOfZero(history)),
+    logs,
+    usage: logs.flatMap(({ node }) => readUsage(directory.logs, { node, zeroMs, end: history.duration }) ?? []),
+    ...(Number.isFinite(zeroMs) && { zeroMs }),
     messages,
     messagesLeftOut: leftOut,
   });

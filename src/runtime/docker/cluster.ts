@@ -19,6 +19,7 @@ import type {
   ShardControl,
 } from '../cluster.ts';
 import type { RuntimeEnvironment } from '../environment.ts';
+import { type Hold, Holds } from '../holds.ts';
 import type { MaintenanceControl } from '../maintenance.ts';
 import { LocalClientProcesses } from '../processes/client-processes.ts';
 import { type SpareControl, spareControl } from '../spares.ts';
@@ -28,6 +29,8 @@ import type { ClusterOptions } from './cluster-options.ts';
 import { ContainerFiles } from './container/container-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from './container/give-file.ts';
 import { lossOf } from './engine/engine.ts';
+import { collectEvidence } from './evidence/collect.ts';
+import { leaveRunning } from './evidence/leave-running.ts';
 import { launch, type Made } from './launch.ts';
 import { removeRun } from './leftovers.ts';
 import { DirectNetwork } from './network/direct/direct-network.ts';
@@ -89,9 +92,11 @@ export class DockerCluster implements Cluster {
   /** Identifies this run in the labels of everything that it creates. */
   readonly run: string;
   readonly environment: RuntimeEnvironment;
+  readonly hold?: () => Hold;
   private readonly made: Made;
   private readonly pods = new Map<NodeName, Pod>();
-  private closing: Promise<void> | null = null;
+  private readonly holds: Holds;
+  private isLeftRunning = false;
 
   /** Rejects with an `OrdealError` that says what did not start, and why; then nothing is left of the cluster. */
   static start(options: DockerClusterOptions): Promise<DockerCluster> {
@@ -167,6 +172,8 @@ export class DockerCluster implements Cluster {
     this.missing = available.missing;
     this.tasks = available.tasks ?? [];
     if (available.groups) this.groups = available.groups;
+    this.holds = this.createHolds(options);
+    if (options.attach === undefined) this.hold = () => this.holds.add();
   }
 
   /** Where a client reaches this port of the node. */
@@ -232,8 +239,20 @@ export class DockerCluster implements Cluster {
   }
 
   [Symbol.asyncDispose](): Promise<void> {
-    this.closing ??= this.close();
-    return this.closing;
+    return this.holds.close();
+  }
+
+  private createHolds({ clock }: DockerClusterOptions): Holds {
+    const pods = [...this.pods.values()];
+    return new Holds({
+      close: () => this.close(),
+      collect: request => collectEvidence(pods, { ...request, clock }),
+      leaveRunning: async () => {
+        const instructions = await leaveRunning(this.made, pods);
+        this.isLeftRunning = true;
+        return instructions;
+      },
+    });
   }
 
   private async close(): Promise<void> {
@@ -243,7 +262,8 @@ export class DockerCluster implements Cluster {
     await this.clientProcesses[Symbol.asyncDispose]();
     for (const { holder } of parts.nodes) holder[Symbol.dispose]();
     await overlay?.[Symbol.asyncDispose]();
-    await removeRun(engine.docker, run).catch((error: unknown) => Promise.reject(lossOf(error) ?? error));
+    if (!this.isLeftRunning)
+      await removeRun(engine.docker, run).catch((error: unknown) => Promise.reject(lossOf(error) ?? error));
     reaper.kill('SIGKILL');
     for (const disk of this.made.disks) await disk[Symbol.asyncDispose]();
     for (const pod of this.pods.values()) pod[Symbol.dispose]();

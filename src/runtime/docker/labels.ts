@@ -19,7 +19,7 @@ export const label = {
 
 export interface Belonging {
   readonly run: string;
-  readonly role: 'holder' | 'system' | 'beside' | 'support' | 'network' | 'data';
+  readonly role: 'holder' | 'system' | 'beside' | 'support' | 'network' | 'data' | 'kept';
   readonly node?: string;
 }
 

@@ -27,6 +27,8 @@ export interface DockerRun {
   readonly ageMs: number;
   /** Whether its harness has ended without removing it. */
   readonly isLeft: boolean;
+  /** Whether the user asked to leave it running. It is then removed only by its name. */
+  readonly isKept?: true;
 }
 
 /** A run that is just starting has no holder yet. */
@@ -60,6 +62,7 @@ export async function findDockerRuns(docker: Docker, holderWithinMs = startMs): 
         volumes: count('volumes'),
         ageMs: Math.max(...agesMs),
         isLeft: owner === 'dead' || (owner === 'unseen' && !isHeld && Math.min(...agesMs) >= holderWithinMs),
+        ...(own.some(({ labels }) => labels[label.role] === 'kept') && { isLeft: false, isKept: true }),
       };
     },
   );

@@ -9,10 +9,13 @@
  */
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
-import { wallTime } from '../../base/time.ts';
+import { ifStillRunning, wallTime } from '../../base/time.ts';
 import { watchLogSize } from '../log-limit.ts';
+import { Arrivals } from '../node-records.ts';
 
 const tailBytes = 8_192;
+/** The precision of arrival times. */
+const pollEveryMs = 20;
 
 export class ProcessLog implements Disposable {
   readonly path: string;
@@ -24,12 +27,16 @@ export class ProcessLog implements Disposable {
   private end: number | null = null;
   private closed = false;
   private readonly sizeWatch: Disposable;
+  private readonly arrivals: Arrivals | null;
+  private arrivedBytes = 0;
 
-  constructor(path: string) {
+  constructor(path: string, { recordsArrivals = false } = {}) {
     mkdirSync(dirname(path), { recursive: true });
     this.path = path;
     this.descriptor = openSync(path, 'a+');
     this.sizeWatch = watchLogSize(path);
+    this.arrivals = recordsArrivals ? new Arrivals(path) : null;
+    if (recordsArrivals) this.poll();
   }
 
   /** Adds a line of the harness, before the process starts or after it has ended. */
@@ -44,6 +51,7 @@ export class ProcessLog implements Disposable {
     } catch {
       // The disk is full. The run will report that where it matters.
     }
+    this.noteArrival();
     if (kind === 'begin') this.begin = line;
   }
 
@@ -60,8 +68,22 @@ export class ProcessLog implements Disposable {
   [Symbol.dispose](): void {
     if (this.closed) return;
     this.closed = true;
+    this.noteArrival();
+    this.arrivals?.[Symbol.dispose]();
     this.sizeWatch[Symbol.dispose]();
     closeSync(this.descriptor);
+  }
+
+  private poll(): void {
+    if (this.closed) return;
+    this.noteArrival();
+    ifStillRunning(pollEveryMs, () => this.poll());
+  }
+
+  private noteArrival(): void {
+    const size = this.size();
+    this.arrivals?.add(size - this.arrivedBytes);
+    this.arrivedBytes = size;
   }
 
   private size(): number {

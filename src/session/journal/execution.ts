@@ -13,6 +13,8 @@ import { isConclusive } from '../../outcome/verdict.ts';
 import { planSize } from '../../report/audit/words.ts';
 import { evidenceOf } from '../../report/journal/evidence.ts';
 import { factsOf } from '../../report/journal/journal.ts';
+import { type EntryOf, entriesOfType, type Unstamped } from '../../report/journal/schema.ts';
+import { traceFields } from '../../report/leads/leads.ts';
 import { isWrongResponse } from '../../run/self-test/mistake.ts';
 import { guaranteesOf } from '../applicable/workloads.ts';
 import { callRun, notStarted } from '../call-result.ts';
@@ -34,7 +36,7 @@ export function appendRun(
   const suspectedKinds = (signature: string): readonly string[] =>
     plan.schedule.filter(({ id }) => suspectsOf(outcome, signature).includes(id)).map(({ kind }) => kind);
   const checks = run ? guaranteesOf(run.workload) : [];
-  journal.append({
+  const entry: Unstamped<EntryOf<'run'>> = {
     ...{ type: 'run', ...circumstances, result, path: directory && journal.pathOf(directory) },
     ...(replaces?.directory && { replaces: journal.pathOf(replaces.directory) }),
     ...(outcome.alongside && { alongside: journal.pathOf(outcome.alongside) }),
@@ -46,7 +48,8 @@ export function appendRun(
     planned: plannedFaults(outcome, circumstances.isCutShort === true),
     ...evidenceOf(outcome, { record: run?.record, claims: plan.claims, checks, suspectedKinds }),
     held: heldIn(outcome),
-  });
+  };
+  journal.append({ ...entry, ...(run?.trace && traceFields(entry, run.trace, entriesOfType(journal, 'run'))) });
 }
 
 /** Stands for runs that never began. Without an error, the reason is that no time was left. */

@@ -47,15 +47,17 @@ export async function copyNewLogs(
   since: ReadonlyMap<string, number>,
   directory: string,
 ): Promise<void> {
-  for (const name of readdirSync(folder, { recursive: true, encoding: 'utf8' })) {
-    const [from, to] = [join(folder, name), join(directory, name)];
-    const [found, copied] = [statSync(from, { throwIfNoEntry: false }), since.get(name) ?? 0];
-    if (!found?.isFile()) continue;
+  // All files are measured at once, so that a log and its arrival times are cut at the same place.
+  const parts = readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap(name => {
+    const [found, copied] = [statSync(join(folder, name), { throwIfNoEntry: false }), since.get(name) ?? 0];
+    if (!found?.isFile()) return [];
     // A log shrinks when it reaches its size limit.
     const start = found.size < copied ? 0 : copied;
-    if (found.size <= start) continue;
     copiedBytes.set(name, found.size);
-    mkdirSync(dirname(to), { recursive: true });
-    await pipeline(createReadStream(from, { start, end: found.size - 1 }), createWriteStream(to));
+    return found.size > start ? [{ name, start, end: found.size - 1 }] : [];
+  });
+  for (const { name, ...range } of parts) {
+    mkdirSync(dirname(join(directory, name)), { recursive: true });
+    await pipeline(createReadStream(join(folder, name), range), createWriteStream(join(directory, name)));
   }
 }

@@ -1,9 +1,10 @@
 /**
  * What a report keeps of the logs of the nodes, and when each line was written.
  */
-import { appendFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
+import fc from 'fast-check';
 import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { NodeLogText } from '../../../src/report/data.ts';
 import { logClock, timestampOf } from '../../../src/report/run-report/line-time.ts';
@@ -18,17 +19,9 @@ beforeEach(() => {
 
 afterEach(() => rmSync(path, { recursive: true, force: true }));
 
-function logs(files: Readonly<Record<string, string | Buffer>>): readonly NodeLogText[] {
+function logs(files: Readonly<Record<string, string | Buffer>>, moments = {}): readonly NodeLogText[] {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(path, name), text);
-  return readNodeLogs(path, zeroMs);
-}
-
-/** The first and the last line before the gap, the number of lines in the gap, the first and the last line after it. */
-function ends({ lines, leftOut }: NodeLogText): unknown[] {
-  const after = leftOut?.after ?? 0;
-  return [lines[0], lines[after - 1], leftOut?.count, lines[after], lines.at(-1)].map(part =>
-    typeof part === 'object' ? part.text : part,
-  );
+  return readNodeLogs(path, zeroMs, { mostBytes: 300_000, ...moments });
 }
 
 function total(read: readonly NodeLogText[]): number {
@@ -134,48 +127,52 @@ describe('the logs of the nodes', () => {
     expect(log?.lines.map(({ text }) => text)).toEqual(['\ufffd\ufffd', '\0a\ufffd']);
   });
 
-  test('have lines of at most 1,000 characters', () => {
-    const [log] = logs({ 'n1.log': `${'x'.repeat(1000)}\n${'y'.repeat(1001)}\n` });
-    expect(log?.lines.map(({ text }) => text)).toEqual(['x'.repeat(1000), `${'y'.repeat(1000)}… (cut)`]);
-  });
-
-  test('keep their beginning and their end if they have many lines', () => {
-    const [log] = logs({ 'n1.log': Array.from({ length: 5_000 }, (_, at) => `line ${at + 1}\n`).join('') });
-    expect(ends(log as NodeLogText)).toEqual(['line 1', 'line 1000', 3_000, 'line 4001', 'line 5000']);
-    expect(log?.lines.length).toBe(2_000);
-  });
-
-  test('keep whole lines of their beginning and end if they have many characters, and count the others', () => {
+  test('have the time at which each line began to arrive, whatever it says itself', () => {
     const [log] = logs({
-      'n1.log': Array.from({ length: 9_000 }, (_, at) => `${at + 1} ${'x'.repeat(194)}\n`).join(''),
+      'n1.log': 'é\nI1229 b\n2020-01-01T00:00:00Z c\n',
+      'n1.times': `${zeroMs + 5} 5\n${zeroMs + 9} 29\n${zeroMs}`,
     });
-    const [first, before, count, after, last] = ends(log as NodeLogText).map(part => Number.parseInt(String(part)));
-    expect([first, last]).toEqual([1, 9_000]);
-    expect((after as number) - (before as number) - 1).toBe(count);
-    expect(log?.lines.every(({ text }) => /^\d+ x{194}$/.test(text))).toBe(true);
-    expect(total([log as NodeLogText])).toBeGreaterThan(295_000);
-    expect(total([log as NodeLogText])).toBeLessThan(300_000);
+    expect(log?.lines.map(({ time }) => time)).toEqual([5e6, 5e6, 9e6]);
   });
 
-  test('share the space: what a short log does not need is left to the others', () => {
-    const long = Array.from({ length: 9_000 }, (_, at) => `${at} ${'x'.repeat(490)}\n`).join('');
-    const read = logs({ 'n1.log': long, 'n2.log': long, 'n3.log': 'short\n' });
-    const sizes = read.map(log => total([log]));
-    expect(sizes[2]).toBe(5);
-    for (const size of sizes.slice(0, 2)) expect(Math.abs(size - 149_000)).toBeLessThan(1_100);
+  test.each(['1 500\n', '1 20\n2 -20\n3 5\n'])('use their own timestamps if they have shrunk: %j', times => {
+    const [log] = logs({ 'n1.log': '2026-11-21T20:43:11.5Z one\n', 'n1.times': times });
+    expect(log?.lines[0]?.time).toBe(1.5e9);
   });
 
-  test('are cut even if they are one line', () => {
-    const [log] = logs({ 'n1.log': 'x'.repeat(1_000_000) });
-    expect(log?.lines.map(({ text }) => text)).toEqual([`${'x'.repeat(1000)}… (cut)`]);
+  test('keep errors, both ends and what is near incidents and faults, and share the space', () => {
+    const lines = Array.from(
+      { length: 20_000 },
+      (_, at) => `${`${at} ${at === 3000 ? 'ERROR' : ''}`.padEnd(99, '.')}\n`,
+    );
+    const times = lines.map((_, at) => `${zeroMs + at} 100\n`).join('');
+    const read = logs(
+      { 'n1.log': lines.join(''), 'n1.times': times, 'n2.log': 'short\n' },
+      { incidents: [10e9], faults: [15e9] },
+    );
+    const kept = new Set(read[0]?.lines.map(({ text }) => Number.parseInt(text)));
+    expect([0, 3000, 6000, 9500, 10_500, 13_000, 15_000, 19_999].filter(at => !kept.has(at))).toEqual([6000, 13_000]);
+    expect(read[1]?.leftOut).toBe(null);
+    expect(total(read)).toBeGreaterThan(285_000);
+    expect(total(read)).toBeLessThan(300_000);
   });
 
-  test('of 100 MB are read at both ends, and the number of lines between is estimated', () => {
-    const block = `${'x'.repeat(99)}\n`.repeat(100_000);
-    for (let count = 0; count < 10; count++) appendFileSync(join(path, 'n1.log'), block);
-    const [log] = readNodeLogs(path, zeroMs);
-    expect(log?.lines.length).toBe(2_000);
-    expect(log?.leftOut).toEqual({ count: 1_000_000, after: 1_000 });
+  test('account for every line, in its place, whatever the lengths', () => {
+    const lengths = fc.array(
+      fc.oneof(fc.nat(50), fc.nat(20_000), fc.constantFrom(4094, 4095, 16_097, 16_098, 300_000)),
+      { minLength: 1, maxLength: 40, size: 'max' },
+    );
+    const property = fc.property(lengths, fc.boolean(), fc.nat(400_000), (all, isEnded, mostBytes) => {
+      const written = all.map((length, at) => `${at}${'x'.repeat(length)}`);
+      const log = logs({ 'n1.log': written.join('\n') + (isEnded ? '\n' : '') }, { mostBytes })[0] as NodeLogText;
+      for (const { after, count } of log.gaps ?? (log.leftOut ? [log.leftOut] : []))
+        expect(written.splice(after, count)).toHaveLength(count);
+      expect(log.lines.map(({ text }) => text)).toEqual(
+        written.map(text => (text.length > 4000 ? `${text.slice(0, 4000)}… (cut)` : text)),
+      );
+      expect(log.truncated ?? 0).toBe(written.filter(({ length }) => length > 4000).length);
+    });
+    fc.assert(property, { numRuns: 50 });
   });
 
   test('are files, and anything else is ignored', () => {

@@ -123,7 +123,7 @@ export function boundField<
   return field;
 }
 
-function hashOf(patch: object): string {
+export function hashOf(patch: object): string {
   return `#${new URLSearchParams(Object.entries(patch).map(([name, value]) => [name, String(value)])).toString()}`;
 }
 

@@ -13,6 +13,7 @@ import { counterexample } from './counterexample/counterexample.ts';
 import { detail } from './detail/detail.ts';
 import { errors } from './errors/errors.ts';
 import { faults } from './faults/faults.ts';
+import { files } from './files.ts';
 import { anomalyOfCase } from './finding/cases.ts';
 import { finding } from './finding/finding.ts';
 import { shortcuts } from './keys.ts';
@@ -22,6 +23,7 @@ import { latencyDistribution } from './latency-distribution/latency-distribution
 import { logs } from './logs/logs.ts';
 import { messages } from './messages/messages.ts';
 import { neighbours } from './neighbours/neighbours.ts';
+import { nodes } from './nodes/nodes.ts';
 import type { Context, CreatePanel } from './panel.ts';
 import { properties } from './properties.ts';
 import { setup } from './setup/setup.ts';
@@ -36,6 +38,7 @@ const panels: readonly CreatePanel[] = [
   counterexample,
   properties,
   timeline,
+  nodes,
   errors,
   throughput,
   latency,
@@ -48,6 +51,7 @@ const panels: readonly CreatePanel[] = [
   messages,
   logs,
   table,
+  files,
   setup,
 ];
 
@@ -57,6 +61,9 @@ const ofClients: ReadonlySet<CreatePanel> = new Set([throughput, latency, lanes,
 openPage(async (payload, main) => {
   const report = await decodeReport(payload);
   const state = createState(report.data, Math.max(0, anomalyOfCase(report, 0)));
+  // A link from the audit page knows only the case.
+  if (state.view.case > 0 && !location.hash.includes('anomaly='))
+    state.set({ anomaly: Math.max(0, anomalyOfCase(report, state.view.case)) });
   const context: Context = { report, state };
   const hasClients = report.operations.functions.some(name => name !== assertionsFunction);
   const shown = panels

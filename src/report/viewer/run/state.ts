@@ -10,6 +10,8 @@ const first = {
   to: 0,
   /** The panel that a link leads to; "" for none. */
   at: '',
+  /** The time to which a link into the logs leads. */
+  moment: null as number | null,
   /** The selected operation. */
   operation: null as number | null,
   /** Index of the case that the first screen shows. */
@@ -74,7 +76,16 @@ function within(view: View, whole: Span): View {
   return { ...view, from, to: from + span };
 }
 
-const numbers: ReadonlySet<keyof View> = new Set(['from', 'to', 'operation', 'case', 'anomaly', 'order', 'step']);
+const numbers: ReadonlySet<keyof View> = new Set([
+  'from',
+  'to',
+  'moment',
+  'operation',
+  'case',
+  'anomaly',
+  'order',
+  'step',
+]);
 const choices: Partial<Record<keyof View, readonly string[]>> = {
   axis: ['time', 'order'],
   group: ['key', 'process', 'node'],

@@ -2,15 +2,18 @@
  * The log of a container: what it prints on both streams, over all its restarts, with a line of ours at each start and
  * end.
  */
-import { createWriteStream, mkdirSync, type WriteStream } from 'node:fs';
+import { closeSync, mkdirSync, openSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { type Duplex, Writable } from 'node:stream';
 import { finished } from 'node:stream/promises';
 import { StringDecoder } from 'node:string_decoder';
 import type Docker from 'dockerode';
+import { orElse } from '../../../base/or-else.ts';
 import { HiddenLines } from '../../../base/secrets/hidden-lines.ts';
 import { wallTime } from '../../../base/time.ts';
 import { watchLogSize } from '../../log-limit.ts';
+import { Arrivals, watchUsage } from '../../node-records.ts';
+import { containerMeter } from './container-usage.ts';
 
 const keptLines = 100;
 const shownLines = 10;
@@ -20,7 +23,10 @@ export class ContainerLog implements AsyncDisposable {
   readonly path: string;
   /** Called with every line that the container prints. */
   readonly listeners: ((line: string) => void)[] = [];
-  private readonly file: WriteStream;
+  /** Null once it is closed. */
+  private file: number | null;
+  private readonly arrivals: Arrivals;
+  private pending = '';
   private readonly sizeWatch: Disposable;
   private lines: readonly string[] = [];
   private end: () => void = () => undefined;
@@ -29,15 +35,14 @@ export class ContainerLog implements AsyncDisposable {
   constructor(path: string) {
     mkdirSync(dirname(path), { recursive: true });
     this.path = path;
-    this.file = createWriteStream(path, { flags: 'a' });
+    this.file = orElse(() => openSync(path, 'a'), null);
+    this.arrivals = new Arrivals(path);
     this.sizeWatch = watchLogSize(path);
-    // When our disk is full, the run has greater problems than its logs.
-    this.file.on('error', () => undefined);
   }
 
   /** Writes a line of ours. */
   mark(text: string): void {
-    this.file.write(`--- ordeal ${wallTime()} ${text} ---\n`);
+    this.write(`--- ordeal ${wallTime()} ${text} ---\n`);
   }
 
   /** Records what the container prints from now on until it ends. Must be called before the container is started. */
@@ -47,7 +52,9 @@ export class ContainerLog implements AsyncDisposable {
     const stream = await container.attach({ stream: true, stdout: true, stderr: true });
     const outputs = [this.output(), this.output()] as const;
     container.modem.demuxStream(stream, ...outputs);
+    const usage = watchUsage(this.path, containerMeter(container));
     this.end = () => {
+      usage[Symbol.dispose]();
       // A container that was there before the run goes on printing.
       (stream as Duplex).destroy();
       for (const output of outputs) output.end();
@@ -73,11 +80,25 @@ export class ContainerLog implements AsyncDisposable {
   }
 
   private keep(text: string): void {
-    this.file.write(text);
+    this.write(text);
     const printed = text.trimEnd().split(/\r?\n/);
     for (const listener of this.listeners) for (const line of printed) listener(line);
     const last = printed.slice(-keptLines);
     this.lines = [...this.lines, ...last.map(line => line.slice(0, longestLine))].slice(-keptLines);
+  }
+
+  /** What arrives together is written together. */
+  private write(text: string): void {
+    if (this.pending === '') queueMicrotask(() => this.flush());
+    this.pending += text;
+  }
+
+  /** Synchronous, so that the log and its arrival times always match. */
+  private flush(): void {
+    const { file, pending } = this;
+    this.pending = '';
+    // When our disk is full, the run has greater problems than its logs.
+    if (file !== null) this.arrivals.add(orElse(() => writeSync(file, pending), 0));
   }
 
   /** Resolves when everything that the container has printed since its last start was recorded. */
@@ -93,7 +114,10 @@ export class ContainerLog implements AsyncDisposable {
   async [Symbol.asyncDispose](): Promise<void> {
     this.end();
     await this.following;
-    await new Promise<void>(resolve => this.file.end(resolve));
+    this.flush();
+    if (this.file !== null) closeSync(this.file);
+    this.file = null;
+    this.arrivals[Symbol.dispose]();
     this.sizeWatch[Symbol.dispose]();
   }
 }

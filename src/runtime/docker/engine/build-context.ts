@@ -81,7 +81,7 @@ export function archiveOf({ directory, entries }: BuildContext): Readable {
 /** Earlier runs keep their files here. With them in the image, each run would have to build it again. */
 const recordings = '.ordeal';
 
-function entriesOf(build: Build): Iterable<Entry> {
+export function entriesOf(build: Build): Iterable<Entry> {
   const { directory } = build;
   const file = [`${dockerfileOf(build)}.dockerignore`, join(directory, '.dockerignore')].find(existsSync);
   const rules = file ? readFileSync(file, 'utf8') : '';

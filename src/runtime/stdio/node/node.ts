@@ -20,7 +20,9 @@ import { type GroupSignal, processState } from '../../processes/process-group.ts
 import type { ReaperLink } from '../../processes/reaper-link.ts';
 import { type Message, parseMessage } from '../message.ts';
 import { endedEarly, endedSentence, inBackground, notReady, notStarted, protocolBroken } from './node-errors.ts';
+import { watchUsage } from '../../node-records.ts';
 import { ProcessLog } from '../../processes/process-log.ts';
+import { processUsage } from '../../processes/process-usage.ts';
 import { type Ending, NodeProcess } from './node-process.ts';
 
 export interface NodeOptions {
@@ -65,7 +67,7 @@ export class StdioNode {
   constructor(options: NodeOptions) {
     this.name = options.name;
     this.command = options.command;
-    this.log = new ProcessLog(options.logPath);
+    this.log = new ProcessLog(options.logPath, { recordsArrivals: true });
     this.options = options;
   }
 
@@ -189,6 +191,8 @@ export class StdioNode {
     this.brokenLines = 0;
     this.ready = false;
     this.waiting = [];
+    const usage = watchUsage(this.log.path, async () => processUsage(child.pid));
+    void child.gone.then(() => usage[Symbol.dispose]());
     void child.gone.then(ending => this.gone(child, ending));
     return child;
   }

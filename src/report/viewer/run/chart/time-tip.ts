@@ -3,7 +3,7 @@
  */
 
 import type { ReportData } from '../../../data.ts';
-import { showTime } from '../../../format.ts';
+import { showClock, showTime } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { faultWords } from './fault-words.ts';
 import type { Surface } from './gestures.ts';
@@ -36,11 +36,12 @@ export function withTimeTip({ element: canvas, scale }: Surface, describe: Descr
 }
 
 /** `12.300 s, main`, and a line for each fault in force. */
-export function momentWords({ hasTimes, phases, faults }: ReportData, time: number): readonly HTMLElement[] {
+export function momentWords({ hasTimes, phases, faults, zeroMs }: ReportData, time: number): readonly HTMLElement[] {
   const phase = phases.findLast(({ time: begin }) => begin <= time)?.name.replace('-', ' ');
   const active = faults.filter(({ beginTime, endTime }) => beginTime <= time && time < (endTime ?? Infinity));
   return [
     element('p', { class: 'words' }, [showTime(time, hasTimes), ...(phase === undefined ? [] : [phase])].join(', ')),
+    ...(zeroMs === undefined ? [] : [element('p', {}, `${showClock(time, zeroMs)} UTC`)]),
     ...active.map(fault => element('p', {}, faultWords(fault))),
   ];
 }

@@ -30,7 +30,7 @@ export function barButton({ bar, x, y, width, words }: SceneBar, isBlocked: bool
   const shape = { x, y, width, height: barHeight, rx: Math.min(5, width / 2) };
   return svg(
     'g',
-    { class: kinds.join(' '), ...operationButton(bar.id, caption === '' ? bar.words : `${bar.words}, ${caption}`) },
+    { class: kinds.join(' '), ...operationButton(bar.id) },
     svg('title', {}, `#${bar.id} ${showProcess(bar.process, bar.node)}: ${bar.whole}`),
     svg('rect', { class: 'base', ...shape }),
     svg('rect', { class: 'tint', ...shape }),

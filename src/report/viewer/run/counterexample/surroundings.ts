@@ -5,7 +5,10 @@
 import type { Anomaly } from '../../../../checker/checker.ts';
 import type { ReportFault } from '../../../data.ts';
 import { button, element } from '../../parts/dom.ts';
+import { logView } from '../../parts/log-view.ts';
 import { faultTime, faultWords } from '../chart/fault-words.ts';
+import { anomalyOfCase } from '../finding/cases.ts';
+import { shownIncident } from '../finding/incident.ts';
 import { spanAround } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
 import type { Bar } from './bars.ts';
@@ -13,11 +16,16 @@ import { overlappingFaults } from './scene.ts';
 
 const mostFaults = 8;
 
-export function surroundings({ report, state }: Context, anomaly: Anomaly, bars: readonly Bar[]): HTMLElement {
+export function surroundings(context: Context, anomaly: Anomaly, bars: readonly Bar[]): HTMLElement {
+  const { report, state } = context;
   const { data, operations } = report;
   const ids = bars.map(({ id }) => id);
   const span = spanAround(report, state, ids);
   const key = anomaly.key === null ? '' : (operations.keys[operations.key[bars[0]?.id ?? 0] ?? 0] ?? '');
+  const showLogs = (): void => {
+    const isShownCase = anomalyOfCase(report, state.view.case) === state.view.anomaly;
+    state.set(logView((isShownCase ? shownIncident(context) : null) ?? span ?? state.view));
+  };
   return element(
     'div',
     { class: 'surroundings' },
@@ -26,7 +34,7 @@ export function surroundings({ report, state }: Context, anomaly: Anomaly, bars:
       'p',
       { class: 'actions screen-only' },
       button('show in lanes', () => state.set({ ...span, key, at: 'lanes' })),
-      data.logs.length === 0 ? null : button('show node logs', () => state.set({ ...span, at: 'logs' })),
+      data.logs.length === 0 ? null : button('show node logs', showLogs),
     ),
   );
 }

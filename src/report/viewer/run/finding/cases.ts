@@ -3,7 +3,7 @@
  */
 import type { Case, Finding } from '../../../../diagnosis/finding.ts';
 import type { Report } from '../../../data.ts';
-import { anomaliesOf } from '../operations/anomalies.ts';
+import { anomaliesOf, proofOf } from '../operations/anomalies.ts';
 import type { Context } from '../panel.ts';
 
 export interface ListedCase extends Case {
@@ -21,11 +21,10 @@ export function shownCase({ report, state }: Context): ListedCase | null {
   return cases[state.view.case] ?? cases[0] ?? null;
 }
 
-/** The index of the anomaly with the same operations, or else with the same key; -1 if there is none. */
+/** The index of the anomaly that shows the same incident, or else the same key; -1 if there is none. */
 export function anomalyOfCase(report: Report, at: number): number {
-  const { key, operations } = casesOf(report)[at] ?? { key: null, operations: [] };
-  const ids = operations.map(({ id }) => id).join();
+  const shown = casesOf(report)[at];
   const anomalies = anomaliesOf(report);
-  const same = anomalies.findIndex(anomaly => anomaly.operations.toSorted((one, other) => one - other).join() === ids);
-  return same >= 0 ? same : anomalies.findIndex(one => one.key === key);
+  const same = shown ? proofOf(shown, anomalies) : -1;
+  return same >= 0 ? same : anomalies.findIndex(one => one.key === (shown?.key ?? null));
 }

@@ -22,7 +22,7 @@ function resultChip(result: CheckResult): HTMLElement {
   return element(
     'li',
     { class: validity },
-    element('span', { class: 'mark', 'aria-label': validity }, markOf(result).mark),
+    element('span', { class: 'mark', role: 'img', 'aria-label': validity }, markOf(result).mark),
     element('strong', {}, checker),
     ` ${showForeign(summary, 300)}`,
   );

@@ -18,6 +18,7 @@ import { casePicture } from './case-picture.ts';
 import { type ListedCase, shownCase } from './cases.ts';
 import { chips } from './chips.ts';
 import { imageButtons } from './image-buttons.ts';
+import { incidentLine } from './incident.ts';
 import { otherCases } from './others.ts';
 import { runFacts } from './run-facts.ts';
 
@@ -40,6 +41,7 @@ export function finding(context: Context): HTMLElement {
       ...command(data.reproduce),
       ...imageButtons(context, place),
       ...pageButtons(data.markdown),
+      data.files?.audit && element('a', { href: data.files.audit, class: 'screen-only' }, 'audit page'),
     ),
   );
   bindOperations(context, header);
@@ -79,13 +81,14 @@ function contentOf(context: Context, width: number): readonly (HTMLElement | nul
   const shown = shownCase(context);
   const title = shown && `${isNew(shown.finding) ? '' : 'Known: '}${shown.finding.title}`;
   const heading = element('h1', {}, showForeign(title ?? report.data.verdict.title, 300));
-  if (!shown) return [heading];
+  if (!shown) return [heading, incidentLine(context)];
   const picture = width === 0 ? null : casePicture(context, shown, width);
   return [
     heading,
     sentence(shown.sentences.join('\n'), report.operations.length),
     claims(shown),
     picture && scrolling(picture),
+    incidentLine(context),
     otherCases(context),
   ];
 }

@@ -76,7 +76,7 @@ function nameOf({ node, y, height }: FindingScene['rows'][number], role: string)
 function operation({ bar, x, y, width }: FindingScene['bars'][number]): SVGElement {
   return svg(
     'g',
-    { class: `cited ${bar.part}`, ...operationButton(bar.id, bar.words) },
+    { class: `cited ${bar.part}`, ...operationButton(bar.id) },
     svg('rect', { x, y, width, height: barHeight, rx: 5 }),
     svg('text', { x: x + 10, y: y + 20 }, bar.words, svg('tspan', { class: 'id', dx: 6 }, `#${bar.id}`)),
     bar.remark === null ? null : svg('text', { class: 'remark', x: x + 2, y: y + barHeight + 14 }, bar.remark),

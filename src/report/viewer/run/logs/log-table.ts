@@ -4,12 +4,14 @@
  */
 
 import type { Report } from '../../../data.ts';
-import { showForeign, showTime } from '../../../format.ts';
+import { showClock, showForeign, showTime } from '../../../format.ts';
+import { errorLevel } from '../../../log-kinds.ts';
 import { element } from '../../parts/dom.ts';
 import { dataTable } from '../../parts/table.ts';
 import { nodeName } from '../chart/node-look.ts';
 import type { selectedDuring } from '../operations/selection.ts';
 import { operationWords } from '../operations/words.ts';
+import type { Span } from '../state.ts';
 import type { LogEntry } from './merge-logs.ts';
 
 interface LogTable {
@@ -18,12 +20,19 @@ interface LogTable {
   readonly columns: boolean;
   /** The selected operation. */
   readonly during: ReturnType<typeof selectedDuring>;
+  /** Set after a link into the logs. */
+  readonly moment: number | null;
+  readonly incident: Span | null;
 }
 
-const longestLine = 2000;
+const longestLine = 5000;
 
-export function logTable({ data, operations }: Report, { shown, columns, during }: LogTable): HTMLElement {
-  const { logs, header, hasTimes } = data;
+export function logTable(
+  { data, operations }: Report,
+  { shown, columns, during, moment, incident }: LogTable,
+): HTMLElement {
+  const { logs, header, hasTimes, zeroMs } = data;
+  const clocks = zeroMs === undefined ? ['time'] : ['time', 'UTC'];
   const nameOf = (log: number): HTMLElement => {
     const node = logs[log]?.node ?? '';
     return nodeName(node, header.nodes.indexOf(node));
@@ -34,24 +43,36 @@ export function logTable({ data, operations }: Report, { shown, columns, during 
     const isSameTime = before?.time === entry.time && before.log === entry.log;
     const time = entry.stamped && !isSameTime ? timeWords(entry, hasTimes) : '';
     const isWithin = during !== null && entry.time >= during.from && entry.time <= during.to;
-    const line = element('td', { class: 'line' }, lineText(entry));
+    const line = element('td', { class: errorLevel.test(entry.text) ? 'line severe' : 'line' }, lineText(entry));
     return element(
       'tr',
-      { class: `log-${entry.kind}${isWithin ? ' within' : ''}` },
+      {
+        class: `log-${entry.kind}${isWithin ? ' within' : ''}${entry.time === moment ? ' linked' : ''}`,
+        'data-time': String(entry.time),
+      },
       element('td', { class: 'time' }, time),
+      zeroMs !== undefined && element('td', { class: 'time' }, time && showClock(entry.time, zeroMs)),
       ...(columns
         ? logs.map((_, log) => (log === entry.log ? line : element('td')))
         : [element('td', { class: 'node' }, nameOf(entry.log)), line]),
     );
   });
-  // An operation that was invoked before the first line has no place of its own.
-  const invoked = during === null ? -1 : shown.findIndex(({ time }) => time >= during.from);
-  if (during && invoked >= 0 && during.from >= (shown[0]?.time ?? 0)) {
-    const words = `operation #${during.id} ${operationWords(operations, during.id)} is invoked`;
-    const cell = element('td', { colspan: 1 + heads.length }, `▸ ${showTime(during.from, hasTimes)}: ${words}`);
-    rows.splice(invoked, 0, element('tr', { class: 'operation' }, cell));
-  }
-  return dataTable(columns ? 'log-lines by-column' : 'log-lines', ['time', ...heads], rows);
+  const table = dataTable(
+    columns ? 'log-lines by-column' : 'log-lines',
+    [...clocks.map(name => element('th', { scope: 'col', class: 'time' }, name)), ...heads],
+    rows,
+  );
+  const divide = (kind: 'operation' | 'incident', time: number, words: string): void => {
+    const cell = element('td', { colspan: clocks.length + heads.length }, `▸ ${showTime(time, hasTimes)}: ${words}`);
+    const next = rows[shown.findIndex(entry => entry.time >= time)] ?? null;
+    table.tBodies[0]?.insertBefore(element('tr', { class: kind, 'data-time': String(time) }, cell), next);
+  };
+  // An operation that was invoked before the first line or after the last has no place of its own.
+  if (during && during.from >= (shown[0]?.time ?? 0) && during.from <= (shown.at(-1)?.time ?? -1))
+    divide('operation', during.from, `operation #${during.id} ${operationWords(operations, during.id)} is invoked`);
+  if (incident && incident.from < incident.to) divide('incident', incident.from, 'the incident begins');
+  if (incident) divide('incident', incident.to, 'by now it has gone wrong');
+  return table;
 }
 
 /** `12.345 s`, or `≈ 12 s` where the log says only the second. */

@@ -1,13 +1,17 @@
 /**
  * The lines that all nodes logged in the visible time, in order of time.
  */
+import { formatBytes } from '../../../../base/bytes.ts';
+import { orElse } from '../../../../base/or-else.ts';
 import { countOf, showCount } from '../../../../base/text.ts';
 import type { ReportData } from '../../../data.ts';
 import { showForeign, showTime } from '../../../format.ts';
+import { pageLogBytes } from '../../../log-kinds.ts';
 import { button, element, fill, select } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
-import { centredOn } from '../chart/show-span.ts';
+import { centredOn, isWhole } from '../chart/show-span.ts';
+import { shownIncident } from '../finding/incident.ts';
 import { type Focus, focusOf } from '../operations/focus.ts';
 import { selectedDuring } from '../operations/selection.ts';
 import type { Context } from '../panel.ts';
@@ -15,11 +19,14 @@ import { logTable } from './log-table.ts';
 import { type ChosenLines, chooseLines, type LogEntry, mergeLogs } from './merge-logs.ts';
 
 const mostLines = 500;
+/** A quiet store may have logged nothing near an incident. */
+const linesBeforeMoment = 20;
 
 export function logs(context: Context): HTMLElement | null {
   const { report, state } = context;
   if (report.data.logs.every(({ lines }) => lines.length === 0)) return null;
   const text = element('input', { type: 'search', id: 'logs-text', placeholder: 'search the logs' });
+  const isPattern = element('input', { type: 'checkbox', id: 'logs-pattern' });
   const layout = select('logs-layout', [
     { value: 'merged', label: 'one column' },
     { value: 'columns', label: 'one column per node' },
@@ -30,35 +37,90 @@ export function logs(context: Context): HTMLElement | null {
     {
       id: 'logs',
       title: 'Node logs',
-      hint: 'Log lines of all nodes in the visible range. A line without a timestamp stays below the line that it follows in its file.',
+      hint: 'Log lines of all nodes in the visible range, by arrival time. If that was not recorded, their own timestamps are used.',
       state,
     },
     element(
       'p',
       { class: 'controls' },
       element('label', {}, 'containing ', text),
+      element('label', {}, isPattern, ' regular expression'),
       element('label', {}, 'layout ', layout),
     ),
     summary,
+    unsearched(report.data),
     box,
     undatedLogs(report.data),
   );
   let entries: readonly LogEntry[] | null = null;
   const refresh = whenVisible(panel, () => {
     entries ??= mergeLogs(report.data.logs);
-    const { from, to } = state.view;
+    // Nodes also log before the first event of the history and after its last.
+    const { from, to } = isWhole(state) ? { from: -Infinity, to: Infinity } : state.view;
     const focus = focusOf(report, state.view);
-    const chosen = chooseLines(entries, { from, to, text: text.value, focus: focus.time, most: mostLines });
+    const wanted = isPattern.checked ? orElse(() => new RegExp(text.value, 'i'), null) : text.value;
+    text.setAttribute('aria-invalid', String(wanted === null));
+    box.hidden = wanted === null;
+    if (wanted === null) return fill(summary, 'This is not a valid regular expression.');
+    const moment = focus.time === state.view.moment ? focus.time : null;
+    const before = state.view.moment !== null && text.value === '' ? linesBeforeMoment : 0;
+    const chosen = chooseLines(entries, { from, to, text: wanted, before, focus: focus.time, most: mostLines });
     const { shown } = chosen;
     const during = selectedDuring(report, state.view, state.view);
-    fill(summary, ...summaryWords(context, chosen, text.value, focus));
+    fill(summary, ...summaryWords(context, chosen, text.value, focus), ...beyondRange(context, chosen, text.value));
     box.hidden = shown.length === 0;
-    fill(box, logTable(report, { shown, columns: layout.value === 'columns', during }));
+    const incident = moment === null ? null : shownIncident(context);
+    fill(box, logTable(report, { shown, columns: layout.value === 'columns', during, moment, incident }));
+    if (moment !== null) scrollTo(box, moment);
   });
   text.addEventListener('input', refresh);
+  isPattern.addEventListener('change', refresh);
   layout.addEventListener('change', refresh);
-  state.watch(['from', 'to', 'operation', 'anomaly'], refresh);
+  state.watch(['from', 'to', 'operation', 'anomaly', 'case', 'moment'], refresh);
   return panel;
+}
+
+function scrollTo(box: HTMLElement, time: number): void {
+  const rows = [...box.querySelectorAll<HTMLElement>('[data-time]')];
+  const row = rows.find(({ dataset }) => Number(dataset['time']) >= time) ?? rows.at(-1);
+  box.scrollTop = (row?.offsetTop ?? 0) - box.clientHeight / 2;
+}
+
+function beyondRange(
+  { state }: Context,
+  { shown, matching, elsewhere }: ChosenLines,
+  text: string,
+): readonly (Node | string)[] {
+  if (!isWhole(state) && shown.some(({ until }) => until < state.view.from))
+    return [' The last lines before the range are shown too.'];
+  if (text === '' || elsewhere === 0) return [];
+  return [
+    ` ${showCount(elsewhere)}${matching > 0 ? ' more' : ''} outside the range: `,
+    button('search the whole run', () => state.set(state.whole)),
+  ];
+}
+
+function blindSpots({ logs: all }: ReportData): readonly string[] {
+  return all.flatMap(({ node, lines, leftOut, truncated }) => {
+    const isUndated = lines.length > 0 && lines.every(({ time }) => time === null);
+    const parts = [
+      ...(leftOut ? [countOf(leftOut.count, 'omitted line')] : []),
+      ...(truncated ? [`the end of ${countOf(truncated, 'long line')}`] : []),
+      ...(isUndated ? ['the undated lines'] : []),
+    ];
+    return parts.length === 0 ? [] : [`${parts.join(' and ')} of nodes/${showForeign(node, 60)}.log`];
+  });
+}
+
+function unsearched(data: ReportData): HTMLElement | null {
+  const spots = blindSpots(data);
+  if (spots.length === 0) return null;
+  const rule = `The page holds up to ${formatBytes(pageLogBytes)} of logs, preferring errors and lines near findings and faults.`;
+  return element(
+    'p',
+    { class: 'aside unsearched' },
+    `The search cannot see ${spots.join('; ')}. ${rule} The run directory has the whole files.`,
+  );
 }
 
 function summaryWords(
@@ -71,7 +133,9 @@ function summaryWords(
   const { hasTimes } = report.data;
   const containing = text === '' ? '' : ` containing “${showForeign(text, 60)}”`;
   if (matching === 0) {
-    if (nearest === null) return [text === '' ? 'No lines in the visible range.' : `No lines${containing} in any log.`];
+    const where = blindSpots(report.data).length > 0 ? 'the searched part of the logs' : 'any log';
+    if (nearest === null)
+      return [text === '' ? 'No lines in the visible range.' : `No lines${containing} in ${where}.`];
     return [
       `No lines${containing} in the visible range. The nearest is at ${showTime(nearest.time, hasTimes)}: `,
       button('go there', () => state.set(centredOn(nearest.time, state.view))),
@@ -99,7 +163,7 @@ function undatedLogs({ logs: all }: ReportData): HTMLElement | null {
       'details',
       {},
       element('summary', {}, `${showForeign(node, 60)}: ${countOf(lines.length, 'line')} without a timestamp`),
-      element('pre', { class: 'scroll-box' }, shown.map(line => showForeign(line.text, 2000)).join('\n')),
+      element('pre', { class: 'scroll-box', tabindex: 0 }, shown.map(line => showForeign(line.text, 2000)).join('\n')),
       rest > 0 ? element('p', { class: 'aside' }, `${countOf(rest, 'more line')} not shown.`) : null,
     );
   });

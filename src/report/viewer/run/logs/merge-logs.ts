@@ -1,11 +1,11 @@
 /**
  * The lines of all nodes in order of time. A line without a timestamp stays with the last line before it that has one.
  *
- * How it can mislead: the timestamps come from the clocks of the nodes. If a fault shifts a clock, its lines are
- * shifted too.
+ * How it can mislead: a line arrives later than it was written if its node buffers its output.
  */
 import { countOf } from '../../../../base/text.ts';
 import type { NodeLogText } from '../../../data.ts';
+import { ownMark } from '../../../log-kinds.ts';
 import { aroundFocus } from '../operations/focus.ts';
 import type { Span } from '../state.ts';
 
@@ -32,23 +32,23 @@ export function mergeLogs(logs: readonly NodeLogText[]): readonly LogEntry[] {
     .toSorted((one, other) => one.time - other.time);
 }
 
-const mark = /^--- ordeal \S+ (.*) ---$/;
-
-function entriesOf({ lines, leftOut }: NodeLogText, log: number): readonly LogEntry[] {
+function entriesOf({ lines, leftOut, gaps = leftOut ? [leftOut] : [] }: NodeLogText, log: number): readonly LogEntry[] {
   const entries: LogEntry[] = [];
   // Lines before the first timestamp are shown with it.
   let time = lines.find(line => line.time !== null)?.time ?? 0;
   let doubt = 0;
+  const omitted = new Map(gaps.map(({ after, count }) => [after, count]));
   const addGap = (at: number): void => {
-    if (leftOut === null || leftOut.count === 0 || leftOut.after !== at) return;
+    const count = omitted.get(at);
+    if (!count) return;
     const until = lines.slice(at).find(line => line.time !== null)?.time ?? Number.POSITIVE_INFINITY;
-    const text = `${countOf(leftOut.count, 'line')} of this log not in the report`;
+    const text = `${countOf(count, 'line')} of this log not in the report`;
     entries.push({ log, time, until, kind: 'gap', stamped: true, text });
   };
   lines.forEach((line, at) => {
     addGap(at);
     time = line.time ?? time;
-    const own = mark.exec(line.text);
+    const own = ownMark.exec(line.text);
     const kind = own ? 'mark' : 'line';
     if (line.time !== null) doubt = line.isWholeSecond ? 1e9 : 0;
     entries.push({ log, time, until: time + doubt, kind, stamped: line.time !== null, text: own?.[1] ?? line.text });
@@ -58,8 +58,10 @@ function entriesOf({ lines, leftOut }: NodeLogText, log: number): readonly LogEn
 }
 
 interface LogChoice extends Span {
-  /** Text that a line must contain, in upper or lower case; "" for all lines. */
-  readonly text: string;
+  /** Text that a line must contain, in upper or lower case, or a pattern; "" for all lines. */
+  readonly text: string | RegExp;
+  /** So many lines before the focus are shown even if they are outside the time range. @default 0 */
+  readonly before?: number;
   readonly focus: number;
   readonly most: number;
 }
@@ -70,13 +72,18 @@ export interface ChosenLines {
   readonly inTime: number;
   /** How many of them contain the text. */
   readonly matching: number;
-  /** If none does, the nearest line outside the time range that contains the text. */
+  /** How many lines outside the time range contain it. */
+  readonly elsewhere: number;
+  /** If none inside does, the nearest line outside the time range that contains the text. */
   readonly nearest: LogEntry | null;
 }
 
-export function chooseLines(entries: readonly LogEntry[], { from, to, text, focus, most }: LogChoice): ChosenLines {
-  const wanted = text.toLowerCase();
-  const matches = (entry: LogEntry): boolean => entry.kind !== 'gap' && entry.text.toLowerCase().includes(wanted);
+export function chooseLines(
+  entries: readonly LogEntry[],
+  { from, to, text, focus, most, before = 0 }: LogChoice,
+): ChosenLines {
+  const wanted = typeof text === 'string' ? new RegExp(text.replaceAll(/[\\^$.*+?()[\]{}|]/g, '\\$&'), 'i') : text;
+  const matches = (entry: LogEntry): boolean => entry.kind !== 'gap' && wanted.test(entry.text);
   const visible = entries.filter(({ time, until }) => time <= to && until >= from);
   const found = visible.filter(entry => entry.kind === 'gap' || matches(entry));
   const matching = found.filter(({ kind }) => kind !== 'gap').length;
@@ -84,10 +91,19 @@ export function chooseLines(entries: readonly LogEntry[], { from, to, text, focu
   const distance = ({ time }: LogEntry): number => Math.abs(time - middle);
   const nearer = (best: LogEntry | null, entry: LogEntry): LogEntry =>
     best === null || distance(entry) < distance(best) ? entry : best;
+  const all = entries.filter(matches);
+  const earlier =
+    before === 0
+      ? []
+      : all
+          .filter(({ time }) => time <= focus)
+          .slice(-before)
+          .filter(({ until }) => until < from);
   return {
-    shown: aroundFocus(found, { most, isBefore: ({ time }) => time < focus }),
+    elsewhere: all.length - matching,
+    shown: aroundFocus([...earlier, ...found], { most, isBefore: ({ time }) => time < focus }),
     inTime: visible.filter(({ kind }) => kind !== 'gap').length,
     matching,
-    nearest: matching > 0 ? null : entries.filter(matches).reduce<LogEntry | null>(nearer, null),
+    nearest: matching > 0 ? null : all.reduce<LogEntry | null>(nearer, null),
   };
 }

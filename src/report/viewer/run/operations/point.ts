@@ -28,9 +28,9 @@ export function bindOperations({ state }: Context, section: HTMLElement): void {
   new MutationObserver(markSelected).observe(section, { childList: true, subtree: true });
 }
 
-/** The attributes of a drawn operation that can be pressed. `words` describe it for screen readers. */
-export function operationButton(id: number, words: string): Readonly<Record<string, string | number>> {
-  return { 'data-operation': id, tabindex: 0, role: 'button', 'aria-label': `#${id} ${words}` };
+/** The attributes of a drawn operation that can be pressed. Its visible text is its name. */
+export function operationButton(id: number): Readonly<Record<string, string | number>> {
+  return { 'data-operation': id, tabindex: 0, role: 'button' };
 }
 
 function operationOf(target: EventTarget | null): string | null {

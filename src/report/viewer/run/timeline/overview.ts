@@ -8,14 +8,15 @@ import { type Box, boxPath, colour, type Paint, type Point, paintOn } from '../.
 import { linearScale } from '../chart/axes.ts';
 import { binsOver, endTimes } from '../chart/bins.ts';
 import { drawFault, drawFaults, faultBox, outline } from '../chart/fault-shade.ts';
+import { type NodeEvent, nodeEvents } from '../chart/node-events.ts';
 import { drawOutcomeStack, outcomeStack } from '../chart/outcome-stack.ts';
-import { plotBox, type TimePaint, type TimeScale, timeTicks } from '../chart/time-scale.ts';
+import { isNarrow, plotBox, type TimePaint, type TimeScale, timeTicks } from '../chart/time-scale.ts';
 import type { Span, State } from '../state.ts';
 import { faultRows, nextInRow } from './fault-rows.ts';
 
 interface Overview {
   readonly height: number;
-  readonly draw: (paint: TimePaint, visible: Span) => void;
+  readonly draw: (paint: TimePaint, visible: Span, incident: Span | null) => void;
   /** The fault whose bar is at this point, or null. */
   readonly faultAt: (point: Point, scale: TimeScale) => ReportFault | null;
 }
@@ -37,6 +38,8 @@ export function createOverview({ data, operations }: Report, { whole, main }: Pi
       top: stripBottom + 2 + (rows[at] as number) * rowHeight,
       height: rowHeight - 2,
     });
+  const events = nodeEvents(data).filter(({ kind }) => kind === 'became leader' || kind === 'restarted');
+  const eventsTop = stripBottom + rowCount * rowHeight + 1;
   const still = drawnOnce(paint => {
     const { scale } = paint;
     const box = { ...plotBox(scale, stripHeight), y: labelRow };
@@ -52,6 +55,8 @@ export function createOverview({ data, operations }: Report, { whole, main }: Pi
       paint.fillText('faint', name, box.x - 8, middle, { align: 'right' });
     nameRow('operations', labelRow + stripHeight / 2);
     if (rowCount > 0) nameRow('faults', stripBottom + 2 + rowHeight / 2);
+    if (events.length > 0) nameRow(isNarrow ? 'nodes' : '★ leader, ↻ restart', eventsTop + labelRow / 2);
+    drawEvents(paint, events, eventsTop + labelRow / 2);
     drawMoments(paint, data);
     data.faults.forEach((fault, at) => {
       const bar = barOf(at, scale);
@@ -59,10 +64,11 @@ export function createOverview({ data, operations }: Report, { whole, main }: Pi
     });
   });
   return {
-    height: stripBottom + rowCount * rowHeight + below,
-    draw: (paint, visible) => {
+    height: stripBottom + rowCount * rowHeight + (events.length > 0 ? labelRow : 0) + below,
+    draw: (paint, visible, incident) => {
       still(paint);
       drawFrame(paint, paint.scale.x(visible.from), paint.scale.x(visible.to));
+      if (incident) drawIncident(paint, incident);
     },
     faultAt: ({ x, y }, scale) =>
       data.faults.find((_, at) => {
@@ -70,6 +76,27 @@ export function createOverview({ data, operations }: Report, { whole, main }: Pi
         return bar && y >= bar.y && y < bar.y + bar.height && x >= bar.x - 3 && x <= bar.x + bar.width + 3;
       }) ?? null,
   };
+}
+
+/** A node is named where there is room before the next event. */
+function drawEvents({ context, fillText, scale }: TimePaint, events: readonly NodeEvent[], middle: number): void {
+  events.forEach(({ time, node, kind }, at) => {
+    const [ink, sign] = kind === 'restarted' ? ['ink', '↻'] : ['good', '★'];
+    const label = sign + showForeign(node, 16);
+    const room = scale.x(events[at + 1]?.time ?? scale.to) - scale.x(time);
+    fillText(ink, context.measureText(label).width < room ? label : sign, scale.x(time) - 4, middle);
+  });
+}
+
+function drawIncident({ context, fillRect, fillText, scale }: TimePaint, { from, to }: Span): void {
+  const [left, right] = [scale.x(from), scale.x(to)];
+  for (const x of [left, right]) fillRect('bad', x - 1, labelRow, 2, stripHeight);
+  fillRect('bad', left, labelRow, right - left, 2);
+  context.font = small;
+  const width = context.measureText('incident').width + 6;
+  const x = left + width > scale.right ? left - width : left;
+  fillRect('bad', x, labelRow, width, 12);
+  fillText('on-colour', 'incident', x + 3, labelRow + 6.5);
 }
 
 /** Only the frame moves. Everything else is drawn once for each size and each theme, and copied from then on. */

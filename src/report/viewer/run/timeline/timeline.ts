@@ -14,6 +14,7 @@ import { effectSwatch, legend } from '../chart/legend.ts';
 import { isMain, isWhole, resetSpan, spanOfFault, zoom } from '../chart/show-span.ts';
 import { type TimeScale, timeScale } from '../chart/time-scale.ts';
 import { momentWords, withTimeTip } from '../chart/time-tip.ts';
+import { shownIncident } from '../finding/incident.ts';
 import { showMicros } from '../operations/facts.ts';
 import type { Context } from '../panel.ts';
 import type { State } from '../state.ts';
@@ -48,7 +49,7 @@ function strip({ report, state }: Context): { readonly chart: HTMLElement; reado
     height: overview.height,
     label: 'the visible part of the run',
     draw: paint => {
-      overview.draw({ ...paint, scale: scale() }, state.view);
+      overview.draw({ ...paint, scale: scale() }, state.view, shownIncident({ report, state }));
       moveCrosshair(canvas, scale());
     },
   });
@@ -57,7 +58,7 @@ function strip({ report, state }: Context): { readonly chart: HTMLElement; reado
   canvas.setAttribute('role', 'slider');
   canvas.setAttribute('aria-valuemin', '0');
   canvas.setAttribute('aria-valuemax', '100');
-  state.watch(['from', 'to'], () => {
+  state.watch(['from', 'to', 'case'], () => {
     const { view, whole } = state;
     const percent = ((view.from + view.to) / 2 - whole.from) / ((whole.to - whole.from) / 100);
     label.textContent = visibleWords(state, report.data);

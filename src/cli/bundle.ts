@@ -1,0 +1,96 @@
+/** `ordeal bundle`: one archive of a run, for a bug report. */
+import { existsSync, realpathSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
+import { Command } from 'commander';
+import { formatBytes } from '../base/bytes.ts';
+import { OrdealError } from '../base/errors.ts';
+import { exitOf, reasonOf } from '../base/host-error.ts';
+import { shownPath } from '../base/shown-path.ts';
+import { shellWord } from '../base/text.ts';
+import { latestAudits } from '../report/audit/merge.ts';
+import { readOutcome } from '../report/stored-outcome.ts';
+import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
+import { writeArchive } from '../session/bundle/archive.ts';
+import { fillBundle } from '../session/bundle/bundle.ts';
+import { collect, somePath } from './flag-values.ts';
+import { lastInvocation } from './report-sources.ts';
+import { temporaryFolder } from './temporary-folder.ts';
+
+const examples = `
+Examples:
+  $ ordeal bundle                                    the last run, or the most severe finding of the last audit
+  $ ordeal bundle .ordeal/runs/20261121-*-7 --data --out lost-write.tar.gz
+
+The archive has README.md to paste into an issue, the report, plans, history, logs, configuration, and the project files
+that the plan builds, mounts or executes. Known secrets and the paths of this machine are replaced.
+`;
+
+interface BundleFlags {
+  readonly out?: string;
+  readonly data?: boolean;
+  readonly project: boolean;
+  readonly include?: readonly string[];
+}
+
+export const subcommand = new Command('bundle')
+  .description('Packs a run into one archive for a bug report, from which it can be reproduced on another machine.')
+  .argument('[run]', 'a run directory (default: a failed run of the last invocation in .ordeal)')
+  .option('-o, --out <file>', 'the .tar.gz file to write (default: ordeal-RUN.tar.gz)', somePath)
+  .option('--data', "add the nodes' data folders and binary files, which cannot be redacted")
+  .option('--include <path>', 'add a file or folder that the plan needs; repeatable', collect)
+  .option('--no-project', 'omit build contexts, mounted files and programs')
+  .addHelpText('after', examples)
+  .action(async (path: string | undefined, flags: BundleFlags) => {
+    const run = recordedRun(path ?? (await lastFailure()));
+    const {
+      out: file = `ordeal-${basename(run.path)}.tar.gz`,
+      data: withData = false,
+      project: withProject,
+      include = [],
+    } = flags;
+    const top = basename(file).replace(/(\.tar\.gz|\.tgz)?$/, ending => (ending === '' ? '.d' : '')) || 'bundle';
+    using folder = temporaryFolder('bundle');
+    try {
+      for (const each of include) statSync(each);
+      if (existsSync(file) && !statSync(file).isFile()) throw cannotWrite(file, new Error('it is not a regular file'));
+      const { command, notes } = fillBundle(run, { folder: folder.path, withData, withProject, include });
+      await writeArchive(folder.path, { file, top });
+      const replay = `to reproduce: tar xzf ${shellWord(file)} && cd ${shellWord(top)} && ${command}`;
+      process.stderr.write(
+        [`packed ${shownPath(run.path)}, ${formatBytes(statSync(file).size)}`, ...notes, `${replay}\n`].join('\n  '),
+      );
+      process.stdout.write(`${file}\n`);
+    } catch (error) {
+      throw error instanceof Error && 'syscall' in error ? cannotWrite(file, error) : error;
+    }
+  });
+
+async function lastFailure(): Promise<string> {
+  const last = await lastInvocation('.ordeal');
+  if (!last) return '.ordeal/latest';
+  const [worst] = latestAudits(last.audits).flatMap(({ findings }) => findings);
+  if (worst) return `.ordeal/runs/${worst.run}`;
+  return last.runs.find(path => readOutcome(runDirectory(path)).decision?.blocking.length) ?? '.ordeal/latest';
+}
+
+function recordedRun(path: string): RunDirectory {
+  const { plan, history, verdict } = runDirectory(path);
+  const missing = [plan, history, verdict].find(file => !existsSync(file));
+  if (missing === undefined) return runDirectory(realpathSync(path));
+  throw new OrdealError(`${path} has no ${basename(missing)}`, {
+    code: 'NOT_A_RUN',
+    hint:
+      missing === verdict
+        ? `check it first: ordeal report ${shellWord(path)}`
+        : 'name a failed run in .ordeal/runs; passing episodes keep no history',
+  });
+}
+
+function cannotWrite(file: string, cause: Error & { readonly path?: string }): OrdealError {
+  return new OrdealError(`cannot write the bundle ${file}: ${reasonOf(cause)}`, {
+    code: 'CANNOT_WRITE_BUNDLE',
+    ...(cause.path && { place: { file: cause.path } }),
+    exit: exitOf(cause),
+    cause,
+  });
+}

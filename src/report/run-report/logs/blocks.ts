@@ -1,0 +1,55 @@
+/** Divides a log into blocks of whole lines, which a report keeps or omits together. */
+import { readSync } from 'node:fs';
+
+export interface Block {
+  readonly offset: number;
+  /** At most `mostBlockBytes`; the rest of a very long last line is omitted. */
+  readonly bytes: Buffer;
+  readonly lines: number;
+}
+
+/** A block ends with the line that reaches this size. */
+const blockBytes = 4096;
+export const longestLine = 4000;
+/** A character takes up to three bytes. */
+const mostBlockBytes = blockBytes + 3 * (longestLine + 1);
+const chunkBytes = 1024 * 1024;
+const newline = 10;
+
+export function* blocksOf(file: number, size: number): Generator<Block> {
+  let chunk: Buffer = Buffer.alloc(0);
+  let chunkOffset = 0;
+  const from = (offset: number): Buffer => {
+    if (Math.min(size, offset + mostBlockBytes) > chunkOffset + chunk.length)
+      [chunk, chunkOffset] = [readAt(file, { offset, length: Math.min(chunkBytes, size - offset) }), offset];
+    return chunk.subarray(offset - chunkOffset, offset - chunkOffset + mostBlockBytes);
+  };
+  for (let offset = 0; offset < size; ) {
+    const ahead = from(offset);
+    if (ahead.length === 0) return;
+    let [length, lines] = [0, 0];
+    for (; length < Math.min(blockBytes, ahead.length); lines++)
+      length = ahead.indexOf(newline, length) + 1 || ahead.length;
+    let last = ahead.subarray(0, length);
+    yield { offset, bytes: last, lines };
+    for (offset += length; last.length > 0 && last.at(-1) !== newline; offset += last.length) {
+      const rest = from(offset);
+      last = rest.subarray(0, rest.indexOf(newline) + 1 || rest.length);
+    }
+  }
+}
+
+export function readAt(file: number, { offset, length }: { readonly offset: number; readonly length: number }): Buffer {
+  const buffer = Buffer.allocUnsafe(length);
+  return buffer.subarray(0, readSync(file, buffer, 0, length, offset));
+}
+
+/** Without their line ends. Bytes that are not UTF-8 become U+FFFD. */
+export function* linesOf(bytes: Buffer): Generator<{ readonly at: number; readonly text: string }> {
+  for (let at = 0; at < bytes.length; ) {
+    const found = bytes.indexOf(newline, at);
+    const end = found < 0 ? bytes.length : found;
+    yield { at, text: bytes.toString('utf8', at, end).replace(/\r$/, '') };
+    at = end + 1;
+  }
+}

@@ -1,0 +1,172 @@
+/**
+ * Fills a folder with what a bug report needs. It is a run directory itself, with the project's files in `project/`.
+ * Its page is made from the copies, so it shows nothing that was removed from them.
+ */
+import { isUtf8 } from 'node:buffer';
+import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { homedir } from 'node:os';
+import { basename, dirname, join, resolve } from 'node:path';
+import { formatBytes } from '../../base/bytes.ts';
+import { OrdealError } from '../../base/errors.ts';
+import type { EvidenceIndex } from '../../base/evidence.ts';
+import { orElse } from '../../base/or-else.ts';
+import { packageFile } from '../../base/package-files.ts';
+import { sum } from '../../base/sum.ts';
+import { enumerate } from '../../base/text.ts';
+import { withValues } from '../../config/environment/user-environment.ts';
+import { anyOf } from '../../config/environment/variables.ts';
+import { loadPlan } from '../../config/plan/load-plan.ts';
+import { bugReport } from '../../report/markdown/bug-report.ts';
+import { readEvidenceIndex } from '../../report/run-report/run-files.ts';
+import { readRun } from '../../report/run-report/run-report.ts';
+import { makeFolder } from '../../run/make-folder.ts';
+import type { Plan } from '../../run/plan.ts';
+import { type RunDirectory, runDirectory, writeJson } from '../../run/run-directory.ts';
+import { storedPlan } from '../../run/saved-password.ts';
+import { redactedConfiguration, redactorFor, withoutLiterals } from '../evidence/redaction.ts';
+import { redactedReport, writeReportFiles } from '../write-report.ts';
+import { copyRun } from './copy-run.ts';
+import { isFile, isWithin, Project } from './project.ts';
+import { relocated } from './relocate.ts';
+
+export interface BundleOptions {
+  /** Empty. */
+  readonly folder: string;
+  readonly withData: boolean;
+  readonly withProject: boolean;
+  /** Further files and folders of the project. */
+  readonly include: readonly string[];
+}
+
+export interface Bundle {
+  readonly command: string;
+  /** What it has of the project, and what it lacks. */
+  readonly notes: readonly string[];
+}
+
+const mostProjectBytes = 256 * 1024 * 1024;
+
+/** Errors: `NOT_A_RUN`, `BUNDLE_TOO_LARGE`, and those of reading a plan. */
+export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
+  const to = runDirectory(options.folder);
+  const index = readEvidenceIndex(from);
+  const original = loadPlan({ plan: from.plan });
+  registerSecrets(original);
+  const include = options.include.map(path => resolve(path));
+  const project = new Project({
+    cwd: resolve(index?.cwd ?? '.'),
+    folders: [...(index?.configuration ? [dirname(index.configuration.path)] : []), ...include],
+    isOutput: path => isWithin(path, from.path) || path === to.path || /^ordeal-.*\.tar\.gz$/.test(basename(path)),
+  });
+  const planFiles = [from.minimalPlan, from.plan, from.planWithPast].filter(isFile);
+  const plans = planFiles.map(file => ({
+    name: basename(file),
+    plan: relocated(withoutLiterals(loadPlan({ plan: file })), project),
+  }));
+  for (const path of [...include, ...composeFiles(index?.configuration)]) project.add(path);
+  const [redact, withoutPaths] = [redactorFor(original), pathRemover(project, from)];
+  const scrub = (text: string): string => withoutPaths(redact(text));
+  for (const { name, plan } of plans) {
+    writeJson(join(to.path, name), storedPlan(plan));
+  }
+  const hasData = copyRun({ from, to, index, scrub, withData: options.withData });
+  const copied = options.withProject ? copyProject(project, { folder: to.path, plan: original, withoutPaths }) : [];
+  if (index?.configuration) {
+    const file = join(to.path, project.placeOf(index.configuration.path));
+    makeFolder(dirname(file));
+    writeFileSync(file, scrub(index.configuration.text));
+  }
+  const [{ name, plan } = { name: '', plan: original }] = plans;
+  const variables = 'described' in plan.system ? (plan.system.secrets ?? []).map(secret => secret.name) : [];
+  const notes = [
+    ...(isFile(to.planWithPast)
+      ? [`the cluster had served other runs; ${basename(to.planWithPast)} repeats them too`]
+      : []),
+    ...(variables.length > 0 ? [`the plan needs these variables: ${variables.join(', ')}`] : []),
+    ...(options.withProject
+      ? copied
+      : ['the files of the project are not included; the plan expects them in project/']),
+    ...Array.from(project.omitted, ([place, reason]) => `not included: ${place} (${reason})`),
+    ...(hasData
+      ? [
+          options.withData
+            ? 'the data folders are included, and are not redacted'
+            : 'the data folders are not included; --data adds them',
+        ]
+      : []),
+  ].map(scrub);
+  const report = redactedReport(readRun(to), name);
+  writeReportFiles(
+    { ...to, summary: join(to.path, 'README.md') },
+    { ...report, data: { ...report.data, markdown: bugReport(report.data, plan, notes) } },
+  );
+  return { command: report.data.reproduce, notes };
+}
+
+/** The plan has their content, but a reader wants to see them. */
+function composeFiles({ path, text }: EvidenceIndex['configuration'] = { path: '', text: '' }): readonly string[] {
+  return (text.match(/[\w./-]*compose[\w./-]*\.ya?ml/g) ?? []).map(name => resolve(dirname(path), name)).filter(isFile);
+}
+
+/** The files of the run were redacted when they were written, but those of the project were not. */
+function registerSecrets({ system }: Plan): void {
+  if (!('described' in system)) return;
+  for (const secret of system.secrets ?? [])
+    orElse(() => withValues({ ...system, secrets: [secret] }, process.env), null);
+}
+
+function pathRemover({ roots }: Project, { path }: RunDirectory): (text: string) => string {
+  const all: readonly (readonly [string, string])[] = [
+    [homedir(), '~'],
+    [/^(runs|trials)$/.test(basename(dirname(path))) ? dirname(dirname(path)) : path, '.ordeal'],
+    [resolve(packageFile('package.json'), '..'), 'ordeal'],
+    [process.execPath, 'node'],
+    ...roots,
+    [path, '.'],
+  ];
+  const names = new Map(all.filter(([folder]) => dirname(folder) !== folder));
+  const pattern = new RegExp(String.raw`(?<=^|[^\w.]|\\n)(?:${anyOf([...names.keys()]).source})(?![\w-])`, 'g');
+  return text => text.replace(pattern, found => names.get(found) ?? found);
+}
+
+/** Returns notes on what was copied. */
+function copyProject(
+  { entries, omitted, secretFiles }: Project,
+  {
+    folder,
+    plan,
+    withoutPaths,
+  }: { readonly folder: string; readonly plan: Plan; readonly withoutPaths: (text: string) => string },
+): readonly string[] {
+  const bytes = sum([...entries.values()].filter(isFile).map(path => statSync(path).size));
+  if (bytes > mostProjectBytes) {
+    throw new OrdealError(
+      `the plan uses ${formatBytes(bytes)} of project files, and a bundle takes ${formatBytes(mostProjectBytes)}`,
+      {
+        code: 'BUNDLE_TOO_LARGE',
+        hint: 'omit them with --no-project, or list what the image does not need in .dockerignore',
+      },
+    );
+  }
+  const redact = redactorFor(plan);
+  const [copied, changed]: [string[], string[]] = [[], []];
+  for (const [place, path] of entries) {
+    const target = join(folder, place);
+    makeFolder(isFile(path) ? dirname(target) : target);
+    if (existsSync(target)) continue;
+    const content = readFileSync(path);
+    const text = content.toString();
+    const clean = /\.ya?ml$/.test(path) ? withoutPaths(redactedConfiguration(text, plan)) : redact(text);
+    if (secretFiles.has(path) || /PRIVATE KEY-----\r?\n/.test(text) || (clean !== text && !isUtf8(content))) {
+      omitted.set(place, 'it holds credentials');
+      continue;
+    }
+    writeFileSync(target, clean === text ? content : clean, { mode: statSync(path).mode | 0o200 });
+    copied.push(place);
+    if (clean !== text) changed.push(place);
+  }
+  return [
+    ...(copied.length > 0 ? [`files of the project, as they were when it was packed: ${enumerate(copied, 8)}`] : []),
+    ...(changed.length > 0 ? [`secrets or paths were replaced in ${enumerate(changed, 8)}`] : []),
+  ];
+}

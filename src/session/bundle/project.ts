@@ -1,0 +1,107 @@
+/**
+ * The files of the user's project that a plan needs, and their places in a bundle. Files that usually hold credentials are never
+ * taken, and neither are mounts from outside the project, unless the user names them.
+ */
+import { existsSync, lstatSync, readdirSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname, extname, isAbsolute, join, posix, relative, resolve, sep } from 'node:path';
+
+const credentials =
+  /^\.env|\.env$|\.(key|p12|pfx|jks|keystore)$|^id_(rsa|dsa|ecdsa|ed25519)$|^\.(npmrc|netrc|pgpass|pypirc|git-credentials|ssh|aws|kube|docker|gnupg)$|^(credentials|secrets?)(\.(json|ya?ml|txt))?$/i;
+const neverNeeded = new Set(['.git', '.ordeal', 'node_modules', '__pycache__', '.venv']);
+
+export function isWithin(folder: string, path: string): boolean {
+  const way = relative(folder, path);
+  return way.split(sep)[0] !== '..' && !isAbsolute(way);
+}
+
+export class Project {
+  /** Places in the bundle, by absolute path. */
+  readonly roots = new Map<string, string>();
+  /** Absolute paths of files and folders, by their place. */
+  readonly entries = new Map<string, string>();
+  /** Reasons, by place. */
+  readonly omitted = new Map<string, string>();
+  readonly secretFiles = new Set<string>();
+  readonly cwd: string;
+  private readonly own: readonly string[];
+  private readonly isOutput: (path: string) => boolean;
+
+  constructor({
+    cwd,
+    folders,
+    isOutput,
+  }: { readonly cwd: string; readonly folders: readonly string[]; readonly isOutput: (path: string) => boolean }) {
+    this.cwd = cwd;
+    this.isOutput = isOutput;
+    this.own = [cwd, ...folders].filter(folder => dirname(folder) !== folder);
+    if (this.own.includes(cwd)) this.roots.set(cwd, 'project');
+    for (const folder of this.own) this.placeOf(folder);
+  }
+
+  isOwn(path: string): boolean {
+    return this.own.some(
+      folder => isWithin(folder, path) || (existsSync(folder) && isWithin(realpathSync(folder), path)),
+    );
+  }
+
+  placeOf(path: string): string {
+    const known = [...this.roots].find(([root]) => isWithin(root, path));
+    const [root, place] = known ?? [path, `external/${this.roots.size}/${basename(path)}`];
+    this.roots.set(root, place);
+    return posix.join(place, ...relative(root, path).split(sep));
+  }
+
+  /** Adds a file, or a folder with the entries below it that are wanted. Returns its place. */
+  add(path: string, isWanted: (path: string) => boolean = () => true): string {
+    const place = this.placeOf(path);
+    const problem = this.problemWith(path);
+    if (problem !== null) this.omitted.set(place, problem);
+    else this.entries.set(place, path);
+    if (problem !== null || !statSync(path).isDirectory()) return place;
+    for (const name of readdirSync(path).filter(each => !neverNeeded.has(each))) {
+      const child = join(path, name);
+      if (this.isOutput(child) || !isWanted(child)) continue;
+      const isPlain = !lstatSync(child).isSymbolicLink() || (isFile(child) && this.isOwn(realpathSync(child)));
+      if (isPlain) this.add(child, isWanted);
+      else this.omitted.set(this.placeOf(child), 'a link to a folder, or out of the project');
+    }
+    return place;
+  }
+
+  /** With the source files of the same type beside it, which it may import. */
+  addProgram(path: string): string {
+    const isSource = /\.([cm]?[jt]s|py|rb|pl|sh|go|lua|php|proto)$/.test(path);
+    const isRelated = (other: string): boolean =>
+      isFile(other) &&
+      (extname(other) === extname(path) || /^(package\.json|go\.(mod|sum)|requirements\.txt)$/.test(basename(other)));
+    if (isSource && this.isOwn(path)) this.add(dirname(path), isRelated);
+    return this.add(path);
+  }
+
+  /** The words of a command that runs in `folder`, as they must be for it to run at `place`. */
+  addCommand(
+    words: readonly string[],
+    { folder, place }: { readonly folder: string; readonly place: string },
+  ): readonly string[] {
+    return words.map((word, at) => {
+      const [, flag = '', value = ''] = /^(-[\w-]+=)?(.*)$/s.exec(word) ?? [];
+      const path = resolve(folder, value);
+      if (at === 0 && basename(word) === word) return word;
+      if (at === 0 && !this.isOwn(path) && /^s?bin$/.test(basename(dirname(path)))) return basename(word);
+      const isFolder = /^\.|[\\/]/.test(value) && existsSync(path) && this.isOwn(path);
+      if (!isFile(path) && !isFolder) return word;
+      return `${flag}./${posix.relative(`/${place}`, `/${this.addProgram(path)}`)}`;
+    });
+  }
+
+  private problemWith(path: string): string | null {
+    if (!existsSync(path)) return 'not found';
+    if ([path, realpathSync(path)].some(each => credentials.test(basename(each)) || this.secretFiles.has(each)))
+      return 'it may hold credentials';
+    return isFile(path) || statSync(path).isDirectory() ? null : 'not a regular file';
+  }
+}
+
+export function isFile(path: string): boolean {
+  return existsSync(path) && statSync(path).isFile();
+}
