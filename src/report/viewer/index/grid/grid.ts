@@ -111,10 +111,10 @@ function gridCell(runs: readonly IndexRun[], about: Combination, night: number, 
   const isOpen = state.view.cell === name;
   const words = counts.map(({ verdict, count }) => `${count} ${verdict}`).join(', ');
   const label = showForeign(`${nightLabel(data.nights[night] ?? '')}, ${combinationName(about)}: ${words}`, 300);
-  const cell = button(verdictMarksOf(counts), () => state.set({ cell: isOpen ? '' : name }), {
+  const marks = element('span', { role: 'img', 'aria-label': label }, ...verdictMarksOf(counts));
+  const cell = button([marks], () => state.set({ cell: isOpen ? '' : name }), {
     class: `cell ${verdicts[counts[0]?.verdict ?? 'pass'].tone}`,
     title: label,
-    'aria-label': label,
     'aria-expanded': String(isOpen),
     'data-cell': name,
     tabindex: -1,

@@ -79,7 +79,7 @@ function drawing(
   );
   return svg(
     'svg',
-    { viewBox: `0 0 ${width} ${height}`, role: 'img', 'aria-label': `${measure.label}: ${words.join(', ')}` },
+    { viewBox: `0 0 ${width} ${height}`, role: 'group', 'aria-label': `${measure.label}: ${words.join(', ')}` },
     svg('rect', { class: 'last-night', ...lastNight }),
     svg('line', { class: 'axis', x1: left, x2: width - right, y1: base, y2: base }),
     svg('line', { class: 'highest', x1: left, x2: width - right, y1: top, y2: top }),
