@@ -39,7 +39,7 @@ jobs:
       - run: npm ci
       - name: Make everything before anything is published
         run: |
-          test -n "$REGISTRY" || { echo 'set the variable REGISTRY of the repository (docs/contributing/releases.md)'; exit 1; }
+          test -n "$REGISTRY" || { echo 'set the variable REGISTRY of the repository (CONTRIBUTING.md#releases)'; exit 1; }
           # Provenance is refused unless the package names the repository that it comes from.
           npm --prefix dist pkg set repository.type=git "repository.url=git+https://github.com/$GITHUB_REPOSITORY.git"
           mkdir release && .ci/release "$GITHUB_REF_NAME" release

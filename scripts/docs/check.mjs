@@ -10,34 +10,57 @@ const pages = [
   ...['docs', 'examples'].flatMap(directory => filesIn(directory, /\.md$/)),
 ];
 const written = pages.filter(path => !path.startsWith('docs/reference/'));
-const problems = [...(await stalePages()), ...brokenLinks(), ...brokenMentions(), ...exampleProblems(written)];
+const stale = await stalePages();
+const problems = [
+  ...stale.map(path => `${path} is stale; run npm run docs`),
+  ...brokenLinks(pages.filter(path => !stale.includes(path))),
+  ...brokenMentions(),
+  ...exampleProblems(written),
+];
 for (const problem of problems) console.error(problem);
 console.log(`Checked ${pages.length} pages: ${problems.length} problems.`);
 if (problems.length > 0) process.exitCode = 1;
 
 async function stalePages() {
   const expected = await referencePages();
-  return [...new Set([...expected.keys(), ...filesIn('docs/reference', /\.md$/)])]
-    .filter(path => !existsSync(path) || read(path) !== expected.get(path))
-    .map(path => `${path} is stale; run npm run docs`);
+  return [...new Set([...expected.keys(), ...filesIn('docs/reference', /\.md$/)])].filter(
+    path => !existsSync(path) || read(path) !== expected.get(path),
+  );
 }
 
 /** Local files and anchors. External URLs are not fetched. */
-function brokenLinks() {
+function brokenLinks(paths) {
   const modules = './scripts/docs/node_modules';
   const plugins = ['remark-gfm/index.js', 'remark-validate-links/index.js=repository:false'];
   const flags = ['--quiet', '--frail', '--no-stdout', ...plugins.flatMap(name => ['--use', `${modules}/${name}`])];
-  const { status, stderr, error } = spawnSync(`${modules}/.bin/remark`, [...pages, ...flags], { encoding: 'utf8' });
+  const { status, stderr, error } = spawnSync(`${modules}/.bin/remark`, [...paths, ...flags], { encoding: 'utf8' });
   return status === 0 ? [] : [error?.message ?? stderr];
 }
 
-/** Pages that messages and comments refer to. */
+/** Pages and sections that messages and comments refer to. */
 function brokenMentions() {
   const directories = ['src', 'bench', 'examples', 'nemesis', '.github'];
   const files = ['action.yml', ...directories.flatMap(directory => filesIn(directory, /\.(ts|mjs|ya?ml|py|go|sh)$/))];
   return files.flatMap(file =>
-    (read(file).match(/(?<![\w/])docs\/[\w/.-]+\.(md|json)\b/g) ?? [])
-      .filter(path => !existsSync(path))
+    (read(file).match(/(?<![\w/])docs\/[\w/.-]+\.(md|json)\b(#[\w-]+)?/g) ?? [])
+      .filter(path => !exists(path))
       .map(path => `${file} refers to ${path}, which does not exist`),
+  );
+}
+
+function exists(mention) {
+  const [path, anchor] = mention.split('#');
+  if (!existsSync(path)) return false;
+  const anchorOf = heading =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\w -]/g, '')
+      .replaceAll(' ', '-');
+  return (
+    !anchor ||
+    read(path)
+      .match(/(?<=^#+ ).*/gm)
+      .map(anchorOf)
+      .includes(anchor)
   );
 }

@@ -241,7 +241,7 @@ const keys = {
     run: 'checks',
   }),
   quarantine: key('quarantine', text, {
-    help: 'a YAML file of known findings that do not fail the run (docs/guides/quarantine.md)',
+    help: 'a YAML file of known findings that do not fail the run (docs/guides/regressions.md#quarantine)',
     flag: '--quarantine <file>',
     run: 'checks',
     audit: 'checks',

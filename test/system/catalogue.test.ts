@@ -1,5 +1,5 @@
 /** What every store in the catalogue must have, and that none is missing there. */
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
@@ -14,12 +14,14 @@ const folder = fileURLToPath(new URL('../../src/system', import.meta.url));
 const names = listSystems().map(({ name }) => name);
 const stores = names.flatMap(name => descriptionOf({ name, bugs: [] }) ?? []);
 
-test('every folder with an image or a page is in the catalogue, and every store has a page', () => {
-  const hasPage = (name: string): boolean => existsSync(join(folder, `../../docs/stores/${name}.md`));
-  const folders = readdirSync(folder).filter(name => existsSync(join(folder, name, 'image')) || hasPage(name));
+test('every folder with an image is in the catalogue, and every store has a section in docs/stores', () => {
+  const folders = readdirSync(folder).filter(name => existsSync(join(folder, name, 'image')));
   expect(folders.length).toBeGreaterThan(2);
   expect(folders.filter(name => !names.includes(name))).toEqual([]);
-  expect(stores.map(({ name }) => basename(folderOf(name))).filter(name => !hasPage(name))).toEqual([]);
+  const docs = join(folder, '../../docs/stores');
+  const pages = readdirSync(docs).map(page => readFileSync(join(docs, page), 'utf8').toLowerCase());
+  const hasSection = (name: string): boolean => pages.some(page => page.includes(`\n## ${name}`));
+  expect(stores.map(({ name }) => basename(folderOf(name))).filter(name => !hasSection(name))).toEqual([]);
 });
 
 test('only GlusterFS asks for more rights, and the list tells those of all its containers', () => {

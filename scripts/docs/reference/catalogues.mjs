@@ -55,7 +55,7 @@ export function cataloguePages() {
     ],
     'findings.md': [
       '# Findings',
-      'Most severe first. Use these ids in [expectations](../concepts/verdicts.md#expectations) and [quarantine signatures](../guides/quarantine.md). A node that exits without being killed by a fault is reported as `node-died`.',
+      'Most severe first. Use these ids in [expectations](../concepts/verdicts.md#expectations) and [quarantine signatures](../guides/regressions.md#quarantine). A node that exits without being killed by a fault is reported as `node-died`.',
       table(
         ['Id', 'Title', 'Meaning'],
         violations
@@ -77,7 +77,7 @@ function modelsPage() {
     '## Checkers',
     summaries('Checker', checkers),
     '## Consistency levels',
-    'See [consistency models](../concepts/consistency.md) and [isolation levels](../concepts/isolation.md).',
+    'See [consistency models](../concepts/consistency.md) and [isolation levels](../concepts/consistency.md#isolation-levels).',
     summaries('Level', consistencies),
     table(
       ['Vendor level', 'Checked as'],

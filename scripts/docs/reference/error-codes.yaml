@@ -33,7 +33,7 @@ CLUSTER_CLOSED: A node was used after teardown began, usually following an inter
 CLUSTER_NOT_FORMED: The nodes started but did not form a cluster in time. See `nodes/` in the run directory.
 COMPOSE_REQUIRED: The project uses override files, `include` or another [feature that needs Docker Compose](../guides/docker.md#compose-support).
 CONFLICTING_FLAGS: The given flags or configuration keys cannot be combined, or one requires another.
-CURL_DOES_NOT_WORK: No two of the [`curl` examples](../guides/init.md#http-stores) wrote a key and read it back. The message shows the responses.
+CURL_DOES_NOT_WORK: No two of the [`curl` examples](../guides/configuration.md#http-stores) wrote a key and read it back. The message shows the responses.
 DANGEROUS_VOLUME: A mount would give a container control of the host. Mount only the directories that it needs.
 DEPENDS_ON_SPARE: A service depends on a node that starts only when the cluster [grows](../guides/maintenance.md#growth). Remove that dependency.
 DISK_UNAVAILABLE: A file-backed disk could not be created. It needs root, e2fsprogs and util-linux.
@@ -58,11 +58,11 @@ INTERNAL: Recorded in `verdict.json` for an unexpected exception in ordeal or a 
 INTERRUPTED: The run was interrupted before it recorded anything to check.
 INVALID_COMPOSE: The Compose file is invalid or uses an [unsupported feature](../guides/docker.md#compose-support).
 INVALID_CONFIGURATION: A [configuration key](configuration.md) is unknown, missing or has an invalid value.
-INVALID_CURL: A [`curl` example](../guides/init.md#http-stores) cannot be parsed, or uses an unsupported option or an unset variable.
+INVALID_CURL: A [`curl` example](../guides/configuration.md#http-stores) cannot be parsed, or uses an unsupported option or an unset variable.
 INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
 INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step.
-INVALID_PROTO: A `.proto` file of a [gRPC client](../guides/grpc-clients.md) is unreadable, has a syntax error or uses an undefined type.
-INVALID_QUARANTINE: A [quarantine entry](../guides/quarantine.md) has a missing or invalid field.
+INVALID_PROTO: A `.proto` file of a [gRPC client](../guides/http-clients.md#grpc-clients) is unreadable, has a syntax error or uses an undefined type.
+INVALID_QUARANTINE: A [quarantine entry](../guides/regressions.md#quarantine) has a missing or invalid field.
 INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
 INVALID_TLS_FILE: A certificate or key is unreadable, not PEM, encrypted, or does not match its counterpart.
 INVALID_YAML: A YAML file could not be parsed. The error gives the position.
@@ -71,7 +71,7 @@ LOGIN_REJECTED: A node rejected the credentials or the database, or the TLS hand
 MALFORMED_HISTORY: A history is corrupt or its events are inconsistent. See the [input rules](../guides/checking-histories.md#input-rules).
 MALFORMED_PLAN: The file is not a valid plan, or a regression plan lacks its `failure`. Use a plan that ordeal wrote.
 MISSING_OPERATIONS: Operations recorded by test commands could not be read from a container.
-MISSING_VARIABLE: A required environment variable is unset. Plans store [secrets](../guides/secrets.md) by name only.
+MISSING_VARIABLE: A required environment variable is unset. Plans store [secrets](../guides/connections.md#secrets) by name only.
 NEEDS_EMPTY_STORE: The workload needs an empty store. With `--attach`, use `lin-kv` or `rw-kv`.
 NEWER_FORMAT: The file was written by a newer release. Upgrade ordeal.
 NODE_ENDED: A service exited before its test template could start. See its log.

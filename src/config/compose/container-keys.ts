@@ -73,7 +73,7 @@ export const containerKeys = {
   environment: pairs.describe('environment variables; accepts placeholders'),
   env_file: some(
     either(text, [isJsonObject, block({ path: text, required: boolean }, { required: { path: '' } })]),
-  ).describe('files of environment variables, whose values are secrets (docs/guides/secrets.md)'),
+  ).describe('files of environment variables, whose values are secrets (docs/guides/connections.md#secrets)'),
   ports: list(either(textOrNumber, [isJsonObject, longPort])).describe('container ports that clients connect to'),
   volumes: list(either(text, [isJsonObject, longVolume])).describe('bind mounts; for a volume per node, use data'),
   tmpfs: some(text).describe('in-memory mounts, as in Compose'),

@@ -41,7 +41,7 @@ export const commonKeys = {
   client: anyClient.meta({
     id: 'client',
     description:
-      'a protocol (docs/reference/clients.md), HTTP requests (docs/guides/http-clients.md), gRPC requests (docs/guides/grpc-clients.md) or a program',
+      'a protocol (docs/reference/clients.md), HTTP requests (docs/guides/http-clients.md), gRPC requests (docs/guides/http-clients.md#grpc-clients) or a program',
   }),
   connection,
   workloads: list(workload).describe('workloads that the client implements'),

@@ -52,7 +52,7 @@ export function serviceKeys<S extends Shape>(more: S) {
     ...nodeKeys,
     ...more,
     groups: groups.describe(
-      'nodes by role; each group also takes the keys from nodes to backup (docs/guides/node-groups.md)',
+      'nodes by role; each group also takes the keys from nodes to backup (docs/guides/docker.md#node-groups)',
     ),
   };
 }

@@ -1,5 +1,5 @@
 /**
- * Cassandra 5.0: equal nodes, each with a copy of everything as long as there are three. docs/stores/cassandra.md says what passes and what fails.
+ * Cassandra 5.0: equal nodes, each with a copy of everything as long as there are three. docs/stores/databases.md#cassandra says what passes and what fails.
  */
 import { packageFile } from '../../base/package-files.ts';
 import { cassandraPort, cassandraProtocol, replicasMissing } from '../../client/cassandra/cassandra.ts';

@@ -1,5 +1,5 @@
 /**
- * Consul: servers with a key-value store that is replicated by Raft. docs/stores/consul.md says what passes and what fails.
+ * Consul: servers with a key-value store that is replicated by Raft. docs/stores/coordination.md#consul says what passes and what fails.
  */
 import type { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';

@@ -1,5 +1,5 @@
 /**
- * etcd: a key-value store that replicates by Raft. docs/stores/etcd.md says what is expected to pass and to fail.
+ * etcd: a key-value store that replicates by Raft. docs/stores/coordination.md#etcd says what is expected to pass and to fail.
  *
  * Each node is the plain server with its arguments and without a shell, so any image with `etcd` on its path will do.
  * Its elections are quick (300 ms), so that a fault of a few seconds is long for it.

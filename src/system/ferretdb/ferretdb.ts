@@ -1,5 +1,5 @@
 /**
- * FerretDB 1: a server that speaks MongoDB's protocol and keeps its documents in SQLite. docs/stores/ferretdb.md says what passes and what fails.
+ * FerretDB 1: a server that speaks MongoDB's protocol and keeps its documents in SQLite. docs/stores/databases.md#ferretdb says what passes and what fails.
  */
 import { mongodbProtocol } from '../../client/mongodb/mongodb.ts';
 import { type DockerDescription, requireSingleNode } from '../docker/description.ts';

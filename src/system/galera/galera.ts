@@ -1,5 +1,5 @@
 /**
- * Galera: three nodes of MariaDB 10.11, which all accept writes and agree on their order at COMMIT. docs/stores/galera.md says what passes and what
+ * Galera: three nodes of MariaDB 10.11, which all accept writes and agree on their order at COMMIT. docs/stores/databases.md#galera says what passes and what
  * fails.
  */
 import { z } from 'zod';

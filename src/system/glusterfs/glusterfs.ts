@@ -1,6 +1,6 @@
 /**
  * GlusterFS 10: a volume of which every node has a copy, its brick. The servers do not replicate: each mount writes to all bricks.
- * docs/stores/glusterfs.md says what passes and what fails.
+ * docs/stores/files.md#glusterfs says what passes and what fails.
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';

@@ -1,5 +1,5 @@
 /**
- * Hazelcast 5.3: members that keep data in memory, in maps that go on without a majority, and in a subsystem that needs one. docs/stores/hazelcast.md says
+ * Hazelcast 5.3: members that keep data in memory, in maps that go on without a majority, and in a subsystem that needs one. docs/stores/in-memory.md#hazelcast says
  * what passes and what fails.
  */
 import { stringify } from 'yaml';

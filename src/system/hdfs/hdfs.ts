@@ -1,6 +1,6 @@
 /**
  * HDFS 3.5: the first node is the NameNode, which knows the names of the files, and the others are DataNodes, which have their
- * contents. docs/stores/hdfs.md says what passes and what fails.
+ * contents. docs/stores/files.md#hdfs says what passes and what fails.
  */
 import { z } from 'zod';
 import { present } from '../../base/assert.ts';

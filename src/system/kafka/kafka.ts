@@ -1,6 +1,6 @@
 /**
  * Kafka 3.9 in KRaft mode: every node is a broker. Unless a container of its own does it, they also elect the controller, which
- * chooses the leaders of partitions. docs/stores/kafka.md says what passes and what fails.
+ * chooses the leaders of partitions. docs/stores/messaging.md#kafka says what passes and what fails.
  */
 import { z } from 'zod';
 import type { NodeName } from '../../base/names.ts';

@@ -1,5 +1,5 @@
 /**
- * MariaDB 10.11 as a single server. docs/stores/mariadb.md says what passes and what fails.
+ * MariaDB 10.11 as a single server. docs/stores/databases.md#mariadb says what passes and what fails.
  */
 import { mysqlProtocol } from '../../client/mysql/mysql.ts';
 import { type DockerDescription, requireSingleNode } from '../docker/description.ts';

@@ -1,5 +1,5 @@
 /**
- * MinIO: an S3 store that erasure-codes each object over all nodes, with one drive each. See docs/stores/minio.md.
+ * MinIO: an S3 store that erasure-codes each object over all nodes, with one drive each. See docs/stores/files.md#minio.
  */
 import type { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';

@@ -1,5 +1,5 @@
 /**
- * MongoDB as a replica set: a primary that is elected, and secondaries that follow it. docs/stores/mongodb.md says what passes and what fails.
+ * MongoDB as a replica set: a primary that is elected, and secondaries that follow it. docs/stores/databases.md#mongodb says what passes and what fails.
  */
 import type { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';

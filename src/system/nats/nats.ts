@@ -1,5 +1,5 @@
 /**
- * NATS with JetStream: streams that are replicated by Raft, each with a leader of its own. docs/stores/nats.md says what is expected to pass
+ * NATS with JetStream: streams that are replicated by Raft, each with a leader of its own. docs/stores/messaging.md#nats says what is expected to pass
  * and to fail.
  */
 import { z } from 'zod';

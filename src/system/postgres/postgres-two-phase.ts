@@ -1,5 +1,5 @@
 /**
- * Two PostgreSQL servers and a coordinator, which makes transactions take effect on both or on none. docs/stores/postgres.md says what passes and what
+ * Two PostgreSQL servers and a coordinator, which makes transactions take effect on both or on none. docs/stores/databases.md#postgresql says what passes and what
  * fails.
  *
  * The coordinator is the first node, and counts as the one that leads: faults with the target `primaries` hit it. Every client talks to it,

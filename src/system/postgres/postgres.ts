@@ -1,5 +1,5 @@
 /**
- * PostgreSQL 15: one server, or a primary with a standby that follows its log and answers reads. docs/stores/postgres.md says what passes and what
+ * PostgreSQL 15: one server, or a primary with a standby that follows its log and answers reads. docs/stores/databases.md#postgresql says what passes and what
  * fails.
  *
  * Nobody promotes the standby: it shows what reads from a copy are like.

@@ -1,7 +1,7 @@
 /**
  * RabbitMQ 3.10: three nodes that share their definitions, and one queue, which is replicated or not.
  *
- * What happens to the nodes in a partition (`partitions`) is decided apart from what happens to the queue. docs/stores/rabbitmq.md says what
+ * What happens to the nodes in a partition (`partitions`) is decided apart from what happens to the queue. docs/stores/messaging.md#rabbitmq says what
  * passes and what fails.
  */
 import { z } from 'zod';

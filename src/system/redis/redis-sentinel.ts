@@ -67,7 +67,7 @@ export const redisSentinel = {
   },
   settings,
   // After healing, sentinels take about ten seconds to demote the old primary, so convergence takes longer. See the
-  // page docs/stores/redis.md.
+  // page docs/stores/in-memory.md#redis.
   defaults: () => ({
     workload: 'g-set',
     nemesis: ['partition-primary'],

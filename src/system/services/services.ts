@@ -1,6 +1,6 @@
 /**
  * Two services that synchronise over REST and a broker, as many applications do: one accepts orders (n1), the other takes what was ordered
- * from the stock (n2), and RabbitMQ (n3) carries the orders between them. docs/stores/services.md says what passes and what fails.
+ * from the stock (n2), and RabbitMQ (n3) carries the orders between them. docs/stores/messaging.md#services-and-sagas says what passes and what fails.
  *
  * The broker has no data to show, so clients of its node ask the order service.
  */

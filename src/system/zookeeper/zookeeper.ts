@@ -1,7 +1,7 @@
 /**
  * ZooKeeper 3.8: an ensemble of equal members, one of which leads.
  *
- * Writes go through the leader, and each member answers reads from its own copy. docs/stores/zookeeper.md says what passes and what fails.
+ * Writes go through the leader, and each member answers reads from its own copy. docs/stores/coordination.md#zookeeper says what passes and what fails.
  */
 import { z } from 'zod';
 import type { NodeName } from '../../base/names.ts';
