@@ -1,5 +1,5 @@
 /** The restart policy of a service: `restart`, or `deploy.restart_policy`, which takes precedence. */
-import type { RestartPolicy } from '../../runtime/docker/spec.ts';
+import type { RestartPolicy } from '../../runtime/nodes/restarts.ts';
 import { type Field, memberOf, textOf } from '../yaml/field.ts';
 
 /** Also for a policy without a limit, so that a node that can never start is reported. */

@@ -21,8 +21,9 @@ import type {
 import type { RuntimeEnvironment } from '../environment.ts';
 import { type Hold, Holds } from '../holds.ts';
 import type { MaintenanceControl } from '../maintenance.ts';
+import { Supervisor } from '../nodes/supervisor.ts';
 import { LocalClientProcesses } from '../processes/client-processes.ts';
-import { type SpareControl, spareControl } from '../spares.ts';
+import type { SpareControl } from '../spares.ts';
 import { endpointOf, type Identity, identitiesOf, nodeAt, placeOf } from './addresses.ts';
 import { groupedCapabilities } from './capabilities.ts';
 import type { ClusterOptions } from './cluster-options.ts';
@@ -38,18 +39,11 @@ import type { Peer } from './network/direct/rules.ts';
 import { twoNetworks } from './network/two-networks.ts';
 import { backupControl } from './pod/backups.ts';
 import { Commands } from './pod/commands.ts';
-import {
-  clockControl,
-  diskControl,
-  excusedMembers,
-  excusedSpares,
-  resourceControl,
-  versionControl,
-} from './pod/controls.ts';
+import { clockControl, diskControl, resourceControl, versionControl } from './pod/controls.ts';
+import { firstStart } from './pod/first-start.ts';
 import { listeners } from './pod/open-ports.ts';
 import { Pod } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
-import { processControl } from './pod/process-control.ts';
 import { stallControl } from './pod/real-disk.ts';
 import { DockerPoints } from './points/points.ts';
 import type { Endpoint } from './spec.ts';
@@ -95,6 +89,7 @@ export class DockerCluster implements Cluster {
   readonly hold?: () => Hold;
   private readonly made: Made;
   private readonly pods = new Map<NodeName, Pod>();
+  private readonly supervisor: Supervisor;
   private readonly holds: Holds;
   private isLeftRunning = false;
 
@@ -105,7 +100,7 @@ export class DockerCluster implements Cluster {
       options.onCapabilities?.(cluster);
       await cluster.network.apply([]);
       await options.onCreated?.(cluster);
-      await cluster.startAll(signal);
+      await cluster.startAll(options, signal);
       signal.throwIfAborted();
       return cluster;
     });
@@ -113,7 +108,7 @@ export class DockerCluster implements Cluster {
 
   private constructor(options: DockerClusterOptions, made: Made) {
     const { engine, parts, overlay } = made;
-    const { clock, readyDeadlineMs = 60_000, onProgress: onLate = () => undefined } = options;
+    const { clock, readyDeadlineMs = 60_000 } = options;
     this.made = made;
     this.readyDeadlineMs = readyDeadlineMs;
     this.run = made.run;
@@ -131,36 +126,39 @@ export class DockerCluster implements Cluster {
     });
     this.network = overlay ? twoNetworks({ between: overlay, clients: direct }) : direct;
     this.connections = direct;
-    let onTrouble: (sentence: string) => void = () => undefined;
-    this.crashed = new Promise(resolve => (onTrouble = resolve));
-    void overlay?.lost.then(onTrouble);
+    const supervisor = new Supervisor(clock, options.onProgress);
+    this.supervisor = supervisor;
+    this.crashed = supervisor.crashed;
+    void overlay?.lost.then(sentence => supervisor.reportCrash(sentence));
     for (const node of parts.nodes) {
       const { name } = node.node;
       const ready = (signal: AbortSignal) => options.ready(name, this, signal);
-      const onStarted = async (): Promise<void> => {
-        if (await node.holder.rejoin?.()) await direct.renew(name);
-      };
-      this.pods.set(name, new Pod({ ...node, clock, ready, readyDeadlineMs, onTrouble, onStarted, onLate }));
+      const pod = new Pod({ ...node, clock, ready, readyDeadlineMs, onRejoined: () => direct.renew(name) });
+      this.pods.set(name, pod);
+      supervisor.add(pod);
     }
     const find = (name: NodeName): Pod => this.pod(name);
     const wrapped = [...this.pods.values()].filter(pod => pod.parts.isWrapped);
-    if (wrapped.length > 0) this.points = new DockerPoints(wrapped, clock);
-    this.processes = processControl(find, this.points);
-    this.resources = resourceControl(find, engine);
-    this.disks = diskControl(find);
-    this.damage = damageControl(find);
+    if (wrapped.length > 0) this.points = new DockerPoints(wrapped, supervisor, clock);
+    // A wrapped node starts through its points, which observe its recovery.
+    const start = (name: NodeName): Promise<void> =>
+      (find(name).parts.isWrapped ? present(this.points) : supervisor.processes).start(name);
+    this.processes = { ...supervisor.processes, start };
+    this.resources = supervisor.resources(resourceControl(find, engine));
+    this.disks = supervisor.disks(diskControl(find));
+    this.damage = supervisor.damage(damageControl(find));
     const diskOf = (name: NodeName) => present(find(name).parts.data?.disk, `${name} has a real disk`);
     this.stalls = stallControl(diskOf);
     this.power = powerControl(diskOf, name => shellOf(find(name)));
-    this.versions = versionControl(find);
-    if (options.membership) this.membership = excusedMembers(find, options.membership(this));
+    this.versions = supervisor.versions(versionControl(find));
+    if (options.membership) this.membership = supervisor.membership(options.membership(this));
     if (this.membership && options.spares?.length) {
       const { membership, processes } = this;
-      this.spares = excusedSpares(find, spareControl(options.spares, { membership, processes }));
+      this.spares = supervisor.spares(options.spares, { membership, processes });
     }
     this.clocks = clockControl(find);
     const container = (name: NodeName): Docker.Container => this.containerOf(name);
-    this.commands = new Commands({ find, container, clock });
+    this.commands = new Commands({ supervisor, container, clock });
     this.files = new ContainerFiles(container, name => this.pods.get(name)?.versions ?? [container(name)]);
     this.backups = backupControl({ find, cluster: this, docker: engine.docker, clock });
     this.clientProcesses = new LocalClientProcesses(clock, join(options.directory, 'clients'));
@@ -246,7 +244,7 @@ export class DockerCluster implements Cluster {
     const pods = [...this.pods.values()];
     return new Holds({
       close: () => this.close(),
-      collect: request => collectEvidence(pods, { ...request, clock }),
+      collect: request => collectEvidence(pods, { ...request, clock, processes: this.processes }),
       leaveRunning: async () => {
         const instructions = await leaveRunning(this.made, pods);
         this.isLeftRunning = true;
@@ -257,7 +255,7 @@ export class DockerCluster implements Cluster {
 
   private async close(): Promise<void> {
     const { engine, run, reaper, parts, overlay } = this.made;
-    for (const pod of this.pods.values()) pod.excuse('closing', true);
+    this.supervisor.close();
     this.commands[Symbol.dispose]();
     await this.clientProcesses[Symbol.asyncDispose]();
     for (const { holder } of parts.nodes) holder[Symbol.dispose]();
@@ -270,11 +268,11 @@ export class DockerCluster implements Cluster {
     await Promise.all([...parts.nodes, ...parts.support].map(({ log }) => log[Symbol.asyncDispose]()));
   }
 
-  private async startAll(signal: AbortSignal): Promise<void> {
+  private async startAll(options: DockerClusterOptions, signal: AbortSignal): Promise<void> {
     const spares = [...(this.spares?.pending.keys() ?? [])];
     const nodes = [...this.pods.values()]
       .filter(({ name }) => !spares.includes(name))
-      .map(pod => pod.firstStart(signal));
+      .map(pod => firstStart(pod, this.supervisor.node(pod.name), { ...options, signal }));
     const first = [...this.made.parts.support, ...nodes];
     requireIndependent(first, spares);
     await startInOrder(first);

@@ -6,6 +6,7 @@
  * keeps its address and rules, and the store's image needs neither tools nor privileges.
  */
 import type { NodeName } from '../../base/names.ts';
+import type { RestartPolicy } from '../nodes/restarts.ts';
 
 export interface ImageSpec {
   /** `redis:7.2`. An image that is built is tagged `ordeal/<name>:<digest of its folder>`. */
@@ -87,13 +88,6 @@ export interface ContainerSpec {
   readonly healthy?: HealthCheck;
   /** For a node, it applies only until the node is ready. @default it is not restarted */
   readonly restart?: RestartPolicy;
-}
-
-export interface RestartPolicy {
-  /** Whether exit code 0 leads to a restart as well. */
-  readonly always: boolean;
-  /** The most restarts in a row. */
-  readonly attempts: number;
 }
 
 export interface PostStart extends Pick<ContainerSpec, 'user' | 'workingDirectory' | 'environment'> {

@@ -8,7 +8,7 @@ import { OrdealError } from '../../base/errors.ts';
 import { type Clock, repeatUntil, sleep } from '../../base/time.ts';
 import { type ContainerOptions, createContainer } from './container/container.ts';
 import { healthCheckIn } from './container/health.ts';
-import { Restarts } from './container/restarts.ts';
+import { Restarts } from '../nodes/restarts.ts';
 import { runPostStart } from './container/post-start.ts';
 import { ContainerLog } from './container/container-log.ts';
 import { unless } from './engine/engine.ts';

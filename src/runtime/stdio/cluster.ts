@@ -16,6 +16,7 @@ import { countOf, showValue } from '../../base/text.ts';
 import type { Clock } from '../../base/time.ts';
 import { allCapabilities, type Capability, type Cluster, type Link, type Node } from '../cluster.ts';
 import type { Latency } from '../link/link-state.ts';
+import { Supervisor } from '../nodes/supervisor.ts';
 import { ReaperLink } from '../processes/reaper-link.ts';
 import type { Body, Message } from './message.ts';
 import { controlName, type Endpoint, Endpoints } from './network/endpoint.ts';
@@ -63,13 +64,7 @@ export const stdioCapabilities: Required<Pick<Cluster, 'capabilities' | 'missing
 export class StdioCluster implements Cluster {
   readonly nodes: readonly Node[];
   readonly network: MessageNetwork;
-  readonly processes: Cluster['processes'] = {
-    kill: name => this.member(name).kill(),
-    start: name => this.member(name).start(),
-    pause: name => this.member(name).pause(),
-    resume: name => this.member(name).resume(),
-    inspect: name => this.member(name).inspect(),
-  };
+  readonly processes: Cluster['processes'];
   readonly capabilities = stdioCapabilities.capabilities;
   readonly missing = stdioCapabilities.missing;
   readonly crashed: Promise<string>;
@@ -81,6 +76,7 @@ export class StdioCluster implements Cluster {
   private readonly endpoints: Endpoints;
   /** Sends `init` to the nodes. */
   private readonly control: Endpoint;
+  private readonly supervisor: Supervisor;
   private readonly reaper: ReaperLink;
   private readonly oddities = new Oddities();
   private closing: Promise<void> | null = null;
@@ -92,7 +88,7 @@ export class StdioCluster implements Cluster {
     const abort = (): void => void cluster[Symbol.asyncDispose]();
     options.signal?.addEventListener('abort', abort, { once: true });
     try {
-      await Promise.all([...cluster.members.values()].map(node => node.start()));
+      await Promise.all(options.nodes.map(node => cluster.processes.start(node)));
       options.signal?.throwIfAborted();
       return cluster;
     } catch (error) {
@@ -130,12 +126,12 @@ export class StdioCluster implements Cluster {
         this.oddities.note('from the nodes matched no request ("in_reply_to" must be its "msg_id")', body),
     });
     this.control = this.endpoints.create(controlName);
-    let onTrouble: (sentence: string) => void = () => undefined;
-    this.crashed = new Promise(resolve => {
-      onTrouble = resolve;
-    });
+    this.supervisor = new Supervisor(clock);
+    this.processes = this.supervisor.processes;
+    this.crashed = this.supervisor.crashed;
     this.reaper = new ReaperLink(clock);
-    for (const name of nodes) this.members.set(name, this.node(name, options, onTrouble));
+    for (const name of nodes) this.members.set(name, this.node(name, options));
+    for (const node of this.members.values()) this.supervisor.add(node);
   }
 
   /** Adds a client to the network. */
@@ -160,6 +156,7 @@ export class StdioCluster implements Cluster {
   }
 
   private async close(): Promise<void> {
+    this.supervisor.close();
     this.network.close();
     const ends = await Promise.allSettled([...this.members.values()].map(node => node.close()));
     this.endpoints.close();
@@ -167,7 +164,7 @@ export class StdioCluster implements Cluster {
     for (const end of ends) if (end.status === 'rejected') throw end.reason;
   }
 
-  private node(name: NodeName, options: StdioClusterOptions, onTrouble: (sentence: string) => void): StdioNode {
+  private node(name: NodeName, options: StdioClusterOptions): StdioNode {
     assert(/^[\w.-]+$/.test(name), `"${name}" cannot be the name of a node`);
     return new StdioNode({
       name,
@@ -193,7 +190,7 @@ export class StdioCluster implements Cluster {
         } else this.route(name, { message, line });
       },
       onGone: (node, reason) => this.endpoints.abandon(node, reason),
-      onTrouble,
+      onTrouble: sentence => this.supervisor.reportCrash(sentence),
     });
   }
 

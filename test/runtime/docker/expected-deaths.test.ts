@@ -10,14 +10,14 @@ const limitBytes = 2 ** 24;
 /** Each kills the node, and resolves when the fault is lifted. */
 const faults = {
   async 'disk-full'(node: FakeNode): Promise<void> {
-    const disks = diskControl(() => node.pod);
+    const disks = node.supervisor.disks(diskControl(() => node.pod));
     await disks.fill('n1', 0);
     node.die();
     await disks.release('n1');
   },
   /** It ends while the limit is still being set. */
-  async memory({ pod }: FakeNode): Promise<void> {
-    const resources = resourceControl(() => pod, machine);
+  async memory({ pod, supervisor }: FakeNode): Promise<void> {
+    const resources = supervisor.resources(resourceControl(() => pod, machine));
     await Promise.all([resources.limit('n1', { memoryBytes: limitBytes }), resources.limit('n1', {})]);
   },
 };
@@ -25,8 +25,8 @@ type Name = keyof typeof faults;
 
 async function restartedAfter(fault: Name, delays: Partial<Delays>): Promise<FakeNode> {
   const node = new FakeNode(delays);
-  await node.clock.run(node.pod.start());
-  await node.clock.run(faults[fault](node).then(() => node.pod.start()));
+  await node.clock.run(node.supervisor.processes.start('n1'));
+  await node.clock.run(faults[fault](node).then(() => node.supervisor.processes.start('n1')));
   await node.clock.advance(30_000);
   return node;
 }
@@ -49,8 +49,8 @@ test('a memory limit holds until its consumer has run', async () => {
 
 test('a node that survived a full disk has crashed if it dies later', async () => {
   const node = new FakeNode({});
-  const disks = diskControl(() => node.pod);
-  await node.clock.run(node.pod.start());
+  const disks = node.supervisor.disks(diskControl(() => node.pod));
+  await node.clock.run(node.supervisor.processes.start('n1'));
   await disks.fill('n1', 0);
   await node.clock.run(disks.release('n1'));
   await node.clock.advance(3_000);

@@ -2,6 +2,7 @@
 import { PassThrough } from 'node:stream';
 import { sleep } from '../../../src/base/time.ts';
 import { Pod, type PodOptions } from '../../../src/runtime/docker/pod/pod.ts';
+import { Supervisor } from '../../../src/runtime/nodes/supervisor.ts';
 import { FakeClock } from '../../fake-clock.ts';
 
 export interface Delays {
@@ -19,8 +20,9 @@ export const machine = { memoryBytes: 2 ** 32 };
 
 export class FakeNode {
   readonly clock = new FakeClock();
+  readonly supervisor = new Supervisor(this.clock);
   readonly pod: Pod;
-  /** What the pod has reported as crashes. */
+  /** The crash that was reported, if any. */
   readonly crashes: string[] = [];
   /** The memory limit under which each command has started. */
   readonly commandLimits: number[] = [];
@@ -44,10 +46,9 @@ export class FakeNode {
       clock: this.clock,
       ready: async () => (this.isAlive ? null : 'connection refused'),
       readyDeadlineMs: 60_000,
-      onTrouble: (sentence: string) => this.crashes.push(sentence),
-      onLate: nothing,
-      onStarted: nothing,
     } as unknown as PodOptions);
+    this.supervisor.add(this.pod);
+    void this.supervisor.crashed.then(sentence => this.crashes.push(sentence));
   }
 
   die(): void {

@@ -15,6 +15,7 @@ import type { KeptEvidence, KeptFile } from '../../../base/evidence.ts';
 import { reasonOf } from '../../../base/host-error.ts';
 import { hide } from '../../../base/secrets/secrets.ts';
 import { type Clock, withDeadline } from '../../../base/time.ts';
+import type { ProcessControl } from '../../cluster.ts';
 import type { Command } from '../../command-result.ts';
 import type { EvidenceRequest } from '../../holds.ts';
 import { statOf } from '../container/container-files.ts';
@@ -22,7 +23,11 @@ import { exitCodeOf } from '../container/container.ts';
 import { holderData } from '../pod/holder.ts';
 import type { Pod } from '../pod/pod.ts';
 
-type Request = EvidenceRequest & { readonly mayPause: boolean; readonly clock: Clock };
+type Request = EvidenceRequest & {
+  readonly mayPause: boolean;
+  readonly clock: Clock;
+  readonly processes: ProcessControl;
+};
 
 /** For each command, path and data folder. */
 const deadlineMs = 30_000;
@@ -77,7 +82,7 @@ class NodeEvidence {
     const { mayPause } = this.request;
     if (!pod.parts.data) return this.omit('data folder', 'the run created none for this node; see the key data');
     await this.attempt('data folder', async signal => {
-      if (mayPause) await pod.pause();
+      if (mayPause) await this.request.processes.pause(pod.name);
       const chunks: Buffer[] = [];
       const pack = `tar --sparse -I 'gzip -1' -cf - -C ${holderData} . 2>/dev/null`;
       const code = await this.execute(pod.parts.holder.container, pack, { chunks, signal });
@@ -85,7 +90,7 @@ class NodeEvidence {
       if (code === 1) this.omit('data folder', 'files changed while they were copied');
       this.save('data.tar.gz', Buffer.concat(chunks));
     });
-    if (mayPause) await this.attempt('resuming after the copy', () => pod.resume());
+    if (mayPause) await this.attempt('resuming after the copy', () => this.request.processes.resume(pod.name));
   }
 
   private async copyPath(given: string, signal: AbortSignal): Promise<void> {

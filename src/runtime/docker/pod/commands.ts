@@ -15,13 +15,13 @@ import {
   type CommandResult,
   keptCharacters,
 } from '../../command-result.ts';
+import type { Supervisor } from '../../nodes/supervisor.ts';
 import { exitCodeOf, variablesOf } from '../container/container.ts';
-import type { Pod } from './pod.ts';
 
 const killMs = 2_000;
 
 export interface CommandsOptions {
-  readonly find: (node: NodeName) => Pod;
+  readonly supervisor: Supervisor;
   /** Of a node, or of a supporting container. */
   readonly container: (name: NodeName) => Docker.Container;
   readonly clock: Clock;
@@ -38,7 +38,7 @@ export class Commands implements CommandControl, Disposable {
   }
 
   mayDie(node: NodeName, expected: boolean): void {
-    this.options.find(node).excuse('command', expected);
+    this.options.supervisor.node(node).excuse('command', expected);
   }
 
   async run(

@@ -8,9 +8,7 @@ import { buffer } from 'node:stream/consumers';
 import { finished } from 'node:stream/promises';
 import type { NodeName } from '../../../base/names.ts';
 import { wallMs } from '../../../base/time.ts';
-import { turns } from '../../../base/turns.ts';
-import type { ClockControl, DiskControl, MemberControl, ResourceControl, VersionControl } from '../../cluster.ts';
-import type { SpareControl } from '../../spares.ts';
+import type { ClockControl, DiskControl, ResourceControl, VersionControl } from '../../cluster.ts';
 import { unless } from '../engine/engine.ts';
 import { shellOf } from '../storage/scripts.ts';
 import { holderClock, holderData } from './holder.ts';
@@ -22,28 +20,20 @@ const period = 100_000;
 
 /** `memoryBytes` is what the whole machine has. Setting it as the limit lifts the limit. */
 export function resourceControl(find: Find, machine: { readonly memoryBytes: number }): ResourceControl {
-  const queues = new Map<NodeName, ReturnType<typeof turns>>();
-  const limit: ResourceControl['limit'] = async (node, { cpus, memoryBytes }) => {
-    const pod = find(node);
-    if (memoryBytes !== undefined) pod.excuse('memory', true);
-    await pod.container.update({
-      CpuPeriod: period,
-      CpuQuota: cpus === undefined ? -1 : Math.max(1_000, Math.round(cpus * period)),
-      Memory: memoryBytes ?? machine.memoryBytes,
-      // The same limit for memory and swap together: with swap the node would only become slow. The engine ignores -1
-      // here.
-      MemorySwap: memoryBytes ?? machine.memoryBytes,
-    });
-    // 409: the limit was enough, and the node is dead.
-    if (memoryBytes === undefined) await pod.endExcuse('memory');
-    else await unless([409], useUp(pod));
-  };
   return {
-    // A limit is never lifted while `useUp` may still start, which would then take the memory of the host.
-    limit(node, limits) {
-      const inTurn = queues.get(node) ?? turns();
-      queues.set(node, inTurn);
-      return inTurn(() => limit(node, limits));
+    // Calls must not overlap: if a limit were lifted before `useUp` starts, that would take the memory of the host.
+    async limit(node, { cpus, memoryBytes }) {
+      const pod = find(node);
+      await pod.container.update({
+        CpuPeriod: period,
+        CpuQuota: cpus === undefined ? -1 : Math.max(1_000, Math.round(cpus * period)),
+        Memory: memoryBytes ?? machine.memoryBytes,
+        // The same limit for memory and swap together: with swap the node would only become slow. The engine ignores -1
+        // here.
+        MemorySwap: memoryBytes ?? machine.memoryBytes,
+      });
+      // 409: the limit was enough, and the node is dead.
+      if (memoryBytes !== undefined) await unless([409], useUp(pod));
     },
     async usage(node) {
       const { container } = find(node);
@@ -78,7 +68,6 @@ export function diskControl(find: Find): DiskControl {
   const run = (node: NodeName, script: string): Promise<string> => shellOf(find(node))(script);
   return {
     async fill(node, freeBytes) {
-      find(node).excuse('disk', true);
       // The last bytes may not fit, so a failure is ignored. `space` tells how much is really free.
       await run(
         node,
@@ -88,7 +77,6 @@ export function diskControl(find: Find): DiskControl {
     },
     async release(node) {
       if (find(node).parts.data) await run(node, `rm -f ${filler}`);
-      await find(node).endExcuse('disk');
     },
     async space(node) {
       const text = await run(
@@ -99,58 +87,17 @@ export function diskControl(find: Find): DiskControl {
       return { freeBytes, totalBytes, entries };
     },
     async wipe(node) {
-      const { status } = await find(node).inspect();
-      if (status !== 'dead') throw new Error(`${node} is ${status}: only the data of a dead node may be wiped`);
       await run(node, `find ${holderData} -mindepth 1 -delete`);
-      find(node).isDamaged = false;
     },
   };
 }
 
 export function versionControl(find: Find): VersionControl {
   return {
-    choose: (node, version) => find(node).choose(version),
+    choose: async (node, version) => find(node).choose(version),
     async image(node) {
       const { Config, Image } = await find(node).container.inspect();
       return { name: Config.Image, digest: Image };
-    },
-  };
-}
-
-/** A node that is no member any more may exit by itself. */
-export function excusedMembers(find: Find, members: MemberControl): MemberControl {
-  const excuse = (node: NodeName, holds: boolean): void => find(node).excuse('no member', holds);
-  const removed = new Set<NodeName>();
-  return {
-    ...members,
-    async has(node) {
-      const isMember = await members.has(node);
-      // Its removal has failed. After one that succeeded, the node that was asked may not know of it yet.
-      if (isMember && !removed.has(node)) excuse(node, false);
-      return isMember;
-    },
-    async remove(node) {
-      excuse(node, true);
-      await members.remove(node);
-      removed.add(node);
-    },
-    async add(node) {
-      await members.add(node);
-      removed.delete(node);
-      excuse(node, false);
-    },
-  };
-}
-
-/** A spare may exit when it cannot reach the members. That is reported as a start that failed, which can be tried again. */
-export function excusedSpares(find: Find, spares: SpareControl): SpareControl {
-  return {
-    ...spares,
-    async join(node) {
-      if (!spares.pending.has(node)) return;
-      find(node).excuse('spare', true);
-      await spares.join(node);
-      find(node).excuse('spare', false);
     },
   };
 }

@@ -5,6 +5,7 @@ import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
 import type { Clock } from '../../../base/time.ts';
 import type { MaintenanceControl } from '../../maintenance.ts';
+import type { Supervisor } from '../../nodes/supervisor.ts';
 import {
   type ObservedPoint,
   type Phase,
@@ -29,13 +30,15 @@ interface WrappedNode {
 
 export class DockerPoints implements PointControl {
   readonly trials: PointTrial[] = [];
+  private readonly supervisor: Supervisor;
   private readonly clock: Clock;
   private readonly nodes = new Map<NodeName, WrappedNode>();
   private readonly points = new Map<string, ObservedPoint>();
   /** The wrappers know a phase by its position, from 1. */
   private readonly phases: Phase[] = [{ phase: 'running' }];
 
-  constructor(pods: readonly Pod[], clock: Clock) {
+  constructor(pods: readonly Pod[], supervisor: Supervisor, clock: Clock) {
+    this.supervisor = supervisor;
     this.clock = clock;
     for (const pod of pods) {
       const channel = new Channel(pod.parts.holder.shell, sighting => this.see(pod.name, sighting));
@@ -104,8 +107,9 @@ export class DockerPoints implements PointControl {
   async start(name: NodeName, signal?: AbortSignal): Promise<void> {
     const { pod, channel } = this.node(name);
     if (!channel.isArmed) pod.wasTrapped = null;
-    if ((await pod.inspect()).status !== 'dead') return await pod.start(signal);
-    await this.during(name, { phase: 'recovery' }, () => pod.start(signal));
+    const node = this.supervisor.node(name);
+    if ((await node.inspect()).status !== 'dead') return await node.start(signal);
+    await this.during(name, { phase: 'recovery' }, () => node.start(signal));
   }
 
   private see(node: NodeName, { call, file, phase, calls }: Sighting): void {

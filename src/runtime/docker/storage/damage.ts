@@ -11,11 +11,9 @@ const installedAt = '/tmp/installed';
 /** Files that are written after this script has run count as active. */
 export const markInstalled = `touch ${installedAt}`;
 
-export function damageControl(find: (node: NodeName) => Pod): DamageControl {
+export function damageControl(find: (node: NodeName) => Pod): Omit<DamageControl, 'nodes'> {
   const run = (node: NodeName, script: string): Promise<string> => shellOf(find(node))(script);
-  const nodes = new Set<NodeName>();
   return {
-    nodes,
     files: async (node, pattern) =>
       rowsOf(await run(node, listFiles(pattern))).map(([id = '', size, isActive]) => ({
         id,
@@ -31,13 +29,7 @@ export function damageControl(find: (node: NodeName) => Pod): DamageControl {
     saveCopy: async node => void (await run(node, saveCopy)),
     hasOlderCopy: async (node, { id }) => (await run(node, perl(differsFromCopy, id))) === '1',
     async change(node, { id }, change) {
-      const pod = find(node);
-      const { status } = await pod.inspect();
-      if (status !== 'dead') throw new Error(`${node} is ${status}: only the files of a dead node may be damaged`);
       const before = await run(node, perl(checksum, id));
-      // A change that fails halfway is damage too.
-      pod.isDamaged = true;
-      nodes.add(node);
       await run(node, `${changeScript(id, change)} && ${syncVolume}`);
       return (await run(node, perl(checksum, id))) !== before;
     },

@@ -1,8 +1,7 @@
 /**
  * Starts, kills, pauses and resumes one node, over all its restarts.
  *
- * These actions are queued and done one after the other. Only `close` does not wait: it kills the process, and a start
- * that is in progress fails.
+ * `close` may be called at any time: it kills the process, and a start that is in progress fails.
  *
  * Messages of other nodes wait until the process has answered `init`, because before that it does not know its name.
  * Answers of services do not, because it may need them to get ready.
@@ -13,8 +12,8 @@ import type { NodeName } from '../../../base/names.ts';
 import { hide } from '../../../base/secrets/secrets.ts';
 import { countOf } from '../../../base/text.ts';
 import { type Clock, DeadlineError, repeatUntil, withDeadline } from '../../../base/time.ts';
-import { turns } from '../../../base/turns.ts';
 import type { ProcessState } from '../../cluster.ts';
+import type { Exit, Launched, NodeDriver } from '../../nodes/driver.ts';
 import { describeEnding } from '../../processes/child.ts';
 import { type GroupSignal, processState } from '../../processes/process-group.ts';
 import type { ReaperLink } from '../../processes/reaper-link.ts';
@@ -39,7 +38,7 @@ export interface NodeOptions {
   readonly onMessage: (message: Message, line: Buffer) => void;
   /** Called when the process is gone and everything that it had sent has been passed on. */
   readonly onGone: (node: NodeName, reason: string) => void;
-  /** Called when the node died while it was up without being killed, or printed a line that is not a message. */
+  /** Called when the node printed a line that is not a message while it was up. */
   readonly onTrouble: (sentence: string) => void;
 }
 
@@ -47,7 +46,7 @@ const signalDeadlineMs = 2_000;
 /** The first line that is not a message ends the run. After this many the rest is ignored, so that a flood cannot delay that. */
 const maxBrokenLines = 100;
 
-export class StdioNode {
+export class StdioNode implements NodeDriver {
   readonly name: NodeName;
   readonly command: readonly string[];
   readonly log: ProcessLog;
@@ -62,7 +61,7 @@ export class StdioNode {
   /** A mistake of the user that may show only after the start. `close` throws it, so that the run does not end as a failure. */
   private misuse: OrdealError | null = null;
   private failStart: (error: OrdealError) => void = () => undefined;
-  private readonly inTurn = turns();
+  private launched: Promise<Launched> | null = null;
 
   constructor(options: NodeOptions) {
     this.name = options.name;
@@ -104,25 +103,30 @@ export class StdioNode {
     this.waiting = null;
   }
 
-  start(): Promise<void> {
-    return this.inTurn(async () => {
-      if (this.status === 'up') return;
-      await this.child?.kill();
-      if (this.closed) throw closedError();
-      await this.begin();
+  async launch(): Promise<Launched> {
+    if (this.launched && this.status === 'up') return await this.launched;
+    await this.child?.kill();
+    if (this.closed) throw closedError();
+    this.launched = this.begin();
+    return await this.launched;
+  }
+
+  async kill(): Promise<void> {
+    const ending = await this.child?.kill();
+    if (!ending?.survivors) return;
+    throw new OrdealError(`${this.name} cannot be killed: a process of its group does not exit`, {
+      code: 'NODE_SURVIVES',
+      hint: `look for a process of the group ${this.child?.pid} that hangs in the kernel`,
+      exit: exitCode.unavailable,
     });
   }
 
-  kill(): Promise<void> {
-    return this.inTurn(() => this.end());
-  }
-
   pause(): Promise<void> {
-    return this.inTurn(() => this.signal('SIGSTOP'));
+    return this.signal('SIGSTOP');
   }
 
   resume(): Promise<void> {
-    return this.inTurn(() => this.signal('SIGCONT'));
+    return this.signal('SIGCONT');
   }
 
   async inspect(): Promise<ProcessState> {
@@ -133,15 +137,15 @@ export class StdioNode {
     this.closed = true;
     this.failStart(closedError());
     try {
-      await this.end();
-      await this.inTurn(async () => undefined);
+      await this.kill();
+      await this.launched?.catch(() => undefined);
       if (this.misuse) throw this.misuse;
     } finally {
       this.log[Symbol.dispose]();
     }
   }
 
-  private async begin(): Promise<void> {
+  private async begin(): Promise<Launched> {
     const { name, options } = this;
     const failed = new Promise<never>((_, reject) => {
       this.failStart = reject;
@@ -149,12 +153,14 @@ export class StdioNode {
     failed.catch(() => undefined);
     this.log.mark(`${name} starts: ${hide(this.command.join(' '))}`, 'begin');
     const child = this.spawn();
+    const exited = child.gone.then(ending => this.gone(child, ending));
     const deadline = { clock: options.clock, deadlineMs: options.readyDeadlineMs, what: name };
     try {
       await withDeadline(deadline, signal => Promise.race([failed, options.initialise(name, signal)]));
       // It may have answered and then died at once.
       if (!child.alive) await failed;
       this.ready = true;
+      return { exited };
     } catch (error) {
       const died = !child.alive;
       const { unended } = child;
@@ -193,7 +199,6 @@ export class StdioNode {
     this.waiting = [];
     const usage = watchUsage(this.log.path, async () => processUsage(child.pid));
     void child.gone.then(() => usage[Symbol.dispose]());
-    void child.gone.then(ending => this.gone(child, ending));
     return child;
   }
 
@@ -219,25 +224,15 @@ export class StdioNode {
   }
 
   /** Runs once for each process, before the promises of `kill` and `close` resolve. */
-  private gone(child: NodeProcess, ending: Ending): void {
-    const wasReady = this.ready;
+  private gone(child: NodeProcess, ending: Ending): Exit {
     this.ready = false;
     if (ending.wentToBackground) this.misuse = inBackground(this, ending);
     if (ending.cause) this.failStart(notStarted(this, ending.cause));
     else this.failStart(this.misuse ?? endedEarly(this, ending));
-    if (wasReady && !child.killed) this.options.onTrouble(endedSentence(this, ending));
+    const sentence = endedSentence(this, ending);
     this.log.mark(`${this.name} ${child.killed ? 'was killed' : describeEnding(ending)}`, 'end');
     this.options.onGone(this.name, `${this.name} died before it responded`);
-  }
-
-  private async end(): Promise<void> {
-    const ending = await this.child?.kill();
-    if (!ending?.survivors) return;
-    throw new OrdealError(`${this.name} cannot be killed: a process of its group does not exit`, {
-      code: 'NODE_SURVIVES',
-      hint: `look for a process of the group ${this.child?.pid} that hangs in the kernel`,
-      exit: exitCode.unavailable,
-    });
+    return { code: ending.exitCode, sentence, isSpontaneous: !child.killed };
   }
 
   /** Sends a signal and waits until it took effect. Does nothing when the process is dead. */

@@ -1,6 +1,12 @@
 /** Applies the restart policy of one container, and counts the restarts for the verdict. The engine's own would undo kills. */
-import { countOf } from '../../../base/text.ts';
-import type { RestartPolicy } from '../spec.ts';
+import { countOf } from '../../base/text.ts';
+
+export interface RestartPolicy {
+  /** Whether exit code 0 leads to a restart as well. */
+  readonly always: boolean;
+  /** The most restarts in a row. */
+  readonly attempts: number;
+}
 
 export class Restarts {
   private readonly name: string;

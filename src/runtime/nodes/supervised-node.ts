@@ -1,0 +1,243 @@
+/**
+ * The state of one node over all its restarts: whether it was killed, is starting or is damaged, and why it may exit.
+ *
+ * Actions on a node run one after the other. Whether its process is running or paused is never cached: the driver is asked.
+ */
+import { present } from '../../base/assert.ts';
+import { OrdealError } from '../../base/errors.ts';
+import type { Nanos, NodeName } from '../../base/names.ts';
+import { type Clock, nanosPerMs, repeatUntil, sleep, withDeadline } from '../../base/time.ts';
+import { turns } from '../../base/turns.ts';
+import type { ProcessState } from '../cluster.ts';
+import type { Exit, NodeDriver, Readiness } from './driver.ts';
+
+export interface Supervision {
+  readonly clock: Clock;
+  /** Aborted when the cluster begins to close. */
+  readonly closing: AbortSignal;
+  readonly onCrash: (sentence: string) => void;
+  /** Called when the first start takes long, with what is missing. */
+  readonly onLate: (sentence: string) => void;
+}
+
+/** One process. Each has its own record, because an exit may be reported after the next start. */
+interface Life {
+  /** Its exit is expected. */
+  isKilled: boolean;
+  isOver: boolean;
+  readyAt?: Nanos;
+  /** Describes its exit, once that has been classified. */
+  ending?: string;
+  /** The code with which it exited, if the restart policy applies. */
+  restartsAfter?: number;
+}
+
+const probeEveryMs = 25;
+const probeDeadlineMs = 1_000;
+const lateMs = 5_000;
+const noticedWithinMs = 8_000;
+const lingersMs = 2_000;
+/** Many nodes open their port, fail to join and exit, so a restart policy still applies this long after they seemed ready. */
+const joinsWithinMs = 2_000;
+
+export class SupervisedNode {
+  readonly name: NodeName;
+  /** See `ProcessState.isDamaged`. */
+  isDamaged = false;
+  private readonly driver: NodeDriver;
+  private readonly supervision: Supervision;
+  private readonly inTurn = turns();
+  private life: Life = { isKilled: true, isOver: true };
+  /** The reasons why an exit would be no crash. One that has been lifted has a function that cancels its expiry. */
+  private readonly excuses = new Map<string, (() => void) | null>();
+  /** Null until the node has been ready. */
+  private slowestStartMs: number | null = null;
+
+  constructor(driver: NodeDriver, supervision: Supervision) {
+    this.name = driver.name;
+    this.driver = driver;
+    this.supervision = supervision;
+  }
+
+  /** See `ProcessControl.start`. */
+  start(signal?: AbortSignal): Promise<void> {
+    return this.inTurn(async () => {
+      this.driver.restarts?.reset();
+      if (this.life.isOver || (await this.inspect()).status === 'dead') await this.launchNow(signal);
+      await this.getReady(signal);
+    });
+  }
+
+  /** The first half of the first start, for nodes that others need to be started but not ready. */
+  launch(signal: AbortSignal): Promise<void> {
+    return this.inTurn(() => this.launchNow(signal));
+  }
+
+  /** The second half. */
+  ready(signal: AbortSignal): Promise<void> {
+    return this.inTurn(() => this.getReady(signal));
+  }
+
+  kill(): Promise<void> {
+    return this.endBy(() => this.driver.kill());
+  }
+
+  terminate(graceMs: number): Promise<void> {
+    return this.endBy(async () => {
+      if (!(await this.driver.terminate?.(graceMs))) await this.driver.kill();
+    });
+  }
+
+  /** Runs an action that resolves when it has ended the process. If it rejects, it may still take effect. */
+  endBy(action: () => Promise<void>): Promise<void> {
+    return this.inTurn(async () => {
+      this.life.isKilled = true;
+      await action();
+      this.life.isOver = true;
+    });
+  }
+
+  pause(what: 'all' | 'main' = 'all'): Promise<void> {
+    return this.inTurn(async () => {
+      if (!this.awaitsAdoption) await this.driver.pause(what);
+    });
+  }
+
+  resume(): Promise<void> {
+    return this.inTurn(() => this.driver.resume());
+  }
+
+  /** Responds at once, even during another action. */
+  async inspect(): Promise<ProcessState> {
+    const state: ProcessState = this.awaitsAdoption ? { status: 'dead', pid: null } : await this.driver.inspect();
+    return this.isDamaged ? { ...state, isDamaged: true } : state;
+  }
+
+  /** Runs an action before any later start. Rejects with `rule` unless the node is dead. */
+  whileDead(rule: string, action: () => Promise<void>): Promise<void> {
+    return this.inTurn(async () => {
+      const { status } = await this.driver.inspect();
+      if (status !== 'dead') throw new Error(`${this.name} is ${status}: ${rule}`);
+      await action();
+    });
+  }
+
+  /** An exit is no crash while an excuse holds, and for a moment longer, because an exit is noticed after it happens. */
+  excuse(reason: string, holds: boolean): void {
+    if (!holds && !this.excuses.has(reason)) return;
+    this.excuses.get(reason)?.();
+    const expire = (): void => void this.excuses.delete(reason);
+    this.excuses.set(reason, holds ? null : this.supervision.clock.schedule(lingersMs, expire));
+  }
+
+  /** Ends an excuse once the node has responded or is known to be dead, because a busy engine notices a death seconds later. */
+  async endExcuse(reason: string): Promise<void> {
+    if (!this.excuses.has(reason)) return;
+    const { readiness } = this.driver;
+    const isKnown = async (): Promise<boolean> => {
+      if ((await this.inspect()).status === 'dead') return (this.life.isKilled = true);
+      return !readiness || (await this.probe(readiness)) === null;
+    };
+    await repeatUntil({ clock: this.supervision.clock, withinMs: noticedWithinMs, everyMs: 200 }, isKnown, Boolean);
+    this.excuse(reason, false);
+  }
+
+  private get awaitsAdoption(): boolean {
+    return this.driver.restartsItself === true && this.life.isOver;
+  }
+
+  private async launchNow(signal?: AbortSignal): Promise<void> {
+    const life: Life = { isKilled: false, isOver: true };
+    this.life = life;
+    const { exited } = await this.driver.launch(signal);
+    life.isOver = false;
+    void exited.then(
+      exit => this.classify(life, exit),
+      () => undefined,
+    );
+  }
+
+  private async classify(life: Life, exit: Exit): Promise<void> {
+    const { clock, closing, onCrash } = this.supervision;
+    const { code, sentence, at = clock.now() } = exit;
+    life.isOver = true;
+    const wasStarting = at < (life.readyAt ?? Infinity) + joinsWithinMs * nanosPerMs;
+    const wasKilled = (life.isKilled || closing.aborted) && !exit.isSpontaneous;
+    if (wasKilled || this.isDamaged || this.excuses.size > 0 || (await exit.isExcused)) {
+      // If no replacement comes, the node stays dead, and the start that heals it reports why.
+      if (this.driver.restartsItself) this.inTurn(() => this.adoptAfter(life)).catch(() => undefined);
+    } else if (wasStarting && code !== null && this.driver.restarts?.allows(code)) {
+      life.restartsAfter = code;
+      this.inTurn(() => this.restartAfter(life, closing)).catch((error: Error) => {
+        if (!closing.aborted) onCrash(error.message);
+      });
+    } else onCrash(sentence);
+    life.ending = sentence;
+  }
+
+  /** False if the node was killed or started after this process had ended. */
+  private needsSuccessor(ended: Life): boolean {
+    return this.life === ended && !ended.isKilled && !this.supervision.closing.aborted;
+  }
+
+  /** Does not wait for readiness, which the fault that caused the exit may still prevent. */
+  private async adoptAfter(ended: Life): Promise<void> {
+    if (!this.needsSuccessor(ended)) return;
+    await this.launchNow(this.supervision.closing);
+    await this.driver.reconnect?.();
+  }
+
+  private async restartAfter(ended: Life, signal?: AbortSignal): Promise<void> {
+    if (!this.needsSuccessor(ended)) return;
+    const restarts = present(this.driver.restarts);
+    await sleep(this.supervision.clock, restarts.delayMs, signal);
+    restarts.count(present(ended.restartsAfter));
+    await this.launchNow(signal);
+    await this.getReady(signal);
+  }
+
+  private async getReady(signal?: AbortSignal): Promise<void> {
+    await this.driver.reconnect?.();
+    const { life, name } = this;
+    const { readiness } = this.driver;
+    const { clock, onLate } = this.supervision;
+    const since = clock.now();
+    if (!readiness) life.readyAt ??= since;
+    if (!readiness || life.readyAt !== undefined) return;
+    // A damaged node may hang permanently, which must not hold up the run.
+    const patienceMs = this.isDamaged ? lateMs + 3 * (this.slowestStartMs ?? 0) : Infinity;
+    const deadlineMs = Math.min(readiness.deadlineMs, patienceMs);
+    const wait = (withinMs: number): Promise<string | null> =>
+      repeatUntil(
+        { clock, withinMs, everyMs: probeEveryMs, signal },
+        () => this.probe(readiness),
+        missing => missing === null || life.ending !== undefined,
+      );
+    const firstMs = Math.min(lateMs, deadlineMs);
+    let missing = await wait(firstMs);
+    if (missing !== null && life.ending === undefined) {
+      if (this.slowestStartMs === null) onLate(`${name} is not ready yet: ${missing}; ${await readiness.describe()}`);
+      missing = await wait(deadlineMs - firstMs);
+    }
+    if (life.restartsAfter !== undefined) return await this.restartAfter(life, signal);
+    if (missing === null) {
+      life.readyAt = clock.now();
+      this.slowestStartMs = Math.max(this.slowestStartMs ?? 0, (life.readyAt - since) / nanosPerMs);
+      return;
+    }
+    if (this.isDamaged) return;
+    const details = life.ending === undefined ? await readiness.describe() : '';
+    const late = `${name} is not ready after ${deadlineMs / 1000} s: ${missing}; ${details}; ${readiness.log.lastWords()}`;
+    throw new OrdealError(life.ending ?? late, {
+      code: 'NODE_NOT_READY',
+      hint: 'the full log is in the run directory; for a custom system, check ports and ready, and put nodes with another role in a group with clients: false',
+      place: { file: readiness.log.path },
+    });
+  }
+
+  private probe({ probe }: Readiness): Promise<string | null> {
+    return withDeadline({ clock: this.supervision.clock, deadlineMs: probeDeadlineMs, what: this.name }, probe).catch(
+      (error: Error) => error.message || error.name,
+    );
+  }
+}

@@ -1,0 +1,158 @@
+/**
+ * Owns the state of a cluster's nodes, in every runtime: killed, starting, damaged, removed or spare.
+ *
+ * A runtime adds a `NodeDriver` for each node, and exposes `processes` and `crashed` in its `Cluster`. Any other control that
+ * changes or depends on the state of a node is passed through the method of its name, which adds the bookkeeping.
+ */
+import { present } from '../../base/assert.ts';
+import type { NodeName } from '../../base/names.ts';
+import type { Clock } from '../../base/time.ts';
+import { turns } from '../../base/turns.ts';
+import type { DiskControl, MemberControl, ProcessControl, ResourceControl, VersionControl } from '../cluster.ts';
+import { type SpareControl, spareControl } from '../spares.ts';
+import type { DamageControl } from '../storage.ts';
+import type { NodeDriver } from './driver.ts';
+import { SupervisedNode, type Supervision } from './supervised-node.ts';
+
+export class Supervisor {
+  readonly processes: ProcessControl = {
+    kill: name => this.node(name).kill(),
+    terminate: (name, graceMs) => this.node(name).terminate(graceMs),
+    start: name => this.node(name).start(),
+    pause: (name, what) => this.node(name).pause(what),
+    resume: name => this.node(name).resume(),
+    inspect: name => this.node(name).inspect(),
+  };
+  /** See `Cluster.crashed`. */
+  readonly crashed: Promise<string>;
+  private readonly nodes = new Map<NodeName, SupervisedNode>();
+  private readonly closing = new AbortController();
+  private readonly supervision: Supervision;
+
+  constructor(clock: Clock, onLate: Supervision['onLate'] = () => undefined) {
+    let onCrash: Supervision['onCrash'] = () => undefined;
+    this.crashed = new Promise(resolve => (onCrash = resolve));
+    this.supervision = { clock, closing: this.closing.signal, onCrash, onLate };
+  }
+
+  /** The node is watched from its first start, which a node that already runs needs too. */
+  add(driver: NodeDriver): void {
+    this.nodes.set(driver.name, new SupervisedNode(driver, this.supervision));
+  }
+
+  node(name: NodeName): SupervisedNode {
+    return present(this.nodes.get(name), `there is no node ${name}`);
+  }
+
+  /** Resolves `crashed` for a failure that is not an exit. */
+  reportCrash(sentence: string): void {
+    this.supervision.onCrash(sentence);
+  }
+
+  /** Call before removing the nodes: from now on, exits are expected and nothing is restarted. */
+  close(): void {
+    this.closing.abort();
+  }
+
+  /** A node may exit under a memory limit. The limits of one node change one after the other. */
+  resources(control: ResourceControl): ResourceControl {
+    const queues = new Map<NodeName, ReturnType<typeof turns>>();
+    return {
+      ...control,
+      limit: (name, limits) => {
+        const inTurn = queues.get(name) ?? turns();
+        queues.set(name, inTurn);
+        return inTurn(async () => {
+          if (limits.memoryBytes !== undefined) this.node(name).excuse('memory', true);
+          await control.limit(name, limits);
+          if (limits.memoryBytes === undefined) await this.node(name).endExcuse('memory');
+        });
+      },
+    };
+  }
+
+  /** A node may exit while its disk is full. Wiping removes any damage. */
+  disks(control: DiskControl): DiskControl {
+    return {
+      ...control,
+      fill: async (name, freeBytes) => {
+        this.node(name).excuse('disk', true);
+        await control.fill(name, freeBytes);
+      },
+      release: async name => {
+        await control.release(name);
+        await this.node(name).endExcuse('disk');
+      },
+      wipe: name =>
+        this.node(name).whileDead('only the data of a dead node may be wiped', async () => {
+          await control.wipe(name);
+          this.node(name).isDamaged = false;
+        }),
+    };
+  }
+
+  damage(control: Omit<DamageControl, 'nodes'>): DamageControl {
+    const nodes = new Set<NodeName>();
+    return {
+      ...control,
+      nodes,
+      change: async (name, file, change) => {
+        let differs = false;
+        await this.node(name).whileDead('only the files of a dead node may be damaged', async () => {
+          // A change that fails halfway is damage too.
+          this.node(name).isDamaged = true;
+          nodes.add(name);
+          differs = await control.change(name, file, change);
+        });
+        return differs;
+      },
+    };
+  }
+
+  versions(control: VersionControl): VersionControl {
+    return {
+      ...control,
+      choose: (name, version) =>
+        this.node(name).whileDead('only a dead node may change its version', () => control.choose(name, version)),
+    };
+  }
+
+  /** A node that is no longer a member may exit by itself. */
+  membership(control: MemberControl): MemberControl {
+    const excuse = (name: NodeName, holds: boolean): void => this.node(name).excuse('no member', holds);
+    const removed = new Set<NodeName>();
+    return {
+      ...control,
+      async has(name) {
+        const isMember = await control.has(name);
+        // Its removal has failed. After one that succeeded, the node that was asked may not know of it yet.
+        if (isMember && !removed.has(name)) excuse(name, false);
+        return isMember;
+      },
+      async remove(name) {
+        excuse(name, true);
+        await control.remove(name);
+        removed.add(name);
+      },
+      async add(name) {
+        await control.add(name);
+        removed.delete(name);
+        excuse(name, false);
+      },
+    };
+  }
+
+  /** A spare may exit when it cannot reach the members. That is reported as a failed start, which can be retried. */
+  spares(names: readonly NodeName[], controls: Parameters<typeof spareControl>[1]): SpareControl {
+    const spares = spareControl(names, controls);
+    return {
+      ...spares,
+      join: async name => {
+        if (!spares.pending.has(name)) return;
+        this.node(name).excuse('spare', true);
+        await spares.join(name);
+        this.node(name).excuse('spare', false);
+      },
+    };
+  }
+}

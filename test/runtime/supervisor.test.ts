@@ -1,0 +1,123 @@
+/** What the supervisor adds to the primitives of any runtime. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { sleep } from '../../src/base/time.ts';
+import type { ProcessState } from '../../src/runtime/cluster.ts';
+import type { Exit, Launched, NodeDriver } from '../../src/runtime/nodes/driver.ts';
+import { Supervisor } from '../../src/runtime/nodes/supervisor.ts';
+import { FakeClock } from '../fake-clock.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+
+/** A process in memory whose exits are reported late. Each pid stands for another address. */
+class Driver implements NodeDriver {
+  readonly name = 'n1';
+  readonly clock = new FakeClock();
+  readonly supervisor = new Supervisor(this.clock);
+  readonly restartsItself: boolean;
+  crash: string | null = null;
+  pid = 1;
+  connectedTo = 0;
+  private readonly reportMs: number;
+  private status: ProcessState['status'] = 'running';
+  private readonly watchers: ((exit: Exit) => void)[] = [];
+
+  constructor({ restartsItself = false, reportMs = 100 }) {
+    this.restartsItself = restartsItself;
+    this.reportMs = reportMs;
+    this.supervisor.add(this);
+    void this.supervisor.crashed.then(sentence => (this.crash = sentence));
+  }
+
+  /** Requests all actions at once, and returns the status when every exit has been reported. */
+  async after(...actions: readonly ('start' | 'kill' | 'pause' | 'resume')[]): Promise<string> {
+    const { processes } = this.supervisor;
+    await this.clock.run(Promise.all(actions.map(action => processes[action]('n1'))));
+    await this.clock.advance(10_000);
+    return (await processes.inspect('n1')).status;
+  }
+
+  exit(details: Partial<Exit> = {}): void {
+    const exit = { code: 1, sentence: `pid ${this.pid++} exited`, ...details };
+    this.status = this.restartsItself ? 'running' : 'dead';
+    for (const report of this.watchers.splice(0)) this.clock.schedule(this.reportMs, () => report(exit));
+  }
+
+  async launch(): Promise<Launched> {
+    await sleep(this.clock, 50);
+    if (this.status === 'dead') this.status = 'running';
+    return { exited: new Promise(resolve => this.watchers.push(resolve)) };
+  }
+
+  async reconnect(): Promise<void> {
+    this.connectedTo = this.pid;
+  }
+
+  async kill(): Promise<void> {
+    this.exit();
+  }
+
+  async pause(): Promise<void> {
+    if (this.status !== 'dead') this.status = 'paused';
+  }
+
+  async resume(): Promise<void> {
+    if (this.status !== 'dead') this.status = 'running';
+  }
+
+  async inspect(): Promise<ProcessState> {
+    return { status: this.status, pid: this.status === 'dead' ? null : this.pid };
+  }
+}
+
+test('any actions lead to the same state on every platform, cause no crash, and hide no later one', async () => {
+  const next = {
+    start: { dead: 'running' },
+    kill: { running: 'dead', paused: 'dead' },
+    pause: { running: 'paused' },
+    resume: { paused: 'running' },
+  };
+  const platforms = fc.record({ restartsItself: fc.boolean(), reportMs: fc.nat(300) });
+  const sequences = fc.array(fc.constantFrom('start', 'kill', 'pause', 'resume'));
+  await fc.assert(
+    fc.asyncProperty(platforms, sequences, async (platform, actions) => {
+      const node = new Driver(platform);
+      const expected = actions.reduce((status, action) => next[action][status] ?? status, 'running');
+      expect(await node.after('start', ...actions)).toBe(expected);
+      await node.after('start');
+      const { pid } = node;
+      expect(node).toMatchObject({ crash: null, connectedTo: pid });
+      node.exit();
+      await node.after();
+      expect(node.crash).toBe(`pid ${pid} exited`);
+    }),
+    { numRuns: fuzzRuns(200) },
+  );
+});
+
+test('a process that the platform replaced is no crash, and its replacement is followed and watched', async () => {
+  const node = new Driver({ restartsItself: true });
+  await node.after('start', 'pause');
+  node.exit({ isExcused: true });
+  expect(await node.after()).toBe('running');
+  expect(node).toMatchObject({ crash: null, connectedTo: 2 });
+  node.exit();
+  await node.after();
+  expect(node.crash).toBe('pid 2 exited');
+});
+
+test('a kill does not hide a crash that is known to have come first', async () => {
+  const node = new Driver({});
+  await node.after('start');
+  node.exit({ isSpontaneous: true });
+  await node.after('kill');
+  expect(node.crash).toBe('pid 1 exited');
+});
+
+test('an exit while the cluster closes is no crash, and no replacement is adopted', async () => {
+  const node = new Driver({ restartsItself: true });
+  await node.after('start');
+  node.supervisor.close();
+  node.exit();
+  await node.after();
+  expect(node).toMatchObject({ crash: null, connectedTo: 1 });
+});
