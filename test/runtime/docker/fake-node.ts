@@ -6,7 +6,7 @@ import { Supervisor } from '../../../src/runtime/nodes/supervisor.ts';
 import { FakeClock } from '../../fake-clock.ts';
 
 export interface Delays {
-  /** From a death until `inspect` shows it. */
+  /** From a death or a resume until `inspect` shows it. */
   readonly noticeMs: number;
   /** From then until `wait` returns. */
   readonly waitMs: number;
@@ -30,6 +30,7 @@ export class FakeNode {
   private memoryBytes = machine.memoryBytes;
   private isAlive = false;
   private seemsAlive = false;
+  private seemsPaused = false;
   private onEnd: (() => void)[] = [];
 
   constructor(delays: Partial<Delays>) {
@@ -72,7 +73,9 @@ export class FakeNode {
     return {
       start: async () => void (this.isAlive = this.seemsAlive = true),
       kill: async () => this.die(),
-      inspect: async () => ({ State: { Running: this.seemsAlive, Pid: 7 } }),
+      inspect: async () => ({ State: { Running: this.seemsAlive, Paused: this.seemsPaused, Pid: 7 } }),
+      pause: async () => void (this.seemsPaused = true),
+      unpause: async () => void clock.schedule(delays.noticeMs, () => (this.seemsPaused = false)),
       wait: () => new Promise(resolve => this.onEnd.push(() => resolve({ StatusCode: 137 }))),
       update: async ({ Memory }: { readonly Memory: number }) => {
         await sleep(clock, delays.updateMs);

@@ -7,7 +7,7 @@
 import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
-import { type Clock, withDeadline } from '../../../base/time.ts';
+import { type Clock, repeatUntil, withDeadline } from '../../../base/time.ts';
 import type { ProcessState } from '../../cluster.ts';
 import type { Exit, Launched, NodeDriver, Readiness } from '../../nodes/driver.ts';
 import { Restarts } from '../../nodes/restarts.ts';
@@ -47,6 +47,7 @@ export interface PodOptions extends PodParts {
 }
 
 const deathMs = 10_000;
+const staleMs = 1_000;
 
 export class Pod implements NodeDriver, Disposable {
   readonly name: NodeName;
@@ -61,6 +62,8 @@ export class Pod implements NodeDriver, Disposable {
   container: OwnContainer;
   private readonly options: PodOptions;
   private hasRun = false;
+  /** The container was paused by this pod. */
+  private frozen = false;
   /** The main process was stopped by SIGSTOP. */
   private stopped = false;
   private readonly closed = new AbortController();
@@ -90,6 +93,7 @@ export class Pod implements NodeDriver, Disposable {
     const { log, beside } = this.options;
     log.mark('start');
     await log.follow(this.container);
+    this.frozen = false;
     this.stopped = false;
     await unless([304], this.container.start()).catch((cause: Error) => {
       const hint = 'check that the command is right and that the image contains it';
@@ -121,6 +125,7 @@ export class Pod implements NodeDriver, Disposable {
   }
 
   async pause(what: 'all' | 'main'): Promise<void> {
+    this.frozen ||= what === 'all';
     // 409: the container is paused or dead already.
     if (what === 'all') return await unless([409], this.container.pause());
     // The wrapper passes SIGTSTP on as SIGSTOP.
@@ -131,6 +136,7 @@ export class Pod implements NodeDriver, Disposable {
   async resume(): Promise<void> {
     // 409 and 500: the container is not paused.
     await unless([409, 500], this.container.unpause());
+    this.frozen = false;
     if (this.stopped) await this.signal('SIGCONT');
     this.stopped = false;
   }
@@ -141,7 +147,12 @@ export class Pod implements NodeDriver, Disposable {
   }
 
   async inspect(): Promise<ProcessState> {
-    const state = (await this.container.inspect().catch(nullIfMissing))?.State;
+    // A busy engine handles the event of a pause after the resume, and then reports the old state for a moment.
+    const state = await repeatUntil(
+      { clock: this.options.clock, withinMs: staleMs, everyMs: 20 },
+      async () => (await this.container.inspect().catch(nullIfMissing))?.State,
+      now => !now?.Running || now.Paused === this.frozen,
+    );
     if (!state?.Running || state.Pid === 0) return { status: 'dead', pid: null };
     const paused = state.Paused || (this.stopped && (await this.isStopped(state.Pid)));
     return { status: paused ? 'paused' : 'running', pid: state.Pid };
