@@ -36,7 +36,7 @@ export { modelByName, models } from './model/catalogue.ts';
  *     results.at(-1)?.validity; // 'invalid'
  */
 
-export { judge, readHistory } from './legacy/api/histories.ts';
+export { judge, readHistory } from './legacy/histories.ts';
 export type { JudgeRequest } from './judge/judge.ts';
 export type { Judgement } from './judge/judging.ts';
 export type { JudgeOptions } from './judge/workers.ts';
@@ -227,10 +227,10 @@ export type { Capability, LinkRule, Network, Node, ProcessControl } from './runt
 export type { SystemChoice } from './system/system.ts';
 
 // The single steps of a run, with the arguments and results of 0.1.0. New programs use `planRun` and `runAndJudge`.
-export { checkerByName, checkers } from './checker/catalogue.ts';
+export { checkerByName, checkers } from './analysis/catalogue.ts';
 export { Recorder } from './history/record/recorder.ts';
 export { ednLines } from './history/write/edn.ts';
-export { formats, historyFromEvents } from './legacy/api/histories.ts';
+export { formats, historyFromEvents } from './legacy/histories.ts';
 export {
   conclude,
   historyReport,
@@ -239,7 +239,7 @@ export {
   runReport,
   textReport,
   writePage,
-} from './legacy/api/reports.ts';
+} from './legacy/reports.ts';
 export {
   interpret,
   makePlan,
@@ -248,8 +248,8 @@ export {
   run,
   workloadByName,
   workloads,
-} from './legacy/api/runs.ts';
-export { maelstromSystem, systemFor } from './legacy/api/systems.ts';
-export type { LegacyWorkload } from './legacy/config-workload.ts';
-export type { LegacyFault, LegacyFaultKind } from './legacy/fault.ts';
+} from './legacy/runs.ts';
+export { maelstromSystem, systemFor } from './legacy/systems.ts';
+export type { LegacyWorkload } from './generator/upgrade-workload.ts';
+export type { LegacyFault, LegacyFaultKind } from './fault/upgrade-fault.ts';
 export { createRunDirectory } from './run/run-directory.ts';

@@ -13,6 +13,7 @@ const source = fileURLToPath(new URL('../src', import.meta.url));
 /** What each folder may import besides itself, from the lowest layer to the highest. */
 const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; readonly why: string }>> = {
   base: { mayImport: [], why: 'base knows nothing of the rest' },
+  runtime: { mayImport: ['base'], why: 'a runtime starts and cuts nodes, and does not know what for' },
   history: { mayImport: ['base'], why: 'a history can be read with nothing else loaded' },
   model: { mayImport: ['base', 'history'], why: 'a model is pure: checkers call it millions of times' },
   generator: {
@@ -20,12 +21,16 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     why: 'a generator is pure: only the plan decides what it asks',
   },
   checker: {
-    mayImport: ['base', 'history', 'model', 'generator', 'workloads'],
+    mayImport: ['base', 'history', 'model'],
     why: 'checkers are pure: any old history can be judged again, without a cluster',
   },
   workloads: {
     mayImport: ['base', 'history', 'model', 'generator', 'checker', 'runtime'],
     why: 'a workload is pure: it describes operations and checks their results',
+  },
+  analysis: {
+    mayImport: ['base', 'history', 'model', 'checker', 'workloads'],
+    why: 'an analysis is pure: it needs only a history and the traits of its workload',
   },
   diagnosis: {
     mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads'],
@@ -39,13 +44,12 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     mayImport: ['base', 'history'],
     why: 'a recording runs inside of the application, and loads as little as possible there',
   },
-  runtime: { mayImport: ['base'], why: 'a runtime starts and cuts nodes, and does not know what for' },
   ...each(['fault', 'client', 'system'], {
     mayImport: ['base', 'history', 'workloads', 'simulation', 'runtime', 'fault', 'client', 'system'],
     why: 'faults, clients and systems act on a cluster and never judge',
   }),
   judge: {
-    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads', 'diagnosis'],
+    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads', 'analysis', 'diagnosis'],
     why: 'a judgement depends on the history, not on the run that recorded it',
   },
   run: {
@@ -72,6 +76,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
       'generator',
       'checker',
       'workloads',
+      'analysis',
       'diagnosis',
       'runtime',
       'judge',
@@ -80,7 +85,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     ],
     why: 'a verdict and a report are functions of what was recorded',
   }),
-  ...each(['config', 'session', 'audit', 'cli', 'index.ts', 'vitest.ts', 'fast-check.ts'], {
+  ...each(['config', 'session', 'audit', 'cli', 'legacy', 'index.ts', 'vitest.ts', 'fast-check.ts'], {
     mayImport: ['*'],
     why: 'the highest layer puts everything together',
   }),
@@ -130,6 +135,21 @@ describe('the architecture', () => {
     expect(offences).toEqual([]);
   });
 
+  test('every import points down, in the order that the diagram shows', () => {
+    const page = readFileSync(join(source, '../docs/contributing/architecture.md'), 'utf8');
+    const diagram = /^## Layers$.*?```text(.*?)```/ms.exec(page)?.[1] ?? '';
+    const rows = diagram.split('\n').map(line => /│(.*)│/.exec(line)?.[1]?.match(/[\w.-]+/g) ?? []);
+    expect(rows.flat().toSorted()).toEqual(Object.keys(folders).toSorted());
+    const rowOf = (folder: string): number => rows.findIndex(row => row.includes(folder));
+    const offences = files.flatMap(({ path, folder, imports }) =>
+      imports
+        .filter(({ target }) => target.endsWith('.ts') && folderOf(target) !== folder)
+        .filter(({ target }) => rowOf(folderOf(target)) <= rowOf(folder))
+        .map(({ target }) => `${path} imports ${target}`),
+    );
+    expect(offences).toEqual([]);
+  });
+
   test('reports and verdicts take only types from a run, so that a report opens quickly', () => {
     const offences = files
       .filter(({ folder }) => ['outcome', 'report'].includes(folder))
@@ -164,7 +184,7 @@ describe('the architecture', () => {
     expect(linesWith(compared).filter(line => /^(session|audit|cli)\//.test(line))).toEqual([]);
     // `client` and `replay` test a program, and have no run to decide.
     const exits = linesWith(/exitCode\.(fail|vacuous|limit)\b/);
-    expect(exits.filter(line => !/^(outcome\/|legacy\/|cli\/(client|replay)\.ts)/.test(line))).toEqual([]);
+    expect(exits.filter(line => !/^(outcome\/|cli\/(client|replay)\.ts)/.test(line))).toEqual([]);
   });
 
   test('the outcome depends on no clock, and config does not import report', () => {
@@ -306,15 +326,8 @@ function cyclesOf(graph: ReadonlyMap<string, readonly string[]>): readonly strin
   return cycles;
 }
 
-/**
- * A part of `legacy/` belongs to the layer that its name begins with: `legacy/history.ts` and `legacy/history-errors.ts`
- * follow the rules of `history/`. Any other part belongs to the public API, in the highest layer.
- */
 function folderOf(path: string): string {
-  const [folder = '', part = ''] = path.split('/');
-  if (folder !== 'legacy') return folder;
-  const [layer = ''] = part.split(/[-.]/);
-  return layer in folders ? layer : 'index.ts';
+  return path.replace(/\/.*/, '');
 }
 
 function importsOf(path: string, text: string): readonly Import[] {

@@ -15,7 +15,7 @@ import { OrdealError } from '../../build/base/errors.js';
 import { defaultBudget } from '../../build/checker/checker.js';
 import { makePlan } from '../../build/config/plan/plan.js';
 import { loadRunFile } from '../../build/config/run-file.js';
-import { conclude } from '../../build/legacy/outcome.js';
+import { conclude } from '../../build/outcome/old-runs.js';
 import { allWorkloads } from '../../build/workloads/catalogue.js';
 import { readHistory } from '../../build/history/read/read.js';
 import { judgeInMemory } from '../../build/judge/judge.js';

@@ -8,7 +8,6 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import nodeModule from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
-import { oldFaultName } from '../legacy/base-objects.ts';
 import { OrdealError } from './errors.ts';
 import { isJsonObject, parseJsonObject } from './json-object.ts';
 import { resolveSync } from './module-hooks.ts';
@@ -146,4 +145,9 @@ export function refuseRunDuringImport(): void {
 
 function failure(message: string, hint: string, cause?: unknown): OrdealError {
   return new OrdealError(message, { code: 'CANNOT_IMPORT', hint, cause });
+}
+
+/** The name of a fault kind of 0.1.0, which had it in `kind`. */
+function oldFaultName(object: object): string | undefined {
+  return 'prepare' in object && 'kind' in object && typeof object.kind === 'string' ? object.kind : undefined;
 }

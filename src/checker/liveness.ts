@@ -9,8 +9,8 @@ import type { History } from '../history/history.ts';
 import { type LivenessRecord, type ProbeAttempt, unmetChecks } from '../history/liveness.ts';
 import type { Checker, CheckResult } from './checker.ts';
 import { createFlaws, type Flaw } from './flaws/flaws.ts';
-import { inMs } from './measure/answer-times.ts';
-import { showError } from './measure/frequent-error.ts';
+import { inMs } from './answer-times.ts';
+import { showError } from './frequent-error.ts';
 import { checkQuorum } from './quorum.ts';
 
 const checker = 'liveness';

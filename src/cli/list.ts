@@ -3,7 +3,7 @@
  */
 import { Argument, Command } from 'commander';
 import { wrap } from '../base/text.ts';
-import { checkers } from '../checker/catalogue.ts';
+import { checkers } from '../analysis/catalogue.ts';
 import { consistencies } from '../checker/consistency/levels.ts';
 import { violations, violationTitle } from '../checker/violations.ts';
 import { storePromises } from '../config/store-promises.ts';

@@ -4,9 +4,9 @@
 import { nearest, suggestion } from '../base/by-name.ts';
 import { isJsonObject } from '../base/json-object.ts';
 import { enumerate } from '../base/text.ts';
-import { checkers } from '../checker/catalogue.ts';
+import { checkers } from '../analysis/catalogue.ts';
 import { findingIds, nodeDied } from '../checker/violations.ts';
-import { abbreviates, isUsualSpelling } from '../legacy/outcome-names.ts';
+import { abbreviates, isUsualSpelling } from '../outcome/old-names.ts';
 import type { CaseExpectation } from '../outcome/policy.ts';
 import { type RunVerdict, runVerdicts } from '../outcome/verdict.ts';
 import { override, type RunRequest } from './request.ts';

@@ -4,7 +4,7 @@
  * Errors that differ only in numbers (ports, addresses, ids) count as one, with `*` where they differ.
  */
 import type { Nanos, NodeName } from '../base/names.ts';
-import { commonText, withoutNumbers } from '../checker/measure/frequent-error.ts';
+import { commonText, withoutNumbers } from '../checker/frequent-error.ts';
 import { absent, columnsOf, isRefused, outcomeCodes } from '../history/columns/columns.ts';
 import { errorCodeOf, type OperationErrorCode } from '../history/error-code.ts';
 import type { History } from '../history/history.ts';

@@ -2,7 +2,7 @@
  * Assembles events into a history: pairs invocations with their completions, and the begin of each fault with its end.
  */
 import type { Nanos } from '../base/names.ts';
-import { upgradeFaultRecord } from '../legacy/history-faults.ts';
+import { upgradeFaultRecord } from './upgrade/fault-records.ts';
 import { ColumnsBuilder, Row } from './columns/builder.ts';
 import { absent, ColumnOperations } from './columns/columns.ts';
 import { errorCodeId } from './error-code.ts';

@@ -12,7 +12,7 @@ import { resolve } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
 import { type Import, importOf } from '../base/imports.ts';
 import { type Budget, type Checker, defaultBudget } from '../checker/checker.ts';
-import type { Expectation } from '../checker/measure/coverage.ts';
+import type { Expectation } from '../analysis/measure/coverage.ts';
 import type { History } from '../history/history.ts';
 import type { Model } from '../model/model.ts';
 import { judgeAtOnce, judgeBlocking } from './at-once.ts';

@@ -7,12 +7,12 @@
 import { present } from '../base/assert.ts';
 import { conflict, OrdealError } from '../base/errors.ts';
 import { anomaliesIn } from '../checker/anomalies.ts';
-import type { CheckerOptions } from '../checker/catalogue.ts';
+import type { CheckerOptions } from '../analysis/catalogue.ts';
 import type { Announce, Checker, CheckResult } from '../checker/checker.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
 import { liveness } from '../checker/liveness.ts';
-import { type Availability, availabilityOf } from '../checker/measure/availability.ts';
-import { type Coverage, coverageOf, type Expectation } from '../checker/measure/coverage.ts';
+import { type Availability, availabilityOf } from '../analysis/measure/availability.ts';
+import { type Coverage, coverageOf, type Expectation } from '../analysis/measure/coverage.ts';
 import { UnsupportedOperation } from '../checker/unsupported.ts';
 import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
 import { allWorkloads } from '../workloads/catalogue.ts';

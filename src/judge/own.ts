@@ -3,7 +3,7 @@
  */
 import { conflict } from '../base/errors.ts';
 import type { Importable } from '../base/imports.ts';
-import { checkerByName, checkers } from '../checker/catalogue.ts';
+import { checkerByName, checkers } from '../analysis/catalogue.ts';
 import type { Checker } from '../checker/checker.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
 import { liveness } from '../checker/liveness.ts';

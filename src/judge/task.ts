@@ -1,7 +1,7 @@
 /** What the judge is asked to do. */
 import type { Import } from '../base/imports.ts';
 import type { Budget, CheckResult } from '../checker/checker.ts';
-import type { Expectation } from '../checker/measure/coverage.ts';
+import type { Expectation } from '../analysis/measure/coverage.ts';
 import type { Operation } from '../history/operation.ts';
 import type { ReadOptions } from '../history/read/read.ts';
 

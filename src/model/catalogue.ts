@@ -2,7 +2,7 @@
  * The models that come with ordeal, by name.
  */
 import { byName } from '../base/by-name.ts';
-import { withOldFields } from '../legacy/model.ts';
+import { withOldFields } from './upgrade-model.ts';
 import { bag } from './bag.ts';
 import { casRegister } from './cas-register.ts';
 import { counter } from './counter.ts';

@@ -129,7 +129,7 @@ export interface Replayed<I = unknown, O = unknown> {
   apply(operation: Operation<I, O>): boolean;
 }
 
-/** Release 0.1.0 had the hints at the top level of a model. `legacy/model.ts` moves them to `hints`. */
+/** Release 0.1.0 had the hints at the top level of a model. `model/upgrade-model.ts` moves them to `hints`. */
 interface OldModelFields<S, I, O> extends Omit<Hints<S, I, O>, 'ignoresProcess' | 'simplify'> {
   /** @deprecated Use `hints.ignoresProcess`. */
   readonly byProcess?: boolean;

@@ -4,7 +4,7 @@
  */
 import type { Claims } from '../base/claims.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
-import { abbreviates } from '../legacy/outcome-names.ts';
+import { abbreviates } from './old-names.ts';
 import type { ViolationProblem } from './record.ts';
 import type { RunVerdict } from './verdict.ts';
 

@@ -7,7 +7,7 @@ import { sum } from '../base/sum.ts';
 import { countOf, showCount } from '../base/text.ts';
 import { decisiveIn } from '../checker/anomalies.ts';
 import type { CheckResult } from '../checker/checker.ts';
-import { showError } from '../checker/measure/frequent-error.ts';
+import { showError } from '../checker/frequent-error.ts';
 import { dependsOnTime, guaranteeOf, nodeDied } from '../checker/violations.ts';
 import type { Finding } from '../diagnosis/finding.ts';
 import { signaturesOf } from '../diagnosis/signature.ts';

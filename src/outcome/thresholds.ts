@@ -6,7 +6,7 @@ import { suggestion } from '../base/by-name.ts';
 import { formatDurationMs, parseDurationMs } from '../base/duration.ts';
 import { OrdealError } from '../base/errors.ts';
 import { showPercent } from '../base/text.ts';
-import { checkers as builtIn } from '../checker/catalogue.ts';
+import { checkers as builtIn } from '../analysis/catalogue.ts';
 import type { Checker, CheckResult, Metric } from '../checker/checker.ts';
 import type { Problem } from './record.ts';
 

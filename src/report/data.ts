@@ -9,11 +9,11 @@
  */
 import type { Nanos, NodeName } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
-import type { Divergence } from '../checker/convergence/divergence/divergence.ts';
-import type { Availability } from '../checker/measure/availability.ts';
-import type { Coverage } from '../checker/measure/coverage.ts';
-import type { FaultEffect } from '../checker/measure/fault-effects.ts';
-import type { Staleness } from '../checker/measure/staleness/staleness.ts';
+import type { Divergence } from '../analysis/convergence/divergence/divergence.ts';
+import type { Availability } from '../analysis/measure/availability.ts';
+import type { Coverage } from '../analysis/measure/coverage.ts';
+import type { FaultEffect } from '../analysis/measure/fault-effects.ts';
+import type { Staleness } from '../analysis/measure/staleness/staleness.ts';
 import type { Diagnosis } from '../diagnosis/diagnosis.ts';
 import type { Verdict } from '../outcome/verdict.ts';
 import type { OperationColumns } from '../history/columns/columns.ts';

@@ -3,7 +3,7 @@
  */
 import { existsSync } from 'node:fs';
 import { exitCode } from '../base/errors.ts';
-import { decideOldRun } from '../legacy/outcome.ts';
+import { decideOldRun } from '../outcome/old-runs.ts';
 import type { Policy } from '../outcome/policy.ts';
 import { type Decision, decideRun } from '../outcome/run.ts';
 import { policySchema } from '../outcome/schemas.ts';

@@ -14,7 +14,7 @@ import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
 import type { ReportedText } from '../history/own-tests/recorded-operations.ts';
 import { Recorder } from '../history/record/recorder.ts';
-import { withRole } from '../legacy/system.ts';
+import { withRole } from '../system/upgrade-system.ts';
 import { bothActs } from './acts.ts';
 import { askedOperations } from './carried-out.ts';
 import { correctLevel } from './correct-level.ts';

@@ -5,7 +5,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Random } from '../../src/base/random.ts';
-import { checkerByName } from '../../src/checker/catalogue.ts';
+import { checkerByName } from '../../src/analysis/catalogue.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { jsonLines } from '../../src/history/write/jsonl.ts';
 import { defaultPolicy } from '../../src/outcome/policy.ts';

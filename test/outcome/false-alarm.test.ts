@@ -2,7 +2,7 @@
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
 import type { Judgement } from '../../src/judge/judging.ts';
-import { conclude } from '../../src/legacy/outcome.ts';
+import { conclude } from '../../src/outcome/old-runs.ts';
 import type { RunFacts } from '../../src/run/facts.ts';
 import { textAfter } from '../checked-text.ts';
 

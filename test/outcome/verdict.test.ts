@@ -3,7 +3,7 @@
  */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
-import { conclude } from '../../src/legacy/outcome.ts';
+import { conclude } from '../../src/outcome/old-runs.ts';
 import { decideSuite } from '../../src/outcome/suite.ts';
 import { parseThreshold } from '../../src/outcome/thresholds.ts';
 import type { Judgement } from '../../src/judge/judging.ts';

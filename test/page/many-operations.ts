@@ -4,8 +4,8 @@
  * operations take only a second or two.
  */
 import { countBelow } from '../../src/base/bisect.ts';
-import type { Served } from '../../src/checker/measure/answer-times.ts';
-import type { FaultEffect } from '../../src/checker/measure/fault-effects.ts';
+import type { Served } from '../../src/checker/answer-times.ts';
+import type { FaultEffect } from '../../src/analysis/measure/fault-effects.ts';
 import type { Report, ReportFault, ReportOperations } from '../../src/report/data.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 

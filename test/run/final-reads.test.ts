@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { nanosPerMs, sleep } from '../../src/base/time.ts';
 import { defaultBudget } from '../../src/checker/checker.ts';
-import { convergence } from '../../src/checker/convergence/convergence.ts';
+import { convergence } from '../../src/analysis/convergence/convergence.ts';
 import { kafka } from '../../src/workloads/kafka/checker.ts';
 import { workloadByName } from '../../src/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';

@@ -1,6 +1,6 @@
 /** A gap in the description of an HTTP client weakens a run: the run says which answer it is, and which line is missing. */
 import { expect, test } from 'vitest';
-import { coverageOf } from '../../src/checker/measure/coverage.ts';
+import { coverageOf } from '../../src/analysis/measure/coverage.ts';
 import { warningsText } from '../../src/cli/run/run-text.ts';
 import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';

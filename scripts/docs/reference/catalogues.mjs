@@ -1,6 +1,6 @@
 /** Reference pages for workloads, models, faults, nemeses, thresholds and findings, from their catalogues. */
 import { z } from 'zod';
-import { checkers } from '../../../build/checker/catalogue.js';
+import { checkers } from '../../../build/analysis/catalogue.js';
 import { consistencies } from '../../../build/checker/consistency/levels.js';
 import { staleOrLost, violations } from '../../../build/checker/violations.js';
 import { storePromises } from '../../../build/config/store-promises.js';

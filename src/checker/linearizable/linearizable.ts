@@ -5,7 +5,7 @@
 import { present } from '../../base/assert.ts';
 import { type Clock, systemClock } from '../../base/time.ts';
 import type { History } from '../../history/history.ts';
-import { upgradeModel } from '../../legacy/model.ts';
+import { upgradeModel } from '../../model/upgrade-model.ts';
 import { beginningOf } from '../../model/beginning.ts';
 import type { Model } from '../../model/model.ts';
 import type { Checker } from '../checker.ts';

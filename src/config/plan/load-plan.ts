@@ -7,7 +7,7 @@ import { firstIssueOnly } from '../../base/limits.ts';
 import { readJsonText } from '../../base/read-limited.ts';
 import { rejectNewerFormat } from '../../base/format-version.ts';
 import { isJsonObject } from '../../base/json-object.ts';
-import { upgradePlan } from '../../legacy/config-plan.ts';
+import { upgradePlan } from './upgrade-plan.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunRequest } from '../request.ts';
 import { planSchema } from './schema.ts';

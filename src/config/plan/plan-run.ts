@@ -7,7 +7,7 @@ import { type Import, type Importable, importObject, importOnly } from '../../ba
 import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
-import { type CompatibleRequest, upgradeObject } from '../../legacy/config-objects.ts';
+import { type CompatibleRequest, upgradeObject } from '../upgrade-objects.ts';
 import { earlierPlans, plansOfMix } from '../../run/mix/mix-plan.ts';
 import { withoutPassword } from '../../run/password.ts';
 import { offerPassword } from '../../run/saved-password.ts';

@@ -10,7 +10,7 @@ import { formatVersion } from '../../base/format-version.ts';
 import { type Importable, importOf } from '../../base/imports.ts';
 import type { NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
-import { checkers as builtInCheckers, checkerByName } from '../../checker/catalogue.ts';
+import { checkers as builtInCheckers, checkerByName } from '../../analysis/catalogue.ts';
 import { refuseOtherData } from '../../checker/consistency/levels.ts';
 import { type FaultKind, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';

@@ -6,7 +6,7 @@
  * and column, and never guessed at.
  */
 import { conflict } from '../../base/errors.ts';
-import { upgradeHistory } from '../../legacy/history.ts';
+import { upgradeHistory } from '../upgrade/upgrade.ts';
 import type { History } from '../history.ts';
 import { memberOffset } from '../json/scan.ts';
 import { Malformed, malformedHistory } from '../malformed.ts';

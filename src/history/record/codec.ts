@@ -16,7 +16,7 @@ import {
   upgradeHint,
 } from '../../base/format-version.ts';
 import { type JsonObject } from '../../base/json-object.ts';
-import { upgradeFaultRecord } from '../../legacy/history-faults.ts';
+import { upgradeFaultRecord } from '../upgrade/fault-records.ts';
 import { errorCodes, knownErrorCode, type OperationErrorCode } from '../error-code.ts';
 import {
   answerKinds,

@@ -19,7 +19,7 @@ import { isJsonObject } from '../../base/json-object.ts';
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
 import { hide, hideIn } from '../../base/secrets/secrets.ts';
 import type { Clock } from '../../base/time.ts';
-import { upgradeFaultRecord } from '../../legacy/history-faults.ts';
+import { upgradeFaultRecord } from '../upgrade/fault-records.ts';
 import { knownErrorCode } from '../error-code.ts';
 import type {
   Completion,

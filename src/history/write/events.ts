@@ -1,7 +1,7 @@
 /**
  * Turns a history back into events, so that it can be written.
  */
-import { upgradeFaultRecord } from '../../legacy/history-faults.ts';
+import { upgradeFaultRecord } from '../upgrade/fault-records.ts';
 import { columnsOf } from '../columns/columns.ts';
 import type { HistoryEvent } from '../event.ts';
 import type { History } from '../history.ts';

@@ -7,7 +7,7 @@
 import { countOf } from '../../base/text.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import type { Alarm } from '../../checker/linearizable/live/stream.ts';
-import { coverage } from '../../checker/measure/coverage.ts';
+import { coverage } from '../../analysis/measure/coverage.ts';
 import { classify } from '../../checker/parts/classify.ts';
 import { absent, columnsOf, outcomeCodes } from '../../history/columns/columns.ts';
 import type { History } from '../../history/history.ts';

@@ -8,7 +8,7 @@ import { describeNewerFormat, isNewerFormat, upgradeHint } from '../../base/form
 import { isJsonObject, parseJsonObject } from '../../base/json-object.ts';
 import { firstIssueOnly } from '../../base/limits.ts';
 import { readJsonText } from '../../base/read-limited.ts';
-import { upgradeVerdictFile } from '../../legacy/report-verdict.ts';
+import { upgradeVerdictFile } from '../upgrade/verdict-file.ts';
 import { headerSchema } from '../run-report/stored.ts';
 
 export type Read<T> =

@@ -11,7 +11,7 @@ import { readJsonText } from '../../base/read-limited.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
 import { withIncidents } from '../../diagnosis/incident.ts';
-import { upgradeVerdictFile } from '../../legacy/report-verdict.ts';
+import { upgradeVerdictFile } from '../upgrade/verdict-file.ts';
 import { policySchema } from '../../outcome/schemas.ts';
 import { labelOf, type Verdict } from '../../outcome/verdict.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';

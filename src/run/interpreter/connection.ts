@@ -9,7 +9,7 @@ import { type Clock, nanosPerMs, withDeadline } from '../../base/time.ts';
 import { type Client, completionOfError, type InvokeContext, messageOf } from '../../client/client.ts';
 import { misconfigurationIn } from '../../client/misconfiguration.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { withWrongNodeCode } from '../../legacy/history-wrong-node.ts';
+import { withWrongNodeCode } from '../../history/upgrade/wrong-node.ts';
 
 export interface ConnectionOptions {
   /** Identifies the run, whose phases each have their own connections. */

@@ -14,7 +14,7 @@ import { type CompleteFaultKind, faultKind } from '../../fault/kinds/catalogue.t
 import type { LinkTable } from '../../fault/link-table.ts';
 import { inspectAll, isStoppedByDamage } from '../../fault/node-state.ts';
 import { asksPrimaries, onlyRunning, resolveTarget } from '../../fault/target.ts';
-import { upgradeFault } from '../../legacy/fault.ts';
+import { upgradeFault } from '../../fault/upgrade-fault.ts';
 import type { Cluster, ProcessState } from '../../runtime/cluster.ts';
 import { amongMembers, type MemberScope } from './among-members.ts';
 import { DamageBudget } from './damage-budget.ts';

@@ -3,7 +3,7 @@ import { expect, test } from 'vitest';
 import { protocols } from '../../../src/client/catalogue.ts';
 import { describedOf } from '../../../src/config/described/described.ts';
 import { UserEnvironment, withValues } from '../../../src/config/environment/user-environment.ts';
-import { upgradePlan } from '../../../src/legacy/config-plan.ts';
+import { upgradePlan } from '../../../src/config/plan/upgrade-plan.ts';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { parseYaml } from '../../../src/config/yaml/document.ts';

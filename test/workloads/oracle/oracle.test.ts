@@ -5,7 +5,7 @@
  */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import { checkerByName } from '../../../src/checker/catalogue.ts';
+import { checkerByName } from '../../../src/analysis/catalogue.ts';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import type { History } from '../../../src/history/history.ts';
 import { judgeInMemory } from '../../../src/judge/judge.ts';

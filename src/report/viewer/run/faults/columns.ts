@@ -2,8 +2,8 @@
  * The columns of the table of faults. A column that knows nothing about any fault is left out.
  */
 import { showCount, showPercent } from '../../../../base/text.ts';
-import type { Served } from '../../../../checker/measure/answer-times.ts';
-import type { FaultEffect } from '../../../../checker/measure/fault-effects.ts';
+import type { Served } from '../../../../checker/answer-times.ts';
+import type { FaultEffect } from '../../../../analysis/measure/fault-effects.ts';
 import type { ReportData, ReportFault } from '../../../data.ts';
 import { showDuration, showForeign } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';

@@ -1,0 +1,18 @@
+/** Custom objects that a request or a plan names may have been written for 0.1.0. */
+import type { Import, Importable } from '../base/imports.ts';
+import type { FaultKind } from '../fault/fault.ts';
+import type { Workload } from '../generator/workload.ts';
+import type { RunRequest } from './request.ts';
+import { type LegacyWorkload, upgradeWorkload } from '../generator/upgrade-workload.ts';
+import { type LegacyFaultKind, upgradeFaultKind } from '../fault/upgrade-fault.ts';
+
+/** A request whose objects may have the form of any release. */
+export interface CompatibleRequest extends Omit<RunRequest, 'workload' | 'faults'> {
+  readonly workload?: string | Workload | LegacyWorkload;
+  readonly faults?: readonly (string | FaultKind | LegacyFaultKind)[];
+}
+
+export function upgradeObject(type: Import['type'], object: object): Importable {
+  if (type === 'fault') return upgradeFaultKind(object as FaultKind);
+  return type === 'workload' ? upgradeWorkload(object as Workload) : (object as Importable);
+}
