@@ -13,6 +13,10 @@ import { chunksOf, inTurns, kindsIn, type Opening, revealingSetup, workloadFor }
 import { canMix, fits, hasOwnFaults, type Move, type Space } from './space.ts';
 
 const kindsPerEpisode = 3;
+/** The final reads of a mix take as long as several faults. */
+const kindsPerMix = 6;
+/** One mix tests a kind with every workload, which is worth more than a second episode of another kind. */
+const mixRank = 1.75;
 
 export function workloadSingles({ workloads }: Space): readonly Opening[] {
   const bestRank = Math.min(...workloads.map(({ rank }) => rank));
@@ -45,20 +49,25 @@ export function workloadSingles({ workloads }: Space): readonly Opening[] {
     }));
 }
 
-export function faultSingles({ moves, followsNemesis }: Space): readonly Opening[] {
+export function faultSingles(space: Space): readonly Opening[] {
+  const { moves, followsNemesis } = space;
+  const hasMixes = space.workloads.some(workload => peersOf(workload, space).length > 0);
   // Few stores test their own operational procedures under load, so these go before the generic faults of their rank.
   const isEarly = ({ family, rank }: Move): boolean => family === 'maintenance' && rank > 1;
   const ordered = moves.toSorted((one, other) => Number(isEarly(other)) - Number(isEarly(one)));
   const alike = groupBy(kindsIn(ordered), variants => {
     const { kind, family, rank } = present(variants[0]);
+    // Network faults may need another network, and so another cluster.
+    if (hasMixes && rank > 1 && variants.every(canMix)) return family === 'network';
     const isMinor = rank === 3 || (rank === 2 && family === 'network');
     return isMinor && !followsNemesis && variants.every(canMix) ? `${family} ${rank}` : kind;
   });
   return [...alike.values()]
     .flatMap(kinds => [...groupBy(kinds, ([first]) => JSON.stringify([first?.nodeCounts, first?.workloads])).values()])
-    .flatMap(kinds => chunksOf(kinds, kindsPerEpisode))
+    .flatMap(kinds => chunksOf(kinds, hasMixes ? kindsPerMix : kindsPerEpisode))
     .toSorted((one, other) => present(one[0]?.[0]).rank - present(other[0]?.[0]).rank)
-    .map(faultSingle);
+    .map(faultSingle)
+    .map(each => (hasMixes ? { ...each, rank: Math.min(each.rank, mixRank) } : each));
 }
 
 /** `turn` rotates the workloads among the fault kinds. */
