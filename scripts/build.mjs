@@ -38,8 +38,8 @@ const entryPoints = {
   pg: 'src/application/record.ts',
 };
 
-/** Parts of dockerode for features that are not used here: BuildKit sessions, and ssh without the `ssh` command. */
-const unusedPackages = /^(ssh2|protobufjs|@grpc\/.*)$/;
+/** Features that are not used here: dockerode's BuildKit sessions and its ssh without the `ssh` command, and Zod's translations. */
+const unusedPackages = /^(ssh2|protobufjs|@grpc\/.*|\.\.\/locales\/index\.js)$/;
 
 const stampFile = join('build', '.stamp');
 

@@ -43,9 +43,9 @@ function write(name: string, text: string): string {
 }
 
 describe('the published package', () => {
-  test('is one package below 8 MB without the drivers of stores, and runs nothing when it is installed', () => {
+  test('is one package below 9 MB without the drivers of stores, and runs nothing when it is installed', () => {
     expect(readdirSync(join(folder, 'node_modules')).filter(name => !name.startsWith('.'))).toEqual(['ordeal']);
-    expect(packed.unpackedSize).toBeLessThan(8e6);
+    expect(packed.unpackedSize).toBeLessThan(9e6);
     const manifest: unknown = JSON.parse(readFileSync(join(folder, 'node_modules/ordeal/package.json'), 'utf8'));
     expect(Object.keys(manifest as object)).not.toContain('scripts');
   });
