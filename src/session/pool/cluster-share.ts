@@ -3,12 +3,14 @@ import { createReadStream, createWriteStream, mkdirSync, readdirSync, statSync }
 import { dirname, join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { type Client, withInvoke } from '../../client/client.ts';
+import { unusedNumber } from '../../generator/trial.ts';
 import { ownPart, withOwnKeys } from '../../system/own-keys.ts';
 import type { OpenSystem } from '../../system/system.ts';
 
-/** More than any run uses. With `mostShares`, all keys have 31 bits. */
+/** More than any run uses. */
 const keysPerShare = 10_000_000;
-export const mostShares = 200;
+/** Self-tests and probes use keys from `unusedNumber` on, which would be the first keys of a further range. */
+export const mostKeyRanges = unusedNumber / keysPerShare;
 /** What an operation may add to a store besides its value: a log entry, an index entry, an old version. */
 const overheadBytes = 300;
 

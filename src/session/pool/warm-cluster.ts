@@ -20,11 +20,12 @@ import { runDirectory } from '../../run/run-directory.ts';
 import type { Capability } from '../../runtime/cluster.ts';
 import type { OpenOptions, OpenSystem, System } from '../../system/system.ts';
 import { changesCluster, clusterKind, mayLoseData, preparationsFor } from './cluster-kind.ts';
-import { type ClusterLogs, copyNewLogs, keyRange, metered, mostShares } from './cluster-share.ts';
+import { type ClusterLogs, copyNewLogs, keyRange, metered, mostKeyRanges } from './cluster-share.ts';
 
 /** A small part of a node's volume. A full disk is a fault of its own. */
 const mostBytes = 24 * 1024 * 1024;
 const mostRuns = 50;
+const mostNamespaces = 200;
 
 export interface WarmOptions {
   /** Gets a folder for the logs of the cluster, as long as that exists. */
@@ -63,6 +64,7 @@ export class WarmCluster implements AsyncDisposable {
   suits(planned: PlannedRun, kind = clusterKind(planned)): boolean {
     const { started } = this;
     if (started?.kind !== kind || started.isSpent || started.bytes > mostBytes) return false;
+    const mostShares = started.open.inNamespace ? mostNamespaces : mostKeyRanges;
     const hasRoom =
       started.plans.length < mostRuns && started.shares + (planned.plan.alongside?.length ?? 0) < mostShares;
     return hasRoom && preparationsFor(planned).every(each => started.prepared.includes(each));
