@@ -37,7 +37,7 @@ export function createRunDirectory(
     mkdirSync(directory.logs);
     writeJson(directory.plan, storedPlan(plan));
     writeJson(directory.host, { version: formatVersion, ...hostFacts() });
-    if (isLatest) pointLatest(root, join('runs', basename(directory.path)));
+    if (isLatest) pointLatest(root, directory.path);
     return directory;
   });
 }
@@ -136,7 +136,8 @@ function hostFacts(): Readonly<Record<string, string | number>> {
  * The link is relative, so that the folder can be moved or packed. Windows may not allow it; then there is none. Renaming is
  * atomic, so runs that begin at the same time do not disturb each other.
  */
-function pointLatest(root: string, target: string): void {
+export function pointLatest(root: string, directory: string): void {
+  const target = join('runs', basename(directory));
   const link = join(root, `.latest-${basename(target)}`);
   try {
     symlinkSync(target, link, 'dir');

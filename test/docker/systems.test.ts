@@ -18,7 +18,10 @@ interface Verdict {
 test.each([
   ['etcd', ['--nemesis', 'swarm-docker']],
   ['etcd', ['--network', 'overlay', '--nemesis', 'swarm-network']],
-  ['etcd', ['--nemesis', 'cut-clients', '--workload', 'g-set']],
+  [
+    'etcd',
+    ['--nemesis', 'cut-clients', '--workload', 'g-set', '--alongside', 'write-once', '--alongside', 'list-append'],
+  ],
   ['zookeeper', ['--set', 'reads=quorum', '--nemesis', 'partition-follower', '--nemesis', 'clock-skew']],
   ['nats', ['--slower', '1']],
   // It loses writes whenever a primary is replaced, which a busy machine must not cause.

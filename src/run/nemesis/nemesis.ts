@@ -124,7 +124,8 @@ export class RunningNemesis implements AsyncDisposable {
   /** Aborted when the schedule reaches this time, or when the nemesis stops. */
   signalAt(timeMs: number): AbortSignal {
     const reached = new AbortController();
-    void this.time.until(timeMs, this.signal).then(() => reached.abort());
+    // Each workload of a mix waits here, and Node warns of more than ten listeners on one signal.
+    void this.time.until(timeMs, AbortSignal.any([this.signal])).then(() => reached.abort());
     return reached.signal;
   }
 

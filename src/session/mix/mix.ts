@@ -10,6 +10,7 @@ import { leavesClusterUsable } from '../../outcome/run.ts';
 import { Meeting } from '../../run/mix/meeting.ts';
 import { earlierPlans, isOneRun, mixOf, plansOfMix } from '../../run/mix/mix-plan.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
+import { pointLatest } from '../../run/run-directory.ts';
 import { requirePossible } from '../../run/run.ts';
 import { changesCluster, clusterKind, mustRunAlone } from '../pool/cluster-kind.ts';
 import { WarmCluster } from '../pool/warm-cluster.ts';
@@ -46,6 +47,9 @@ export async function attemptMix(planned: PlannedRun, options: MixOptions): Prom
     attempts[group === main ? 'unshift' : 'push'](...own);
   }
   if (!options.cluster) await cluster.remove(options.onNotice);
+  const worst = attempts.find(({ got }) => got === 'fail') ?? attempts.find(({ got }) => got !== 'pass');
+  if (worst?.directory && attempts.length > 1 && options.isLatest !== false && !options.isTrial)
+    pointLatest(out, worst.directory);
   const [first, ...others] = attempts;
   return { ...present(first), ...(others.length > 0 && { others }) };
 }

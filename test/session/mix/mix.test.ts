@@ -1,12 +1,17 @@
 /** Several workloads under one nemesis, on clusters that serve many runs. */
+import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { planSchema } from '../../../src/config/plan/schema.ts';
+import { coldKey } from '../../../src/generator/key-access.ts';
+import { unusedNumber } from '../../../src/generator/trial.ts';
 import { plansOfMix } from '../../../src/run/mix/mix-plan.ts';
 import { tryCase } from '../../../src/session/cases.ts';
 import { reductions } from '../../../src/session/minimise/smaller-plans.ts';
 import { mixNotices } from '../../../src/session/mix/mix.ts';
 import { everyOutcome } from '../../../src/session/mix/outcomes.ts';
+import { keyRange, mostKeyRanges } from '../../../src/session/pool/cluster-share.ts';
 import { Spaces, spoken } from './spaces.ts';
 
 const verdicts = runs => runs.map(({ got }) => got);
@@ -27,6 +32,8 @@ test('each workload gets its own verdict and the same fault, whatever happens to
         .map(({ run }) => run.judgement.faults.map(({ fault }) => fault));
       for (const own of faults) expect(own).toEqual([{ ...faults[0][0], tookEffect: true }]);
       expect(store.clusters).toEqual({ started: 1, open: 0 });
+      const failed = runs.find(({ got }) => got === 'fail')?.directory;
+      if (failed) expect(realpathSync(join(failed, '../../latest'))).toBe(realpathSync(failed));
     }),
     { numRuns: 10, examples: [[spoken, ['throws', 'none', 'refuses', 'forges']]] },
   );
@@ -91,7 +98,7 @@ test('a retry repeats only the workloads that ended with an error, and keeps a v
 
 test('the plan of any workload repeats the whole mix, and shrinks to that workload first', async () => {
   const planned = await new Spaces().plan(spoken);
-  const alone = plans => new Set(plans.map(({ alongside: _, ...plan }) => plan));
+  const alone = plans => new Set(plans.map(plan => ({ ...plan, alongside: undefined })));
   for (const plan of plansOfMix(planned.plan)) {
     expect(alone(plansOfMix(planSchema.parse(plan)))).toEqual(alone(plansOfMix(planned.plan)));
     expect(new Set([reductions[0]({ ...planned, plan }, [])[0].plan])).toEqual(alone([plan]));
@@ -115,4 +122,16 @@ test.each([
   if (loses) store.spaces[0].forget();
   expect(await run('write-once', { seed: '2' })).toMatchObject({ got, anomaly: got === 'fail' ? 'lost-write' : null });
   expect(store.clusters.started).toBe(1);
+});
+
+test('no two ranges of a cluster have a key in common, and numbers keep to 31 bits', async () => {
+  const used = [0, 1, 2, 999].flatMap(number => [number, coldKey(number), unusedNumber + number, `key ${number}`]);
+  const sent = [];
+  const open = { connect: async () => ({ invoke: ({ key }) => sent.push(key) }) };
+  for (let range = 0; range < mostKeyRanges; range++) {
+    const client = await keyRange(open, range).connect('n1', 0);
+    for (const key of used) await client.invoke({ key });
+  }
+  expect(new Set(sent).size).toBe(mostKeyRanges * used.length);
+  expect(sent.filter(key => key >= 2 ** 31)).toEqual([]);
 });
