@@ -43,8 +43,8 @@ export interface Scoped {
   readonly untouched?: readonly string[];
 }
 
-/** One or two lines for each system. Pass only runs that reached a result. */
-export function scopeInWords(runs: readonly Scoped[]): readonly string[] {
+/** One or two lines for each system. Pass only runs that reached a result. An audit is not advised to run an audit. */
+export function scopeInWords(runs: readonly Scoped[], { isAudit } = { isAudit: false }): readonly string[] {
   const scopes = runs.flatMap(({ scope, untouched = [] }) => (scope ? [{ ...scope, untouched }] : []));
   const bySystem = groupBy(scopes, ({ system }) => system);
   return [...bySystem].flatMap(([system, own]) => {
@@ -73,7 +73,7 @@ export function scopeInWords(runs: readonly Scoped[]): readonly string[] {
     const on = bySystem.size > 1 ? ` on ${system}` : '';
     const under =
       tried.length === 0 ? 'without faults' : `under ${enumerate(unique(tried.map(({ kind }) => kind)), 6)}`;
-    const command = own[0]?.command ? `. Run: ${own[0].command}` : '';
+    const command = own[0]?.command && !isAudit ? `. Run: ${own[0].command}` : '';
     return [
       `tested${on}: ${enumerate(workloads, 4)} ${under}`,
       ...(gaps.length === 0 ? [] : [`not tested${on}: ${gaps.join('; ')}${command}`]),

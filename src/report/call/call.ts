@@ -121,7 +121,13 @@ export function callResult(
   const listed = runs.map(each => (counts.has(each) ? each : { ...each, asExpected: true, exit: exitCode.pass }));
   const scope =
     exit === exitCode.pass
-      ? [...scopeInWords(counted.flatMap(({ tested }) => tested ?? [])), ...untestedClaims(audits ?? [])]
+      ? [
+          ...scopeInWords(
+            counted.flatMap(({ tested }) => tested ?? []),
+            { isAudit: Boolean(audits?.length) },
+          ),
+          ...untestedClaims(audits ?? []),
+        ]
       : [];
   const optional = {
     ...(scope.length > 0 && { scope: [...scope] }),

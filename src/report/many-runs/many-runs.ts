@@ -125,7 +125,12 @@ export function indexOfRuns(source: ReadSource): IndexData {
   });
   const verdict = labelOfExit(exit ?? suite.exit);
   const tested = ordered.flatMap(run => (verdict === 'pass' && nightName(run) === night ? (run.tested ?? []) : []));
-  const decided = { ...data, verdict, audits, scope: [...scopeInWords(tested), ...untestedClaims(audits)] };
+  const decided = {
+    ...data,
+    verdict,
+    audits,
+    scope: [...scopeInWords(tested, { isAudit: audits.length > 0 }), ...untestedClaims(audits)],
+  };
   return { ...decided, markdown: indexMarkdown(decided) };
 }
 
