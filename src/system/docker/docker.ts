@@ -77,18 +77,31 @@ const neverAborted = new AbortController().signal;
 /** No service listens on port 1 of this machine. */
 const nowhere: Endpoint = { host: '127.0.0.1', port: 1, proxied: false };
 
-async function open(description: DockerDescription, settings: Settings, options: OpenOptions): Promise<OpenSystem> {
-  const { nodes, random, clock, attach } = options;
+interface Started {
+  readonly cluster: DockerCluster;
+  readonly groups: RunningGroups;
+  readonly logins: ReturnType<typeof watchLogins>;
+  readonly contextOf: ReturnType<typeof contextsFor>;
+  readonly notes: string[];
+  readonly libraryNotes: readonly string[];
+}
+
+/** `maintained` returns the data on which maintenance tasks work. */
+async function startNodes(
+  description: DockerDescription,
+  settings: Settings,
+  { maintained, ...options }: OpenOptions & { readonly maintained: () => WorkloadData | undefined },
+): Promise<Started> {
+  const { nodes, random, clock } = options;
   const support = description.support?.(settings, random.fork('support')) ?? {};
   const logins = watchLogins(clock, () => description.loginGraceMs ?? graceMsWith(support, cluster.identities));
   const declared = groupsOf(description, settings, nodes);
   const groups = new RunningGroups(declared, clock);
   const { control, ...members } = membersOf(description, settings, options);
   const contextOf = contextsFor(description, settings, { ...options, groups });
-  const { readyDeadlineMs, leadsAlone, replica, shards } = description;
+  const { readyDeadlineMs, shards } = description;
   let libraryNotes: readonly string[] = [];
   const notes: string[] = [];
-  let maintained: WorkloadData | undefined;
   const cluster: DockerCluster = await DockerCluster.start({
     ...options,
     onNote: sentence => notes.push(sentence),
@@ -102,7 +115,7 @@ async function open(description: DockerDescription, settings: Settings, options:
       maintenanceControl({
         groups: declared,
         cluster: of,
-        context: signal => ({ ...contextOf(of, signal), ...maintained }),
+        context: signal => ({ ...contextOf(of, signal), ...maintained() }),
       }),
     shards: shards && (of => shards(contextOf(of, neverAborted))),
     ready: (node, of, signal) =>
@@ -113,6 +126,15 @@ async function open(description: DockerDescription, settings: Settings, options:
       if (description.hasOwnTests) libraryNotes = await giveLibrary(created, options);
     },
   }).catch((error: unknown) => throwWithNotes(notes, error));
+  return { cluster, groups, logins, contextOf, notes, libraryNotes };
+}
+
+async function open(description: DockerDescription, settings: Settings, options: OpenOptions): Promise<OpenSystem> {
+  const { nodes, clock, attach } = options;
+  const { leadsAlone, replica } = description;
+  let maintained: WorkloadData | undefined;
+  const started = await startNodes(description, settings, { ...options, maintained: () => maintained });
+  const { cluster, groups, logins, contextOf, notes, libraryNotes } = started;
   const prepared = { notes };
   const unprepared = preparation(description, signal => ofMembers(cluster, contextOf(cluster, signal)), prepared);
   const missing = async (signal: AbortSignal, absent: readonly NodeName[] = []): Promise<string | null> => {
