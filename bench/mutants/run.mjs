@@ -77,7 +77,9 @@ for (const mutant of halfOf(mutants, flags)) {
   rows.push({ mutant, results });
   console.error(`${rows.length} of ${sample} mutants`);
 }
-console.log(`${mutants.length} mutants. Of ${screened} from the ${flags.half} half, ${rows.length} were kept.\n`);
+console.log(
+  `${mutants.length} mutants. Of ${screened} from the ${String(flags.half)} half, ${rows.length} were kept.\n`,
+);
 const names = contenders.map(({ name }) => name);
 if (flags.list) console.log(`${mutantTable(names, rows)}\n`);
 console.log(summaryTable(names, rows, budget));

@@ -142,6 +142,7 @@ test('shards have the same identity exactly if they differ only in their checkou
     'explain',
     'baseline',
     'resume',
+    'leaveRunning',
   ];
   const checkouts = [scratchDirectory(), scratchDirectory()];
   const values = fc.constantFrom(

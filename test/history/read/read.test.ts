@@ -253,7 +253,7 @@ describe('a malformed file is refused with its place', () => {
     expect(
       textAfter(':54 (key colour)', second('{"index":1,"time":5,"process":3,"type":"ok","colour":5}')),
     ).toMatchInlineSnapshot(
-      `"unknown field "colour" (one of index, time, process, type, f, key, value, node, error, errorCode)"`,
+      `"unknown field "colour" (one of index, time, process, type, f, key, value, node, error, errorCode, servedBy)"`,
     );
     expect(
       textAfter(':55', second('{"index":1,"time":5,"process":3,"type":"ok","value":5,"value":6}')),
