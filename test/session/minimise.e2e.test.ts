@@ -85,7 +85,7 @@ describe('a plan', () => {
 
   test('whose rate has fallen gets more clients, or its fault three times in a row', async () => {
     const planned = await planRun({ system: 'toy', nemesis: ['kill-one'], nodes: 3, seed: '1' });
-    const small = present(reductions[2]?.(planned, [3])[0]).plan;
+    const small = present(reductions[3]?.(planned, [3])[0]).plan;
     const steps = largerAgain({ ...small, concurrency: 2 }, planned.plan);
     expect(withSnapshot(steps.map(({ words }) => words))).toEqual([
       mentioning('18'),
