@@ -1,5 +1,5 @@
 # Every built-in system, under faults that it promises to survive, and in its newest version where a setting or an image offers that.
-# docs/evidence/validation.md tells what two hours of it found.
+# docs/evidence/validation.md has the command.
 #
 #     bench/night/images.sh
 #     npx ordeal run bench/night/night.yaml --for 2h --out night
