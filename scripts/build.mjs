@@ -51,8 +51,8 @@ if (isForNpx && existsSync('dist/package.json')) process.exit(0);
 const peers = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).peerDependencies);
 const named = filesNamedInSource();
 const settings = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'scripts/build.mjs'];
-/** Messages refer to these pages. Screenshots are omitted for their size. */
-const documents = ['README.md', 'LICENSE', 'CHANGELOG.md', 'docs'];
+/** Messages refer to these pages, and the pages to the examples. */
+const documents = ['README.md', 'LICENSE', 'CHANGELOG.md', 'CONTRIBUTING.md', 'docs', ...exampleFiles('examples')];
 const inputs = digest(['src', ...documents, 'node_modules/.package-lock.json', ...settings, ...named.data]);
 const stamp = () => `${inputs} ${digest(['build', 'dist'])}`;
 if (!existsSync(stampFile) || readFileSync(stampFile, 'utf8') !== stamp()) {
@@ -87,6 +87,15 @@ function digest(paths) {
   };
   for (const path of paths) add(path);
   return hash.digest('hex');
+}
+
+/** Without what running an example leaves in its folder, such as keys and data. */
+function exampleFiles(folder) {
+  const ignoreFile = join(folder, '.gitignore');
+  const ignored = existsSync(ignoreFile) ? readFileSync(ignoreFile, 'utf8').split(/[\s/]+/) : [];
+  return readdirSync(folder, { withFileTypes: true })
+    .filter(({ name }) => !['node_modules', '.ordeal', ...ignored].includes(name))
+    .flatMap(entry => (entry.isDirectory() ? exampleFiles(join(folder, entry.name)) : [join(folder, entry.name)]));
 }
 
 /** What `compiledFile` and `packageFile` are called with; see `src/base/package-files.ts`. */
@@ -264,8 +273,7 @@ function writeManifest() {
   const manifest = JSON.parse(readFileSync('package.json', 'utf8'));
   for (const field of ['files', 'scripts', 'allowScripts', 'dependencies', 'devDependencies']) delete manifest[field];
   writeFileSync('dist/package.json', `${JSON.stringify(manifest, null, 2).replaceAll('./dist/', './')}\n`);
-  const filter = path => path !== join('docs', 'images');
-  for (const path of documents) cpSync(path, join('dist', path), { recursive: true, filter });
+  for (const path of documents) cpSync(path, join('dist', path), { recursive: true });
 }
 
 /** Makes `npx ordeal` work in a clone. */

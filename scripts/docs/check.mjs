@@ -3,6 +3,7 @@ import { spawnSync } from 'node:child_process';
 import { existsSync, readdirSync } from 'node:fs';
 import { exampleProblems } from './examples.mjs';
 import { filesIn, read } from './files.mjs';
+import { anchorOf } from './reference/markdown.mjs';
 import { referencePages } from './reference/reference.mjs';
 
 const pages = [
@@ -51,11 +52,6 @@ function brokenMentions() {
 function exists(mention) {
   const [path, anchor] = mention.split('#');
   if (!existsSync(path)) return false;
-  const anchorOf = heading =>
-    heading
-      .toLowerCase()
-      .replaceAll(/[^\w -]/g, '')
-      .replaceAll(' ', '-');
   return (
     !anchor ||
     read(path)

@@ -41,6 +41,8 @@ export function exampleProblems(pages) {
 function checkYaml(code, directory) {
   const file = join(directory, 'example.yaml');
   const value = parse(code);
+  // A GitHub workflow.
+  if (value.jobs && value.on) return checkCommands(code);
   writeFileSync(file, value.read ? stringify(withHttpFunctions(value)) : code);
   if (Array.isArray(value)) loadQuarantine(file);
   else if (value.hypothesis) nemesisByName(file);
@@ -76,7 +78,7 @@ function checkJsonLines(code) {
 }
 
 function checkCommands(code) {
-  for (const [, name, rest] of code.matchAll(/npx ordeal (\w+)(.*)/g)) {
+  for (const [, name, rest] of code.matchAll(/(?:npx |\.bin\/)ordeal (\w+)(.*)/g)) {
     // `ordeal test` takes Maelstrom's flags.
     if (name === 'test') continue;
     const command = commands.find(each => each.name() === name);

@@ -76,7 +76,7 @@ for (const name of names) {
   console.log(join(flags.out, `${name}.html`));
 }
 start(['report', flags.out]);
-if (flags.pictures) await takePictures(names);
+if (flags.pictures) await takePictures(names.filter(name => name.startsWith('toy-')));
 
 function make(name, { exit, run, check, history }) {
   const page = join(flags.out, `${name}.html`);

@@ -8,6 +8,8 @@ import { hide } from '../base/secrets/secrets.ts';
 import { styled } from '../base/terminal-text.ts';
 import { countOf, cut, shellWord, showValue } from '../base/text.ts';
 import { type Clock, systemClock } from '../base/time.ts';
+import { packageFile } from '../base/package-files.ts';
+import { shownPath } from '../base/shown-path.ts';
 import type { Line } from '../client/conformance/program.ts';
 import { type Judgement, judgeProgram } from '../client/conformance/promises.ts';
 import type { Address } from '../client/conformance/relay.ts';
@@ -17,9 +19,9 @@ import { LocalClientProcesses } from '../runtime/processes/client-processes.ts';
 import { onInterrupt } from './interrupt.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
-const examples = `
+const examples = (): string => `
 Examples:
-  $ ordeal client -- python3 examples/clients/client.py
+  $ ordeal client -- python3 ${shownPath(packageFile('examples/clients/client.py'))}
   $ ordeal client --endpoint 6379=127.0.0.1:6379 -- ./my-redis-client
 
 Without --endpoint, the program connects to a built-in HTTP store on port 8080: docs/client-protocol.md lists its

@@ -5,7 +5,8 @@
 import type { Command } from 'commander';
 import { unknownName } from '../base/by-name.ts';
 import { exitCode } from '../base/errors.ts';
-import { ordealVersion } from '../base/package-files.ts';
+import { ordealVersion, packageFile } from '../base/package-files.ts';
+import { shownPath } from '../base/shown-path.ts';
 import { runCommand, runProgram } from './program.ts';
 
 interface CommandEntry {
@@ -52,7 +53,7 @@ const commands: Readonly<Record<string, CommandEntry>> = {
 };
 
 const summaries = Object.entries(commands).map(([name, { summary }]) => `  ${name.padEnd(10)}  ${summary}`);
-const overview = `Usage: ordeal COMMAND [options]
+const overview = (): string => `Usage: ordeal COMMAND [options]
 
 Jepsen-style testing for distributed stores: injects network and node faults, records every operation, and checks the
 history for consistency violations.
@@ -65,7 +66,7 @@ Start here:
   $ ordeal run                          five nodes of a small Raft store, 15 s of faults, a verdict
   $ ordeal run toy --bug stale-read     the same store with a planted bug: see how it is caught
   $ ordeal audit etcd --for 10m         try everything that applies to a store
-  $ ordeal run --bin "python3 examples/node.py" --workload lin-kv
+  $ ordeal run --bin "python3 ${shownPath(packageFile('examples/node.py'))}" --workload lin-kv
                                         your own node, in any language (Maelstrom protocol)
   $ ordeal check history.jsonl --model cas-register
                                         check a history that another tool recorded
@@ -86,10 +87,10 @@ async function main([name, ...flags]: readonly string[]): Promise<void> {
   if (name === 'minimize') return await main(['minimise', ...flags]);
   if (name === 'test') return await main(['run', ...(await import('./run/maelstrom-flags.ts')).asTest(flags)]);
   if (name === undefined) {
-    process.stderr.write(overview);
+    process.stderr.write(overview());
     process.exitCode = exitCode.usage;
   } else if (['--help', '-h', 'help'].includes(name)) {
-    process.stdout.write(overview);
+    process.stdout.write(overview());
   } else if (['--version', '-V', '-v', 'version'].includes(name)) {
     process.stdout.write(`${ordealVersion()}\n`);
   } else {

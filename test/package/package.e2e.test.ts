@@ -4,7 +4,7 @@
 import { execFileSync, spawnSync } from 'node:child_process';
 import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
 
@@ -60,6 +60,24 @@ describe('the published package', () => {
       );
     expect(pages).toContain('docs/client-protocol.md');
     expect(pages.filter(path => !files.includes(path))).toEqual([]);
+  });
+
+  test('has every file that its pages link to', () => {
+    const installed = join(folder, 'node_modules/ordeal');
+    const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
+    // Contributors have a clone, and the reference is checked when it is generated.
+    const pages = files.filter(path => path.endsWith('.md') && !/^docs\/(contributing|reference)\//.test(path));
+    const targets = pages.flatMap(page => {
+      const links = readFileSync(join(installed, page), 'utf8').match(/(?<=\]\()[\w./-]+(?=[#)])/g) ?? [];
+      return links.map(link => join(dirname(page), link));
+    });
+    expect(targets).toContain('examples/tutorial/store.py');
+    expect(targets.filter(path => !files.includes(path))).toEqual([]);
+  });
+
+  test.each(['--help', 'run --help', 'client --help'])('has the program that %s suggests', command => {
+    const [program] = present(/\S*examples\/\S+\.py/.exec(ordeal(...command.split(' ')).output));
+    expect(readFileSync(resolve(folder, program), 'utf8')).toContain('import json');
   });
 
   test('has a command that runs a store, judges it, and judges the recorded history again', () => {

@@ -53,3 +53,10 @@ export function described(names, file) {
   if (problems.length > 0) throw new Error(`${path} does not match the source: ${problems.join(', ')}`);
   return names.map(name => [code(name), descriptions[name]]);
 }
+
+export function anchorOf(heading) {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\w -]/g, '')
+    .replaceAll(' ', '-');
+}

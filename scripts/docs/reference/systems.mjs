@@ -7,7 +7,7 @@ import { runnableWith } from '../../../build/run/carried-out.js';
 import { descriptionOf, listSystems } from '../../../build/system/catalogue.js';
 import { toyBugs } from '../../../build/system/toy/bugs.js';
 import { filesIn, read } from '../files.mjs';
-import { code, codes, prose, table, typeOf } from './markdown.mjs';
+import { anchorOf, code, codes, prose, table, typeOf } from './markdown.mjs';
 
 export function systemPages() {
   return {
@@ -36,17 +36,27 @@ export function systemPages() {
       ...protocols.flatMap(protocol => [`## ${protocol.name}`, prose(protocol.summary), ...capabilities(protocol)]),
     ],
     'toggles.md': [
-      '# Toggle pairs',
-      'Run a pair with `npx ordeal run test/toggles --case NAME`. See [validation](../evidence/validation.md#known-failures) for detection rates.',
-      table(['Pair', 'Shared', 'Fails with', 'Passes with', 'Anomaly'], toggleRows()),
+      '# Toggles',
+      'A toggle is two similar configurations, of which one must fail and one must pass. In a clone, run it with `npx ordeal run test/toggles --case NAME`. See [validation](../evidence/validation.md#known-failures).',
+      table(['Toggle', 'Shared', 'Fails with', 'Passes with', 'Anomaly'], toggleRows()),
     ],
   };
+}
+
+/** The link to a store's section in `docs/stores`. Variants such as `redis-cluster` share that of their store. */
+function sectionOf(name) {
+  const pattern = new RegExp(`^## (${name.split('-')[0]}.*)`, 'im');
+  for (const page of filesIn('docs/stores', /\.md$/)) {
+    const heading = pattern.exec(read(page))?.[1];
+    if (heading) return `../stores/${basename(page)}#${anchorOf(heading)}`;
+  }
+  throw new Error(`${name} has no section in docs/stores`);
 }
 
 function storeSection({ name, summary, expected }) {
   return [
     `## ${name}`,
-    `${prose(summary)}. See [setup and expected results](../stores/${name.split('-')[0]}.md).`,
+    `${prose(summary)}. See [setup and expected results](${sectionOf(name)}).`,
     `**Guarantees:** ${prose(expected.keeps)}`,
     `**Fails with:** ${expected.breaks.replace(/.*(?= \()/, '`npx $&`')}`,
     ...capabilities(descriptionOf({ name, bugs: [] })),
@@ -81,7 +91,7 @@ function toggleRows() {
       const failing = pair.cases.find(({ expect }) => expect?.verdict === 'fail');
       const passing = pair.cases.find(each => each !== failing);
       return [
-        `[${basename(path, '.yaml')}](../../${path})`,
+        code(basename(path, '.yaml')),
         ...[pair, failing, passing].map(options),
         codes([failing.expect.anomaly].flat()),
       ];

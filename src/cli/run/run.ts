@@ -2,17 +2,19 @@
  * `ordeal run`: its help. Its flags are in `options.ts`, and what the command does is in `run-session.ts`.
  */
 import { existsSync } from 'node:fs';
+import { packageFile } from '../../base/package-files.ts';
+import { shownPath } from '../../base/shown-path.ts';
 import { Command } from 'commander';
 import { jobFlagsOf } from '../per-shard.ts';
 import { withOptions } from './options.ts';
 import { type RunFlags, runSession } from './run-session.ts';
 import { watchSession } from './watch.ts';
 
-const examples = `
+const examples = (): string => `
 Examples:
   $ ordeal run
   $ ordeal run toy --bug lost-write --nemesis partition-primary
-  $ ordeal run --bin "python3 examples/node.py" --workload lin-kv --nodes 3 --time-limit 30s
+  $ ordeal run --bin "python3 ${shownPath(packageFile('examples/node.py'))}" --workload lin-kv --nodes 3 --time-limit 30s
   $ ordeal run etcd --set reads=serializable --nemesis partition-primary
   $ ordeal run my-store.yaml --time-limit 1m       a configuration; flags override it
   $ ordeal run my-store.yaml --profile nightly     with one of its profiles
