@@ -78,6 +78,8 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
    * not so for topics or streams, and `replica` must keep to the namespace. @default false
    */
   readonly mixesWorkloads?: boolean;
+  /** Whether an operation becomes the same request in every workload. @default false */
+  readonly ignoresWorkload?: boolean;
   /** What the server keeps after `cleanUp`, for the notes of a run. */
   readonly residue?: string;
   /** Workloads that need the whole store, and are not offered on a shared one. */

@@ -44,6 +44,8 @@ export interface System extends Importable {
   readonly isReusable?: boolean;
   /** Whether an open system has `inNamespace`, so that any of its workloads can share a cluster. @default false */
   readonly hasNamespaces?: boolean;
+  /** Whether its clients take the operations of any of its workloads, whichever it was opened for. @default false */
+  readonly ignoresWorkload?: boolean;
   /** The `needs` that change how a cluster is started. @default all those of faults with `needsFreshCluster` */
   readonly preparesFor?: readonly Capability[];
   /** Whether several of its clusters can exist at a time: they have neither fixed addresses nor fixed ports. @default false */

@@ -12,7 +12,7 @@ import type { Capability } from '../../runtime/cluster.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { faultCheckedBy } from '../applicable/workloads.ts';
 
-/** Without namespaces, the clients of a cluster all send the operations of one workload. */
+/** Without namespaces, all clients of a cluster are made for one workload. `of` is what they know of it. */
 export type Separation = { readonly by: 'namespace' } | { readonly by: 'keys'; readonly of: string };
 
 /** Null if the workload needs a cluster to itself. */
@@ -20,8 +20,9 @@ export function separationOf({ system, workload, plan }: PlannedRun): Separation
   const asked = orElse(() => askedOperations(workload, system), null);
   if (!asked || !system.isReusable || plan.attach !== undefined || faultCheckedBy(workload)) return null;
   if (system.hasNamespaces) return { by: 'namespace' };
-  const isKeyed = workload.isKeyed ?? (asked.carryOut && workloads.find(({ name }) => name === asked.of)?.isKeyed);
-  return isKeyed ? { by: 'keys', of: asked.of } : null;
+  const spoken = workloads.find(({ name }) => name === asked.of);
+  if (!(workload.isKeyed ?? (asked.carryOut && spoken?.isKeyed))) return null;
+  return { by: 'keys', of: system.ignoresWorkload ? canonicalJson(spoken?.empty ?? null) : asked.of };
 }
 
 /** Runs with the same text can share a cluster. Null: this one needs a new cluster. */

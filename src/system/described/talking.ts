@@ -119,6 +119,7 @@ function ownClient(client: OwnClient, described: DescribedSystem): Talking {
     defaults: () => defaultsOf(described),
     workloads: () => workloads,
     ready: context => (ready ? isReady(ready, context, http) : readyByClient(described, context, http)),
+    ignoresWorkload: client.type === 'http',
     clientIsProgram: client.type === 'command',
     connectionKeys: http ? ['user', 'password', 'tls'] : connectionKeys,
     connectionProblem: connection => (http ? httpLoginProblem(http, connection) : null),

@@ -44,6 +44,7 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
     ],
     isReusable: !description.hasOwnTests,
     hasNamespaces: description.mixesWorkloads ?? false,
+    ignoresWorkload: description.ignoresWorkload ?? false,
     // A user's nodes load libfaketime only for runs with clock faults.
     preparesFor: [...preparedAtStart, ...(description.isCustom ? (['clock'] as const) : [])],
     ...(description.dataKinds && { dataKinds: description.dataKinds }),
