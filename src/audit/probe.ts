@@ -36,7 +36,7 @@ export async function probe(planned: PlannedRun, options: ProbeOptions): Promise
       expect: null,
       sameHistoryAs: null,
     };
-    const outcome = await pool.run({ ...each, purpose: { role: 'probe' } }, signal);
+    const outcome = await pool.run({ ...each, purpose: { role: 'probe' }, noRetryAfter: signal }, signal);
     const execution = last();
     if (!outcome || !execution) break;
     if (supportOf(execution) === 'doubted') options.onDoubt(outcome);
