@@ -34,13 +34,16 @@ export async function investigate(
   const path = present(execution.path);
   const directory = runDirectory(join(journal.out, path));
   const trial = { name: execution.result.name, purpose: { role: 'shrink' }, discard: budget } as const;
-  // The saved schedule also has the points that faults chose while they ran.
-  const saved = orElse(() => loadPlan({ plan: directory.plan }).schedule, []);
+  // The saved plan also has the points that faults chose while they ran, and the past that the finding needs.
+  const saved = orElse(() => loadPlan({ plan: directory.plan }), planned.plan);
   const schedule = planned.plan.schedule.map((fault, at) => ({
     ...fault,
-    parameters: { ...saved[at]?.parameters, ...fault.parameters },
+    parameters: { ...saved.schedule[at]?.parameters, ...fault.parameters },
   }));
-  const replayed = { ...planned, plan: { ...planned.plan, schedule } };
+  const replayed = {
+    ...planned,
+    plan: { ...planned.plan, schedule, ...(saved.earlier && { earlier: saved.earlier }) },
+  };
   const quiet = { onTry: () => undefined, onStep: () => undefined };
   const { plan, after, example } = await minimisePlan(replayed, {
     ...options,

@@ -29,6 +29,10 @@ export interface Recalled {
 const rememberedKeys = 200;
 const sampleSize = 20;
 
+export function isEarlierKey(key: Key | null): boolean {
+  return /^earlier-\d+\//.test(String(key));
+}
+
 export class EarlierData {
   private runs: Written[] = [];
 

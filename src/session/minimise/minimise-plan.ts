@@ -156,7 +156,14 @@ async function countFailures(
   options.onTry(words);
   const outcomes: CaseOutcome[] = [];
   const counts = await repeat(
-    { name: planned.plan.system.name, planned, expect: null, sameHistoryAs: null, noRetryAfter: options.timeIsUp },
+    {
+      name: planned.plan.system.name,
+      planned,
+      expect: null,
+      sameHistoryAs: null,
+      noRetryAfter: options.timeIsUp,
+      needsNewCluster: true,
+    },
     {
       ...options,
       atMost: runs,

@@ -6,13 +6,11 @@
  * pool itself may have caused the overload. Every attempt is appended to the journal.
  */
 import { availableParallelism } from 'node:os';
-import { orElse } from '../../base/or-else.ts';
 import { removeIfOwn } from '../../base/own-folder.ts';
 import { type Clock, every, systemClock } from '../../base/time.ts';
 import { isTrial, type Purpose } from '../../outcome/journal/execution.ts';
-import type { EarlierPlan, Plan, PlannedRun } from '../../run/plan.ts';
-import { type RunDirectory, runDirectory, writeJson } from '../../run/run-directory.ts';
-import { storedPlan } from '../../run/saved-password.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import type { RunDirectory } from '../../run/run-directory.ts';
 import { type CaseOutcome, type CasesOptions, type PlannedCase, remember, tryCase } from '../cases.ts';
 import { appendRun } from '../journal/execution.ts';
 import type { JournalWriter } from '../journal/journal.ts';
@@ -22,6 +20,7 @@ import type { SessionOptions } from '../session.ts';
 import { clusterKind, mustRunAlone } from './cluster-kind.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
 import { delaySince, type LoadMeter, loadMeter, loadSince, starvationIn } from './machine-load.ts';
+import { savePast } from './past.ts';
 import { WarmCluster } from './warm-cluster.ts';
 
 export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
@@ -51,6 +50,8 @@ export interface PooledCase extends PlannedCase {
   readonly wrapUp?: AbortSignal;
   /** Once it is aborted, the run is stopped, and counts only if it has found something. */
   readonly discard?: AbortSignal;
+  /** Whether its result must not depend on what ran before. @default false */
+  readonly needsNewCluster?: boolean;
   readonly onTurn?: () => void;
   readonly onRecorded?: (directory: RunDirectory, plan: Plan) => void;
 }
@@ -86,7 +87,6 @@ export class Pool implements AsyncDisposable {
   private readonly meter: LoadMeter;
   private readonly busy = new Map<WarmCluster, PlannedRun>();
   private readonly repeating = new Set<WarmCluster>();
-  private readonly withEpisodes = new WeakSet<WarmCluster>();
   private readonly closing: Promise<void>[] = [];
   /** The names of the cases that have had a turn. */
   private readonly begun = new Set<string>();
@@ -175,9 +175,7 @@ export class Pool implements AsyncDisposable {
     const starvation = (): string | null => starvationIn(loadSince(before, meter));
     const run: CasesOptions['run'] = async (planned, { expect }) => {
       running.set(each, 'starting');
-      // A smaller plan must fail without the past of the episodes.
-      if (purpose.role === 'shrink' && this.withEpisodes.delete(job)) await job.remove(onNotice);
-      if (!isTrial(purpose)) this.withEpisodes.add(job);
+      if (each.needsNewCluster || planned.plan.earlier) await job.remove(onNotice);
       let waitBegan = before;
       return await attemptMix(planned, {
         ...{ out, isTrial: isTrial(purpose), signal, wrapUp, bail, starvation, expect, onNotice },
@@ -263,9 +261,4 @@ export class Pool implements AsyncDisposable {
 /** Whether the run ended before it had observed anything. */
 function isEmpty({ run, blocking }: CaseOutcome): boolean {
   return blocking.length === 0 && (run?.judgement.operationCount ?? 0) === 0;
-}
-
-function savePast({ plan, isClean, directory }: CaseOutcome, earlier: readonly EarlierPlan[]): void {
-  if (isClean || directory === null || earlier.length === 0) return;
-  orElse(() => writeJson(runDirectory(directory).planWithPast, storedPlan({ ...plan, earlier })), undefined);
 }

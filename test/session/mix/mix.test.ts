@@ -3,6 +3,7 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { loadPlan } from '../../../src/config/plan/load-plan.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { coldKey } from '../../../src/generator/key-access.ts';
 import { unusedNumber } from '../../../src/generator/trial.ts';
@@ -12,6 +13,7 @@ import { reductions } from '../../../src/session/minimise/smaller-plans.ts';
 import { mixNotices } from '../../../src/session/mix/mix.ts';
 import { everyOutcome } from '../../../src/session/mix/outcomes.ts';
 import { keyRange, mostKeyRanges } from '../../../src/session/pool/cluster-share.ts';
+import { savePast } from '../../../src/session/pool/past.ts';
 import { Spaces, spoken } from './spaces.ts';
 
 const verdicts = runs => runs.map(({ got }) => got);
@@ -134,4 +136,26 @@ test('no two ranges of a cluster have a key in common, and numbers keep to 31 bi
   }
   expect(new Set(sent).size).toBe(mostKeyRanges * used.length);
   expect(sent.filter(key => key >= 2 ** 31)).toEqual([]);
+});
+
+test('the saved plan of a loss of earlier data fails on a new cluster', async () => {
+  const store = new Spaces();
+  store.onSpace = () => store.spaces.at(-2)?.forget();
+  await store.attempt(await store.plan(['write-once']), { cluster: store.warm });
+  const last = await store.plan(['write-once'], { seed: '2' });
+  const failed = await store.attempt(last, { cluster: store.warm });
+  savePast(failed, store.warm.past);
+  const { earlier } = loadPlan({ plan: failed.run.directory.plan });
+  expect(verdicts(await store.run(last))).toEqual(['pass']);
+  expect(verdicts(await store.run({ ...last, plan: { ...last.plan, earlier } }))).toEqual(['fail', 'pass']);
+});
+
+test('a client that ignores the workload runs those with keys at once', async () => {
+  const store = new Spaces({ hasNamespaces: false, ignoresWorkload: true, workloads: ['lin-kv', 'rw-kv'] });
+  expect(verdicts(await store.run(await store.plan(['lin-kv', 'rw-kv', 'write-once'])))).toEqual([
+    'pass',
+    'pass',
+    'pass',
+  ]);
+  expect(store.clusters.started).toBe(1);
 });

@@ -1,0 +1,16 @@
+/** A failure on a cluster that served other runs before may not recur without them. */
+import { readFileSync } from 'node:fs';
+import { orElse } from '../../base/or-else.ts';
+import { isEarlierKey } from '../../run/mix/earlier-data.ts';
+import type { EarlierPlan } from '../../run/plan.ts';
+import { runDirectory, writeJson } from '../../run/run-directory.ts';
+import type { Attempt } from '../session.ts';
+
+/** Saves the plan with its past. Where a finding is only about the data of earlier runs, that becomes the plan of the run. */
+export function savePast({ isClean, directory, run }: Attempt, earlier: readonly EarlierPlan[]): void {
+  if (isClean || directory === null || earlier.length === 0) return;
+  const { plan, planWithPast } = runDirectory(directory);
+  const needsPast = run?.judgement.diagnosis.findings.some(({ cases }) => cases.every(({ key }) => isEarlierKey(key)));
+  for (const file of needsPast ? [planWithPast, plan] : [planWithPast])
+    orElse(() => writeJson(file, { ...(JSON.parse(readFileSync(plan, 'utf8')) as object), earlier }), undefined);
+}
