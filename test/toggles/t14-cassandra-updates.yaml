@@ -4,7 +4,9 @@ system: cassandra
 workload: append
 nemesis: none
 concurrency: 3
-time-limit: 15s
+# Without a rate limit, the clients overlap however fast the server is.
+rate: 0
+time-limit: 10s
 cases:
   - name: bad
     settings: {consistency: quorum}

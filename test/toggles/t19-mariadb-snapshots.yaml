@@ -4,7 +4,9 @@ system: mariadb
 workload: lost-update
 consistency: snapshot-isolation
 nemesis: none
-time-limit: 10s
+# Without a rate limit, the clients overlap however fast the server is.
+rate: 0
+time-limit: 5s
 cases:
   - name: bad
     settings: {isolation: repeatable-read, snapshot-isolation: 'off'}

@@ -2,10 +2,10 @@
 # values that it had, and what was written meanwhile is lost. Clients that leave the ring alone get errors, and lose nothing.
 system: memcached-ring
 workload: lin-kv
-nemesis: pause-one
-slower: 2
+nemesis: ../docker/toggle-faults/pause-for-many-keys.yaml
+slower: 1
 rate: 300
-time-limit: 20s
+time-limit: 15s
 cases:
   - name: bad
     settings: {eject: 'on'}

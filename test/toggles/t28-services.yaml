@@ -2,8 +2,11 @@
 # stock twice for one order.
 system: services
 workload: saga
-nemesis: kill-one
-time-limit: 15s
+# A kill would have to hit the moment between handling and acknowledging.
+nemesis: ../docker/toggle-faults/cut-confirmations.yaml
+slower: 1
+rate: 30
+time-limit: 8s
 cases:
   - name: bad
     settings: {consumer: naive}

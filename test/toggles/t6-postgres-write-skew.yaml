@@ -4,7 +4,9 @@ system: postgres
 workload: write-skew
 consistency: serializable
 nemesis: none
-time-limit: 10s
+# Without a rate limit, the clients overlap however fast the server is.
+rate: 0
+time-limit: 5s
 cases:
   - name: bad
     settings: {isolation: repeatable-read}
