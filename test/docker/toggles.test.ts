@@ -4,6 +4,8 @@
  *
  * A run of the tests takes a few of them. `ORDEAL_TOGGLES=all`, or names such as `t1,t7`, takes these instead. `npx ordeal run test/toggles`
  * reproduces all as well.
+ *
+ * A failing case must not need a busy host. Hold its window open with a fault (see `toggle-faults/`), or let clients overlap with `rate: 0`.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
