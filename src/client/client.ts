@@ -55,7 +55,7 @@ export class CodedFailure extends DefiniteError {
 }
 
 /** Like a `CodedFailure`, but the operation may have taken effect. */
-export class CodedUncertainty extends Error {
+class CodedUncertainty extends Error {
   readonly errorCode: OperationErrorCode;
 
   constructor({ error, errorCode }: CodedError) {

@@ -29,10 +29,10 @@ import { until } from '../generator/limits.ts';
 import { done } from '../generator/step.ts';
 import { eachThread } from '../generator/threads.ts';
 import type { Workload } from '../generator/workload.ts';
-import type { Completion, Invocation, InvokeEvent } from '../history/event.ts';
+import type { Invocation, InvokeEvent } from '../history/event.ts';
 import type { OpenSystem } from '../system/system.ts';
 import { stoppedByDamage } from './damaged.ts';
-import { isFailure } from './interpreter/backoff.ts';
+import { isSilent } from './interpreter/backoff.ts';
 import type { GraceMs } from './late-timers.ts';
 import { deadlines } from './nemesis/heal.ts';
 import { askClients, type Stage } from './stage.ts';
@@ -181,11 +181,6 @@ function toTheEnd(reads: readonly Invocation[], readOn: ReadOn, asked?: Invocati
     },
   };
   return self;
-}
-
-/** A node that names another one is responding, and may lead the next key. */
-function isSilent(completion: Completion): boolean {
-  return isFailure(completion) && completion.errorCode !== 'wrong-node';
 }
 
 function untilSilent(reads: Generator<Invocation>): Generator<Invocation> {

@@ -4,7 +4,7 @@ import type { NodeName, ProcessId } from '../base/names.ts';
 import type { Generator } from '../generator/generator.ts';
 import { done } from '../generator/step.ts';
 import type { Completion, Invocation } from '../history/event.ts';
-import { isFailure } from './interpreter/backoff.ts';
+import { isSilent } from './interpreter/backoff.ts';
 import { askClients, type Stage } from './stage.ts';
 
 export interface Sending {
@@ -60,9 +60,4 @@ export async function sendAll(
     signal: stage.signal,
     firstProcess,
   });
-}
-
-/** A node that names another one may lead the next key. */
-function isSilent(completion: Completion): boolean {
-  return isFailure(completion) && completion.errorCode !== 'wrong-node';
 }

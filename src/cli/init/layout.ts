@@ -93,7 +93,7 @@ function preferring<T>(all: readonly T[], test: (each: T) => boolean): readonly 
   return all.some(test) ? all.filter(test) : all;
 }
 
-export function canRun({ service }: Candidate, all: Family): boolean {
+function canRun({ service }: Candidate, all: Family): boolean {
   return (
     service.refusal === null && all.every(other => !service.container.dependsOn?.[other.name] || canRun(other, all))
   );

@@ -252,7 +252,7 @@ function separate(sides: readonly (readonly NodeName[])[], nodes: readonly NodeN
 }
 
 /** The links from one group to the other, in this direction only. */
-export function crossing(from: readonly NodeName[], to: readonly NodeName[]): Link[] {
+function crossing(from: readonly NodeName[], to: readonly NodeName[]): Link[] {
   return from.flatMap(sender =>
     to.filter(receiver => receiver !== sender).map(receiver => ({ from: sender, to: receiver })),
   );

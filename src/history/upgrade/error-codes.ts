@@ -39,7 +39,7 @@ export function deriveErrorCodes({ error, errors, errorCode }: OperationColumns)
   });
 }
 
-export function codeOfOldError(text: string): OperationErrorCode | undefined {
+function codeOfOldError(text: string): OperationErrorCode | undefined {
   return (
     patterns.find(([pattern]) => pattern.test(text))?.[1] ??
     codeOfUnlisted(text) ??

@@ -26,3 +26,8 @@ export function pauseMs(type: 'fail' | 'info', failuresInARow: number): number {
   const { firstMs, mostMs } = type === 'fail' ? fail : info;
   return Math.min(mostMs, firstMs * 2 ** (failuresInARow - 1));
 }
+
+/** A node that names another one is responding, and may lead the next key. */
+export function isSilent(completion: Completion): boolean {
+  return isFailure(completion) && completion.errorCode !== 'wrong-node';
+}

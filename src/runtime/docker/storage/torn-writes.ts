@@ -31,7 +31,7 @@ export async function tearWrites(run: Shell, losePower: () => Promise<boolean>, 
 }
 
 /** A prefix, all but one, or any subset. Of several pages, at least one survives and one is lost. */
-export function survivors<T>(pages: readonly T[], random: Random): readonly T[] {
+function survivors<T>(pages: readonly T[], random: Random): readonly T[] {
   if (pages.length < 2) return random.chance(0.5) ? pages : [];
   const shape = random.pick(['prefix', 'gap', 'scattered']);
   const count = shape === 'gap' ? pages.length - 1 : random.integer(1, pages.length - 1);
