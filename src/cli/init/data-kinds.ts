@@ -2,15 +2,21 @@
 import { type DataKind, dataKinds } from '../../base/data-kinds.ts';
 import { protocols } from '../../client/catalogue.ts';
 import type { RunRequest } from '../../config/request.ts';
+import type { Plan } from '../../run/plan.ts';
 import type { DescribedClient } from '../../system/described/stored.ts';
 import { inYaml } from './found-system.ts';
 
-export function dataKindsLine({ described }: RunRequest): string {
-  const kinds = described ? carriedBy(described.choice.described.client) : [];
+export function dataKindsLine({ described }: RunRequest, mangled: readonly DataKind[] = []): string {
+  const kinds = described ? carriedBy(described.choice.described.client).filter(kind => !mangled.includes(kind)) : [];
   const others = dataKinds.filter(kind => !kinds.includes(kind));
   const value = others.length === 0 ? 'all' : kinds.length === 0 ? 'none' : inYaml(kinds);
   const advice = others.length === 0 ? '' : `; add those that your client can carry: ${others.join(', ')}`;
   return `data-kinds: ${value}  # keys and values besides small integers${advice}`;
+}
+
+/** Those that only the look of the requests suggests. A built-in client knows its own. */
+export function guessedKinds({ system }: Plan): readonly DataKind[] {
+  return 'described' in system && system.described.client.type === 'http' ? carriedBy(system.described.client) : [];
 }
 
 function carriedBy(client: DescribedClient): readonly DataKind[] {

@@ -15,6 +15,7 @@ import { curlHint, examplesIn } from './curl/examples.ts';
 import { dataKindsLine } from './data-kinds.ts';
 import { configurationName as file, type FoundSystem, inYaml } from './found-system.ts';
 import { foundTests } from './found-tests.ts';
+import { guessGate } from './gate.ts';
 import { withExamples } from './http-store.ts';
 import { imageSystem } from './image-system.ts';
 import { missingFaults } from './missing-faults.ts';
@@ -64,7 +65,9 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
   const guessed = systemIn('.', project);
   const trial = await tryOut(guessed, project, flags);
   const proof = trial?.proof ?? null;
-  const { text, found, todo } = initialFile('.', trial?.found ?? guessed, proof);
+  const system = trial?.found ?? guessed;
+  const gate = trial?.gate ?? (await guessGate(system, proof?.workload));
+  const { text, found, todo } = initialFile('.', system, { proof, gate });
   write(text, force);
   const again = ['npx ordeal init --observe --force', ...files.map(name => shellWord(name))].join(' ');
   const canTry = !trial && (project || guessed.workloads);
@@ -72,7 +75,7 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
     `found: ${found}`,
     `wrote: ${file}${proof ? ` (${resultOf(proof)})` : ''}`,
     text.includes('# guess:') && `to do: check the lines marked "guess"${canTry ? `, or run ${again}` : ''}`,
-    todo && `to do: ${todo}`,
+    ...[todo, ...(gate.todo ?? [])].map(each => each && `to do: ${each}`),
     project &&
       proof &&
       !proof.works &&
@@ -130,7 +133,7 @@ function systemIn(folder: string, project: FoundProject | null): FoundSystem {
 export function initialFile(
   folder: string,
   found: FoundSystem = systemIn(folder, findProject(folder)),
-  proof: Proof | null = null,
+  { proof, gate }: Partial<Trial> = {},
 ): FoundSystem & { readonly text: string } {
   const chosen = proof?.workload ?? found.workloads?.[0];
   const doubt = proof?.works || found === toy ? '' : 'guess: not confirmed by a write and a read; ';
@@ -149,16 +152,17 @@ export function initialFile(
     Math.max(nodes.length, groups.flatMap(group => group.nodes).length),
     nodes.length > 1 && proof?.hasLeader === true,
   );
+  const alongside = gate?.alongside.length ? `, alongside: ${inYaml(gate.alongside)}` : '';
   const text = `${schemaLine(folder)}# On every change: npx ordeal run ${file} --profile gate
 # Every night:     ${audit}
 ${found.system}
 workload: ${workload}  # ${doubt}what the clients do (npx ordeal list workloads)
 nemesis: ${inYaml(nemesis)}  # the faults to inject (npx ordeal list nemeses)
-${dataKindsLine(request)}
+${dataKindsLine(request, gate?.mangled)}
 
 profiles:  # named overrides; any option is allowed here
-  gate: {time-limit: 15s, nemesis: ${faults}, quorum: auto}  # ${summary}
-  nightly: {time-limit: 10m, nemesis: ${faults}}  # the same for longer; the audit covers more
+  gate: {time-limit: 15s, nemesis: ${faults}${alongside}, quorum: auto}  # ${summary}
+  nightly: {time-limit: 10m, nemesis: ${faults}, quorum: auto}  # the same faults for longer; the audit covers more
 `;
   return { ...found, text };
 }

@@ -5,7 +5,7 @@ import { planRun } from '../../config/plan/plan-run.ts';
 import { parseRunFile } from '../../config/run-file.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { attemptRun } from '../../session/session.ts';
+import { type Attempt, attemptRun } from '../../session/session.ts';
 import { configurationName, type FoundSystem } from './found-system.ts';
 import type { ObserveOptions } from './observe.ts';
 
@@ -28,7 +28,7 @@ export async function selfTest(found: FoundSystem, options: ObserveOptions): Pro
   const names = found.workloads ?? new Set([plan.workload, ...simpler]);
   let first: Proof | undefined;
   for (const workload of names) {
-    const planning = plannedFrom(`${found.system}workload: ${workload}\nnemesis: none\ntime-limit: 2s\n`);
+    const planning = plannedFrom(shortRun(found, workload));
     // The client may not offer the simpler ones.
     const planned = await (first ? planning.catch(() => null) : planning);
     if (!planned) continue;
@@ -38,6 +38,10 @@ export async function selfTest(found: FoundSystem, options: ObserveOptions): Pro
     if (neverStarted(proof)) break;
   }
   return present(first);
+}
+
+export function shortRun({ system }: FoundSystem, workload: string): string {
+  return `${system}workload: ${workload}\nnemesis: none\ntime-limit: 2s\n`;
 }
 
 export function neverStarted({ failure }: Proof): boolean {
@@ -68,10 +72,20 @@ async function tryWorkload(planned: PlannedRun, { directory, signal, onProgress 
     !planned.system.clientIsKnown && !attempt.error && succeeded.size >= Math.min(2, planned.workload.functions.length);
   const proof = { workload, works: attempt.isClean || isUnderstood, hasLeader: leaders.size === 1 };
   if (attempt.isClean || attempt.error) return { ...proof, failure: attempt.error };
-  const failure = new OrdealError(`a run without faults did not pass: ${attempt.verdict.reasons[0] ?? attempt.got}`, {
+  return { ...proof, failure: failureOf(attempt, isUnderstood ? staleAdvice : '') };
+}
+
+const staleAdvice =
+  '; if the store allows stale reads, set workload: write-once, and for audits claims: {except: [{guarantees: consistency, reason: stale reads}]}';
+
+export function failureOf(attempt: Attempt, advice = ''): OrdealError {
+  return new OrdealError(`a run without faults did not pass: ${reasonFor(attempt)}`, {
     code: 'SELF_TEST_FAILED',
     exit: attempt.exit,
-    hint: `npx ordeal report ${attempt.directory}${isUnderstood ? `; if the store allows stale reads, set workload: write-once, and for audits claims: {except: [{guarantees: consistency, reason: stale reads}]}` : ''}`,
+    hint: `npx ordeal report ${attempt.directory}${advice}`,
   });
-  return { ...proof, failure };
+}
+
+export function reasonFor({ error, verdict, got }: Attempt): string {
+  return error?.message.split('\n')[0] ?? verdict.reasons[0] ?? got;
 }

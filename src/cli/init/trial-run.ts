@@ -12,6 +12,7 @@ import { onInterrupt } from '../interrupt.ts';
 import { composeSystem, type FoundProject } from './compose-system.ts';
 import { type Example, examplesIn } from './curl/examples.ts';
 import type { FoundSystem } from './found-system.ts';
+import { type Gate, proveGate } from './gate.ts';
 import { learnStore, withExamples } from './http-store.ts';
 import { type ObserveOptions, observe } from './observe.ts';
 import { neverStarted, type Proof, selfTest } from './self-test.ts';
@@ -58,6 +59,8 @@ export interface Trial {
   readonly found: FoundSystem;
   /** Null if there is no client to test. */
   readonly proof: Proof | null;
+  /** Only after a self-test that passed. */
+  readonly gate?: Gate;
 }
 
 export function tryProgram(found: FoundSystem): Promise<Trial> {
@@ -74,7 +77,10 @@ export function tryProject(guessed: FoundProject): Promise<Trial> {
     const found = composeSystem(project);
     if (found.isTemplate) return { found, proof: null };
     const proof = await selfTest(found, options);
-    return (proof.works ? null : await withoutData(project, proof, options)) ?? proven(project, proof);
+    const trial = (proof.works ? null : await withoutData(project, proof, options)) ?? proven(project, proof);
+    if (!trial.proof || trial.proof.failure) return trial;
+    const gate = await proveGate(trial.found, trial.proof.workload, options);
+    return { ...trial, gate, proof: { ...trial.proof, failure: gate.failure ?? null } };
   });
 }
 

@@ -15,7 +15,7 @@ import { attemptMix } from '../../session/mix/mix.ts';
 import { printError } from '../failure.ts';
 import { textWidth } from '../screen.ts';
 import { progressFor } from './progress.ts';
-import { caseText, casesTable, planLine, runText, successRates } from './run-text.ts';
+import { caseText, casesTable, planLine, mixNotes, runText, successRates } from './run-text.ts';
 import { casesOrOnlyRun, planCase, type Work, type WorkContext } from './work.ts';
 
 type Rounds = readonly (readonly PlannedCase[])[];
@@ -23,7 +23,8 @@ type Rounds = readonly (readonly PlannedCase[])[];
 export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
   const rounds = await planRounds(file, runs);
   const [first = [], ...later] = rounds;
-  const isSingle = file.cases === null && runs === 1 && first.every(({ planned }) => isOneRun(planned.plan));
+  const isOnePlan = file.cases === null && runs === 1;
+  const isSingle = isOnePlan && first.every(({ planned }) => isOneRun(planned.plan));
   return {
     plans: [
       ...first.map((each, at) => ({ ...each, request: file.cases?.[at]?.request ?? file.request })),
@@ -44,7 +45,7 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
           if (isSingle && outcome.error) printError(outcome.error);
         },
       });
-      if (!isSingle) stream.write(closingText(outcomes, rounds, context));
+      if (!isSingle) stream.write((isOnePlan ? mixNotes(outcomes) : '') + closingText(outcomes, rounds, context));
     },
   };
 }

@@ -62,6 +62,12 @@ export function caseText(outcome: CaseOutcome): string {
   return `${isShown ? runText(run) : ''}${error ? `${describeError(error)}\n` : ''}${outcomeLine(outcome)}\n`;
 }
 
+/** What a single run would note, such as restarted nodes, once for all passing workloads of a mix. */
+export function mixNotes(outcomes: readonly CaseOutcome[]): string {
+  const notes = outcomes.flatMap(({ run, asExpected }) => (run && asExpected ? remarksOn(run.facts) : []));
+  return Array.from(new Set(notes), note => `  ${note}\n`).join('');
+}
+
 /** `✗ bad: pass, expected fail (lost-element), 12.3 s` */
 export function outcomeLine({ name, got, end, asExpected, expect, anomaly, seconds }: CaseOutcome): string {
   const found = anomaly === null ? '' : ` (${anomaly})`;

@@ -37,10 +37,14 @@ test('a node that crashes fails the self-test instead of being left out', async 
   expect(stderr).toContain('NODE_NOT_READY');
 });
 
-test('two curl lines give a client, a data folder and a primary rule', async () => {
+test('two curl lines give a client, a data folder, a primary rule, and a gate without the data that the store alters', async () => {
   const member = (name: string, port: number) => ({
     build: packageFile('examples/compose-store'),
-    command: ['sh', '-c', `sed 's/{"role": .*}/{"leader": PRIMARY}/' /store.py > /s.py; exec python3 /s.py`],
+    command: [
+      'sh',
+      '-c',
+      `sed 's/{"role": .*}/{"leader": PRIMARY}/; s/path.rsplit/path.lower().rsplit/' /store.py > /s.py; exec python3 /s.py`,
+    ],
     environment: { MEMBER: name, PRIMARY: 'a' },
     ports: [`${port}:8080`],
     volumes: ['/data'],
@@ -58,6 +62,11 @@ test('two curl lines give a client, a data folder and a primary rule', async () 
     primary: { json: { '$.leader': '{node}' } },
     client: { port: 8080, functions: { read: { request: 'GET /kv/{key}' } } },
   });
+  expect(parse(text)).toMatchObject({
+    'data-kinds': ['large', 'unicode', 'large-integers'],
+    profiles: { gate: { alongside: ['write-once'] } },
+  });
+  expect(stdout).toContain('--data-kinds similar-keys');
   expect(text).not.toContain('guess');
   expect(stdout).toMatch(/rolling-upgrade +upgrade-to: /);
   expect(stdout).not.toMatch(/data: |primary: /);

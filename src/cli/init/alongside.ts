@@ -1,0 +1,36 @@
+/** Chooses the workloads that the gate runs beside the configured one. They share its cluster, and ask no more of the store. */
+import { canonicalJson } from '../../base/canonical-json.ts';
+import type { Workload } from '../../generator/workload.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { candidateWorkloads, guaranteesOf, rankOf } from '../../session/applicable/workloads.ts';
+import { separationOf } from '../../session/pool/cluster-kind.ts';
+
+/** Each runs at the full rate, and a gate must fit on a small CI machine. */
+const mostWorkloads = 3;
+
+export function alongsideOf(planned: PlannedRun): readonly string[] {
+  const { workload: own, plan } = planned;
+  const separation = separationOf(planned);
+  if (!separation) return [];
+  const sharesCluster = (workload: Workload): boolean =>
+    canonicalJson(separationOf({ ...planned, workload })) === canonicalJson(separation);
+  // A store that is tested with get and put may have nothing else.
+  const isUnderstood = (workload: Workload): boolean => onlyGetsAndPuts(workload) || !onlyGetsAndPuts(own);
+  const isLinearizable = own.checkers.includes('linearizable') && plan.consistency === undefined;
+  const isSound = (workload: Workload): boolean => {
+    if (workload.audit?.needsIsolation) return false;
+    if (!guaranteesOf(workload).includes('consistency') || workload.operationsOf === own.name) return true;
+    // Linearizable keys promise nothing about watches or leases.
+    return isLinearizable && workload.checkers.includes('linearizable');
+  };
+  return candidateWorkloads(planned, true)
+    .filter(each => each.name !== own.name && rankOf(each) <= 2 && !each.audit?.faults)
+    .filter(each => sharesCluster(each) && isUnderstood(each) && isSound(each))
+    .toSorted((one, other) => Number(onlyGetsAndPuts(other)) - Number(onlyGetsAndPuts(one)))
+    .slice(0, mostWorkloads)
+    .map(({ name }) => name);
+}
+
+function onlyGetsAndPuts({ functions }: Workload): boolean {
+  return functions.every(f => f === 'read' || f === 'write');
+}
