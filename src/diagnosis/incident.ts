@@ -15,7 +15,11 @@ function incidentOf(history: History, { operations }: Pick<Case, 'operations'>):
   const proof = wrong.length > 0 ? wrong : all;
   const [first] = proof;
   if (!first) return null;
-  const vanished = all[0] && disappearance(history, { add: all[0], read: first });
+  const [change = first] = all;
+  const [lost] = proof
+    .flatMap(read => lossOfValue(history, { write: change, read }) ?? [])
+    .toSorted((one, other) => one.to - other.to);
+  const vanished = lost ?? disappearance(history, { add: change, read: first });
   if (vanished) return vanished;
   const completed = all.filter(({ return: end }) => Number.isFinite(end));
   const before = completed.findLast(({ return: end }) => end < first.call);
@@ -49,6 +53,25 @@ function disappearance(history: History, { add, read }: Readonly<Record<'add' | 
     lacking.push(other);
   }
   return null;
+}
+
+/** For the only write of a key, which a final read lacks: from when that node last showed it, or else the write, to its next read. */
+function lossOfValue(
+  history: History,
+  { write, read }: Readonly<Record<'write' | 'read', Operation>>,
+): Incident | null {
+  const lacks = ({ output = null }: Operation): boolean => output === null;
+  const isFinal = read.call > (phaseStart(history, 'heal')?.index ?? Infinity);
+  if (!isFinal || write.f !== 'write' || read.f !== 'read' || read.outcome !== 'ok' || !lacks(read)) return null;
+  const own = Array.from(history.operations.byKey().get(read.key) ?? [], id => history.operations.get(id));
+  if (write.key !== read.key || own.some(({ f, id }) => f !== 'read' && id !== write.id)) return null;
+  const reads = own.filter(
+    ({ f, outcome, node, id }) => f === 'read' && outcome === 'ok' && node === read.node && id <= read.id,
+  );
+  const shown = reads.findLast(each => !lacks(each));
+  // Until the node has shown the value, a read before healing may only be stale.
+  const since = shown?.return ?? phaseStart(history, 'settle')?.index ?? Infinity;
+  return { from: (shown ?? write).callTime, to: (reads.find(({ call }) => call > since) ?? read).returnTime };
 }
 
 /**

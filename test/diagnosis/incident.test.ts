@@ -73,3 +73,20 @@ test('a lost element is dated by the reads around its disappearance', () => {
   });
   expect(report.data.diagnosis.findings[0]?.cases[0].incident).toEqual({ from: 500e6, to: 571e6 });
 });
+
+test('among lost values, the one that was seen to disappear comes first', () => {
+  const read = (ms: number, [node, key]: readonly string[], value = 'null'): string =>
+    `${ms}ms p0@${node} invoke read ${key}\n${ms + 1}ms p0 ok ${value}`;
+  const keys = ['a', 'b', 'c', 'd', 'e', 'f', 'g'];
+  const lines = [
+    ...keys.map((key, at) => `${10 + at}ms p0@n1 invoke write ${key} 2\n${10 + at}ms p0 ok`),
+    ...[read(30, ['n1', 'a']), read(500, ['n2', 'g'], '2'), read(570, ['n2', 'g'])],
+    '9000ms phase heal\nphase final-reads',
+    ...keys.flatMap((key, at) => [0, 1, 2].map(node => read(13_000 + 10 * at + 2 * node, [`n${node + 1}`, key]))),
+  ];
+  const report = reportOfStory(lines.join('\n'), { checkers: ['read-back'] });
+  expect(report.data.diagnosis.findings[0]?.cases.slice(0, 2).map(({ incident }) => incident)).toEqual([
+    { from: 500e6, to: 571e6 },
+    { from: 10e6, to: 13_001e6 },
+  ]);
+});

@@ -69,7 +69,7 @@ test('leads match their definition, in any order and beside any other workloads'
 });
 
 test('a fault that passed only with others is compared with those episodes, and one that never passed is named', () => {
-  const failed = { faults: ['kill', 'wipe'], lines: ['a', 'b'], fails: [true] };
+  const failed = { faults: ['kill', 'wipe', 'wipe'], lines: ['a', 'b'], fails: [true] };
   expect(leadsIn([failed], '0/0')).toMatchObject({ compared: 0, lines: [] });
   expect(leadsIn([failed, { faults: ['kill', 'pause'], lines: ['a'], fails: [false] }], '0/0')).toMatchObject({
     compared: 1,

@@ -77,7 +77,7 @@ function candidatesFor(signature: string, all: readonly Candidates[]): Candidate
 }
 
 function faultsOf({ begun }: Traced): readonly string[] {
-  return begun.map(({ kind }) => kind);
+  return [...new Set(begun.map(({ kind }) => kind))];
 }
 
 function episodeOf({ alongside, path }: Traced): string | null {

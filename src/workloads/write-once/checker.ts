@@ -42,6 +42,8 @@ interface Absence {
   readonly write: Operation;
   /** The last read of each node after healing. */
   readonly reads: readonly Operation[];
+  /** The first read that lacked the value after one had shown it. Such a loss can be dated, so it is explained first. */
+  readonly goneAt: number;
 }
 
 function check(history: History, flaws: ReadBackFlaws): Conclusion {
@@ -70,8 +72,9 @@ function check(history: History, flaws: ReadBackFlaws): Conclusion {
     const current = writes.filter(each => each.outcome !== 'fail' && each.return > write.call);
     if (reads.length === 0) unread++;
     else if (!reads.some(read => current.some(each => shows(read, each))) && !reads.every(read => wrong.includes(read)))
-      absences.push({ key, write, reads });
+      absences.push({ key, write, reads, goneAt: goneAt(write, responses) });
   }
+  absences.sort((one, other) => one.goneAt - other.goneAt);
   const proven = absences.filter(({ reads }) => {
     const finals = reads.filter(({ call }) => call > finalFrom);
     if (finals.length === 0) return false;
@@ -87,6 +90,11 @@ function check(history: History, flaws: ReadBackFlaws): Conclusion {
     summary: `${countOf(written, 'key')} read back, none lost or changed`,
     missing: nothingWritten(written) ?? (unread > 0 ? missing : null),
   };
+}
+
+function goneAt(write: Operation, responses: readonly Operation[]): number {
+  const shown = responses.findLast(read => shows(read, write));
+  return responses.find(({ call, node }) => shown?.node === node && call > shown.return)?.call ?? Number.MAX_VALUE;
 }
 
 function shows({ output = null }: Operation, { f, input = null }: Operation): boolean {
