@@ -230,6 +230,7 @@ describe('the architecture', () => {
         'a node writes it itself, and takes nothing from the environment by configuration',
       'session/bundle/archive.ts': 'packs files in which they are hidden',
       'session/bundle/bundle.ts': 'passes every text through session/evidence/redaction.ts',
+      'session/bundle/restore-script.ts': 'the text of a script, with only the names of variables',
       'session/early-violations.ts': 'copies a part of a history, in which they are hidden',
       'session/judge-stream.ts': 'keeps a copy of what the user gave it',
       'session/pool/cluster-share.ts': 'copies logs, in which they are hidden',

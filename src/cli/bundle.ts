@@ -70,7 +70,11 @@ async function lastFailure(): Promise<string> {
   if (!last) return '.ordeal/latest';
   const [worst] = latestAudits(last.audits).flatMap(({ findings }) => findings);
   if (worst) return `.ordeal/runs/${worst.run}`;
-  return last.runs.find(path => readOutcome(runDirectory(path)).decision?.blocking.length) ?? '.ordeal/latest';
+  const runs = last.runs.map(path => ({ path, ...readOutcome(runDirectory(path)).decision }));
+  const failed =
+    runs.find(({ blocking }) => blocking?.length) ??
+    runs.find(({ asExpected, end }) => asExpected === false && end === 'complete');
+  return failed?.path ?? '.ordeal/latest';
 }
 
 function recordedRun(path: string): RunDirectory {

@@ -112,7 +112,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     const ended = { ...planned, directory, policy, facts: recorded.facts };
     const decide = await judgeRun(ended);
     const first = decide(recorded.error).decision;
-    const unremoved = await evidence.finish(first, directory).catch(asError);
+    const unremoved = await evidence.finish(first, directory, recorded.facts).catch(asError);
     const late = (await options.release?.(first).catch(asError)) ?? unremoved;
     const { decision, error, ...judged } = decide(recorded.error ?? late ?? null);
     const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error);

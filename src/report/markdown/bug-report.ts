@@ -7,8 +7,12 @@ import { markdownBlock, markdownLine } from './escape.ts';
 
 const mostLines = 20;
 
-/** `plan` is the one that the rerun command names. */
-export function bugReport(data: ReportData, plan: Plan, notes: readonly string[]): string {
+/** `plan` is the one that the rerun command names, and `setup` a command that must precede that. */
+export function bugReport(
+  data: ReportData,
+  plan: Plan,
+  { notes, setup }: { readonly notes: readonly string[]; readonly setup: string | null },
+): string {
   const { host = {}, environment } = data.run ?? {};
   const rate = plan.failure ? ` It failed in ${plan.failure.failed} of ${plan.failure.runs} runs.` : '';
   const versions = [
@@ -20,7 +24,7 @@ export function bugReport(data: ReportData, plan: Plan, notes: readonly string[]
     items.length === 0 ? [] : [`### ${title}`, '', ...items.map(item => `- ${markdownLine(item)}`), ''];
   return [
     data.markdown,
-    `Run this in the unpacked bundle. The plan has ${planSize(plan)}.${rate} The full report is \`report.html\`.`,
+    `Run this in the unpacked bundle${setup ? `, after \`${setup}\`` : ''}. The plan has ${planSize(plan)}.${rate} The full report is \`report.html\`.`,
     '',
     ...logsAtIncident(data),
     ...list('Versions', versions),

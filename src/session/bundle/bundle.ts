@@ -28,6 +28,7 @@ import { redactedReport, writeReportFiles } from '../write-report.ts';
 import { copyRun } from './copy-run.ts';
 import { isFile, isWithin, Project } from './project.ts';
 import { relocated } from './relocate.ts';
+import { marksAdded, restoreScript, restoreScriptName } from './restore-script.ts';
 
 export interface BundleOptions {
   /** Empty. */
@@ -58,19 +59,26 @@ export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
     folders: [...(index?.configuration ? [dirname(index.configuration.path)] : []), ...include],
     isOutput: path => isWithin(path, from.path) || path === to.path || /^ordeal-.*\.tar\.gz$/.test(basename(path)),
   });
-  const planFiles = [from.minimalPlan, from.plan, from.planWithPast].filter(isFile);
+  // The first is the one to rerun. Until a failure is shrunk, nothing shows that it recurs without the past of its cluster.
+  const planFiles = [from.minimalPlan, from.planWithPast, from.plan].filter(isFile);
   const plans = planFiles.map(file => ({
     name: basename(file),
     plan: relocated(withoutLiterals(loadPlan({ plan: file })), project),
   }));
-  for (const path of [...include, ...composeFiles(index?.configuration)]) project.add(path);
+  for (const path of include) project.add(path);
+  const needed = new Set(project.entries.keys());
+  for (const path of composeFiles(index?.configuration)) project.add(path);
   const [redact, withoutPaths] = [redactorFor(original), pathRemover(project, from)];
   const scrub = (text: string): string => withoutPaths(redact(text));
   for (const { name, plan } of plans) {
     writeJson(join(to.path, name), storedPlan(plan));
   }
   const hasData = copyRun({ from, to, index, scrub, withData: options.withData });
-  const copied = options.withProject ? copyProject(project, { folder: to.path, plan: original, withoutPaths }) : [];
+  const copied = options.withProject ? copyProject(project, { folder: to.path, plan: original, withoutPaths }) : null;
+  const toRestore = new Map(
+    [...(copied?.variables ?? [])].filter(([place, names]) => needed.has(place) && names.length > 0),
+  );
+  if (toRestore.size > 0) writeFileSync(join(to.path, restoreScriptName), restoreScript(toRestore));
   if (index?.configuration) {
     const file = join(to.path, project.placeOf(index.configuration.path));
     makeFolder(dirname(file));
@@ -80,12 +88,10 @@ export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
   const variables = 'described' in plan.system ? (plan.system.secrets ?? []).map(secret => secret.name) : [];
   const notes = [
     ...(isFile(to.planWithPast)
-      ? [`the cluster had served other runs; ${basename(to.planWithPast)} repeats them too`]
+      ? [`the cluster had served other runs; ${basename(to.planWithPast)} repeats them too, and plan.json does not`]
       : []),
     ...(variables.length > 0 ? [`the plan needs these variables: ${variables.join(', ')}`] : []),
-    ...(options.withProject
-      ? copied
-      : ['the files of the project are not included; the plan expects them in project/']),
+    ...(copied?.notes ?? ['the files of the project are not included; the plan expects them in project/']),
     ...Array.from(project.omitted, ([place, reason]) => `not included: ${place} (${reason})`),
     ...(hasData
       ? [
@@ -96,11 +102,12 @@ export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
       : []),
   ].map(scrub);
   const report = redactedReport(readRun(to), name);
+  const setup = toRestore.size > 0 ? `node ${restoreScriptName}` : null;
   writeReportFiles(
     { ...to, summary: join(to.path, 'README.md') },
-    { ...report, data: { ...report.data, markdown: bugReport(report.data, plan, notes) } },
+    { ...report, data: { ...report.data, markdown: bugReport(report.data, plan, { notes, setup }) } },
   );
-  return { command: report.data.reproduce, notes };
+  return { command: [setup ?? [], report.data.reproduce].flat().join(' && '), notes };
 }
 
 /** The plan has their content, but a reader wants to see them. */
@@ -129,7 +136,12 @@ function pathRemover({ roots }: Project, { path }: RunDirectory): (text: string)
   return text => text.replace(pattern, found => names.get(found) ?? found);
 }
 
-/** Returns notes on what was copied. */
+interface CopiedProject {
+  readonly notes: readonly string[];
+  /** Those that stand for secrets, by the place of each file that was changed. */
+  readonly variables: ReadonlyMap<string, readonly string[]>;
+}
+
 function copyProject(
   { entries, omitted, secretFiles }: Project,
   {
@@ -137,7 +149,7 @@ function copyProject(
     plan,
     withoutPaths,
   }: { readonly folder: string; readonly plan: Plan; readonly withoutPaths: (text: string) => string },
-): readonly string[] {
+): CopiedProject {
   const bytes = sum([...entries.values()].filter(isFile).map(path => statSync(path).size));
   if (bytes > mostProjectBytes) {
     throw new OrdealError(
@@ -149,7 +161,8 @@ function copyProject(
     );
   }
   const redact = redactorFor(plan);
-  const [copied, changed]: [string[], string[]] = [[], []];
+  const copied: string[] = [];
+  const variables = new Map<string, readonly string[]>();
   for (const [place, path] of entries) {
     const target = join(folder, place);
     makeFolder(isFile(path) ? dirname(target) : target);
@@ -163,10 +176,12 @@ function copyProject(
     }
     writeFileSync(target, clean === text ? content : clean, { mode: statSync(path).mode | 0o200 });
     copied.push(place);
-    if (clean !== text) changed.push(place);
+    if (clean !== text) variables.set(place, marksAdded(text, clean));
   }
-  return [
+  const changed = [...variables.keys()];
+  const notes = [
     ...(copied.length > 0 ? [`files of the project, as they were when it was packed: ${enumerate(copied, 8)}`] : []),
     ...(changed.length > 0 ? [`secrets or paths were replaced in ${enumerate(changed, 8)}`] : []),
   ];
+  return { notes, variables };
 }

@@ -15,6 +15,7 @@ import { reasonOf } from '../../base/host-error.ts';
 import { orElse } from '../../base/or-else.ts';
 import { symptomOf } from '../../diagnosis/signature.ts';
 import type { Decision } from '../../outcome/run.ts';
+import type { RunFacts } from '../../run/facts.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { describeSystem, type PlannedRun } from '../../run/plan.ts';
 import { causeOfEnd, type RunDirectory, writeJson } from '../../run/run-directory.ts';
@@ -65,9 +66,9 @@ export class EvidenceKeeper implements AsyncDisposable {
   }
 
   /** Ends the hold. Rejects only if the cluster cannot be removed. */
-  async finish(decision: Decision, directory: RunDirectory): Promise<void> {
+  async finish(decision: Decision, directory: RunDirectory, facts: RunFacts | null): Promise<void> {
     if (!decision.isClean)
-      await this.save(decision, directory).catch((error: unknown) =>
+      await this.save(decision, directory, facts).catch((error: unknown) =>
         this.options.onNotice?.(`the evidence is incomplete: ${reasonOf(error)}`),
       );
     try {
@@ -82,7 +83,13 @@ export class EvidenceKeeper implements AsyncDisposable {
     await Promise.allSettled([this.hold?.[Symbol.asyncDispose]()]);
   }
 
-  private async save({ blocking: [worst], asExpected }: Decision, { path }: RunDirectory): Promise<void> {
+  private async save(
+    { blocking, asExpected }: Decision,
+    { path }: RunDirectory,
+    facts: RunFacts | null,
+  ): Promise<void> {
+    // A node that hangs after a fault proves no violation, but only its files can tell why.
+    const worst = blocking[0] ?? (facts?.notReady && { signature: 'not-ready' });
     const { plan, configuration: file, leaveRunning } = this.planned;
     const { signal, isTrial, onNotice } = this.options;
     const hasFailed = worst !== undefined && !signal.aborted && !isTrial;

@@ -5,8 +5,7 @@ import { literalCredentials, without, withoutPassword } from '../../run/password
 import type { Plan } from '../../run/plan.ts';
 import { restoredPlan } from '../../run/saved-password.ts';
 import { type DescribedChoice, podsOf } from '../../system/described/stored.ts';
-
-const secretName = /(password|passwd|secret|token|(api|access|secret)[-_]?key)$/i;
+import { isPath, secretName, secretsIn } from './literal-secrets.ts';
 
 export function usesSecrets(plan: Plan): boolean {
   return 'secrets' in withoutLiterals(plan).system;
@@ -22,7 +21,7 @@ export function redactorFor(plan: Plan): (text: string) => string {
   return text => replaced(hide(text), search);
 }
 
-/** As `withoutPassword`, and also without the values of container variables such as `DB_PASSWORD`. */
+/** As `withoutPassword`, and also without the credentials of its containers, such as `DB_PASSWORD`. */
 export function withoutLiterals(given: Plan): Plan {
   const plan = withoutPassword(given);
   const { system } = plan;
@@ -36,13 +35,12 @@ function literalVariables(system: DescribedChoice): readonly Secret[] {
   const found: Secret[] = [];
   const unused = (name: string): string =>
     [...found, ...(secrets ?? [])].some(each => each.name === name) ? unused(`${name}_`) : name;
-  for (const { environment = {} } of [...podsOf(described), ...Object.values(described.support ?? {})]) {
-    for (const [name, text] of Object.entries(environment)) {
+  for (const container of [...podsOf(described), ...Object.values(described.support ?? {})]) {
+    for (const { name, value: text } of secretsIn(container)) {
       const value = secrets ? text.replaceAll('$$', '$') : text;
       // With braces, it has a placeholder or the name of a secret.
-      const isLiteral = secretName.test(name) && !/\{[\w.:-]+\}/.test(text) && isWorthHiding({ name, value }, system);
-      if (isLiteral && !found.some(each => each.value === value))
-        found.push({ name: unused(name.replaceAll(/\W/g, '_')), value });
+      const isLiteral = !/\{[\w.:-]+\}/.test(text) && isWorthHiding({ name, value }, system);
+      if (isLiteral && !found.some(each => each.value === value)) found.push({ name: unused(name), value });
     }
   }
   return found.toSorted((one, other) => other.value.length - one.value.length);
@@ -54,12 +52,14 @@ function isWorthHiding({ name, value }: Secret, system: DescribedChoice): boolea
   return value.length >= shortestSecret && !known.some(text => text.includes(value));
 }
 
-const secretSetting =
-  /((?:password|passwd|secret|token|(?:api|access|secret)[-_]?key)["']?[ \t]*[:=][ \t]*)("(?:\\.|[^"\n])*"|'[^'\n]*'|\$\{[^}\n]*\}|[^\s].*)/gi;
+const secretSetting = new RegExp(
+  String.raw`((?:${secretName})["']?[ \t]*[:=][ \t]*)("(?:\\.|[^"\n])*"|'[^'\n]*'|\$\{[^}\n]*\}|[^\s].*)`,
+  'gi',
+);
 
 /** A file may also hold short passwords, and those of cases that did not run. */
 export function redactedConfiguration(text: string, plan: Plan): string {
   return redactorFor(plan)(text).replaceAll(secretSetting, (whole, key: string, value: string) =>
-    /^["']?\$\{\w+\}["']?$/.test(value) ? whole : `${key}(redacted)`,
+    /^["']?\$\{\w+\}["']?$/.test(value) || isPath(value) ? whole : `${key}(redacted)`,
   );
 }

@@ -58,6 +58,8 @@ test('a failure keeps its evidence and its cluster, and its bundle has no secret
   expect(files).toContain('project/docker-compose.yml');
   const unwanted = [workplace.out, env.API_TOKEN, 'spelled-out-42'];
   expect(files.filter(name => tells(readFileSync(join(unpacked, name)), unwanted))).toEqual([]);
+  expect(readFileSync(join(unpacked, 'README.md'), 'utf8')).toContain('node restore-secrets.mjs');
+  await execa(process.execPath, ['restore-secrets.mjs'], { cwd: unpacked, env });
   const again = await ordeal(unpacked, 'run', '--plan', 'plan.json');
   expect(again.exitCode, again.stderr).toBe(1);
   expect(JSON.parse(readFileSync(join(unpacked, '.ordeal/latest/verdict.json'), 'utf8')).cause).toBe(

@@ -10,6 +10,7 @@ for path in ("/data/state", "/tmp/own.log"):
         file.write(f"token {os.environ['API_TOKEN']}")
 with open("/tmp/core", "wb") as file:
     file.write(bytes(2_000_000))
+assert os.environ["ADMIN_PASSWORD"] == "spelled-out-42"
 print("started with", os.environ["ADMIN_PASSWORD"])
 
 
