@@ -88,7 +88,7 @@ export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
   const variables = 'described' in plan.system ? (plan.system.secrets ?? []).map(secret => secret.name) : [];
   const notes = [
     ...(isFile(to.planWithPast)
-      ? [`the cluster had served other runs; ${basename(to.planWithPast)} repeats them too, and plan.json does not`]
+      ? [`the cluster had served other runs; ${basename(to.planWithPast)} repeats them too`]
       : []),
     ...(variables.length > 0 ? [`the plan needs these variables: ${variables.join(', ')}`] : []),
     ...(copied?.notes ?? ['the files of the project are not included; the plan expects them in project/']),
