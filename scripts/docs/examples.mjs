@@ -51,6 +51,8 @@ function checkYaml(code, directory) {
     if (value.system?.client?.proto) writeFileSync(join(directory, value.system.client.proto), proto);
     for (const profile of [undefined, ...Object.keys(value.profiles ?? {})]) {
       const configuration = loadRunFile(file, { environment, profile });
+      // Its nodes are known only to a cluster.
+      if (value.system?.kubernetes) continue;
       for (const { request } of configuration.cases ?? [configuration]) makePlan({ ...request, seed: '1' });
     }
   }

@@ -90,7 +90,7 @@ const anySystem = either(own<System>('system'), [isDescribed, describedSystem]) 
 
 const keys = {
   system: key('system', anySystem, {
-    help: 'a built-in system (ordeal list systems), a module that exports one, or a custom system defined by image, build, compose or endpoints',
+    help: 'a built-in system (ordeal list systems), a module that exports one, or a custom system defined by image, build, compose, endpoints or kubernetes',
     paths: isFile,
   }),
   settings: key('settings', map(scalar), {

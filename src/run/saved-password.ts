@@ -58,8 +58,8 @@ export function restoredPlan(plan: Plan): Plan {
   return { ...plan, system };
 }
 
-function accountOf({ name, described: { endpoints, connection } }: DescribedChoice): string {
-  return JSON.stringify([name, endpoints?.addresses, connection?.user]);
+function accountOf({ name, described: { endpoints, kubernetes, connection } }: DescribedChoice): string {
+  return JSON.stringify([name, endpoints?.addresses ?? kubernetes, connection?.user]);
 }
 
 function read(saved: string): string {

@@ -77,6 +77,9 @@ export const allCapabilities = [
   'maintenance',
   /** A node can be forced to catch up by a snapshot. */
   'snapshot-transfer',
+  /** A node is a Kubernetes pod, which returns with its data. */
+  'delete-pod',
+  'evict-pod',
 ] as const;
 export type Capability = (typeof allCapabilities)[number];
 
@@ -173,6 +176,27 @@ export interface ProcessControl {
   /** Asks the operating system for the state. */
   inspect(node: NodeName): Promise<ProcessState>;
 }
+
+export type PodRemoval = 'delete' | 'evict';
+
+export interface PodIdentity {
+  readonly uid: string;
+  readonly address: string | null;
+}
+
+/** Nodes that are Kubernetes pods. */
+export interface PodControl {
+  /** Resolves with null once the node is dead, or with the reason why Kubernetes refused. A start waits for the next pod. */
+  remove(node: NodeName, how: PodRemoval): Promise<string | null>;
+  /** Null between two pods. */
+  identity(node: NodeName): PodIdentity | null;
+}
+
+/** The reasons of every other runtime. */
+export const withoutPods = {
+  'delete-pod': 'only pods on Kubernetes have it',
+  'evict-pod': 'only pods on Kubernetes have it',
+} as const;
 
 /** What a node may use of the machine. */
 export interface ResourceControl {
@@ -326,6 +350,8 @@ export interface Cluster extends AsyncDisposable {
   readonly services?: readonly NodeName[];
   readonly network: Network;
   readonly processes: ProcessControl;
+  /** Present with the capabilities `delete-pod` and `evict-pod`. */
+  readonly kubernetes?: PodControl;
   /** Present with the capability `reset-clients`. */
   readonly connections?: ConnectionControl;
   /** Present with the capabilities `cpu` and `memory`. */

@@ -19,6 +19,7 @@ import { glusterfs } from './glusterfs/glusterfs.ts';
 import { hazelcast } from './hazelcast/hazelcast.ts';
 import { hdfs } from './hdfs/hdfs.ts';
 import { kafka } from './kafka/kafka.ts';
+import { kubernetesSystem } from './kubernetes/kubernetes.ts';
 import { maelstromSystem } from './maelstrom/maelstrom.ts';
 import { mariadb } from './mariadb/mariadb.ts';
 import { memcached } from './memcached/memcached.ts';
@@ -120,6 +121,8 @@ export function systemFor(choice: SystemChoice | DescribedChoice, stored = choic
   if (description) {
     if ('described' in choice && 'described' in stored && choice.described.endpoints)
       return endpointsSystem({ choice, stored, description });
+    if ('described' in choice && 'described' in stored && choice.described.kubernetes)
+      return kubernetesSystem({ choice, stored, description });
     const isBuiltIn = !('described' in choice);
     const known = { clientIsKnown: isBuiltIn, hasNoBacklog: isBuiltIn && !description.hasBacklog };
     return { ...dockerSystem(description, choice.settings), ...known };

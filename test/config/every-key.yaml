@@ -51,6 +51,15 @@
       b: {nodes: [b], ports: 1, clients: false, faults: false, protocol: etcd, ready: {command: a}}
 - system: {client: redis, nodes: [a], ports: [1], ready: /a}
 - system:
+    kubernetes: {context: a, namespace: a, selector: a=b, container: a, agent-image: a}
+    client: etcd
+    ports: [1]
+- system:
+    kubernetes: {context: a, namespace: a}
+    client: etcd
+    groups:
+      a: {selector: a=b, container: a}
+- system:
     endpoints: {a: ['localhost:1']}
     faults: {a: {begin: a, end: a, proof: a, target: one, for: 1s, timeout: 1s, family: crash}}
     keep-data: true

@@ -8,7 +8,7 @@ import { afterEach, beforeEach, describe, expect, test } from 'vitest';
 import type { NodeName } from '../../src/base/names.ts';
 import type { Capability, Cluster, Link } from '../../src/runtime/cluster.ts';
 
-/** A cluster of `n1`, `n2` and `n3` without latency, whose nodes send texts to each other. */
+/** A cluster of three nodes without latency, which send texts to each other. */
 export interface ClusterFixture extends Disposable {
   readonly cluster: Cluster;
   /** Makes one node send a text to another. Resolves when it was sent. */
@@ -21,9 +21,6 @@ export interface ClusterFixture extends Disposable {
   leftovers(): Promise<readonly string[]>;
 }
 
-const n1n2: Link = { from: 'n1', to: 'n2' };
-const n2n1: Link = { from: 'n2', to: 'n1' };
-const n1n3: Link = { from: 'n1', to: 'n3' };
 const patience = { timeout: 20_000 };
 
 /** Defines a test only for runtimes that make the promise, so that others do not show it as skipped. */
@@ -31,12 +28,22 @@ function only(made: boolean): (title: string, body: () => Promise<void>) => void
   return made ? (title, body) => test(title, body) : () => undefined;
 }
 
-/** `impaired`: besides being cut, links can delay and duplicate messages. */
+interface ContractOptions {
+  /** Besides being cut, links can delay and duplicate messages. */
+  readonly impaired: boolean;
+  readonly nodes?: readonly [NodeName, NodeName, NodeName];
+  /** Pods outlive the cluster, and each numbers its own processes. */
+  readonly arePods?: boolean;
+}
+
 export function clusterContract(
   name: string,
   make: () => Promise<ClusterFixture>,
-  { impaired }: { readonly impaired: boolean } = { impaired: true },
+  { impaired, nodes: [n1, n2, n3] = ['n1', 'n2', 'n3'], arePods = false }: ContractOptions = { impaired: true },
 ): void {
+  const n1n2: Link = { from: n1, to: n2 };
+  const n2n1: Link = { from: n2, to: n1 };
+  const n1n3: Link = { from: n1, to: n3 };
   describe(`${name} keeps the contract of a cluster:`, () => {
     let fixture: ClusterFixture;
     let cluster: Cluster;
@@ -56,82 +63,82 @@ export function clusterContract(
     const statusOf = async (node: NodeName): Promise<string> => (await cluster.processes.inspect(node)).status;
 
     test('every node runs in its own process', async () => {
-      expect(cluster.nodes.map(node => node.name)).toEqual(['n1', 'n2', 'n3']);
-      expect(await Promise.all(['n1', 'n2', 'n3'].map(statusOf))).toEqual(['running', 'running', 'running']);
-      expect(new Set(await Promise.all(['n1', 'n2', 'n3'].map(pidOf))).size).toBe(3);
+      expect(cluster.nodes.map(node => node.name)).toEqual([n1, n2, n3]);
+      expect(await Promise.all([n1, n2, n3].map(statusOf))).toEqual(['running', 'running', 'running']);
+      if (!arePods) expect(new Set(await Promise.all([n1, n2, n3].map(pidOf))).size).toBe(3);
       expect((await fixture.leftovers()).length).toBeGreaterThanOrEqual(3);
     });
 
     test('a killed node is dead, and may be killed again', async () => {
-      await cluster.processes.kill('n2');
-      expect(await cluster.processes.inspect('n2')).toEqual({ status: 'dead', pid: null });
-      await cluster.processes.kill('n2');
-      expect(await statusOf('n1')).toBe('running');
+      await cluster.processes.kill(n2);
+      expect(await cluster.processes.inspect(n2)).toEqual({ status: 'dead', pid: null });
+      await cluster.processes.kill(n2);
+      expect(await statusOf(n1)).toBe('running');
     });
 
     test('a restarted node is a new process without its old memory', async () => {
-      const before = await pidOf('n2');
+      const before = await pidOf(n2);
       await fixture.tell(n1n2, 'before');
-      await expect.poll(() => fixture.heard('n2'), patience).toEqual(['before']);
-      await cluster.processes.kill('n2');
-      await cluster.processes.start('n2');
-      expect(await statusOf('n2')).toBe('running');
-      expect(await pidOf('n2')).not.toBe(before);
-      expect(await fixture.heard('n2')).toEqual([]);
+      await expect.poll(() => fixture.heard(n2), patience).toEqual(['before']);
+      await cluster.processes.kill(n2);
+      await cluster.processes.start(n2);
+      expect(await statusOf(n2)).toBe('running');
+      if (!arePods) expect(await pidOf(n2)).not.toBe(before);
+      expect(await fixture.heard(n2)).toEqual([]);
     });
 
     test('starting a running node changes nothing', async () => {
-      const before = await pidOf('n2');
-      await cluster.processes.start('n2');
-      expect(await pidOf('n2')).toBe(before);
+      const before = await pidOf(n2);
+      await cluster.processes.start(n2);
+      expect(await pidOf(n2)).toBe(before);
     });
 
     test('a paused node keeps its memory, and gets messages from the meantime when it is resumed', async () => {
-      const before = await pidOf('n2');
+      const before = await pidOf(n2);
       await fixture.tell(n1n2, 'before');
-      await cluster.processes.pause('n2');
-      await cluster.processes.pause('n2');
-      expect(await cluster.processes.inspect('n2')).toEqual({ status: 'paused', pid: before });
+      await cluster.processes.pause(n2);
+      await cluster.processes.pause(n2);
+      expect(await cluster.processes.inspect(n2)).toEqual({ status: 'paused', pid: before });
       await fixture.tell(n1n2, 'meanwhile');
-      await cluster.processes.resume('n2');
-      await cluster.processes.resume('n2');
-      expect(await cluster.processes.inspect('n2')).toEqual({ status: 'running', pid: before });
-      await expect.poll(() => fixture.heard('n2'), patience).toEqual(['before', 'meanwhile']);
+      await cluster.processes.resume(n2);
+      await cluster.processes.resume(n2);
+      expect(await cluster.processes.inspect(n2)).toEqual({ status: 'running', pid: before });
+      await expect.poll(() => fixture.heard(n2), patience).toEqual(['before', 'meanwhile']);
     });
 
     test('a paused node can be killed, and runs when it is started again', async () => {
-      await cluster.processes.pause('n2');
-      await cluster.processes.kill('n2');
-      expect(await statusOf('n2')).toBe('dead');
-      await cluster.processes.start('n2');
-      expect(await statusOf('n2')).toBe('running');
+      await cluster.processes.pause(n2);
+      await cluster.processes.kill(n2);
+      expect(await statusOf(n2)).toBe('dead');
+      await cluster.processes.start(n2);
+      expect(await statusOf(n2)).toBe('running');
     });
 
     test('pausing or resuming a dead node does nothing', async () => {
-      await cluster.processes.kill('n2');
-      await cluster.processes.pause('n2');
-      await cluster.processes.resume('n2');
-      expect(await statusOf('n2')).toBe('dead');
+      await cluster.processes.kill(n2);
+      await cluster.processes.pause(n2);
+      await cluster.processes.resume(n2);
+      expect(await statusOf(n2)).toBe('dead');
     });
 
     test('concurrent actions on a node are done one after the other', async () => {
       const ask = async (...actions: readonly ('kill' | 'start' | 'pause' | 'resume')[]): Promise<void> => {
-        await Promise.all(actions.map(action => cluster.processes[action]('n2')));
+        await Promise.all(actions.map(action => cluster.processes[action](n2)));
       };
       await ask('kill', 'start', 'pause', 'kill', 'start', 'pause', 'resume');
-      expect(await statusOf('n2')).toBe('running');
+      expect(await statusOf(n2)).toBe('running');
       await ask('start', 'kill', 'start', 'kill');
-      expect(await statusOf('n2')).toBe('dead');
+      expect(await statusOf(n2)).toBe('dead');
       await ask('start', 'pause');
-      expect(await statusOf('n2')).toBe('paused');
+      expect(await statusOf(n2)).toBe('paused');
     });
 
     test('a message for a dead node is lost', async () => {
-      await cluster.processes.kill('n2');
+      await cluster.processes.kill(n2);
       await fixture.tell(n1n2, 'lost');
-      await cluster.processes.start('n2');
+      await cluster.processes.start(n2);
       await fixture.tell(n1n2, 'heard');
-      await expect.poll(() => fixture.heard('n2'), patience).toEqual(['heard']);
+      await expect.poll(() => fixture.heard(n2), patience).toEqual(['heard']);
     });
 
     test('a cut link passes nothing until it is healed', async () => {
@@ -141,15 +148,15 @@ export function clusterContract(
       await cluster.network.apply([]);
       await cluster.network.apply([]);
       await fixture.tell(n1n2, 'heard');
-      await expect.poll(() => fixture.heard('n2'), patience).toEqual(['heard']);
+      await expect.poll(() => fixture.heard(n2), patience).toEqual(['heard']);
     });
 
     test('a cut affects one direction only', async () => {
       await cluster.network.apply([{ ...n1n2, cut: true }]);
       await fixture.tell(n2n1, 'against the cut');
       await fixture.tell(n1n3, 'beside the cut');
-      await expect.poll(() => fixture.heard('n1'), patience).toEqual(['against the cut']);
-      await expect.poll(() => fixture.heard('n3'), patience).toEqual(['beside the cut']);
+      await expect.poll(() => fixture.heard(n1), patience).toEqual(['against the cut']);
+      await expect.poll(() => fixture.heard(n3), patience).toEqual(['beside the cut']);
     });
 
     only(impaired)('a cut also drops messages in transit', async () => {
@@ -159,7 +166,7 @@ export function clusterContract(
       await expect.poll(async () => (await cluster.network.counters(n1n2)).dropped, patience).toBe(1);
       await cluster.network.apply([]);
       await fixture.tell(n1n2, 'heard');
-      await expect.poll(() => fixture.heard('n2'), patience).toEqual(['heard']);
+      await expect.poll(() => fixture.heard(n2), patience).toEqual(['heard']);
     });
 
     test('new rules replace all earlier ones', async () => {
@@ -167,17 +174,17 @@ export function clusterContract(
       await cluster.network.apply([{ ...n1n3, cut: true }]);
       await fixture.tell(n1n2, 'heard');
       await fixture.tell(n1n3, 'lost');
-      await expect.poll(() => fixture.heard('n2'), patience).toEqual(['heard']);
+      await expect.poll(() => fixture.heard(n2), patience).toEqual(['heard']);
       await expect.poll(async () => (await cluster.network.counters(n1n3)).dropped, patience).toBe(1);
     });
 
     test('a rule stays in force when its node dies', async () => {
       await cluster.network.apply([{ ...n1n2, cut: true }]);
-      await cluster.processes.kill('n2');
-      await cluster.processes.start('n2');
+      await cluster.processes.kill(n2);
+      await cluster.processes.start(n2);
       await fixture.tell(n1n2, 'lost');
       await expect.poll(async () => (await cluster.network.counters(n1n2)).dropped, patience).toBe(1);
-      expect(await fixture.heard('n2')).toEqual([]);
+      expect(await fixture.heard(n2)).toEqual([]);
     });
 
     test('its capabilities are those that it should have', () => {
@@ -196,12 +203,12 @@ export function clusterContract(
       await cluster.network.apply([{ ...n1n2, delayMs: 1 }]);
       await fixture.tell(n1n2, 'late');
       await expect.poll(counters, patience).toMatchObject({ sent: 3, dropped: 1, duplicated: 1, delayed: 1 });
-      await expect.poll(() => fixture.heard('n2'), patience).toEqual(['twice', 'twice', 'late']);
+      await expect.poll(() => fixture.heard(n2), patience).toEqual(['twice', 'twice', 'late']);
     });
 
     test('a link without rules drops nothing', async () => {
       await fixture.tell(n1n2, 'heard');
-      await expect.poll(() => fixture.heard('n2'), patience).toEqual(['heard']);
+      await expect.poll(() => fixture.heard(n2), patience).toEqual(['heard']);
       expect(await cluster.network.counters(n1n2)).toMatchObject({
         dropped: 0,
         delayed: 0,
@@ -211,24 +218,24 @@ export function clusterContract(
     });
 
     test('a node that dies by itself is reported by name', async () => {
-      await fixture.die('n3');
-      expect(await cluster.crashed).toContain('n3');
-      await expect.poll(() => statusOf('n3'), patience).toBe('dead');
+      await fixture.die(n3);
+      expect(await cluster.crashed).toContain(n3);
+      await expect.poll(() => statusOf(n3), patience).toBe('dead');
     });
 
     test('a node that the harness killed is not reported', async () => {
-      await cluster.processes.kill('n2');
-      await fixture.die('n3');
-      expect(await cluster.crashed).toContain('n3');
+      await cluster.processes.kill(n2);
+      await fixture.die(n3);
+      expect(await cluster.crashed).toContain(n3);
     });
 
     test('closing it leaves nothing behind, whatever the state of the nodes, and may be repeated', async () => {
-      await cluster.processes.kill('n1');
-      await cluster.processes.pause('n2');
+      await cluster.processes.kill(n1);
+      await cluster.processes.pause(n2);
       await cluster[Symbol.asyncDispose]();
       expect(await fixture.leftovers()).toEqual([]);
       await cluster[Symbol.asyncDispose]();
-      expect(await Promise.all(['n1', 'n2', 'n3'].map(statusOf))).toEqual(['dead', 'dead', 'dead']);
+      if (!arePods) expect(await Promise.all([n1, n2, n3].map(statusOf))).toEqual(['dead', 'dead', 'dead']);
     });
   });
 }

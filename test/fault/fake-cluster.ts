@@ -81,6 +81,7 @@ type Control =
   | 'clocks'
   | 'commands'
   | 'maintenance'
+  | 'kubernetes'
   | 'clients'
   | 'shards';
 
@@ -100,6 +101,7 @@ const bringing: Readonly<Record<Control, readonly Capability[]>> = {
   commands: ['exec'],
   clients: ['pause-clients'],
   shards: ['move-shards'],
+  kubernetes: ['delete-pod', 'evict-pod'],
   maintenance: ['maintenance', 'snapshot-transfer'],
 };
 
@@ -122,6 +124,7 @@ export class FakeCluster implements Cluster {
   readyDeadlineMs?: number;
   readonly network: Network;
   readonly processes: ProcessControl;
+  kubernetes?: NonNullable<Cluster['kubernetes']>;
   resources?: ResourceControl;
   disks?: DiskControl;
   damage?: DamageControl;
@@ -353,6 +356,7 @@ export class FakeCluster implements Cluster {
     if (control === 'commands') this.commands = this.commandControl();
     if (control === 'clients') this.clientProcesses = this.clientControl();
     if (control === 'maintenance') this.maintenance = this.maintenanceControl();
+    if (control === 'kubernetes') this.kubernetes = this.podControl();
     if (control === 'shards') this.shards = this.shardControl();
   }
 
@@ -472,6 +476,13 @@ export class FakeCluster implements Cluster {
         this.log.push(`${version} version ${node}`);
       },
       image: async node => this.imageOf(this.upgraded.has(node) ? 'store:2' : 'store:1'),
+    };
+  }
+
+  private podControl(): NonNullable<Cluster['kubernetes']> {
+    return {
+      remove: node => this.processes.kill(node).then(() => null),
+      identity: node => ({ uid: node, address: null }),
     };
   }
 

@@ -51,6 +51,7 @@ export function everything(nodes: readonly NodeName[] = ['n1', 'n2', 'n3']): Fak
     'clients',
     'shards',
     'maintenance',
+    'kubernetes',
     'probe',
   );
   cluster.capabilities = new Set([

@@ -1,26 +1,17 @@
 /**
  * The nightly manifest in a namespace of its own, shortened to two shards of the toy store.
  */
-import { existsSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { inflateRawSync } from 'node:zlib';
-import { execa } from 'execa';
-import { api, until } from './api.mjs';
-import { startPod } from './pods.mjs';
-
-const root = join(import.meta.dirname, '../..');
+import { api, crash, createNamespace, createVolume, image, root, until } from './api.mjs';
 
 export async function install(namespace, directory) {
-  const kubectl = (...words) => execa('kubectl', ['--namespace', namespace, ...words]);
+  const kubectl = await createNamespace(namespace);
   const core = `/api/v1/namespaces/${namespace}`;
   const batch = `/apis/batch/v1/namespaces/${namespace}`;
-  symlinkSync(join(root, 'dist/ordeal.js'), join(directory, 'ordeal'));
-  writeFileSync(join(directory, 'ordeal.yaml'), 'system: toy\nnodes: 3\n');
-  await api('POST', '/api/v1/namespaces', { metadata: { name: namespace } });
+  await createVolume({ namespace, claim: 'ordeal-nights', path: join(directory, 'ordeal-nights') });
   await kubectl('apply', '--validate=strict', '--warnings-as-errors', '-f', `${root}/examples/nightly/kubernetes.yaml`);
-  await until('the CA', async () =>
-    (await api('GET', `${core}/configmaps`)).items.some(({ metadata }) => metadata.name === 'kube-root-ca.crt'),
-  );
   return {
     kubectl,
     /** Without a schedule, the Job is created by hand and named `night`. */
@@ -29,7 +20,15 @@ export async function install(namespace, directory) {
         { name: 'ORDEAL_AUDIT', value: `ordeal.yaml --seed 1 --jobs 1 ${audit}` },
         { name: 'DEADLINE_SECONDS', value: String(deadline) },
       ];
-      const template = { spec: { containers: [{ name: 'ordeal', env }] } };
+      const container = {
+        name: 'ordeal',
+        image: image('ordeal-runner'),
+        imagePullPolicy: 'Never',
+        env,
+        resources: { requests: { cpu: '250m' } },
+      };
+      // The gate lets a case decide when each pod starts.
+      const template = { spec: { containers: [container], schedulingGates: [{ name: 'test' }] } };
       const jobTemplate = { spec: { completions: 3, parallelism: 2, ...job, template } };
       const spec = { schedule, suspend: !schedule, jobTemplate };
       await kubectl('patch', 'cronjob/ordeal', '--patch', JSON.stringify({ spec }));
@@ -37,19 +36,38 @@ export async function install(namespace, directory) {
       const { metadata } = await until('the Job', async () =>
         (await api('GET', `${batch}/jobs`)).items.find(each => schedule || each.metadata.name === 'night'),
       );
-      return nightOf(metadata, { core, batch, directory });
+      return nightOf(metadata, { core, batch, directory, kubectl });
     },
   };
 }
 
-function nightOf({ name, uid }, { core, batch, directory }) {
+function nightOf({ name, uid }, { core, batch, directory, kubectl }) {
   const out = join(directory, 'ordeal-nights', `${name}-${uid.slice(0, 8)}`);
   const pods = `${core}/pods?labelSelector=batch.kubernetes.io/controller-uid=${uid}`;
   const podOf = index =>
     until(`pod ${index}`, async () =>
       (await api('GET', `${pods},batch.kubernetes.io/job-completion-index=${index}`)).items.at(0),
     );
-  const start = async index => startPod(await podOf(index), directory);
+  const start = async index => {
+    const metadata = { name: (await podOf(index)).metadata.name };
+    const path = `${core}/pods/${metadata.name}`;
+    // The finalizer keeps the exit code of an evicted pod readable.
+    await kubectl(
+      'patch',
+      'pod',
+      metadata.name,
+      '-p',
+      '{"metadata": {"finalizers": ["test.invalid/exit"]}, "spec": {"schedulingGates": null}}',
+    );
+    const state = async () => (await api('GET', path)).status.containerStatuses?.[0].state;
+    await until(`the start of pod ${index}`, async () => !((await state()) ?? { waiting: true }).waiting);
+    return {
+      exit: until(`the end of pod ${index}`, async () => (await state()).terminated).then(({ exitCode }) => exitCode),
+      log: async () => (await kubectl('logs', metadata.name)).stdout,
+      kill: async () => crash(await api('GET', path)),
+      evict: () => api('POST', `${path}/eviction`, { apiVersion: 'policy/v1', kind: 'Eviction', metadata }),
+    };
+  };
   return {
     start,
     /** Runs each pod as soon as the controller creates it. Resolves with the exit codes. */

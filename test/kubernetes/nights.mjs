@@ -1,9 +1,7 @@
 /**
- * Sharded audits on the real Job controller, run by `.ci/kubernetes`. Pods 0 and 1 are shards, and pod 2 writes the report.
+ * Sharded audits in the pods of the nightly Job. Pods 0 and 1 are shards, and pod 2 writes the report.
  */
 import assert from 'node:assert/strict';
-import { mkdtempSync, readdirSync, readFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { until } from './api.mjs';
 import { install } from './night.mjs';
 
@@ -16,7 +14,7 @@ const cases = {
     const night = await start();
     const [other, victim] = await Promise.all([night.start(0), night.start(1)]);
     await night.wrote(1, /^shard-/);
-    victim.kill();
+    await victim.kill();
     assert.deepEqual([await other.exit, await victim.exit], [0, 137]);
     await night.run(2);
     await assertLost(night);
@@ -78,7 +76,7 @@ const cases = {
     await kubectl('delete', 'rolebinding/ordeal');
     const pod = await (await start()).start(0);
     assert.equal(await pod.exit, 69);
-    assert.match(pod.log(), /cannot get resource "jobs"/);
+    assert.match(await pod.log(), /cannot get resource "jobs"/);
   },
 
   async 'api-errors'({ start, kubectl }) {
@@ -86,7 +84,7 @@ const cases = {
     const report = await night.start(2);
     const waiting = await until('the report pod to wait', report.log);
     await kubectl('delete', 'role/ordeal');
-    await until('an error', () => report.log() !== waiting);
+    await until('an error', async () => (await report.log()) !== waiting);
     await kubectl('create', 'role', 'ordeal', '--verb=get', '--resource=jobs');
     assert.deepEqual([...(await night.run(0, 1)), await report.exit], [0, 0, 0]);
   },
@@ -108,29 +106,9 @@ async function assertLost(night) {
   assert.equal(night.page().missingShards.length, 1);
 }
 
-const [scratch, ...asked] = process.argv.slice(2);
-const all = Object.keys(cases);
-const names = asked.length === 0 ? ['pass', 'killed'] : asked.flatMap(name => (name === 'all' ? all : name));
-for (const name of names) assert.ok(all.includes(name), `unknown case ${name}; choose from ${all.join(', ')}`);
-let failures = 0;
-async function runCase(name) {
-  const directory = mkdtempSync(join(scratch, `${name}-`));
-  const begin = Date.now();
-  try {
-    await cases[name](await install(name, directory));
-    console.log(`ok: ${name}, ${Math.round((Date.now() - begin) / 1000)} s`);
-  } catch (error) {
-    failures++;
-    for (const log of readdirSync(directory).filter(file => file.endsWith('.log')))
-      console.log(`--- ${log}\n${readFileSync(join(directory, log), 'utf8').slice(-1500)}`);
-    console.log(`FAILED: ${name}`, error);
-  }
-}
-// Cases mostly wait, so two run at a time.
-const queue = new Set(names).values();
-async function drain() {
-  for (const name of queue) await runCase(name);
-}
-await Promise.all([drain(), drain()]);
-// A failed case may have left pods running. They end with the process namespace.
-process.exit(failures === 0 ? 0 : 1);
+export const nights = Object.fromEntries(
+  Object.entries(cases).map(([name, test]) => [
+    `night-${name}`,
+    async (namespace, directory) => await test(await install(namespace, directory)),
+  ]),
+);

@@ -6,10 +6,14 @@ const { definitions, properties } = JSON.parse(read('docs/ordeal.schema.json'));
 
 export function configurationPage() {
   const runKeys = resolved(properties.profiles).additionalProperties.properties;
-  const [image, compose, endpoints] = ['image', 'compose', 'endpoints'].map(kind =>
+  const [image, compose, endpoints, kubernetes] = ['image', 'compose', 'endpoints', 'kubernetes'].map(kind =>
     keysOf(definitions[`${kind}-system`]),
   );
-  const blocks = { ...image, faults: resolved(endpoints.faults).additionalProperties };
+  const blocks = {
+    ...image,
+    kubernetes: kubernetes.kubernetes,
+    faults: resolved(endpoints.faults).additionalProperties,
+  };
   return [
     '# Configuration',
     'See the [guide](../guides/configuration.md) for examples. Durations have a unit: `500ms`, `15s`, `2m`.',
@@ -32,9 +36,20 @@ export function configurationPage() {
     keyTable(keysOf(resolved(compose.groups).additionalProperties), compose),
     '### Endpoints',
     keyTable(endpoints),
-    ...['client', 'connection', 'tls', 'ready', 'primary', 'membership', 'maintenance', 'backup', 'faults'].flatMap(
-      name => [`### ${code(name)}`, keyTable(keysOf(blocks[name] ?? definitions[name]))],
-    ),
+    '### Pods on Kubernetes',
+    keyTable(kubernetes),
+    ...[
+      'kubernetes',
+      'client',
+      'connection',
+      'tls',
+      'ready',
+      'primary',
+      'membership',
+      'maintenance',
+      'backup',
+      'faults',
+    ].flatMap(name => [`### ${code(name)}`, keyTable(keysOf(blocks[name] ?? definitions[name]))]),
   ];
 }
 

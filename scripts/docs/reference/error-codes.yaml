@@ -66,6 +66,7 @@ INVALID_QUARANTINE: A [quarantine entry](../guides/regressions.md#quarantine) ha
 INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
 INVALID_TLS_FILE: A certificate or key is unreadable, not PEM, encrypted, or does not match its counterpart.
 INVALID_YAML: A YAML file could not be parsed. The error gives the position.
+KUBERNETES_UNAVAILABLE: kubectl, the context, a permission or the agent's image is missing. See [Kubernetes](../guides/kubernetes.md).
 LEDGER_UNWRITABLE: A run by endpoints could not save its ledger. Set `XDG_STATE_HOME` to a writable directory.
 LOGIN_REJECTED: A node rejected the credentials or the database, or the TLS handshake failed. Check `system.connection`.
 MALFORMED_HISTORY: A history is corrupt or its events are inconsistent. See the [input rules](../guides/checking-histories.md#input-rules).
@@ -97,11 +98,11 @@ NO_CASES: "`--case` needs a configuration with `cases`."
 NO_CLIENT: "`--attach` needs a built-in store name or a configuration with `system.client`."
 NO_COMMON_NETWORK: The attached containers share no Docker network. Host networking is unsupported.
 NO_CONFIGURATION: The directory contains no configuration. Run `ordeal init`.
-NO_FAULTS_ALLOWED: No attached container is labelled `ordeal.faults=true`. Add the label, or use `--nemesis none`.
+NO_FAULTS_ALLOWED: No attached container or selected pod is labelled `ordeal.faults=true`. Add the label, or use `--nemesis none`.
 NO_HISTORY: The case named by `same-history-as` did not run.
 NO_MESSAGES: "`ordeal replay` needs recorded messages, which only Maelstrom nodes have."
 NO_MODEL: A consistency check or `--initial` needs `--model`.
-NO_NODES: No service exposes the client's port, or all are excluded from faults. List `nodes` or remove an exclusion.
+NO_NODES: A selector matches no pod, no service exposes the client's port, or all are excluded from faults. List `nodes` or remove an exclusion.
 NO_ORDER: A clock fault hit a container that timestamps its own operations. Exclude that container from faults.
 NO_PROFILES: "`--profile` needs a configuration with `profiles`."
 NO_READY_SIGNAL: No container of the test template called `setup_complete` in time.
@@ -130,7 +131,7 @@ SECRET_TOO_LONG: Secrets exceed 32,000 bytes in total. Mount large ones as files
 SELF_TEST_FAILED: The configuration that `ordeal init --observe` wrote did not pass a run without faults.
 SETUP_FAILED: A `setup` command failed or its node died. See the printed output and the node's log.
 SPLIT_SECRET: A command would split a secret into words, defeating redaction. Write the command as a list.
-STORE_IN_USE: Another run is using the same endpoints, and one of the two has faults.
+STORE_IN_USE: Another run is using the same endpoints or pods, and one of the two has faults.
 STORE_NOT_SET_UP: The self-test found existing data, or nodes that do not see each other's writes.
 STORE_NOT_USABLE: An endpoint is unreachable, or the user cannot create or delete the run's data.
 SUPPORT_NOT_READY: A service that other containers depend on failed or did not become ready. See its log.

@@ -6,6 +6,7 @@ import { hide } from '../../base/secrets/secrets.ts';
 import { withDeadline } from '../../base/time.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
+import { groupsIn } from '../../fault/scope.ts';
 import { asksPrimaries, resolveTarget } from '../../fault/target.ts';
 import { askedOperations } from '../../run/carried-out.ts';
 import { describeLedger, type RecoveryOptions, recover, recoverEarlierRuns } from '../../session/recovery/recovery.ts';
@@ -36,12 +37,16 @@ export async function leftOnSharedStores(clean: boolean, options: RecoveryOption
   return lines;
 }
 
-/** Connects, injects each declared fault once, and cleans up. */
-export async function tryEndpoints(configuration: string, options: RecoveryOptions): Promise<Checkup> {
+/** Connects, injects each fault once, and cleans up. */
+export async function tryRunningStore(configuration: string, options: RecoveryOptions): Promise<Checkup> {
   const { request } = await readRequest(configuration, { over: {}, profile: undefined, names: [] });
-  if (!request.described?.choice.described.endpoints)
-    throw conflict(`${configuration} has no system.endpoints`, 'run ordeal doctor without a configuration');
-  const { plan, system, workload, faults } = await planRun(request);
+  const { endpoints, kubernetes } = request.described?.choice.described ?? {};
+  if (!endpoints && !kubernetes)
+    throw conflict(
+      `${configuration} has no system.endpoints or system.kubernetes`,
+      'run ordeal doctor without a configuration',
+    );
+  const { plan, system, workload, faults } = await planRun(kubernetes ? { ...request, nemesis: [] } : request);
   const lines: Line[] = [];
   const random = Random.fromSeed(plan.seed);
   using folder = temporaryFolder('doctor');
@@ -53,6 +58,7 @@ export async function tryEndpoints(configuration: string, options: RecoveryOptio
       ['ok', `connected to ${plan.nodes.join(', ')}`],
       ...(open.notes ?? []).map((note): Line => ['ok', note]),
     );
+    if (kubernetes) lines.push(...(await tryPodFaults(open, options)));
     for (const { name, target } of declaredFaults(plan.system)) {
       if (options.signal.aborted || lines.some(([status]) => status === 'failed')) break;
       const primaries = await primariesOf(open, options);
@@ -72,6 +78,22 @@ export async function tryEndpoints(configuration: string, options: RecoveryOptio
     else if (!options.signal.aborted) throw error;
   }
   return lines.map(([status, text]) => [status, hide(text)]);
+}
+
+const podFaults = ['partition', 'loss', 'pause', 'maintenance', 'kill', 'delete-pod', 'terminate', 'evict-pod'];
+
+/** Each on one pod. It stops at a failure, after which that pod may be down. */
+async function tryPodFaults(open: OpenSystem, options: RecoveryOptions): Promise<Checkup> {
+  const lines: Line[] = [];
+  const groups = groupsIn(open.cluster).filter(({ faults }) => faults);
+  for (const kind of podFaults.map(name => faultKind(name))) {
+    if (options.signal.aborted || lines.some(([status]) => status === 'failed')) break;
+    const able = groups.find(({ capabilities }) => kind.needs({}).every(need => capabilities.has(need)));
+    if (kind.holds === 'links' && open.cluster.nodes.length === 1)
+      lines.push(['skipped', `${kind.name}: needs two pods that allow faults`]);
+    else lines.push(await tryFault(kind, { ...options, open, targets: able?.nodes.slice(-1) ?? [] }));
+  }
+  return lines;
 }
 
 async function primariesOf(open: OpenSystem, options: RecoveryOptions): Promise<readonly string[]> {

@@ -20,7 +20,7 @@ import { doctorSystem } from '../../system/doctor/doctor.ts';
 import type { OpenSystem, System } from '../../system/system.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { leftOnSharedStores, tryEndpoints } from './doctor-shared.ts';
+import { leftOnSharedStores, tryRunningStore } from './doctor-shared.ts';
 import { type Checkup, type TrialOptions, tryFaults } from './doctor-trial.ts';
 
 export const subcommand = new Command('doctor')
@@ -29,7 +29,7 @@ export const subcommand = new Command('doctor')
   )
   .argument(
     '[config]',
-    'a configuration with system.endpoints: connect to that store and inject each of its faults once',
+    'a configuration with system.endpoints or system.kubernetes: connect to that store and inject each of its faults once',
   )
   .option('--clean', 'only remove resources left by killed runs')
   .option('--remove <run>', 'only remove a cluster that --leave-running kept')
@@ -68,7 +68,7 @@ async function examine(clean: boolean, configuration: string | undefined): Promi
     process.stdout.write(`${title}\n${checkup.map(([status, text]) => `  ${marks[status]}${text}\n`).join('')}`);
   };
   if (configuration !== undefined && !clean) {
-    report(configuration, await tryEndpoints(configuration, { clock, signal }));
+    report(configuration, await tryRunningStore(configuration, { clock, signal }));
     return signal.aborted ? exitCode.interrupted : healthy ? exitCode.pass : exitCode.unavailable;
   }
   const shared = await leftOnSharedStores(clean, { clock, signal });

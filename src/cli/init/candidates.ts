@@ -86,7 +86,10 @@ function hasOwnPort({ known, portFrom }: Candidate, all: readonly Candidate[]): 
 const products = signatures.flatMap(signature => signature.products.map(product => ({ signature, product })));
 
 /** Tries the strongest evidence first. */
-function recognise(name: string, { image, programs, text, ownText, ports }: ServiceSettings): Known | null {
+export function recognise(
+  name: string,
+  { image, programs, text, ownText, ports }: Pick<ServiceSettings, 'image' | 'programs' | 'text' | 'ownText' | 'ports'>,
+): Known | null {
   const tests: readonly (readonly [Known['by'], (product: Product) => boolean | undefined])[] = [
     ['command', ({ program }) => programs.some(word => program?.test(word))],
     ['image', product => product.image?.test(image)],

@@ -4,7 +4,7 @@
 import { existsSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { Command } from 'commander';
-import { OrdealError } from '../../base/errors.ts';
+import { conflict, OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { shellWord } from '../../base/text.ts';
@@ -20,10 +20,11 @@ import { withExamples } from './http-store.ts';
 import { imageSystem } from './image-system.ts';
 import { missingFaults } from './missing-faults.ts';
 import { neverStarted, plannedFrom, type Proof } from './self-test.ts';
+import { describeStatefulSet, type StatefulSetFlags } from './stateful-set.ts';
 import { rejectUncompiled, stdioProgram } from './stdio-program.ts';
 import { mayObserve, type Trial, tryProgram, tryProject } from './trial-run.ts';
 
-interface Flags {
+interface Flags extends StatefulSetFlags {
   readonly force?: boolean;
   readonly observe?: boolean;
   readonly curl?: readonly string[];
@@ -47,12 +48,16 @@ export const subcommand = new Command('init')
     'an example request of an HTTP store, from which the client is written: repeat it for any setup, a write and a read (implies --observe)',
     (command: string, earlier?: readonly string[]) => [...(earlier ?? []), command],
   )
+  .option('--statefulset <namespace/name>', 'describe this running StatefulSet instead of the folder')
+  .option('--context <name>', 'with --statefulset: the context of the kubeconfig')
+  .option('--agent-image <image>', 'with --statefulset: the image that injects network and process faults')
   .option('--force', `overwrite an existing ${file}, and write it even if Antithesis tests are found`)
   .action(init);
 
 async function init(files: readonly string[], flags: Flags): Promise<void> {
   const { force = false } = flags;
-  const tests = force || flags.curl || files.length > 0 ? null : foundTests('.');
+  const isOnKubernetes = (flags.statefulset ?? flags.context ?? flags.agentImage) !== undefined;
+  const tests = force || isOnKubernetes || flags.curl || files.length > 0 ? null : foundTests('.');
   if (tests !== null) {
     process.stdout.write(
       `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are not Antithesis tests\n`,
@@ -61,6 +66,7 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
   }
   if (!force && existsSync(file))
     throw new OrdealError(`${file} already exists`, { code: 'FILE_EXISTS', hint: '--force replaces it' });
+  if (isOnKubernetes) return await initStatefulSet(files, flags);
   const project = findProject('.', files);
   const guessed = systemIn('.', project);
   const trial = await tryOut(guessed, project, flags);
@@ -89,6 +95,15 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
   process.stdout.write(hide(`${lines.filter(Boolean).join('\n')}\n`));
   if (guessed === toy) process.stderr.write(`warning: ${file} tests ordeal's toy store, and none of your code\n`);
   if (proof?.failure) throw proof.failure;
+}
+
+async function initStatefulSet(files: readonly string[], flags: Flags): Promise<void> {
+  if (files.length > 0 || flags.curl || flags.observe)
+    throw conflict('--statefulset cannot be combined with compose files, --curl or --observe', 'omit one of them');
+  const { found, text, todo } = await describeStatefulSet(flags);
+  write(schemaLine('.') + text, flags.force ?? false);
+  const lines = [`found: ${found}`, `wrote: ${file}`, ...todo.map(each => `to do: ${each}`)];
+  process.stdout.write(hide(`${lines.join('\n')}\nnext:  npx ordeal doctor ${file}\nnight: ${audit}\n`));
 }
 
 /** Null if nothing may be started. */

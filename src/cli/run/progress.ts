@@ -108,7 +108,8 @@ function panelLines(view: { tally: Tally; plan: Plan; time: number; width: numbe
 }
 
 function phaseLine(name: keyof typeof phaseWords, { attach, workload, system }: Plan): string {
-  if ('described' in system && system.described.endpoints) return { ...phaseWords, ...endpointWords }[name];
+  if ('described' in system && (system.described.endpoints || system.described.kubernetes))
+    return { ...phaseWords, ...endpointWords }[name];
   const own = attach !== undefined ? attachedWords : workload === ownTestsWorkload ? ownTestsWords : {};
   return { ...phaseWords, ...own }[name];
 }

@@ -15,6 +15,7 @@ import { entriesOf, type Field, invalidKey, invalidValue, memberOf, unknownKey }
 import { clientHint, clientOf, workloadsOf } from './client.ts';
 import { connectionOf } from './connection.ts';
 import { endpointKeys, endpointsChoice, endpointsHint } from './endpoints.ts';
+import { kubernetesChoice, kubernetesHint, kubernetesKeys } from './kubernetes.ts';
 import { layoutOf, usualPorts } from './layout.ts';
 import { composeKeys, composeNodes, imageKeys, imageNodes, runningKeys, runningNodes } from './nodes.ts';
 import { withVariables } from './request-variables.ts';
@@ -30,7 +31,7 @@ export interface Described {
   readonly faultsOn?: readonly NodeName[];
 }
 
-const allKeys = Object.keys({ ...composeKeys, ...imageKeys, ...endpointKeys });
+const allKeys = Object.keys({ ...composeKeys, ...imageKeys, ...endpointKeys, ...kubernetesKeys });
 const required = { client: clientHint };
 const hasImage = hasKey('image', 'build');
 
@@ -52,12 +53,21 @@ const byEndpoints = block(endpointKeys, {
     allKeys.includes(key) &&
     invalidKey(at, `${key} cannot be combined with endpoints`, 'ordeal does not start or manage these nodes'),
 });
+const byKubernetes = block(kubernetesKeys, {
+  required: { ...required, kubernetes: kubernetesHint },
+  misplaced: (key, at) =>
+    allKeys.includes(key) &&
+    invalidKey(at, `${key} cannot be combined with kubernetes`, 'ordeal does not create these pods'),
+});
 const running = block(runningKeys, { required });
 
 /** Without one of the keys that say where the nodes come from, the others cannot be checked. */
 function requireKind(field: Field): unknown {
   for (const [key, member] of entriesOf(field)) {
-    if (!allKeys.includes(key) && ['image', 'build', 'compose', 'endpoints'].includes(nearest(key, allKeys) ?? ''))
+    if (
+      !allKeys.includes(key) &&
+      ['image', 'build', 'compose', 'endpoints', 'kubernetes'].includes(nearest(key, allKeys) ?? '')
+    )
       throw unknownKey(member, key, allKeys);
   }
   if (hasKey('client')(field.value)) return field.value;
@@ -68,10 +78,12 @@ type Kinds<Side extends 'input' | 'output'> =
   | Values<typeof imageKeys, 'client', Side>
   | Values<typeof composeKeys, 'client' | 'compose', Side>
   | Values<typeof endpointKeys, 'client' | 'endpoints', Side>
+  | Values<typeof kubernetesKeys, 'client' | 'kubernetes', Side>
   | Values<typeof runningKeys, 'client', Side>;
 
 export const describedSystem: Schema<Kinds<'output'>, unknown> = either(
   before(requireKind, running).meta({ id: 'attached-system' }),
+  [hasKey('kubernetes'), byKubernetes.meta({ id: 'kubernetes-system' })],
   [hasKey('endpoints'), byEndpoints.meta({ id: 'endpoints-system' })],
   [hasKey('compose'), byCompose.meta({ id: 'compose-system' })],
   [hasImage, before(field => withoutBlank(field, Object.keys(containerKeys)), byImage).meta({ id: 'image-system' })],
@@ -89,6 +101,7 @@ export type DescribedInput = { readonly [K in KeysOf<SystemConfiguration>]?: unk
 export function describedOf(field: Field, context: FileContext): Described {
   const { environment } = context;
   const keys = read(describedSystem, field);
+  if ('kubernetes' in keys) return { choice: kubernetesChoice(keys, field, context), nodes: [], notices: [] };
   if ('endpoints' in keys) {
     const choice = endpointsChoice(keys, field, context);
     return { choice, nodes: Object.keys(choice.described.endpoints?.addresses ?? {}), notices: [] };

@@ -3,7 +3,7 @@ import { present } from '../../base/assert.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { parseAdvertised } from '../../client/routing.ts';
 import { namesIn } from '../../fault/target.ts';
-import type { DescribedChoice, DescribedSystem } from '../../system/described/stored.ts';
+import type { DescribedChoice, DescribedClient, DescribedSystem } from '../../system/described/stored.ts';
 import type { DescribedEndpoints } from '../../system/endpoints/stored.ts';
 import type { FileContext } from '../file-context.ts';
 import { boolean, either, list, map, port as portNumber, some, text, type Values } from '../schema/schema.ts';
@@ -14,16 +14,21 @@ import { connectionOf } from './connection.ts';
 import { probeKeys, traitsOf } from './group-traits.ts';
 import { substituted, withVariables } from './request-variables.ts';
 
-export const endpointKeys = {
-  endpoints: either(text, [Array.isArray, list(some(text))], [isJsonObject, map(some(text))]).describe(
-    'addresses of a running store: host:port, a list, or a map by node name; a node has a list if its client uses several ports (docs/guides/endpoints.md)',
-  ),
-  faults: commandFaults.describe('faults as shell commands, by name (docs/guides/endpoints.md#faults)'),
+/** Of every store that may hold other data. */
+export const sharedKeys = {
   'keep-data': boolean.describe("leaves the run's data in the store (default: false)"),
   'allow-full': boolean.describe(
     'runs on a nearly full Redis, memcached or etcd, at the risk of evicting keys or blocking writes (default: false)',
   ),
   'namespace-header': text.describe("the request header in which {run.namespace} selects the run's data"),
+};
+
+export const endpointKeys = {
+  endpoints: either(text, [Array.isArray, list(some(text))], [isJsonObject, map(some(text))]).describe(
+    'addresses of a running store: host:port, a list, or a map by node name; a node has a list if its client uses several ports (docs/guides/endpoints.md)',
+  ),
+  faults: commandFaults.describe('faults as shell commands, by name (docs/guides/endpoints.md#faults)'),
+  ...sharedKeys,
   ...commonKeys,
   ports: some(portNumber).describe('the ports of the client (default: those of the first node)'),
   ...probeKeys,
@@ -39,18 +44,9 @@ export function endpointsChoice(
   const addresses = addressesOf(listed, context);
   const ports =
     keys.ports ?? present(Object.values(addresses)[0]).flatMap(address => parseAdvertised(address).port ?? []);
-  const clientField = memberOf(field, 'client');
-  const written = clientOf(keys.client, withPort(clientField, ports[0]), ports, context);
+  const { name, client: written, common } = sharedClient(keys, field, { ...context, ports });
   if (written.type === 'command' && ports.length === 0)
     throw invalidValue(listed, 'needs ports for the client program', endpointsHint);
-  const header = keys['namespace-header'];
-  if (header && written.type !== 'http')
-    throw invalidKey(memberOf(field, 'namespace-header'), 'namespace-header needs an HTTP or gRPC client');
-  const scope = withoutUndefined({ namespaceHeader: header });
-  const client =
-    written.type === 'http'
-      ? { ...written, http: withVariables({ ...written.http, ...scope }, clientField, environment) }
-      : written;
   const traits = traitsOf(keys, field, { client: written, ports, environment });
   const faults = commandFaultsOf(keys.faults ?? {}, memberOf(field, 'faults'), Object.keys(addresses));
   const commands = [
@@ -60,10 +56,33 @@ export function endpointsChoice(
     traits.formed,
   ];
   const described: DescribedSystem = {
-    pods: { form: 'each', pods: {} },
+    ...common,
     endpoints: { addresses, ports, directory, faults, variables: variablesIn(commands.join('\n'), environment) },
-    client,
     ...traits,
+  };
+  return environment.storedByName({ name, bugs: [], described });
+}
+
+/** `client` is as written; the one in `common` has its variables. */
+export function sharedClient(
+  keys: Values<typeof sharedKeys & typeof commonKeys, 'client'>,
+  field: Field,
+  context: FileContext & { readonly ports: readonly number[] },
+): { readonly name: string; readonly client: DescribedClient; readonly common: DescribedSystem } {
+  const { environment, ports } = context;
+  const clientField = memberOf(field, 'client');
+  const written = clientOf(keys.client, withPort(clientField, ports[0]), ports, context);
+  const header = keys['namespace-header'];
+  if (header && written.type !== 'http')
+    throw invalidKey(memberOf(field, 'namespace-header'), 'namespace-header needs an HTTP or gRPC client');
+  const scope = withoutUndefined({ namespaceHeader: header });
+  const client =
+    written.type === 'http'
+      ? { ...written, http: withVariables({ ...written.http, ...scope }, clientField, environment) }
+      : written;
+  const common: DescribedSystem = {
+    pods: { form: 'each', pods: {} },
+    client,
     ...withoutUndefined({
       connection: connectionOf(field, client, context),
       allowsFull: keys['allow-full'],
@@ -72,7 +91,7 @@ export function endpointsChoice(
     workloads: workloadsOf(keys.workloads, client, field),
   };
   const name = keys.name ?? (client.type === 'built-in' ? client.system : 'system');
-  return environment.storedByName({ name, bugs: [], described });
+  return { name, client: written, common };
 }
 
 export const endpointsHint = 'endpoints: [db1.example.com:5432, db2.example.com:5432]';

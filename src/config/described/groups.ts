@@ -33,7 +33,7 @@ const nodeKeys = {
   }),
   ...traitKeys,
 };
-const roleKeys = {
+export const roleKeys = {
   clients: boolean.describe('whether clients connect to this group (default: true)'),
   faults: boolean.describe('whether faults may hit this group (default: true)'),
   protocol: text.describe('the built-in client that probes a group without clients'),
@@ -43,18 +43,21 @@ export type GroupKeys = Values<typeof nodeKeys & typeof roleKeys>;
 /** The keys of a system whose nodes are services. `more` adds keys to each group. */
 export function serviceKeys<S extends Shape>(more: S) {
   const group = block({ ...more, ...nodeKeys, ...roleKeys }, { required: { nodes: nodesHint } });
-  const hint = 'use letters, digits, dots, hyphens and underscores';
-  const groups = map(
-    group,
-    (name, at) => !/^\w[\w.-]*$/.test(name) && invalidKey(at, `${JSON.stringify(name)} is not a group name`, hint),
-  );
   return {
     ...nodeKeys,
     ...more,
-    groups: groups.describe(
+    groups: groupMap(group).describe(
       'nodes by role; each group also takes the keys from nodes to backup (docs/guides/docker.md#node-groups)',
     ),
   };
+}
+
+export function groupMap<O, I>(group: Parameters<typeof map<O, I>>[0]): ReturnType<typeof map<O, I>> {
+  const hint = 'use letters, digits, dots, hyphens and underscores';
+  return map(
+    group,
+    (name, at) => !/^\w[\w.-]*$/.test(name) && invalidKey(at, `${JSON.stringify(name)} is not a group name`, hint),
+  );
 }
 
 export interface WrittenGroup<K = Omit<GroupKeys, 'nodes' | 'ports'>> extends NodeGroup {

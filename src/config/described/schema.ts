@@ -165,6 +165,13 @@ const endpoints = z.strictObject({
   variables: z.array(z.strictObject({ name: z.string(), isSecret: z.boolean() })),
 });
 
+const kubernetes = z.strictObject({
+  context: z.string().min(1),
+  namespace: z.string().min(1),
+  agentImage: text,
+  selections: z.array(z.strictObject({ selector: z.string().min(1), container: text, ports })),
+});
+
 const connection = z.strictObject({
   user: text,
   password: text,
@@ -186,6 +193,7 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
     z.strictObject({ form: z.literal('each'), pods: z.record(z.string(), pod) }),
   ]),
   endpoints: endpoints.exactOptional(),
+  kubernetes: kubernetes.exactOptional(),
   allowsFull: z.boolean().exactOptional(),
   keepsData: z.boolean().exactOptional(),
   support: z.record(z.string(), z.strictObject(container)).exactOptional(),

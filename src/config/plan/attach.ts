@@ -17,10 +17,15 @@ import { descriptionOf } from '../../system/catalogue.ts';
 import type { DescribedChoice } from '../../system/described/described.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
 import { atPlace, type RunRequest } from '../request.ts';
+import { requestWithPods } from './kubernetes.ts';
 
-/** Returns the request with a complete description of the running cluster. Without `attach`, returns it as it is. */
+/** Returns the request with a complete description of the running cluster. If ordeal starts the nodes, returns it as it is. */
 export async function attachedRequest(request: RunRequest): Promise<RunRequest> {
   const { attach: project, described } = request;
+  if (described?.choice.described.kubernetes) {
+    if (project !== undefined) throw conflict('attach cannot be combined with kubernetes', 'omit one of them');
+    return request.plan === undefined ? await requestWithPods(request, described) : request;
+  }
   if (project === undefined) {
     if (!described?.isRunning) return request;
     throw new OrdealError('the configuration does not specify how to start the nodes', {

@@ -62,7 +62,7 @@ function inDocker(description: DockerDescription, system: Plan['system'], reques
       ...(chosen.length > 0 ? { chosen } : {}),
     },
     defaults: { ...(operationTimeoutMs === null ? {} : { operationTimeoutMs }), ...defaults },
-    inDocker: !request.described?.choice.described.endpoints,
+    inDocker: !request.described?.choice.described.endpoints && !request.described?.choice.described.kubernetes,
     groupsFor: nodes => declaredGroups(groupsOf(description, parsed, nodes)),
     promises: name => description.promises?.(parsed, name) ?? [],
   };

@@ -110,7 +110,13 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
     ...(request.liveness === undefined ? {} : { liveness: request.liveness }),
     ...(request.quorum && { quorum: request.quorum }),
   };
-  return plan.schedule.some(({ failoverWithinMs }) => failoverWithinMs) ? { ...plan, isElastic: true } : plan;
+  return isElastic(plan) ? { ...plan, isElastic: true } : plan;
+}
+
+/** Pods take seconds to return, so later faults would miss their turn. */
+function isElastic({ system, schedule: faults }: Plan): boolean {
+  const hasPods = 'described' in system && system.described.kubernetes !== undefined;
+  return hasPods || faults.some(({ failoverWithinMs }) => failoverWithinMs);
 }
 
 /** Replicas that need not converge are still waited for, because other checkers judge their final reads. */

@@ -29,6 +29,7 @@ import { memory } from './memory.ts';
 import { moveShards } from './move-shards.ts';
 import { partition } from './partition.ts';
 import { pauseClients } from './pause-clients.ts';
+import { deletePod, evictPod, rollingRestart } from './pods.ts';
 import { powerLoss } from './power-loss.ts';
 import { kill, pause, terminate } from './process.ts';
 import { resetClients } from './reset-clients.ts';
@@ -75,6 +76,9 @@ export const faultKinds: readonly FaultKind[] = [
   resize,
   grow,
   resetClients,
+  deletePod,
+  evictPod,
+  rollingRestart,
 ];
 
 const defaults = {

@@ -112,10 +112,11 @@ function pauseFault(context: FaultContext, isMainOnly: boolean): Fault {
       await (isMainOnly ? processes.pause(node, 'main') : processes.pause(node));
       await require(node, 'paused', 'it was paused');
     },
-    measure: (_node, { now: { status, pid } }) => ({
-      tookEffect: status === 'paused',
-      evidence: pid === null ? 'dead' : `pid ${pid} was ${status}`,
-    }),
+    measure(_node, { before, now: { status, pid } }) {
+      if (context.cluster.kubernetes && before?.pid && pid !== before.pid)
+        return { tookEffect: true, evidence: `pid ${before.pid} was paused until its container ended` };
+      return { tookEffect: status === 'paused', evidence: pid === null ? 'dead' : `pid ${pid} was ${status}` };
+    },
     async undo(node) {
       await processes.resume(node);
       await require(node, 'running', 'it was resumed');

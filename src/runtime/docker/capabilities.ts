@@ -3,7 +3,14 @@
  * rest.
  */
 import type { NodeName } from '../../base/names.ts';
-import { type AvailableFaults, type Capability, type Cluster, type NodeGroup, withFaultsOn } from '../cluster.ts';
+import {
+  type AvailableFaults,
+  type Capability,
+  type Cluster,
+  type NodeGroup,
+  withFaultsOn,
+  withoutPods,
+} from '../cluster.ts';
 import type { MaintenanceOffer } from '../maintenance.ts';
 import type { KernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import { overlayCapabilities } from './network/overlay/overlay-network.ts';
@@ -120,6 +127,7 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
   const capabilities = new Set(possible.filter(name => without[name] === undefined));
   const inOverlay = overlay ? [] : [...overlayCapabilities].filter(name => !capabilities.has(name));
   const known = {
+    ...withoutPods,
     ...Object.fromEntries(conditions.map(([name, , reason]) => [name, reason])),
     ...Object.fromEntries(kernel.missing),
     ...Object.fromEntries(inOverlay.map(name => [name, withOverlay(kernel.missing.get(name))])),

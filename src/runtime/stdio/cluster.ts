@@ -14,7 +14,7 @@ import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Clock } from '../../base/time.ts';
-import { allCapabilities, type Capability, type Cluster, type Link, type Node } from '../cluster.ts';
+import { allCapabilities, type Capability, type Cluster, type Link, type Node, withoutPods } from '../cluster.ts';
 import type { Latency } from '../link/link-state.ts';
 import { Supervisor } from '../nodes/supervisor.ts';
 import { ReaperLink } from '../processes/reaper-link.ts';
@@ -57,7 +57,9 @@ const possible: readonly Capability[] = [
 export const stdioCapabilities: Required<Pick<Cluster, 'capabilities' | 'missing'>> = {
   capabilities: new Set(possible),
   missing: new Map(
-    allCapabilities.filter(name => !possible.includes(name)).map(name => [name, 'only nodes in Docker have it']),
+    allCapabilities
+      .filter(name => !possible.includes(name))
+      .map(name => [name, name in withoutPods ? withoutPods['delete-pod'] : 'only nodes in Docker have it']),
   ),
 };
 

@@ -37,7 +37,8 @@ export function shardIdentity(
   // The text of a configuration says more than its name, but its paths begin at its folder.
   const job = mapTexts({ ...written, target: folder ?? target }, portable);
   const addresses = plans.map(
-    ({ system, attach }) => attach ?? ('described' in system ? system.described.endpoints?.addresses : null),
+    ({ system, attach }) =>
+      attach ?? ('described' in system ? (system.described.endpoints?.addresses ?? system.described.kubernetes) : null),
   );
   const redacted = hideIn(job);
   const { flags, ...rest } = redacted;

@@ -4,6 +4,7 @@ import type { DeclaredConnection } from '../../client/declared-connection.ts';
 import type { HttpClientSpec } from '../../client/http.ts';
 import type { NetworkWishes, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedEndpoints } from '../endpoints/stored.ts';
+import type { DescribedKubernetes } from '../kubernetes/stored.ts';
 import type { DescribedGroup, GroupTraits } from './traits.ts';
 
 /** A custom system in a plan, in place of a built-in system's `SystemChoice`. */
@@ -48,6 +49,8 @@ export interface DescribedSystem extends NetworkWishes, GroupTraits {
     | { readonly form: 'each'; readonly pods: Readonly<Record<NodeName, PodSpec>> };
   /** Set for a store that is already running at known addresses. It has no pods. */
   readonly endpoints?: DescribedEndpoints;
+  /** Set for a store that is already running on Kubernetes. Its pods are only named, and never created. */
+  readonly kubernetes?: DescribedKubernetes;
   /** Whether a run leaves its data in a shared store. @default false */
   readonly keepsData?: boolean;
   /** Whether a run may write to a shared store that is nearly full. @default false */

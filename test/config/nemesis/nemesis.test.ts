@@ -316,6 +316,8 @@ describe('the nemeses that come with the package', () => {
   /** What they are about takes long: a fail-over, a lease that runs out, a node that joins again. */
   const slow = [
     'backup-and-restore',
+    'delete-pod',
+    'evict-pod',
     'io-error',
     'isolate-primary-long',
     'kill-new-primary',
@@ -337,6 +339,7 @@ describe('the nemeses that come with the package', () => {
     'replace-member',
     'replace-primary',
     'resize',
+    'rolling-restart',
     'rolling-upgrade',
     'upgrade-and-back',
   ];

@@ -36,6 +36,8 @@ test('what is missing has a reason, and the overlay is named where it would help
     clock: expect.stringContaining('faketime'),
     maintenance: mentioning('maintenance.tasks'),
     'snapshot-transfer': mentioning('maintenance.snapshot-transfer'),
+    'delete-pod': mentioning('Kubernetes'),
+    'evict-pod': mentioning('Kubernetes'),
     'move-shards': mentioning('shards'),
   };
   expect(withSnapshot(reasons(false))).toEqual({

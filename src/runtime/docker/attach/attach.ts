@@ -12,7 +12,7 @@ import { join } from 'node:path';
 import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
-import type { Capability } from '../../cluster.ts';
+import { type Capability, withoutPods } from '../../cluster.ts';
 import type { AssemblyOptions, Parts } from '../assembly.ts';
 import { ContainerLog } from '../container/container-log.ts';
 import { nodeImages } from '../container/node-images.ts';
@@ -44,6 +44,7 @@ type Undoable =
 
 /** Everything else, so that a new capability cannot be forgotten here. */
 const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {
+  ...withoutPods,
   delay: notOurs,
   duplicate: notOurs,
   reorder: notOurs,

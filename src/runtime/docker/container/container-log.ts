@@ -64,7 +64,7 @@ export class ContainerLog implements AsyncDisposable {
   }
 
   /** One of the two streams. Both write at once, so that their lines stay in order. */
-  private output(): Writable {
+  output(): Writable {
     const lines = new HiddenLines(text => this.keep(text));
     const decoder = new StringDecoder();
     return new Writable({

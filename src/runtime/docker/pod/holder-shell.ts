@@ -7,7 +7,7 @@
  */
 import { randomBytes } from 'node:crypto';
 import { createInterface } from 'node:readline';
-import { type Duplex, PassThrough } from 'node:stream';
+import { PassThrough, type Readable, type Writable } from 'node:stream';
 import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import { type Clock, withDeadline } from '../../../base/time.ts';
@@ -35,7 +35,7 @@ interface Waiting {
 
 export class HolderShell implements Disposable {
   private readonly name: string;
-  private readonly stream: Duplex;
+  private readonly stream: Writable;
   private readonly clock: Clock;
   private readonly marker = `end-${randomBytes(8).toString('hex')}`;
   private readonly waiting: Waiting[] = [];
@@ -49,15 +49,17 @@ export class HolderShell implements Disposable {
       AttachStdout: true,
       AttachStderr: true,
     });
-    return new HolderShell(options, await exec.start({ hijack: true, stdin: true }));
+    const stream = await exec.start({ hijack: true, stdin: true });
+    const output = new PassThrough();
+    options.container.modem.demuxStream(stream, output, output);
+    return new HolderShell(options, stream, output);
   }
 
-  private constructor({ container, name, clock }: ShellOptions, stream: Duplex) {
+  /** `stream` is the input of the shell, and closes when that ends. */
+  constructor({ name, clock }: Omit<ShellOptions, 'container'>, stream: Writable, output: Readable) {
     this.name = name;
     this.clock = clock;
     this.stream = stream;
-    const output = new PassThrough();
-    container.modem.demuxStream(stream, output, output);
     createInterface({ input: output, crlfDelay: Infinity }).on('line', line => this.take(line));
     const end = (error?: Error): void => {
       const message = error?.message ?? `the shell in the holder of ${this.name} has ended`;

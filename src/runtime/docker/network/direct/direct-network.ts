@@ -24,9 +24,15 @@ import { resetClients } from './resets.ts';
 import { fromClients, loadRules, type Peer, probePort, ruleset, toClients } from './rules.ts';
 import { noQueues, peerOfClass, queues, showQueues } from './traffic-control.ts';
 
+export interface NetworkMember extends Pick<Holder, 'peer' | 'isJoined'>, Partial<Pick<Holder, 'published'>> {
+  readonly shell: Pick<Holder['shell'], 'run'>;
+}
+
+export const listCounters = 'nft -j list counters table inet ordeal';
+
 export interface DirectNetworkOptions {
   /** Of the nodes. Asked each time, because a node may get another address and another network. */
-  readonly holders: readonly Holder[];
+  readonly holders: readonly NetworkMember[];
   /** The host on which clients reach the published ports; null when they reach the containers themselves. */
   readonly publishedOn: string | null;
   /** Containers of the run that are neither nodes nor clients. */
@@ -111,7 +117,7 @@ export class DirectNetwork implements Network, ConnectionControl {
     return resetClients(this.holder(node), [...this.peersOf(node), ...this.options.others()], port);
   }
 
-  private async configure(holder: Holder, rules: readonly LinkRule[]): Promise<void> {
+  private async configure(holder: NetworkMember, rules: readonly LinkRule[]): Promise<void> {
     const { shell } = holder;
     const node = holder.peer.name;
     const peers = this.peersOf(node);
@@ -135,7 +141,7 @@ export class DirectNetwork implements Network, ConnectionControl {
     return this.options.holders.map(({ peer }) => peer).filter(({ name }) => name !== node);
   }
 
-  private holder(node: NodeName): Holder {
+  private holder(node: NodeName): NetworkMember {
     const holder = this.options.holders.find(({ peer }) => peer.name === node);
     return present(holder, `there is no node ${node}`);
   }
@@ -148,7 +154,7 @@ export class DirectNetwork implements Network, ConnectionControl {
     const reading = Promise.resolve()
       .then(() => {
         this.reading.delete(node);
-        return shell.run('nft -j list counters table inet ordeal');
+        return shell.run(listCounters);
       })
       .then(parseCounters);
     this.reading.set(node, reading);
@@ -201,7 +207,7 @@ function counted({ from, to }: Link): { readonly node: NodeName; readonly name: 
   return { node: to, name: from === everyClient ? fromClients : from };
 }
 
-function parseCounters(text: string): ReadonlyMap<string, number> {
+export function parseCounters(text: string): ReadonlyMap<string, number> {
   const { nftables } = JSON.parse(text) as { nftables: { counter?: { name: string; packets: number } }[] };
   return new Map(nftables.flatMap(({ counter }) => (counter ? [[counter.name, counter.packets] as const] : [])));
 }
@@ -217,9 +223,9 @@ function parseQueues(text: string): ReadonlyMap<string, QueueCounts> {
   );
 }
 
-async function probeAsClient(holder: Holder, publishedOn: string | null): Promise<void> {
+async function probeAsClient(holder: NetworkMember, publishedOn: string | null): Promise<void> {
   const host = publishedOn ?? holder.peer.address;
-  const port = publishedOn === null ? probePort : holder.published(`${probePort}/udp`);
+  const port = publishedOn === null ? probePort : present(holder.published?.(`${probePort}/udp`));
   const socket = createSocket('udp4');
   await new Promise(resolve => socket.send('probe', port, host, resolve)).finally(() => socket.close());
 }

@@ -24,10 +24,14 @@ const trials: readonly (readonly [readonly Capability[], string])[] = [
 /** Of a kernel that passes every trial. */
 export const bestKernel: KernelCapabilities = { available: trials.flatMap(([those]) => those), missing: new Map() };
 
-export async function kernelCapabilities(shell: HolderShell): Promise<KernelCapabilities> {
+export async function kernelCapabilities(
+  shell: Pick<HolderShell, 'run'>,
+  wanted = bestKernel.available,
+): Promise<KernelCapabilities> {
   const available: Capability[] = [];
   const missing = new Map<Capability, string>();
   for (const [capabilities, script] of trials) {
+    if (!capabilities.some(each => wanted.includes(each))) continue;
     const reason = await shell.run(script).then(
       () => null,
       (error: Error) => error.message.replace(/^in the holder of .*?: (Error: )?/, '').split('\n')[0] ?? 'refused',

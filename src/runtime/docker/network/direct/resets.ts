@@ -16,7 +16,11 @@ export const tryReset = String.raw`perl -MIO::Socket::INET -e '
   qx(${abort} state listening src 127.0.0.1:$port) or die "sockets cannot be aborted without CONFIG_INET_DIAG_DESTROY\n"'`;
 
 /** Resolves with their number. Connections with `members` stay, as do those that the node has opened. */
-export async function resetClients({ shell, peer }: Holder, members: readonly Peer[], only?: number): Promise<number> {
+export async function resetClients(
+  { shell, peer }: { readonly shell: Pick<Holder['shell'], 'run'>; readonly peer: Peer },
+  members: readonly Peer[],
+  only?: number,
+): Promise<number> {
   const ports = [...(await listeners(shell)).keys()].filter(port => port === (only ?? port));
   if (ports.length === 0) return 0;
   const filter = [

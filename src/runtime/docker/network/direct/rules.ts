@@ -14,7 +14,8 @@ import { everyClient, type LinkRule } from '../../../cluster.ts';
 /** A container as the other nodes see it in the network. */
 export interface Peer {
   readonly name: NodeName;
-  readonly mac: string;
+  /** Null in a routed network. There, senders are told apart by their addresses, and links of clients have no rules. */
+  readonly mac: string | null;
   readonly address: string;
   readonly address6: string | null;
 }
@@ -47,15 +48,18 @@ export function ruleset({ node, peers, others, rules }: NodeRules): string {
     `probe_${name}`,
   ]);
   const members = [...peers, ...others];
-  const macs = members.map(({ mac }) => mac);
+  const macs = members.flatMap(({ mac }) => mac ?? []);
   const addresses = members.map(({ address }) => address);
   const addresses6 = members.flatMap(({ address6 }) => (address6 === null ? [] : [address6]));
   const between = (from: NodeName, to: NodeName): LinkRule[] =>
     rules.filter(rule => rule.from === from && rule.to === to);
   const toEveryClient = between(node, everyClient);
+  const isRouted = macs.length < members.length;
   const incoming = [
-    ...peers.flatMap(({ mac, name }) => linkRules(between(name, node), `ether saddr ${mac}`, name)),
-    ...linkRules(between(everyClient, node), `iifname "eth*" ${notOneOf('ether saddr', macs)}`, fromClients),
+    ...peers.flatMap(peer => sentBy(peer).flatMap(match => linkRules(between(peer.name, node), match, peer.name))),
+    ...(isRouted
+      ? []
+      : linkRules(between(everyClient, node), `iifname "eth*" ${notOneOf('ether saddr', macs)}`, fromClients)),
   ];
   const outgoing = [
     ...linkRules(toEveryClient, `oifname "eth*" ${notOneOf('ip daddr', addresses)}`, toClients),
@@ -73,9 +77,14 @@ export function ruleset({ node, peers, others, rules }: NodeRules): string {
     `flush chain ${table} incoming`,
     `flush chain ${table} outgoing`,
     ...incoming.map(rule => `add rule ${table} incoming ${rule}`),
-    ...outgoing.map(rule => `add rule ${table} outgoing ${rule}`),
+    ...(isRouted ? [] : outgoing).map(rule => `add rule ${table} outgoing ${rule}`),
     '',
   ].join('\n');
+}
+
+function sentBy({ mac, address, address6 }: Peer): readonly string[] {
+  if (mac !== null) return [`ether saddr ${mac}`];
+  return [`ip saddr ${address}`, ...(address6 === null ? [] : [`ip6 saddr ${address6}`])];
 }
 
 /** The names under which packets from and to clients are counted. */

@@ -1,0 +1,304 @@
+/** Running pods as a `Cluster`. Only those that allow faults are its nodes. Disposing of it ends all faults and leaves them running. */
+import { join } from 'node:path';
+import { present } from '../../base/assert.ts';
+import { OrdealError } from '../../base/errors.ts';
+import type { NodeName } from '../../base/names.ts';
+import { hide } from '../../base/secrets/secrets.ts';
+import { every, nanosPerMs, repeatUntil } from '../../base/time.ts';
+import type { AvailableFaults, Cluster, Network, PodControl, PodRemoval, ProcessControl } from '../cluster.ts';
+import { DirectNetwork } from '../docker/network/direct/direct-network.ts';
+import { kernelCapabilities } from '../docker/network/direct/kernel-capabilities.ts';
+import { probePort } from '../docker/network/direct/rules.ts';
+import { Supervisor } from '../nodes/supervisor.ts';
+import { ApiError } from './api.ts';
+import { availableOn, bySignal, type Examined, examine, type Layout, obstruct, onLinks } from './capabilities.ts';
+import type { ContainerLife } from './container-life.ts';
+import { addressesOf, allowsFaults, type Pod, type PodEvent, statusOf } from './objects.ts';
+import { type DriverOptions, PodDriver, returnsWithinMs } from './pod-driver.ts';
+import { PodLink } from './pod-link.ts';
+import { PodLog } from './pod-log.ts';
+import type { Pods } from './pods.ts';
+import { statefulSet } from './selection.ts';
+
+export interface PodClusterOptions extends Layout, Pick<DriverOptions, 'pods' | 'ready' | 'readyDeadlineMs'> {
+  /** Of all groups. */
+  readonly nodes: readonly NodeName[];
+  readonly agentImage?: string | undefined;
+  readonly directory: string;
+  readonly signal: AbortSignal;
+  /** Called before any pod is changed, and again when the agents have been tried. */
+  readonly onCapabilities?: ((available: AvailableFaults) => void) | undefined;
+}
+
+interface Member extends Examined {
+  readonly link: PodLink;
+  readonly driver: PodDriver;
+}
+
+/** A probe that failed during a fault ends its container up to a grace period later. */
+const aftermathMs = 30_000;
+
+export class PodCluster implements AsyncDisposable {
+  private readonly options: PodClusterOptions;
+  private readonly pods: Pods;
+  private readonly supervisor: Supervisor;
+  private readonly closing = new AbortController();
+  private readonly members = new Map<NodeName, Member>();
+  private readonly logs = new Map<NodeName, PodLog>();
+  private readonly notes = new Set<string>();
+  private readonly paused = new Map<NodeName, ContainerLife>();
+  private network: DirectNetwork | null = null;
+  private hasRules = false;
+  private impairedAt = -Infinity;
+  private closed: Promise<void> | undefined;
+
+  constructor(options: PodClusterOptions) {
+    this.options = options;
+    this.pods = options.pods;
+    this.supervisor = new Supervisor(options.pods.api.clock);
+  }
+
+  /** Dispose of this object even if it rejects. */
+  async attach(): Promise<Cluster> {
+    const { pods, options, supervisor, closing } = this;
+    const abort = (): void => closing.abort(options.signal.reason);
+    options.signal.addEventListener('abort', abort);
+    using _ = { [Symbol.dispose]: () => options.signal.removeEventListener('abort', abort) };
+    const running = await runningPods(options);
+    const spared = options.groups?.flatMap(({ faults, nodes }) => (faults ? [] : nodes)) ?? [];
+    const own = running.filter(allowsFaults).filter(({ metadata }) => !spared.includes(metadata.name));
+    const examined = await examine(pods, own, options.agentImage);
+    const available = (): AvailableFaults =>
+      availableOn(new Map(examined.map(({ pod, obstacles }) => [pod.metadata.name, obstacles])), options);
+    options.onCapabilities?.(available());
+    await this.observe(running);
+    for (const each of examined) this.add(each, await startsInOrder(pods, each.pod));
+    await Promise.all([...this.members].map(([name, member]) => this.adopt(name, member)));
+    if (available().capabilities.has('partition')) await this.connect();
+    options.onCapabilities?.(available());
+    closing.signal.throwIfAborted();
+    closing.signal.addEventListener(
+      'abort',
+      every(pods.api.clock, 250, () => this.tick()),
+    );
+    return {
+      ...available(),
+      nodes: Array.from(this.members, ([name, { link }]) => ({ name, address: link.peer.address })),
+      network: this.networkControl(),
+      processes: this.processControl(),
+      kubernetes: this.podControl(),
+      readyDeadlineMs: returnsWithinMs + options.readyDeadlineMs,
+      crashed: supervisor.crashed,
+      [Symbol.asyncDispose]: () => this[Symbol.asyncDispose](),
+    };
+  }
+
+  onLog(node: NodeName, listener: (line: string) => void): void {
+    this.logs.get(node)?.file.listeners.push(listener);
+  }
+
+  takeNotes(): readonly string[] {
+    const notes = [...this.notes, ...[...this.members.values()].flatMap(({ driver }) => driver.restarts.takeNotes())];
+    this.notes.clear();
+    return notes.map(note => hide(note));
+  }
+
+  private async observe(running: readonly Pod[]): Promise<void> {
+    const { pods, logs, members } = this;
+    for (const pod of running) {
+      const { name } = pod.metadata;
+      const path = join(this.options.directory, 'nodes', `${name}.log`);
+      logs.set(name, new PodLog(pods.api, pod, { path, container: pods.container(name).name }));
+    }
+    pods.listeners.add(pod => {
+      const { name } = pod.metadata;
+      logs.get(name)?.update(pod);
+      members.get(name)?.driver.life?.update(pods.get(name));
+    });
+    const events: ReadonlyMap<string, PodEvent> = await pods.api.watch<PodEvent>(
+      'events?fieldSelector=involvedObject.kind=Pod',
+      event => {
+        // An old event that expires is a change too.
+        if (!events.has(event.metadata.name)) return;
+        logs.get(event.involvedObject.name)?.event(event);
+        members.get(event.involvedObject.name)?.driver.life?.event(event);
+      },
+    );
+  }
+
+  private add(examined: Examined, isOrdered: boolean): void {
+    const { pods } = this;
+    const { obstacles, agent, pod } = examined;
+    const { name } = pod.metadata;
+    const common = { name, pods, closing: this.closing.signal, onNote: (note: string) => void this.notes.add(note) };
+    const link = new PodLink({ ...common, spec: agent, onMoved: async () => await this.network?.renew(name) });
+    const isUp = (other: NodeName): boolean =>
+      !this.members.get(other)?.driver.isStruck &&
+      (pods.get(other)?.status.containerStatuses?.every(({ ready }) => ready) ?? false);
+    const driver = new PodDriver({
+      ...{ ...this.options, ...common, link },
+      log: present(this.logs.get(name)),
+      seesProcesses: () => !obstacles.has('pause'),
+      mayReplace: () =>
+        !obstacles.has('delete-pod') && (!isOrdered || this.options.nodes.every(each => each === name || isUp(each))),
+      wasImpaired: () => pods.api.clock.now() - this.impairedAt < aftermathMs * nanosPerMs,
+    });
+    this.members.set(name, { ...examined, link, driver });
+    this.supervisor.add(driver);
+  }
+
+  private async adopt(name: NodeName, { link, obstacles }: Member): Promise<void> {
+    await this.supervisor.node(name).launch(this.closing.signal);
+    await link.follow();
+    const { agent } = link;
+    if (!agent) return;
+    if (!obstacles.has('pause'))
+      await agent.run('send 0 all && [ -n "$MAIN" ]').catch((error: Error) => {
+        obstruct(obstacles, bySignal, `the agent cannot find or signal the store's processes: ${error.message}`);
+      });
+    if (!obstacles.has('partition'))
+      for (const [each, reason] of (await kernelCapabilities(agent, onLinks)).missing)
+        obstruct(obstacles, [each], reason);
+  }
+
+  /** Rules work only if the pods see each other's addresses. */
+  private async connect(): Promise<void> {
+    const { clock } = this.pods.api;
+    const holders = Array.from(this.members.values(), ({ link }) => link);
+    const network = new DirectNetwork({ holders, clock, publishedOn: null, gateway: '', others: () => [] });
+    const names = [...this.members.keys()];
+    const links = names.flatMap(from => names.filter(to => to !== from).map(to => ({ from, to })));
+    await network.apply([]);
+    const open = await repeatUntil(
+      { clock, withinMs: 5_000, everyMs: 200 },
+      () => network.probe(links),
+      all => all.every(Boolean),
+    );
+    const closed = links[open.indexOf(false)];
+    if (!closed) {
+      this.network = network;
+      return;
+    }
+    const reason = `a test packet from ${closed.from} did not reach ${closed.to}: allow UDP port ${probePort} between the pods`;
+    for (const { obstacles } of this.members.values()) obstruct(obstacles, onLinks, reason);
+  }
+
+  private tick(): void {
+    const members = [...this.members.values()];
+    if (this.hasRules || this.paused.size > 0 || members.some(({ driver }) => driver.isStruck))
+      this.impairedAt = this.pods.api.clock.now();
+    for (const { link } of members) link.keepUp();
+  }
+
+  private networkControl(): Network {
+    const { network } = this;
+    return {
+      apply: async rules => {
+        this.hasRules = rules.length > 0;
+        if (network || this.hasRules) await present(network).apply(rules);
+      },
+      counters: link => present(network).counters(link),
+      ...(network && { probe: links => network.probe(links) }),
+    };
+  }
+
+  /** A liveness probe may end a container while it is paused or starting. The action then waits for the next container. */
+  private processControl(): ProcessControl {
+    const { processes } = this.supervisor;
+    const start = async (name: NodeName, attempts = 3): Promise<void> => {
+      const { driver } = this.member(name);
+      const before = driver.kubeletStops;
+      await processes.start(name).catch(async (error: unknown) => {
+        if (attempts === 1 || driver.kubeletStops === before) throw error;
+        await start(name, attempts - 1);
+      });
+      if (driver.life !== this.paused.get(name)) this.paused.delete(name);
+    };
+    return {
+      ...processes,
+      start: name => start(name),
+      pause: async (name, what) => {
+        await processes.pause(name, what);
+        this.paused.set(name, present(this.member(name).driver.life));
+      },
+      resume: async name => {
+        const { driver } = this.member(name);
+        await processes.resume(name);
+        const life = this.paused.get(name);
+        this.paused.delete(name);
+        if (!life || driver.isStruck || !(life.isOver || life.stoppedFor)) return;
+        await driver.stopped(life);
+        await start(name);
+      },
+    };
+  }
+
+  private podControl(): PodControl {
+    return {
+      remove: (name, how) => this.remove(name, how),
+      identity: name => {
+        const pod = this.pods.get(name);
+        return pod ? { uid: pod.metadata.uid, address: addressesOf(pod)[0] ?? null } : null;
+      },
+    };
+  }
+
+  private async remove(name: NodeName, how: PodRemoval): Promise<string | null> {
+    const { driver } = this.member(name);
+    const life = present(driver.life);
+    try {
+      await driver.remove(how);
+    } catch (error) {
+      if (error instanceof ApiError && error.status === 429) return error.message;
+      throw error;
+    }
+    await this.supervisor.node(name).endBy(() => driver.stopped(life));
+    return null;
+  }
+
+  private member(name: NodeName): Member {
+    return present(this.members.get(name), `${name} allows faults`);
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    this.supervisor.close();
+    this.closing.abort();
+    this.closed ??= (async () => {
+      await Promise.all(Array.from(this.members.values(), ({ link }) => link[Symbol.asyncDispose]()));
+      await Promise.all(Array.from(this.logs.values(), log => log[Symbol.asyncDispose]()));
+    })();
+    return this.closed;
+  }
+}
+
+async function runningPods({ pods, nodes, readyDeadlineMs, signal }: PodClusterOptions): Promise<readonly Pod[]> {
+  const isDown = (node: NodeName): boolean => {
+    const pod = pods.get(node);
+    return !pod || Boolean(pod.metadata.deletionTimestamp) || !statusOf(pod, pods.container(node).name)?.state.running;
+  };
+  const limit = { clock: pods.api.clock, signal, withinMs: readyDeadlineMs, everyMs: 100 };
+  const down = await repeatUntil(
+    limit,
+    async () => nodes.find(isDown),
+    found => !found,
+  );
+  if (down)
+    throw new OrdealError(`the pod ${down} is not running`, {
+      code: 'NODE_NOT_RUNNING',
+      hint: `see kubectl describe pod ${down}`,
+    });
+  // A member that the plan lacks would bridge every partition.
+  const added = pods.all().find(({ metadata }) => !nodes.includes(metadata.name));
+  if (!added) return nodes.map(node => present(pods.get(node)));
+  throw new OrdealError(`the pod ${added.metadata.name} did not exist when the run was planned`, {
+    code: 'UNKNOWN_NODE',
+    hint: 'run the configuration again',
+  });
+}
+
+/** Such a StatefulSet recreates a pod only when those before it are ready. Assumed if it cannot be read. */
+async function startsInOrder({ api }: Pods, { metadata }: Pod): Promise<boolean> {
+  const owner = metadata.ownerReferences?.find(({ kind }) => kind === 'StatefulSet');
+  const set = owner && (await statefulSet(api, owner.name).catch(() => null));
+  return set?.spec.podManagementPolicy !== 'Parallel';
+}

@@ -1,0 +1,74 @@
+import { expect, test } from 'vitest';
+import { parseRunFile } from '../../../src/config/run-file.ts';
+import { obstaclesInSpec } from '../../../src/runtime/kubernetes/capabilities.ts';
+import { ContainerLife } from '../../../src/runtime/kubernetes/container-life.ts';
+import type { Pod } from '../../../src/runtime/kubernetes/objects.ts';
+
+const container = { name: 'db', image: 'db', volumeMounts: [{ name: 'data' }], livenessProbe: {} };
+
+function podWith({ metadata = {}, spec = {}, state = { running: {} } as object }): Pod {
+  const ownerReferences = [{ kind: 'StatefulSet', name: 'db', controller: true }];
+  const volumes = [{ name: 'data', persistentVolumeClaim: {} }];
+  return {
+    metadata: { name: 'db-0', generateName: 'db-', uid: 'u', resourceVersion: '1', ownerReferences, ...metadata },
+    spec: { containers: [container], shareProcessNamespace: true, volumes, ...spec },
+    status: {
+      podIPs: [{ ip: '192.0.2.1' }],
+      containerStatuses: [{ name: 'db', containerID: 'c', ready: true, state }],
+    },
+  };
+}
+
+const links = 'partition one-way reject loss ports';
+
+test.each([
+  [{}, ''],
+  [{ spec: { hostNetwork: true } }, links],
+  [{ spec: { hostPID: true } }, `${links} kill terminate pause stop`],
+  [{ spec: { volumes: [] } }, 'kill terminate delete-pod evict-pod'],
+  [
+    {
+      spec: {
+        volumes: [
+          { name: 'data', emptyDir: {} },
+          { name: 'other', persistentVolumeClaim: {} },
+        ],
+      },
+    },
+    'delete-pod evict-pod',
+  ],
+  [{ metadata: { ownerReferences: [] } }, 'delete-pod evict-pod'],
+  [{ metadata: { ownerReferences: [{ kind: 'ReplicaSet', controller: true }] } }, 'delete-pod evict-pod'],
+])('faults that would harm the machine or lose data are not offered: %j', (change, missing) => {
+  expect([...obstaclesInSpec(podWith(change), container).keys()].join(' ')).toBe(missing);
+});
+
+test.each([
+  { exitCode: 137, isCrash: true },
+  { exitCode: 2, wasImpaired: true, isCrash: true },
+  { exitCode: 137, reason: 'OOMKilled', wasImpaired: true, isCrash: true },
+  { exitCode: 137, stopped: 'sidecar', isCrash: true },
+  { exitCode: 137, wasImpaired: true, isCrash: false },
+  { exitCode: 1, stopped: 'db', isCrash: false },
+  { exitCode: 1, metadata: { deletionTimestamp: 'now' }, isCrash: false },
+])('only an exit that Kubernetes did not cause is a crash: %j', async each => {
+  const { stopped, metadata, wasImpaired = false, isCrash, ...exit } = each;
+  const life = new ContainerLife(podWith({}), container);
+  const involvedObject = { uid: 'u', fieldPath: `spec.containers{${stopped}}` };
+  if (stopped) life.event({ reason: 'Killing', involvedObject } as never);
+  life.update(podWith({ metadata, state: { terminated: { containerID: 'c', ...exit } } }));
+  expect(life.excuseFor(await life.ended, { wasImpaired }) === null).toBe(isCrash);
+});
+
+test.each([
+  ['{namespace: n, selector: a}', /context is missing/],
+  ['{context: " ", namespace: n, selector: a}', /empty/],
+  ['{context: c, namespace: n, selector: "${UNSET:-}"}', /empty/],
+  ['{context: c, namespace: n/x, selector: a}', /lower-case/],
+  ['{context: c, namespace: n}', /selector is missing/],
+  ['{context: c, namespace: n, selector: a}, groups: {a: {selector: b}}', /cannot be combined with groups/],
+  ['{context: c, namespace: n, selector: a}, image: etcd', /cannot be combined with kubernetes/],
+])('a configuration must say exactly which pods it means: %s', (text, message) => {
+  const file = `system: {client: etcd, kubernetes: ${text}}`;
+  expect(() => parseRunFile(file, 'ordeal.yaml', { environment: {} })).toThrow(message);
+});
