@@ -19,6 +19,14 @@ const onEtcd = (test, change) => async (namespace, directory) =>
   await test(await deploy(namespace, directory, change), namespace);
 const succeeds = promise => promise.then(Boolean, () => false);
 
+async function expectCrash(store) {
+  const run = store.ordeal('run ordeal.yaml --nemesis none --time-limit 2m --rate 30', 1);
+  await until('writes', async () => (await store.etcdctl('etcd-0', 'get', '', '--prefix')).stdout);
+  await sleep(5_000);
+  await crash((await store.pods())[0]);
+  assert.match(await run, /etcd-0 exited with code 137/);
+}
+
 export const stores = {
   // A pass from outside, and a violation from a Job.
   etcd: onEtcd(async store => {
@@ -138,6 +146,7 @@ export const stores = {
     assert.deepEqual(await traits(), before);
     await kubectl('label', 'pods', '--all', 'ordeal.faults-');
     assert.match(await ordeal('run ordeal.yaml', 64), /add the label ordeal.faults/);
+    await expectCrash(store);
   }),
 
   refusals: onEtcd(
@@ -173,11 +182,7 @@ export const stores = {
       for (const fault of ['pause', 'kill'])
         await store.ordeal(runOf(store, 32, { fault, target: 'etcd-1', for: '28s' }));
       assert.match(store.read('output.log'), /Kubernetes restarted etcd-1: .*liveness/);
-      const run = store.ordeal('run ordeal.yaml --nemesis none --time-limit 2m --rate 30', 1);
-      await until('writes', async () => (await store.etcdctl('etcd-0', 'get', '', '--prefix')).stdout);
-      await sleep(5_000);
-      await crash((await store.pods())[0]);
-      assert.match(await run, /etcd-0 exited with code 137/);
+      await expectCrash(store);
     },
     ({ spec }) => {
       spec.containers[0].livenessProbe = {

@@ -44,9 +44,12 @@ export class PodCluster implements AsyncDisposable {
   private readonly supervisor: Supervisor;
   private readonly closing = new AbortController();
   private readonly members = new Map<NodeName, Member>();
+  /** Also of the pods that get no faults. */
+  private readonly drivers = new Map<NodeName, PodDriver>();
   private readonly logs = new Map<NodeName, PodLog>();
   private readonly notes = new Set<string>();
   private readonly paused = new Map<NodeName, ContainerLife>();
+  private events: ReadonlyMap<string, PodEvent> = new Map();
   private network: DirectNetwork | null = null;
   private hasRules = false;
   private impairedAt = -Infinity;
@@ -73,6 +76,7 @@ export class PodCluster implements AsyncDisposable {
     options.onCapabilities?.(available());
     await this.observe(running);
     for (const each of examined) this.add(each, await startsInOrder(pods, each.pod));
+    for (const name of options.nodes) if (!this.members.has(name)) this.watchSpared(name).catch(() => undefined);
     await Promise.all([...this.members].map(([name, member]) => this.adopt(name, member)));
     if (available().capabilities.has('partition')) await this.connect();
     options.onCapabilities?.(available());
@@ -104,7 +108,7 @@ export class PodCluster implements AsyncDisposable {
   }
 
   private async observe(running: readonly Pod[]): Promise<void> {
-    const { pods, logs, members } = this;
+    const { pods, logs, drivers } = this;
     for (const pod of running) {
       const { name } = pod.metadata;
       const path = join(this.options.directory, 'nodes', `${name}.log`);
@@ -113,38 +117,60 @@ export class PodCluster implements AsyncDisposable {
     pods.listeners.add(pod => {
       const { name } = pod.metadata;
       logs.get(name)?.update(pod);
-      members.get(name)?.driver.life?.update(pods.get(name));
+      drivers.get(name)?.life?.update(pods.get(name));
     });
-    const events: ReadonlyMap<string, PodEvent> = await pods.api.watch<PodEvent>(
-      'events?fieldSelector=involvedObject.kind=Pod',
-      event => {
-        // An old event that expires is a change too.
-        if (!events.has(event.metadata.name)) return;
-        logs.get(event.involvedObject.name)?.event(event);
-        members.get(event.involvedObject.name)?.driver.life?.event(event);
-      },
-    );
+    this.events = await pods.api.watch<PodEvent>('events?fieldSelector=involvedObject.kind=Pod', event => {
+      // An old event that expires is a change too.
+      if (!this.events.has(event.metadata.name)) return;
+      logs.get(event.involvedObject.name)?.event(event);
+      drivers.get(event.involvedObject.name)?.life?.event(event);
+    });
   }
 
   private add(examined: Examined, isOrdered: boolean): void {
     const { pods } = this;
     const { obstacles, agent, pod } = examined;
     const { name } = pod.metadata;
-    const common = { name, pods, closing: this.closing.signal, onNote: (note: string) => void this.notes.add(note) };
+    const common = this.optionsFor(name);
     const link = new PodLink({ ...common, spec: agent, onMoved: async () => await this.network?.renew(name) });
     const isUp = (other: NodeName): boolean =>
       !this.members.get(other)?.driver.isStruck &&
       (pods.get(other)?.status.containerStatuses?.every(({ ready }) => ready) ?? false);
     const driver = new PodDriver({
-      ...{ ...this.options, ...common, link },
-      log: present(this.logs.get(name)),
+      ...common,
+      link,
       seesProcesses: () => !obstacles.has('pause'),
       mayReplace: () =>
         !obstacles.has('delete-pod') && (!isOrdered || this.options.nodes.every(each => each === name || isUp(each))),
-      wasImpaired: () => pods.api.clock.now() - this.impairedAt < aftermathMs * nanosPerMs,
     });
     this.members.set(name, { ...examined, link, driver });
+    this.drivers.set(name, driver);
     this.supervisor.add(driver);
+  }
+
+  /** A pod that gets no faults may still crash. It is only observed, so the supervisor does not get its driver. */
+  private async watchSpared(name: NodeName): Promise<void> {
+    const common = this.optionsFor(name);
+    const link = new PodLink({ ...common, spec: null, onMoved: async () => undefined });
+    const driver = new PodDriver({ ...common, link, seesProcesses: () => false, mayReplace: () => false });
+    this.drivers.set(name, driver);
+    for (;;) {
+      const { isExcused, sentence } = await (await driver.launch()).exited;
+      if (common.closing.aborted) return;
+      if (!(await isExcused)) return this.supervisor.reportCrash(sentence);
+    }
+  }
+
+  private optionsFor(name: NodeName): Omit<DriverOptions, 'link' | 'seesProcesses' | 'mayReplace'> {
+    return {
+      ...this.options,
+      name,
+      closing: this.closing.signal,
+      log: present(this.logs.get(name)),
+      wasImpaired: () => this.pods.api.clock.now() - this.impairedAt < aftermathMs * nanosPerMs,
+      events: () => [...this.events.values()],
+      onNote: note => void this.notes.add(note),
+    };
   }
 
   private async adopt(name: NodeName, { link, obstacles }: Member): Promise<void> {

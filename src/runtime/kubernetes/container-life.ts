@@ -43,14 +43,31 @@ export class ContainerLife {
   }
 
   /**
-   * Null if the exit is the store's own. The kubelet drops events when a pod has many, so the signals that it would send during a
-   * fault count as its doing too.
+   * Null if the exit is the store's own. If the kubelet may have dropped the event, the signals that it would send during a fault
+   * count as its doing too.
    */
-  excuseFor(ending: Termination | null, { wasImpaired }: { readonly wasImpaired: boolean }): string | null {
+  excuseFor(ending: Termination | null, { wasImpaired, events }: Circumstances): string | null {
     if (ending?.reason === 'OOMKilled') return null;
+    if (this.stoppedFor) return this.stoppedFor;
     const mayBeProbe = wasImpaired && this.container.livenessProbe && stopCodes.includes(ending?.exitCode ?? -1);
-    return this.stoppedFor ?? (mayBeProbe ? 'its liveness probe probably failed during a fault' : null);
+    if (!mayBeProbe || !mayBeThrottled(events.filter(each => each.involvedObject.uid === this.uid))) return null;
+    return `it exited with code ${ending?.exitCode} around a fault, after a failed liveness probe or a crash; the kubelet may have dropped the event that tells which`;
   }
+}
+
+interface Circumstances {
+  readonly wasImpaired: boolean;
+  /** Of all pods, including those from before the run. */
+  readonly events: readonly PodEvent[];
+}
+
+/**
+ * The kubelet sends 25 events about a pod, and then one every five minutes. Events expire after an hour, so once the first is
+ * gone, a throttled pod may show only 11.
+ */
+function mayBeThrottled(events: readonly PodEvent[]): boolean {
+  const total = events.reduce((sum, { count = 1 }) => sum + count, 0);
+  return total >= (events.some(({ reason }) => reason === 'Scheduled') ? 25 : 11);
 }
 
 /** A clean exit, SIGKILL and SIGTERM. */

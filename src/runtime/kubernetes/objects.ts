@@ -67,6 +67,7 @@ export interface PodEvent {
   readonly metadata: Metadata;
   readonly involvedObject: { readonly name: string; readonly uid?: string; readonly fieldPath?: string };
   readonly reason: string;
+  readonly count?: number;
   readonly message?: string;
 }
 

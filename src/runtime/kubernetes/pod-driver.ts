@@ -12,7 +12,7 @@ import type { PodRemoval, ProcessState } from '../cluster.ts';
 import type { Exit, Launched, NodeDriver, Readiness } from '../nodes/driver.ts';
 import { Restarts } from '../nodes/restarts.ts';
 import { ContainerLife, isBackingOff } from './container-life.ts';
-import { allowsFaults, type Container, howToAllow, type OwnPod, type Pod, statusOf } from './objects.ts';
+import { allowsFaults, type Container, howToAllow, type OwnPod, type Pod, type PodEvent, statusOf } from './objects.ts';
 import type { PodLink } from './pod-link.ts';
 import type { PodLog } from './pod-log.ts';
 import type { Pods } from './pods.ts';
@@ -30,6 +30,7 @@ export interface DriverOptions {
   readonly mayReplace: () => boolean;
   /** Whether a recent fault may have made its liveness probe fail. */
   readonly wasImpaired: () => boolean;
+  readonly events: () => readonly PodEvent[];
   readonly onNote: (sentence: string) => void;
 }
 
@@ -170,7 +171,7 @@ export class PodDriver implements NodeDriver {
   }
 
   private async exitOf(life: ContainerLife): Promise<Exit> {
-    const { log, pods, wasImpaired, onNote } = this.options;
+    const { log, pods, wasImpaired, events, onNote } = this.options;
     const ending = await life.ended;
     const at = pods.api.clock.now();
     const circumstances = { wasImpaired: wasImpaired() };
@@ -178,7 +179,9 @@ export class PodDriver implements NodeDriver {
     log.file.mark(ending ? `ended, exit code ${ending.exitCode}` : 'ended');
     const isOurs = this.struck.has(life.id);
     // Events travel separately, and may arrive after the status.
-    const excuse = isOurs ? null : await this.until(1_000, async () => life.excuseFor(ending, circumstances));
+    const excuse = isOurs
+      ? null
+      : await this.until(1_000, async () => life.excuseFor(ending, { ...circumstances, events: events() }));
     if (excuse) {
       this.kubeletStops++;
       onNote(`Kubernetes restarted ${this.name}: ${excuse}`);

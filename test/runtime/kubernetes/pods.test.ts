@@ -44,20 +44,25 @@ test.each([
 });
 
 test.each([
-  { exitCode: 137, isCrash: true },
-  { exitCode: 2, wasImpaired: true, isCrash: true },
-  { exitCode: 137, reason: 'OOMKilled', wasImpaired: true, isCrash: true },
+  { exitCode: 137, counts: { Unhealthy: 25 }, isCrash: true },
+  { exitCode: 2, wasImpaired: true, counts: { Unhealthy: 25 }, isCrash: true },
+  { exitCode: 137, reason: 'OOMKilled', wasImpaired: true, counts: { Unhealthy: 25 }, isCrash: true },
   { exitCode: 137, stopped: 'sidecar', isCrash: true },
-  { exitCode: 137, wasImpaired: true, isCrash: false },
+  { exitCode: 0, wasImpaired: true, isCrash: true },
+  { exitCode: 137, wasImpaired: true, counts: { Scheduled: 1, Unhealthy: 12 }, isCrash: true },
+  { exitCode: 137, wasImpaired: true, counts: { Unhealthy: 25 }, uid: 'other', isCrash: true },
+  { exitCode: 137, wasImpaired: true, counts: { Scheduled: 1, Unhealthy: 25 }, isCrash: false },
+  { exitCode: 137, wasImpaired: true, counts: { Unhealthy: 12 }, isCrash: false },
   { exitCode: 1, stopped: 'db', isCrash: false },
   { exitCode: 1, metadata: { deletionTimestamp: 'now' }, isCrash: false },
 ])('only an exit that Kubernetes did not cause is a crash: %j', async each => {
-  const { stopped, metadata, wasImpaired = false, isCrash, ...exit } = each;
+  const { stopped, metadata, wasImpaired = false, counts = {}, uid = 'u', isCrash, ...exit } = each;
+  const events = Object.entries(counts).map(([reason, count]) => ({ reason, count, involvedObject: { uid } }) as never);
   const life = new ContainerLife(podWith({}), container);
   const involvedObject = { uid: 'u', fieldPath: `spec.containers{${stopped}}` };
   if (stopped) life.event({ reason: 'Killing', involvedObject } as never);
   life.update(podWith({ metadata, state: { terminated: { containerID: 'c', ...exit } } }));
-  expect(life.excuseFor(await life.ended, { wasImpaired }) === null).toBe(isCrash);
+  expect(life.excuseFor(await life.ended, { wasImpaired, events }) === null).toBe(isCrash);
 });
 
 test.each([
