@@ -47,7 +47,7 @@ export async function attemptMix(planned: PlannedRun, options: MixOptions): Prom
     attempts[group === main ? 'unshift' : 'push'](...own);
   }
   if (!options.cluster) await cluster.remove(options.onNotice);
-  const worst = attempts.find(({ got }) => got === 'fail') ?? attempts.find(({ got }) => got !== 'pass');
+  const worst = attempts.find(({ blocking }) => blocking.length > 0) ?? attempts.find(({ isClean }) => !isClean);
   if (worst?.directory && attempts.length > 1 && options.isLatest !== false && !options.isTrial)
     pointLatest(out, worst.directory);
   const [first, ...others] = attempts;

@@ -1,6 +1,6 @@
 /** A failure on a cluster that served other runs before may not recur without them. */
-import { readFileSync } from 'node:fs';
 import { orElse } from '../../base/or-else.ts';
+import { loadPlan } from '../../config/plan/load-plan.ts';
 import { isEarlierKey } from '../../run/mix/earlier-data.ts';
 import type { EarlierPlan } from '../../run/plan.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
@@ -12,5 +12,5 @@ export function savePast({ isClean, directory, run }: Attempt, earlier: readonly
   const { plan, planWithPast } = runDirectory(directory);
   const needsPast = run?.judgement.diagnosis.findings.some(({ cases }) => cases.every(({ key }) => isEarlierKey(key)));
   for (const file of needsPast ? [planWithPast, plan] : [planWithPast])
-    orElse(() => writeJson(file, { ...(JSON.parse(readFileSync(plan, 'utf8')) as object), earlier }), undefined);
+    orElse(() => writeJson(file, { ...loadPlan({ plan }), earlier }), undefined);
 }
