@@ -58,7 +58,7 @@ test('a loss outside the claims is observed; under the strong claim it fails and
   const files = ['junit.xml', 'summary.md', '.ordeal/audit.html'].map(file =>
     readFileSync(join(place.out, file), 'utf8'),
   );
-  for (const text of [first.scope?.join(), merged.stdout, ...files]) expect(text).toContain('ordeal audit ordeal.yaml');
+  for (const text of [first.scope?.join(), merged.stdout, ...files]) expect(text).toMatch(/not tested: .*pause/);
 
   const second = resultOf(
     await place.ordeal(...audit, '--episodes', '2', '--claims', 'strong', '--bail', '--regressions', 'kept'),

@@ -12,6 +12,7 @@ const here = (file: string): string => fileURLToPath(new URL(file, import.meta.u
 
 interface Verdict {
   readonly status: string;
+  readonly record: { readonly scope: { readonly faults: readonly { readonly effective: number }[] } };
   readonly facts: { readonly errors: readonly string[]; readonly skipped: readonly unknown[] };
 }
 
@@ -30,9 +31,9 @@ test.each([
   using workplace = new Workplace();
   const { exit, stdout, stderr } = await workplace.ordeal('run', system, '--time-limit', '8s', ...flags);
   expect(exit, stdout + stderr).toBe(0);
-  const { facts } = workplace.json('verdict.json') as Verdict;
+  const { facts, record } = workplace.json('verdict.json') as Verdict;
   expect(facts.errors).toEqual([]);
-  expect(stdout).toMatch(/coverage: .*faults? took effect/);
+  expect(record.scope.faults.some(({ effective }) => effective > 0)).toBe(true);
 });
 
 test('a store that is described by a compose file runs under faults like a built-in one', async () => {

@@ -48,7 +48,9 @@ describe('the report of a run', () => {
     expect((await workplace.ordeal('report', 'latest', '--out', again)).exit).toBe(0);
     expect((await workplace.ordeal('report', 'latest', '--out', again, '--exit-code')).exit).toBe(1);
     // The command names the run directory, because `latest` will soon be another run.
-    expect((await unpack(again)).data).toEqual(data);
+    // Only a page in that directory can link to its files.
+    expect(data.files).toBeDefined();
+    expect((await unpack(again)).data).toEqual({ ...data, files: undefined });
     expect((await workplace.ordeal('report', 'latest', '--format', 'markdown')).stdout.trim()).toBe(
       data.markdown.trim(),
     );
