@@ -8,7 +8,7 @@ import { describeSystem, type Plan } from '../plan.ts';
 
 /** Known before the first fault. */
 export function leaderNote(plan: Plan, { role }: Pick<OpenSystem, 'role'>): string[] {
-  if (role || !plan.schedule.some(({ target }) => asksPrimaries(target))) return [];
+  if (role || plan.nodes.length === 1 || !plan.schedule.some(({ target }) => asksPrimaries(target))) return [];
   const hint = 'described' in plan.system ? ' (set primary: in its description)' : '';
   return [
     `${describeSystem(plan)} cannot report its leader, so the targets of leader faults were chosen by the seed${hint}`,

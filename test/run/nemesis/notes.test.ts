@@ -10,6 +10,10 @@ test('faults of the leader have a note when the system cannot tell who leads', (
   expect(noteFor('partition-one')).toEqual([]);
 });
 
+test('a single node needs no rule for who leads', () => {
+  expect(leaderNote({ ...makePlan({ nemesis: ['pause-primary'] }), nodes: ['n1'] }, {})).toEqual([]);
+});
+
 test('of a described system, the note says where to write who leads', () => {
   const plan = makePlan({ nemesis: ['partition-primary'] });
   const described = {
