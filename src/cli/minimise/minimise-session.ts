@@ -148,11 +148,14 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
       : notAgain(after),
     ...cutShort,
     `  rerun:    ${reproduce}`,
-    // What is there already may be better than a plan that did not fail again, or whose steps were interrupted.
-    ...(regressions === null || example === null || limits.signal.aborted
-      ? []
-      : [`  saved as: ${shownPath(keepPlan(regressions, plan))}`]),
   ];
+  // What is there already may be better than a plan that did not fail again, or whose steps were interrupted.
+  if (regressions !== null)
+    lines.push(
+      example === null || limits.signal.aborted
+        ? `Nothing was saved in ${shownPath(regressions)}. To keep this plan anyway, copy it there.`
+        : `  saved as: ${shownPath(keepPlan(regressions, plan))}`,
+    );
   process.stdout.write(`${history}\n${lines.join('\n')}\n`);
 }
 
