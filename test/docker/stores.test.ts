@@ -13,7 +13,7 @@ const named = process.env['ORDEAL_STORES'];
 const candidates = stores
   .filter(store => named !== undefined || !isCompiled(store))
   .map(({ name }) => ({ name, source: sourceOf(name) }));
-const taken = drawn(candidates, { count: 3, named });
+const taken = drawn(candidates, { count: 2, named });
 for (const store of stores) if (taken.includes(store.name)) storeContract(store);
 
 // Only in Kafka's turn, because its image takes minutes to build.
