@@ -29,7 +29,7 @@ export function recordOf(
   thresholds: readonly Threshold[] = [],
 ): RunRecord {
   const { results, diagnosis } = checked;
-  const { crashed, errors = [], notReady = [], interrupted, endedEarly, starved, traffic } = facts;
+  const { crashed, errors = [], notReady = [], doubts = [], interrupted, endedEarly, starved, traffic } = facts;
   return {
     problems: [
       ...diagnosis.findings.map(finding => violationOf(finding, checked, facts)),
@@ -38,6 +38,7 @@ export function recordOf(
       ...errors.map(message => internalError('RUNNER', message)),
       ...falseAlarm(results, endedEarly),
       ...notReady.map((message): Problem => ({ kind: 'undecided', code: 'not-ready', messages: [message] })),
+      ...doubts.map((message): Problem => ({ kind: 'undecided', code: 'unexplained', messages: [message] })),
       ...results.flatMap(result => inconclusive(result, checked)),
       ...incomplete(checked),
       ...doubted(checked),

@@ -104,8 +104,10 @@ export async function bothActs(given: Acts): Promise<Omit<RunFacts, 'interrupted
   notes.push(...skippedNote(healing.skipped, plan.schedule.length), ...nemesis.failovers.notes());
   notes.push(...(tests?.notes ?? []), ...(await damageNotes(acts)), ...(open.cluster.power?.limits?.() ?? []));
   if (!isHealed) notes.push('there were no final reads, because not everything could be healed');
+  const doubts = open.takeDoubts?.() ?? [];
   return {
     errors,
+    ...(doubts.length > 0 && { doubts }),
     ...(notReady.length > 0 ? { notReady } : {}),
     ...healing,
     ...(stalled && { stalled }),

@@ -15,6 +15,8 @@ export interface RunFacts {
   readonly unended?: readonly FaultRecord[];
   /** Set when a node died and no fault had killed it; says which, with the last lines of its log. */
   readonly crashed: string | null;
+  /** Events that may have been failures of the store, such as an exit with an unknown cause. */
+  readonly doubts?: readonly string[];
   readonly interrupted: boolean;
   /** Why the run ended before its time limit; absent when it did not. */
   readonly endedEarly?: string;

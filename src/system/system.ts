@@ -103,6 +103,8 @@ export interface OpenSystem extends AsyncDisposable {
   readonly notes?: readonly string[];
   /** Called at the end of a run, for notes on what has happened to the cluster since the last call. */
   readonly takeNotes?: () => readonly string[];
+  /** Likewise, for events that may have been failures of the store. With any, the run cannot pass. */
+  readonly takeDoubts?: () => readonly string[];
   /** Set if the server is another product than its client assumes: by assumed consistency level, the one that it documents. */
   readonly documentedLevels?: Readonly<Record<string, string>>;
   /** Resolves with an error that ends the run, if the configuration turns out to be unsafe for this store. */

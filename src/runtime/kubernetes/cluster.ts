@@ -48,6 +48,7 @@ export class PodCluster implements AsyncDisposable {
   private readonly drivers = new Map<NodeName, PodDriver>();
   private readonly logs = new Map<NodeName, PodLog>();
   private readonly notes = new Set<string>();
+  private readonly doubts: string[] = [];
   private readonly paused = new Map<NodeName, ContainerLife>();
   private events: ReadonlyMap<string, PodEvent> = new Map();
   private network: DirectNetwork | null = null;
@@ -99,6 +100,10 @@ export class PodCluster implements AsyncDisposable {
 
   onLog(node: NodeName, listener: (line: string) => void): void {
     this.logs.get(node)?.file.listeners.push(listener);
+  }
+
+  takeDoubts(): readonly string[] {
+    return this.doubts.splice(0);
   }
 
   takeNotes(): readonly string[] {
@@ -167,8 +172,12 @@ export class PodCluster implements AsyncDisposable {
       name,
       closing: this.closing.signal,
       log: present(this.logs.get(name)),
-      wasImpaired: () => this.pods.api.clock.now() - this.impairedAt < aftermathMs * nanosPerMs,
-      events: () => [...this.events.values()],
+      circumstancesOf: life => ({
+        wasImpaired: this.pods.api.clock.now() - this.impairedAt < aftermathMs * nanosPerMs,
+        wasPaused: this.paused.get(name) === life,
+        events: [...this.events.values()],
+      }),
+      onDoubt: doubt => void this.doubts.push(doubt),
       onNote: note => void this.notes.add(note),
     };
   }

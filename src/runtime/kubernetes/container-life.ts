@@ -42,21 +42,29 @@ export class ContainerLife {
       this.stoppedFor ??= message ?? reason;
   }
 
-  /**
-   * Null if the exit is the store's own. If the kubelet may have dropped the event, the signals that it would send during a fault
-   * count as its doing too.
-   */
-  excuseFor(ending: Termination | null, { wasImpaired, events }: Circumstances): string | null {
+  /** Null unless Kubernetes is known to have caused the exit. */
+  excuseFor(ending: Termination | null, { wasPaused }: Circumstances): string | null {
     if (ending?.reason === 'OOMKilled') return null;
-    if (this.stoppedFor) return this.stoppedFor;
-    const mayBeProbe = wasImpaired && this.container.livenessProbe && stopCodes.includes(ending?.exitCode ?? -1);
-    if (!mayBeProbe || !mayBeThrottled(events.filter(each => each.involvedObject.uid === this.uid))) return null;
-    return `it exited with code ${ending?.exitCode} around a fault, after a failed liveness probe or a crash; the kubelet may have dropped the event that tells which`;
+    // A paused process cannot end itself.
+    return this.stoppedFor ?? (wasPaused && this.fitsProbe(ending) ? 'it was paused, and has a liveness probe' : null);
+  }
+
+  /** Whether a liveness probe may have caused the exit, although no event says so. */
+  isInDoubt(ending: Termination | null, { wasImpaired, events }: Circumstances): boolean {
+    const own = events.filter(each => each.involvedObject.uid === this.uid);
+    return wasImpaired && this.fitsProbe(ending) && mayBeThrottled(own);
+  }
+
+  private fitsProbe(ending: Termination | null): boolean {
+    if (!ending || !this.container.livenessProbe) return false;
+    return ending.reason !== 'OOMKilled' && stopCodes.includes(ending.exitCode);
   }
 }
 
-interface Circumstances {
+export interface Circumstances {
+  /** Whether a recent fault may have made its liveness probe fail. */
   readonly wasImpaired: boolean;
+  readonly wasPaused: boolean;
   /** Of all pods, including those from before the run. */
   readonly events: readonly PodEvent[];
 }

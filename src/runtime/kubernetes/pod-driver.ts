@@ -11,8 +11,8 @@ import { repeatUntil, sleep } from '../../base/time.ts';
 import type { PodRemoval, ProcessState } from '../cluster.ts';
 import type { Exit, Launched, NodeDriver, Readiness } from '../nodes/driver.ts';
 import { Restarts } from '../nodes/restarts.ts';
-import { ContainerLife, isBackingOff } from './container-life.ts';
-import { allowsFaults, type Container, howToAllow, type OwnPod, type Pod, type PodEvent, statusOf } from './objects.ts';
+import { type Circumstances, ContainerLife, isBackingOff } from './container-life.ts';
+import { allowsFaults, type Container, howToAllow, type OwnPod, type Pod, statusOf } from './objects.ts';
 import type { PodLink } from './pod-link.ts';
 import type { PodLog } from './pod-log.ts';
 import type { Pods } from './pods.ts';
@@ -28,9 +28,8 @@ export interface DriverOptions {
   readonly seesProcesses: () => boolean;
   /** Whether the pod would return at once, with its data. */
   readonly mayReplace: () => boolean;
-  /** Whether a recent fault may have made its liveness probe fail. */
-  readonly wasImpaired: () => boolean;
-  readonly events: () => readonly PodEvent[];
+  readonly circumstancesOf: (life: ContainerLife) => Circumstances;
+  readonly onDoubt: (sentence: string) => void;
   readonly onNote: (sentence: string) => void;
 }
 
@@ -171,28 +170,29 @@ export class PodDriver implements NodeDriver {
   }
 
   private async exitOf(life: ContainerLife): Promise<Exit> {
-    const { log, pods, wasImpaired, events, onNote } = this.options;
+    const { log, pods, circumstancesOf, onNote, onDoubt } = this.options;
     const ending = await life.ended;
     const at = pods.api.clock.now();
-    const circumstances = { wasImpaired: wasImpaired() };
+    const circumstances = circumstancesOf(life);
     await log.drained(life.id);
     log.file.mark(ending ? `ended, exit code ${ending.exitCode}` : 'ended');
     const isOurs = this.struck.has(life.id);
     // Events travel separately, and may arrive after the status.
-    const excuse = isOurs
-      ? null
-      : await this.until(1_000, async () => life.excuseFor(ending, { ...circumstances, events: events() }));
-    if (excuse) {
-      this.kubeletStops++;
-      onNote(`Kubernetes restarted ${this.name}: ${excuse}`);
-    }
+    const excuse = isOurs ? null : await this.until(1_000, async () => life.excuseFor(ending, circumstances));
+    const isInDoubt = !isOurs && !excuse && life.isInDoubt(ending, circumstances);
+    if (excuse || isInDoubt) this.kubeletStops++;
+    if (excuse) onNote(`Kubernetes restarted ${this.name}: ${excuse}`);
+    if (isInDoubt)
+      onDoubt(
+        `${this.name} exited with code ${ending?.exitCode}, after a crash or a failed liveness probe; the kubelet may have dropped the event that tells which, so test with new pods or without the probe`,
+      );
     const how =
       ending?.reason === 'OOMKilled' ? 'ran out of memory' : `exited with code ${ending?.exitCode ?? 'unknown'}`;
     return {
       at,
       code: ending?.exitCode ?? null,
       sentence: `${this.name} ${how}${this.restarts.suffix}: ${log.file.lastWords()}`,
-      isExcused: isOurs || excuse !== null,
+      isExcused: isOurs || excuse !== null || isInDoubt,
     };
   }
 

@@ -94,6 +94,7 @@ async function open(shared: SharedChoice, options: OpenOptions & { readonly stor
     return {
       ...store,
       cluster: { ...attached, maintenance, clientProcesses: access.clients, [Symbol.asyncDispose]: close },
+      takeDoubts: () => runtime.takeDoubts(),
       takeNotes: () => runtime.takeNotes(),
       [Symbol.asyncDispose]: close,
     };

@@ -44,25 +44,28 @@ test.each([
 });
 
 test.each([
-  { exitCode: 137, counts: { Unhealthy: 25 }, isCrash: true },
-  { exitCode: 2, wasImpaired: true, counts: { Unhealthy: 25 }, isCrash: true },
-  { exitCode: 137, reason: 'OOMKilled', wasImpaired: true, counts: { Unhealthy: 25 }, isCrash: true },
-  { exitCode: 137, stopped: 'sidecar', isCrash: true },
-  { exitCode: 0, wasImpaired: true, isCrash: true },
-  { exitCode: 137, wasImpaired: true, counts: { Scheduled: 1, Unhealthy: 12 }, isCrash: true },
-  { exitCode: 137, wasImpaired: true, counts: { Unhealthy: 25 }, uid: 'other', isCrash: true },
-  { exitCode: 137, wasImpaired: true, counts: { Scheduled: 1, Unhealthy: 25 }, isCrash: false },
-  { exitCode: 137, wasImpaired: true, counts: { Unhealthy: 12 }, isCrash: false },
-  { exitCode: 1, stopped: 'db', isCrash: false },
-  { exitCode: 1, metadata: { deletionTimestamp: 'now' }, isCrash: false },
+  { exitCode: 137, counts: { Unhealthy: 25 }, is: 'a crash' },
+  { exitCode: 2, wasImpaired: true, counts: { Unhealthy: 25 }, is: 'a crash' },
+  { exitCode: 137, reason: 'OOMKilled', wasImpaired: true, counts: { Unhealthy: 25 }, is: 'a crash' },
+  { exitCode: 137, stopped: 'sidecar', is: 'a crash' },
+  { exitCode: 0, wasImpaired: true, is: 'a crash' },
+  { exitCode: 137, wasImpaired: true, counts: { Scheduled: 1, Unhealthy: 12 }, is: 'a crash' },
+  { exitCode: 137, wasImpaired: true, counts: { Unhealthy: 25 }, uid: 'other', is: 'a crash' },
+  { exitCode: 137, wasImpaired: true, counts: { Scheduled: 1, Unhealthy: 25 }, is: 'in doubt' },
+  { exitCode: 137, wasImpaired: true, counts: { Unhealthy: 12 }, is: 'in doubt' },
+  { exitCode: 137, wasPaused: true, is: 'excused' },
+  { exitCode: 2, wasPaused: true, is: 'a crash' },
+  { exitCode: 1, stopped: 'db', is: 'excused' },
+  { exitCode: 1, metadata: { deletionTimestamp: 'now' }, is: 'excused' },
 ])('only an exit that Kubernetes did not cause is a crash: %j', async each => {
-  const { stopped, metadata, wasImpaired = false, counts = {}, uid = 'u', isCrash, ...exit } = each;
+  const { stopped, metadata, wasImpaired = false, counts = {}, uid = 'u', wasPaused = false, is, ...exit } = each;
   const events = Object.entries(counts).map(([reason, count]) => ({ reason, count, involvedObject: { uid } }) as never);
   const life = new ContainerLife(podWith({}), container);
   const involvedObject = { uid: 'u', fieldPath: `spec.containers{${stopped}}` };
   if (stopped) life.event({ reason: 'Killing', involvedObject } as never);
   life.update(podWith({ metadata, state: { terminated: { containerID: 'c', ...exit } } }));
-  expect(life.excuseFor(await life.ended, { wasImpaired, events }) === null).toBe(isCrash);
+  const seen = [await life.ended, { wasImpaired, wasPaused, events }] as const;
+  expect(life.excuseFor(...seen) ? 'excused' : life.isInDoubt(...seen) ? 'in doubt' : 'a crash').toBe(is);
 });
 
 test.each([
