@@ -92,10 +92,9 @@ export class HttpConnection implements AsyncDisposable {
         reject(error);
       });
       request.on('response', response => {
-        const read = mapValues(response.headers, each => (typeof each === 'string' ? inUtf8(each) : each?.map(inUtf8)));
         readBody(response)
           .finally(settle)
-          .then(text => resolve({ status: response.statusCode ?? 0, headers: read, body: text }), reject);
+          .then(text => resolve(answerOf(response, text)), reject);
       });
       if (signal?.aborted) abort();
       // Sent in one piece, so that a paused server has received all of the request or nothing.
@@ -118,15 +117,29 @@ export async function getOnce(options: HttpOptions, path: string): Promise<HttpA
 
 const inUtf8 = (bytes: string): string => Buffer.from(bytes, 'latin1').toString();
 
+/** Most callers never read the headers, which take longer to decode than the body. */
+function answerOf(response: IncomingMessage, body: string): HttpAnswer {
+  return {
+    status: response.statusCode ?? 0,
+    body,
+    get headers() {
+      return mapValues(response.headers, each => (typeof each === 'string' ? inUtf8(each) : each?.map(inUtf8)));
+    },
+  };
+}
+
 /** Rejects when the connection ends before the body does. A byte that is not UTF-8 becomes U+FFFD, which no workload writes. */
 async function readBody(response: IncomingMessage): Promise<string> {
   const chunks: Buffer[] = [];
   let bytes = 0;
-  for await (const chunk of response) {
-    bytes += (chunk as Buffer).length;
-    if (bytes > mostBodyBytes) throw new Error(`the response is longer than ${mostBodyBytes} bytes`);
-    chunks.push(chunk as Buffer);
-  }
+  await new Promise((resolve, reject) => {
+    response.on('end', resolve).on('error', reject);
+    response.on('data', (chunk: Buffer) => {
+      bytes += chunk.length;
+      if (bytes <= mostBodyBytes) chunks.push(chunk);
+      else response.destroy(new Error(`the response is longer than ${mostBodyBytes} bytes`));
+    });
+  });
   const body = Buffer.concat(chunks).toString();
   const excess = jsonExcess(body);
   if (excess !== null) throw new Error(`the response ${excess}`);
