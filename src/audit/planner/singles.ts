@@ -15,8 +15,8 @@ import { canMix, fits, hasOwnFaults, type Move, type Space } from './space.ts';
 const kindsPerEpisode = 3;
 /** The final reads of a mix take as long as several faults. */
 const kindsPerMix = 6;
-/** One mix tests a kind with every workload, which is worth more than a second episode of another kind. */
-const mixRank = 1.75;
+/** One mix tests a kind with every workload, which is worth more than a second episode of another kind or a known recipe. */
+const mixRank = 1.25;
 
 export function workloadSingles({ workloads }: Space): readonly Opening[] {
   const bestRank = Math.min(...workloads.map(({ rank }) => rank));
