@@ -164,6 +164,8 @@ export interface ConnectContext<S> extends NodeContext<S> {
   readonly random: Random;
   /** Starts a client as a process of its own, which faults can stop. See `command.ts`. */
   readonly spawn: (name: string, program: Program) => ClientPipe;
+  /** Set if the run is known to have no such fault, so that a process is not worth its start. */
+  readonly pausesNoClients?: boolean | undefined;
 }
 
 /** One line for each setting: `--set reads=linearizable|serializable` and what it means. */

@@ -20,6 +20,7 @@ import { call } from './gateway.ts';
 import { guardTransactions } from './guard.ts';
 import { type EtcdWorkload, everything, keyValues, prefixes } from './keys.ts';
 import { revokeAll } from './leases.ts';
+import { lockClient } from './locks.ts';
 import { withLogin } from './login.ts';
 import { etcdTasks } from './tasks.ts';
 import { watchClient } from './watch-client.ts';
@@ -118,15 +119,22 @@ async function prepare(context: ClusterContext<Settings>): Promise<void> {
 async function connect(context: ConnectContext<Settings>): Promise<Client> {
   const { workload, namespace, settings: chosen } = context;
   const lockDeadlineMs = lockDeadlinesMs[workload];
-  if (lockDeadlineMs !== undefined) return await connectToProcess(context, lockDeadlineMs);
+  if (lockDeadlineMs !== undefined) return await connectForLocks(context, lockDeadlineMs);
   if (workload === 'watch') return await watchClient(portOf(context, etcdPort), context);
   const connection = withLogin(await HttpConnection.opened(portOf(context, etcdPort)), context);
   return connectedClient({ connection, workload, namespace, reads: chosen.reads, adds: chosen.adds }, operations);
 }
 
-/** The client is a process of its own, so that a fault can stop it while it holds the lock. */
-async function connectToProcess(context: ConnectContext<Settings>, lockDeadlineMs: number): Promise<Client> {
-  const { node, process: id, random, clock, settings: chosen } = context;
+/** The client is a process of its own if a fault may stop it while it holds the lock. */
+async function connectForLocks(context: ConnectContext<Settings>, lockDeadlineMs: number): Promise<Client> {
+  const { node, process: id, random, clock, namespace, settings: chosen } = context;
+  const common = { namespace, fenced: chosen.lock === 'fenced', lockDeadlineMs };
+  if (context.pausesNoClients)
+    return lockClient(() => withLogin(new HttpConnection(portOf(context, etcdPort)), context), {
+      ...common,
+      clock,
+      random,
+    });
   const command = [process.execPath, compiledFile('client/etcd/lock-client.js')];
   return await commandClient({
     pipe: context.spawn(`client-${id}`, { command }),
@@ -136,9 +144,7 @@ async function connectToProcess(context: ConnectContext<Settings>, lockDeadlineM
       node,
       endpoint: context.endpoint(node, etcdPort),
       connection: { ...context.connection, tls: portOf(context, etcdPort).tls },
-      namespace: context.namespace,
-      fenced: chosen.lock === 'fenced',
-      lockDeadlineMs,
+      ...common,
       seed: random.integer(0, 0x7fff_ffff),
     },
   });

@@ -16,6 +16,8 @@ export interface LockOptions extends Namespaced {
   /** For keeping the lease alive. */
   readonly keeper: Gateway;
   readonly clock: Clock;
+  /** Aborted when the client is closed. */
+  readonly closed: AbortSignal;
   /** Counted from the start of the operation: a client that does not have the lock by then gives up. */
   readonly lockDeadlineMs: number;
 }
@@ -41,7 +43,7 @@ export async function takeLock(name: string, options: LockOptions): Promise<Leas
   const begun = clock.now();
   const { ID: lease } = await withoutEffect(ask('lease/grant', { TTL: String(leaseSeconds) }, options));
   const left = new AbortController();
-  keepAlive(lease, options, left.signal).catch(() => undefined);
+  keepAlive(lease, options, AbortSignal.any([left.signal, options.closed])).catch(() => undefined);
   const leave: LeaseLock['leave'] = async how => {
     left.abort();
     if (how === 'expire') return;

@@ -235,6 +235,7 @@ function withTests(cluster: DockerCluster, tests: RunningTests): OpenSystem {
 interface Connecting {
   readonly context: ClusterContext<Settings>;
   readonly options: OpenOptions;
+  readonly pausesNoClients?: boolean;
 }
 
 type WorkloadData = Pick<ClusterContext<Settings>, 'workload' | 'empty' | 'namespace'>;
@@ -253,7 +254,8 @@ async function openNamespace(
   );
   await waitUntilFormed(description, unprepared, options);
   if (description.prepare) await cluster.sync();
-  const connect = connector(description, cluster, { context, options });
+  const pausesNoClients = options.needs?.has('pause-clients') === false;
+  const connect = connector(description, cluster, { context, options, pausesNoClients });
   return {
     connect: (node, process) => connect(node, process),
     ...(replica && { replica: async node => await replica({ ...context, node }) }),
@@ -261,7 +263,8 @@ async function openNamespace(
 }
 
 /** Clients that know whether the cluster was there before the run. */
-function connector(description: DockerDescription, cluster: DockerCluster, { context, options }: Connecting) {
+function connector(description: DockerDescription, cluster: DockerCluster, connecting: Connecting) {
+  const { context, options, pausesNoClients } = connecting;
   const { random, attach } = options;
   const firstKey = firstFreeKey();
   const connect = async (node: NodeName, process: ProcessId, { endpoint } = context, suffix = ''): Promise<Client> => {
@@ -271,6 +274,7 @@ function connector(description: DockerDescription, cluster: DockerCluster, { con
       endpoint,
       node,
       process,
+      pausesNoClients,
       random: random.fork('client', process),
       spawn: (name, program) => cluster.clientProcesses.spawn(freeName(cluster, name + suffix), program),
     });

@@ -13,7 +13,10 @@ function client(etcd: FakeEtcd) {
   const [work, keeper] = [new HttpConnection({ endpoint, clock }), new HttpConnection({ endpoint, clock })];
   const held: HeldLocks = new Map();
   const invoke = (f: string): Promise<Completion> =>
-    invokeLock({ f, key: 7, value: null }, { work, keeper, clock, lockDeadlineMs: 500, held }).catch(completionOfError);
+    invokeLock(
+      { f, key: 7, value: null },
+      { work, keeper, clock, closed: new AbortController().signal, lockDeadlineMs: 500, held },
+    ).catch(completionOfError);
   return {
     acquire: () => invoke('acquire'),
     release: () => invoke('release'),

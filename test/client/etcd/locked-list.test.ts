@@ -2,7 +2,7 @@ import { setImmediate } from 'node:timers/promises';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { completionOfError } from '../../../src/client/client.ts';
-import { invokeLockedList } from '../../../src/client/etcd/locked-list.ts';
+import { lockClient } from '../../../src/client/etcd/locks.ts';
 import { HttpConnection } from '../../../src/client/http-connection.ts';
 import type { Completion } from '../../../src/history/event.ts';
 import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
@@ -22,21 +22,15 @@ interface Holder extends AsyncDisposable {
 function holder(etcd: FakeEtcd, fenced = false): Holder {
   const clock = new HandClock();
   const endpoint = etcd.endpoint();
-  const [work, keeper] = [new HttpConnection({ endpoint, clock }), new HttpConnection({ endpoint, clock })];
   const random = Random.fromSeed('hold');
-  const invoke = (f: string, value: unknown) =>
-    invokeLockedList({ f, key: null, value }, { work, keeper, clock, random, fenced, lockDeadlineMs }).catch(
-      completionOfError,
-    );
+  const client = lockClient(() => new HttpConnection({ endpoint, clock }), { clock, random, fenced, lockDeadlineMs });
+  const invoke = (f: string, value: unknown) => client.invoke({ f, key: null, value }).catch(completionOfError);
   return {
     clock,
     invoke,
     add: element => invoke('add', element),
     read: () => invoke('read', null),
-    async [Symbol.asyncDispose]() {
-      await work[Symbol.asyncDispose]();
-      await keeper[Symbol.asyncDispose]();
-    },
+    [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
   };
 }
 
@@ -47,6 +41,15 @@ function treat(etcd: FakeEtcd, path: string, treatment: Treatment | (() => Treat
     return typeof treatment === 'function' ? treatment() : treatment;
   };
 }
+
+test('a closed client stops renewing the lock that it holds', async () => {
+  await using etcd = await FakeEtcd.start();
+  const one = holder(etcd);
+  expect((await one.invoke('acquire', null)).type).toBe('ok');
+  expect(one.clock.waitsFor(500)).toBe(true);
+  await one[Symbol.asyncDispose]();
+  expect(one.clock.waitsFor(500)).toBe(false);
+});
 
 const modes = [
   ['unfenced', false],
