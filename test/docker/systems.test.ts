@@ -105,3 +105,14 @@ test('without an engine the error says what to do', async () => {
   expect(stderr).toEqual(mentioning('DOCKER_UNAVAILABLE:', 'unix:///no/such.sock'));
   expect(stderr).toContain('ordeal run toy');
 });
+
+test('the report of an audit counts the workloads that ran alongside, as its output does', async () => {
+  using workplace = new Workplace();
+  const flags = ['-w', 'lin-kv', '-w', 'rw-kv', '-w', 'g-set', '--fault', 'none', '--episodes', '1'];
+  const audit = await workplace.ordeal('audit', 'redis', ...flags);
+  const report = await workplace.ordeal('report', '.', '--format', 'text');
+  for (const { stdout, stderr } of [audit, report]) {
+    const tested = /^ *tested: (.*) without faults/m.exec(stdout)?.[1]?.split(/, | and /);
+    expect(tested?.toSorted(), stdout + stderr).toEqual(['g-set', 'lin-kv', 'rw-kv']);
+  }
+});

@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { exitCode } from '../../base/errors.ts';
+import { groupBy } from '../../base/group-by.ts';
 import { isTrial } from '../../outcome/journal/execution.ts';
 import { decideJob, type JobDecision } from '../../outcome/journal/journal.ts';
 import { excuses, type Standing, standingsOf } from '../../outcome/journal/standing.ts';
@@ -40,11 +41,14 @@ export function mergeWithJournals(
       directory === null ? undefined : runs.get(resolve(directory));
     const starts = decision.standings.flatMap(each => runOf(each)?.startedAt ?? []);
     const at = (starts.length > 0 ? starts : job.map(lastActivity)).toSorted().at(-1) ?? '';
+    const absent = decision.counted.filter(each => !runOf(each));
+    const removed = absent.map(({ execution }) => execution).filter(({ isRemoved }) => isRemoved);
+    const mixes = groupBy(removed, ({ alongside }) => alongside);
     for (const standing of decision.standings) {
       const run = runOf(standing);
-      if (run) merged.set(run, { ...withStanding(run, standing, counted.has(standing)), nightAt: at });
+      const alongside = mixes.get(standing.execution.path ?? '')?.flatMap(({ result }) => result.tested ?? []) ?? [];
+      if (run) merged.set(run, { ...withStanding(run, standing, counted.has(standing)), nightAt: at, alongside });
     }
-    const absent = decision.counted.filter(each => !runOf(each));
     // The user chose only some of its runs.
     if (absent.some(({ execution }) => existsSync(execution.directory ?? ''))) return [];
     // Among other invocations, the records of shards say which are unfinished.

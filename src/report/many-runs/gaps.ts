@@ -25,7 +25,11 @@ function testedIn(runs: readonly ReadRun[], offers: FaultOffers): Omit<Tested, '
   const reaches = runs.map(({ reach }) => present(reach));
   const last = present(reaches.at(-1));
   const workloads = [...new Set(reaches.flatMap(reach => [...reach.workloads, reach.workload]))];
-  const judged = reaches.filter((_, at) => isJudged(present(runs[at])));
+  const judged = runs.flatMap(run => {
+    const reach = present(run.reach);
+    const others = (run.alongside ?? []).flatMap(({ scope }) => (scope ? { ...reach, workload: scope.workload } : []));
+    return isJudged(run) ? [reach, ...others] : others;
+  });
   const hasRoles = last.nodes.length > 1 && reaches.some(({ tellsRoles }) => tellsRoles);
   const faults = [...groupBy(offers(last), ({ kind }) => kind)].flatMap(([kind, offered]) => {
     const roles: readonly HitRole[] =

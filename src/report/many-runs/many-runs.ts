@@ -98,6 +98,7 @@ export function indexOfRuns(source: ReadSource): IndexData {
         reach: ____,
         timeLimitMs: _____,
         tested: _tested,
+        alongside: _alongside,
         nightAt: _nightAt,
         hasReport,
         ...rest
@@ -124,7 +125,9 @@ export function indexOfRuns(source: ReadSource): IndexData {
     isIncomplete: data.missingShards.length > 0,
   });
   const verdict = labelOfExit(exit ?? suite.exit);
-  const tested = ordered.flatMap(run => (verdict === 'pass' && nightName(run) === night ? (run.tested ?? []) : []));
+  const tested = ordered.flatMap(run =>
+    verdict === 'pass' && nightName(run) === night ? [run.tested ?? [], run.alongside ?? []].flat() : [],
+  );
   const decided = {
     ...data,
     verdict,

@@ -32,6 +32,8 @@ export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findi
   readonly reach?: ReadReach;
   /** Missing if the run came to no result. */
   readonly tested?: Scoped | undefined;
+  /** What the workloads tested that passed under the same faults, and have no directory. */
+  readonly alongside?: readonly Scoped[];
 }
 
 export interface ReadReach extends Reach {
