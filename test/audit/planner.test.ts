@@ -285,3 +285,13 @@ test('the first stage shows nearly every fault kind to every workload, and later
   expect(sizes.filter(size => size === 0).length).toBeGreaterThan(5);
   expect(new Set(sizes).size).toBeGreaterThan(4);
 });
+
+test('a workload that fails without faults still meets the first episode of the faults that it was designed for', () => {
+  const planner = new Planner(etcd.space, seeded);
+  planner.noteFinding({ workload: 'watch' });
+  const episodes = draw(planner, singleCount);
+  for (const kind of ['maintenance', 'snapshot-transfer']) {
+    const first = episodes.find(each => kindsOf(each).includes(kind));
+    expect([first.workload.name, first.alongside.length > 10], kind).toEqual(['watch', true]);
+  }
+});

@@ -77,7 +77,13 @@ function faultSingle(kinds: readonly (readonly Move[])[], turn: number): Opening
     rank,
     episode({ space, random }) {
       for (const nodes of space.nodeCounts) {
-        const workload = workloadFor(kinds.flat(), { space, nodes, turn });
+        // The others join its mix anyway. It would not join theirs once it has a finding, which may hide another.
+        const designed = space.workloads.find(
+          each =>
+            peersOf(each, space).length > 0 &&
+            kinds.flat().every(move => each.faults.includes(move.kind) && fits(move, { nodes, workload: each })),
+        );
+        const workload = designed ?? workloadFor(kinds.flat(), { space, nodes, turn });
         if (!workload) continue;
         const setup = { ...(rank === 1 ? revealingSetup : usualSetup)(space, workload), nodes };
         const possible = kindsIn(kinds.flat().filter(move => fits(move, setup)));
