@@ -61,7 +61,7 @@ const parts = {
     await browser.close();
   },
   async throughput() {
-    for (const system of ['toy', 'etcd']) {
+    for (const system of ['toy', 'etcd --set image=built-in']) {
       await compare(`${system}, operations in 2 s`, Number(process.env.ROUNDS ?? 3), build => {
         const out = ordeal(build, `run ${system} --nodes 3 --workload lin-kv --nemesis none --rate 0 --time-limit 2s`);
         const history = readFileSync(join(out, 'latest/history.jsonl'), 'utf8');
