@@ -51,7 +51,9 @@ const overrides = {
       hooks.onRun({ ...decision.verdict, end: decision.end, kinds: [] });
       return decision;
     }`,
-  'cli/audit/live-results.ts': 'export class LiveResults { records = []; update() {} updateIfDue() {} }',
+  'cli/audit/live-results.ts': `
+    export class LiveResults { records = []; }
+    for (const method of Object.getOwnPropertyNames(real.LiveResults.prototype)) LiveResults.prototype[method] ??= () => {};`,
 };
 
 const entry = `
