@@ -61,6 +61,17 @@ describe('a wrapped node', () => {
     ]);
   });
 
+  test('reports no calls until the last of overlapping preparations has ended', async () => {
+    const wrapped = present(fixture.cluster.points);
+    await wrapped.unobserved(async () => {
+      await wrapped.unobserved(() => perform('write inner.tbl x'));
+      await perform('write outer.tbl x');
+    });
+    await perform('write later.tbl x');
+    const files = (await points.known()).map(({ file }) => file);
+    expect(files.filter(file => file.endsWith('.tbl'))).toEqual(['later.tbl']);
+  });
+
   test.each([
     ['is renamed', 'write ra x,move ra rb,write ra x', 'rb'],
     ['is replaced under the same number', 'write sb x,write sa x,redirect sa sb,write sa x', 'sb'],
