@@ -14,7 +14,7 @@ const program = `
   const runs = await checkout.invoke({
     command: 'audit',
     configuration: { nodes: 3 },
-    flags: ['--episodes', '1', '--jobs', '1', '--seed', '1'],
+    flags: ['--episodes', '2', '--jobs', '1', '--seed', '1'],
     system: host => simulatedSystem({ ...host, store: 'raft', code, startMs: 5000, onStart() {} }),
     stopsAt: () => false,
   });

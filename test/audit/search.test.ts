@@ -113,6 +113,24 @@ test.each(['kill', 'pause', 'partition'])('a bug that a storm finds is traced to
   expect(findings).toMatchObject([{ kinds: [kind], families: { length: 1 } }]);
 });
 
+test.each(['toy', 'etcd', 'redis', 'nats', 'postgres'])(
+  'an audit of %s that may end after one episode begins without faults',
+  async system => {
+    const subject = await subjectOf('', { seed: '1', system });
+    const found = await survey(subject, {});
+    const faultCounts = async share => {
+      const audit = new Audit(subject, found, { shard: onlyShard, mostEpisodes: Infinity, ...share });
+      return [await audit.next(), await audit.next()].map(each => each?.planned.plan.schedule.length);
+    };
+    for (const seed of ['1', '2', '3']) {
+      expect(await faultCounts({ seed, mostEpisodes: 1 })).toEqual([0, undefined]);
+      expect((await faultCounts({ seed, bails: true })).map(Boolean)).toEqual([false, true]);
+      expect((await faultCounts({ seed }))[0]).toBeGreaterThan(0);
+      expect((await faultCounts({ seed, bails: true, shard: { index: 1, count: 2 } }))[0]).toBeGreaterThan(0);
+    }
+  },
+);
+
 test('an episode that fails with a storm is repeated without it, and later ones have storms again', async () => {
   const { journal } = await auditWith(under(['power-loss']), { system: 'etcd', mostEpisodes: 12 });
   const kinds = entriesOfType(journal, 'run').flatMap(({ role, planned }) =>

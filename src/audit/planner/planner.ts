@@ -81,6 +81,13 @@ export class Planner {
     for (const { opening, endsWithStorm } of episodes) if (!endsWithStorm) this.repeatable.delete(opening);
   }
 
+  /** Moves the first opening without faults to the front. */
+  beginWithoutFaults(): void {
+    const context = this.contextWith(this.random.fork('calm'));
+    const calm = this.openings.find(opening => opening.episode(context)?.moves.length === 0);
+    if (calm) this.openings = [calm, ...this.openings.filter(other => other !== calm)];
+  }
+
   /** Null when nothing is left to try. */
   next(): Episode | null {
     const random = this.random.fork(this.drawn++);

@@ -48,7 +48,7 @@ export async function planAudits(target: string | undefined, flags: AuditFlags):
   const seed = flags.resumed?.header.seed ?? file.request.seed ?? freshSeed();
   const subjects = await subjectsOf(file, { seed, areChosen: flags.case !== undefined });
   const baselines = baselinesFor(subjects, { ...flags, seed });
-  const share = { seed, shard, mostEpisodes: flags.episodes ?? Infinity };
+  const share = { seed, shard, mostEpisodes: flags.episodes ?? Infinity, bails: Boolean(flags.bail) };
   const pending = subjects.map((subject, at): PendingAudit => {
     const namedWorkloads = subject.request.workload === undefined ? [] : [subject.base.plan.workload, ...moreWorkloads];
     const only = { faults: flags.fault, workloads: flags.workload && namedWorkloads, excluded: flags.excludeWorkload };
