@@ -78,7 +78,8 @@ export class Audit implements EpisodeSource {
     this.data = new DataAndLoadSampler(subject);
     this.number = share.shard.index - share.shard.count;
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
-    // If the first episode can be the last, a storm would be blamed for a bug that needs no fault. Shards begin with both at once.
+    // If the first episode can be the last, a storm would be blamed for a bug that needs no fault.
+    // Shards keep their order: the second one already begins without faults.
     if (share.shard.count === 1 && (share.bails || share.mostEpisodes === 1)) this.planner.beginWithoutFaults();
   }
 
