@@ -12,7 +12,7 @@ import { advertisedNode } from '../../client/routing.ts';
 import type { Invocation } from '../../history/event.ts';
 import type { Endpoint } from '../../runtime/docker/spec.ts';
 import type { Program } from '../../runtime/processes/program.ts';
-import { needsKeyPrefix } from './shared-requests.ts';
+import { needsKeyPrefix, unprovableHeader } from './shared-requests.ts';
 
 export interface OwnClientContext extends ConnectContext<unknown> {
   readonly portsOf: (node: NodeName) => readonly number[];
@@ -72,6 +72,7 @@ export async function cleanUpBy(http: HttpClientSpec | undefined, context: Clean
   await using client = await context.connect();
   for (const key of http?.functions['clean-up-key'] ? keys : [])
     await perform(client, { f: 'clean-up-key', key, value: null }, context);
+  if (http && unprovableHeader(http)) return;
   if (!http || http.functions['clean-up']) await perform(client, { f: 'clean-up', key: null, value: keys }, context);
 }
 

@@ -2,7 +2,8 @@
  * Declared HTTP and gRPC requests on a shared store. ordeal cannot know what a request does, so it insists that each one names
  * the run: through `{run.namespace}`, or through `{key}`, which then starts with the namespace.
  *
- * A store ignores most headers, so the namespace counts only in one that selects a part of the store.
+ * A store ignores most headers, so the namespace counts only in one that selects a part of the store. Where the name of the header
+ * does not say so, `shared/scope-proof.ts` finds out.
  */
 import { type HttpClientSpec, type HttpStep, namespacePlaceholder } from '../../client/http.ts';
 import { notIsolated } from '../../client/namespace.ts';
@@ -44,26 +45,59 @@ function isConfined(
   return isNamed;
 }
 
-/**
- * Whether only a header of unknown meaning keeps `clean-up` from other data. It may then be sent only after reads have shown that the
- * store honours the header.
- */
-export function needsScopeProof(http: HttpClientSpec): boolean {
-  const { 'clean-up': cleanUp, read = [] } = http.functions;
-  if (!cleanUp || isConfined(cleanUp, http, namespacePlaceholder) || !mentions(read, 'key')) return false;
-  const naming = read
+/** Whether the requests of a function name the run without the help of a header of unknown meaning. */
+function namesRun(http: HttpClientSpec, name: string): boolean {
+  const steps = http.functions[name];
+  return steps === undefined || isConfined(steps, http, ...namesIn(name));
+}
+
+function namesIn(name: string): readonly string[] {
+  return name === 'prepare' || name === 'clean-up' ? [namespacePlaceholder] : [namespacePlaceholder, 'key'];
+}
+
+/** The headers of these steps in which the namespace may select data. */
+function namingHeaders(steps: readonly HttpStep[], http: HttpClientSpec): readonly string[] {
+  return steps
     .flatMap(({ headers }) => Object.entries({ ...http.headers, ...headers }))
-    .filter(([name, value]) => !descriptiveHeader.test(name) && mentions(value, namespacePlaceholder));
+    .filter(([name, value]) => !descriptiveHeader.test(name) && mentions(value, namespacePlaceholder))
+    .map(([name]) => name);
+}
+
+/** Whether some function depends on a header of unknown meaning, and reads can show whether the store honours it. */
+export function needsScopeProof(http: HttpClientSpec): boolean {
+  const { read = [] } = http.functions;
+  if (Object.keys(http.functions).every(name => namesRun(http, name))) return false;
   // Reads prove nothing about the header if something else keeps them apart.
   if (read.some(({ path, body }) => mentions([path, body], namespacePlaceholder))) return false;
+  const naming = namingHeaders(read, http);
   return (
     naming.length > 0 &&
-    naming.every(([namespaceHeader]) =>
+    naming.every(namespaceHeader =>
       Object.values(http.functions).every(steps =>
         isConfined(steps, { ...http, namespaceHeader }, namespacePlaceholder),
       ),
     )
   );
+}
+
+/** Whether `prepare` depends on such a header. It comes before the run has any data that could prove something. */
+export function needsEarlyProof(http: HttpClientSpec): boolean {
+  return needsScopeProof(http) && !namesRun(http, 'prepare');
+}
+
+/** The header on which `clean-up` depends, if no read can show that the store honours it. `clean-up` is then never sent. */
+export function unprovableHeader(http: HttpClientSpec): string | undefined {
+  if (namesRun(http, 'clean-up') || needsScopeProof(http)) return undefined;
+  const steps = http.functions['clean-up'] ?? [];
+  return namingHeaders(steps, http).find(namespaceHeader => namesRun({ ...http, namespaceHeader }, 'clean-up'));
+}
+
+export function readsByKey({ headers, functions }: HttpClientSpec): boolean {
+  return mentions([headers, functions['read'] ?? []], 'key');
+}
+
+export function deletes(steps: readonly HttpStep[]): boolean {
+  return steps.some(({ method }) => method === 'DELETE');
 }
 
 /** Keys stay numbers if the requests keep runs apart without them. */
@@ -76,19 +110,20 @@ export function needsKeyPrefix(http: HttpClientSpec): boolean {
 
 /** Whether the names of keys do not show that they are the run's, but a read can. */
 export function needsKeyCheck(http: HttpClientSpec): boolean {
-  const { read } = http.functions;
-  return read !== undefined && mentions([http.headers, read], 'key') && !needsKeyPrefix(http);
+  return http.functions['read'] !== undefined && readsByKey(http) && !needsKeyPrefix(http);
 }
 
 /** Throws `NOT_ISOLATED`. */
 export function requireIsolated(http: HttpClientSpec, { keepsData }: { readonly keepsData: boolean }): void {
   const functions = Object.entries(http.functions);
   for (const [name, steps] of functions) {
-    const names = [namespacePlaceholder, ...(name === 'prepare' || name === 'clean-up' ? [] : ['key'])];
-    if (isConfined(steps, http, ...names) || (name === 'clean-up' && needsScopeProof(http))) continue;
+    if (namesRun(http, name) || (name === 'clean-up' && unprovableHeader(http))) continue;
+    // The workload's requests are sent before the proof.
+    if (needsScopeProof(http) && (lifecycleFunctions.includes(name) || !deletes(steps))) continue;
+    const names = namesIn(name).map(each => `{${each}}`);
     throw notIsolated(
       `client.functions.${name} could touch data that does not belong to the run`,
-      `use ${names.map(each => `{${each}}`).join(' or ')} in each of its requests, except those with only-reads: true; if a header selects the data, name it in system.namespace-header`,
+      `use ${names.join(' or ')} in each of its requests, except those with only-reads: true; if a header selects the data, name it in system.namespace-header`,
     );
   }
   const isAllByKey = functions.every(([, steps]) => mentions(steps, 'key'));

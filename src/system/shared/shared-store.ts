@@ -10,6 +10,7 @@ import { every } from '../../base/time.ts';
 import { newNamespace } from '../../client/namespace.ts';
 import { ownerOf } from '../../runtime/processes/owner.ts';
 import { startReaper } from '../../runtime/processes/start-reaper.ts';
+import { unprovableHeader } from '../described/shared-requests.ts';
 import { clientRoles } from '../docker/client-roles.ts';
 import type { GroupDescription, ProbeContext } from '../docker/description.ts';
 import { missingNow, preparation } from '../docker/formation.ts';
@@ -18,6 +19,7 @@ import type { OpenOptions, OpenSystem } from '../system.ts';
 import { type Connect, connector, contextOf, type SharedContext, type StoreAccess } from './access.ts';
 import { heartbeatMs, type LedgerHeader, StoreLedger } from './ledger.ts';
 import { OwnKeys } from './own-keys.ts';
+import { requireScope, unprovenClient, unusedKey } from './scope-proof.ts';
 import { requireUndisturbed, startStep } from './start-checks.ts';
 import { removeData, undoRun } from './undo.ts';
 
@@ -30,8 +32,6 @@ export interface SharedStore extends Omit<OpenSystem, 'cluster'> {
 
 /** The store is already running, so a wrong address should fail soon. */
 const startMs = 10_000;
-/** Deleted to check permissions. Some stores never accept the name of a deleted object again. */
-const unusedKey = 2 ** 31 - 1;
 
 export async function openSharedStore(
   access: StoreAccess,
@@ -56,7 +56,15 @@ export async function openSharedStore(
       await description.preflight?.({ ...context, node, allowsFull, signal: stop });
       return null;
     });
-  if (!keepsData) {
+  const unproven = unprovenClient(access);
+  if (unproven) {
+    const failure = 'the store could not be shown to honour the header with {run.namespace}';
+    const hint = 'if that header selects the data, name it in system.namespace-header';
+    await startStep({ ...limits, failure, hint }, async stop => {
+      await requireScope({ access, http: unproven, ...context, node: present(nodes[0]), signal: stop });
+      return null;
+    });
+  } else if (!keepsData) {
     const failure = 'the run would not be able to remove its data';
     const hint = 'include the primary and permit deleting names that start with ordeal_, or set system.keep-data: true';
     await startStep({ ...limits, failure, hint }, async stop => {
@@ -84,20 +92,26 @@ export async function openSharedStore(
     await close();
     throw error;
   }
-  const fate = keepsData
-    ? 'stays in the store'
-    : ['is removed at the end', description.residue].filter(Boolean).join('; ');
   return {
     ...queries,
     // Each question may need a TLS handshake and a login, or ssh.
     roleDeadlineMs: 4_000,
     ledger,
     ...prepared,
-    notes: [`the data of this run is named ${namespace} and ${fate}`, ...prepared.notes],
+    notes: [`the data of this run is named ${namespace} and ${fateOfData(access)}`, ...prepared.notes],
     refusal: keys.refusal,
     connect: async (node, process) => keys.guard(await connect(node, process), ledger),
     [Symbol.asyncDispose]: close,
   };
+}
+
+function fateOfData({ choice, description }: StoreAccess): string {
+  const { client, keepsData } = choice.described;
+  if (keepsData) return 'stays in the store';
+  const header = client.type === 'http' && unprovableHeader(client.http);
+  if (header)
+    return `may stay in the store: clean-up is not sent, because no read can show that the store honours the header ${header}; if it does, set system.namespace-header: ${header}`;
+  return ['is removed at the end', description.residue].filter(Boolean).join('; ');
 }
 
 /** None if the key may hold other data. Before `prepare`, it may not be readable. */

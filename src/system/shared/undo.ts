@@ -6,10 +6,9 @@ import { Random } from '../../base/random.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import { messageOf } from '../../client/client.ts';
-import { needsScopeProof } from '../described/shared-requests.ts';
 import { connector, contextOf, type SharedContext, type StoreAccess } from './access.ts';
 import type { StoreLedger } from './ledger.ts';
-import { hasScopedData } from './scope-proof.ts';
+import { hasScopedData, unprovenClient } from './scope-proof.ts';
 
 export const defaultReadyMs = 60_000;
 const removalMs = 120_000;
@@ -24,10 +23,14 @@ export async function undoRun(access: StoreAccess, ledger: StoreLedger): Promise
     const context = contextOf(access, ledger.header);
     // The store may still be recovering from a fault, unless that is still in force.
     const withinMs = problems.length > 0 ? 0 : (description.readyDeadlineMs ?? defaultReadyMs);
-    const attempt = (): Promise<string | null> =>
-      removeData(access, context, [...ledger.keys]).then(() => null, messageOf);
-    const failure = await repeatUntil({ clock, withinMs, everyMs: 500 }, attempt, left => left === null);
-    if (failure !== null) problems.push(`the data named ${context.namespace} was not removed: ${failure}`);
+    const attempt = (): Promise<unknown> =>
+      removeData(access, context, [...ledger.keys]).then(
+        () => null,
+        (error: unknown) => error,
+      );
+    const isFinal = (error: unknown): boolean => error === null || isNotIsolated(error);
+    const failure = await repeatUntil({ clock, withinMs, everyMs: 500 }, attempt, isFinal);
+    if (failure !== null) problems.push(`the data named ${context.namespace} was not removed: ${messageOf(failure)}`);
   }
   if (problems.length > 0) throw cleanUpFailed(problems.join('; '), ledger);
   ledger.remove();
@@ -46,17 +49,22 @@ export async function removeData(access: StoreAccess, context: SharedContext, ke
   const { nodes } = context;
   const cleanUp = present(access.description.cleanUp);
   const connect = connector(access, context, Random.fromSeed(0));
-  const { client } = access.choice.described;
-  const needsProof = client.type === 'http' && needsScopeProof(client.http);
+  const unproven = unprovenClient(access);
   const errors: unknown[] = [];
   for (const [index, node] of nodes.entries()) {
     const limit = { ...context, deadlineMs: removalMs + perKeyMs * keys.length, what: 'the clean-up' };
     await withDeadline(limit, async signal => {
-      if (needsProof && !(await hasScopedData(access, { ...context, node, signal }, keys))) return;
+      if (unproven && !(await hasScopedData({ access, http: unproven, ...context, node, signal }, keys))) return;
       await cleanUp({ ...context, node, keys, signal, connect: () => connect(node, -1 - nodes.length - index) });
     }).catch((error: unknown) => errors.push(error));
+    if (isNotIsolated(errors.at(-1))) throw errors.at(-1);
   }
   if (errors.length < nodes.length) return;
   const reasons = errors.map((error, index) => `${nodes[index]}: ${messageOf(error)}`);
   throw errors.find(error => error instanceof OrdealError) ?? new Error(reasons.join('; '), { cause: errors[0] });
+}
+
+/** One sign that the store ignores the namespace outweighs any later attempt, which may reach a replica that lags. */
+function isNotIsolated(error: unknown): boolean {
+  return error instanceof OrdealError && error.code === 'NOT_ISOLATED';
 }
