@@ -264,7 +264,9 @@ function pathOf(text: string): JsonPath {
 /** Parses the body on the first call. Returns undefined when it is not JSON. */
 function jsonOf({ body }: Pick<HttpAnswer, 'body'>): () => unknown {
   let parsed: { readonly value: unknown } | null = null;
-  return () => (parsed ??= { value: orElse(() => parseWithMarks(body), undefined) }).value;
+  // A parser may ignore a byte order mark (RFC 8259, 8.1).
+  const parse = (): unknown => parseWithMarks(body.replace(/^\ufeff/, ''));
+  return () => (parsed ??= { value: orElse(parse, undefined) }).value;
 }
 
 /** A store that keeps text answers `"101"` for a number, and `"[1,2]"` for a list. */

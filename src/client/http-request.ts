@@ -18,8 +18,8 @@ export interface DeclaredRequest {
   readonly path: string;
   readonly headers?: Texts;
   /**
-   * A text is sent as it is. Anything else is sent as JSON, in which a text that is only a placeholder becomes a JSON
-   * value.
+   * A text is sent as it is, but the parts of the operation are escaped if it is JSON or a form. Anything else is sent as JSON, in
+   * which a text that is only a placeholder becomes a JSON value.
    */
   readonly body?: unknown;
 }
@@ -53,7 +53,7 @@ export function requestFor(
       ...(body === undefined || isText || typed ? {} : { 'content-type': 'application/json' }),
       ...headers,
     },
-    body: body === undefined ? null : isText ? filledText(body, inBody) : toJson(filledJson(body, inBody)),
+    body: body === undefined ? null : isText ? filledBody(body, headers, inBody) : toJson(filledJson(body, inBody)),
   };
 }
 
@@ -69,7 +69,36 @@ export const inJsonText: Encode = text => JSON.stringify(text).slice(1, -1);
 /** How the value of a variable is written into this body. */
 export function encodingOfBody(body: unknown, headers: Texts): Encode {
   const type = (typeof body === 'string' && contentType(headers)) || '';
-  return /urlencoded/i.test(type) ? encodeURIComponent : /json/i.test(type) ? inJsonText : asItIs;
+  if (!/urlencoded/i.test(type)) return /json/i.test(type) ? inJsonText : asItIs;
+  return jsonStart.test(String(body)) ? inJsonText : encodeURIComponent;
+}
+
+const jsonStart = /^\s*(\{\s*"|\[)/;
+const formStart = /^[\w.%&[\]{}:-]+=/;
+const jsonString = /("(?:\\.|[^"\\])*")/s;
+
+/** The type alone does not tell: curl calls every body a form, and a store may keep the whole body as the value. */
+export function syntaxOfBody(body: string, headers: Texts): 'json' | 'form' | 'raw' {
+  const type = contentType(headers) ?? '';
+  if (jsonStart.test(body) || (/json/i.test(type) && /^\s*"/.test(body))) return 'json';
+  return /urlencoded/i.test(type) && formStart.test(body) ? 'form' : 'raw';
+}
+
+/** What a step has captured stays as it is, because a regular expression captures it with its escapes. */
+function filledBody(body: string, headers: Texts, parts: Parts): string {
+  const syntax = syntaxOfBody(body, headers);
+  const fill = (text: string, encode: (value: unknown) => string): string =>
+    text.replace(placeholder, (written, name: string, base64?: string) => {
+      if (!Object.hasOwn(parts, name)) return written;
+      const value = part(parts, name, base64);
+      return placeholders.some(each => each === name) ? encode(value) : textOf(value);
+    });
+  if (syntax === 'raw') return filledText(body, parts);
+  if (syntax === 'form') return fill(body, value => encodeURIComponent(textOf(value)));
+  return body
+    .split(jsonString)
+    .map((text, at) => fill(text, at % 2 === 1 ? value => inJsonText(textOf(value)) : toJson))
+    .join('');
 }
 
 const placeholder = /\{([^{}]+?)(:base64)?\}/g;

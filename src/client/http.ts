@@ -13,8 +13,7 @@ import { mapValues } from '../base/json-object.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { cut } from '../base/text.ts';
 import type { Completion, Invocation } from '../history/event.ts';
-import type { Endpoint } from '../runtime/docker/spec.ts';
-import { type Client, DefiniteError, messageOf, type Transcript, withoutEffect } from './client.ts';
+import { type Client, DefiniteError, type Transcript, withoutEffect } from './client.ts';
 import { grpcConnection } from './grpc/grpc.ts';
 import type { GrpcSpec } from './grpc/spec.ts';
 import {
@@ -29,6 +28,7 @@ import {
   sourceFor,
 } from './http-answer.ts';
 import { type HttpAnswer, HttpConnection, type HttpOptions, type HttpRequest } from './http-connection.ts';
+import { type Exchange, exchange, withEffect } from './http-exchange.ts';
 import { contentType, type DeclaredRequest, type Parts, partsOf, requestFor } from './http-request.ts';
 import { ownName } from './namespace.ts';
 import { type TlsSpec, tlsAt } from './tls.ts';
@@ -62,13 +62,7 @@ export interface HttpStep extends DeclaredRequest {
   readonly onlyReads?: boolean;
 }
 
-export interface RedirectTarget extends Endpoint {
-  readonly node?: string;
-}
-
-export interface HttpClientOptions extends HttpOptions {
-  /** Where another node of the cluster is reached to which a redirect leads; null for the same node. Throws for any other address. */
-  readonly redirected?: (to: URL) => RedirectTarget | null;
+export interface HttpClientOptions extends HttpOptions, Pick<Exchange, 'redirected'> {
   /** What a read returns that finds nothing. @default null */
   readonly empty?: unknown;
   /** Placeholders besides those of the operation. */
@@ -82,29 +76,28 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
   const connection = await (spec.grpc ? grpcConnection(spec.grpc, secured) : HttpConnection.opened(secured));
   let last: Answering | null = null;
 
-  async function carryOut(step: HttpStep, f: string, parts: Parts, signal: AbortSignal): Promise<Ended> {
+  async function carryOut(step: HttpStep, { f, parts, onlyReads, signal }: StepContext): Promise<Ended> {
     last = null;
     const request = requestFor(step, spec, parts);
     const outcomes = outcomesFor(step.outcomes, parts);
     const keep = mapValues(step.keep ?? {}, source => sourceFor(source, parts));
     const answering: Answering = { request, answer: null };
     last = answering;
-    let answer = (answering.answer = await connection.exchange(request, signal));
-    let servedBy: string | undefined;
-    for (let hops = 0; hops < mostRedirects; hops++) {
-      const { status } = answer;
-      const next = outcomes.some(outcome => outcome.status.includes(status)) ? null : nextFor(answer, options);
-      if (next === null) break;
-      servedBy = next.endpoint.node;
-      await using other = new HttpConnection({ ...secured, endpoint: next.endpoint, tls: tlsAt(next.endpoint, tls) });
-      answer = answering.answer = await other.exchange({ ...request, path: next.path }, signal);
-    }
-    const completion = completionOf(outcomes, f, answer, { empty: options.empty, keep });
+    const { answer, completion } = await exchange({
+      request,
+      outcomes,
+      onlyReads,
+      captures: step.keep !== undefined,
+      redirected: options.redirected,
+      interpret: received => completionOf(outcomes, f, received, { empty: options.empty, keep }),
+      async send(sent, endpoint) {
+        if (!endpoint) return (answering.answer = await connection.exchange(sent, signal));
+        await using other = new HttpConnection({ ...secured, endpoint, tls: tlsAt(endpoint, tls) });
+        return (answering.answer = await other.exchange(sent, signal));
+      },
+    });
     const goesOn = completion.type === 'ok' && completion.value === undefined;
-    return {
-      completion: servedBy && completion.type === 'ok' ? { ...completion, servedBy } : completion,
-      kept: goesOn ? keptFrom(keep, answer) : null,
-    };
+    return { completion, kept: goesOn ? keptFrom(keep, answer) : null };
   }
 
   return {
@@ -116,10 +109,13 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
       for (const step of steps) {
         const isLast = step === steps.at(-1);
         const isUntouched = !mayHaveChanged;
-        mayHaveChanged ||= !isHttpRead(f) && !(step.onlyReads ?? (!isLast && /^(GET|HEAD)$/.test(step.method)));
-        const ending = carryOut(step, f, parts, signal);
+        const onlyReads = isHttpRead(f) || (step.onlyReads ?? (!isLast && /^(GET|HEAD)$/.test(step.method)));
+        mayHaveChanged ||= !onlyReads;
+        const ending = carryOut(step, { f, parts, onlyReads, signal });
         const certain = mayHaveChanged ? ending : withoutEffect(ending);
-        const { completion, kept } = await (isUntouched ? certain : ending.catch(withEffect));
+        const { completion, kept } = await certain.catch((error: unknown) => {
+          throw isUntouched ? error : withEffect(error);
+        });
         if (completion.type === 'info' && !mayHaveChanged) return { ...completion, type: 'fail' };
         if (isLast || kept === null) return completion;
         parts = { ...parts, ...kept };
@@ -143,33 +139,17 @@ function declaredFor(
   return { steps: (Object.hasOwn(functions, f) && functions[f]) || [], parts };
 }
 
+interface StepContext {
+  readonly f: string;
+  readonly parts: Parts;
+  readonly onlyReads: boolean;
+  readonly signal: AbortSignal;
+}
+
 interface Ended {
   readonly completion: Completion;
   /** Null when the operation ends here. */
   readonly kept: Parts | null;
-}
-
-/** An earlier step may have changed something, so that this one had no effect proves nothing. */
-function withEffect(error: unknown): never {
-  throw error instanceof DefiniteError ? new Error(messageOf(error), { cause: error }) : error;
-}
-
-const mostRedirects = 3;
-
-/**
- * Where the same request must be sent, because another node has to answer it. A redirect within the node may be the answer to a
- * write that took effect, so it is not followed.
- */
-function nextFor(
-  { status, headers }: HttpAnswer,
-  { redirected }: Pick<HttpClientOptions, 'redirected'>,
-): { readonly endpoint: RedirectTarget; readonly path: string } | null {
-  // `URL` would make a slash of a backslash, and a secret with one could not be found any more.
-  const location = headers.location?.replaceAll('\\', '%5C');
-  if (![301, 302, 307, 308].includes(status) || location === undefined || !URL.canParse(location)) return null;
-  const to = new URL(location);
-  const endpoint = redirected?.(to) ?? null;
-  return endpoint && { endpoint, path: `${to.pathname}${to.search}` };
 }
 
 interface Answering {

@@ -41,7 +41,7 @@ function readInPieces(bytes, size, isHead) {
       const answer = reader.push(bytes.subarray(at, at + size));
       if (answer) return { ...answer };
     }
-    return { ...reader.end() };
+    return { ...reader.end(), mayBeCut: undefined };
   } catch {
     return null;
   }
@@ -58,7 +58,7 @@ const framings = [
   parts => ['Content-Length: -1\r\n', parts.join('')],
   parts => ['Transfer-Encoding: identity\r\n', parts.join('')],
   parts => ['Transfer-Encoding: chunked\r\n', `${chunks(parts)}0\r\n\r\n`],
-  parts => ['transfer-encoding: gzip, Chunked\r\n', `${chunks(parts, ';a=b')}000\r\nLate: 1\r\n\r\n`],
+  parts => ['transfer-encoding: identity, Chunked\r\n', `${chunks(parts, ';a=b')}000\r\nLate: 1\r\n\r\n`],
   parts => ['Transfer-Encoding: chunked\r\n', `${chunks(parts)}zz\r\n\r\n`],
   parts => ['Transfer-Encoding: chunked\r\nContent-Length: 3\r\n', `${chunks(parts)}0\r\n\r\n`],
 ];

@@ -1,17 +1,20 @@
 /** Reads the status line and the headers of an HTTP/1 response (RFC 9112). Ambiguous framing is an error, never a guess. */
 import type { IncomingHttpHeaders } from 'node:http';
 import { ProtocolError } from '../socket-connection.ts';
+import { codingsIn } from './codings.ts';
 
 export interface Head {
   readonly text: string;
   readonly status: number;
   /** The length of the body, or how it ends. */
   readonly framing: number | 'chunked' | 'close';
+  /** Compressions of the body, in the order in which they were applied. */
+  readonly codings: readonly string[];
   readonly keepsAlive: boolean;
 }
 
 const wellFormed = /^HTTP\/\d\.\d \d{3}(?: [^\r\n]*)?(?:\r\n[\w!#$%&'*+.^`|~-]+:[^\r\n]*)*$/;
-const framingHeaders = /\r\n(content-length|transfer-encoding|connection|keep-alive):([^\r]*)/gi;
+const framingHeaders = /\r\n(content-length|content-encoding|transfer-encoding|connection|keep-alive):([^\r]*)/gi;
 
 export function malformed(what: string): ProtocolError {
   return new ProtocolError(`not a valid HTTP response: ${what}`);
@@ -35,6 +38,7 @@ export function parseHead(text: string): Head {
     status: Number(text.slice(9, 12)),
     framing:
       length === undefined ? (/(^|,)\s*chunked\s*$/i.test(encoding ?? '') ? 'chunked' : 'close') : Number(length),
+    codings: codingsIn(`${found.get('content-encoding') ?? ''},${encoding ?? ''}`),
     // A server that closes within a second would often do so under the next request.
     keepsAlive: staysOpen && !/^\s*timeout=[01]\b/.test(found.get('keep-alive') ?? ''),
   };

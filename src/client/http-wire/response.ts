@@ -1,6 +1,8 @@
 /** Reads one HTTP/1 response from the bytes of a connection. */
 import { type IncomingHttpHeaders, maxHeaderSize } from 'node:http';
 import { jsonExcess, limits } from '../../base/limits.ts';
+import { orElse } from '../../base/or-else.ts';
+import { decoded } from './codings.ts';
 import { type Head, headersOf, malformed, parseHead } from './head.ts';
 
 export interface HttpAnswer {
@@ -11,6 +13,8 @@ export interface HttpAnswer {
   readonly body: string;
   /** The driver may have made the status up after losing the connection, so it proves nothing by itself. */
   readonly mayBeLocal?: boolean;
+  /** The body ended with the connection, as it also does when the server dies (RFC 9112, 6.3), and does not show its own end. */
+  readonly mayBeCut?: boolean;
 }
 
 type Part = 'head' | 'body' | 'chunk-size' | 'chunk-end' | 'trailer' | 'done';
@@ -54,8 +58,10 @@ export class ResponseReader {
 
   /** For a connection that the server has closed. Throws unless that is how the body ends. */
   end(): HttpAnswer {
-    if (this.head?.framing === 'close') return answerOf(this.head, this.body);
-    throw this.brokenOff();
+    if (this.head?.framing !== 'close') throw this.brokenOff();
+    const answer = answerOf(this.head, this.body);
+    const isCompressed = this.head.codings.length > 0 && this.bodyBytes > 0;
+    return isCompressed || isClosedJson(answer.body) ? answer : Object.assign(answer, { mayBeCut: true });
   }
 
   /** In the words of `node:http`, which stored histories have. */
@@ -117,9 +123,15 @@ export class ResponseReader {
   }
 }
 
+/** Unlike a number, an object, a list or a string has a last character. */
+function isClosedJson(body: string): boolean {
+  return /^\s*["[{]/.test(body) && orElse(() => JSON.parse(body) !== undefined, false);
+}
+
 /** Most callers never read the headers, which take longer to decode than the body. */
 function answerOf(head: Head, pieces: readonly Buffer[]): HttpAnswer {
-  const body = String(pieces.length === 1 ? pieces[0] : Buffer.concat(pieces));
+  const bytes = pieces.length === 1 && pieces[0] ? pieces[0] : Buffer.concat(pieces);
+  const body = String(decoded(bytes, head.codings));
   const excess = jsonExcess(body);
   if (excess !== null) throw new Error(`the response ${excess}`);
   return {
