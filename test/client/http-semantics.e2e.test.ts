@@ -81,7 +81,10 @@ async function startStore({ encoding, framing, isJson, body: [, , valueIn], redi
     const location = redirects ? `Location: http://127.0.0.1:${ports[1]}/kv\r\n` : '';
     const head = `HTTP/1.1 ${redirects ? redirect.status : 200} X\r\nConnection: close\r\nContent-Encoding: ${encoding}\r\n${location}${length}\r\n`;
     const whole = Buffer.concat([head, ...pieces].map(each => Buffer.from(each)));
-    if (hasDied || death?.node !== node) return void request.socket.end(whole);
+    if (hasDied || death?.node !== node) {
+      request.socket.end(whole);
+      return;
+    }
     hasDied = true;
     if (!death.staysUp) servers[node].close();
     const sent = whole.subarray(0, Math.max(0, head.length + death.bodyBytes));

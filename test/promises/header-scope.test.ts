@@ -25,7 +25,7 @@ const preparing = request => ({ ...functions, prepare: { request, ok: 200 } });
 /** Sets by account and path. The account `shared` holds other data. */
 async function store({ honours = true, needsAccount = false, foreign = { '/orders': [7] } } = {}) {
   const accounts = { shared: structuredClone(foreign) };
-  const server = createServer(async (request, response) => {
+  async function respond(request, response) {
     const body = await text(request);
     const name = (honours && request.headers['x-account']) || 'shared';
     const { method, url } = request;
@@ -34,7 +34,8 @@ async function store({ honours = true, needsAccount = false, foreign = { '/order
     else if (needsAccount && !accounts[name]) response.statusCode = 404;
     else if (method === 'POST') ((accounts[name] ??= {})[url] ??= []).push(Number(body));
     response.end(JSON.stringify(accounts[name]?.[url] ?? []));
-  });
+  }
+  const server = createServer((request, response) => void respond(request, response));
   await once(server.listen(0, '127.0.0.1'), 'listening');
   const workplace = new Workplace();
   process.env['XDG_STATE_HOME'] = join(workplace.out, 'state');
