@@ -33,7 +33,7 @@ export type { History } from './history/history.ts';
 export type { ClientRequest, Episode, FaultName, PlannedFault, PlannedOperation } from './simulation/episode.ts';
 export type { Disk, Machine, SimulatedNode } from './simulation/machine.ts';
 export { simulate } from './simulation/simulate.ts';
-export { toyStore } from './system/toy/simulated.ts';
+export { toyStore } from './simulation/toy-store.ts';
 
 export interface EpisodeOptions {
   /** Generates requests, such as `fc.record({ f: fc.constant('write'), key: fc.constant('x'), value: fc.nat() })`. */

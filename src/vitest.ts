@@ -22,8 +22,7 @@ import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
 import { storePromises } from './config/store-promises.ts';
 import { asUserMeans } from './session/judge-file.ts';
-import { isStuckInFinalReads } from './simulation/final-reads.ts';
-import { withExpectedVisibility } from './simulation/liveness.ts';
+import { isStuckInFinalReads, withExpectedVisibility } from './simulation/expectations.ts';
 
 interface WithModel {
   readonly model: string | Model;

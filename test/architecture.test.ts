@@ -37,15 +37,15 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     why: 'a diagnosis explains what the checkers found, and does not know who reads it',
   },
   simulation: {
-    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads'],
-    why: 'a simulation is pure: only the episode decides what happens',
+    mayImport: ['base', 'history', 'generator', 'checker', 'workloads', 'runtime', 'client', 'system', 'run'],
+    why: 'a simulation records with the phases of a run, and does not know how it will be judged',
   },
   application: {
     mayImport: ['base', 'history'],
     why: 'a recording runs inside of the application, and loads as little as possible there',
   },
   ...each(['fault', 'client', 'system'], {
-    mayImport: ['base', 'history', 'workloads', 'simulation', 'runtime', 'fault', 'client', 'system'],
+    mayImport: ['base', 'history', 'workloads', 'runtime', 'fault', 'client', 'system'],
     why: 'faults, clients and systems act on a cluster and never judge',
   }),
   judge: {

@@ -3,8 +3,8 @@ import type { ProcessId } from '../base/names.ts';
 import type { Clock } from '../base/time.ts';
 import type { Recorder } from '../history/record/recorder.ts';
 import type { OpenSystem } from '../system/system.ts';
-import { type InterpreterOptions, interpret } from './interpreter/interpreter.ts';
-import type { PlannedRun } from './plan.ts';
+import { type InterpreterOptions, interpret, type OperationRecorder } from './interpreter/interpreter.ts';
+import type { Plan, PlannedRun } from './plan.ts';
 
 export interface Stage extends Pick<PlannedRun, 'plan' | 'workload'> {
   readonly open: OpenSystem;
@@ -13,12 +13,21 @@ export interface Stage extends Pick<PlannedRun, 'plan' | 'workload'> {
   readonly signal: AbortSignal;
 }
 
+/** The part of a stage that clients need. A simulation provides it too. */
+export interface ClientStage extends Pick<InterpreterOptions, 'clock' | 'yieldTurn'> {
+  readonly plan: Pick<Plan, 'nodes' | 'operationTimeoutMs'>;
+  readonly open: Pick<OpenSystem, 'connect'>;
+  readonly recorder: OperationRecorder;
+}
+
 /** The nodes and the timeout are those of the plan, unless others are given. */
 export type Asking = Pick<InterpreterOptions, 'generator' | 'threads'> & Partial<InterpreterOptions>;
 
 /** Returns the number of the next process. */
-export async function askClients({ plan, open, recorder, clock }: Stage, asking: Asking): Promise<ProcessId> {
+export async function askClients(stage: ClientStage, asking: Asking): Promise<ProcessId> {
+  const { plan, open, recorder, clock, yieldTurn } = stage;
   const { nodes, operationTimeoutMs } = plan;
   const connect: OpenSystem['connect'] = (node, process) => open.connect(node, process);
-  return (await interpret({ nodes, operationTimeoutMs, connect, recorder, clock, ...asking })).nextProcess;
+  const result = await interpret({ nodes, operationTimeoutMs, connect, recorder, clock, yieldTurn, ...asking });
+  return result.nextProcess;
 }

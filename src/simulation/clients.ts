@@ -5,7 +5,7 @@
  * are needed: an operation is asked by a client that waits for nothing.
  */
 import type { NodeName, ProcessId } from '../base/names.ts';
-import { nanosPerMs } from '../base/time.ts';
+import type { Client } from '../client/client.ts';
 import { historyFromEvents } from '../history/assemble.ts';
 import {
   type Completion,
@@ -18,7 +18,7 @@ import {
 import type { History } from '../history/history.ts';
 import type { LivenessRecord } from '../history/liveness.ts';
 import type { Cluster } from './cluster.ts';
-import type { ClientRequest, PlannedFault } from './episode.ts';
+import { type ClientRequest, invocationOf, type PlannedFault } from './episode.ts';
 
 export const patienceMs = 1000;
 
@@ -36,18 +36,27 @@ export class Clients {
     for (const node of cluster.nodes) this.idle.set(node, []);
   }
 
-  ask(node: NodeName, { f, key = null, value = null }: ClientRequest, onAnswer?: (answer: unknown) => void): void {
+  ask(node: NodeName, request: ClientRequest, onEnd?: (completion: Completion) => void): void {
+    const invocation = invocationOf(request);
     const idle = this.idle.get(node) ?? [];
     const process = idle.shift() ?? this.processes++;
     this.waiting++;
-    this.record({ type: 'invoke', process, node, f, key, value });
-    this.send(node, { f, key, value }, completion => {
+    this.record({ type: 'invoke', process, node, ...invocation });
+    this.send(node, invocation, completion => {
       this.waiting--;
       if (completion.type === 'ok') this.succeeded++;
       if (completion.type !== 'info') idle.push(process);
       this.record({ ...completion, process });
-      if (completion.type === 'ok') onAnswer?.(completion.value);
+      onEnd?.(completion);
     });
+  }
+
+  /** A client that records its operations. */
+  connect(node: NodeName): Client {
+    return {
+      invoke: invocation => new Promise(resolve => this.ask(node, invocation, resolve)),
+      [Symbol.asyncDispose]: async () => undefined,
+    };
   }
 
   /** Sends a request without recording it, and calls back exactly once. */
@@ -98,7 +107,7 @@ export class Clients {
   }
 
   private record(draft: EventDraft): void {
-    const time = Math.round(this.cluster.timeline.nowMs * nanosPerMs);
+    const time = this.cluster.timeline.clock.now();
     this.events.push({ ...draft, index: this.events.length, time });
   }
 }

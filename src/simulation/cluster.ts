@@ -46,6 +46,16 @@ export class Cluster {
     if (this.thrown.length > 0) throw this.thrown[0];
   }
 
+  /** Goes on until the task has ended. It may wait only for simulated time and nodes. */
+  async advanceThrough<T>(task: Promise<T>): Promise<T> {
+    let isOver = false;
+    const ending = task.finally(() => {
+      isOver = true;
+    });
+    const [result] = await Promise.all([ending, this.advance(Infinity, () => isOver)]);
+    return result;
+  }
+
   begin(fault: PlannedFault): void {
     this.activeFaults.faults.add(fault);
     for (const id of fault.nodes) {

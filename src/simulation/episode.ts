@@ -7,6 +7,7 @@
 import { unknownName } from '../base/by-name.ts';
 import { withHintInMessage } from '../base/errors.ts';
 import type { Key, NodeName } from '../base/names.ts';
+import type { Invocation } from '../history/event.ts';
 import type { LivenessMode } from '../history/liveness.ts';
 
 export interface Episode {
@@ -58,6 +59,13 @@ export const simulatedFaults = {
 } as const;
 
 export type FaultName = keyof typeof simulatedFaults;
+
+/** How long the nodes have to agree after healing, and then to accept a write. */
+export const deadlineMs = 10_000;
+
+export function invocationOf({ f, key = null, value = null }: ClientRequest): Invocation {
+  return { f, key, value };
+}
 
 /** Test runners do not check types, and a fault that is misspelt would do nothing. Throws `UNKNOWN_FAULT`. */
 export function requireFault(name: string): void {

@@ -10,12 +10,14 @@ import type { NodeName } from '../base/names.ts';
 import { enumerate } from '../base/text.ts';
 import { yieldToEventLoop } from '../base/time.ts';
 import type { History } from '../history/history.ts';
+import { probeStore } from '../run/liveness/probe-store.ts';
+import { readUntilAgreed } from '../run/read-until-agreed.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
-import { type Episode, requireFault } from './episode.ts';
-import { readFinally } from './final-reads.ts';
-import { checkLiveness } from './liveness.ts';
+import { deadlineMs, type Episode, requireFault } from './episode.ts';
 import type { Machine, SimulatedNode } from './machine.ts';
+import { livenessOptions } from './probe-options.ts';
+import { finalReadsOptions } from './read-options.ts';
 
 /**
  * `start` makes a node. It is called for each of them, and again after each crash.
@@ -33,13 +35,25 @@ export async function simulate(episode: Episode, start: (machine: Machine) => Si
   }
 }
 
+/** The phases of a run. The episode scripts the workload, the faults and their healing; the later phases are those of `run/`. */
 async function run(episode: Episode, start: (machine: Machine) => SimulatedNode): Promise<History> {
-  const { seed, operations, faults, finalReads: reads } = episode;
+  const cluster = startCluster(episode, start);
+  const clients = new Clients(cluster);
+  await runWorkload(cluster, clients, episode);
+  await finalReads(cluster, clients, episode);
+  await checkLiveness(cluster, clients, episode);
+  cluster.stop();
+  return clients.history();
+}
+
+function startCluster(episode: Episode, start: (machine: Machine) => SimulatedNode): Cluster {
   const nodes = Array.from({ length: episode.nodes }, (_, index) => `n${index + 1}`);
   requireNodes(episode, nodes);
-  for (const { kind } of faults) requireFault(kind);
-  const cluster = new Cluster(seed, nodes, start);
-  const clients = new Clients(cluster);
+  for (const { kind } of episode.faults) requireFault(kind);
+  return new Cluster(episode.seed, nodes, start);
+}
+
+async function runWorkload(cluster: Cluster, clients: Clients, { operations, faults }: Episode): Promise<void> {
   const { timeline } = cluster;
   for (const [id, fault] of faults.entries()) {
     timeline.at(fault.atMs, () => {
@@ -57,10 +71,25 @@ async function run(episode: Episode, start: (machine: Machine) => SimulatedNode)
   const ends = [...operations.map(({ atMs }) => atMs), ...faults.map(({ atMs, forMs }) => atMs + forMs)];
   await cluster.advance(Math.max(0, ...ends));
   await clients.answered();
-  if (reads.length > 0) await readFinally(cluster, clients, reads);
-  await checkLiveness(cluster, clients, episode);
-  cluster.stop();
-  return clients.history();
+}
+
+async function finalReads(cluster: Cluster, clients: Clients, episode: Episode): Promise<void> {
+  if (episode.finalReads.length === 0) return;
+  clients.phase('heal');
+  const succeededBefore = clients.succeeded;
+  await cluster.advanceThrough(readUntilAgreed(finalReadsOptions(cluster, clients, episode)));
+  if (clients.succeeded > succeededBefore) return;
+  throw new OrdealError(`no read has succeeded since everything was healed ${deadlineMs / 1000} s ago`, {
+    code: 'NOTHING_ANSWERED',
+    hint: 'unless the nodes rejected the reads: a simulated node may await only its simulated machine, not real timers, files or sockets',
+  });
+}
+
+async function checkLiveness(cluster: Cluster, clients: Clients, episode: Episode): Promise<void> {
+  const options = livenessOptions(cluster, clients, episode);
+  if (options === null) return;
+  const { record } = await cluster.advanceThrough(probeStore(options));
+  clients.liveness(record);
 }
 
 function requireNodes({ operations, faults }: Episode, nodes: readonly NodeName[]): void {

@@ -5,6 +5,7 @@
  * this computer does, such as reading a file, can change what happens.
  */
 import { DeadlineQueue } from '../base/deadline-queue.ts';
+import { type Clock, nanosPerMs } from '../base/time.ts';
 
 /** Taken when the module is loaded, so that a test runner that replaces it later does not stop us. */
 const nextTick = process.nextTick.bind(process);
@@ -13,6 +14,19 @@ export class Timeline {
   nowMs = 0;
   /** In milliseconds. */
   private readonly queue = new DeadlineQueue<() => void>();
+
+  readonly clock: Clock = {
+    now: () => Math.round(this.nowMs * nanosPerMs),
+    schedule: (delayMs, callback) => {
+      let isCancelled = false;
+      this.at(this.nowMs + delayMs, () => {
+        if (!isCancelled) callback();
+      });
+      return () => {
+        isCancelled = true;
+      };
+    },
+  };
 
   at(atMs: number, run: () => void): void {
     this.queue.push(Math.max(atMs, this.nowMs), run);

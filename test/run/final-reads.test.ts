@@ -14,12 +14,10 @@ import type { Completion, Invocation } from '../../src/history/event.ts';
 import type { History } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read/read.ts';
 import { Recorder } from '../../src/history/record/recorder.ts';
-import { finalReads, type FinalReadsEnd } from '../../src/run/final-reads.ts';
+import { type FinalReadsEnd, readUntilAgreed } from '../../src/run/read-until-agreed.ts';
 import { recordOf } from '../../src/outcome/problems.ts';
 import { decideRun } from '../../src/outcome/run.ts';
 import { checkedBy } from '../outcome/checked.ts';
-import type { Plan } from '../../src/run/plan.ts';
-import type { OpenSystem } from '../../src/system/system.ts';
 import { explanations, shortVerdict, verdictOf } from '../checker/verdicts.ts';
 import { FakeClock } from '../fake-clock.ts';
 import { testHeader } from '../history/build.ts';
@@ -67,10 +65,10 @@ async function readFinally(
     },
     [Symbol.asyncDispose]: async () => undefined,
   });
-  const reading = finalReads({
-    plan: { nodes, operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 } as unknown as Plan,
+  const reading = readUntilAgreed({
+    plan: { nodes, operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 },
     workload,
-    open: { connect } as unknown as OpenSystem,
+    open: { connect },
     recorder,
     clock,
     signal: new AbortController().signal,
@@ -193,9 +191,9 @@ test('a queue on one node is drained, and a message that comes late is waited fo
   for (const value of [...messages, late]) accounts.take({ f: 'enqueue', key: null, value }, 'ok');
   void sleep(clock, 3_000).then(() => messages.push(late));
   const invoke = async (): Promise<Completion> => ({ type: 'ok', value: messages.shift() ?? null });
-  const reading = finalReads({
-    plan: { nodes: ['n1'], operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 } as unknown as Plan,
-    open: { connect: async () => ({ invoke, [Symbol.asyncDispose]: async () => undefined }) } as unknown as OpenSystem,
+  const reading = readUntilAgreed({
+    plan: { nodes: ['n1'], operationTimeoutMs: 1_000, convergenceDeadlineMs: 10_000 },
+    open: { connect: async () => ({ invoke, [Symbol.asyncDispose]: async () => undefined }) },
     ...{ workload, accounts, recorder, clock, signal: new AbortController().signal, keys: [], firstProcess: 0 },
   });
   expect([await clock.run(reading), messages]).toEqual(['agreed', []]);
@@ -223,10 +221,10 @@ describe('logs whose answers hold two messages at most', () => {
       },
       [Symbol.asyncDispose]: async () => undefined,
     });
-    const reading = finalReads({
-      plan: { nodes, operationTimeoutMs: 1_000, convergenceDeadlineMs: 2_000 } as unknown as Plan,
+    const reading = readUntilAgreed({
+      plan: { nodes, operationTimeoutMs: 1_000, convergenceDeadlineMs: 2_000 },
       workload: workloadByName('kafka'),
-      open: { connect } as unknown as OpenSystem,
+      open: { connect },
       recorder,
       clock,
       signal: new AbortController().signal,

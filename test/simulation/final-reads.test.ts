@@ -46,3 +46,30 @@ describe.each([1, 3])('on %d nodes', nodes => {
     expect(() => expect(history).toPassCheckers('at-least-once')).toThrowErrorMatchingSnapshot();
   });
 });
+
+describe('the final reads of an episode', () => {
+  const write = { atMs: 0, node: 'n1', f: 'write', key: 'x', value: 1 };
+  const readOf = (key: string) => ({ f: 'read', key });
+
+  test('continue the sessions of its clients, so a stale one breaks sequential consistency', async () => {
+    const asked = { seed: 1, nodes: 1, operations: [write], faults: [], finalReads: [readOf('x')] };
+    const history = await simulate({ ...asked, liveness: 'waived' }, () => ({
+      receive: () => undefined,
+      request: ({ f }) => (f === 'read' ? { type: 'ok', value: null } : { type: 'ok' }),
+    }));
+    expect(history).not.toPassCheckers('sequential', { model: 'register' });
+  });
+
+  test('ask a failing node for every key, and end after ten seconds', async () => {
+    const finalReads = ['a', 'b', 'c', 'd', 'x'].map(readOf);
+    const asked = { seed: 1, nodes: 2, operations: [write], faults: [], finalReads };
+    const history = await simulate({ ...asked, liveness: 'waived' }, ({ id }) => ({
+      receive: () => undefined,
+      request: () => (id === 'n2' ? { type: 'fail' } : { type: 'ok', value: null }),
+    }));
+    const failed = [...history.operations].filter(({ node }) => node === 'n2');
+    expect(failed.slice(0, 5).map(({ key }) => key)).toEqual(['a', 'b', 'c', 'd', 'x']);
+    expect(failed.at(-1).returnTime / 1e9).toBeGreaterThan(9.5);
+    expect(failed.at(-1).returnTime / 1e9).toBeLessThan(11);
+  });
+});

@@ -38,7 +38,7 @@ export interface InterpreterOptions extends ConnectionOptions {
   /** The time from the invocation to the answer, including the time to connect. */
   readonly operationTimeoutMs: number;
   /** When aborted, no operation begins any more; those in flight end by their deadlines at the latest. */
-  readonly signal?: AbortSignal;
+  readonly signal?: AbortSignal | undefined;
   /** The number of the first process: the `nextProcess` of the previous call for the same history. @default 0 */
   readonly firstProcess?: ProcessId;
   /** Called with every event after it was recorded. */
@@ -47,6 +47,8 @@ export interface InterpreterOptions extends ConnectionOptions {
   readonly isFinal?: boolean;
   /** Which outcomes make a thread back off. @default all that have no result */
   readonly isFailure?: (completion: Completion) => boolean;
+  /** Awaited between two rounds. Simulated time must not wait for the event loop. @default yieldToEventLoop */
+  readonly yieldTurn?: (() => Promise<void>) | undefined;
 }
 
 export interface InterpreterResult {
@@ -128,6 +130,7 @@ class Interpretation {
   }
 
   async run(): Promise<InterpreterResult> {
+    const { yieldTurn = yieldToEventLoop } = this.options;
     for (;;) {
       const now = this.options.clock.now();
       this.endOverdue(now);
@@ -144,7 +147,7 @@ class Interpretation {
       if (wakeAt !== null) this.wakeUp.set(wakeAt);
       await new Promise<void>(resolve => (this.resume = resolve));
       // Answers that arrived meanwhile are handled in the same round, and other tasks get their turn.
-      await yieldToEventLoop();
+      await yieldTurn();
       if (this.failure !== null) throw this.failure.error;
     }
   }

@@ -13,7 +13,7 @@ import type { QuorumRecord, QuorumTurn } from '../../history/liveness.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
 import { damagedIn } from '../damaged.ts';
 import { endDeadlineMs } from '../nemesis/heal.ts';
-import { settle } from '../settle.ts';
+import { awaitSettled } from '../phases/settle.ts';
 import type { Stage } from '../stage.ts';
 import type { Leaders } from './leaders.ts';
 
@@ -36,7 +36,7 @@ export async function proveQuorum(options: QuorumOptions): Promise<QuorumRecord>
   const turns: QuorumTurn[] = [];
   for (const nodes of quorumGroups(open.cluster)) turns.push(...(await proveGroup(options, nodes, basis)));
   if (turns.every(({ result }) => result !== 'ok')) fragile.add(open.cluster);
-  await settle(options, plan.convergenceDeadlineMs);
+  await awaitSettled(options, plan.convergenceDeadlineMs);
   return { basis, turns };
 }
 

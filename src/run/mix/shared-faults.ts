@@ -5,11 +5,11 @@
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import type { Recorder } from '../../history/record/recorder.ts';
-import { replicaOf } from '../final-reads.ts';
 import { Ledger } from '../nemesis/ledger.ts';
 import { type NemesisOptions, RunningNemesis } from '../nemesis/nemesis.ts';
 import { slackOf } from '../nemesis/schedule-time.ts';
 import { leaderCandidates } from '../nemesis/scopes.ts';
+import { replicaOf } from '../replica.ts';
 import { Roles } from '../roles.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { Stage } from '../stage.ts';
@@ -25,7 +25,7 @@ export class SharedFaults {
   readonly nemesis: RunningNemesis;
   readonly roles: Roles | null;
   /** Lets the faults begin. */
-  answer: () => void = () => undefined;
+  allow: () => void = () => undefined;
   private readonly runs: Set<Observer>;
   private readonly ledger: Ledger;
   private readonly stop = new AbortController();
@@ -44,7 +44,7 @@ export class SharedFaults {
         slackMs: slackOf(plan),
         ownKinds: first.faults,
         cluster: open.cluster,
-        answered: new Promise(resolve => (this.answer = resolve)),
+        answered: new Promise(resolve => (this.allow = resolve)),
         ...leaderQuestions(first, this.roles),
         recorder: { fault: (phase, fault) => this.record(recorder => recorder.fault(phase, fault)) },
         ledger: this.ledger,
@@ -58,19 +58,16 @@ export class SharedFaults {
     }
   }
 
-  /** Disposing of it takes the run out. The last one heals the cluster. */
-  observedBy(run: Observer): AsyncDisposable {
-    return {
-      [Symbol.asyncDispose]: async () => {
-        if (this.runs.size > 1) {
-          this.runs.delete(run);
-          run.signal.removeEventListener('abort', this.stopIfUnwanted);
-          return this.stopIfUnwanted();
-        }
-        await this.nemesis.heal();
-        this.close();
-      },
-    };
+  /** Takes the run out. The last one heals the cluster. */
+  async leave(run: Observer): Promise<void> {
+    if (this.runs.size > 1) {
+      this.runs.delete(run);
+      run.signal.removeEventListener('abort', this.stopIfUnwanted);
+      this.stopIfUnwanted();
+      return;
+    }
+    await this.nemesis.heal();
+    this.close();
   }
 
   private close(): void {

@@ -9,7 +9,7 @@ import { type BugName, toyBugs } from '../../../src/system/toy/bugs.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { toyEpisodes } from './episodes.ts';
 import { Laws } from './laws.ts';
-import { toyNode, type ToyWorkload } from '../../../src/system/toy/simulated.ts';
+import { toyNode, type ToyWorkload } from '../../../src/simulation/toy-store.ts';
 import { sampled } from '../../sampled.ts';
 
 const checkers: Readonly<Record<Exclude<ToyWorkload, 'rw-kv' | 'lin-kv'>, string>> = {

@@ -3,7 +3,7 @@
  */
 import fc from 'fast-check';
 import { type ClientRequest, type EpisodeOptions, episodes } from '../../../src/fast-check.ts';
-import type { ToyWorkload } from '../../../src/system/toy/simulated.ts';
+import type { ToyWorkload } from '../../../src/simulation/toy-store.ts';
 
 const value = fc.integer({ min: 1, max: 99 });
 /** Few enough that a compare-and-set often finds the value that it expects. */

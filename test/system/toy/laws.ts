@@ -5,7 +5,7 @@
 import type { Command } from '../../../src/system/toy/raft/key-value.ts';
 import type { Entry } from '../../../src/system/toy/raft/persistent-state.ts';
 import { RaftStore } from '../../../src/system/toy/raft/raft-store.ts';
-import type { ToyNodeOptions } from '../../../src/system/toy/simulated.ts';
+import type { ToyNodeOptions } from '../../../src/simulation/toy-store.ts';
 
 export class Laws {
   /** One sentence for each violation. */

@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest';
 import { type Episode, type Machine, type PlannedFault, simulate } from '../../../src/fast-check.ts';
 import type { Operation } from '../../../src/history/operation.ts';
-import { toyNode } from '../../../src/system/toy/simulated.ts';
+import { toyNode } from '../../../src/simulation/toy-store.ts';
 import { mentioning, withSnapshot } from '../../messages.ts';
 
 const nodes = ['n1', 'n2', 'n3', 'n4', 'n5'];

@@ -7,7 +7,7 @@ import { defaultBudget } from '../../../src/checker/checker.ts';
 import { type FaultName, type PlannedFault, simulate } from '../../../src/fast-check.ts';
 import { type BugName, toyBugs } from '../../../src/system/toy/bugs.ts';
 import { RaftStore } from '../../../src/system/toy/raft/raft-store.ts';
-import { toyNode } from '../../../src/system/toy/simulated.ts';
+import { toyNode } from '../../../src/simulation/toy-store.ts';
 
 const all = ['n1', 'n2', 'n3'];
 const fault = (kind: FaultName, nodes: string[], [atMs, endMs]: [number, number]): PlannedFault => ({

@@ -1,22 +1,19 @@
-/** The liveness phase of an episode: after the final reads, the store must still accept a write and show it. */
-import { type Clock, nanosPerMs } from '../base/time.ts';
+/** Describes an episode to the liveness probe of a run. What the store reads and writes is inferred from the history. */
 import { finalOperations } from '../checker/convergence/final-reads.ts';
-import { type EarlierWrites, probeEarlierWrites } from '../generator/earlier-writes.ts';
+import type { EarlierWrites } from '../generator/earlier-writes.ts';
 import { wasProcessed } from '../generator/probe.ts';
-import { type ProbeOptions, runProbe } from '../generator/run-probe.ts';
-import { isForeign } from '../history/event.ts';
+import type { ProbeOptions } from '../generator/run-probe.ts';
 import type { History } from '../history/history.ts';
-import { type LivenessRecord, noObservations } from '../history/liveness.ts';
 import type { Operation } from '../history/operation.ts';
+import type { PreparedProbe, ProbeStoreOptions } from '../run/liveness/probe-store.ts';
 import { inferReadFunctions, isWrite } from '../workloads/writes.ts';
 import { type Clients, patienceMs } from './clients.ts';
 import type { Cluster } from './cluster.ts';
-import type { Episode } from './episode.ts';
-import { deadlineMs } from './final-reads.ts';
+import { deadlineMs, type Episode, invocationOf } from './episode.ts';
 import { conditionalProbe, unconditionalProbe } from './probe.ts';
-import type { Timeline } from './timeline.ts';
 
-export async function checkLiveness(cluster: Cluster, clients: Clients, episode: Episode): Promise<void> {
+/** Null if the store cannot be probed. */
+export function livenessOptions(cluster: Cluster, clients: Clients, episode: Episode): ProbeStoreOptions | null {
   const history = clients.history();
   // A function that the episode also calls with other arguments may both read and write.
   const pureReads = episode.finalReads.filter(({ f }) =>
@@ -27,9 +24,14 @@ export async function checkLiveness(cluster: Cluster, clients: Clients, episode:
   const readFunctions = inferReadFunctions(functions, functions.length > 1 ? pureReads : []);
   const writes = [...history.operations].filter(({ f, input }) => isWrite({ f, value: input }, readFunctions));
   // A lock that was never released may rightly block every further request.
-  if (functions.includes('acquire') && writes.every(({ f }) => f === 'acquire')) return;
-  clients.phase('liveness');
-  clients.liveness({ readFunctions, ...(await observe(cluster, clients, { episode, history, writes })) });
+  if (functions.includes('acquire') && writes.every(({ f }) => f === 'acquire')) return null;
+  return {
+    mode: episode.liveness,
+    isHealed: true,
+    readFunctions,
+    recorder: clients,
+    prepare: () => prepareProbe(cluster, clients, { episode, history, writes }),
+  };
 }
 
 interface Past {
@@ -38,24 +40,22 @@ interface Past {
   readonly writes: readonly Operation[];
 }
 
-async function observe(cluster: Cluster, clients: Clients, past: Past): Promise<Omit<LivenessRecord, 'readFunctions'>> {
+function prepareProbe(cluster: Cluster, clients: Clients, past: Past): PreparedProbe | null {
   const { episode, history } = past;
-  if (episode.liveness === 'waived') return { status: 'waived', ...noObservations };
   const { nodes, timeline } = cluster;
   const send: ProbeOptions['send'] = (node, invocation) =>
     new Promise(resolve => clients.send(node, invocation, resolve));
   const processed = past.writes.filter(({ outcome, output }) => wasProcessed({ type: outcome, value: output }));
   const writes = [...new Set([...processed, ...past.writes])].map(({ f, key, input }) => ({ f, key, value: input }));
-  const finalReads = episode.finalReads.map(({ f, key = null, value = null }) => ({ f, key, value }));
+  const finalReads = episode.finalReads.map(invocationOf);
   const probe =
     unconditionalProbe({ writes, finalReads, nodes, send }) ?? (processed.length > 0 ? conditionalProbe(writes) : null);
-  if (probe === null) return { status: 'never-wrote', ...noObservations };
+  if (probe === null) return null;
 
   const finals = finalOperations(history);
   const readers = nodes.filter(node => finals.findLast(read => read.node === node)?.outcome === 'ok');
   const numbers = writes.flatMap(({ value }) => [value].flat(2).filter(part => typeof part === 'number'));
   let fresh = Math.ceil(numbers.reduce((most, number) => Math.max(most, number), 0));
-  const state = { isOver: false };
   const options: ProbeOptions = {
     probe,
     nodes,
@@ -64,19 +64,14 @@ async function observe(cluster: Cluster, clients: Clients, past: Past): Promise<
     writers: [],
     readers: readers.length > 1 && !probe.isConsumed ? readers : [],
     fresh: () => ++fresh,
-    clock: clockOf(timeline),
+    clock: timeline.clock,
     operationTimeoutMs: patienceMs,
     writeDeadlineMs: deadlineMs,
     // A write may lose against one whose clock was ahead, so the second follows soon.
     checkDeadlinesMs: [patienceMs, deadlineMs],
   };
   // Functions without a `rewrite` may block by design.
-  const earlier = earlierWrites(probe.rewrite ? past.writes : []);
-  const probing = runProbe(options)
-    .then(async observed => ({ ...observed, ...(await probeEarlierWrites(options, observed, earlier)) }))
-    .finally(() => (state.isOver = true));
-  const [observations] = await Promise.all([probing, cluster.advance(Number.POSITIVE_INFINITY, () => state.isOver)]);
-  return { status: 'probed', ...observations };
+  return { options, earlierWrites: earlierWrites(probe.rewrite ? past.writes : []) };
 }
 
 /** One successful write for each function and key. */
@@ -84,34 +79,4 @@ function earlierWrites(writes: readonly Operation[]): EarlierWrites {
   const accepted = writes.filter(({ outcome }) => outcome === 'ok');
   const distinct = new Map(accepted.map(({ f, key, input }) => [JSON.stringify([f, key]), { f, key, value: input }]));
   return { nodes: new Set(accepted.flatMap(({ node }) => node ?? [])), sample: [...distinct.values()] };
-}
-
-/** What a test asserts of a history. */
-export interface Expected {
-  /** Whether the nodes share their data. */
-  readonly isReplicated: boolean;
-  /** Under a custom model, a write need not change what reads return. */
-  readonly hasCustomModel: boolean;
-}
-
-/** An episode is probed before its checkers are named, so demands that they do not make are dropped afterwards. */
-export function withExpectedVisibility(history: History, { isReplicated, hasCustomModel }: Expected): History {
-  const { liveness } = history;
-  // The history of a real run names its workload, which has decided already.
-  if (!liveness || !isForeign(history.header) || liveness.probe.visibility === 'none') return history;
-  const isShown = liveness.probe.checks.some(({ result }) => result === 'ok');
-  if (isReplicated && (isShown || !hasCustomModel)) return history;
-  const visibility = hasCustomModel ? 'none' : 'some-node';
-  return { ...history, liveness: { ...liveness, probe: { ...liveness.probe, visibility } } };
-}
-
-function clockOf(timeline: Timeline): Clock {
-  return {
-    now: () => timeline.nowMs * nanosPerMs,
-    schedule(delayMs, callback) {
-      let pending: (() => void) | null = callback;
-      timeline.at(timeline.nowMs + delayMs, () => pending?.());
-      return () => void (pending = null);
-    },
-  };
 }

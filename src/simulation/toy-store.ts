@@ -1,16 +1,16 @@
 /**
  * The toy stores on simulated machines, with the client that the harness uses for them.
  */
-import { Random } from '../../base/random.ts';
-import { completionOfError } from '../../client/client.ts';
-import { maelstromClient } from '../../client/maelstrom.ts';
-import type { Body } from '../../runtime/stdio/message.ts';
-import type { Machine, SimulatedNode } from '../../simulation/machine.ts';
-import { type BugName, storeOf, toyBugs, toyDefault } from './bugs.ts';
-import { replicaFor } from './gossip/gossip-node.ts';
-import type { Journal } from './journal.ts';
-import { type NodeProgram, type Surroundings, tickMs } from './program.ts';
-import { RaftStore, type RaftStoreOptions } from './raft/raft-store.ts';
+import { Random } from '../base/random.ts';
+import { completionOfError } from '../client/client.ts';
+import { maelstromClient } from '../client/maelstrom.ts';
+import type { Body } from '../runtime/stdio/message.ts';
+import type { Machine, SimulatedNode } from './machine.ts';
+import { type BugName, storeOf, toyBugs, toyDefault } from '../system/toy/bugs.ts';
+import { replicaFor } from '../system/toy/gossip/gossip-node.ts';
+import type { Journal } from '../system/toy/journal.ts';
+import { type NodeProgram, type Surroundings, tickMs } from '../system/toy/program.ts';
+import { RaftStore, type RaftStoreOptions } from '../system/toy/raft/raft-store.ts';
 
 export type ToyWorkload = 'rw-kv' | 'lin-kv' | 'lww-map' | 'g-set' | 'broadcast' | 'g-counter' | 'pn-counter';
 

@@ -1,0 +1,126 @@
+/** Prepares the liveness probe of a run from what its clients have seen: which write, on which nodes, and with what deadlines. */
+import type { NodeName } from '../../base/names.ts';
+import { messageOf } from '../../client/client.ts';
+import type { Generator } from '../../generator/generator.ts';
+import type { ProbeOptions } from '../../generator/run-probe.ts';
+import type { Completion, Invocation, InvokeEvent } from '../../history/event.ts';
+import { isWrite } from '../../workloads/writes.ts';
+import { damagedIn } from '../damaged.ts';
+import { notConnected } from '../interpreter/connection.ts';
+import type { GraceMs } from '../late-timers.ts';
+import type { PlannedRun } from '../plan.ts';
+import type { Asker } from '../self-test/asker.ts';
+import type { Stage } from '../stage.ts';
+import type { Activity } from './activity.ts';
+import { declaredProbe } from './declared-probe.ts';
+import { defaultProbe } from './default-probe.ts';
+import { runDrain } from './drain.ts';
+import type { PreparedProbe } from './probe-store.ts';
+import type { Promptness } from './promptness.ts';
+
+export interface ProbeContext extends Stage, Pick<PlannedRun, 'system'> {
+  readonly activity: Activity;
+  /** The generator of the workload, in the state that it reached. */
+  readonly generator: Generator<Invocation>;
+  readonly readFunctions: readonly string[];
+  /** Whether the final reads agreed before their deadline. */
+  readonly agreed: boolean;
+  readonly graceMs: GraceMs;
+  readonly asker: Asker;
+}
+
+/** Consumes what the workload left behind, which would hide a new write. */
+export async function drainBacklog(context: ProbeContext): Promise<void> {
+  const { plan, workload, activity } = context;
+  const last = latestOf([...activity.lastSuccess.values()]);
+  if (last === undefined) return;
+  const drain = workload.drain?.() ?? activity.backlog?.drain();
+  if (!drain) return;
+  await runDrain(context, {
+    drain,
+    nodes: startingWith(last.node, plan.nodes),
+    firstProcess: activity.nextProcess,
+    deadlineMs: Math.max(deadlines(context).writeDeadlineMs, drain.leastDeadlineMs ?? 0),
+  });
+}
+
+/** Null if no write ever succeeded. */
+export function prepareProbe(context: ProbeContext, promptness: Promptness): PreparedProbe | null {
+  const { plan, asker, activity, generator, readFunctions, clock, signal } = context;
+  const declared = declaredProbe(context);
+  // A custom workload that only reads is probed with its reads.
+  const onlyReads = !declared && [...activity.invoked].every(f => f !== 'txn' && readFunctions.includes(f));
+  const writes = (invocation: Invocation): boolean => onlyReads || isWrite(invocation, readFunctions);
+  const last = latestOf([...activity.lastSuccess.values()].filter(writes));
+  if (last === undefined) return null;
+
+  const { operationTimeoutMs, concurrency: threads } = plan;
+  const lastWrite = { f: last.f, key: last.key, value: last.value };
+  const probe = declared?.probe ?? defaultProbe({ generator, threads, isWrite: writes, lastWrite, activity, clock });
+  const isShared = declared?.isReplicated === true && !probe.isConsumed && !plan.mayDiverge;
+  asker.nextProcess = activity.nextProcess;
+  let fresh = activity.greatestNumber;
+  const options: ProbeOptions = {
+    probe,
+    nodes: startingWith(last.node, plan.nodes),
+    visibility: isShared ? 'every-node' : 'some-node',
+    readers: servingNodes(context, isShared),
+    // Where the workload also reads, a node that served clients may be a read-only replica.
+    writers: readFunctions.length === 0 && activity.finalReaders.size === 0 ? servingNodes(context, false) : [],
+    send: (node, invocation) => promptness.time(node, send(asker, node, invocation)),
+    fresh: () => ++fresh,
+    // A borrowed probe does not know what the final reads of the workload return.
+    settled: isShared && context.agreed && probe === context.workload.probe ? activity.lastFinalResult : undefined,
+    ...deadlines(context),
+    operationTimeoutMs,
+    clock,
+    signal,
+  };
+  const { sample, nodes } = activity.successes.matching(writes);
+  for (const rewritten of sample) activity.earlier.seeLate(rewritten);
+  const intact = new Set([...nodes].filter(node => !damagedIn(context).includes(node)));
+  // The operations of a workload without a probe may block by design.
+  return { options, earlierWrites: declared ? { sample, nodes: intact } : null };
+}
+
+async function send(asker: Asker, node: NodeName, invocation: Invocation): Promise<Completion> {
+  try {
+    const { completion, isLate } = await asker.ask(node, invocation);
+    return isLate ? { ...completion, errorCode: 'timeout' } : completion;
+  } catch (error) {
+    return notConnected(messageOf(error));
+  }
+}
+
+function latestOf(events: readonly InvokeEvent[]): InvokeEvent | undefined {
+  return events.toSorted((a, b) => a.index - b.index).at(-1);
+}
+
+function startingWith(first: NodeName | null, nodes: readonly NodeName[]): readonly NodeName[] {
+  return nodes.toSorted((a, b) => Number(b === first) - Number(a === first));
+}
+
+/** As long as the final reads wait for a silent node. Replicas that have just missed that deadline get no second write. */
+function deadlines(context: ProbeContext): Pick<ProbeOptions, 'writeDeadlineMs' | 'checkDeadlinesMs'> {
+  const { convergenceDeadlineMs: unitMs } = context.plan;
+  const firstMs = context.graceMs() + unitMs;
+  return {
+    writeDeadlineMs: firstMs + 2 * unitMs,
+    checkDeadlinesMs: context.agreed ? [firstMs, 2 * unitMs] : [firstMs],
+  };
+}
+
+function servingNodes({ plan, workload, activity, open }: ProbeContext, isShared: boolean): readonly NodeName[] {
+  const { finalReaders, invoked } = activity;
+  const readers = plan.nodes.filter(node => finalReaders.get(node));
+  // `convergence` reports a node that was silent in the final reads, provided that it had been read before.
+  const isReported =
+    workload.checkers.includes('convergence') && (workload.readFunctions ?? []).every(f => invoked.has(f));
+  const unheard = isReported
+    ? []
+    : plan.nodes.filter(node => activity.servesAlongside(node) && !finalReaders.has(node));
+  // A single reader may be a leader, and another node may have taken over since.
+  return [...(isShared && readers.length > 1 ? readers : []), ...unheard].filter(
+    node => !damagedIn({ open }).includes(node),
+  );
+}

@@ -1,0 +1,45 @@
+/** The liveness probe of runs and simulations: the store must accept a new write and show it, and still accept earlier kinds of writes. */
+import { type EarlierWrites, probeEarlierWrites } from '../../generator/earlier-writes.ts';
+import { type ProbeOptions, runProbe } from '../../generator/run-probe.ts';
+import type { PhaseName } from '../../history/event.ts';
+import { type LivenessMode, type LivenessRecord, noObservations } from '../../history/liveness.ts';
+
+export interface ProbeStoreOptions {
+  readonly mode: LivenessMode | undefined;
+  readonly isHealed: boolean;
+  readonly readFunctions: readonly string[];
+  readonly recorder: { phase(name: PhaseName): unknown };
+  /** Called only if the store is to be probed. Returns null if no write ever succeeded. */
+  readonly prepare: () => PreparedProbe | null | Promise<PreparedProbe | null>;
+}
+
+export interface PreparedProbe {
+  readonly options: ProbeOptions;
+  /** Null if these must not be repeated. */
+  readonly earlierWrites: EarlierWrites | null;
+}
+
+export interface ProbedStore {
+  /** The caller records it, because a quorum proof may add to it. */
+  readonly record: LivenessRecord;
+  /** Null if the store was not probed. */
+  readonly probing: ProbeOptions | null;
+}
+
+export async function probeStore(options: ProbeStoreOptions): Promise<ProbedStore> {
+  const { readFunctions } = options;
+  const notProbed = (status: LivenessRecord['status']): ProbedStore => ({
+    record: { status, readFunctions, ...noObservations },
+    probing: null,
+  });
+  options.recorder.phase('liveness');
+  if (options.mode === 'waived') return notProbed('waived');
+  if (!options.isHealed) return notProbed('not-healed');
+  const prepared = await options.prepare();
+  if (prepared === null) return notProbed('never-wrote');
+
+  const { options: probing, earlierWrites } = prepared;
+  const observations = await runProbe(probing);
+  const repeated = earlierWrites ? await probeEarlierWrites(probing, observations, earlierWrites) : {};
+  return { record: { status: 'probed', readFunctions, ...observations, ...repeated }, probing };
+}

@@ -1,0 +1,41 @@
+/** Heal: undoes every fault, and lets the remaining spares join. One run does this for all of a mix. */
+import type { RunFacts } from '../facts.ts';
+import { type GraceMs, graceForLateTimers } from '../late-timers.ts';
+import type { RunningNemesis } from '../nemesis/nemesis.ts';
+import { savePoints } from '../nemesis/points.ts';
+import { joinSpares } from '../spares.ts';
+import type { PhaseResult, StartedRun } from './phase.ts';
+import type { RunningFaults } from './workload.ts';
+
+export interface Healed extends PhaseResult {
+  /** Whether every fault was undone, and every node has recovered. */
+  readonly isHealed: boolean;
+  readonly graceMs: GraceMs;
+}
+
+type Healing = Required<Pick<RunFacts, 'errors' | 'notReady' | 'skipped' | 'unended'>>;
+
+export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise<Healed> {
+  run.recorder.phase('heal');
+  const { errors, notReady, skipped, unended } = await run.mix.together(run, all => {
+    const active = all.find(each => !each.signal.aborted);
+    return healCluster(active ?? run, nemesis);
+  });
+  const graceMs = graceForLateTimers(run, run.clock);
+
+  const notes = unended.map(fault => `fault #${fault.id} (${fault.kind}): ${fault.description} (${fault.evidence})`);
+  const pointNotes = await savePoints(run, nemesis.chosen);
+  notes.push(...pointNotes);
+  return {
+    isHealed: errors.length === 0 && notReady.length === 0,
+    graceMs,
+    facts: { errors, notReady, skipped, notes, ...(unended.length > 0 && { unended }) },
+  };
+}
+
+async function healCluster(run: StartedRun, nemesis: RunningNemesis): Promise<Healing> {
+  await nemesis.heal();
+  const hasRecovered = nemesis.errors.length === 0 && nemesis.notReady.length === 0;
+  const { errors, notReady } = hasRecovered ? await joinSpares(run) : nemesis;
+  return { errors: [...errors], notReady: [...notReady], skipped: [...nemesis.skipped], unended: nemesis.unended() };
+}

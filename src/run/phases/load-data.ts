@@ -1,0 +1,39 @@
+/** Load data: writes what precedes the workload, and records what earlier runs left on the cluster. */
+import type { ProcessId } from '../../base/names.ts';
+import type { Invocation } from '../../history/event.ts';
+import { askedOperations, carryOutBy } from '../carried-out.ts';
+import { type ColdData, writeColdData } from '../cold-data.ts';
+import { padValues } from '../padded-values.ts';
+import type { CheckedClient } from './check-client.ts';
+import type { PhaseResult, StartedRun } from './phase.ts';
+
+export interface LoadedData extends PhaseResult {
+  readonly cold: ColdData | null;
+  /** Acknowledged in earlier runs on this cluster. They must survive this one too. */
+  readonly earlierWrites: readonly Invocation[];
+  readonly nextProcess: ProcessId;
+}
+
+export async function loadData(run: StartedRun, client: CheckedClient): Promise<LoadedData> {
+  await run.tests?.first();
+  wrapClients(run);
+  const earlier = run.earlierData?.recall(run, client.nextProcess);
+  const cold = await writeColdData(run, client.nextProcess);
+
+  const notes: string[] = [];
+  if (earlier) notes.push(earlier.note);
+  if (cold) notes.push(...cold.notes);
+  return {
+    cold,
+    earlierWrites: earlier?.writes ?? [],
+    nextProcess: cold?.nextProcess ?? client.nextProcess,
+    facts: cold ? { notes, dataKinds: cold.kinds } : { notes },
+  };
+}
+
+/** From here on, clients pad values and translate the workload's operations. The client check needed them as they are. */
+function wrapClients({ plan, workload, system, open }: StartedRun): void {
+  if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes);
+  const { carryOut } = askedOperations(workload, system);
+  if (carryOut) carryOutBy(carryOut, open);
+}

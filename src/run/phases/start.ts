@@ -1,0 +1,97 @@
+/** Start: brings the system up within a deadline, prepared for the faults of its schedule. */
+import { formatVersion } from '../../base/format-version.ts';
+import { Random } from '../../base/random.ts';
+import { hideIn } from '../../base/secrets/secrets.ts';
+import { withDeadline } from '../../base/time.ts';
+import { requireStates } from '../../fault/awaited-state.ts';
+import { sparesOf } from '../../fault/founders.ts';
+import { capabilitiesFor, requireCapabilities } from '../../fault/kinds/catalogue.ts';
+import type { OpenSystem } from '../../system/system.ts';
+import { withRole } from '../../system/upgrade-system.ts';
+import { workloads } from '../../workloads/catalogue.ts';
+import { askedOperations } from '../carried-out.ts';
+import { countCrossings } from '../crossings.ts';
+import { Meeting } from '../mix/meeting.ts';
+import { leaderNote } from '../nemesis/notes.ts';
+import { OwnTestsRun } from '../own-tests.ts';
+import type { Recording } from '../recording.ts';
+import { writeJson } from '../run-directory.ts';
+import type { RunOptions } from '../run-options.ts';
+import type { PhaseResult, StartedRun } from './phase.ts';
+
+/** Disposing of it leaves the mix and stops the system. */
+export type Started = StartedRun & PhaseResult & AsyncDisposable;
+
+const openDeadlineMs = 30_000;
+
+export async function start(options: RunOptions, recording: Recording): Promise<Started> {
+  recording.recorder.phase('start');
+  const random = Random.fromSeed(options.plan.seed);
+  const open = withRole(await openSystem(options, random));
+  try {
+    return watchSystem({ ...options, ...recording, open, random });
+  } catch (error) {
+    await open[Symbol.asyncDispose]();
+    throw error;
+  }
+}
+
+async function openSystem(options: RunOptions, random: Random): Promise<OpenSystem> {
+  const { plan, system, clock, signal } = options;
+  const { of } = askedOperations(options.workload, system);
+  requireStates(plan.schedule, state => system.states?.includes(state) ?? true);
+  const deadlineMs = system.openDeadlineMs ?? openDeadlineMs;
+  return await withDeadline({ clock, signal, deadlineMs, what: `start of ${system.name}` }, async stop => {
+    const open = await system.open({
+      nodes: plan.nodes,
+      workload: of,
+      empty: workloads.find(({ name }) => name === of)?.empty,
+      random: random.fork('system'),
+      clock,
+      directory: options.directory.path,
+      latency: plan.latency,
+      network: plan.network,
+      attach: plan.attach,
+      topology: plan.topology,
+      ...(options.onProgress ? { onProgress: options.onProgress } : {}),
+      needs: capabilitiesFor(plan.schedule, options.faults),
+      spares: sparesOf(plan, options.faults),
+      onCapabilities: available => requireCapabilities(plan.schedule, available, options.faults),
+      signal: stop,
+    });
+    // The deadline has passed, so nobody else will stop this system.
+    if (stop.aborted) await open[Symbol.asyncDispose]();
+    return open;
+  });
+}
+
+function watchSystem(run: RunOptions & Recording & Pick<StartedRun, 'open' | 'random'>): Started {
+  const { plan, open, directory, misconfiguration } = run;
+  if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
+  void open.refusal?.then(error => misconfiguration.end(error));
+
+  const crash = new AbortController();
+  void open.cluster.crashed.then(sentence => crash.abort(new Error(sentence)));
+  const endings = [run.signal, crash.signal, misconfiguration.signal];
+  if (run.enough) endings.push(run.enough);
+  const signal = AbortSignal.any(endings);
+
+  const notices = leaderNote(plan, open);
+  for (const notice of notices) run.onNotice?.(notice);
+
+  const mix = run.mix ?? new Meeting().join();
+  return {
+    ...run,
+    signal,
+    userSignal: run.signal,
+    crashSignal: crash.signal,
+    mix,
+    tests: open.tests ? new OwnTestsRun({ ...run, signal, tests: open.tests }) : null,
+    crossings: countCrossings(open.cluster.maintenance),
+    facts: { notes: [...notices, ...(open.notes ?? [])] },
+    async [Symbol.asyncDispose]() {
+      mix[Symbol.dispose]();
+      await open[Symbol.asyncDispose]();
+    },
+  };
+}

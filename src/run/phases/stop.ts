@@ -1,0 +1,84 @@
+/** Stop: collects the facts of the run while its nodes still exist. Leaving the scope of the run then stops them. */
+import { hideIn } from '../../base/secrets/secrets.ts';
+import type { ReportedText } from '../../history/own-tests/recorded-operations.ts';
+import { correctLevel } from '../correct-level.ts';
+import { withCrossings } from '../crossings.ts';
+import { damageNotes } from '../damaged.ts';
+import type { Reach, RunFacts } from '../facts.ts';
+import { noLeaderNote, skippedNote } from '../nemesis/notes.ts';
+import { addRecorded } from '../recorded-operations.ts';
+import type { Healed } from './heal.ts';
+import { mergeFacts, type PhaseResult, type StartedRun } from './phase.ts';
+import type { RunningFaults } from './workload.ts';
+
+export interface Stopped {
+  readonly facts: RunFacts;
+  /** The operations that a test template recorded itself. */
+  readonly recorded: readonly ReportedText[];
+}
+
+interface Inputs {
+  readonly faults: RunningFaults;
+  readonly healed: Healed;
+  /** The results of the phases that have facts to store, in order. */
+  readonly phases: readonly PhaseResult[];
+}
+
+export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
+  const { plan, open, crashSignal, enough } = run;
+  await run.tests?.collect();
+  const all = inputs.phases.map(({ facts }) => facts);
+  all.push({ notes: await closingNotes(run, inputs) });
+  const doubts = open.takeDoubts?.() ?? [];
+  if (doubts.length > 0) all.push({ doubts });
+  if (crashSignal.aborted) all.push({ crashed: (crashSignal.reason as Error).message });
+
+  // No fault or role may be recorded after the stop, and the other runs of a mix must not wait for this one.
+  await inputs.faults[Symbol.asyncDispose]();
+  run.mix[Symbol.dispose]();
+  const services = (await open.services?.()) ?? [];
+  run.recorder.phase('stop');
+
+  const facts = { ...hideIn(withCrossings(mergeFacts(all), run.crossings())) };
+  facts.interrupted = run.userSignal.aborted;
+  if (open.documentedLevels && !plan.isConsistencyChosen) facts.documentedLevels = open.documentedLevels;
+  const untouched = run.touched.untouched(services);
+  if (untouched.length > 0) facts.untouched = untouched;
+  facts.reach = reachOf(run);
+  if (enough?.aborted) facts.endedEarly = (enough.reason as Error).message;
+  return { facts, recorded: open.tests?.recorded() ?? [] };
+}
+
+/** Rewrites the closed history with what was known only at the end, and returns the final facts. */
+export function amendHistory(path: string, { facts, recorded }: Stopped): RunFacts {
+  if (facts.documentedLevels) correctLevel(path, facts.documentedLevels);
+  const { model, error } = addRecorded(path, recorded);
+  const amended = { ...facts };
+  if (error !== undefined) amended.errors = [...facts.errors, error];
+  if (model !== undefined) amended.model = model;
+  return amended;
+}
+
+async function closingNotes(run: StartedRun, { faults, healed }: Inputs): Promise<readonly string[]> {
+  const { plan, open, tests } = run;
+  const notes = [
+    open.takeNotes?.() ?? [],
+    faults.roles ? noLeaderNote(plan, faults.roles.hasLed) : [],
+    skippedNote(healed.facts.skipped ?? [], plan.schedule.length),
+    faults.nemesis.failovers.notes(),
+    tests?.notes ?? [],
+    await damageNotes(run),
+    open.cluster.power?.limits?.() ?? [],
+  ].flat();
+  if (!healed.isHealed) notes.push('there were no final reads, because not everything could be healed');
+  return notes;
+}
+
+function reachOf({ system, open, hits }: StartedRun): Reach {
+  return {
+    workloads: system.workloads,
+    capabilities: [...open.cluster.capabilities],
+    tellsRoles: hits.hasLeader,
+    hits: hits.all,
+  };
+}

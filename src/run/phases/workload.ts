@@ -1,0 +1,186 @@
+/** Workload and faults: the clients, or the commands of a test template, work while the nemesis injects faults. */
+import { present } from '../../base/assert.ts';
+import type { Key, Nanos, ProcessId } from '../../base/names.ts';
+import { Random } from '../../base/random.ts';
+import { nanosPerMs, nanosPerSecond } from '../../base/time.ts';
+import type { Accounts } from '../../generator/accounts.ts';
+import type { Generator } from '../../generator/generator.ts';
+import type { Inventory } from '../../generator/inventory.ts';
+import { keysForFinalReads } from '../../generator/keys.ts';
+import { burstGapNanos, floodGapNanos, type LoadAt, loadWindows, withPauses } from '../../generator/load.ts';
+import { around } from '../../generator/step.ts';
+import { staggerWithBursts, timeLimit } from '../../generator/timing.ts';
+import { keysOf } from '../../generator/workload.ts';
+import type { Invocation, InvokeEvent } from '../../history/event.ts';
+import { builtInOf } from '../../workloads/catalogue.ts';
+import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
+import { declaredProbe } from '../liveness/declared-probe.ts';
+import { SharedFaults } from '../mix/shared-faults.ts';
+import type { RunningNemesis } from '../nemesis/nemesis.ts';
+import { slackOf } from '../nemesis/schedule-time.ts';
+import { WaitingReads } from '../nemesis/waiting-reads.ts';
+import type { Roles } from '../roles.ts';
+import { takesClients } from '../spares.ts';
+import { askClients, type Stage } from '../stage.ts';
+import type { LoadedData } from './load-data.ts';
+import type { StartedRun } from './phase.ts';
+
+/** Disposing of it takes the run out of the shared faults. The last run of a mix to do so heals the cluster. */
+export interface RunningFaults extends AsyncDisposable {
+  readonly nemesis: RunningNemesis;
+  readonly roles: Roles | null;
+  /** The nemesis injects nothing until this is called. */
+  readonly allow: () => void;
+}
+
+/** What the later phases must know about the clients' operations. */
+export interface WorkloadResult {
+  readonly keys: readonly Key[];
+  /** Null when it is enough that the nodes agree. */
+  readonly accounts: Accounts | null;
+  readonly inventory: Inventory | undefined;
+  readonly nextProcess: ProcessId;
+  /** The generator of the workload, in the state that it reached. */
+  readonly generator: Generator<Invocation>;
+}
+
+interface Inputs {
+  readonly data: LoadedData;
+  readonly faults: RunningFaults;
+}
+
+/** Waits until every run of the mix has loaded its data, and starts one nemesis for all of them. */
+export async function startFaults(run: StartedRun): Promise<RunningFaults> {
+  await run.mix.together(null, () => undefined);
+  run.recorder.phase('main');
+  const shared = await run.mix.together(run, all => new SharedFaults(all));
+  let hasLeft = false;
+  return {
+    nemesis: shared.nemesis,
+    roles: shared.roles,
+    allow: shared.allow,
+    async [Symbol.asyncDispose]() {
+      if (hasLeft) return;
+      hasLeft = true;
+      await shared.leave(run);
+    },
+  };
+}
+
+/** Lasts until the time limit or the abort. Returns null for a test template, which has no clients. */
+export async function runWorkload(run: StartedRun, { data, faults }: Inputs): Promise<WorkloadResult | null> {
+  const { open, tests } = run;
+  if (open.tests && tests) {
+    faults.allow();
+    open.tests.onQuiet = durationMs => faults.nemesis.quiet(durationMs);
+    await tests.main();
+    return null;
+  }
+  const result = await runClients({ ...run, signal: endOfWorkload(run, faults.nemesis) }, { data, faults });
+  for (const write of data.earlierWrites) {
+    result.inventory?.take(write, 'ok');
+    result.accounts?.take(write, 'ok');
+  }
+  return result;
+}
+
+function endOfWorkload({ plan, signal, wrapUp }: StartedRun, nemesis: RunningNemesis): AbortSignal {
+  const endings = [signal];
+  if (wrapUp) endings.push(wrapUp);
+  if (plan.isElastic) endings.push(nemesis.signalAt(plan.timeLimitMs));
+  return AbortSignal.any(endings);
+}
+
+async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<WorkloadResult> {
+  const { plan, workload, system, signal } = run;
+  const random = run.random.fork('workload');
+  const keys = new Set<Key>();
+  const pending = new Map<ProcessId, InvokeEvent>();
+  const accounts = system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
+  const inventory = workload.inventory?.();
+  const { nodes, concurrency, activeKeys } = plan;
+  const load = loadOf(run);
+  let generator = workload.main({
+    random,
+    nodes,
+    concurrency,
+    activeKeys,
+    samples: data.cold?.values,
+    clientFeatures: builtInOf(workload) && system.clientFeatures,
+    isFlood: load.isFlood,
+  });
+  const main = tracked(generator, latest => (generator = latest));
+  const readFunctions = readFunctionsOf(workload, []);
+  // Faults wait for a successful write, so that a store that they stop is known to have worked.
+  const knowsWrites = declaredProbe(run) !== null;
+  await using waiting = new WaitingReads(run, faults.nemesis.failovers, data.nextProcess);
+  const paced = underLoad({ ...run, ...load }, random.fork('stagger'), main);
+  const nextProcess = await askClients(run, {
+    generator: timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced),
+    threads: concurrency,
+    takesClients: node => takesClients(run, node),
+    signal,
+    firstProcess: waiting.nextProcess,
+    onEvent(event) {
+      if (event.type === 'invoke') {
+        for (const key of keysOf(workload, event)) keys.add(key);
+        pending.set(event.process, event);
+        return;
+      }
+      const invocation = present(pending.get(event.process));
+      if (event.type === 'ok') {
+        const hasWritten = isWrite(invocation, readFunctions);
+        if (hasWritten || !knowsWrites) faults.allow();
+        if (hasWritten) waiting.noteWrite(invocation);
+      }
+      accounts?.take(invocation, event.type, event.value);
+      inventory?.take(invocation, event.type);
+      // Its process retires.
+      if (event.type === 'info') pending.delete(event.process);
+    },
+  });
+  return { keys: keysForFinalReads(inventory?.keys() ?? [...keys]), accounts, inventory, nextProcess, generator };
+}
+
+interface Load {
+  readonly loadAt: LoadAt;
+  readonly isFlood: (time: Nanos) => boolean;
+}
+
+function loadOf({ plan, workload, system, clock }: StartedRun): Load {
+  const canFlood = builtInOf(workload)?.hasStreams && system.clientFeatures?.includes('back-pressure');
+  // On a busy host, filling the buffers takes seconds.
+  const stretch = canFlood && plan.load?.every(each => each === 'slow-readers') ? 2 : 1;
+  // The workloads of a mix have the same seed, and so fall silent together.
+  const loadAt = loadWindows(plan.load ?? [], Random.fromSeed(plan.seed).fork('load'), { start: clock.now(), stretch });
+  return { loadAt, isFlood: canFlood ? time => loadAt(time)?.floods === true : () => false };
+}
+
+function underLoad(
+  { plan, workload, loadAt, isFlood }: Stage & Load,
+  random: Random,
+  main: Generator<Invocation>,
+): Generator<Invocation> {
+  const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
+  const burstGapAt = (time: Nanos): Nanos | null => {
+    if (isFlood(time)) return Math.min(meanIntervalNanos, floodGapNanos);
+    return loadAt(time)?.pattern === 'bursts' ? burstGapNanos : null;
+  };
+  const paced = staggerWithBursts({ meanIntervalNanos, random, batchSize: plan.batchSize, burstGapAt }, main);
+  if (!plan.load) return paced;
+  return withPauses({ loadAt, nodeCount: plan.nodes.length, readFunctions: readFunctionsOf(workload, []) }, paced);
+}
+
+/** Reports the state of `inner` after each event. */
+function tracked<T>(inner: Generator<T>, report: (latest: Generator<T>) => void): Generator<T> {
+  const wrap = (changed: Generator<T>): Generator<T> => tracked(changed, report);
+  const self: Generator<T> = {
+    next: context => around(inner.next(context), self, inner, wrap),
+    after(event, thread) {
+      const changed = inner.after(event, thread);
+      report(changed);
+      return changed === inner ? self : wrap(changed);
+    },
+  };
+  return self;
+}

@@ -1,0 +1,71 @@
+/** The history of a run while it is being written, and the watchers that learn from its events. */
+import { formatVersion } from '../base/format-version.ts';
+import { wallTime } from '../base/time.ts';
+import { Leadership } from '../checker/convergence/leadership.ts';
+import type { HistoryHeader } from '../history/event.ts';
+import { Recorder } from '../history/record/recorder.ts';
+import { Hits } from './hits.ts';
+import { watchLeadership } from './leadership-watch.ts';
+import { Activity } from './liveness/activity.ts';
+import { MisconfigurationWatch } from './misconfiguration-watch.ts';
+import { describeSystem } from './plan.ts';
+import type { RunOptions } from './run-options.ts';
+import { Touched } from './touched.ts';
+
+export interface Recording {
+  readonly recorder: Recorder;
+  readonly hits: Hits;
+  readonly touched: Touched;
+  readonly activity: Activity;
+  readonly misconfiguration: MisconfigurationWatch;
+  readonly leadership: Leadership;
+}
+
+/** Disposing of the result closes the history. */
+export function startRecording(options: RunOptions): Recording & AsyncDisposable {
+  const hits = new Hits();
+  const touched = new Touched();
+  const activity = new Activity(options.workload.backlog?.());
+  const misconfiguration = new MisconfigurationWatch();
+  const leadership = new Leadership();
+  const seeLeadership = watchLeadership(leadership);
+  const recorder = Recorder.create({
+    path: options.directory.history,
+    clock: options.clock,
+    header: headerOf(options),
+    onLines: options.onLines,
+    onEvent(event) {
+      hits.see(event);
+      touched.see(event);
+      activity.see(event);
+      misconfiguration.see(event);
+      seeLeadership(event);
+      options.onEvent?.(event);
+    },
+  });
+  return {
+    recorder,
+    hits,
+    touched,
+    activity,
+    misconfiguration,
+    leadership,
+    [Symbol.asyncDispose]: () => recorder[Symbol.asyncDispose](),
+  };
+}
+
+function headerOf({ plan, workload, system }: RunOptions): HistoryHeader {
+  const operationsOf = system.workloads.includes(workload.name) ? undefined : workload.operationsOf;
+  return {
+    ordeal: formatVersion,
+    system: describeSystem(plan),
+    workload: plan.workload,
+    ...(operationsOf !== undefined && { operationsOf }),
+    model: workload.model?.name ?? null,
+    answers: workload.answers,
+    ...(plan.consistency !== undefined && { consistency: plan.consistency }),
+    seed: plan.seed,
+    nodes: plan.nodes,
+    startedAt: wallTime(),
+  };
+}

@@ -1,0 +1,27 @@
+/** The facts of a run are those of its phases. */
+import { expect, test } from 'vitest';
+import { mergeFacts } from '../../src/run/phases/phase.ts';
+
+test('lists accumulate in the order of the phases', () => {
+  const facts = mergeFacts([
+    { notes: ['start'] },
+    { errors: ['heal'], notReady: ['n1'], notes: ['heal'] },
+    { notReady: ['cluster'], stalled: true },
+    { errors: ['proof'] },
+  ]);
+  expect(facts).toMatchObject({
+    notes: ['start', 'heal'],
+    errors: ['heal', 'proof'],
+    notReady: ['n1', 'cluster'],
+    stalled: true,
+  });
+});
+
+test('optional lists are omitted when they are empty, as in stored runs', () => {
+  expect(mergeFacts([{ notes: [], notReady: [] }])).toStrictEqual({
+    errors: [],
+    skipped: [],
+    crashed: null,
+    interrupted: false,
+  });
+});
