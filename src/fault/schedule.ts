@@ -210,7 +210,7 @@ function whyImpossible(
 }
 
 /** Parameters that are drawn as whole numbers. */
-const wholeUnits = /(?:Ms|Kbit|Bytes|^port)$/;
+const wholeUnits = /(?:Ms|Kbit|Bytes|^port|^burst)$/;
 
 function draw(random: Random, name: string, value: string | boolean | Range): string | number | boolean {
   if (typeof value !== 'object') return value;

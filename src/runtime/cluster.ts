@@ -31,9 +31,13 @@ export const allCapabilities = [
   'cut-clients',
   /** The connections of clients can be reset. */
   'reset-clients',
+  /** The links between clients and nodes can have a delay and a limited bandwidth. */
+  'slow-clients',
   /** A link rule can be limited to one port. */
   'ports',
   'loss',
+  /** Messages can be lost in bursts. */
+  'bursts',
   'delay',
   'duplicate',
   'reorder',
@@ -102,6 +106,8 @@ export interface LinkRule extends Link {
   readonly reject?: true;
   /** Probability that a message is lost. */
   readonly loss?: number;
+  /** With `loss`: so many consecutive messages are lost together. The seed chooses which. Needs the capability `bursts`. */
+  readonly burst?: { readonly length: number; readonly seed: number };
   /** Probability that a message arrives twice. */
   readonly duplicate?: number;
   /** Added to the latency of every message. */

@@ -59,6 +59,8 @@ export function everything(nodes: readonly NodeName[] = ['n1', 'n2', 'n3']): Fak
     'reject',
     'cut-clients',
     'reset-clients',
+    'slow-clients',
+    'bursts',
     'ports',
     'corrupt',
     'rate',

@@ -7,6 +7,7 @@
  * kernel repairs most of that: a corrupted packet fails its checksum and is sent again.
  */
 import { z } from 'zod';
+import type { Random } from '../../base/random.ts';
 import type { LinkRule } from '../../runtime/cluster.ts';
 import type { FaultKind } from '../fault.ts';
 import { chosenLinks, clientPeers, linkChoice, peersIn } from '../link-choice.ts';
@@ -17,12 +18,19 @@ const milliseconds = z.number().int().min(0).max(600_000);
 
 export const loss = linkFault({
   name: 'loss',
-  summary: 'drops messages with a given probability',
-  schema: z.strictObject({ probability: probability.default(0.3) }),
+  summary: 'drops messages with a given probability, singly or in bursts',
+  schema: z.strictObject({
+    probability: probability.default(0.3),
+    burst: z.number().int().min(1).max(1_000).optional(),
+  }),
   needs: 'loss',
   effect: 'dropped',
-  rule: parameters => ({ loss: parameters.probability }),
-  describe: rule => `${percent(rule.loss)} of messages lost`,
+  onClients: 'cut-clients',
+  rule: ({ probability: share, burst = 1 }, random) => ({
+    loss: share,
+    ...(burst > 1 && { burst: { length: burst, seed: random.fork('burst').integer(0, 0x7fff_ffff) } }),
+  }),
+  describe: rule => `${percent(rule.loss)} of messages lost${rule.burst ? ` in bursts of ${rule.burst.length}` : ''}`,
 });
 
 export const delay = linkFault({
@@ -35,6 +43,7 @@ export const delay = linkFault({
   }),
   needs: 'delay',
   effect: 'delayed',
+  onClients: 'slow-clients',
   rule: parameters => parameters,
   describe: rule => `messages ${rule.delayMs} to ${(rule.delayMs ?? 0) + (rule.jitterMs ?? 0)} ms late`,
 });
@@ -83,6 +92,7 @@ export const bandwidth = linkFault({
   schema: z.strictObject({ rateKbit: z.number().min(1).max(10_000_000).default(128) }),
   needs: 'rate',
   effect: 'throttled',
+  onClients: 'slow-clients',
   rule: parameters => ({ rateKbit: parameters.rateKbit }),
   describe: rule => `at most ${rule.rateKbit} kbit/s`,
   // A first burst of some 1600 bytes passes at full speed, and small packets take a while to use it up.
@@ -96,26 +106,34 @@ interface LinkFaultOptions<S extends z.ZodObject> extends Pick<FaultKind, 'name'
   readonly needs: 'loss' | 'delay' | 'duplicate' | 'reorder' | 'corrupt' | 'rate';
   /** The counter that shows that the fault took effect. */
   readonly effect: NetworkFaultOptions['effect'];
-  readonly rule: (parameters: z.output<S>) => Effects;
+  /** The capability with which it acts on the links of clients. @default it cannot */
+  readonly onClients?: 'cut-clients' | 'slow-clients';
+  readonly rule: (parameters: z.output<S>, random: Random) => Effects;
   readonly describe: (rule: Effects) => string;
 }
 
 function linkFault<S extends z.ZodObject>(options: LinkFaultOptions<S>): FaultKind {
-  const { needs, effect, rule, describe, ...kind } = options;
+  const { needs, effect, onClients, rule, describe, ...kind } = options;
   return {
     ...kind,
     schema: options.schema.extend(linkChoice.shape),
     holds: 'links',
     forgets: 'nothing',
     defaultTarget: () => 'all',
-    needs: ({ peers, port }) => [
-      needs,
-      ...(peers === clientPeers ? (['cut-clients'] as const) : []),
-      ...(port === undefined ? [] : (['ports'] as const)),
-    ],
+    needs({ peers, port, burst = 1 }) {
+      const forClients = peers === clientPeers && onClients ? [onClients] : [];
+      // Slow clients need nothing of the network between the nodes.
+      if (forClients.includes('slow-clients')) return forClients;
+      return [
+        needs,
+        ...forClients,
+        ...(port === undefined ? [] : (['ports'] as const)),
+        ...(burst === 1 ? [] : (['bursts'] as const)),
+      ];
+    },
     contradiction: ({ parameters: { peers } }) =>
-      peers === clientPeers && needs !== 'loss'
-        ? `${kind.name} acts only between nodes; loss can act on clients`
+      peers === clientPeers && !onClients
+        ? `${kind.name} acts only between nodes; loss, delay and bandwidth can act on clients`
         : null,
     impossible: ({ parameters: { peers } }, nodeCount) =>
       nodeCount < 2 && peers !== clientPeers ? `${kind.name} needs 2 nodes` : null,
@@ -123,7 +141,7 @@ function linkFault<S extends z.ZodObject>(options: LinkFaultOptions<S>): FaultKi
     whyNothing: 'the targets have no links to other nodes',
     prepare(context, { peers, direction, port, ...parameters }) {
       const { targets } = context;
-      const effects = rule(options.schema.parse(parameters));
+      const effects = rule(options.schema.parse(parameters), context.random);
       const { links, description } = chosenLinks(context, linkChoice.parse({ peers, direction, port }));
       if (links.length === 0) return null;
       return networkFault({

@@ -2,13 +2,17 @@
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Parts } from './assembly.ts';
-import type { Made } from './launch.ts';
+import type { Engine } from './engine/engine.ts';
 import type { Holder } from './pod/holder.ts';
 import type { Endpoint, PodSpec } from './spec.ts';
 
 export type Identity = Partial<PodSpec> & { readonly name: NodeName };
 
-export function endpointOf({ parts, engine }: Made, name: NodeName, port: number): Endpoint {
+export function endpointOf(
+  { parts, engine }: { readonly parts: Parts; readonly engine: Engine },
+  name: NodeName,
+  port: number,
+): Endpoint {
   const place = placeOf(parts, name);
   if (parts.direct) return { host: place.peer.address, port, proxied: false };
   return { host: engine.host, port: place.published(`${port}/tcp`), proxied: true };

@@ -121,7 +121,7 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
     ...(overlay
       ? [...overlayCapabilities, ...kernel.available.filter(name => name === 'cut-clients' || name === 'reset-clients')]
       : kernel.available),
-    ...(['kill', 'terminate', 'pause', 'cpu', 'memory', 'exec', 'pause-clients'] as const),
+    ...(['kill', 'terminate', 'pause', 'cpu', 'memory', 'exec', 'pause-clients', 'slow-clients'] as const),
     ...conditions.filter(([, holds]) => holds).map(([name]) => name),
   ];
   const capabilities = new Set(possible.filter(name => without[name] === undefined));

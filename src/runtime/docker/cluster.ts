@@ -124,7 +124,8 @@ export class DockerCluster implements Cluster {
       gateway: parts.gateway,
       clock,
     });
-    this.network = overlay ? twoNetworks({ between: overlay, clients: direct }) : direct;
+    const network = overlay ? twoNetworks({ between: overlay, clients: direct }) : direct;
+    this.network = made.relay?.addedTo(network) ?? network;
     this.connections = direct;
     const supervisor = new Supervisor(clock, options.onProgress);
     this.supervisor = supervisor;
@@ -176,7 +177,7 @@ export class DockerCluster implements Cluster {
 
   /** Where a client reaches this port of the node. */
   endpoint(name: NodeName, port: number): Endpoint {
-    return endpointOf(this.made, name, port);
+    return this.made.relay?.endpoint(name, port) ?? endpointOf(this.made, name, port);
   }
 
   /** The addresses of the node: another object as soon as it may have got others. */
@@ -259,6 +260,7 @@ export class DockerCluster implements Cluster {
     this.commands[Symbol.dispose]();
     await this.clientProcesses[Symbol.asyncDispose]();
     for (const { holder } of parts.nodes) holder[Symbol.dispose]();
+    this.made.relay?.[Symbol.dispose]();
     await overlay?.[Symbol.asyncDispose]();
     if (!this.isLeftRunning)
       await removeRun(engine.docker, run).catch((error: unknown) => Promise.reject(lossOf(error) ?? error));

@@ -3,11 +3,13 @@ import { randomBytes } from 'node:crypto';
 import { compiledFile } from '../../base/package-files.ts';
 import type { Capability } from '../cluster.ts';
 import { type Reaper, startReaper } from '../processes/start-reaper.ts';
+import { endpointOf } from './addresses.ts';
 import { assemble, type Parts } from './assembly.ts';
 import { attach } from './attach/attach.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { connectEngine, type Engine, lossOf, refusalOf } from './engine/engine.ts';
 import { removeDockerLeftovers, removeRun } from './leftovers.ts';
+import { ClientRelay } from './network/clients/client-relay.ts';
 import { type KernelCapabilities, kernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
 import { startOverlay } from './network/overlay/start-overlay.ts';
@@ -21,6 +23,7 @@ export interface Made {
   readonly reaper: Reaper;
   readonly parts: Parts;
   readonly overlay: OverlayNetwork | null;
+  readonly relay: ClientRelay | null;
   readonly kernel: KernelCapabilities;
   readonly realDisks: boolean;
   readonly disks: readonly RealDisk[];
@@ -45,6 +48,7 @@ export async function launch<Started>(
   const reaper = startReaper(compiledFile('runtime/docker/reaper.js'), run);
   const cleanedUp = removeDockerLeftovers(engine.docker).catch(() => undefined);
   let overlay: OverlayNetwork | null = null;
+  let relay: ClientRelay | null = null;
   const disks: RealDisk[] = [];
   try {
     // The network of a run that was killed may still have the addresses.
@@ -59,13 +63,22 @@ export async function launch<Started>(
         ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null })
         : await attach(options.attach, common);
     if (options.network === 'overlay') overlay = await startOverlay(parts, options);
+    if (options.needs?.has('slow-clients')) {
+      const ports = new Map(parts.nodes.map(({ node, spec }) => [node.name, spec.ports]));
+      relay = await ClientRelay.start({
+        ...options,
+        ports,
+        endpoint: (node, port) => endpointOf({ parts, engine }, node, port),
+      });
+    }
     const [first] = parts.nodes;
     const kernel = first ? await kernelCapabilities(first.holder.shell) : noNode;
     const without = { ...options.without, ...(noWrapper && { points: noWrapper }), ...(await hiddenDisks(parts)) };
-    return await start({ engine, run, reaper, parts, overlay, kernel, realDisks, disks, without }, signal);
+    return await start({ engine, run, reaper, parts, overlay, relay, kernel, realDisks, disks, without }, signal);
   } catch (error) {
     // Ends whatever still waits for a container.
     failed.abort(error);
+    relay?.[Symbol.dispose]();
     await overlay?.[Symbol.asyncDispose]();
     // If the engine is gone, the reaper tries again when this process has ended.
     const lost = await removeRun(engine.docker, run).then(() => void reaper.kill('SIGKILL'), lossOf);

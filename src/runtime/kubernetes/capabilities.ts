@@ -10,7 +10,7 @@ import type { Pods } from './pods.ts';
 
 export type Obstacles = Map<Capability, string>;
 
-export const onLinks: readonly Capability[] = ['partition', 'one-way', 'reject', 'loss', 'ports'];
+export const onLinks: readonly Capability[] = ['partition', 'one-way', 'reject', 'loss', 'bursts', 'ports'];
 export const bySignal: readonly Capability[] = ['kill', 'terminate', 'pause', 'stop'];
 const byAgent = [...onLinks, ...bySignal];
 const byRemoval: readonly Capability[] = ['delete-pod', 'evict-pod'];

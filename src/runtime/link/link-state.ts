@@ -6,6 +6,7 @@
 import { assert } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import type { Link, LinkCounters, LinkRule } from '../cluster.ts';
+import { type BurstPattern, burstPattern, isInBurst } from './bursts.ts';
 
 /** How long a message between two nodes takes when no rule is in force. */
 export interface Latency {
@@ -17,7 +18,9 @@ export interface Latency {
 /** All rules of a link, combined. */
 export interface Effect {
   readonly cut: boolean;
+  /** Of single messages. */
   readonly loss: number;
+  readonly bursts: readonly BurstPattern[];
   readonly duplicate: number;
   readonly delayMs: number;
   readonly jitterMs: number;
@@ -35,6 +38,17 @@ export const nothingSent: LinkCounters = {
   throttled: 0,
 };
 
+const noEffect: Effect = {
+  cut: false,
+  loss: 0,
+  bursts: [],
+  duplicate: 0,
+  delayMs: 0,
+  jitterMs: 0,
+  reorder: 0,
+  reorderMs: 0,
+};
+
 const defaultReorderMs = 50;
 
 export class LinkState {
@@ -42,6 +56,8 @@ export class LinkState {
   effect: Effect | null = null;
   private readonly random: Random;
   private readonly streams = new Map<string, Random>();
+  /** The number of messages that have met a rule. */
+  private position = 0;
 
   constructor(link: Link, random: Random, counters: LinkCounters = { ...nothingSent }) {
     this.counters = counters;
@@ -51,7 +67,11 @@ export class LinkState {
   /** Draws whether the rules drop this message, and why. */
   drops(): 'cut' | 'loss' | null {
     const { effect } = this;
-    if (!effect || !(effect.cut || this.happens('loss', effect.loss))) return null;
+    if (!effect) return null;
+    const position = this.position++;
+    const isLost = (): boolean =>
+      this.happens('loss', effect.loss) || effect.bursts.some(pattern => isInBurst(pattern, position));
+    if (!effect.cut && !isLost()) return null;
     this.counters.dropped++;
     return effect.cut ? 'cut' : 'loss';
   }
@@ -114,10 +134,12 @@ export function rulesFor(port: number | undefined, rules: readonly LinkRule[]): 
 
 /** Delays add up, probabilities combine as independent events, and the longest `reorderMs` counts. */
 export function addRule(effect: Effect | null, rule: LinkRule): Effect {
-  const before = effect ?? { cut: false, loss: 0, duplicate: 0, delayMs: 0, jitterMs: 0, reorder: 0, reorderMs: 0 };
+  const before = effect ?? noEffect;
+  const pattern = burstPattern(rule);
   return {
     cut: before.cut || rule.cut === true,
-    loss: either(before.loss, rule.loss),
+    loss: pattern ? before.loss : either(before.loss, rule.loss),
+    bursts: pattern ? [...before.bursts, pattern] : before.bursts,
     duplicate: either(before.duplicate, rule.duplicate),
     delayMs: before.delayMs + duration(rule.delayMs),
     jitterMs: before.jitterMs + duration(rule.jitterMs),

@@ -49,7 +49,7 @@ export interface StdioClusterOptions {
 }
 
 const possible: readonly Capability[] = [
-  ...(['partition', 'one-way', 'loss', 'delay', 'duplicate', 'reorder', 'kill'] as const),
+  ...(['partition', 'one-way', 'loss', 'bursts', 'delay', 'duplicate', 'reorder', 'kill'] as const),
   ...(process.platform === 'win32' ? [] : (['pause'] as const)),
 ];
 

@@ -73,7 +73,7 @@ function notOffered({ without, membership }: DockerDescription, settings: Settin
   return { ...without, ...(noMembers && { members: noMembers }) };
 }
 
-const preparedAtStart = ['stall', 'power', 'upgrade', 'points', 'snapshot-transfer', 'spares'] as const;
+const preparedAtStart = ['stall', 'power', 'upgrade', 'points', 'snapshot-transfer', 'spares', 'slow-clients'] as const;
 
 const neverAborted = new AbortController().signal;
 

@@ -29,6 +29,8 @@ test.each([
   ['loss, peers: "back:all", direction: in', 'n3>n2'],
   ['loss, peers: "n1,n3", direction: out', 'n2>n1 n2>n3'],
   ['loss, peers: clients, port: 80..90', 'n2>@clients @clients>n2'],
+  ['delay, peers: clients, delay: 400ms', 'n2>@clients @clients>n2'],
+  ['bandwidth, peers: clients, direction: out', 'n2>@clients'],
 ])('%s on n2 affects %s', async (step, expected) => {
   const { kind, parameters } = planned(step);
   const cluster = Object.assign(everything(nodes), { groups });
@@ -41,11 +43,33 @@ test.each([
 });
 
 test.each([
+  ['delay, peers: clients, port: 80', ['slow-clients']],
+  ['bandwidth, peers: clients', ['slow-clients']],
+  ['bandwidth', ['rate']],
+  ['loss, burst: 1', ['loss']],
+  ['loss, burst: 5..9', ['loss', 'bursts']],
+  ['loss, burst: 5, peers: clients', ['loss', 'cut-clients', 'bursts']],
+])('%s needs %j', (step, needs) => {
+  const { kind, parameters } = planned(step);
+  expect(faultKind(kind).needs(parameters)).toEqual(needs);
+});
+
+test('a loss in bursts gives every link the length of a burst', async () => {
+  const cluster = everything(nodes);
+  let rules: readonly LinkRule[] = [];
+  const links = new LinkTable({ ...cluster.network, apply: async given => void (rules = given) });
+  await prepare({ cluster, ...planned('loss, probability: 0.2, burst: 7'), links }).begin();
+  expect(rules.map(({ loss, burst }) => [loss, burst?.length])).toEqual(Array.from({ length: 4 }, () => [0.2, 7]));
+});
+
+test.each([
   ['loss, peers: n9', 'UNKNOWN_TARGET'],
   ['loss, peers: one', 'UNKNOWN_TARGET'],
   ['loss, peers: spared', 'UNKNOWN_TARGET'],
   ['loss, port: 70000', 'INVALID_NEMESIS'],
-  ['delay, peers: clients', 'INVALID_NEMESIS'],
+  ['reorder, peers: clients', 'INVALID_NEMESIS'],
+  ['loss, burst: 0', 'INVALID_NEMESIS'],
+  ['delay, burst: 5', 'INVALID_NEMESIS'],
 ])('%s is rejected before the run', (step, code) => {
   expect(thrownBy(() => planned(step))).toMatchObject({ code });
 });

@@ -444,8 +444,8 @@ describe('before a schedule is run', () => {
       [
         "UNKNOWN_FAULT: there is no fault "los" (did you mean "loss"?)",
         "UNKNOWN_TARGET: "n9" is neither a target selector nor a node (did you mean "n1"?)",
-        "INVALID_FAULT: fault #4 (loss): probability: Too big: expected number to be <=1 (loss takes: probability, peers, direction, port)",
-        "INVALID_FAULT: fault #4 (loss): Unrecognized key: "chance" (loss takes: probability, peers, direction, port)",
+        "INVALID_FAULT: fault #4 (loss): probability: Too big: expected number to be <=1 (loss takes: probability, burst, peers, direction, port)",
+        "INVALID_FAULT: fault #4 (loss): Unrecognized key: "chance" (loss takes: probability, burst, peers, direction, port)",
         "INVALID_FAULT: fault #4 (kill): Unrecognized key: "gently" (kill takes: no parameters)",
       ]
     `);

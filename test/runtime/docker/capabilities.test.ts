@@ -5,7 +5,7 @@ import { anyMessage, mentioning, withSnapshot } from '../../messages.ts';
 
 test('what is missing has a reason, and the overlay is named where it would help', () => {
   const kernel = {
-    available: ['partition', 'one-way', 'reject', 'loss', 'rate', 'ports', 'cut-clients'] as const,
+    available: ['partition', 'one-way', 'reject', 'loss', 'bursts', 'rate', 'ports', 'cut-clients'] as const,
     missing: new Map<Capability, string>([['delay', 'this kernel says: no netem']]),
   };
   const specs = [{ image: { name: 'store' }, ports: [] }];

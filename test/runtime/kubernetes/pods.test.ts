@@ -19,7 +19,7 @@ function podWith({ metadata = {}, spec = {}, state = { running: {} } as object }
   };
 }
 
-const links = 'partition one-way reject loss ports';
+const links = 'partition one-way reject loss bursts ports';
 
 test.each([
   [{}, ''],

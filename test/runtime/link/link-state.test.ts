@@ -48,6 +48,7 @@ describe('several rules of one link', () => {
     expect(rules.reduce(addRule, null)).toEqual({
       cut: false,
       loss: 0.75,
+      bursts: [],
       duplicate: expect.closeTo(0.1),
       delayMs: 15,
       jitterMs: 3,

@@ -38,6 +38,7 @@ type Undoable =
   | 'reset-clients'
   | 'ports'
   | 'loss'
+  | 'bursts'
   | 'kill'
   | 'pause'
   | 'pause-clients';
@@ -50,6 +51,7 @@ const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {
   reorder: notOurs,
   corrupt: notOurs,
   rate: notOurs,
+  'slow-clients': notOurs,
   terminate: 'a node that exits slowly would stay down if ordeal were killed meanwhile',
   stop: 'Docker forgets the restart policy of a container that was sent a signal',
   points: 'the entry point of a running container cannot be wrapped',

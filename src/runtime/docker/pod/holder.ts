@@ -36,7 +36,7 @@ export interface Holder extends Disposable {
   readonly container: Docker.Container;
   readonly peer: Peer;
   readonly shell: HolderShell;
-  /** The port of the host that was published for a port of the node, such as `9/udp` or `2379/tcp`. */
+  /** The port of the host that was published for a port of the node, such as `2379/tcp`. */
   published(port: string): number;
   /** Whether it is in the network of the node's container, which is gone while that is dead. Left out when the holder owns the network. */
   isJoined?(): Promise<boolean>;
@@ -89,7 +89,7 @@ const ownBytes = 128 * 1024 * 1024;
 
 function holderConfig(options: HolderOptions): Docker.ContainerCreateOptions {
   const { run, node, spec, network, publishOn, overlay } = options;
-  const ports = publishOn === null ? [] : [...spec.ports.map(port => `${port}/tcp`), `${probePort}/udp`];
+  const ports = publishOn === null ? [] : [...spec.ports, probePort].map(port => `${port}/tcp`);
   const tun = '/dev/net/tun';
   return {
     name: `ordeal-${run}-${node.name}-net`,

@@ -5,7 +5,6 @@
  * How it can mislead: the nodes receive their rules one after the other, within a few milliseconds. Each fault has a
  * begin and an end in the history, and only between them do its rules hold everywhere.
  */
-import { createSocket } from 'node:dgram';
 import { present } from '../../../../base/assert.ts';
 import { groupBy } from '../../../../base/group-by.ts';
 import type { NodeName } from '../../../../base/names.ts';
@@ -20,8 +19,9 @@ import {
 } from '../../../cluster.ts';
 import { linkName, nothingSent } from '../../../link/link-state.ts';
 import type { Holder } from '../../pod/holder.ts';
+import { probeAsClient } from './client-probe.ts';
 import { resetClients } from './resets.ts';
-import { fromClients, loadRules, type Peer, probePort, ruleset, toClients } from './rules.ts';
+import { clientProbes, fromClients, loadRules, type Peer, probePort, ruleset, toClients, toPeer } from './rules.ts';
 import { noQueues, peerOfClass, queues, showQueues } from './traffic-control.ts';
 
 export interface NetworkMember extends Pick<Holder, 'peer' | 'isJoined'>, Partial<Pick<Holder, 'published'>> {
@@ -57,7 +57,7 @@ export class DirectNetwork implements Network, ConnectionControl {
   private readonly inForce = new Map<NodeName, { readonly rules: string; readonly queues: string | null }>();
   /** What the queues of a link had counted when they were removed. */
   private readonly kept = new Map<string, QueueCounts>();
-  /** For each link: how many probes were sent, and how many of them arrived. */
+  /** For each link from a node: how many probes were sent, and how many of them arrived. */
   private readonly probes = new Map<string, { readonly sent: number; readonly arrived: number }>();
   private readonly reading = new Map<NodeName, Promise<ReadonlyMap<string, number>>>();
 
@@ -79,37 +79,43 @@ export class DirectNetwork implements Network, ConnectionControl {
 
   async counters(link: Link): Promise<LinkCounters> {
     const { node, name } = counted(link);
-    const [counters, queue] = await Promise.all([this.read(node), this.queueCounts(link)]);
-    const probes = this.probes.get(linkName(link)) ?? { sent: 0, arrived: 0 };
+    const isRouted = this.holder(node).peer.mac === null;
+    const [counters, atSender, queue] = await Promise.all([
+      this.read(node),
+      isRouted ? this.read(link.from) : null,
+      this.queueCounts(link),
+    ]);
+    const total = (what: string): number =>
+      (counters.get(`${what}_${name}`) ?? 0) + (atSender?.get(`${what}_${toPeer(link.to)}`) ?? 0);
+    const probes =
+      link.from === everyClient
+        ? { sent: counters.get(clientProbes) ?? 0, arrived: total('probe') }
+        : (this.probes.get(linkName(link)) ?? { sent: 0, arrived: 0 });
     return {
       ...nothingSent,
-      sent: Math.max(0, (counters.get(`sent_${name}`) ?? 0) - probes.sent),
-      dropped: Math.max(0, (counters.get(`dropped_${name}`) ?? 0) - (probes.sent - probes.arrived)),
+      sent: Math.max(0, total('sent') - probes.sent),
+      dropped: Math.max(0, total('dropped') - (probes.sent - probes.arrived)),
       ...queue,
     };
   }
 
   async probe(links: readonly Link[]): Promise<readonly boolean[]> {
-    // Only probes are counted there, so the last count is still right.
-    const before = links.map(link => this.probes.get(linkName(link))?.arrived ?? 0);
-    await Promise.all([...groupBy(links, ({ from }) => from)].map(([from, own]) => this.sendProbes(from, own)));
-    const look = (): Promise<number[]> => Promise.all(links.map(link => this.arrivals(link)));
-    const isOpen = (count: number, index: number): boolean => count > (before[index] ?? 0);
-    let counts = await look();
-    if (!counts.every(isOpen)) {
-      await sleep(this.options.clock, secondLookMs);
-      counts = await look();
-    }
+    const ofNodes = links.filter(({ from }) => from !== everyClient);
+    const [arrived, ofClients] = await Promise.all([
+      this.probeFromNodes(ofNodes),
+      Promise.all(links.map(async ({ from, to }) => from === everyClient && (await this.probeFromClients(to)))),
+    ]);
     // On the links of a node without a network nothing can be measured. As soon as it is back, the rules hold there.
     const areJoined = await Promise.all(this.options.holders.map(async holder => await holder.isJoined?.()));
     const away = new Set(this.options.holders.filter((_, at) => areJoined[at] === false).map(({ peer }) => peer.name));
     return links.map((link, index) => {
       const isAway = away.has(link.from) || away.has(link.to);
-      const sent = (this.probes.get(linkName(link))?.sent ?? 0) + (isAway ? 0 : 1);
-      const arrived = counts[index] ?? 0;
-      this.probes.set(linkName(link), { sent, arrived });
-      if (!isAway) return isOpen(arrived, index);
-      return !this.latest.some(({ from, to, cut }) => cut && from === link.from && to === link.to);
+      const isCut = this.latest.some(({ from, to, cut }) => cut && from === link.from && to === link.to);
+      if (link.from === everyClient) return isAway ? !isCut : ofClients[index] === true;
+      const before = this.probes.get(linkName(link)) ?? { sent: 0, arrived: 0 };
+      const { count, isOpen } = present(arrived[ofNodes.indexOf(link)]);
+      this.probes.set(linkName(link), { sent: before.sent + (isAway ? 0 : 1), arrived: count });
+      return isAway ? !isCut : isOpen;
     });
   }
 
@@ -188,12 +194,32 @@ export class DirectNetwork implements Network, ConnectionControl {
     return (await this.read(node)).get(`probe_${name}`) ?? 0;
   }
 
+  private async probeFromClients(node: NodeName): Promise<boolean> {
+    const { publishedOn, clock } = this.options;
+    const holder = this.holder(node);
+    if ((await holder.isJoined?.()) === false) return false;
+    const host = publishedOn ?? holder.peer.address;
+    const port = publishedOn === null ? probePort : present(holder.published?.(`${probePort}/tcp`));
+    return await probeAsClient({ host, port, clock, read: () => this.read(node) });
+  }
+
+  /** For each link: whether this probe arrived, and how many have so far. */
+  private async probeFromNodes(links: readonly Link[]): Promise<readonly { count: number; isOpen: boolean }[]> {
+    // Only probes are counted there, so the last count is still right.
+    const before = links.map(link => this.probes.get(linkName(link))?.arrived ?? 0);
+    await Promise.all([...groupBy(links, ({ from }) => from)].map(([from, own]) => this.sendProbes(from, own)));
+    const look = async () => {
+      const counts = await Promise.all(links.map(link => this.arrivals(link)));
+      return counts.map((count, index) => ({ count, isOpen: count > (before[index] ?? 0) }));
+    };
+    const first = await look();
+    if (first.every(({ isOpen }) => isOpen)) return first;
+    await sleep(this.options.clock, secondLookMs);
+    return await look();
+  }
+
   private async sendProbes(from: NodeName, links: readonly Link[]): Promise<void> {
-    const { gateway, publishedOn } = this.options;
-    if (from === everyClient) {
-      await Promise.all(links.map(({ to }) => probeAsClient(this.holder(to), publishedOn)));
-      return;
-    }
+    const { gateway } = this.options;
     const addresses = links.map(({ to }) => (to === everyClient ? gateway : this.holder(to).peer.address));
     // When a rule rejects the packet, the shell reports an error. That is an answer and not a failure.
     const send = addresses.map(address => `echo >/dev/udp/${address}/${probePort}`).join('; ');
@@ -221,11 +247,4 @@ function parseQueues(text: string): ReadonlyMap<string, QueueCounts> {
   return new Map(
     [...classes].map(([, id = '', , over]) => [id, { throttled: Number(over), delayed: delayed.get(id) ?? 0 }]),
   );
-}
-
-async function probeAsClient(holder: NetworkMember, publishedOn: string | null): Promise<void> {
-  const host = publishedOn ?? holder.peer.address;
-  const port = publishedOn === null ? probePort : present(holder.published?.(`${probePort}/udp`));
-  const socket = createSocket('udp4');
-  await new Promise(resolve => socket.send('probe', port, host, resolve)).finally(() => socket.close());
 }

@@ -16,6 +16,7 @@ const trials: readonly (readonly [readonly Capability[], string])[] = [
   [['partition', 'one-way', 'cut-clients'], tryRule('drop')],
   [['reset-clients'], tryReset],
   [['loss', 'ports'], tryRule('numgen random mod 1000000 < 500000 drop')],
+  [['bursts'], tryRule('numgen inc mod 1000 { 10-19, 500-509 } drop')],
   [['reject'], tryRule('meta l4proto tcp reject with tcp reset')],
   [['rate'], tryQueue('handle 1: htb')],
   [['delay'], tryQueue('netem delay 1ms')],

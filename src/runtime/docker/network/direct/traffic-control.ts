@@ -3,7 +3,7 @@
  * kernel has netem.
  *
  * The queues are at the sender, with one class for each receiver, and one for each of its ports that has rules.
- * Packets to clients bypass them at full speed.
+ * Packets to clients bypass them; see `../clients/client-relay.ts`.
  */
 import { sum } from '../../../../base/sum.ts';
 import type { LinkRule } from '../../../cluster.ts';

@@ -41,6 +41,7 @@ export const overlayCapabilities: ReadonlySet<Capability> = new Set([
   'one-way',
   'reject',
   'loss',
+  'bursts',
   'delay',
   'duplicate',
   'reorder',

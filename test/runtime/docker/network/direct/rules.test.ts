@@ -21,6 +21,7 @@ describe('the rules of a node', () => {
       ruleset({ node: 'n1', peers: [n2], others: [n3], rules: [{ from: 'n2', to: 'n1', cut: true }] }),
     ).toMatchInlineSnapshot(`
       "add table inet ordeal
+      add counter inet ordeal tried_from_clients
       add counter inet ordeal sent_n2
       add counter inet ordeal dropped_n2
       add counter inet ordeal probe_n2
@@ -37,8 +38,10 @@ describe('the rules of a node', () => {
       add rule inet ordeal incoming ether saddr 02:42:0a:d5:07:0b counter name "sent_n2"
       add rule inet ordeal incoming ether saddr 02:42:0a:d5:07:0b counter name "dropped_n2" drop
       add rule inet ordeal incoming ether saddr 02:42:0a:d5:07:0b udp dport 9 counter name "probe_n2" drop
+      add rule inet ordeal incoming iifname "eth*" ether saddr != { 02:42:0a:d5:07:0b, 02:42:0a:d5:07:0c } tcp dport 9 counter name "tried_from_clients"
       add rule inet ordeal incoming iifname "eth*" ether saddr != { 02:42:0a:d5:07:0b, 02:42:0a:d5:07:0c } counter name "sent_from_clients"
-      add rule inet ordeal incoming iifname "eth*" ether saddr != { 02:42:0a:d5:07:0b, 02:42:0a:d5:07:0c } udp dport 9 counter name "probe_from_clients" drop
+      add rule inet ordeal incoming iifname "eth*" ether saddr != { 02:42:0a:d5:07:0b, 02:42:0a:d5:07:0c } tcp dport 9 counter name "probe_from_clients"
+      add rule inet ordeal outgoing tcp sport 9 accept
       add rule inet ordeal outgoing oifname "eth*" ip daddr != { 10.213.7.11, 10.213.7.12 } counter name "sent_to_clients"
       add rule inet ordeal outgoing oifname "eth*" ip daddr != { 10.213.7.11, 10.213.7.12 } udp dport 9 counter name "probe_to_clients" drop
       add rule inet ordeal outgoing oifname "eth*" ip6 daddr != { fd6f:7264:d5:7::b, fe80::/10, ff00::/8 } counter name "sent_to_clients"
