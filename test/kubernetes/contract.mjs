@@ -45,7 +45,8 @@ beforeAll(async () => {
     },
   });
   pods = new Pods(await Api.connect({ context: 'test', namespace }, systemClock()));
-  await pods.watch({ selector: 'ordeal.faults' });
+  const selection = { selector: 'ordeal.faults' };
+  for (const node of nodes) await pods.follow(node, selection);
   for (const node of nodes) await pods.expose(node, 8000);
 });
 

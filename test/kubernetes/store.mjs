@@ -21,16 +21,25 @@ export async function deploy(namespace, directory, change) {
     const claim = `data-etcd-${index}`;
     await createVolume({ namespace, claim, path: `/var/lib/${namespace}/${claim}`, node: `node-${1 + (index % 2)}` });
   }
-  await kubectl('create', '-f', `${root}/examples/kubernetes/rbac.yaml`);
   await api('POST', `${core}/services`, service);
   await api('POST', `/apis/apps/v1/namespaces/${namespace}/statefulsets`, set);
   const pods = async () => (await api('GET', `${core}/pods?labelSelector=app=etcd`)).items;
   const ready = () =>
     until('etcd', async () => (await pods()).filter(({ status }) => status.containerStatuses?.[0].ready).length === 3);
-  const configuration = parse(example('ordeal.yaml'));
+  const harness = await ordealFor({ namespace, directory, kubectl }, parse(example('ordeal.yaml')));
+  await ready();
+  return {
+    ...{ ...harness, kubectl, pods, ready },
+    etcdctl: (pod, ...words) => kubectl('exec', pod, '-c', 'etcd', '--', 'etcdctl', ...words),
+  };
+}
+
+/** Ways to run ordeal on a store in this namespace. */
+export async function ordealFor({ namespace, directory, kubectl }, configuration) {
+  await kubectl('create', '-f', `${root}/examples/kubernetes/rbac.yaml`);
   Object.assign(configuration.system.kubernetes, { context: 'test', namespace, 'agent-image': image('ordeal-agent') });
   const write = (name, value) => writeFileSync(join(directory, name), stringify(value));
-  write('kubeconfig', await restrictedLogin(core));
+  write('kubeconfig', await restrictedLogin(`/api/v1/namespaces/${namespace}`));
   const env = { KUBECONFIG: join(directory, 'kubeconfig') };
   const start = words => {
     write('ordeal.yaml', configuration);
@@ -41,9 +50,8 @@ export async function deploy(namespace, directory, change) {
       reject: false,
     });
   };
-  await ready();
   return {
-    ...{ kubectl, pods, ready, configuration, write, start },
+    ...{ configuration, write, start },
     /** Resolves with the output. */
     async ordeal(words, expected = 0) {
       const { exitCode, all } = await start(words);
@@ -57,7 +65,6 @@ export async function deploy(namespace, directory, change) {
         .filter(path => path.endsWith(ending))
         .map(path => readFileSync(join(directory, path), 'utf8'))
         .join(''),
-    etcdctl: (pod, ...words) => kubectl('exec', pod, '-c', 'etcd', '--', 'etcdctl', ...words),
     job: (words, expected) => runJob({ namespace, directory, kubectl, configuration, write }, words, expected),
   };
 }

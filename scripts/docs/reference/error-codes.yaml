@@ -66,7 +66,7 @@ INVALID_QUARANTINE: A [quarantine entry](../guides/regressions.md#quarantine) ha
 INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
 INVALID_TLS_FILE: A certificate or key is unreadable, not PEM, encrypted, or does not match its counterpart.
 INVALID_YAML: A YAML file could not be parsed. The error gives the position.
-KUBERNETES_UNAVAILABLE: kubectl, the context, a permission or the agent's image is missing. See [Kubernetes](../guides/kubernetes.md).
+KUBERNETES_UNAVAILABLE: kubectl, the context, a permission or the agent's image is missing, or connections cannot be forwarded to the pods. See [Kubernetes](../guides/kubernetes.md).
 LEDGER_UNWRITABLE: A run by endpoints could not save its ledger. Set `XDG_STATE_HOME` to a writable directory.
 LOGIN_REJECTED: A node rejected the credentials or the database, or the TLS handshake failed. Check `system.connection`.
 MALFORMED_HISTORY: A history is corrupt or its events are inconsistent. See the [input rules](../guides/checking-histories.md#input-rules).

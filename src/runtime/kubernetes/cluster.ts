@@ -61,6 +61,7 @@ export class PodCluster implements AsyncDisposable {
     options.signal.addEventListener('abort', abort);
     using _ = { [Symbol.dispose]: () => options.signal.removeEventListener('abort', abort) };
     const running = await runningPods(options);
+    await pods.requireForwarding(closing.signal);
     const spared = options.groups?.flatMap(({ faults, nodes }) => (faults ? [] : nodes)) ?? [];
     const own = running.filter(allowsFaults).filter(({ metadata }) => !spared.includes(metadata.name));
     const examined = await examine(pods, own, options.agentImage);
@@ -219,7 +220,7 @@ async function runningPods({ pods, nodes, readyDeadlineMs, signal }: PodClusterO
       hint: `see kubectl describe pod ${down}`,
     });
   // A member that the plan lacks would bridge every partition.
-  const added = pods.all().find(({ metadata }) => !nodes.includes(metadata.name));
+  const [added] = await pods.strangers();
   if (!added) return nodes.map(node => present(pods.get(node)));
   throw new OrdealError(`the pod ${added.metadata.name} did not exist when the run was planned`, {
     code: 'UNKNOWN_NODE',

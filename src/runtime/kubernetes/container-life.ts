@@ -13,6 +13,8 @@ export class ContainerLife {
   readonly uid: string;
   /** Resolves with null if the pod vanished without a last status. */
   readonly ended: Promise<Termination | null>;
+  /** How long after a fault the container may still end because its liveness probe failed. */
+  readonly aftermathMs: number;
   isOver = false;
   /** Why Kubernetes is stopping it. */
   stoppedFor: string | null = null;
@@ -23,6 +25,7 @@ export class ContainerLife {
     this.id = statusOf(pod, container.name)?.containerID ?? '';
     this.uid = pod.metadata.uid;
     this.container = container;
+    this.aftermathMs = aftermathOf(pod, container);
     this.ended = new Promise(resolve => (this.end = resolve));
   }
 
@@ -67,6 +70,17 @@ export interface Circumstances {
   readonly wasPaused: boolean;
   /** Of all pods, including those from before the run. */
   readonly events: readonly PodEvent[];
+}
+
+/** A store may need this long to pass its probe again. */
+const leastAftermathMs = 30_000;
+
+/** The probe fails often enough, and then the container takes its whole grace period to stop. The defaults are those of Kubernetes. */
+function aftermathOf({ spec }: Pod, { livenessProbe = {} }: Container): number {
+  const { periodSeconds = 10, timeoutSeconds = 1, failureThreshold = 3 } = livenessProbe;
+  const graceSeconds = livenessProbe.terminationGracePeriodSeconds ?? spec.terminationGracePeriodSeconds ?? 30;
+  const failingSeconds = failureThreshold * Math.max(periodSeconds, timeoutSeconds);
+  return Math.max(leastAftermathMs, 1_000 * (failingSeconds + graceSeconds));
 }
 
 /**

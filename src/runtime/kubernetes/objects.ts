@@ -18,8 +18,16 @@ export interface Container {
   readonly args?: readonly string[];
   readonly ports?: readonly { readonly containerPort: number; readonly protocol?: string }[];
   readonly volumeMounts?: readonly { readonly name: string; readonly readOnly?: boolean }[];
-  readonly livenessProbe?: object;
+  readonly livenessProbe?: Probe;
   readonly securityContext?: { readonly capabilities?: { readonly add?: readonly string[] } };
+}
+
+export interface Probe {
+  readonly periodSeconds?: number;
+  readonly timeoutSeconds?: number;
+  readonly failureThreshold?: number;
+  /** In place of the pod's. */
+  readonly terminationGracePeriodSeconds?: number;
 }
 
 export interface Termination {

@@ -200,8 +200,10 @@ export class PodDriver implements NodeDriver {
   private async probe(signal: AbortSignal): Promise<string | null> {
     const { ready, pods } = this.options;
     const missing = await ready(this.name, signal).catch((error: Error) => error.message);
-    if (missing !== null) await sleep(pods.api.clock, 200);
-    return missing;
+    if (missing === null) return null;
+    await sleep(pods.api.clock, 200);
+    const refusal = pods.refusalFor(this.name);
+    return refusal === null ? missing : `${missing}; ${refusal}`;
   }
 
   private describe(): string {

@@ -11,9 +11,6 @@ import { addressesOf } from './objects.ts';
 import type { PodDriver } from './pod-driver.ts';
 import type { Pods } from './pods.ts';
 
-/** A probe that failed during a fault ends its container up to a grace period later. */
-const aftermathMs = 30_000;
-
 export class PodFaults {
   private readonly pods: Pods;
   private readonly supervisor: Supervisor;
@@ -40,7 +37,7 @@ export class PodFaults {
 
   circumstancesOf(name: NodeName, life: ContainerLife): Omit<Circumstances, 'events'> {
     return {
-      wasImpaired: this.pods.api.clock.now() - this.impairedAt < aftermathMs * nanosPerMs,
+      wasImpaired: this.pods.api.clock.now() - this.impairedAt < life.aftermathMs * nanosPerMs,
       wasPaused: this.paused.get(name) === life,
     };
   }

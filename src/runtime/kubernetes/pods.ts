@@ -1,5 +1,7 @@
 /**
- * The selected pods as they are now, and the ways into them. Nothing here changes a pod.
+ * The pods of a run as they are now, and the ways into them. Nothing here changes a pod.
+ *
+ * Pods are followed by name, because operators move labels such as `role` from pod to pod at a failover.
  *
  * Clients connect to local ports, which stay the same when a pod gets another address. Each connection is forwarded by itself:
  * `kubectl port-forward` would end all of them when one is refused.
@@ -10,18 +12,31 @@ import { present } from '../../base/assert.ts';
 import { parseJsonObject } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
-import { withDeadline } from '../../base/time.ts';
+import { repeatUntil, withDeadline } from '../../base/time.ts';
 import { type Command, type CommandOptions, type CommandResult, keptCharacters } from '../command-result.ts';
 import type { Endpoint } from '../docker/spec.ts';
-import { type Api, inCluster } from './api.ts';
+import { type Api, inCluster, unavailable } from './api.ts';
+import type { Channels } from './channels.ts';
 import { addressesOf, type Container, type Pod } from './objects.ts';
-import { containerIn, isNode, podsQuery, type Selection } from './selection.ts';
+import { containerIn, matchingPods, type Selection } from './selection.ts';
+
+interface Followed {
+  readonly selection: Selection;
+  /** Empty between two pods. */
+  readonly found: ReadonlyMap<NodeName, Pod>;
+}
+
+/** A pod that has just started may not accept forwarding yet. */
+const forwardsWithinMs = 3_000;
 
 export class Pods implements Disposable {
   readonly api: Api;
   /** Called with each new version of a pod. */
   readonly listeners = new Set<(pod: Pod) => void>();
-  private readonly selected = new Map<Selection, ReadonlyMap<NodeName, Pod>>();
+  private readonly followed = new Map<NodeName, Followed>();
+  /** The first port of each node that is exposed. */
+  private readonly ports = new Map<NodeName, number>();
+  private readonly refusals = new Map<NodeName, string>();
   private readonly servers = new Map<string, Server>();
   private readonly connections = new Map<Socket, Pod>();
 
@@ -29,34 +44,36 @@ export class Pods implements Disposable {
     this.api = api;
   }
 
-  async watch(selection: Selection): Promise<void> {
-    const found = await this.api.watch<Pod>(podsQuery(selection), pod => {
+  /** `selection` is the one by which the node was found. */
+  async follow(node: NodeName, selection: Selection): Promise<void> {
+    const found = await this.api.watch<Pod>(`pods?fieldSelector=metadata.name=${encodeURIComponent(node)}`, pod => {
       // Nothing resets a connection to an address that no longer exists.
       for (const [socket, { metadata }] of this.connections)
         if (this.get(metadata.name)?.metadata.uid !== metadata.uid) socket.destroy();
       for (const listener of this.listeners) listener(pod);
     });
-    this.selected.set(selection, found);
+    this.followed.set(node, { selection, found });
   }
 
-  all(): readonly Pod[] {
-    return [...this.selected.values()].flatMap(pods => [...pods.values()]).filter(isNode);
+  /** The pods that a selector matches now, but that are not followed. */
+  async strangers(): Promise<readonly Pod[]> {
+    const selections = new Set(Array.from(this.followed.values(), ({ selection }) => selection));
+    const matching = await Promise.all(Array.from(selections, selection => matchingPods(this.api, selection)));
+    return matching.flat().filter(({ metadata }) => !this.followed.has(metadata.name));
   }
 
   get(node: NodeName): Pod | undefined {
-    return this.all().find(({ metadata }) => metadata.name === node);
+    return this.followed.get(node)?.found.get(node);
   }
 
   container(node: NodeName): Container {
-    for (const [selection, pods] of this.selected) {
-      const pod = pods.get(node);
-      if (pod) return containerIn(pod, selection);
-    }
-    throw new Error(`there is no pod ${node}`);
+    const pod = this.get(node);
+    if (!pod) throw new Error(`there is no pod ${node}`);
+    return containerIn(pod, present(this.followed.get(node)).selection);
   }
 
   nodeAt(address: string): NodeName | null {
-    return this.all().find(pod => addressesOf(pod).includes(address))?.metadata.name ?? null;
+    return [...this.followed.keys()].find(node => addressesOf(this.get(node)).includes(address)) ?? null;
   }
 
   async expose(node: NodeName, port: number): Promise<void> {
@@ -65,12 +82,52 @@ export class Pods implements Disposable {
       this.forward(socket, node, port).catch(() => socket.destroy());
     });
     this.servers.set(`${node}:${port}`, server);
+    if (!this.ports.has(node)) this.ports.set(node, port);
     await once(server.listen(0, '127.0.0.1'), 'listening');
   }
 
   endpoint(node: NodeName, port: number): Endpoint {
     const server = present(this.servers.get(`${node}:${port}`), `port ${port} of ${node} is forwarded`);
     return { host: '127.0.0.1', port: (server.address() as AddressInfo).port, proxied: true };
+  }
+
+  /** Throws `KUBERNETES_UNAVAILABLE`. The pods must be running; whether anything listens in them does not matter. */
+  async requireForwarding(signal: AbortSignal): Promise<void> {
+    if (this.api.location.context === inCluster) return;
+    const limit = { clock: this.api.clock, signal, withinMs: forwardsWithinMs, everyMs: 500 };
+    const attempts = Array.from(this.ports, ([node, port]) => {
+      const attempt = (): Promise<string | null> =>
+        this.openForward(node, port).then(
+          channels => {
+            channels[Symbol.dispose]();
+            return null;
+          },
+          () => this.refusalFor(node),
+        );
+      return repeatUntil(limit, attempt, refusal => refusal === null);
+    });
+    const refusal = (await Promise.all(attempts)).find(Boolean);
+    if (refusal)
+      throw unavailable(
+        refusal,
+        'kubectl proxy opens WebSockets without proxy-url or HTTPS_PROXY, so it must reach the API server directly; otherwise run ordeal as a Job, with context: in-cluster',
+      );
+  }
+
+  /** Why the last connection to the node could not be forwarded; null if it could. */
+  refusalFor(node: NodeName): string | null {
+    return this.refusals.get(node) ?? null;
+  }
+
+  private async openForward(node: NodeName, port: number): Promise<Channels> {
+    try {
+      const channels = await this.api.channels(`pods/${node}/portforward?ports=${port}`);
+      this.refusals.delete(node);
+      return channels;
+    } catch (error) {
+      this.refusals.set(node, `cannot forward connections to ${node}: ${(error as Error).message}`);
+      throw error;
+    }
   }
 
   private async forward(socket: Socket, node: NodeName, port: number): Promise<void> {
@@ -86,7 +143,7 @@ export class Pods implements Disposable {
         .pipe(socket);
       return;
     }
-    using channels = await this.api.channels(`pods/${node}/portforward?ports=${port}`);
+    using channels = await this.openForward(node, port);
     if (socket.destroyed) return;
     socket.on('data', data => channels.send(0, data)).on('close', () => channels[Symbol.dispose]());
     // The data begins with the number of the port.

@@ -10,12 +10,13 @@ export interface Selection {
   readonly container?: string;
 }
 
-export function podsQuery({ selector }: Selection): string {
-  return `pods?labelSelector=${encodeURIComponent(selector)}`;
+export async function matchingPods(api: Api, { selector }: Selection): Promise<readonly Pod[]> {
+  const { items } = await api.call<List<Pod>>('GET', `pods?labelSelector=${encodeURIComponent(selector)}`);
+  return items.filter(isNode);
 }
 
 /** Jobs, such as backups and Helm hooks, often carry the labels of the store. */
-export function isNode({ metadata, spec }: Pod): boolean {
+function isNode({ metadata, spec }: Pod): boolean {
   return spec.restartPolicy === 'Always' && !metadata.ownerReferences?.some(({ kind }) => kind === 'Job');
 }
 
@@ -27,10 +28,9 @@ export async function selectPods(api: Api, selection: Selection): Promise<readon
       code: 'NO_NODES',
       hint: hide(`see kubectl get pods --show-labels --namespace ${namespace}`),
     });
-  const { items } = await api.call<List<Pod>>('GET', podsQuery(selection)).catch((error: unknown) => {
+  const pods = await matchingPods(api, selection).catch((error: unknown) => {
     throw error instanceof ApiError && error.status === 400 ? problem(`is invalid: ${error.message}`) : error;
   });
-  const pods = items.filter(isNode);
   if (pods.length === 0) throw problem(`matches no long-running pod in the namespace ${namespace}`);
   return pods.toSorted((a, b) => a.metadata.name.localeCompare(b.metadata.name, 'en', { numeric: true }));
 }

@@ -131,7 +131,9 @@ async function reach(
       each => each.readyCommand ?? each.primaryCommand ?? each.formed,
     );
     await requirePermissions(pods.api, ...(hasCommands ? (['exec'] as const) : []));
-    for (const selection of kubernetes.selections) await pods.watch(selection);
+    await Promise.all(
+      groups.flatMap(({ nodes }, index) => nodes.map(node => pods.follow(node, present(kubernetes.selections[index])))),
+    );
     for (const { name, ports } of identities) for (const port of ports) await pods.expose(name, port);
   } catch (error) {
     await close();

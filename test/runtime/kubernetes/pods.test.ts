@@ -3,6 +3,10 @@ import { parseRunFile } from '../../../src/config/run-file.ts';
 import { obstaclesInSpec } from '../../../src/runtime/kubernetes/capabilities.ts';
 import { ContainerLife } from '../../../src/runtime/kubernetes/container-life.ts';
 import type { Pod } from '../../../src/runtime/kubernetes/objects.ts';
+import { PodFaults } from '../../../src/runtime/kubernetes/pod-faults.ts';
+import { Pods } from '../../../src/runtime/kubernetes/pods.ts';
+import { Supervisor } from '../../../src/runtime/nodes/supervisor.ts';
+import { FakeClock } from '../../fake-clock.ts';
 
 const container = { name: 'db', image: 'db', volumeMounts: [{ name: 'data' }], livenessProbe: {} };
 
@@ -66,6 +70,26 @@ test.each([
   life.update(podWith({ metadata, state: { terminated: { containerID: 'c', ...exit } } }));
   const seen = [await life.ended, { wasImpaired, wasPaused, events }] as const;
   expect(life.excuseFor(...seen) ? 'excused' : life.isInDoubt(...seen) ? 'in doubt' : 'a crash').toBe(is);
+});
+
+test.each([
+  { grace: undefined, probe: {}, seconds: 60 },
+  { grace: 604_800, probe: {}, seconds: 604_830 },
+  { grace: 5, probe: { terminationGracePeriodSeconds: 120 }, seconds: 150 },
+  { grace: 60, probe: { periodSeconds: 20, failureThreshold: 6 }, seconds: 180 },
+  { grace: 60, probe: { periodSeconds: 1, timeoutSeconds: 10 }, seconds: 90 },
+  { grace: 1, probe: { periodSeconds: 1 }, seconds: 30 },
+])('a fault may explain an exit until the probe has failed and the grace period is over: %j', async each => {
+  const clock = new FakeClock();
+  const faults = new PodFaults(new Pods({ clock } as never), new Supervisor(clock));
+  const pod = podWith({ spec: { terminationGracePeriodSeconds: each.grace } });
+  const life = new ContainerLife(pod, { ...container, livenessProbe: each.probe });
+  await faults.networkControl({ apply: async () => undefined } as never).apply([{ from: 'a', to: 'b', cut: true }]);
+  faults.tick();
+  await clock.advance(1_000 * each.seconds - 1);
+  expect(faults.circumstancesOf('db-0', life).wasImpaired).toBe(true);
+  await clock.advance(2);
+  expect(faults.circumstancesOf('db-0', life).wasImpaired).toBe(false);
 });
 
 test.each([
