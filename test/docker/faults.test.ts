@@ -251,6 +251,20 @@ test('a node that loses its power keeps what it has synced, and nothing else', a
   }
 });
 
+test('a file that replaced another without a sync is empty after each power loss', async () => {
+  using fixture = await textCluster({ nodes: ['n1'], needs: new Set(['power']) });
+  await using cluster = fixture.cluster;
+  const replace = 'cd /data; echo old >state; sync -f .; echo new >next; mv next state; sync .';
+  // The second loss is on a disk that the first one has mounted.
+  for (const loss of [1, 2]) {
+    await fixture.inside('n1', 'system', replace);
+    await cluster.processes.kill('n1');
+    await cluster.power.lose('n1');
+    await cluster.processes.start('n1');
+    expect(await fixture.inside('n1', 'system', 'cat /data/state'), `loss ${loss}`).toBe('');
+  }
+});
+
 test('a node that does not grow is killed for lack of memory all the same, and has not crashed', async () => {
   const large = 'x=$(head -c 30000000 /dev/zero | tr "\\0" x); socat -u -d -d UDP-RECV:7000 STDOUT; echo "$x"';
   using fixture = await textCluster({ nodes: ['n1'], pod: () => ({ ...textPod, entrypoint: ['bash', '-c', large] }) });

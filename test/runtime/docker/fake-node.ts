@@ -40,7 +40,7 @@ export class FakeNode {
       node: { name: 'n1' },
       spec: {},
       holder: { shell: { run: nothing } },
-      data: { shell: { run: nothing } },
+      data: { sizeBytes: 2 ** 20, shell: { run: async () => String(2 ** 20) } },
       container: this.container(),
       beside: [],
       log: { mark: nothing, follow: nothing, ended: nothing, lastWords: () => '' },
@@ -81,6 +81,7 @@ export class FakeNode {
         await sleep(clock, delays.updateMs);
         this.memoryBytes = Memory;
       },
+      stats: async () => ({ memory_stats: { limit: this.memoryBytes } }),
       exec: async () => ({ start: startCommand }),
     };
   }

@@ -1,73 +1,32 @@
 /**
- * What a fault can do to a node besides its network and its process: limit its resources, fill its disk, and change its
- * clock.
+ * What a fault can do to a node besides its network, its process and its limits: fill its disk, and change its version or clock.
  *
  * The data volume is mounted in the holder as well, so it is filled and emptied without any tool in the store's image.
  */
 import { buffer } from 'node:stream/consumers';
-import { finished } from 'node:stream/promises';
+import { formatBytes } from '../../../base/bytes.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { wallMs } from '../../../base/time.ts';
-import type { ClockControl, DiskControl, ResourceControl, VersionControl } from '../../cluster.ts';
-import { unless } from '../engine/engine.ts';
+import type { ClockControl, DiskControl, VersionControl } from '../../cluster.ts';
 import { shellOf } from '../storage/scripts.ts';
 import { holderClock, holderData } from './holder.ts';
 import type { Pod } from './pod.ts';
 
 type Find = (node: NodeName) => Pod;
 
-const period = 100_000;
-
-/** `memoryBytes` is what the whole machine has. Setting it as the limit lifts the limit. */
-export function resourceControl(find: Find, machine: { readonly memoryBytes: number }): ResourceControl {
-  return {
-    // Calls must not overlap: if a limit were lifted before `useUp` starts, that would take the memory of the host.
-    async limit(node, { cpus, memoryBytes }) {
-      const pod = find(node);
-      await pod.container.update({
-        CpuPeriod: period,
-        CpuQuota: cpus === undefined ? -1 : Math.max(1_000, Math.round(cpus * period)),
-        Memory: memoryBytes ?? machine.memoryBytes,
-        // The same limit for memory and swap together: with swap the node would only become slow. The engine ignores -1
-        // here.
-        MemorySwap: memoryBytes ?? machine.memoryBytes,
-      });
-      // 409: the limit was enough, and the node is dead.
-      if (memoryBytes !== undefined) await unless([409], useUp(pod));
-    },
-    async usage(node) {
-      const { container } = find(node);
-      const { State } = await container.inspect();
-      if (!State.Running) return { memoryBytes: 0, throttledNanos: null, outOfMemory: State.OOMKilled };
-      const stats = await container.stats({ stream: false, 'one-shot': true });
-      // The engine notices a death a little later than the kernel, which by then counts nothing any more.
-      const used = stats.memory_stats.usage ?? 0;
-      const cached = stats.memory_stats.stats?.total_inactive_file ?? stats.memory_stats.stats?.inactive_file ?? 0;
-      return {
-        memoryBytes: Math.max(0, used - cached),
-        throttledNanos: stats.cpu_stats.throttling_data?.throttled_time ?? null,
-        outOfMemory: State.OOMKilled,
-      };
-    },
-  };
-}
-
-/**
- * Uses the memory that is left below the limit, by reading a line without an end, so that the kernel kills the largest process
- * of the node. The kernel refuses a limit below what is in use when its control groups are of version 1, and a store that does
- * not grow would live on.
- */
-async function useUp({ container }: Pod): Promise<void> {
-  const exec = await container.exec({ Cmd: ['tail', '/dev/zero'], AttachStderr: true });
-  await finished((await exec.start({})).resume());
-}
-
 const filler = `${holderData}/.ordeal-filler`;
+/** The kernel rounds the size of a volume up to whole pages, which may be huge pages. */
+const roundingBytes = 2 * 1024 * 1024;
 
 export function diskControl(find: Find): DiskControl {
   const run = (node: NodeName, script: string): Promise<string> => shellOf(find(node))(script);
   return {
     async fill(node, freeBytes) {
+      // If the engine ignored the size of the volume, this would fill a disk or the memory of the host.
+      const totalBytes = Number(await run(node, `df --output=size -B1 ${holderData} | tail -1`));
+      const sizeBytes = find(node).parts.data?.sizeBytes ?? 0;
+      if (!(totalBytes <= sizeBytes + roundingBytes))
+        throw new Error(`its volume is not limited in size (${formatBytes(totalBytes)}), and was not filled`);
       // The last bytes may not fit, so a failure is ignored. `space` tells how much is really free.
       await run(
         node,

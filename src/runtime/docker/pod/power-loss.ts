@@ -20,7 +20,7 @@ import { perl, type Shell } from '../storage/scripts.ts';
 import { tearWrites } from '../storage/torn-writes.ts';
 import { holderData } from './holder.ts';
 import { OwnMount } from './own-mount.ts';
-import type { MountedDisk } from './real-disk.ts';
+import { type MountedDisk, mountOptions } from './real-disk.ts';
 
 /** A power loss in progress, on a disk that was found where the engine says that it is mounted. */
 interface Outage {
@@ -159,8 +159,8 @@ sh -c "$unmount" "$folder" "$number"
 while test -e "/sys/fs/ext4/$name"; do sleep 0.02; done`;
 
 const mount = `
-mount -t ext4 "$device" "$folder"
-in_holder sh -ec 'rm -f /dev/data; mknod /dev/data b $0 $1; mount -t ext4 /dev/data ${holderData}; rm /dev/data' $(echo "$number" | tr : ' ')`;
+mount -t ext4 -o ${mountOptions} "$device" "$folder"
+in_holder sh -ec 'rm -f /dev/data; mknod /dev/data b $0 $1; mount -t ext4 -o ${mountOptions} /dev/data ${holderData}; rm /dev/data' $(echo "$number" | tr : ' ')`;
 
 const isTraceGone = `in_holder sh -c 'test -e $0 && rm $0 || echo gone' ${holderData}/${trace}`;
 

@@ -29,12 +29,19 @@ export function canMount({ local, inside }: Pick<Engine, 'local' | 'inside'>): b
 /** A small journal leaves room for the data. */
 const leastBytes = 64 * 1024 * 1024;
 
+/**
+ * By default, ext4 flushes a file that replaces another by a rename or a truncation. That hides a missing fsync, which loses data on
+ * other file systems.
+ */
+export const mountOptions = 'noauto_da_alloc';
+
 /** The device is held open until this is disposed of, so that no other disk can get its number. */
 export interface RealDisk extends AsyncDisposable {
   /** `/dev/loop3` */
   readonly device: string;
   /** What would survive a power loss. */
   readonly medium: FileHandle;
+  readonly sizeBytes: number;
 }
 
 /** A disk as this machine sees it. */
@@ -45,7 +52,8 @@ export interface MountedDisk extends Pick<RealDisk, 'device' | 'medium'> {
   readonly holderPid: number;
 }
 
-export async function createDisk(sizeBytes: number): Promise<RealDisk> {
+export async function createDisk(wantedBytes: number): Promise<RealDisk> {
+  const sizeBytes = Math.ceil(Math.max(wantedBytes, leastBytes) / 2 ** 20) * 2 ** 20;
   using folder = uniqueFolder(join(tmpdir(), 'ordeal-disk-'));
   const file = join(folder.path, 'disk');
   const medium = await open(file, 'w+');
@@ -62,13 +70,13 @@ export async function createDisk(sizeBytes: number): Promise<RealDisk> {
     return device;
   };
   try {
-    await medium.truncate(Math.ceil(Math.max(sizeBytes, leastBytes) / 2 ** 20) * 2 ** 20);
+    await medium.truncate(sizeBytes);
     await execa('mkfs.ext4', ['-q', '-m', '0', file]);
     const device = await attach(await attach(file));
     // Otherwise even synced writes would stay in the cache, and the store would be blamed for their loss.
     const mode = await readFile(`/sys/class/block/${basename(device)}/queue/write_cache`, 'utf8');
     if (mode.trim() !== 'write back') throw new Error(`${device} is set to ignore flushes`);
-    return { device, medium, [Symbol.asyncDispose]: close };
+    return { device, medium, sizeBytes, [Symbol.asyncDispose]: close };
   } catch (cause) {
     await close();
     const { message, shortMessage = message } = cause as Partial<ExecaError>;

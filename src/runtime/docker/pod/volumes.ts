@@ -5,11 +5,13 @@ import { createOwnVolume, type OwnVolume } from '../ownership.ts';
 import { controlFolder } from '../points/channel.ts';
 import type { PodSpec } from '../spec.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData } from './holder.ts';
-import { createDisk, type MountedDisk, type RealDisk } from './real-disk.ts';
+import { createDisk, type MountedDisk, mountOptions, type RealDisk } from './real-disk.ts';
 
 export interface Volume extends OwnVolume {
   /** Null for one in memory. */
   readonly disk: RealDisk | null;
+  /** Of the data volume, if it has a limit. */
+  readonly sizeBytes?: number;
   readonly inHolder: string;
   readonly inSystem: string;
 }
@@ -20,6 +22,8 @@ export interface OwnData {
   readonly shell: Holder['shell'];
   /** Null for a volume in memory. */
   readonly disk: MountedDisk | null;
+  /** Null if the volume has no limit, and so must not be filled. */
+  readonly sizeBytes: number | null;
 }
 
 interface Run {
@@ -52,8 +56,8 @@ export async function createVolumes(
     const sizeBytes = data.sizeBytes ?? defaultDataBytes;
     const disk = realDisks ? await createDisk(sizeBytes) : null;
     if (disk) disks.push(disk);
-    const options = disk ? { type: 'ext4', device: disk.device } : inMemory(sizeBytes);
-    volumes.push({ ...(await create('data', options)), disk, inHolder: holderData, inSystem: data.path });
+    const options = disk ? { type: 'ext4', device: disk.device, o: mountOptions } : inMemory(sizeBytes);
+    volumes.push({ ...(await create('data', options)), disk, sizeBytes: disk?.sizeBytes ?? sizeBytes, inHolder: holderData, inSystem: data.path });
   }
   if (faketimeLibrary !== undefined) {
     const own = await create('clock', inMemory(clockBytes));
@@ -73,9 +77,11 @@ function inMemory(sizeBytes: number): Readonly<Record<string, string>> {
 /** Prepares the data volume for the store. Undefined for a node without one. */
 export async function handOver(volumes: readonly Volume[], { shell, container }: Holder): Promise<OwnData | undefined> {
   const volume = volumes.find(({ inHolder }) => inHolder === holderData);
-  if (!volume?.disk) return volume && { shell, disk: null };
+  if (!volume) return undefined;
+  const { sizeBytes = null } = volume;
+  if (!volume.disk) return { shell, sizeBytes, disk: null };
   // A new disk belongs to root, and has a folder that a store may take for data.
   await shell.run(`chmod 1777 ${holderData}; rmdir ${holderData}/lost+found`);
   const { State } = await container.inspect();
-  return { shell, disk: { ...volume.disk, folder: volume.mountpoint, holderPid: State.Pid } };
+  return { shell, sizeBytes, disk: { ...volume.disk, folder: volume.mountpoint, holderPid: State.Pid } };
 }
