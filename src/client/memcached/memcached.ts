@@ -10,6 +10,8 @@ import { memcachedClient, nameOf } from './client.ts';
 import { openConnection } from './connection.ts';
 
 export const memcachedPort = 11_211;
+/** In bytes, by doc/protocol.txt. */
+const longestName = 250;
 
 export const memcachedProtocol = {
   name: 'memcached',
@@ -49,7 +51,10 @@ export const memcachedProtocol = {
     for (const node of context.nodes) {
       using connection = await openConnection(portOf({ ...context, node }, memcachedPort));
       for (const key of context.keys) {
-        const { status } = await connection.ask([`delete ${nameOf(ownKey(context, key))}`]);
+        const name = nameOf(ownKey(context, key));
+        // It cannot exist, even if the outcome of its write is unknown.
+        if (name.length > longestName) continue;
+        const { status } = await connection.ask([`delete ${name}`]);
         if (status !== 'DELETED' && status !== 'NOT_FOUND') throw new Error(status);
       }
     }

@@ -42,6 +42,7 @@ export function endpointsSystem(shared: SharedChoice): SharedSystem {
     summary: description.summary,
     storeId,
     workloads: sharedWorkloads(shared),
+    ...(description.dataKinds && { dataKinds: description.dataKinds }),
     states: [
       ...(hasLeader ? (['new-primary'] as const) : []),
       ...(description.leadsAlone ? (['primary-alone'] as const) : []),

@@ -33,6 +33,7 @@ export function kubernetesSystem(given: SharedChoice): SharedSystem {
     summary: description.summary,
     storeId,
     workloads: sharedWorkloads(shared),
+    ...(description.dataKinds && { dataKinds: description.dataKinds }),
     states: [
       ...(groupsIn(shared, []).some(reportsLeader) ? (['new-primary'] as const) : []),
       ...(description.leadsAlone ? (['primary-alone'] as const) : []),

@@ -51,6 +51,8 @@ type Line =
   /** The process that is responsible, followed by its reaper. Empty once they have given up. */
   | { readonly type: 'owners'; readonly owners: readonly string[] }
   | { readonly type: 'key'; readonly key: Key }
+  /** Every operation on the key has definitely failed. A later `key` line revokes this. */
+  | { readonly type: 'rejected'; readonly key: Key }
   | ({ readonly type: 'command' } & OpenCommandFault)
   | { readonly type: 'undone'; readonly node: NodeName };
 
@@ -60,6 +62,8 @@ export class StoreLedger {
   readonly path: string;
   readonly header: LedgerHeader;
   readonly keys = new Set<Key>();
+  /** Those of `keys` that hold no value, and that the store may refuse to delete. */
+  readonly rejectedKeys = new Set<Key>();
   /** A node has at most one fault at a time. */
   readonly faults = new Map<NodeName, OpenCommandFault>();
   private owners: readonly string[] = [];
@@ -130,9 +134,15 @@ export class StoreLedger {
 
   private apply(line: Line): void {
     if (line.type === 'owners') this.owners = line.owners;
-    else if (line.type === 'key') this.keys.add(line.key);
+    else if (line.type === 'key') this.addKey(line.key);
+    else if (line.type === 'rejected') this.rejectedKeys.add(line.key);
     else if (line.type === 'command') this.faults.set(line.node, line);
     else this.faults.delete(line.node);
+  }
+
+  private addKey(key: Key): void {
+    this.keys.add(key);
+    this.rejectedKeys.delete(key);
   }
 }
 

@@ -15,6 +15,8 @@ import { needsKeyCheck } from '../described/shared-requests.ts';
 import type { DescribedClient } from '../described/stored.ts';
 import type { StoreLedger } from './ledger.ts';
 
+type KeyLedger = Pick<StoreLedger, 'keys' | 'rejectedKeys' | 'write' | 'tryWrite'>;
+
 export class OwnKeys {
   /** Resolves when a key turns out to hold other data. */
   readonly refusal: Promise<OrdealError>;
@@ -24,6 +26,8 @@ export class OwnKeys {
   private readonly recordsReads: boolean;
   private readonly emptyValues: readonly unknown[];
   private readonly isOwn = new Map<Key, boolean>();
+  /** By key, how many operations are pending or may have had an effect. */
+  private readonly possibleWrites = new Map<Key, number>();
 
   /** `empty` is what the workload reads from a key that was never written. */
   constructor(client: DescribedClient, empty: unknown) {
@@ -36,7 +40,7 @@ export class OwnKeys {
   }
 
   /** The client, restricted to the run's keys. Each is in the ledger before it is written. */
-  guard(client: Client, ledger: Pick<StoreLedger, 'keys' | 'write'>): Client {
+  guard(client: Client, ledger: KeyLedger): Client {
     return {
       get ended() {
         return client.ended ?? false;
@@ -46,12 +50,12 @@ export class OwnKeys {
       },
       invoke: async (invocation, context) => {
         const { f, key } = invocation;
-        if (key !== null && !ledger.keys.has(key)) {
-          const failure = this.needsCheck && (await this.check(client, key, context));
-          if (failure) return failure;
-          if (this.recordsReads || !isHttpRead(f)) ledger.write({ type: 'key', key });
-        }
-        return await client.invoke(invocation, context);
+        if (key === null) return await client.invoke(invocation, context);
+        const failure = this.needsCheck && !ledger.keys.has(key) && (await this.check(client, key, context));
+        if (failure) return failure;
+        const send = async (): Promise<Completion> => await client.invoke(invocation, context);
+        const mayWrite = this.recordsReads || !isHttpRead(f);
+        return await (mayWrite ? this.recorded(key, ledger, send) : send());
       },
       ...(client.transcript && { transcript: client.transcript.bind(client) }),
       [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
@@ -77,5 +81,20 @@ export class OwnKeys {
     const hint = 'put {run.namespace} only where it selects data, such as in a table name, and check not-found of read';
     this.refuse(notIsolated(error, hint));
     return { type: 'fail', error };
+  }
+
+  private async recorded(key: Key, ledger: KeyLedger, send: () => Promise<Completion>): Promise<Completion> {
+    if (!ledger.keys.has(key) || ledger.rejectedKeys.has(key)) ledger.write({ type: 'key', key });
+    this.countWrites(key, 1);
+    const sent = send();
+    const { type } = await sent.catch(completionOfError);
+    if (type === 'fail' && this.countWrites(key, -1) === 0) ledger.tryWrite({ type: 'rejected', key });
+    return await sent;
+  }
+
+  private countWrites(key: Key, change: number): number {
+    const count = (this.possibleWrites.get(key) ?? 0) + change;
+    this.possibleWrites.set(key, count);
+    return count;
   }
 }

@@ -13,6 +13,8 @@ import { hasScopedData, unprovenClient } from './scope-proof.ts';
 export const defaultReadyMs = 60_000;
 const removalMs = 120_000;
 const perKeyMs = 50;
+/** More than the samples of all data kinds. */
+const mostRefusals = 50;
 
 /** Deletes the ledger, or rejects with `CLEAN_UP_FAILED` and keeps it for a later attempt. */
 export async function undoRun(access: StoreAccess, ledger: StoreLedger): Promise<void> {
@@ -24,7 +26,7 @@ export async function undoRun(access: StoreAccess, ledger: StoreLedger): Promise
     // The store may still be recovering from a fault, unless that is still in force.
     const withinMs = problems.length > 0 ? 0 : (description.readyDeadlineMs ?? defaultReadyMs);
     const attempt = (): Promise<unknown> =>
-      removeData(access, context, [...ledger.keys]).then(
+      removeKeys(ledger, keys => removeData(access, context, keys)).then(
         () => null,
         (error: unknown) => error,
       );
@@ -34,6 +36,28 @@ export async function undoRun(access: StoreAccess, ledger: StoreLedger): Promise
   }
   if (problems.length > 0) throw cleanUpFailed(problems.join('; '), ledger);
   ledger.remove();
+}
+
+/**
+ * A store that rejected a key, such as a long one, may also refuse to delete it, which is no failure. Deleting it is still tried,
+ * because a client may have created an empty object before its operation failed.
+ */
+export async function removeKeys(
+  { keys, rejectedKeys }: Pick<StoreLedger, 'keys' | 'rejectedKeys'>,
+  remove: (keys: readonly Key[]) => Promise<void>,
+): Promise<void> {
+  try {
+    await remove([...keys]);
+  } catch (error) {
+    if (rejectedKeys.size === 0) throw error;
+    const written = [...keys].filter(key => !rejectedKeys.has(key));
+    await remove(written);
+    let refusals = 0;
+    for (const key of rejectedKeys) {
+      await remove([key]).catch(() => refusals++);
+      if (refusals === mostRefusals) return;
+    }
+  }
 }
 
 export function cleanUpFailed(problem: string, { path }: StoreLedger): OrdealError {

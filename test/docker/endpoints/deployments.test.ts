@@ -207,3 +207,19 @@ testWith('s3', 'temporary credentials work with a virtual-hosted bucket, and are
     exitCode: 1,
   });
 });
+
+testWith('memcached', 'keys that are too long for it do not break the clean-up', async () => {
+  await using store = await runningStore({ system: 'memcached' });
+  const configuration = { endpoints: store.address(11_211), client: 'memcached' };
+  expectPass(await store.run(configuration, { dataKinds: ['all'] }), 'samples of the data kind similar-keys');
+  using connection = await memcachedClient.openConnection(portOf(store.context, 11_211));
+  expect((await connection.ask(['stats'])).statistics).toMatch(/^STAT curr_items 0\r$/m);
+});
+
+testWith('mysql', 'all data kinds pass in a database that ignores case', async () => {
+  await using store = await runningStore({ system: 'mariadb' });
+  await mysql(store, 'n1', 'CREATE DATABASE shop COLLATE utf8mb4_general_ci');
+  const connection = { database: 'shop' };
+  const configuration = { endpoints: store.address(3306), client: 'mysql', connection, workload: 'lin-kv' };
+  expectPass(await store.run(configuration, { dataKinds: ['all'] }));
+});
