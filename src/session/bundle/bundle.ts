@@ -2,17 +2,12 @@
  * Fills a folder with what a bug report needs. It is a run directory itself, with the project's files in `project/`.
  * Its page is made from the copies, so it shows nothing that was removed from them.
  */
-import { isUtf8 } from 'node:buffer';
-import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { writeFileSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
-import { formatBytes } from '../../base/bytes.ts';
-import { OrdealError } from '../../base/errors.ts';
 import type { EvidenceIndex } from '../../base/evidence.ts';
 import { orElse } from '../../base/or-else.ts';
 import { packageFile } from '../../base/package-files.ts';
-import { sum } from '../../base/sum.ts';
-import { enumerate } from '../../base/text.ts';
 import { withValues } from '../../config/environment/user-environment.ts';
 import { anyOf } from '../../config/environment/variables.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
@@ -23,12 +18,13 @@ import { makeFolder } from '../../run/make-folder.ts';
 import type { Plan } from '../../run/plan.ts';
 import { type RunDirectory, runDirectory, writeJson } from '../../run/run-directory.ts';
 import { storedPlan } from '../../run/saved-password.ts';
-import { redactedConfiguration, redactorFor, withoutLiterals } from '../evidence/redaction.ts';
+import { redactorFor, withoutLiterals } from '../evidence/redaction.ts';
 import { redactedReport, writeReportFiles } from '../write-report.ts';
+import { copyProject, secretsOfProject } from './copy-project.ts';
 import { copyRun } from './copy-run.ts';
 import { isFile, isWithin, Project } from './project.ts';
 import { relocated } from './relocate.ts';
-import { marksAdded, restoreScript, restoreScriptName } from './restore-script.ts';
+import { restoreScript, restoreScriptName } from './restore-script.ts';
 
 export interface BundleOptions {
   /** Empty. */
@@ -45,8 +41,6 @@ export interface Bundle {
   readonly notes: readonly string[];
 }
 
-const mostProjectBytes = 256 * 1024 * 1024;
-
 /** Errors: `NOT_A_RUN`, `BUNDLE_TOO_LARGE`, and those of reading a plan. */
 export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
   const to = runDirectory(options.folder);
@@ -61,20 +55,19 @@ export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
   });
   // The first is the one to rerun. Until a failure is shrunk, nothing shows that it recurs without the past of its cluster.
   const planFiles = [from.minimalPlan, from.planWithPast, from.plan].filter(isFile);
-  const plans = planFiles.map(file => ({
-    name: basename(file),
-    plan: relocated(withoutLiterals(loadPlan({ plan: file })), project),
-  }));
+  const moved = planFiles.map(file => ({ name: basename(file), plan: relocated(loadPlan({ plan: file }), project) }));
   for (const path of include) project.add(path);
   const needed = new Set(project.entries.keys());
   for (const path of composeFiles(index?.configuration)) project.add(path);
-  const [redact, withoutPaths] = [redactorFor(original), pathRemover(project, from)];
+  const inFiles = secretsOfProject(project);
+  const plans = moved.map(({ name, plan }) => ({ name, plan: withoutLiterals(plan, inFiles) }));
+  const [redact, withoutPaths] = [redactorFor(original, inFiles), pathRemover(project, from)];
   const scrub = (text: string): string => withoutPaths(redact(text));
   for (const { name, plan } of plans) {
     writeJson(join(to.path, name), storedPlan(plan));
   }
   const hasData = copyRun({ from, to, index, scrub, withData: options.withData });
-  const copied = options.withProject ? copyProject(project, { folder: to.path, plan: original, withoutPaths }) : null;
+  const copied = options.withProject ? copyProject(project, { folder: to.path, redact, withoutPaths }) : null;
   const toRestore = new Map(
     [...(copied?.variables ?? [])].filter(([place, names]) => needed.has(place) && names.length > 0),
   );
@@ -134,54 +127,4 @@ function pathRemover({ roots }: Project, { path }: RunDirectory): (text: string)
   const names = new Map(all.filter(([folder]) => dirname(folder) !== folder));
   const pattern = new RegExp(String.raw`(?<=^|[^\w.]|\\n)(?:${anyOf([...names.keys()]).source})(?![\w-])`, 'g');
   return text => text.replace(pattern, found => names.get(found) ?? found);
-}
-
-interface CopiedProject {
-  readonly notes: readonly string[];
-  /** Those that stand for secrets, by the place of each file that was changed. */
-  readonly variables: ReadonlyMap<string, readonly string[]>;
-}
-
-function copyProject(
-  { entries, omitted, secretFiles }: Project,
-  {
-    folder,
-    plan,
-    withoutPaths,
-  }: { readonly folder: string; readonly plan: Plan; readonly withoutPaths: (text: string) => string },
-): CopiedProject {
-  const bytes = sum([...entries.values()].filter(isFile).map(path => statSync(path).size));
-  if (bytes > mostProjectBytes) {
-    throw new OrdealError(
-      `the plan uses ${formatBytes(bytes)} of project files, and a bundle takes ${formatBytes(mostProjectBytes)}`,
-      {
-        code: 'BUNDLE_TOO_LARGE',
-        hint: 'omit them with --no-project, or list what the image does not need in .dockerignore',
-      },
-    );
-  }
-  const redact = redactorFor(plan);
-  const copied: string[] = [];
-  const variables = new Map<string, readonly string[]>();
-  for (const [place, path] of entries) {
-    const target = join(folder, place);
-    makeFolder(isFile(path) ? dirname(target) : target);
-    if (existsSync(target)) continue;
-    const content = readFileSync(path);
-    const text = content.toString();
-    const clean = /\.ya?ml$/.test(path) ? withoutPaths(redactedConfiguration(text, plan)) : redact(text);
-    if (secretFiles.has(path) || /PRIVATE KEY-----\r?\n/.test(text) || (clean !== text && !isUtf8(content))) {
-      omitted.set(place, 'it holds credentials');
-      continue;
-    }
-    writeFileSync(target, clean === text ? content : clean, { mode: statSync(path).mode | 0o200 });
-    copied.push(place);
-    if (clean !== text) variables.set(place, marksAdded(text, clean));
-  }
-  const changed = [...variables.keys()];
-  const notes = [
-    ...(copied.length > 0 ? [`files of the project, as they were when it was packed: ${enumerate(copied, 8)}`] : []),
-    ...(changed.length > 0 ? [`secrets or paths were replaced in ${enumerate(changed, 8)}`] : []),
-  ];
-  return { notes, variables };
 }

@@ -10,6 +10,7 @@ import { readArrivals } from '../../report/run-report/logs/arrivals.ts';
 import { linesOf } from '../../report/run-report/logs/blocks.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { type RunDirectory, writeJson } from '../../run/run-directory.ts';
+import { privateKeyFilter } from '../evidence/private-keys.ts';
 import { isFile, isWithin } from './project.ts';
 
 export interface RunCopy {
@@ -27,6 +28,10 @@ export function copyRun({ from, to, index, withData, scrub }: RunCopy): boolean 
     scrub(text) === text
       ? text
       : orElse(() => JSON.stringify(mapTexts(JSON.parse(text) as unknown, scrub)), scrub(text));
+  const scrubText = (): ((line: string) => string) => {
+    const withoutKeys = privateKeyFilter();
+    return line => scrub(withoutKeys(line));
+  };
   for (const file of [from.verdict, from.policy, from.cases, from.host, from.environment].filter(isFile))
     writeFileSync(places(basename(file)).target, scrubJson(readFileSync(file, 'utf8')));
   const logs = ['nodes', 'clients'].flatMap(folder =>
@@ -35,12 +40,12 @@ export function copyRun({ from, to, index, withData, scrub }: RunCopy): boolean 
       .map(name => join(folder, name)),
   );
   for (const name of [basename(from.history), basename(from.messages), 'minimal-history.jsonl', ...logs])
-    copyLines(places(name), name.endsWith('.log') ? scrub : scrubJson);
+    copyLines(places(name), name.endsWith('.log') ? scrubText() : scrubJson);
   const all = index?.kept.filter(({ path }) => isWithin(evidenceFolder, join(evidenceFolder, path))) ?? [];
   const kept = all.filter(({ isRedacted }) => isRedacted || withData);
   for (const { path, isRedacted } of kept) {
     const own = places(join(evidenceFolder, path));
-    if (isRedacted) copyLines(own, scrub);
+    if (isRedacted) copyLines(own, scrubText());
     else if (isFile(own.source)) cpSync(own.source, own.target);
   }
   makeFolder(join(to.path, evidenceFolder));

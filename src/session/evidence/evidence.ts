@@ -17,10 +17,11 @@ import { symptomOf } from '../../diagnosis/signature.ts';
 import type { Decision } from '../../outcome/run.ts';
 import type { RunFacts } from '../../run/facts.ts';
 import { makeFolder } from '../../run/make-folder.ts';
-import { describeSystem, type PlannedRun } from '../../run/plan.ts';
+import { describeSystem, type Plan, type PlannedRun } from '../../run/plan.ts';
 import { causeOfEnd, type RunDirectory, writeJson } from '../../run/run-directory.ts';
 import type { Hold } from '../../runtime/holds.ts';
 import type { System } from '../../system/system.ts';
+import { secretsInFile } from './literal-secrets.ts';
 import { redactedConfiguration, redactorFor, usesSecrets } from './redaction.ts';
 
 export interface EvidenceOptions {
@@ -95,7 +96,7 @@ export class EvidenceKeeper implements AsyncDisposable {
     const hasFailed = worst !== undefined && !signal.aborted && !isTrial;
     const isWanted = hasFailed && (!asExpected || plan.evidence !== undefined);
     const evidence = isWanted ? await this.collect(path, worst) : { kept: [], omitted: [] };
-    const text = file && orElse(() => redactedConfiguration(readFileSync(file, 'utf8'), plan), '');
+    const text = file && orElse(() => configurationText(file, plan), '');
     const index: EvidenceIndex = {
       ...evidence,
       cwd: process.cwd(),
@@ -145,4 +146,9 @@ export class EvidenceKeeper implements AsyncDisposable {
       'data folders: they may hold secrets of the configuration; to keep them, set evidence.data to true';
     return { kept, omitted: [...omitted, ...(isWithheld ? [withheld] : [])] };
   }
+}
+
+function configurationText(file: string, plan: Plan): string {
+  const text = readFileSync(file, 'utf8');
+  return redactedConfiguration(text, redactorFor(plan, secretsInFile(file, text)));
 }

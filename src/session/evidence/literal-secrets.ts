@@ -1,53 +1,54 @@
-/** Finds the credentials that a container's description spells out: in variables, build arguments, flags and URLs. */
+/** Finds the credentials that a plan or a file of the project spells out. */
+import { isJsonObject } from '../../base/json-object.ts';
 import type { Secret } from '../../base/secrets/search.ts';
-import type { ContainerSpec } from '../../runtime/docker/spec.ts';
+import { credentialNamed, credentialsIn, type Sighting, spelledIn } from './credential-syntax.ts';
+import { privateKeysIn } from './private-keys.ts';
 
-/** How the name of a credential ends. etcd's cluster token is only a name. */
-export const secretName = [
-  'password|passwd|passphrase|secret|(?<!initial[-_]cluster[-_])token|requirepass|masterauth|erlang[-_]cookie',
-  '(?<=[-_.])(?:pass|pwd)',
-  '(?:api|access|secret|master|admin|auth|private|encryption|signing|licen[cs]e)[-_]?key',
-].join('|');
+/** Fields whose keys are the user's own names. */
+const withOwnNames = new Set(['environment', 'arguments', 'variables', 'body']);
 
-const inName = new RegExp(`(?:${secretName})$`, 'i');
-/** The words of a command are joined by NUL. One of them may be a script. */
-const inFlag = new RegExp(
-  String.raw`(?<![^\s\0])--?(?!-|no-|skip-|ask-)([\w.-]*?(?:${secretName}))(?:\0(?!-)([^\0]+)|(?:=| +(?!-))(?:"([^"]+)"|'([^']+)'|([^\s\0;&|"']+)))`,
-  'gi',
-);
-const inUrl = /:\/\/[^\s\0/:@]*:([^\s\0/]+)@/g;
-
-/** Names such as `private-key` are also used for the file that holds one. */
-export function isPath(value: string): boolean {
-  return /^["']?\.?(\/[a-z\d._-]+){2,}["']?$/.test(value);
+/** In any text of a JSON value. The names are those of variables, and may repeat. */
+export function secretsIn(part: unknown, hasOwnNames = false): readonly Secret[] {
+  if (typeof part === 'string') return secretsInText(part);
+  if (isWords(part)) return secretsInCommand(part);
+  if (Array.isArray(part)) return part.flatMap(each => secretsIn(each, hasOwnNames));
+  if (!isJsonObject(part)) return [];
+  return Object.entries(part).flatMap(([key, value]) => {
+    const whole = hasOwnNames && typeof value === 'string' ? credentialNamed(key, value) : [];
+    return whole.length > 0 ? whole : secretsIn(value, hasOwnNames || withOwnNames.has(key));
+  });
 }
 
-/** The names are those of variables, and may repeat. */
-export function secretsIn({
-  environment,
-  image,
-  entrypoint = [],
-  command = [],
-  healthy,
-}: ContainerSpec): readonly Secret[] {
-  const variables = Object.entries({ ...image.build?.arguments, ...environment });
-  const texts = [
-    [...entrypoint, ...command].join('\0'),
-    healthy?.test.join('\0') ?? '',
-    ...variables.map(([, text]) => text),
-  ];
-  const embedded = texts.flatMap(text => [
-    ...Array.from(text.matchAll(inFlag), ([, name = '', ...forms]) => ({
-      name: name.toUpperCase(),
-      value: forms.join(''),
-    })),
-    ...Array.from(text.matchAll(inUrl), ([, value = '']) => ({ name: 'URL_PASSWORD', value })),
-  ]);
-  return [
-    ...variables.filter(([name]) => inName.test(name)).map(([name, value]) => ({ name, value })),
-    // A shell in the container expands these.
-    ...embedded.filter(({ value }) => !/^\$+(\w+$|\()/.test(value)),
-  ]
-    .filter(({ value }) => !isPath(value))
-    .map(({ name, value }) => ({ name: name.replaceAll(/\W/g, '_'), value }));
+function isWords(part: unknown): part is readonly string[] {
+  return Array.isArray(part) && part.every(each => typeof each === 'string');
+}
+
+function secretsInCommand(words: readonly string[]): readonly Secret[] {
+  const line = `\0${words.join('\0')}\0`;
+  // One word may be a script, in which the start of a line has a meaning.
+  return [...spelledIn(line, credentialsIn(line)), ...words.flatMap(secretsInText)];
+}
+
+function secretsInText(text: string): readonly Secret[] {
+  const keys = privateKeysIn(text).map(value => ({ name: 'PRIVATE_KEY', value }));
+  return [...keys, ...spelledIn(text, credentialsIn(text))];
+}
+
+const sourceCode = /\.([cm]?[jt]sx?|py|rb|p[lm]|go|rs|java|kt|scala|clj|cs|[ch](pp)?|cc|lua|php|exs?|erl|proto|md)$/;
+const stringLiteral = /(["'`])(?:\\.|(?!\1)[^\\\n])*\1/g;
+
+export function secretsInFile(path: string, text: string): readonly Secret[] {
+  const found = credentialsIn(text);
+  if (!sourceCode.test(path)) return spelledIn(text, found);
+  // In `password = request.password`, the value is code.
+  const literals = Array.from(text.matchAll(stringLiteral), ({ index, 0: { length } }) => ({
+    begin: index + 1,
+    end: index + length - 1,
+  }));
+  const isLiteral = ({ value, introducedAt, begin, end }: Sighting): boolean =>
+    literals.some(literal => {
+      const isWhole = literal.begin === begin && literal.end === end && !/\s/.test(value);
+      return isWhole || (literal.begin <= introducedAt && end <= literal.end);
+    });
+  return spelledIn(text, found.filter(isLiteral));
 }

@@ -57,7 +57,13 @@ export async function createVolumes(
     const disk = realDisks ? await createDisk(sizeBytes) : null;
     if (disk) disks.push(disk);
     const options = disk ? { type: 'ext4', device: disk.device, o: mountOptions } : inMemory(sizeBytes);
-    volumes.push({ ...(await create('data', options)), disk, sizeBytes: disk?.sizeBytes ?? sizeBytes, inHolder: holderData, inSystem: data.path });
+    volumes.push({
+      ...(await create('data', options)),
+      disk,
+      sizeBytes: disk?.sizeBytes ?? sizeBytes,
+      inHolder: holderData,
+      inSystem: data.path,
+    });
   }
   if (faketimeLibrary !== undefined) {
     const own = await create('clock', inMemory(clockBytes));
