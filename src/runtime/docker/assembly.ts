@@ -55,6 +55,8 @@ export interface AssemblyOptions extends NetworkWishes {
   readonly directory: string;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** How long a node may take to get ready, at first and after each fault. Supporting containers get as long. @default 60_000 */
+  readonly readyDeadlineMs?: number | undefined;
   readonly onProgress: (sentence: string) => void;
   /** Called with a sentence that may explain a failure: a path to be mounted does not exist. */
   readonly onNote?: (sentence: string) => void;

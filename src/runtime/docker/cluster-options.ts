@@ -6,7 +6,10 @@ import type { MaintenanceControl, MaintenanceOffer } from '../maintenance.ts';
 import type { AssemblyOptions } from './assembly.ts';
 import type { NetworkKind, NetworkWishes } from './spec.ts';
 
-type ForAssembly = Pick<AssemblyOptions, 'nodes' | 'pod' | 'support' | 'reach' | 'directory' | 'clock' | 'onNote'>;
+type ForAssembly = Pick<
+  AssemblyOptions,
+  'nodes' | 'pod' | 'support' | 'reach' | 'directory' | 'clock' | 'onNote' | 'readyDeadlineMs'
+>;
 
 /** `Started` is the cluster, which the callbacks get. */
 export interface ClusterOptions<Started> extends NetworkWishes, ForAssembly {
@@ -42,6 +45,4 @@ export interface ClusterOptions<Started> extends NetworkWishes, ForAssembly {
   readonly groups?: readonly NodeGroup[] | undefined;
   /** Called when all containers exist and none has started. */
   readonly onCreated?: (cluster: Started) => Promise<void>;
-  /** How long a node may take to get ready, at first and after each fault. @default 60_000 */
-  readonly readyDeadlineMs?: number | undefined;
 }

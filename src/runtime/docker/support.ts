@@ -7,7 +7,7 @@ import type Docker from 'dockerode';
 import { OrdealError } from '../../base/errors.ts';
 import { type Clock, repeatUntil, sleep } from '../../base/time.ts';
 import { type ContainerOptions, createContainer } from './container/container.ts';
-import { healthCheckIn } from './container/health.ts';
+import { composeWaitsMs, healthCheckIn } from './container/health.ts';
 import { Restarts } from '../nodes/restarts.ts';
 import { runPostStart } from './container/post-start.ts';
 import { ContainerLog } from './container/container-log.ts';
@@ -26,9 +26,10 @@ export interface SupportOptions
   readonly directory: string;
   readonly address: string;
   readonly signal: AbortSignal;
+  readonly readyDeadlineMs?: number | undefined;
 }
 
-const conditionDeadlineMs = 120_000;
+const leastWaitMs = 120_000;
 const askEveryMs = 100;
 
 export interface SupportContainer extends Startable {
@@ -73,19 +74,20 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
       if (mayRestart) void restartOnFailure(support, options).then(() => (mayRestart = false));
     },
     async reached(condition) {
-      if (condition === 'healthy') await requireHealthCheck(name, container);
+      const checkMs = condition === 'healthy' ? composeWaitsMs(await requireHealthCheck(name, container)) : 0;
+      const withinMs = Math.max(leastWaitMs, options.readyDeadlineMs ?? 0, checkMs);
       const state = await repeatUntil(
-        { clock, signal, withinMs: conditionDeadlineMs, everyMs: askEveryMs },
+        { clock, signal, withinMs, everyMs: askEveryMs },
         async () => (await container.inspect()).State,
         now => (now.Status === 'exited' && !mayRestart) || holds(condition, now),
       );
       if (holds(condition, state)) return;
-      const late = `is not ${condition} after ${conditionDeadlineMs / 1000} s`;
+      const late = `is not ${condition} after ${withinMs / 1000} s`;
       const what = state.Status === 'exited' ? `exited with code ${state.ExitCode}${support.restarts.suffix}` : late;
       throw new OrdealError(`${name} ${what}: ${log.lastWords()}`, {
         code: 'SUPPORT_NOT_READY',
         place: { file: log.path },
-        hint: 'other containers depend on it',
+        hint: `other containers depend on it${state.Status === 'exited' ? '' : '; allow more time with ready: {within: 10m}'}`,
       });
     },
   };
@@ -110,8 +112,9 @@ async function restartOnFailure(support: SupportContainer, { clock, network }: S
   }
 }
 
-async function requireHealthCheck(name: string, container: Docker.Container): Promise<void> {
-  if (await healthCheckIn(container)) return;
+async function requireHealthCheck(name: string, container: Docker.Container): Promise<Docker.HealthConfig> {
+  const check = await healthCheckIn(container);
+  if (check) return check;
   throw new OrdealError(`${name} never becomes healthy: neither the compose file nor its image has a health check`, {
     code: 'SUPPORT_NOT_READY',
     hint: `give ${name} a healthcheck, or wait for service_started`,

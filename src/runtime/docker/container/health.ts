@@ -22,12 +22,16 @@ export async function healthCheckIn(container: Docker.Container): Promise<Docker
   return check && (check.Test?.[0] ?? 'NONE') !== 'NONE' ? check : null;
 }
 
+/** Until the engine calls the container unhealthy. */
+export function composeWaitsMs(check: Docker.HealthConfig): number {
+  const intervalMs = (check.Interval ?? 0) / nanosPerMs || engineIntervalMs;
+  return (check.StartPeriod ?? 0) / nanosPerMs + intervalMs * ((check.Retries || 3) + 1);
+}
+
 /** Throws `NODE_NOT_READY`. */
 export async function untilHealthy(check: Docker.HealthConfig, options: HealthOptions): Promise<void> {
   const { name, container, clock, signal, readyDeadlineMs, onLate } = options;
-  const intervalMs = (check.Interval ?? 0) / nanosPerMs || engineIntervalMs;
-  const composeWaitsMs = (check.StartPeriod ?? 0) / nanosPerMs + intervalMs * ((check.Retries || 3) + 1);
-  const withinMs = Math.max(readyDeadlineMs, composeWaitsMs);
+  const withinMs = Math.max(readyDeadlineMs, composeWaitsMs(check));
   onLate(`waiting for the health check of ${name}`);
   const health = await repeatUntil(
     { clock, signal, withinMs, everyMs: 200 },
