@@ -29,6 +29,7 @@ import { groupedCapabilities } from './capabilities.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { ContainerFiles } from './container/container-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from './container/give-file.ts';
+import { watchAvailableMemory } from './engine/available-memory.ts';
 import { lossOf } from './engine/engine.ts';
 import { collectEvidence } from './evidence/collect.ts';
 import { leaveRunning } from './evidence/leave-running.ts';
@@ -93,6 +94,7 @@ export class DockerCluster implements Cluster {
   private readonly supervisor: Supervisor;
   private readonly holds: Holds;
   private isLeftRunning = false;
+  private memoryWatch?: Disposable;
 
   /** Rejects with an `OrdealError` that says what did not start, and why; then nothing is left of the cluster. */
   static start(options: DockerClusterOptions): Promise<DockerCluster> {
@@ -103,6 +105,8 @@ export class DockerCluster implements Cluster {
       await options.onCreated?.(cluster);
       await cluster.startAll(options, signal);
       signal.throwIfAborted();
+      const [first] = made.parts.nodes;
+      if (first) cluster.memoryWatch = watchAvailableMemory(first.holder.shell, options.clock);
       return cluster;
     });
   }
@@ -258,6 +262,7 @@ export class DockerCluster implements Cluster {
   private async close(): Promise<void> {
     const { engine, run, reaper, parts, overlay } = this.made;
     this.supervisor.close();
+    this.memoryWatch?.[Symbol.dispose]();
     this.commands[Symbol.dispose]();
     await this.clientProcesses[Symbol.asyncDispose]();
     for (const { holder } of parts.nodes) holder[Symbol.dispose]();

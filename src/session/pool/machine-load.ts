@@ -4,7 +4,7 @@
  * Two things are measured. The share of time in which the processors worked counts everything on the machine. How late our own timers
  * are also shows a limit on our container, and that the one event loop which serves all clients is full.
  *
- * How it can mislead: a Docker Engine on another machine, or in a virtual one, may be starved while this machine idles.
+ * How it can mislead: a Docker Engine on another machine, or in a virtual one, may lack CPU time while this machine idles.
  */
 import { readFileSync } from 'node:fs';
 import { cpus } from 'node:os';
@@ -12,6 +12,7 @@ import { orElse } from '../../base/or-else.ts';
 import { sum } from '../../base/sum.ts';
 import { type Clock, every, nanosPerMs } from '../../base/time.ts';
 import type { HostDelay } from '../../run/facts.ts';
+import { availableOnEngine } from '../../runtime/docker/engine/available-memory.ts';
 
 /** Sums since some moment, in milliseconds. */
 export interface LoadSample {
@@ -63,7 +64,7 @@ export function loadMeter(clock: Clock): LoadMeter {
         lateMs,
         standstills,
         thread: threadTimes(),
-        availableBytes: process.availableMemory(),
+        availableBytes: availableOnEngine() ?? process.availableMemory(),
       };
     },
     [Symbol.dispose]: stop,
