@@ -34,6 +34,7 @@
     workloads: [lin-kv]
     data: /d
     data-size: 1g
+    data-on: disk
     faketime: true
     upgrade-to: b
     backup: {take: a, restore: b}

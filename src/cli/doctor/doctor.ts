@@ -20,6 +20,7 @@ import { doctorSystem } from '../../system/doctor/doctor.ts';
 import type { OpenSystem, System } from '../../system/system.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { examineEngine } from './doctor-engine.ts';
 import { leftOnSharedStores, tryRunningStore } from './doctor-shared.ts';
 import { type Checkup, type TrialOptions, tryFaults } from './doctor-trial.ts';
 
@@ -84,6 +85,7 @@ async function examine(clean: boolean, configuration: string | undefined): Promi
   if (engine instanceof OrdealError) {
     process.stdout.write(`nodes in Docker\n  - not available: ${engine.message}\n    ${engine.hint}\n`);
   } else {
+    if (!signal.aborted) report('the Docker Engine', await examineEngine({ engine, clock, signal }));
     const system = dockerSystem(doctorSystem);
     const title = `nodes in Docker (engine ${engine.version})`;
     if (!signal.aborted) report(title, await trial(system, { clock, signal }));

@@ -3,7 +3,7 @@ import { posix } from 'node:path';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { findFaketime, type PodSpec } from '../../runtime/docker/spec.ts';
 import { invalidImage } from '../compose/refusal.ts';
-import { block, boolean, converted, either, map, scalar, text, type Values, where } from '../schema/schema.ts';
+import { block, boolean, converted, either, map, scalar, text, type Values, where, word } from '../schema/schema.ts';
 import { type Field, invalidKey, invalidValue, memberOf } from '../yaml/field.ts';
 
 const notAbsolute = 'is not an absolute path in the container';
@@ -20,6 +20,9 @@ export const podKeys = {
     'data directory inside each node, for disk faults; it can differ by node: {a: /data}',
   ),
   'data-size': converted(text, bytesOf).describe('size of the volume at data (default: 256m)'),
+  'data-on': word(['memory', 'disk']).describe(
+    'where the volume at data is; use disk if the store cannot run on tmpfs (default: memory)',
+  ),
   faketime: either(containerPath, [value => typeof value === 'boolean', boolean]).describe(
     'path of libfaketime in the image, or true to search for it; it does not affect Go or statically linked programs (default: searched by runs with clock faults)',
   ),
@@ -33,9 +36,10 @@ export const podKeys = {
 };
 
 export function withPodKeys(pod: PodSpec, keys: Values<typeof podKeys>, group: Field): PodSpec {
-  const { data, 'data-size': sizeBytes, faketime, 'upgrade-to': upgradeTo, backup } = keys;
+  const { data, 'data-size': sizeBytes, 'data-on': on, faketime, 'upgrade-to': upgradeTo, backup } = keys;
   if (sizeBytes && !data)
     throw invalidValue(memberOf(group, 'data-size'), 'needs a data folder', 'set data next to data-size');
+  if (on && !data) throw invalidValue(memberOf(group, 'data-on'), 'needs a data folder', 'set data next to data-on');
   if (backup && !data)
     throw invalidValue(
       memberOf(group, 'backup'),
@@ -43,7 +47,7 @@ export function withPodKeys(pod: PodSpec, keys: Values<typeof podKeys>, group: F
       'set data next to backup',
     );
   const faketimeLibrary = faketime === true ? findFaketime : faketime || undefined;
-  const sized = pod.data && { ...pod.data, ...withoutUndefined({ sizeBytes }) };
+  const sized = pod.data && { ...pod.data, ...withoutUndefined({ sizeBytes, on }) };
   return { ...pod, ...withoutUndefined({ data: sized, faketimeLibrary, upgradeTo, backup }) };
 }
 

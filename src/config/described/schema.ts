@@ -64,7 +64,13 @@ const container = {
 const pod = z.strictObject({
   ...container,
   ports,
-  data: z.strictObject({ path: z.string(), sizeBytes: z.int().exactOptional() }).exactOptional(),
+  data: z
+    .strictObject({
+      path: z.string(),
+      sizeBytes: z.int().exactOptional(),
+      on: z.enum(['memory', 'disk']).exactOptional(),
+    })
+    .exactOptional(),
   faketimeLibrary: z.string().exactOptional(),
   upgradeTo: image.exactOptional(),
   backup: z.strictObject({ take: z.string(), restore: z.string() }).exactOptional(),

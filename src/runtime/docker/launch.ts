@@ -1,5 +1,6 @@
 /** Creates the parts of a cluster, and removes them all if it does not start. */
 import { randomBytes } from 'node:crypto';
+import { OrdealError, throwWithNotes } from '../../base/errors.ts';
 import { compiledFile } from '../../base/package-files.ts';
 import type { Capability } from '../cluster.ts';
 import { type Reaper, startReaper } from '../processes/start-reaper.ts';
@@ -13,9 +14,11 @@ import { ClientRelay } from './network/clients/client-relay.ts';
 import { type KernelCapabilities, kernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
 import { startOverlay } from './network/overlay/start-overlay.ts';
+import type { PodParts } from './pod/pod.ts';
 import { requireVisible } from './pod/power-loss.ts';
 import { canMount, type RealDisk } from './pod/real-disk.ts';
 import { whyNoWrapper } from './points/wrap.ts';
+import { tryEngine } from './trials/trials.ts';
 
 export interface Made {
   readonly engine: Engine;
@@ -56,8 +59,9 @@ export async function launch<Started>(
     const realDisks = onRealDisk.some(name => options.needs?.has(name)) && canMount(engine);
     const upgrades = options.needs?.has('upgrade') ?? false;
     const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, disks, upgrades };
+    const tried = options.attach === undefined ? await tryEngine(common) : null;
     const wantsWrapper = options.needs?.has('points') && options.attach === undefined;
-    const noWrapper = wantsWrapper ? await whyNoWrapper({ ...common, docker: engine.docker }) : undefined;
+    const noWrapper = wantsWrapper ? await whyNoWrapper(common) : undefined;
     const parts =
       options.attach === undefined
         ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null })
@@ -73,8 +77,17 @@ export async function launch<Started>(
     }
     const [first] = parts.nodes;
     const kernel = first ? await kernelCapabilities(first.holder.shell) : noNode;
-    const without = { ...options.without, ...(noWrapper && { points: noWrapper }), ...(await hiddenDisks(parts)) };
-    return await start({ engine, run, reaper, parts, overlay, relay, kernel, realDisks, disks, without }, signal);
+    const without = {
+      ...options.without,
+      ...(tried?.cpu && { cpu: tried.cpu }),
+      ...(tried?.memory && { memory: tried.memory }),
+      ...(noWrapper && { points: noWrapper }),
+      ...unlimitedDisks(parts),
+      ...(await hiddenDisks(parts)),
+    };
+    const hints = tried?.directIo && parts.nodes.some(hasDataInMemory) ? [tried.directIo] : [];
+    const made = { engine, run, reaper, parts, overlay, relay, kernel, realDisks, disks, without };
+    return await start(made, signal).catch((error: unknown) => throwWithNotes(isNodeError(error) ? hints : [], error));
   } catch (error) {
     // Ends whatever still waits for a container.
     failed.abort(error);
@@ -87,6 +100,20 @@ export async function launch<Started>(
     // Without an engine anything fails, each thing in its own words.
     throw lost ?? refusalOf(error);
   }
+}
+
+function hasDataInMemory({ spec, data }: PodParts): boolean {
+  return data?.disk === null && spec.data?.on !== 'disk';
+}
+
+function isNodeError(error: unknown): boolean {
+  return error instanceof OrdealError && error.code === 'NODE_NOT_READY';
+}
+
+function unlimitedDisks({ nodes }: Parts): Made['without'] {
+  const reason =
+    'with data-on: disk, only ordeal as root with a local engine and loop devices can limit the size of the data';
+  return nodes.some(({ data }) => data?.sizeBytes === null) ? { disk: reason } : {};
 }
 
 async function hiddenDisks({ nodes }: Parts): Promise<Made['without']> {

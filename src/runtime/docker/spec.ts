@@ -111,13 +111,15 @@ export interface PodSpec extends ContainerSpec {
    */
   readonly ports: readonly number[];
   /**
-   * Where the store keeps its data: on a volume of its own in memory, which survives kills and can be filled and wiped.
+   * Where the store keeps its data: on a volume of its own, which survives kills and can be filled and wiped.
    * If omitted, the faults `disk-full` and `wipe` are not available.
    */
   readonly data?: {
     readonly path: string;
     /** @default 256 MiB */
     readonly sizeBytes?: number;
+    /** `disk` is for stores that need what tmpfs lacks, such as `O_DIRECT` before Linux 6.6. @default 'memory' */
+    readonly on?: 'memory' | 'disk';
   };
   /**
    * Path of libfaketime in the image, which lets faults set the wall clock. If omitted, the fault `clock` is not

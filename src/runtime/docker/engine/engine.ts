@@ -14,6 +14,8 @@ import { type OwnContainer, ownContainer } from './own-container.ts';
 
 export interface Engine extends EngineInfo {
   readonly docker: Docker;
+  /** Where the engine is reached, as messages name it. */
+  readonly address: string;
   /** Where published ports are reached. */
   readonly host: string;
   readonly local: boolean;
@@ -35,6 +37,7 @@ export async function connectEngine(clock: Clock): Promise<Engine> {
     return {
       ...info,
       docker,
+      address: location.description,
       inside: await ownContainer(docker),
       host: location.host ?? '127.0.0.1',
       local: location.host === null,

@@ -5,10 +5,10 @@ import { createOwnVolume, type OwnVolume } from '../ownership.ts';
 import { controlFolder } from '../points/channel.ts';
 import type { PodSpec } from '../spec.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData } from './holder.ts';
-import { createDisk, type MountedDisk, mountOptions, type RealDisk } from './real-disk.ts';
+import { canMount, createDisk, type MountedDisk, mountOptions, type RealDisk } from './real-disk.ts';
 
 export interface Volume extends OwnVolume {
-  /** Null for one in memory. */
+  /** Null for one in memory or on the engine's own disk. */
   readonly disk: RealDisk | null;
   /** Of the data volume, if it has a limit. */
   readonly sizeBytes?: number;
@@ -20,7 +20,7 @@ export interface Volume extends OwnVolume {
 export interface OwnData {
   /** Has the volume at `holderData`, and no folder of the host. */
   readonly shell: Holder['shell'];
-  /** Null for a volume in memory. */
+  /** Null for a volume in memory or on the engine's own disk. */
   readonly disk: MountedDisk | null;
   /** Null if the volume has no limit, and so must not be filled. */
   readonly sizeBytes: number | null;
@@ -37,7 +37,7 @@ const clockBytes = 64 * 1024;
 const journalBytes = 256 * 1024 * 1024;
 
 /**
- * The volumes are in memory and live as long as the holder: like a disk that is never switched off, and that can be
+ * The volumes are usually in memory, and live as long as the holder: like a disk that is never switched off, and that can be
  * filled.
  */
 export async function createVolumes(
@@ -45,7 +45,7 @@ export async function createVolumes(
   { data, faketimeLibrary }: PodSpec,
   { engine, run, disks, realDisks, wraps }: Run & { readonly realDisks: boolean; readonly wraps: boolean },
 ): Promise<readonly Volume[]> {
-  const create = (kind: string, DriverOpts: Readonly<Record<string, string>>): Promise<OwnVolume> =>
+  const create = (kind: string, DriverOpts: DriverOptions): Promise<OwnVolume> =>
     createOwnVolume(
       engine.docker,
       { run, role: 'data', node },
@@ -53,17 +53,11 @@ export async function createVolumes(
     );
   const volumes: Volume[] = [];
   if (data) {
-    const sizeBytes = data.sizeBytes ?? defaultDataBytes;
-    const disk = realDisks ? await createDisk(sizeBytes) : null;
+    const wantsDisk = realDisks || (data.on === 'disk' && canMount(engine));
+    const disk = wantsDisk ? await diskFor(data, { isRequired: realDisks }) : null;
     if (disk) disks.push(disk);
-    const options = disk ? { type: 'ext4', device: disk.device, o: mountOptions } : inMemory(sizeBytes);
-    volumes.push({
-      ...(await create('data', options)),
-      disk,
-      sizeBytes: disk?.sizeBytes ?? sizeBytes,
-      inHolder: holderData,
-      inSystem: data.path,
-    });
+    const { options, ...size } = storageOf(data, disk);
+    volumes.push({ ...(await create('data', options)), ...size, disk, inHolder: holderData, inSystem: data.path });
   }
   if (faketimeLibrary !== undefined) {
     const own = await create('clock', inMemory(clockBytes));
@@ -76,7 +70,27 @@ export async function createVolumes(
   return volumes;
 }
 
-function inMemory(sizeBytes: number): Readonly<Record<string, string>> {
+type Data = NonNullable<PodSpec['data']>;
+type DriverOptions = Readonly<Record<string, string>>;
+
+/** Null if there can be none and no fault needs it: then the engine's own disk serves. */
+async function diskFor(data: Data, { isRequired }: { readonly isRequired: boolean }): Promise<RealDisk | null> {
+  try {
+    return await createDisk(data.sizeBytes ?? defaultDataBytes);
+  } catch (error) {
+    if (isRequired) throw error;
+    return null;
+  }
+}
+
+function storageOf(data: Data, disk: RealDisk | null): Pick<Volume, 'sizeBytes'> & { readonly options: DriverOptions } {
+  if (disk) return { options: { type: 'ext4', device: disk.device, o: mountOptions }, sizeBytes: disk.sizeBytes };
+  if (data.on === 'disk') return { options: {} };
+  const { sizeBytes = defaultDataBytes } = data;
+  return { options: inMemory(sizeBytes), sizeBytes };
+}
+
+function inMemory(sizeBytes: number): DriverOptions {
   return { type: 'tmpfs', device: 'tmpfs', o: `size=${sizeBytes},mode=1777` };
 }
 
@@ -85,9 +99,11 @@ export async function handOver(volumes: readonly Volume[], { shell, container }:
   const volume = volumes.find(({ inHolder }) => inHolder === holderData);
   if (!volume) return undefined;
   const { sizeBytes = null } = volume;
+  // On a disk, a new volume belongs to root.
+  if (volume.disk || sizeBytes === null) await shell.run(`chmod 1777 ${holderData}`);
   if (!volume.disk) return { shell, sizeBytes, disk: null };
-  // A new disk belongs to root, and has a folder that a store may take for data.
-  await shell.run(`chmod 1777 ${holderData}; rmdir ${holderData}/lost+found`);
+  // A store may take this folder for data.
+  await shell.run(`rmdir ${holderData}/lost+found`);
   const { State } = await container.inspect();
   return { shell, sizeBytes, disk: { ...volume.disk, folder: volume.mountpoint, holderPid: State.Pid } };
 }

@@ -6,9 +6,11 @@ import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import { packageFile } from '../../../base/package-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from '../container/give-file.ts';
-import { ensureImage, type ImageOptions } from '../engine/image.ts';
+import { ensureImage } from '../engine/image.ts';
 import type { PodParts } from '../pod/pod.ts';
 import type { PodSpec } from '../spec.ts';
+import { remembered } from '../trials/remembered.ts';
+import { type TrialOptions, withTrialContainer } from '../trials/trials.ts';
 import { controlFolder, createChannel } from './channel.ts';
 
 const wrapper: GivenFile = {
@@ -18,18 +20,44 @@ const wrapper: GivenFile = {
 
 type ImageCommand = Partial<Pick<Docker.ImageInspectInfo['Config'], 'Entrypoint' | 'Cmd'>>;
 
-/** Builds the wrapper. Resolves with why this engine cannot have it, or null. */
-export async function whyNoWrapper(options: ImageOptions): Promise<string | null> {
-  const { KernelVersion: version } = await options.docker.version();
-  const isOld = /^([1-4]|5\.[0-4])\./.test(version);
-  if (isOld) return `it needs Linux 5.5, and the engine runs on ${version}`;
+/** Builds the wrapper and tries it. Resolves with why this engine cannot have it, or null. */
+export async function whyNoWrapper(options: TrialOptions): Promise<string | null> {
   try {
-    await ensureImage(wrapper.image, options);
-    return null;
+    const image = await ensureImage(wrapper.image, { ...options, docker: options.engine.docker });
+    const attempt = async (): Promise<Tried> => ({ image, reason: await tryWrapper(options) });
+    const isFinal = (tried: Tried): boolean => tried.image === image && tried.reason === null;
+    return (await remembered({ ...options, name: 'wrapper', attempt, isFinal })).reason;
   } catch (error) {
     if (options.signal.aborted || !(error instanceof OrdealError)) throw error;
     return error.message;
   }
+}
+
+interface Tried {
+  readonly image: string;
+  readonly reason: string | null;
+}
+
+const trialSeconds = 60;
+
+/** The kernel may be too old, or may have given its one seccomp listener to another program. */
+function tryWrapper(options: TrialOptions): Promise<string | null> {
+  const start = `exec ${wrapper.path} /tmp ${controlFolder} drop-ptrace timeout ${trialSeconds} sh -c 'echo >/tmp/file'`;
+  const settings = {
+    Entrypoint: ['bash', '-c', `mkdir ${controlFolder} && ${createChannel} && ${start}`],
+    Tty: true,
+    HostConfig: { CapAdd: ['SYS_PTRACE'], LogConfig: { Type: 'json-file', Config: {} } },
+  };
+  return withTrialContainer(settings, options, async container => {
+    const containers = new Map([['trial', container]]);
+    const [refusal] = await giveFile(wrapper, { ...options, docker: options.engine.docker, containers });
+    if (refusal) return `a container cannot run the wrapper: ${refusal[1]}`;
+    await container.start();
+    const { StatusCode: code } = (await container.wait({ abortSignal: options.signal })) as { StatusCode: number };
+    if (code === 0) return null;
+    const output = await container.logs({ stdout: true, stderr: true });
+    return output.toString().trim() || `the wrapper exits with code ${code}`;
+  });
 }
 
 export function wrapped(spec: PodSpec, image: ImageCommand): PodSpec {

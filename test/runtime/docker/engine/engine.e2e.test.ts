@@ -371,6 +371,7 @@ describe('an engine that cannot be used is reported with the reason and what to 
     vi.stubEnv('DOCKER_CERT_PATH', join(folder, 'none'));
     const { docker, ...engine } = await connectEngine(clock);
     expect(engine).toEqual({
+      address: process.env['DOCKER_HOST'],
       version: '99.1',
       memoryBytes: 2 ** 30,
       apiVersion,

@@ -57,7 +57,9 @@ static pid_t start_program(char **command, bool drops_ptrace, const sigset_t *ma
     _exit(1);
   }
   listener = shared->listener;
-  if ((errno = shared->error)) fail(listener < 0 ? "crash points need seccomp notifications (Linux 5.5)" : command[0]);
+  errno = shared->error;
+  if (listener < 0 && errno == EBUSY) fail("another seccomp listener is active; on WSL2, set networkingMode=nat in .wslconfig");
+  if (errno) fail(listener < 0 ? "crash points need seccomp notifications (Linux 5.5)" : command[0]);
   return pid;
 }
 
