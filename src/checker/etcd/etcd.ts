@@ -11,7 +11,7 @@ import type { History } from '../../history/history.ts';
 import type { Budget, Checker, CheckResult } from '../checker.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { type Call, evidenceOf, type Flaw, violationOf } from './evidence.ts';
-import { compactionFlaws, revisionFlaws } from './order.ts';
+import { compactionFlaws, revisionFlaws, versionFlaws } from './order.ts';
 import { Replay } from './replay.ts';
 import { deliveryFlaws, type WatchCall, watchedBy } from './watches.ts';
 
@@ -56,7 +56,8 @@ function check({ operations, header }: History, budget: Budget): CheckResult {
   const doubts = header.imported?.doubts ?? [];
   if (doubts.some(({ code }) => code === 'field'))
     return unknown('unclear', 'an unknown field may change the meaning of a request');
-  for (const [flaw] of [revisionFlaws(evidence), ...watchCalls.map(deliveryFlaws)]) if (flaw) return invalid(flaw);
+  for (const [flaw] of [revisionFlaws(evidence), versionFlaws(evidence), ...watchCalls.map(deliveryFlaws)])
+    if (flaw) return invalid(flaw);
   if (doubts.length > 0)
     return unknown('unclear', 'the revisions are in order; checking their contents needs the whole report');
   if (last === 1) return unknown('no-data', 'no write succeeded');

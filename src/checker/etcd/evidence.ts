@@ -33,6 +33,8 @@ export interface Evidence {
   readonly rows: ReadonlyMap<number, readonly EtcdRow[]>;
   /** Transactions and revocations of unknown outcome. */
   readonly open: readonly Call[];
+  /** By lease: the grants that succeeded or may have. */
+  readonly grants: ReadonlyMap<string | undefined, readonly Call[]>;
   /** The first request to return this revision or a later one. */
   readonly firstToReach: (revision: number) => Call | undefined;
 }
@@ -53,6 +55,10 @@ export function evidenceOf(calls: readonly Call[]): Evidence {
     rows: groupBy(rows, row => row[2]),
     open: calls.filter(
       ({ f, outcome }) => outcome === 'info' && (f === etcdFunctions.txn || f === etcdFunctions.leaseRevoke),
+    ),
+    grants: groupBy(
+      calls.filter(({ f, outcome }) => f === etcdFunctions.leaseGrant && outcome !== 'fail'),
+      ({ input }) => input.lease,
     ),
     firstToReach: revision => first[countWhile(answered.length, at => revisionOf(answered[at]!) < revision)],
   };

@@ -1,4 +1,4 @@
-/** The rules that need only the revisions and the times of responses. */
+/** The rules that need only the revisions, versions and times of responses. */
 import { etcdFunctions } from '../../history/etcd.ts';
 import { type Call, type Evidence, type Flaw, hasWritten, revisionOf } from './evidence.ts';
 
@@ -20,6 +20,15 @@ export function* revisionFlaws({ answered, writers, firstToReach }: Evidence): G
     if ((input.at ?? 0) > revision)
       yield wrong(`#${id} read revision ${input.at} of a store at revision ${revision}.`, call);
   }
+}
+
+/** Early reports have no versions, and later ones omit a version of 0, which no key has. */
+export function* versionFlaws({ answered }: Evidence): Generator<Flaw> {
+  const versionsOf = ({ output }: Call): readonly number[] =>
+    (output?.results ?? []).flatMap(({ rows = [] }) => rows.map(row => row[3]));
+  if (!answered.some(call => versionsOf(call).some(version => version > 0))) return;
+  for (const call of answered)
+    if (versionsOf(call).includes(0)) yield wrong(`#${call.id} returned a key with the version 0.`, call);
 }
 
 /** The compacted revision itself can still be read, but not compacted again. */

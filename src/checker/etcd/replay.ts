@@ -91,14 +91,25 @@ export class Replay {
 
   private flawAt(revision: number, writer: Call, { response, changes }: Effect): Flaw | null {
     let flaw = writer.outcome === 'ok' ? responseFlaw(writer, response, revision) : null;
-    for (const { lease } of changes) {
-      const revoked = this.revocations
-        .get(lease)
-        ?.find(call => this.used.has(call) || (call.output?.revision ?? Infinity) < revision);
-      if (revoked) flaw ??= wrong(revoked, `had revoked the lease that #${writer.id} used in revision ${revision}`);
-    }
+    for (const { lease } of changes) if (lease !== undefined) flaw ??= this.leaseFlaw(lease, revision, writer);
     for (const watch of this.watches) flaw ??= eventFlaw(watch, revision, changes);
     return flaw ?? this.observerFlaw(revision);
+  }
+
+  /** A lease can exist only if it was granted more often than revoked. */
+  private leaseFlaw(lease: string, revision: number, writer: Call): Flaw | null {
+    const deadline = this.evidence.firstToReach(revision)?.return ?? Infinity;
+    const grants = (this.evidence.grants.get(lease) ?? []).filter(
+      ({ call, output }) => call < deadline && (output?.revision ?? 0) < revision,
+    );
+    const revocations = (this.revocations.get(lease) ?? []).filter(
+      call => this.used.has(call) || (call.output?.revision ?? Infinity) < revision,
+    );
+    if (grants.length > revocations.length) return null;
+    const revoked = revocations.at(-1);
+    return revoked
+      ? wrong(revoked, `had revoked the lease that #${writer.id} used in revision ${revision}`)
+      : wrong(writer, `used the lease ${lease} in revision ${revision}, but no client had been granted it`);
   }
 
   private observerFlaw(revision: number): Flaw | null {

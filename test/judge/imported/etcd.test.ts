@@ -3,6 +3,7 @@ import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { readHistory } from '../../../src/history/read/read.ts';
 import { historiesAt } from '../../../src/history/read/store-folder.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { scratchDirectory } from '../../history/files.ts';
@@ -29,6 +30,14 @@ const range = (
   Output: { Range: Value === null ? {} : { KVs: [{ Key: 'k', Value: { Value }, ModRevision }], Count: 1 }, Revision },
 });
 const lease = 2 ** 62;
+const grant = (Revision: number | null, LeaseID = lease): Exchange => ({
+  Input: { Type: 'leaseGrant', LeaseGrant: { LeaseID } },
+  Output: Revision === null ? timeout : { Revision },
+});
+const versioned = (Version?: number): Exchange => ({
+  Input: { Type: 'range', Range: { Start: 'k' } },
+  Output: { Range: { KVs: [{ Key: 'k', Value: { Value: 'b' }, ModRevision: 3, Version }], Count: 1 }, Revision: 3 },
+});
 const revoke = (Revision: number): Exchange => ({
   Input: { Type: 'leaseRevoke', LeaseRevoke: { LeaseID: lease } },
   Output: { Revision },
@@ -49,7 +58,7 @@ const recorded = (one: Exchange, at: number) =>
   );
 
 /** Two clients take turns, unless a request has its own times. */
-function report(exchanges: Exchange[], Responses: object[] = [], folder = scratchDirectory()): string {
+function report(exchanges: Exchange[], Responses: object[] = [], folder = scratchDirectory(), options = {}): string {
   for (const client of [0, 1]) {
     mkdirSync(join(folder, `client-${client}`), { recursive: true });
     writeFileSync(
@@ -62,7 +71,7 @@ function report(exchanges: Exchange[], Responses: object[] = [], folder = scratc
   }
   writeFileSync(
     join(folder, 'client-1/watch.json'),
-    JSON.stringify({ Request: { WithPrefix: true, Revision: 1 }, Responses }),
+    JSON.stringify({ Request: { WithPrefix: true, Revision: 1, ...options }, Responses }),
   );
   return folder;
 }
@@ -76,8 +85,29 @@ test.for<[string, Exchange[], Exchange[]]>([
   ['a skipped revision', [put('c', null), put('d', 5)], [put('d', 5), put('c', null)]],
   ['a wrong comparison', [cas(3)], [cas(2)]],
   ['a wrong earlier revision', [range('a', 3, { at: 2 })], [range('b', 3, { at: 2 })]],
-  ['a key that outlives its lease', [put('c', 4, lease), revoke(5), range(null, 5)], [put('c', 4, lease), revoke(4)]],
-  ['a put with a revoked lease', [revoke(3), put('c', 4)], [revoke(3), put('c', 4, lease)]],
+  [
+    'a key that outlives its lease',
+    [grant(3), put('c', 4, lease), revoke(5), range(null, 5)],
+    [grant(3), put('c', 4, lease), revoke(4)],
+  ],
+  [
+    'a put with a revoked lease',
+    [grant(3), revoke(3), grant(3), put('c', 4, lease)],
+    [grant(3), revoke(3), put('c', 4, lease)],
+  ],
+  ['a put with a lease that was never granted', [grant(3), put('c', 4, lease)], [grant(3), put('c', 4, 99)]],
+  ['a put before its lease is granted', [grant(null), put('c', 4, lease)], [put('c', 4, lease), grant(null)]],
+  [
+    'a put with a lease of a later revision',
+    [{ ...grant(3), Return: 99 }, put('c', 4, lease)],
+    [{ ...grant(4), Return: 99 }, put('c', 4, lease)],
+  ],
+  [
+    'a timed-out put that needs an unknown lease',
+    [grant(3), put('c', null, lease), range('c', 4)],
+    [put('c', null, lease), range('c', 4)],
+  ],
+  ['an omitted version among recorded ones', [versioned(2), versioned(2)], [versioned(2), versioned()]],
   ['a read of a compacted revision', [compact(2), range('a', 3, { at: 2 })], [compact(3), range('a', 3, { at: 2 })]],
   ['a compaction from nowhere', [compact(2), compact(2, compacted)], [compact(2), compact(3, compacted)]],
 ])('%s fails', ([, right, wrong]) => {
@@ -99,6 +129,39 @@ test.for<[string, object[], string]>([
   ['has a wrong previous value', [event('a', 2), event('b', 3, { PrevValue: { ModRevision: 2 } })], 'fail'],
 ])('a watch that %s', ([, responses, expected]) => {
   expect(outcomeAt(report(start, responses)).verdict).toBe(expected);
+});
+
+test('an omitted IsCreate is false, unless the report is older than that field', () => {
+  const recreated = [put('a', 2), txn(deleting, 3, { Deleted: 1 }), put('b', 4)];
+  const deletion = { Events: [{ Type: 'delete-operation', Key: 'k', Revision: 3 }] };
+  const verdictOf = (first: object, second: object, options = {}) =>
+    outcomeAt(report(recreated, [event('a', 2, first), deletion, event('b', 4, second)], undefined, options)).verdict;
+  const created = { IsCreate: true };
+  const current = { WithProgressNotify: false, WithPrevKV: false };
+  expect([verdictOf(created, created), verdictOf(created, created, current), verdictOf({}, {})]).toEqual([
+    'pass',
+    'pass',
+    'pass',
+  ]);
+  expect([verdictOf(created, {}), verdictOf({}, created), verdictOf({}, {}, current)]).toEqual([
+    'fail',
+    'fail',
+    'fail',
+  ]);
+});
+
+test.for<[object, string[], string[]]>([
+  [{ 'member-id': '8e9e05c52164694d' }, ['pass', 'fail'], []],
+  [{ MemberID: 2 ** 63 }, ['pass', 'fail'], []],
+  [{ 'raft-term': 2 }, ['pass', 'fail'], ['Output.raft-term']],
+  [{ Header: { ClusterID: 'c1' } }, ['pass', 'fail'], ['Output.Header']],
+  [{ ServerError: 'no leader' }, ['unknown', 'unknown'], []],
+])('responses with the further field %j give %j', ([field, verdicts, unchecked]) => {
+  const extended = (one: Exchange) => ({ ...one, Output: { ...one.Output, ...field } });
+  const folders = [range('b', 3), range('a', 2)].map(last => report([...start, last].map(extended)));
+  expect(folders.map(folder => outcomeAt(folder).verdict)).toEqual(verdicts);
+  const { notes } = readHistory(folders[0]!, { header: 'optional' });
+  expect(notes.slice(1)).toEqual(unchecked.map(name => expect.stringContaining(name)));
 });
 
 test('a file stands for its report, and alone it cannot pass', () => {

@@ -2,11 +2,14 @@
  * A report of etcd's robustness tests: a folder `client-N` for each client, with `operations.json`, `watch.json` or both.
  *
  * The files of one client cannot be checked without the writes of the others, so naming one reads the whole report.
+ *
+ * etcd keeps adding fields. A new one in a response is one more observation, which leaves the others as they are: it is named, and the
+ * verdict stands. A new one in a request may change what the right response is, so it prevents a verdict.
  */
 import { existsSync, readdirSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
 import { orElse } from '../../../base/or-else.ts';
-import { countOf } from '../../../base/text.ts';
+import { countOf, enumerate } from '../../../base/text.ts';
 import { HistoryAssembly } from '../../assemble.ts';
 import { unknownHeader } from '../../event.ts';
 import type { History } from '../../history.ts';
@@ -18,14 +21,17 @@ import type { FieldOptions } from '../foreign/fields.ts';
 import { endOfObject } from '../foreign/json-document.ts';
 import { detachOpenOperations } from '../foreign/named-processes.ts';
 import { inTimeOrder } from '../foreign/time-order.ts';
-import { type EtcdRecord, requestRecord, watchRecord } from './records.ts';
+import { type EtcdRecord, requestRecord, watchRecord, withCreateFlags } from './records.ts';
 import { Struct } from './struct.ts';
 
 type PlacedRecord = EtcdRecord & { readonly file: string; readonly line: number };
 
 const request =
-  /^\{\s*"ClientId":\s*\d+,\s*"Input":\s*\{\s*"Type":\s*"\w+",\s*"(?:Lease(?:Grant|Revoke)|Range|Txn|Compact|Defragment)"/;
-const watch = /^\{\s*"Request":\s*\{[^{}]*\},\s*"Responses"/;
+  /^\{\s*"ClientId":\s*\d+,[^{}]*"Input":\s*\{\s*"Type":\s*"\w+",[^{}]*"(?:Lease(?:Grant|Revoke)|Range|Txn|Compact|Defragment)"/;
+const watch = /^\{\s*"Request":\s*\{[^{}]*\},[^{}]*"Responses"/;
+const inResponse = /^(?:Output|Responses)\./;
+/** A response with such a field may not be the success that it seems to be. */
+const mayDenySuccess = /err|fail|abort|cancel|reject|timed?[-_]?out|unknown|persisted|partial|fragment|truncat/i;
 
 export function isEtcd(head: string): boolean {
   return request.test(head) || watch.test(head);
@@ -48,15 +54,17 @@ export function readEtcdFile(blocks: Iterable<Block>, file: string, options: Fie
   const unread = new Set<string>();
   const records = [...recordsIn(file, blocks, unread)];
   const message = 'the file may lack the requests of other clients; pass the folder of the whole report';
-  return historyOf(records, [{ code: 'line', message }, ...doubtsAbout(unread, options)]);
+  const { doubts, notes } = aboutUnread(unread, options);
+  return { ...historyOf(records, [{ code: 'line', message }, ...doubts]), notes };
 }
 
 /** Throws `Malformed`. */
 export function readEtcdReport(files: readonly string[], options: FieldOptions): History {
   const unread = new Set<string>();
   const records = files.flatMap(file => [...recordsIn(file, readBlocks(file), unread)]);
-  const notes = [`read ${countOf(files.length, 'client file')} of the report; the data of the servers is not checked`];
-  return { ...historyOf(records, doubtsAbout(unread, options)), notes };
+  const scope = `read ${countOf(files.length, 'client file')} of the report; the data of the servers is not checked`;
+  const { doubts, notes } = aboutUnread(unread, options);
+  return { ...historyOf(records, doubts), notes: [scope, ...notes] };
 }
 
 function* recordsIn(file: string, blocks: Iterable<Block>, unread: Set<string>): Generator<PlacedRecord> {
@@ -80,19 +88,29 @@ function* recordsIn(file: string, blocks: Iterable<Block>, unread: Set<string>):
   }
 }
 
-function doubtsAbout(unread: ReadonlySet<string>, { ignoredFields = [] }: FieldOptions): readonly Doubt[] {
-  return [...unread]
-    .filter(name => !ignoredFields.includes(name))
-    .map(name => ({
-      code: 'field',
-      message: `the field "${name}" is unknown; if it does not matter, pass --ignore-field ${name}`,
-    }));
+function aboutUnread(
+  unread: ReadonlySet<string>,
+  { ignoredFields = [] }: FieldOptions,
+): { readonly doubts: readonly Doubt[]; readonly notes: readonly string[] } {
+  const names = [...unread].filter(name => !ignoredFields.includes(name));
+  const unchecked = names.filter(name => inResponse.test(name) && !mayDenySuccess.test(name));
+  const doubts = names
+    .filter(name => !unchecked.includes(name))
+    .map(
+      (name): Doubt => ({
+        code: 'field',
+        message: `the field "${name}" is unknown; if it does not matter, pass --ignore-field ${name}`,
+      }),
+    );
+  const notes = unchecked.length > 0 ? [`unknown fields of responses are not checked: ${enumerate(unchecked)}`] : [];
+  return { doubts, notes };
 }
 
 function historyOf(records: readonly PlacedRecord[], doubts: readonly Doubt[]): History {
   if (records.length === 0) throw new Malformed('the report contains no operation');
   let lastProcess = records.reduce((last, { process }) => Math.max(last, process ?? 0), 0);
-  const events = records.flatMap(record => {
+  const flagged = records.some(({ flagsCreates }) => flagsCreates) ? records.map(withCreateFlags) : records;
+  const events = flagged.flatMap(record => {
     const { f, input, completion } = record;
     const process = record.process ?? ++lastProcess;
     return [

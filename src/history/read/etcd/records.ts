@@ -22,6 +22,8 @@ export interface EtcdRecord {
   readonly input: EtcdRequest | EtcdWatch;
   readonly call: number;
   readonly return: number;
+  /** Whether the record shows that its version of the tests has the field `IsCreate`. */
+  readonly flagsCreates?: boolean;
   readonly completion:
     | { readonly type: 'ok'; readonly value: EtcdResponse | readonly EtcdDelivery[] }
     | { readonly type: 'fail' | 'info'; readonly error: string };
@@ -38,7 +40,7 @@ export function requestRecord(record: Struct): EtcdRecord {
   const common = { process: record.number('ClientId'), f: etcdFunctions[type as 'txn'], input, call };
   // Known fields that are not always needed.
   record.raw('Metadata');
-  response.raw('Revision');
+  for (const name of ['Revision', 'member-id', 'MemberID']) response.raw(name);
   const [error, refusal] = [response.string('Error'), response.string('ClientError')];
   const compacted = refusal.endsWith('required revision has been compacted');
   // The return time of a failed write is a placeholder, and its client continues under a new id.
@@ -64,7 +66,8 @@ export function watchRecord(record: Struct): EtcdRecord {
     isPrefix: request.boolean('WithPrefix'),
     from: request.number('Revision'),
   };
-  for (const name of ['WithProgressNotify', 'WithPrevKV']) request.boolean(name);
+  const options = ['WithProgressNotify', 'WithPrevKV'];
+  for (const name of options) request.boolean(name);
   const value = responses.flatMap((response): EtcdDelivery[] => {
     const [events, revision] = [response.list('Events').map(eventOf), response.number('Revision')];
     const isProgress = response.string('Error') === '' && response.boolean('IsProgressNotify');
@@ -72,7 +75,21 @@ export function watchRecord(record: Struct): EtcdRecord {
   });
   const times = responses.map(response => response.number('Time')).toSorted((a, b) => a - b);
   const span = { call: times[0] ?? 0, return: times.at(-1) ?? 0 };
-  return { process: null, f: etcdFunctions.watch, input, ...span, completion: { type: 'ok', value } };
+  // Go always writes the options, and `WithPrevKV` is as old as `IsCreate`.
+  const flagsCreates =
+    options.every(name => request.has(name)) ||
+    value.some(batch => typeof batch !== 'number' && batch.some(event => event.isCreate !== undefined));
+  return { process: null, f: etcdFunctions.watch, input, ...span, flagsCreates, completion: { type: 'ok', value } };
+}
+
+/** For a report that has the field `IsCreate`, which Go omits where it is false. */
+export function withCreateFlags<R extends EtcdRecord>(record: R): R {
+  const { completion } = record;
+  if (record.f !== etcdFunctions.watch || completion.type !== 'ok') return record;
+  const value = (completion.value as readonly EtcdDelivery[]).map(batch =>
+    typeof batch === 'number' ? batch : batch.map(event => ({ ...event, isCreate: event.isCreate ?? false })),
+  );
+  return { ...record, completion: { type: 'ok', value } };
 }
 
 function requestOf(type: string, request: Struct): EtcdRequest {
