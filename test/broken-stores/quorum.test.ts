@@ -84,6 +84,34 @@ test.each(['rw-kv', 'g-set'])('in %s, a follower that takes over without the ear
   expect(liveness?.summary).toContain('earlier data was missing');
 });
 
+/** Evicts a paused node, and takes it back some time after it has resumed. It stops for good if it loses the majority of its members. */
+function evicting(count: number, rejoinMs: number): Store {
+  const lastPausedMs = new Map<string, number>();
+  let hasStopped = false;
+  return except(({ paused, node, nowMs, phase }) => {
+    if (phase !== 'liveness') return undefined;
+    for (const each of paused) lastPausedMs.set(each, nowMs);
+    const absent = [...lastPausedMs].filter(([, ms]) => nowMs < ms + rejoinMs).map(([name]) => name);
+    hasStopped ||= absent.length * 2 >= count;
+    return hasStopped || absent.includes(node) ? unavailable : undefined;
+  });
+}
+
+test.each([
+  [3, 'auto', 100],
+  [3, 'auto', 500],
+  [3, 'required', 500],
+  [5, 'required', 400],
+] as const)('%i nodes with quorum %s pass if each needs %i ms to rejoin', async (nodes, quorum, rejoinMs) => {
+  const { verdict, liveness } = await runStore(evicting(nodes, rejoinMs), { ...options, nodes, quorum });
+  expect([verdict, liveness?.stats['quorum']]).toEqual(['pass', 'proven']);
+});
+
+test('a node that never rejoins after its turn fails a required proof', async () => {
+  const { violations } = await runStore(evicting(3, Infinity), { ...options, quorum: 'required' });
+  expect(violations).toEqual(['replica-not-recovered']);
+});
+
 test('an interruption resumes the paused nodes', async () => {
   const stop = new AbortController();
   const store = except(({ phase, paused }) => {

@@ -3,6 +3,7 @@
  * paused until every node has been part of a bare majority, which must accept a write and return the earlier data.
  *
  * Nodes are paused, not killed: that takes milliseconds, and loses nothing that is only in memory. All run again afterwards.
+ * Some stores evict a paused node and count a majority of those that remain, so it must have rejoined before the next turn.
  */
 import type { NodeName } from '../../base/names.ts';
 import { withDeadline } from '../../base/time.ts';
@@ -78,6 +79,9 @@ async function proveGroup(
     const needed = nodes.filter(node => !paused.includes(node));
     const isProof = needed.some(node => unproven.has(node));
     if (signal.aborted || !(isProof || paused.some(node => unpaused.has(node)))) continue;
+    const previous = turns.at(-1);
+    if (previous) await awaitRejoin(options, previous.paused);
+    if (signal.aborted) break;
     const canFail = basis === 'required' || (basis === 'failover' && isProof);
     const deadlineMs = (canFail ? 3 : 1) * plan.convergenceDeadlineMs;
     const outcome = await whilePaused(options, paused, () => probeWithout(options, paused, deadlineMs));
@@ -95,6 +99,21 @@ function minoritiesOf(nodes: readonly NodeName[], leader: NodeName | undefined):
   const order = nodes.toSorted((a, b) => Number(b === leader) - Number(a === leader));
   const starts = new Set([1, 1 + size, ...order.keys()]);
   return Array.from(starts, start => [...order, ...order].slice(start, start + size));
+}
+
+/** Waits until the store is formed and these nodes show a new write. If they never do, the next turn shows whether that matters. */
+async function awaitRejoin(options: QuorumOptions, resumed: readonly NodeName[]): Promise<void> {
+  const { plan, probing } = options;
+  const deadlineMs = plan.convergenceDeadlineMs;
+  await settle(options, deadlineMs);
+  await runProbe({
+    ...probing,
+    readers: probing.readers.filter(node => resumed.includes(node)),
+    writers: probing.writers.filter(node => resumed.includes(node)),
+    settled: undefined,
+    writeDeadlineMs: deadlineMs,
+    checkDeadlinesMs: [deadlineMs / 3, deadlineMs],
+  });
 }
 
 async function whilePaused(
