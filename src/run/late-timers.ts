@@ -9,7 +9,7 @@ import type { PlannedRun } from './plan.ts';
 /** Returns how long it still takes until the deadlines start. */
 export type GraceMs = () => number;
 
-/** A clock can be off by a whole day. */
+/** A clock can be off by years. */
 const longestMs = 120_000;
 
 /** Call it when the faults have been healed. */

@@ -138,7 +138,7 @@ function kindOf(field: Field, own: readonly FaultKind[]): CompleteFaultKind {
 /** A parameter: a word, or a range whose bounds must both match the schema of the kind. */
 function parameterOf(field: Field, name: string, schema: z.ZodType): Drawable {
   const isDuration = name.endsWith('Ms');
-  const parameter = isDuration ? durationRangeOf(field) : drawableOf(field);
+  const parameter = isDuration ? durationRangeOf(field, schema) : drawableOf(field);
   for (const bound of bounds(parameter)) {
     const issue = schema.safeParse(bound).error?.issues[0];
     if (issue?.code === 'invalid_value') {
@@ -146,6 +146,10 @@ function parameterOf(field: Field, name: string, schema: z.ZodType): Drawable {
       throw invalidValue(field, `${JSON.stringify(field.value)} is not allowed`, hint);
     }
     if (issue) throw invalidValue(field, sentence(issue, isDuration ? 'ms' : ''));
+  }
+  // A value between two allowed bounds could be one that the schema rejects.
+  if (typeof parameter === 'object' && parameter.low < 0 && parameter.high > 0 && !schema.safeParse(0).success) {
+    throw invalidValue(field, `the range ${JSON.stringify(field.value)} includes 0`, 'give both bounds one sign');
   }
   return parameter;
 }

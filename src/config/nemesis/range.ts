@@ -3,19 +3,25 @@
  *
  * A duration must have a unit, so that a reader need not guess it.
  */
+import type { z } from 'zod';
 import { parseDurationMs } from '../../base/duration.ts';
 import type { Range } from '../../fault/schedule.ts';
 import { type Field, invalidValue } from '../yaml/field.ts';
 
-const longestMs = 24 * 3_600_000;
+const dayMs = 24 * 3_600_000;
+/** Units that only the offset of a clock is long enough for. */
+const longUnitsMs = { d: dayMs, y: 365 * dayMs };
 const durationHint = 'include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s';
 
-/** A range of whole milliseconds. */
-export function durationRangeOf(field: Field): Range {
+/** A range of whole milliseconds, from 0 to a day. A schema that has a bound of its own replaces ours; the caller checks that. */
+export function durationRangeOf(field: Field, schema?: z.ZodType): Range {
   const range = rangeOf(field, parseWholeMs);
   const written = JSON.stringify(field.value);
   if (!range) throw invalidValue(field, `${written} is not a duration`, durationHint);
-  if (range.high > longestMs) throw invalidValue(field, `${written} is longer than a day`, durationHint);
+  const hasBound = (extreme: number): boolean => schema?.safeParse(extreme).success === false;
+  if (range.low < 0 && !hasBound(Number.MIN_SAFE_INTEGER)) throw invalidValue(field, `${written} is negative`);
+  if (range.high > dayMs && !hasBound(Number.MAX_SAFE_INTEGER))
+    throw invalidValue(field, `${written} is longer than a day`, 'at most 24h');
   return range;
 }
 
@@ -38,6 +44,9 @@ function rangeOf(field: Field, parse: (text: string) => number | null): Range | 
 }
 
 function parseWholeMs(text: string): number | null {
-  const durationMs = parseDurationMs(text, Infinity);
-  return durationMs === null ? null : Math.round(durationMs);
+  const unsigned = text.replace(/^[+-]/, '');
+  const [, count, unit] = /^(\d+(?:\.\d+)?)([dy])$/.exec(unsigned) ?? [];
+  const durationMs = unit ? Number(count) * longUnitsMs[unit as 'd' | 'y'] : parseDurationMs(unsigned, Infinity);
+  if (durationMs === null) return null;
+  return text.startsWith('-') ? 0 - Math.round(durationMs) : Math.round(durationMs);
 }

@@ -15,13 +15,15 @@ import { requireRunning } from '../node-state.ts';
 
 /** A smaller offset cannot be told from the time that the measurement takes. */
 const leastMs = 500;
-const dayMs = 86_400_000;
+/** libfaketime has no limit of its own, but a later time has no exact number of milliseconds. */
+const mostYears = 250_000;
+const mostMs = mostYears * 365 * 86_400_000;
 const schema = z.strictObject({
   offsetMs: z
     .number()
     .int()
-    .min(-dayMs)
-    .max(dayMs)
+    .min(-mostMs)
+    .max(mostMs)
     .refine(value => Math.abs(value) >= leastMs, { error: `must be at least ${leastMs}ms` })
     .default(60_000),
   direction: z.enum(['forward', 'back', 'random']).optional(),

@@ -212,7 +212,7 @@ describe('a mistake in a nemesis is shown with its place and what to write inste
       INVALID_NEMESIS: wait: "5 seconds" is not a duration at mine.yaml:3:11 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
       INVALID_NEMESIS: wait: the range "3s..1s" is in the wrong order at mine.yaml:3:11 (key steps[0].wait); write the lower bound first
       INVALID_NEMESIS: wait: "1s..2s..3s" is not a duration at mine.yaml:3:11 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
-      INVALID_NEMESIS: wait: "25h" is longer than a day at mine.yaml:3:11 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
+      INVALID_NEMESIS: wait: "25h" is longer than a day at mine.yaml:3:11 (key steps[0].wait); at most 24h
       INVALID_NEMESIS: wait: null is not a duration at mine.yaml:3:10 (key steps[0].wait); include a unit: 500ms, 1.5s, 2m, or a range: 500ms..2s
       INVALID_NEMESIS: unknown key "for" at mine.yaml:3:16 (key steps[0].for); one of wait
       INVALID_NEMESIS: a step is a wait or a fault, not both at mine.yaml:3:5 (key steps[0]); write two steps
@@ -434,5 +434,37 @@ describe('a nemesis is found', () => {
     expect(withSnapshot(complaint(() => nemesisByName(path)).replaceAll(directory, 'DIRECTORY'))).toEqual(
       startingWith('INVALID_NEMESIS:', '"kil"', 'DIRECTORY/wrong.yaml:3:13', '(key steps[0].fault)', '"kill"'),
     );
+  });
+});
+
+describe('the offset of a clock', () => {
+  const textOf = (step: string) => `${head}steps:\n  - {${step}}\n`;
+  const day = 86_400_000;
+
+  test.each([
+    ['-30m', -1_800_000, -1_800_000],
+    ['+1.5s', 1_500, 1_500],
+    ['4320m, direction: forward', 3 * day, 3 * day],
+    ['-40d..-25h', -40 * day, -90_000_000],
+    ['1y..250000y, direction: random', 365 * day, 250_000 * 365 * day],
+  ])('may be %s', (offset, low, high) => {
+    const nemesis = parseNemesis({ text: textOf(`fault: clock, for: 2s, offset: ${offset}`), file: 'f', name: 'f' });
+    const schedule = scheduleOf(nemesis, { random: Random.fromSeed('1'), nodes, timeLimitMs: 20_000 });
+    const offsets = schedule.map(({ parameters }) => Number(parameters['offsetMs']));
+    expect(offsets.length).toBeGreaterThan(0);
+    expect(offsets.filter(ms => !(ms >= low && ms <= high))).toEqual([]);
+  });
+
+  test.each([
+    'fault: clock, for: 2s, offset: -1h..1h',
+    'fault: clock, for: 2s, offset: -100ms',
+    'fault: clock, for: 2s, offset: -1h, direction: back',
+    'fault: clock, for: 2s, offset: 300000y',
+    'fault: clock, for: -2s',
+    'fault: clock, for: 3d',
+    'fault: delay, for: 2s, delay: -1s',
+    'fault: delay, for: 2s, delay: 3d',
+  ])('is no excuse for %s', step => {
+    expect(parse(textOf(step))).toMatch(/^INVALID_NEMESIS/);
   });
 });

@@ -79,11 +79,13 @@ export function clockControl(find: Find): ClockControl {
       );
     },
     async offsetMs(node) {
-      const exec = await find(node).container.exec({ Cmd: ['date', '+%s%3N'], AttachStdout: true });
+      const exec = await find(node).container.exec({ Cmd: ['date', '+%s.%3N'], AttachStdout: true });
       const before = wallMs();
       const printed = await buffer(await exec.start({}));
       const after = wallMs();
-      const there = Number(/\d{13}/.exec(printed.toString('latin1'))?.[0]);
+      // Before 1970, the seconds are negative and the milliseconds count forward from them.
+      const [, seconds, milliseconds] = /(-?\d+)\.(\d{3})/.exec(printed.toString('latin1')) ?? [];
+      const there = 1000 * Number(seconds) + Number(milliseconds);
       if (Number.isNaN(there)) throw new Error(`cannot read the clock of ${node}`);
       // On a busy host, the reading takes longer than any tolerance. It still tells the offset that was set from none.
       const isPossible = (ms: number): boolean => there - after <= ms && ms <= there - before;
