@@ -9,6 +9,7 @@
 import { present } from '../base/assert.ts';
 import { formatDurationMs } from '../base/duration.ts';
 import { exitCode, OrdealError, type OrdealErrorOptions } from '../base/errors.ts';
+import { heapOptionMb } from '../base/heap-limit.ts';
 import { type Clock, systemClock } from '../base/time.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import { sizeOnDisk } from '../history/read/blocks.ts';
@@ -23,7 +24,7 @@ export interface JudgeOptions {
   readonly clock?: Clock;
   /** How much longer than its budget a checker may take before its thread is ended. @default 10000 */
   readonly graceMs?: number;
-  /** Heap of a worker. @default 2000 */
+  /** Heap of a worker, unless Node's `--max-old-space-size` is set. @default 2000 */
   readonly memoryMb?: number;
 }
 
@@ -44,7 +45,7 @@ export interface WorkerOrder {
 
 /** Errors: those of `judging`, and `HISTORY_TOO_LARGE`. */
 export async function judgeInWorkers(task: JudgeTask, options: JudgeOptions): Promise<Judgement> {
-  const { memoryMb = 2_000 } = options;
+  const memoryMb = heapOptionMb() ?? options.memoryMb ?? 2_000;
   const steps: JudgingStep[] = [];
   for (;;) {
     const stepsBefore = steps.length;
@@ -150,7 +151,7 @@ function lossOfHistory({ reason, detail }: Loss, { file, memoryMb }: { file: str
   if (reason !== 'memory') return new Error(`the worker that read ${file} was lost: ${detail}`);
   return new OrdealError(`the history needs more than ${memoryMb} MB of memory`, {
     code: 'HISTORY_TOO_LARGE',
-    hint: 'record a shorter run, or check it on a machine with more memory',
+    hint: `record a shorter run, or raise the limit with NODE_OPTIONS=--max-old-space-size=${2 * memoryMb}`,
     place: { file },
     exit: exitCode.unknown,
   });

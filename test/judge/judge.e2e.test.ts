@@ -1,4 +1,5 @@
 /** With real workers, so with what `npm run build` has made. */
+import { spawnSync } from 'node:child_process';
 import { appendFileSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -360,6 +361,11 @@ describe('a checker that breaks', () => {
         "the history needs more than 16 MB of memory",
       ]
     `);
+    const { stdout, stderr } = spawnSync(process.execPath, ['dist/ordeal.cjs', 'check', file, '--model', 'register'], {
+      env: { ...process.env, NODE_OPTIONS: '--max-old-space-size=20' },
+      encoding: 'utf8',
+    });
+    expect(stdout + stderr).toContain('more than 20 MB');
   });
 
   test('while it explains, keeps the verdict that it has announced', async () => {

@@ -9,6 +9,7 @@
  * after the run in any case.
  */
 import { Worker } from 'node:worker_threads';
+import { heapOptionMb } from '../../../base/heap-limit.ts';
 import type { Nanos } from '../../../base/names.ts';
 import { compiledFile } from '../../../base/package-files.ts';
 import { type Clock, nanosPerMs } from '../../../base/time.ts';
@@ -114,5 +115,7 @@ export class LiveCheck implements AsyncDisposable {
 }
 
 function reasonOf(error: Error & { readonly code?: string }, memoryMb: number): string {
-  return error.code === 'ERR_WORKER_OUT_OF_MEMORY' ? `it needed more than ${memoryMb} MB` : error.message;
+  return error.code === 'ERR_WORKER_OUT_OF_MEMORY'
+    ? `it needed more than ${heapOptionMb() ?? memoryMb} MB`
+    : error.message;
 }
