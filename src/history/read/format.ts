@@ -24,7 +24,7 @@ export const formats = [
   { name: 'csv', summary: 'a table with a header row, separated by commas, semicolons or tabs' },
   { name: 'plume', summary: 'transactions of Plume, PolySI and AWDIT: r(KEY,VALUE,SESSION,TRANSACTION)' },
   { name: 'awdit', summary: "AWDIT's test format: r KEY VALUE, with ----- between transactions" },
-  { name: 'dbcop', summary: "dbcop's JSON: a list of transactions for each session" },
+  { name: 'dbcop', summary: "dbcop's JSON or .hist text: the transactions of each session" },
   { name: 'etcd', summary: "the folder of a report from etcd's robustness tests" },
 ] as const;
 

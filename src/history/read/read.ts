@@ -75,9 +75,15 @@ function readAsStored(path: string, options: ReadOptions, blocksOf = readBlocks)
     try {
       const leading = untilText(rest);
       const first = leading.at(-1) as Block;
-      const blocks = chained(leading, rest);
       let format = options.format ?? (header === 'required' ? 'jsonl' : guessFormat(first.bytes, options));
+      if (format === null && !first.final) {
+        // The last line is a block of its own, and may be the only one with data.
+        const second = rest.next().value as Block;
+        leading.push(second);
+        format = guessFormat(Buffer.concat([first.bytes, second.bytes]), options);
+      }
       if (format === null) throw cannotGuess(file);
+      const blocks = chained(leading, rest);
       if (isFixed(format)) {
         if (mergeWith.length > 0) throw conflict(`${format} files cannot be merged`, 'omit --merge', { file });
         const read = fixedFormats[format];
@@ -117,7 +123,7 @@ export function fileName(path: string): string {
 }
 
 /** Blank lines say nothing about the format. */
-function untilText(blocks: Iterator<Block>): readonly Block[] {
+function untilText(blocks: Iterator<Block>): Block[] {
   const leading: Block[] = [];
   for (;;) {
     const block = blocks.next().value as Block;

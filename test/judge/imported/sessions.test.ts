@@ -36,6 +36,16 @@ test.for([
   ['w 1 1; =====; r 1 0', 'read-committed', 'fail'],
   [dbcop([event('Write', 1), event('Write', 2, false)], [event('Read', 2)]), 'read-committed', 'fail'],
   [dbcop([], [event('Read', null), event('Read', 0), event('Write', 1)]), 'causal', 'pass'],
+  [
+    '// Two sales of one item; [left:=5]; ---; [left==5 left:=4]; ---; [left==5 left:=3]',
+    'session-serializable',
+    'fail',
+  ],
+  ['[left:=5]; ---; [left==5 left:=4]; ---; [left==5 left:=3]', 'causal', 'pass'],
+  ['[x:=1] [x:=2]!; -; [x==2]', 'read-committed', 'fail'],
+  ['[x==? y==0][x:=1]; [x==1]', 'session-serializable', 'pass'],
+  ['[x:=1]; [x==?]', 'read-atomic', 'fail'],
+  ['[x:=1]; ---; [x==?]', 'read-atomic', 'pass'],
 ])('%j at %s: %s', ([text, consistency, expected]) => {
   expect(checked(lines(text!), { consistency })).toBe(expected);
   expect(checked([...jsonLines(read(lines(text!)))].join(''), { consistency })).toBe(expected);
@@ -68,6 +78,7 @@ test('every spelling gives the same transactions', () => {
     '\uFEFFw(1, 5, 0, 12345678901)\r\n\r\nr(2,6,0,12345678901)\r\nw(2,6,1,3)\r\n',
     'w 1 5\r\nr 2 6\r\n=====\r\nw 2 6',
     JSON.stringify({ params: { id: 0 }, info: 'generated', data }),
+    JSON.stringify({ params: { nodes: [1, 2], data: [[]] }, info: 'a store [3 nodes], "data": [', data }, null, 1),
   ];
   for (const text of texts) expect(contents(lines(text))).toEqual(expected);
 });
@@ -76,11 +87,46 @@ test.for([
   ['w(1,1,0,0); w(1,2,0); w(1,3,0,0)', 2],
   ['w(1,1,0,0); ; r(1,1,0,1', 3],
   ['w 1 1; x 1 1', 2],
+  ['[x:=1]; [x:=?]', 2],
+  ['[x:=1]; ; [x==1 y', 3],
+  ['[x:=1]; [x==1] y:=2', 2],
+  ['[x:=1]; []', 2],
   ['[[{"events": [],; "committed": tru', 2],
   [dbcop([event('Write', null)]), undefined],
 ] as const)('%j is rejected', ([text, line]) => {
   const { error } = outcomeOf(lines(text));
   expect([error?.code, error?.place?.line]).toEqual(['MALFORMED_HISTORY', line]);
+});
+
+test("dbcop's text means the same as its JSON", () => {
+  const version = fc.option(fc.nat(3));
+  const events = fc.array(fc.tuple(fc.boolean(), fc.constantFrom('x', '_y1', 'größe'), version), {
+    minLength: 1,
+    maxLength: 3,
+  });
+  const transaction = fc.tuple(events, fc.boolean(), fc.constantFrom('', ' ', '\n', '\t\r\n\n', '\n// [x:=9]\n'));
+  const all = fc.array(fc.array(transaction, { maxLength: 3 }), { minLength: 1, maxLength: 3 });
+  const property = fc.property(
+    all.filter(sessions => sessions.flat().length > 0),
+    sessions => {
+      const data = sessions.map(session =>
+        session.map(([own, committed]) => ({
+          events: own.map(([isWrite, key, value]) => [isWrite && value !== null ? 'w' : 'r', key, value]),
+          committed,
+        })),
+      );
+      const text = data.map((session, at) =>
+        session
+          .map(({ events: own, committed }, id) => {
+            const words = own.map(([f, key, value]) => `${key}${f === 'w' ? ':=' : '=='}${value ?? '?'}`);
+            return `[${words.join(' ')}]${committed ? '' : '!'}${sessions[at]![id]![2]}`;
+          })
+          .join(''),
+      );
+      expect([...read(`${text.join('\n --\n')}\n`).operations]).toEqual([...read(JSON.stringify(data)).operations]);
+    },
+  );
+  fc.assert(property, { numRuns: fuzzRuns(200) });
 });
 
 /** A read returns one of the last few values of its key, or now and then the next one. */

@@ -2,6 +2,7 @@
 import { columnsOf } from '../../columns/columns.ts';
 import type { Operations } from '../../history.ts';
 import type { Doubt } from '../../imported.ts';
+import { Malformed } from '../../malformed.ts';
 import type { Form, RawOperation } from './raw-operation.ts';
 
 export class ConflatedValues {
@@ -9,8 +10,13 @@ export class ConflatedValues {
   private readonly eventsWithSets = new Set<unknown>();
   private example: string | null = null;
 
+  /** Throws `Malformed`. */
   observe({ forms = [], index, line }: RawOperation): void {
     for (const { type, text, isKey } of forms) {
+      if (type === 'opaque') {
+        const hint = 'record its contents, such as a byte array as a vector or a string';
+        throw new Malformed('the value has a Java object that cannot be compared', { key: 'value', hint });
+      }
       const types = isKey ? this.types.keys : this.types.values;
       const before = types.get(text);
       if (type === 'set') this.eventsWithSets.add(index);

@@ -1,5 +1,5 @@
 /**
- * dbcop's JSON: a list of sessions, alone or as the field `data`. A session is a list of `{"events": [...], "committed": true}`.
+ * dbcop's two formats. Its JSON is a list of sessions, alone or as the field `data`. A session is a list of `{"events": [...], "committed": true}`.
  *
  * A read of null found the initial state, and so did a read of 0 unless that version is written.
  */
@@ -8,21 +8,34 @@ import type { Key } from '../../../base/names.ts';
 import { showValue } from '../../../base/text.ts';
 import type { History } from '../../history.ts';
 import { parseWithLongIntegers } from '../../json/long-integers.ts';
+import { memberOffset } from '../../json/scan.ts';
 import { Malformed } from '../../malformed.ts';
 import { type Block, wholeText } from '../blocks.ts';
+import { addDbcopText, isDbcopText } from './dbcop-text.ts';
 import { Sessions } from './sessions.ts';
 
+const firstTransaction = /^\[\s*(?:\[\s*\]\s*,\s*)*\[\s*\{\s*"(?:events|committed|success)"/;
+
 export function isDbcop(head: string): boolean {
-  return /^(?:\{[^[]*"data"\s*:\s*)?\[\s*(?:\[\s*\]\s*,\s*)*\[\s*\{\s*"(?:events|committed|success)"/.test(head);
+  if (isDbcopText(head)) return true;
+  const start = head.startsWith('{') && head.includes('"data"') ? memberOffset(head, 'data') : 0;
+  return start !== null && firstTransaction.test(head.slice(start));
 }
 
 /** Throws `Malformed`. */
 export function readDbcop(blocks: Iterable<Block>): History {
-  const document = parseWithLongIntegers(wholeText(blocks));
+  const text = wholeText(blocks);
+  const sessions = new Sessions();
+  if (/^\s*(?:\{|\[\s*[[\]])/.test(text)) addDocument(sessions, parseWithLongIntegers(text));
+  else addDbcopText(sessions, text);
+  sessions.startAtZero(['ok', 'fail']);
+  return sessions.history();
+}
+
+function addDocument(sessions: Sessions, document: unknown): void {
   const data = isJsonObject(document) ? document['data'] : document;
   if (!Array.isArray(data) || !data.every(Array.isArray))
     throw new Malformed('expected a list of sessions, each a list of transactions');
-  const sessions = new Sessions();
   for (const [process, session] of (data as unknown[][]).entries()) {
     for (const [at, transaction] of session.entries()) {
       const wrong = (what: string): Malformed =>
@@ -40,8 +53,6 @@ export function readDbcop(blocks: Iterable<Block>): History {
       }
     }
   }
-  sessions.startAtZero(['ok', 'fail']);
-  return sessions.history();
 }
 
 /** An event is `["r", 1, 2]` or `{"Read": {...}}`. Early versions wrote `{"write": false, "success": true, ...}`. */

@@ -37,6 +37,8 @@ const numberToken = /^[+-]?(?:0|[1-9][0-9]*)(?:N|\/[1-9][0-9]*|(?:\.[0-9]*)?(?:[
 /** Returns the number, or its text if a double cannot hold it or it is a symbol such as `-`; null when it is neither. */
 export function numberIn(token: string): number | string | null {
   if (/^[+-](?:[^0-9]|$)/.test(token)) return token;
+  const [, sign, hexadecimal] = /^([+-]?)(0[xX][0-9a-fA-F]+)N?$/.exec(token) ?? [];
+  if (hexadecimal) return numberIn(`${sign}${BigInt(hexadecimal)}`);
   if (!numberToken.test(token)) return null;
   const bare = token.replace(/^\+/, '').replace(/[NM]$/, '');
   const number = Number(bare);
@@ -58,6 +60,16 @@ export function inOneOrder(set: readonly unknown[]): readonly unknown[] {
   if (set.every(item => typeof item === 'number')) return set.toSorted((left, right) => left - right);
   const named = set.map(item => ({ item, name: typeof item === 'string' ? `"${item}` : canonicalJson(item) }));
   return named.toSorted((left, right) => (left.name < right.name ? -1 : 1)).map(({ item }) => item);
+}
+
+/**
+ * Clojure prints a Java object as `#object[CLASS ADDRESS TEXT]`. Equal objects differ in their address, so it is dropped. An object is
+ * opaque if its text is just another address, as for a byte array.
+ */
+export function asJavaObject(value: unknown): { readonly value: unknown; readonly isOpaque: boolean } {
+  if (!Array.isArray(value) || value.length !== 3) return { value, isOpaque: false };
+  const [type, , text] = value as readonly unknown[];
+  return { value: [type, text], isOpaque: typeof text === 'string' && text.startsWith(`${String(type)}@`) };
 }
 
 /** The tags of pairs of a key and a value. */

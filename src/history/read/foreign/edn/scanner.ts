@@ -3,12 +3,14 @@
  *
  * | EDN | result |
  * | --- | --- |
- * | `nil` `true` `5` `5N` `2.5` `2.5M` | `null` `true` `5` `5` `2.5` `2.5` |
+ * | `nil` `true` `5` `5N` `0x5` `2.5` `2.5M` | `null` `true` `5` `5` `5` `2.5` `2.5` |
  * | `:read` `a/b` `\x` | strings: `"read"` `"a/b"` `"x"` |
  * | `[1 2]` `(1 2)` `#{1 2}` | lists; a set is sorted, so that equal sets are equal lists |
  * | `{:a 1}` | an object; a name that is not a string becomes its JSON |
  * | `#:n{:a 1}` | the same as `{:n/a 1}` |
  * | `1/2` `##Inf`, numbers that a double cannot hold | strings, exactly as they are written |
+ * | `#"\d+"` `#'a/b`, which only Clojure has | strings: the pattern, and `"#'a/b"` |
+ * | `#object[C 0x1f "text"]` | `["C", "text"]` |
  * | `#inst "..."` and every other tag | the value without the tag |
  *
  * `skip` moves to the next form and `value` reads it. Both throw `EndOfBytes` when the bytes end within a form, so that
@@ -22,10 +24,20 @@ import { maximumDepth } from '../../../json/intern.ts';
 import { Malformed } from '../../../malformed.ts';
 import type { Form } from '../raw-operation.ts';
 import { EndOfBytes, notEdn, tooDeep } from './errors.ts';
-import { asPair, characterNamed, inNamespace, inOneOrder, numberIn, pairTag, unescaped } from './meanings.ts';
+import {
+  asJavaObject,
+  asPair,
+  characterNamed,
+  inNamespace,
+  inOneOrder,
+  numberIn,
+  pairTag,
+  unescaped,
+} from './meanings.ts';
 import { mostWords, shortString, unlisted, WordTable } from './words.ts';
 
 const [newline, carriageReturn, quote, backslash, colon, semicolon, numberSign] = [10, 13, 34, 92, 58, 59, 35];
+const apostrophe = 39;
 const [openList, closeList, openVector, closeVector, openMap, closeMap] = [40, 41, 91, 93, 123, 125];
 
 /** 1 for white space, which includes commas; 2 for other characters that end a token. */
@@ -220,7 +232,7 @@ export class EdnScanner {
     return meant;
   }
 
-  private string(): string {
+  private string(isPattern = false): string {
     const { bytes } = this;
     const begin = this.at + 1;
     let at = begin;
@@ -238,7 +250,7 @@ export class EdnScanner {
     }
     this.at = at + 1;
     const text = at - begin > shortString && seen < 128 ? bytes.toString('latin1', begin, at) : this.text(begin, at);
-    if (!hasEscapes) return text;
+    if (!hasEscapes || isPattern) return text;
     return unescaped(text, (offset, escape) => {
       throw notEdn(begin + Buffer.byteLength(text.slice(0, offset)), `there is no escape ${escape}`);
     });
@@ -266,25 +278,33 @@ export class EdnScanner {
     throw notEdn(begin, `a form was expected, not ${JSON.stringify(text)}`);
   }
 
-  /** Reads a form that begins with a number sign: a set, a symbolic number, a namespaced map, or a tagged form. */
+  /** Reads a form that begins with a number sign: a set, a symbolic number, a var, a pattern, a namespaced map, or a tagged form. */
   private dispatched(depth: number): unknown {
     const begin = this.at;
     const next = this.bytes[begin + 1];
     if (next === undefined) throw new EndOfBytes();
     this.at++;
     if (next === openMap) return inOneOrder(this.list(closeMap, depth));
-    if (next === numberSign) return this.text(begin, this.token());
+    if (next === numberSign || next === apostrophe) return this.text(begin, this.token());
+    if (next === quote) return this.string(true);
     const tag = this.tag(begin, depth);
     if (tag.startsWith(':')) {
       if (this.bytes[this.at] !== openMap) throw notEdn(begin, `no map follows #${tag}`);
       return this.map(depth, tag.slice(1));
     }
     const value = this.value(depth + 1);
+    if (tag === 'object') return this.javaObject(value);
     if (!pairTag.test(tag)) return value;
     const pair = asPair(value);
     if (pair === null) throw new Malformed(`#${tag} is not a pair of key and value`, { offset: begin });
     this.isPair = true;
     return pair;
+  }
+
+  private javaObject(printed: unknown): unknown {
+    const { value, isOpaque } = asJavaObject(printed);
+    if (isOpaque && this.isTracking) (this.forms ??= []).push({ type: 'opaque', text: '', isKey: false });
+    return value;
   }
 
   /** Reads the name after the number sign at `begin`, and moves to the tagged form. */
