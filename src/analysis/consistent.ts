@@ -13,6 +13,7 @@ import { beginningWith } from '../model/beginning.ts';
 import { modelByName } from '../model/catalogue.ts';
 import { withCounts } from '../model/counted.ts';
 import { withInspections } from '../model/inspected.ts';
+import { withReplacements } from '../model/replacing.ts';
 import type { Model } from '../model/model.ts';
 import { holdingOf } from '../model/transactional.ts';
 import type { Budget, Checker, CheckResult } from '../checker/checker.ts';
@@ -50,7 +51,8 @@ export function consistent(
     anomalies: asked.map(name => `not-${name}`),
     check(history, budget, announce) {
       const { functions } = history.operations;
-      const data = withCounts(withInspections(chosen ?? modelOf(history), functions), functions);
+      const extensions = [withInspections, withCounts, withReplacements];
+      const data = extensions.reduce((one, extend) => extend(one, functions), chosen ?? modelOf(history));
       const beginning = begun(data);
       refuseOtherData(asked, data);
       const holding = holdingOf(data);

@@ -134,7 +134,8 @@ export class HistoryAssembly {
   advance({ index, time }: { readonly index: number; readonly time: Nanos }): void {
     const hint = 'events must come in the order in which they happened';
     if (!(index > this.lastIndex)) {
-      throw new Malformed(`index ${index} comes after ${this.lastIndex}`, { key: 'index', hint });
+      const otherwise = this.isImported ? '; if they do, pass --ignore-field index' : '';
+      throw new Malformed(`index ${index} comes after ${this.lastIndex}`, { key: 'index', hint: hint + otherwise });
     }
     if (index > largestIndex) throw new Malformed(`index ${index} is more than ${largestIndex}`, { key: 'index' });
     if (!(time >= this.lastTime)) {

@@ -2,6 +2,7 @@
 import type { Import } from '../base/imports.ts';
 import type { Budget, CheckResult } from '../checker/checker.ts';
 import type { Expectation } from '../analysis/measure/coverage.ts';
+import type { OperationChange } from '../history/columns/changes.ts';
 import type { Operation } from '../history/operation.ts';
 import type { ReadOptions } from '../history/read/read.ts';
 
@@ -21,8 +22,10 @@ export interface JudgeTask {
   readonly bank?: BankRules;
   /** Whether an adapter chose the model without knowing its initial value. */
   readonly guessesInitial?: boolean;
-  /** Whether an adapter took the responses of `put` for previous values. */
-  readonly guessesSwaps?: boolean;
+  /** The writes whose responses were taken for previous values, and what the file calls them. */
+  readonly guessedSwaps?: { readonly ids: readonly number[]; readonly names: readonly string[] };
+  /** Set if the history has conditional writes. `echoes`: what they are if their responses only repeat their arguments. */
+  readonly conditionalWrites?: { readonly echoes: ReadonlyMap<number, OperationChange> };
   /** The functions that were taken to return a counter's new value, each with the counter's name for it. */
   readonly guessedCounts?: readonly (readonly [string, string])[];
   /** Null: the checkers of the workload. */

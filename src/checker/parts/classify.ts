@@ -147,6 +147,6 @@ function requireKnown(model: Model, known: ReadonlySet<string>, operation: Opera
   const answered = `${operation.f} (#${operation.id}) returned ${showValue(operation.output)}`;
   throw new UnsupportedOperation(`${answered}, which the model ${model.name} cannot interpret`, {
     event: operation.return,
-    hint,
+    hint: `if that is the previous value or a count, name the operation so with --rename, as swap or increment-and-get; otherwise ${hint}`,
   });
 }

@@ -2,41 +2,17 @@
 import { enumerate, showValue } from '../../base/text.ts';
 import { consistenciesIn, isConsistency } from '../../checker/consistency/levels.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
-import { packedOf } from '../../history/columns/columns.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import { fileName } from '../../history/read/read.ts';
 import { type TestOptions, testOptionsOf } from '../../history/read/store-folder.ts';
 import type { JudgeTask } from '../task.ts';
-import { type Adapted, type Adapter, usesOnly } from '../../workloads/shared/adapter.ts';
-import { workloads } from '../../workloads/catalogue.ts';
-import { counter, queue, set } from './collections.ts';
-import { withReturnedCounts } from './counts.ts';
-import { withDeclinedAsFailed } from './declined.ts';
+import type { Adapted } from '../../workloads/shared/adapter.ts';
 import { hasDoubt, levelsOf, withDoubtsThatMatter } from './doubts.ts';
 import { fromElle } from './elle-levels.ts';
 import { etcdReport } from './etcd.ts';
-import { keyValueStore, lock, registers } from './registers.ts';
-import { echo, uniqueIds } from './replies.ts';
-import { withSwapsAsCas } from './swaps.ts';
+import { recognise } from './recognise.ts';
 import { transactions } from './transactions.ts';
-import { inLowerCase, withoutSynonyms } from './vocabulary.ts';
-
-/** The first that recognises a history takes it. */
-const adapters: readonly Adapter[] = [
-  etcdReport,
-  echo,
-  uniqueIds,
-  lock,
-  queue,
-  // Later workloads extend earlier ones, so their adapters are more specific.
-  ...workloads.toReversed().flatMap(({ adapter }) => adapter ?? []),
-  transactions,
-  set,
-  counter,
-  registers,
-  keyValueStore,
-];
 
 export interface Prepared {
   readonly history: History;
@@ -67,23 +43,8 @@ function translate(read: History, requested: JudgeTask): Prepared {
   const { model, checkers } = requested;
   const names = [...(model === null ? [] : [model]), ...(checkers ?? []).filter(name => !isConsistency(name))];
   const isOpen = names.length === 0 && checkers?.length !== 0;
-  const adapterOf = (history: History): Adapter | undefined =>
-    (packedOf(history.operations) ? [transactions] : adapters).find(
-      one => (isOpen || one.serves.some(name => names.includes(name))) && one.recognises(history),
-    );
-  const lower = inLowerCase(read);
-  // Jepsen's counters and sets, which only add and read, have checkers of their own.
-  const mayCount = isOpen ? !usesOnly(lower, 'add', 'read') : model === 'counter' && names.length === 1;
-  const { history: plain, guessed } = mayCount ? withReturnedCounts(lower) : { history: lower, guessed: [] };
-  const hasCas = isOpen || model === 'key-value' || model === 'cas-register';
-  const { history: swapped, isGuessed } = hasCas
-    ? withSwapsAsCas(plain, requested.initial)
-    : { history: plain, isGuessed: false };
-  const direct = adapterOf(swapped);
-  const renamed = direct || (model === null && !isOpen) ? swapped : withoutSynonyms(swapped, model);
-  const given = withDeclinedAsFailed(renamed, model);
-  const adapter = given === swapped ? direct : adapterOf(given);
-  const asked = { ...requested, guessesSwaps: isGuessed, guessedCounts: guessed };
+  const { adapter, history: given, guesses } = recognise(read, { ...requested, names, isOpen });
+  const asked = { ...requested, ...guesses };
   if (!adapter || given.operations.length === 0) return { history: given, task: asked };
   // Its checker covers linearizability, for which it has no model.
   if (adapter === etcdReport && asked.consistency === 'linearizable') asked.consistency = null;

@@ -94,7 +94,7 @@ function withAbsentAsZero(history: History, mayBeStale: boolean): History {
 
 export const queue: Adapter = {
   workload: 'a queue',
-  serves: [],
+  serves: ['at-least-once'],
   recognises: history => usesOnly(history, 'enqueue', 'dequeue', 'drain') && uses(history, 'drain'),
   adapt: () => ({ checkers: ['at-least-once'], note: 'order and duplicates are not checked, as in total-queue' }),
 };

@@ -86,13 +86,24 @@ function* otherValues(history: History, task: JudgeTask): Generator<OtherReading
       hint: 'record a history whose writes start at 1',
     };
   }
-  if (task.guessesSwaps) {
+  const { guessedSwaps, conditionalWrites } = task;
+  if (guessedSwaps) {
+    const { ids, names } = guessedSwaps;
     yield {
       questions: ['invalid'],
-      history: () => withBlindWrites(history),
+      history: () => withBlindWrites(history, ids),
       task,
-      message: 'the verdict depends on whether put returns the previous value',
-      hint: 'pass --rename put=swap if it does; otherwise record null as its result',
+      message: `the verdict depends on whether ${enumerate(names)} returns the previous value`,
+      hint: `pass ${names.map(f => `--rename ${f}=swap`).join(' ')} if it does; otherwise record null as its result`,
+    };
+  }
+  if (conditionalWrites?.echoes.size) {
+    yield {
+      questions: ['invalid'],
+      history: () => ({ ...history, operations: withChanges(history.operations, conditionalWrites.echoes) }),
+      task,
+      message: 'the verdict depends on whether a conditional write returns the previous value or repeats its argument',
+      hint: 'record the previous value as its result, or true and false for whether it stored its value',
     };
   }
   const { guessedCounts = [] } = task;

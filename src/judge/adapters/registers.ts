@@ -4,7 +4,9 @@ import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { keyValue, onRegister } from '../../model/key-value.ts';
+import { replace } from '../../model/replacing.ts';
 import { type Adapter, reads, some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
+import { withoutSynonyms } from './vocabulary.ts';
 
 const isCompound = (value: unknown): boolean => typeof value === 'object' && value !== null;
 
@@ -13,28 +15,27 @@ export const registers: Adapter = {
   serves: [],
   // Other workloads of Jepsen write single values and read collections.
   recognises: history =>
-    usesOnly(history, 'read', 'write', 'cas') &&
+    usesOnly(history, 'read', 'write', 'cas', replace) &&
     !usesOnly(history, 'write') &&
     (some(history, ({ f, input }) => f === 'write' && isCompound(input)) || !reads(history, isCompound)),
-  adapt: () => ({ model: 'cas-register' }),
+  // Only a store of keys knows what Go means by "".
+  adapt: (history, request) =>
+    columnsOf(history.operations).values.includes('')
+      ? keyValueStore.adapt(withoutSynonyms(history, keyValue.functions), request)
+      : { model: 'cas-register' },
 };
 
 export const keyValueStore: Adapter = {
   workload: 'a key-value store',
   serves: ['kv', 'key-value'],
   recognises: history =>
-    usesOnly(history, ...keyValue.functions, 'append', 'read', 'write') &&
-    (uses(history, 'get') ||
-      ((uses(history, 'put') || uses(history, 'delete')) && (uses(history, 'read') || uses(history, 'cas')))),
+    usesOnly(history, ...keyValue.functions, 'append', replace) &&
+    ['get', 'cas', replace].some(f => uses(history, f)) &&
+    !(uses(history, 'append') && some(history, isOfLog)),
   adapt(given, { names }) {
     const history = hasBlankResult(given)
       ? rewritten(given, one => (isBlank(one) ? { output: undefined } : {}))
       : given;
-    // Porcupine's store holds strings, and an absent key reads as "".
-    const isText = (one: Operation): boolean =>
-      one.f === 'get'
-        ? one.outcome !== 'ok' || typeof one.output === 'string'
-        : one.f === 'put' && typeof one.input === 'string';
     if (uses(history, 'append') || (!names.includes('key-value') && !some(history, one => !isText(one))))
       return { history, model: 'kv' };
     if (
@@ -57,9 +58,19 @@ export const keyValueStore: Adapter = {
   },
 };
 
+/** Porcupine's store holds strings, and an absent key reads as "". */
+function isText({ f, outcome, input, output }: Operation): boolean {
+  if (f === 'get') return outcome !== 'ok' || typeof output === 'string';
+  return f === 'put' && typeof input === 'string';
+}
+
+function isOfLog({ f, input, output }: Operation): boolean {
+  return f === 'append' ? typeof input !== 'string' : f === 'get' && Array.isArray(output);
+}
+
 /** Go records the zero value where there is no result. */
 function isBlank({ f, output }: Operation): boolean {
-  return output === '' && f !== 'get' && f !== 'read';
+  return output === '' && f !== 'get';
 }
 
 function hasBlankResult({ operations }: History): boolean {

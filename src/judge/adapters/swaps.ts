@@ -1,41 +1,50 @@
-/** Writes that return the previous value, as Java's `Map.put` does. A successful one is a compare-and-set from that value. */
+/** Writes that return the previous value, as Java's `Map.put` and `Map.remove` do. A successful one is a compare-and-set from that value. */
 import { absent, columnsOf, outcomeCodes } from '../../history/columns/columns.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { leftBy } from '../../model/register.ts';
-import { sameValue } from '../../model/value.ts';
+import { sameValue, valueKey } from '../../model/value.ts';
 import { some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
-
-const swaps: readonly string[] = ['swap', 'getset', 'getandset', 'get-and-set'];
 
 export interface Swapped {
   readonly history: History;
-  /** Whether `put` was taken for a swap because of its responses. */
-  readonly isGuessed: boolean;
+  /** The writes that were taken for swaps because of their responses. */
+  readonly guessed: readonly number[];
 }
 
+const mapFunctions = ['put', 'write', 'get', 'read', 'delete', 'cas', 'put-if-absent', 'replace'];
+
 export function withSwapsAsCas(history: History, initial: unknown): Swapped {
-  const isNamed = swaps.some(f => uses(history, f)) && !swapsOnlyEcho(history);
-  const isGuessed =
-    !isNamed && uses(history, 'put') && usesOnly(history, 'put', 'get', 'delete') && putsReturnValues(history);
-  if (!isNamed && !isGuessed) return { history, isGuessed };
-  const write = uses(history, 'get') ? 'put' : 'write';
-  // Go records "" for an absent key.
-  const isBlankAbsent =
-    isNamed && initial === undefined && !some(history, ({ f, input }) => !isRead(f) && [input].flat().includes(''));
-  const swapped = rewritten(history, ({ f, input, output = null, outcome }) => {
-    const found = isBlankAbsent && output === '' ? null : output;
-    if (isRead(f) && found !== output) return { output: found };
-    if (isGuessed ? f !== 'put' : !swaps.includes(f)) return {};
-    return outcome === 'ok' ? { f: 'cas', input: [found, input], output: undefined } : { f: write, output: undefined };
+  const isNamed = uses(history, 'swap') && !swapsOnlyEcho(history);
+  const write = uses(history, 'put') || (uses(history, 'get') && !uses(history, 'write')) ? 'put' : 'write';
+  const mayGuess = !isNamed && usesOnly(history, ...mapFunctions);
+  const candidates = [write, 'delete'].filter(f => mayGuess && uses(history, f));
+  const swaps = isNamed ? ['swap'] : candidates.filter(f => writesReturnValues(history, f));
+  const guessed: number[] = [];
+  if (swaps.length === 0) return { history, guessed };
+  const swapped = rewritten(isNamed ? withBlanksAsAbsent(history, initial) : history, one => {
+    const { id, f, input, output = null, outcome } = one;
+    if (!swaps.includes(f)) return {};
+    if (outcome !== 'ok') return { f: isNamed ? write : f, output: undefined };
+    if (!isNamed) guessed.push(id);
+    return { f: 'cas', input: [output, f === 'delete' ? null : input], output: undefined };
   });
-  const note = `${isGuessed ? 'put' : 'a swap'} returns the previous value, so it is checked as a cas from that value`;
-  return { history: { ...swapped, notes: [...history.notes, note] }, isGuessed };
+  const notes = swaps.map(f => `${f} returns the previous value, so it is checked as a cas from that value`);
+  return { history: { ...swapped, notes: [...history.notes, ...notes] }, guessed };
+}
+
+/** Go records "" for an absent key. It means that unless it is also stored. */
+export function withBlanksAsAbsent(history: History, initial: unknown): History {
+  if (initial !== undefined || !columnsOf(history.operations).values.includes('')) return history;
+  if (some(history, ({ f, input }) => !isRead(f) && [input].flat().includes(''))) return history;
+  return rewritten(history, ({ output }) => (output === '' ? { output: null } : {}));
 }
 
 /** Undoes a guess in a history of registers. */
-export function withBlindWrites(history: History): History {
-  return rewritten(history, one => (one.f === 'cas' ? { f: 'write', input: leftBy(one) } : {}));
+export function withBlindWrites(history: History, guessed: readonly number[]): History {
+  const ids = new Set(guessed);
+  return rewritten(history, one => (ids.has(one.id) ? { f: 'write', input: leftBy(one) } : {}));
 }
 
 function isRead(f: string): boolean {
@@ -46,25 +55,35 @@ function isRead(f: string): boolean {
 function swapsOnlyEcho({ operations }: History): boolean {
   let hasEcho = false;
   for (const { f, outcome, input, output } of operations) {
-    if (outcome !== 'ok' || !swaps.includes(f)) continue;
+    if (outcome !== 'ok' || f !== 'swap') continue;
     if (!sameValue(input, output)) return false;
     hasEcho = true;
   }
   return hasEcho;
 }
 
-/** Whether every put returned null or a value of some put, and one returned more than an acknowledgement. */
-function putsReturnValues({ operations }: History): boolean {
+/** Whether every write returned null or a value that was stored, and one returned more than an acknowledgement. */
+function writesReturnValues({ operations }: History, name: string): boolean {
   const { f, functions, input, output, outcome, values } = columnsOf(operations);
-  const put = functions.indexOf('put');
-  const [written, returned] = [new Uint8Array(values.length), new Set<number>()];
-  for (let id = f.indexOf(put); id >= 0; id = f.indexOf(put, id + 1)) {
-    const [argument, result] = [input[id] as number, output[id] as number];
-    written[argument] = 1;
-    if (outcome[id] === outcomeCodes.ok && result !== absent && result !== argument && values[result] !== null)
+  const write = functions.indexOf(name);
+  const returned = new Set<number>();
+  for (let id = f.indexOf(write); id >= 0; id = f.indexOf(write, id + 1)) {
+    const result = output[id] as number;
+    if (outcome[id] === outcomeCodes.ok && result !== absent && result !== input[id] && values[result] !== null)
       returned.add(result);
   }
-  return (
-    [...returned].every(id => written[id] === 1) && [...returned].some(id => values[id] !== true && values[id] !== '')
+  const results = Array.from(returned, id => values[id]);
+  if (results.every(value => value === true || value === '')) return false;
+  const stored = new Set(
+    [...operations]
+      .filter(one => !isRead(one.f))
+      .flatMap(storedBy)
+      .map(valueKey),
   );
+  return results.every(value => stored.has(valueKey(value)));
+}
+
+/** A `replace` with a pair stores either the pair or its second half. */
+function storedBy({ f, input }: Operation): readonly unknown[] {
+  return (f === 'cas' || f === 'replace') && Array.isArray(input) ? [input, input[1]] : [input];
 }

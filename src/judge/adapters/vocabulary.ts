@@ -1,34 +1,53 @@
 /** Gives operations the names that our models use. */
 import { enumerate } from '../../base/text.ts';
+import { withChanges } from '../../history/columns/changes.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
+import { isRefusal } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
+import { nameIn } from '../../history/synonyms.ts';
 import { models } from '../../model/catalogue.ts';
 import { counter } from '../../model/counter.ts';
 import { withInspections } from '../../model/inspected.ts';
 import { keyValue } from '../../model/key-value.ts';
 import type { Model } from '../../model/model.ts';
 import { mutex } from '../../model/mutex.ts';
-import { nameIn } from '../../model/synonyms.ts';
+
+/** The operations of the workloads that are recognised without a model. */
+export const vocabularies: readonly (readonly string[])[] = [
+  mutex.functions,
+  keyValue.functions,
+  counter.functions,
+  ['enqueue', 'dequeue', 'drain'],
+];
+
+/** These are checked as a `cas`, so a model that has one has them too. */
+const likeCas = ['swap', 'put-if-absent', 'replace'];
 
 export function inLowerCase(history: History): History {
   const hasCapitals = history.operations.functions.some(f => f !== f.toLowerCase());
-  return hasCapitals ? rewritten(history, ({ f }) => ({ f: f.toLowerCase() })) : history;
+  return hasCapitals ? withNames(history, f => f.toLowerCase()) : history;
 }
 
-/** Without a model, the names are those of the first one that has all operations and is never confused with another. */
-export function withoutSynonyms(history: History, name: string | null): History {
-  const { functions } = history.operations;
-  const model =
-    name === null
-      ? [mutex, keyValue, counter].find(one => hasAll(one, functions))
-      : models.find(one => one.name === name);
-  const names = new Map(functions.map(f => [f, model ? nameIn(model, f) : f]));
+/** Returns the same history if no name changes. Names that the vocabulary does not know stay. */
+export function withoutSynonyms(history: History, vocabulary: readonly string[]): History {
+  const known = vocabulary.includes('cas') ? [...vocabulary, ...likeCas] : vocabulary;
+  const names = new Map(history.operations.functions.map(f => [f, nameIn(known, f)]));
   const changes = [...names].flatMap(([from, to]) => (from === to ? [] : [`"${from}" as ${to}`]));
   if (changes.length === 0) return history;
   return {
-    ...rewritten(history, ({ f }) => ({ f: names.get(f) ?? f })),
+    ...withNames(history, f => names.get(f) ?? f),
     notes: [...history.notes, `read ${enumerate(changes)}`],
   };
+}
+
+/** The reader knows that false means a refusal only under the name `cas`. */
+function withNames(history: History, rename: (f: string) => string): History {
+  const renamed = rewritten(history, ({ f }) => ({ f: rename(f) }));
+  const { operations } = renamed;
+  if (!operations.functions.includes('cas')) return renamed;
+  const refused = [...operations].filter(({ f, outcome, output }) => outcome === 'ok' && isRefusal(f, output));
+  const changes = new Map(refused.map(({ id }) => [id, { outcome: 'fail', output: 'refused' } as const]));
+  return { ...renamed, operations: withChanges(operations, changes) };
 }
 
 /** For a history whose workload was not recognised. */
@@ -39,5 +58,5 @@ export function modelHint(functions: readonly string[]): string {
 }
 
 function hasAll(model: Model, functions: readonly string[]): boolean {
-  return functions.every(f => model.functions.includes(nameIn(model, f)));
+  return functions.every(f => model.functions.includes(nameIn(model.functions, f)));
 }

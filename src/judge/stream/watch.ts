@@ -92,7 +92,9 @@ export class Watch {
       const { history, task } = adapt(batch.history, this.task);
       if (this.live === null && !this.begin(task)) return false;
       const { model } = present(this.live);
-      if (task.guessesSwaps || withInspections(model, history.operations.functions) !== model) return false;
+      // What these responses mean shows only in the whole history.
+      if (task.guessedSwaps || task.conditionalWrites) return false;
+      if (withInspections(model, history.operations.functions) !== model) return false;
       if (history.operations.length !== batch.history.operations.length) return false;
       this.plain.observe(history, { model, isAsRead: isJson && history === batch.history });
       this.follow(batch, history);

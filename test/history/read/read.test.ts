@@ -504,7 +504,9 @@ describe('a history of another tool', () => {
     ]);
     expect(
       textAfter('history:2:10 (key index)', refusal(foreign([line(5, 70, 1), line(4, 70, 2)]), optional)),
-    ).toMatchInlineSnapshot(`"index 4 comes after 5 (events must come in the order in which they happened)"`);
+    ).toMatchInlineSnapshot(
+      `"index 4 comes after 5 (events must come in the order in which they happened; if they do, pass --ignore-field index)"`,
+    );
     expect(
       textAfter('history:2:1 (key time)', refusal(foreign([line(5, 70, 1), write]), optional)),
     ).toMatchInlineSnapshot(`""time" is missing, but is on the lines before (it must be on every line or on none)"`);

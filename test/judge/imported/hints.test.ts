@@ -55,6 +55,17 @@ const cases: Record<string, [text: string, ...flags: string[]]> = {
   'an initial value': [edn('0 read nil -> 0', '0 write 1')],
   'no model': [edn('0 offer 1', '0 poll nil -> 1')],
   'a put that may return the previous value': [edn('0 put 1 -> nil', '0 put 2 -> 1', '0 put 3 -> 1', '0 get nil -> 3')],
+  'a set that may return the previous value': [edn('0 set 1 -> nil', '0 set 2 -> 1', '0 set 3 -> 1', '0 get nil -> 3')],
+  'a remove that may return the previous value': [
+    edn('0 put 1', '0 remove nil -> 1', '0 remove nil -> 1', '0 get nil'),
+  ],
+  'two increments that return 1': [edn('0 inc nil -> 1', '1 inc nil -> 1')],
+  'an index that restarts': [
+    jsonl([...events('write', 1, { index: 1 }, { index: 2 }), ...events('read', 1, { index: 1 })]),
+  ],
+  'an index that is set late': [
+    jsonl([...events('write', 1, { index: 0 }), ...events('read', 1, { index: 3 }, { index: 4 })]),
+  ],
   'no level': ['w(1,1,0,0)\nr(1,1,1,1)\n'],
   'a level with real time': ['w(1,1,0,0)\nr(1,1,1,1)\n', '--consistency', 'strict-serializable'],
   'a level between two of ours': ['r(1,0,0,0)\nw(1,1,0,0)\nr(1,0,1,1)\nw(1,2,1,1)\n', '--consistency', 'prefix'],
@@ -80,3 +91,17 @@ function parsed(words: string[]) {
   const { model, consistency, initial } = flags;
   return { reading: readingOf(flags), model, consistency, initial: initial && JSON.parse(initial) };
 }
+
+test('two increments that return 1 are a lost update once that is said to be the count', () => {
+  const text = jsonl([
+    { process: 1, f: 'inc', output: 1, call: 1, return: 9 },
+    { process: 2, f: 'inc', output: 1, call: 3, return: 5 },
+  ]);
+  expect(outcomeOf(text).advice).toContain('--rename inc=increment-and-get');
+  expect(outcomeOf(text, parsed(['--rename', 'inc=increment-and-get'])).verdict).toBe('fail');
+});
+
+test('an index that is always 0 is no order', () => {
+  const text = (last: number) => jsonl([...events('write', 8, { index: 0 }), ...events('read', last, { index: 0 })]);
+  expect([8, 9].map(last => outcomeOf(text(last)).verdict)).toEqual(['pass', 'fail']);
+});

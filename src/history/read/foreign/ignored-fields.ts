@@ -11,7 +11,7 @@ import { isTransaction } from '../../access.ts';
 import type { Doubt, SuspectedField } from '../../imported.ts';
 import { Malformed } from '../../malformed.ts';
 import { type FieldName, plainName } from './fields.ts';
-import { type Assumption, carrierOf, type RawOperation, usualCarrierOf } from './raw-operation.ts';
+import { type Assumption, carrierOf, isCas, type RawOperation, usualCarrierOf } from './raw-operation.ts';
 import { isDescriptive } from './suspected-fields.ts';
 
 const lookalikes = {
@@ -65,7 +65,7 @@ export class IgnoredFields {
       }
       if (raw.type === 'ok' && value === false) {
         if (carrierOf(f) === 'invoke') usage.denials = null;
-        else if (/^cas$/i.test(String(f)) && raw.value !== false) usage.denials?.push(raw);
+        else if (isCas(f) && raw.value !== false) usage.denials?.push(raw);
       }
       if (raw.type === 'ok' && contradicts(role, value, { f, value: raw.value ?? null }))
         this.doubt(

@@ -10,7 +10,7 @@
  */
 import type { Key } from '../../../base/names.ts';
 import { isTransaction } from '../../access.ts';
-import type { RawOperation } from './raw-operation.ts';
+import { isCas, type RawOperation } from './raw-operation.ts';
 
 export const independences = ['guess', 'yes', 'no'] as const;
 export type Independence = (typeof independences)[number];
@@ -22,7 +22,7 @@ export function evidenceOf({ f, value, isPair, key }: RawOperation): 'yes' | 'no
   if (key === undefined && isKeyedCas(f, value)) return 'either';
   if (key !== undefined || f === 'txn' || !isTuple(value)) return 'no';
   const [, second] = value;
-  if (f === 'cas') return Array.isArray(second) && second.length === 2 ? 'yes' : 'no';
+  if (isCas(f)) return Array.isArray(second) && second.length === 2 ? 'yes' : 'no';
   return second === null ? 'yes' : 'either';
 }
 
@@ -33,7 +33,7 @@ export function isTuple(value: unknown): value is readonly [Key | null, unknown]
 
 /** Whether it is a cas of `[key from to]`. */
 export function isKeyedCas(f: unknown, value: unknown): value is readonly [Key | null, unknown, unknown] {
-  return f === 'cas' && Array.isArray(value) && value.length === 3 && isKey(value[0]);
+  return Array.isArray(value) && value.length === 3 && isKey(value[0]) && isCas(f);
 }
 
 function isKey(value: unknown): value is Key | null {

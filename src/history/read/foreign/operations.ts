@@ -2,7 +2,7 @@
  * Makes a history of the lines of another tool, and checks them as strictly as our own.
  *
  * The order of the lines is the order of the history. `time` and `index` may be on every line or on none; without them,
- * the number of the line is used. Lines of the nemesis become faults. All other processes are clients, also those whose
+ * or if the index is always 0, the number of the line is used. Lines of the nemesis become faults. All other processes are clients, also those whose
  * name is a text. The first operation can be added only when it is known whether values are pairs of a key and a
  * value (see `independent.ts`). So lines wait until one of them shows that, which is nearly always the first.
  */
@@ -24,7 +24,7 @@ import { IgnoredFields } from './ignored-fields.ts';
 import { evidenceOf, type Independence, isKeyedCas, isTuple } from './independent.ts';
 import { detachOpenOperations, NamedProcesses } from './named-processes.ts';
 import { NemesisWindows } from './nemesis-windows.ts';
-import { carrierOf, isGiven, isOfClient, type RawOperation } from './raw-operation.ts';
+import { carrierOf, isCas, isGiven, isOfClient, mayObserve, type RawOperation } from './raw-operation.ts';
 import { SuspectedFields } from './suspected-fields.ts';
 
 export class ForeignOperations {
@@ -49,6 +49,8 @@ export class ForeignOperations {
   private header: HistoryHeader | null = null;
   private isTimed: boolean | null = null;
   private isIndexed: boolean | null = null;
+  /** Whether every index so far is 0, which Go and Rust write for a field that was never set. */
+  private isIndexZero = true;
   private readonly lineNumbers = new LineNumbers();
   private lines = 0;
   private nemesisLines = 0;
@@ -79,6 +81,7 @@ export class ForeignOperations {
     line: number,
   ): boolean {
     if (this.isIndependent !== false || isIndexed !== this.isIndexed || isTimed !== this.isTimed) return false;
+    if (isIndexed && this.isIndexZero) return false;
     if (!isIndexed) row.index = this.lines;
     row.time = isTimed ? this.inOrder(row.time, row.index) : this.lines;
     this.lines++;
@@ -159,7 +162,7 @@ export class ForeignOperations {
   /** Where keys have a field, a written `[1, null]` is more likely a list than a pair. */
   private evidenceOf(raw: RawOperation): ReturnType<typeof evidenceOf> {
     const evidence = evidenceOf(raw);
-    return evidence === 'yes' && this.hasKeyField && carrierOf(raw.f) !== 'ok' && raw.f !== 'txn' ? 'either' : evidence;
+    return evidence === 'yes' && this.hasKeyField && !mayObserve(raw.f) && raw.f !== 'txn' ? 'either' : evidence;
   }
 
   /** Sets the index and the time of a line when the file has none. */
@@ -169,7 +172,12 @@ export class ForeignOperations {
     this.isIndexed ??= isIndexed;
     if (isTimed !== this.isTimed) throw notOnEvery('time', isTimed);
     if (isIndexed !== this.isIndexed) throw notOnEvery('index', isIndexed);
-    if (!isIndexed) raw.index = this.lines;
+    if (isIndexed && this.isIndexZero && raw.index !== 0 && this.lines > 1) {
+      const hint = 'if the lines are in order, pass --ignore-field index';
+      throw new Malformed('"index" is 0 on all lines before this one', { key: 'index', hint });
+    }
+    this.isIndexZero &&= raw.index === 0;
+    if (!isIndexed || this.isIndexZero) raw.index = this.lines;
     raw.time = isTimed ? this.inOrder(raw.time, Number(raw.index)) : this.lines;
     this.lines++;
     this.lineNumbers.add(Number(raw.index), raw.line);
@@ -232,7 +240,7 @@ export class ForeignOperations {
   }
 
   private nemesisAction({ type, f, value, error, index, time, line }: RawOperation): void {
-    if (type === 'ok' && (carrierOf(f) !== null || f === 'cas' || f === 'txn'))
+    if (type === 'ok' && (carrierOf(f) !== null || isCas(f) || f === 'txn'))
       this.doubt(
         'line',
         `the nemesis completes a client operation on line ${line}, which was not checked; rename the process`,

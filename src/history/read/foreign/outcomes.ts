@@ -1,7 +1,7 @@
 /** Reads the status and the error of a record as `ok`, `fail` or `info`. No violation is reported that depends on a guess. */
 import type { Outcome } from '../../event.ts';
 import { Malformed } from '../../malformed.ts';
-import { carrierOf, type RawOperation, usualCarrierOf } from './raw-operation.ts';
+import { carrierOf, isRead, type RawOperation, usualCarrierOf } from './raw-operation.ts';
 
 export interface OutcomeOptions {
   /** What a status or an error text means: `{busy: 'fail'}`. The key `error` stands for all other errors. */
@@ -64,7 +64,7 @@ export class Outcomes {
     this.writesZero ||= (raw.input ?? raw.value) === 0 && usualCarrierOf(raw.f) === 'invoke';
     if (type === 'invoke' || (this.chosen.size === 0 && !hasOwnError && standard.includes(type))) return type;
     const status = type === null || type === '' ? undefined : this.ofStatus(raw);
-    const isFailedLookup = status === 'fail' && hasOwnError && raw.call !== undefined && isRead(raw);
+    const isFailedLookup = status === 'fail' && hasOwnError && raw.call !== undefined && isRead(raw.f);
     if (isFailedLookup && !this.chosen.has(plain(type)) && usualMeaningOf(plain(error ?? '')) === 'absent')
       return this.ofError(raw);
     const readsError = status === undefined || status === 'error' || (status === 'ok' && hasOwnError);
@@ -79,14 +79,14 @@ export class Outcomes {
     const chosen = this.chosen.get('error');
     if (chosen) return chosen;
     // A history that is valid with the stated outcome is also valid with an unknown one.
-    if (!isRead(raw) && (type === 'fail' || (type === 'ok' && this.fields.isChosen('error')))) {
+    if (!isRead(raw.f) && (type === 'fail' || (type === 'ok' && this.fields.isChosen('error')))) {
       const hint =
         'pass --outcome error=info if an operation with an error may have taken effect, or --outcome error=fail';
       raw.assumed = { name: this.fields.nameOf('error'), hint };
       return type;
     }
     // A read changes nothing, so it makes no difference whether it took effect.
-    if (isRead(raw)) {
+    if (isRead(raw.f)) {
       const word = plain(error ?? '');
       if (mayMeanAbsent.test(word)) {
         this.onDoubt(
@@ -166,10 +166,6 @@ function usualMeaningOf(word: string): Meaning | undefined {
 
 function hasValue({ f, output, value }: RawOperation): boolean {
   return usualCarrierOf(f) === 'ok' && Boolean(output ?? value);
-}
-
-function isRead({ f }: RawOperation): boolean {
-  return /^(read|get)$/i.test(String(f));
 }
 
 function plain(word: unknown): string {

@@ -1,6 +1,7 @@
 /**
  * An operation as another tool wrote it. Nothing in it has been checked.
  */
+import { anyNameOf } from '../../synonyms.ts';
 
 /** The fields that are read wherever they occur. The last four are added by our own export: see `write/edn.ts`. */
 export const memberNames = [
@@ -59,7 +60,8 @@ export interface Assumption {
 }
 
 export interface Form {
-  readonly type: 'keyword' | 'string' | 'number' | 'symbol' | 'set';
+  /** `opaque`: a Java object that shows only its address. */
+  readonly type: 'keyword' | 'string' | 'number' | 'symbol' | 'set' | 'opaque';
   readonly text: string;
   readonly isKey: boolean;
 }
@@ -74,23 +76,42 @@ export function isGiven(value: unknown): boolean {
   return value !== undefined && value !== null && value !== -1;
 }
 
-const observers = new Set<unknown>(['read', 'get', 'dequeue', 'drain', 'pop', 'take', 'remove-min', 'generate']);
-const writers = new Set<unknown>(['write', 'put', 'add', 'append', 'enqueue', 'push', 'insert', 'broadcast', 'echo']);
+const observers = ['read', 'get', 'dequeue', 'drain', 'pop', 'take', 'remove-min', 'generate'];
+const writers = ['write', 'put', 'add', 'append', 'enqueue', 'push', 'insert', 'broadcast', 'echo'];
+
+export const isRead = anyNameOf('read', 'get');
+export const isWrite = anyNameOf('write', 'put');
+export const isCas = anyNameOf('cas');
+/** Whether it is an operation without an argument in some workload. */
+export const mayObserve = anyNameOf(...observers);
+const mayWrite = anyNameOf(...writers);
+
+/** Whether it is known to have no argument. A synonym is not: in a user's model, `lookup` may have one. */
+export function takesNoArgument(f: unknown): boolean {
+  return typeof f === 'string' && observers.includes(f.toLowerCase());
+}
 
 /** The type of the event that carries the data of a function; null if that is not known. */
 export function carrierOf(f: unknown): 'invoke' | 'ok' | null {
-  const name = typeof f === 'string' ? f.toLowerCase() : f;
-  return observers.has(name) ? 'ok' : writers.has(name) ? 'invoke' : null;
+  if (mayWrite(f)) return 'invoke';
+  return mayObserve(f) && !/^(poll|remove)$/i.test(String(f)) ? 'ok' : null;
 }
 
-const otherObservers =
-  /^(r|load|lookup|poll|deq|(poll|remove)first|(remove|delete|extract)min|peek|size|len(gth)?|(is)?empty|swap|get(and)?set)$/;
-const otherWriters = /^(w|set|store|offer|enq|(add|offer)(first|last)|(incr|decr)by)$/;
+const usuallyObserves = anyNameOf(
+  'poll',
+  'peek',
+  'size',
+  'len',
+  'length',
+  'empty',
+  'is-empty',
+  'swap',
+  'put-if-absent',
+  'replace',
+);
+const usuallyWrites = anyNameOf('decrby');
 
-/** Also knows synonyms. These differ between workloads, as `poll` does, so the result may raise a doubt but must not move a value. */
+/** Also knows names that differ between workloads, as `poll` does, so the result may raise a doubt but must not move a value. */
 export function usualCarrierOf(f: unknown): 'invoke' | 'ok' | null {
-  const known = carrierOf(f);
-  if (known !== null || typeof f !== 'string') return known;
-  const name = f.toLowerCase().replaceAll(/[-_?!]/g, '');
-  return otherObservers.test(name) ? 'ok' : otherWriters.test(name) ? 'invoke' : null;
+  return carrierOf(f) ?? (usuallyObserves(f) ? 'ok' : usuallyWrites(f) ? 'invoke' : null);
 }

@@ -13,7 +13,15 @@ import type { Fields } from './fields.ts';
 import { isTuple } from './independent.ts';
 import type { ForeignOperations } from './operations.ts';
 import { meansNever, type Outcomes } from './outcomes.ts';
-import { carrierOf, isGiven, isOfClient, type RawOperation } from './raw-operation.ts';
+import {
+  carrierOf,
+  isGiven,
+  isOfClient,
+  isRead,
+  isWrite,
+  type RawOperation,
+  takesNoArgument,
+} from './raw-operation.ts';
 import { inTimeOrder } from './time-order.ts';
 
 interface RecordOptions {
@@ -125,7 +133,7 @@ export class Records {
     const [call, end] = [this.timeOf(raw, 'call'), this.timeOf(raw, hasReturned ? 'return' : 'call')];
     if (end < call) throw new Malformed('the operation returns before it is called', { key: 'return' });
     this.hasOnlyPairs &&= isTuple(value) && raw.key === undefined;
-    const input = raw.input ?? (carrierOf(raw.f) === 'ok' && !this.hasOnlyPairs ? null : value);
+    const input = raw.input ?? (takesNoArgument(raw.f) && !this.hasOnlyPairs ? null : value);
     const common = {
       ...raw,
       f: raw.f ?? (isTransaction(input) ? 'txn' : undefined),
@@ -173,7 +181,7 @@ function keepUnread(raw: RawOperation, others: Map<string, unknown>): void {
 
 /** An output with a status is not the value that was read, unless the test also writes objects. */
 function rejectEnvelopes(events: readonly RawOperation[], output: string): void {
-  const envelopes = events.filter(({ f, value }) => isJsonObject(value) && /^(read|get|write|put)$/i.test(String(f)));
+  const envelopes = events.filter(({ f, value }) => isJsonObject(value) && (isRead(f) || isWrite(f)));
   const [first] = envelopes;
   if (!first || envelopes.some(raw => raw.type === 'invoke' || raw.output === undefined)) return;
   const name = envelopes

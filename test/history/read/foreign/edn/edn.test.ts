@@ -255,7 +255,7 @@ describe('a damaged file in EDN', () => {
         "history:1:14: not EDN: "type" has no value in its map",
         "history:1:45 (key time): "time" must be a number, or a date such as 2026-01-31T10:00:00.123Z (if the lines are in order, pass --ignore-field time)",
         "history:1:48 (key time): "time" is missing, but is on the lines before (it must be on every line or on none)",
-        "history:2:46 (key index): index 5 comes after 5 (events must come in the order in which they happened)",
+        "history:2:46 (key index): index 5 comes after 5 (events must come in the order in which they happened; if they do, pass --ignore-field index)",
         "history:1:41: expected an operation like {:process 0, :type :invoke, ...}, but found "5"",
         "history:1:38: expected an operation like {:process 0, :type :invoke, ...}, but found "]"",
         "history:2:1: expected a field name (is the operation before it closed?)",

@@ -1,0 +1,96 @@
+/** Finds the workload of another tool's history, under whichever names it has for the operations. */
+import { packedOf } from '../../history/columns/columns.ts';
+import type { History } from '../../history/history.ts';
+import { models } from '../../model/catalogue.ts';
+import { workloads } from '../../workloads/catalogue.ts';
+import type { Adapter } from '../../workloads/shared/adapter.ts';
+import type { JudgeTask } from '../task.ts';
+import { counter, queue, set } from './collections.ts';
+import { withConditionsAsCas } from './conditional-writes.ts';
+import { withChangesAsAdds, withReturnedCounts } from './counts.ts';
+import { withDeclinedAsFailed } from './declined.ts';
+import { etcdReport } from './etcd.ts';
+import { keyValueStore, lock, registers } from './registers.ts';
+import { echo, uniqueIds } from './replies.ts';
+import { withSwapsAsCas } from './swaps.ts';
+import { transactions } from './transactions.ts';
+import { inLowerCase, vocabularies, withoutSynonyms } from './vocabulary.ts';
+
+/** The first that recognises a history takes it. */
+const adapters: readonly Adapter[] = [
+  etcdReport,
+  echo,
+  uniqueIds,
+  lock,
+  queue,
+  // Later workloads extend earlier ones, so their adapters are more specific.
+  ...workloads.toReversed().flatMap(({ adapter }) => adapter ?? []),
+  transactions,
+  set,
+  counter,
+  registers,
+  keyValueStore,
+];
+
+interface Wanted extends Pick<JudgeTask, 'model' | 'initial'> {
+  /** The model and the checkers that the user named. */
+  readonly names: readonly string[];
+  /** Whether the choice of the checks is left to the adapter. */
+  readonly isOpen: boolean;
+}
+
+export interface Recognised {
+  readonly adapter: Adapter | undefined;
+  readonly history: History;
+  readonly guesses: Pick<JudgeTask, 'guessedCounts' | 'guessedSwaps' | 'conditionalWrites'>;
+}
+
+/** Throws `UnsupportedOperation`. */
+export function recognise(read: History, wanted: Wanted): Recognised {
+  const { model, names, isOpen } = wanted;
+  const lower = inLowerCase(read);
+  const isCounterModel = model === 'counter' && names.length === 1;
+  const counted = isOpen || isCounterModel ? withReturnedCounts(lower) : { history: lower, guessed: [] };
+  const { adapter, history, guesses } = underSomeNames(counted.history, wanted);
+  return {
+    adapter,
+    history: adapter === counter && !isCounterModel ? withChangesAsAdds(history) : history,
+    guesses: { ...guesses, guessedCounts: counted.guessed },
+  };
+}
+
+/** The names of the model come first, or without one those of the file. */
+function underSomeNames(history: History, wanted: Wanted): Recognised {
+  const { functions = [] } = models.find(({ name }) => name === wanted.model) ?? {};
+  const first = underNames(history, functions, wanted);
+  if (first.adapter || !adapters.some(adapter => isEligible(adapter, wanted))) return first;
+  for (const vocabulary of vocabularies) {
+    const other = underNames(history, vocabulary, wanted);
+    if (other.adapter) return other;
+  }
+  return first;
+}
+
+function underNames(original: History, vocabulary: readonly string[], wanted: Wanted): Recognised {
+  const { model, initial, isOpen } = wanted;
+  const renamed = withoutSynonyms(original, vocabulary);
+  const hasCas = isOpen || model === 'key-value' || model === 'cas-register';
+  const swapped = hasCas ? withSwapsAsCas(renamed, initial) : { history: renamed, guessed: [] };
+  const conditional = hasCas ? withConditionsAsCas(swapped.history, wanted) : null;
+  const history = withDeclinedAsFailed(conditional?.history ?? swapped.history, model);
+  const ids = swapped.guessed;
+  const names = [...new Set(ids.map(id => original.operations.get(id).f))];
+  const candidates = packedOf(history.operations) ? [transactions] : adapters;
+  return {
+    adapter: candidates.find(one => isEligible(one, wanted) && one.recognises(history)),
+    history,
+    guesses: {
+      ...(ids.length > 0 && { guessedSwaps: { ids, names } }),
+      ...(conditional && { conditionalWrites: { echoes: conditional.echoes } }),
+    },
+  };
+}
+
+function isEligible({ serves }: Adapter, { names, isOpen }: Wanted): boolean {
+  return isOpen || serves.some(name => names.includes(name));
+}
