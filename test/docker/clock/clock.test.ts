@@ -28,11 +28,11 @@ test('a clock moves both ways, also past the limits of 32 bits and before 1970',
     -250_000 * yearMs,
     0,
   ]) {
-    await cluster.clocks!.skew('n1', offsetMs);
+    await cluster.clocks.skew('n1', offsetMs);
     const before = Date.now();
     const seenMs = 1_000 * Number(await fixture.inside('n1', 'system', 'date +%s'));
     expect(seenMs - offsetMs).toBeGreaterThan(before - 1_002);
     expect(seenMs - offsetMs).toBeLessThan(Date.now() + 2);
-    expect(Math.abs((await cluster.clocks!.offsetMs('n1')) - offsetMs)).toBeLessThan(1_000);
+    expect(Math.abs((await cluster.clocks.offsetMs('n1')) - offsetMs)).toBeLessThan(1_000);
   }
 });

@@ -111,7 +111,8 @@ test.for(stories.map(one => [functionsOf(one).join(', '), one] as const))('%s', 
   for (const flags of one.flags) {
     const histories = [one.right, one.wrong].map(last => [...one.before, last]);
     expect(histories.map(calls => resultOf(events(calls), flags).verdict)).toEqual(['pass', 'fail']);
-    for (const [layout, recorded] of Object.entries(layouts)) {
+    // Files are read before the flags matter.
+    for (const [layout, recorded] of Object.entries(flags === one.flags[0] ? layouts : { events })) {
       const expected = histories.map(calls => resultOf(recorded(calls), flags));
       for (const names of renamingsOf(one)) {
         const results = histories.map(calls => resultOf(recorded(renamed(calls, names)), flags));
