@@ -58,7 +58,7 @@ INTERNAL: Recorded in `verdict.json` for an unexpected exception in ordeal or a 
 INTERRUPTED: The run was interrupted before it recorded anything to check.
 INVALID_COMPOSE: The Compose file is invalid or uses an [unsupported feature](../guides/docker.md#compose-support).
 INVALID_CONFIGURATION: A [configuration key](configuration.md) is unknown, missing or has an invalid value.
-INVALID_CURL: A [`curl` example](../guides/configuration.md#http-stores) cannot be parsed, or uses an unsupported option or an unset variable.
+INVALID_CURL: A [`curl` example](../guides/configuration.md#http-stores) cannot be parsed, or uses an unset variable, or an option or shell construct that is not supported. The message names it.
 INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
 INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step.
 INVALID_PROTO: A `.proto` file of a [gRPC client](../guides/http-clients.md#grpc-clients) is unreadable, has a syntax error or uses an undefined type.

@@ -3,7 +3,7 @@ import { protocols } from '../../client/catalogue.ts';
 import { type Setting, settingIn } from '../../client/signature.ts';
 import type { UserEnvironment } from '../../config/environment/user-environment.ts';
 import type { Candidate } from './candidates.ts';
-import type { Example } from './curl/examples.ts';
+import type { Example } from './curl/request.ts';
 import { inYaml } from './found-system.ts';
 
 interface Block {
@@ -14,7 +14,7 @@ interface Block {
 
 /** For a client that was learned from curl examples. */
 export function exampleConnection(nodes: readonly Candidate[], examples: readonly Example[]): Block {
-  const [, user, password] = /^([^:]*):(.*)$/.exec(examples.find(({ login }) => login)?.login ?? '') ?? [];
+  const [, user, password] = /^([^:]*):(.*)$/s.exec(examples.find(({ login }) => login)?.login ?? '') ?? [];
   const all = {
     ...(user && { user }),
     ...(password && { password }),

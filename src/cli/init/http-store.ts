@@ -1,15 +1,13 @@
 /** Learns the client and the `primary` rule of an HTTP store from its temporary containers. No other address gets a request. */
-import { OrdealError } from '../../base/errors.ts';
-import { mapValues } from '../../base/json-object.ts';
 import { withDeadline } from '../../base/time.ts';
 import { HttpConnection, type HttpRequest } from '../../client/http-connection.ts';
-import { asItIs, type Encode, encodingOfBody } from '../../client/http-request.ts';
+import type { Lookup } from '../../config/environment/variables.ts';
 import type { DockerCluster } from '../../runtime/docker/cluster.ts';
 import { type Candidate, stemOf } from './candidates.ts';
 import type { FoundProject } from './compose-system.ts';
-import type { Example } from './curl/examples.ts';
 import { learnClient, type Send } from './curl/learn.ts';
-import { inBase64 } from './curl/templates.ts';
+import type { Example } from './curl/request.ts';
+import { expanded } from './curl/variables.ts';
 import { layoutOf } from './layout.ts';
 import type { ObserveOptions } from './observe.ts';
 import { findPrimaryRule } from './primary-rule.ts';
@@ -19,7 +17,7 @@ export function withExamples(project: FoundProject, examples: readonly Example[]
   const [first] = examples;
   if (!first) return project;
   // Reports a missing variable before anything is started.
-  for (const example of examples) expanded(example, { ...project, examples });
+  for (const example of examples) toSend(example, { ...project, examples });
   const { candidates } = project;
   const inside = candidates.map(
     ({ service }) => service.ports[service.container.publishedPorts?.indexOf(first.port) ?? -1],
@@ -52,7 +50,7 @@ export async function learnStore(
           ...(tls && { tls: { insecure: true } }),
         });
         return await withDeadline({ clock, signal, deadlineMs: 6_000, what: name }, stop =>
-          connection.exchange(expanded(request, project), stop),
+          connection.exchange(toSend(request, project), stop),
         );
       } catch (error) {
         signal.throwIfAborted();
@@ -66,25 +64,10 @@ export async function learnStore(
   return { ...project, learned, primary: await findPrimaryRule(nodes, learned.unused) };
 }
 
-/** With the login and the values of variables. */
-function expanded({ method, path, headers, body }: HttpRequest, { environment, examples }: FoundProject): HttpRequest {
-  const fill = (text: string, encode: Encode = asItIs): string =>
-    text.replaceAll(/\$\{(\w+)\}/g, (_, name: string) => {
-      const value = environment.lookup(name) ?? environment.fromFiles(name);
-      if (value !== undefined) return encode(value);
-      throw new OrdealError(`an example uses the variable ${name}, which is not set`, {
-        code: 'INVALID_CURL',
-        hint: `set ${name}`,
-      });
-    });
-  const login = examples?.find(each => each.login)?.login;
-  return {
-    method,
-    path: fill(path, encodeURIComponent),
-    headers: {
-      ...(login && { authorization: `Basic ${inBase64(fill(login))}` }),
-      ...mapValues(headers, text => fill(text)),
-    },
-    body: body && fill(body, encodingOfBody(body, headers)),
-  };
+export function variablesOf({ environment }: FoundProject): Lookup {
+  return name => environment.lookup(name) ?? environment.fromFiles(name);
+}
+
+function toSend(request: HttpRequest, project: FoundProject): HttpRequest {
+  return expanded(request, project.examples?.find(({ login }) => login)?.login, variablesOf(project));
 }

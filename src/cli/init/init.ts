@@ -11,12 +11,13 @@ import { shellWord } from '../../base/text.ts';
 import { makePlan } from '../../config/plan/plan.ts';
 import { parseRunFile } from '../../config/run-file.ts';
 import { composeSystem, type FoundProject, findProject } from './compose-system.ts';
-import { curlHint, examplesIn } from './curl/examples.ts';
+import { examplesIn } from './curl/examples.ts';
+import { curlHint } from './curl/invalid.ts';
 import { dataKindsLine } from './data-kinds.ts';
 import { configurationName as file, type FoundSystem, inYaml } from './found-system.ts';
 import { foundTests } from './found-tests.ts';
 import { guessGate } from './gate.ts';
-import { withExamples } from './http-store.ts';
+import { variablesOf, withExamples } from './http-store.ts';
 import { imageSystem } from './image-system.ts';
 import { missingFaults } from './missing-faults.ts';
 import { neverStarted, plannedFrom, type Proof } from './self-test.ts';
@@ -112,7 +113,7 @@ async function tryOut(
   project: FoundProject | null,
   { observe, curl = [] }: Flags,
 ): Promise<Trial | null> {
-  const examples = examplesIn(curl);
+  const examples = examplesIn(curl, project ? variablesOf(project) : undefined);
   const hasExamples = examples.length > 0;
   if (hasExamples && observe === false)
     throw new OrdealError('--curl must start the project to see its responses', {

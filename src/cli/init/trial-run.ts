@@ -10,10 +10,11 @@ import { systemClock } from '../../base/time.ts';
 import { connectEngine } from '../../runtime/docker/engine/engine.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { composeSystem, type FoundProject } from './compose-system.ts';
-import { type Example, examplesIn } from './curl/examples.ts';
+import { examplesIn } from './curl/examples.ts';
+import type { Example } from './curl/request.ts';
 import type { FoundSystem } from './found-system.ts';
 import { type Gate, proveGate } from './gate.ts';
-import { learnStore, withExamples } from './http-store.ts';
+import { learnStore, variablesOf, withExamples } from './http-store.ts';
 import { type ObserveOptions, observe } from './observe.ts';
 import { neverStarted, type Proof, selfTest } from './self-test.ts';
 
@@ -36,7 +37,10 @@ function isInteractive(): boolean {
 }
 
 /** Empty if the user has none. A mistake is shown, and the question repeated. */
-async function askForExamples({ signal, onProgress }: ObserveOptions): Promise<readonly Example[]> {
+async function askForExamples(
+  project: FoundProject,
+  { signal, onProgress }: ObserveOptions,
+): Promise<readonly Example[]> {
   for (;;) {
     onProgress('Paste curl commands that write a key and read it back, then an empty line (or only that, to skip):');
     const lines = createInterface({ input: process.stdin, terminal: false, signal });
@@ -48,7 +52,7 @@ async function askForExamples({ signal, onProgress }: ObserveOptions): Promise<r
     lines.close();
     signal.throwIfAborted();
     try {
-      return examplesIn(text === '' ? [] : [text]);
+      return examplesIn(text === '' ? [] : [text], variablesOf(project));
     } catch (error) {
       onProgress((error as Error).message);
     }
@@ -71,7 +75,7 @@ export function tryProject(guessed: FoundProject): Promise<Trial> {
   return inTemporaryFolder(async options => {
     const project = await observe(guessed, options, async (seen, cluster) => {
       const asks = !seen.examples && isInteractive() && composeSystem(seen).isTemplate;
-      const given = asks ? withExamples(seen, await askForExamples(options)) : seen;
+      const given = asks ? withExamples(seen, await askForExamples(seen, options)) : seen;
       return given.examples ? await learnStore(given, cluster, options) : given;
     });
     const found = composeSystem(project);

@@ -3,11 +3,13 @@
  * replaces the first, and keys that were never written return neither.
  */
 import { OrdealError } from '../../../base/errors.ts';
+import { mapValues } from '../../../base/json-object.ts';
 import { hide } from '../../../base/secrets/secrets.ts';
 import { type Clock, nanosPerMs, repeatUntil, sleep } from '../../../base/time.ts';
 import { inWords } from '../../../client/http-answer.ts';
 import type { HttpAnswer, HttpRequest } from '../../../client/http-connection.ts';
 import { filledText } from '../../../client/http-request.ts';
+import { excerpt } from './invalid.ts';
 import { type Rules, rulesFor, type Sample, type Samples } from './rules.ts';
 import { inBase64, type Pair, templatesFor } from './templates.ts';
 
@@ -58,9 +60,10 @@ export async function learnClient(given: readonly HttpRequest[], options: LearnO
     }
     await sleep(clock, 500, signal);
   }
-  const exchanges = examples.map(({ method, path }, at) => {
+  const exchanges = examples.map(({ method, path, body }, at) => {
     const best = seen[at]?.findLast(isSuccess) ?? seen[at]?.at(-1);
-    return `\n  ${method} ${hide(path)} -> ${best ? inWords(best) : 'not sent'}`;
+    const content = body === null ? '' : ` ${excerpt(body)}`;
+    return `\n  ${method} ${hide(path)}${content} -> ${best ? inWords(best) : 'not sent'}`;
   });
   throw new OrdealError(`no two examples work as a write and a read of a key${exchanges.join('')}`, {
     code: 'CURL_DOES_NOT_WORK',
@@ -167,8 +170,9 @@ function filled(request: HttpRequest, parts: Readonly<Record<string, string>>): 
   return { ...request, path: filledText(path, parts, encodeURIComponent), body: body && filledText(body, parts) };
 }
 
-/** As a configuration writes it. */
-export function declared({ method, path, headers, body }: HttpRequest): unknown {
+/** As a configuration writes it, in whose headers any `$` may begin a variable. */
+export function declared({ method, path, headers: sent, body }: HttpRequest): unknown {
+  const headers = mapValues(sent, text => text.replaceAll(/\$(?!\{)/g, '$$$$'));
   const more = { ...(Object.keys(headers).length > 0 && { headers }), ...(body !== null && { body }) };
   return Object.keys(more).length === 0 ? `${method} ${path}` : { method, path, ...more };
 }

@@ -1,0 +1,101 @@
+/** The calls of curl in a shell script. Other commands are skipped, unless they could run curl in a way that only executing them shows. */
+import {
+  type AndOr,
+  type Assignment,
+  type Command,
+  forEachChild,
+  type HereDoc,
+  type ParsedScript,
+  type PipelineNode,
+  type Redirection,
+  type SyntaxNode,
+} from 'unbash';
+import { excerpt, invalid } from './invalid.ts';
+import { expandParts, expandWord, rejectTypography, type Scope } from './words.ts';
+
+export interface CurlCall {
+  readonly args: readonly string[];
+  /** Known only from a here-document or a here-string. */
+  readonly input: string | undefined;
+}
+
+const curlName = /(^|\/)curl(\.exe)?$/;
+const plainHint = 'write each request as a plain curl command';
+
+export function callsIn({ commands }: ParsedScript, scope: Scope): readonly CurlCall[] {
+  return commands.flatMap(statement => {
+    const calls = callsOf(statement.command, scope);
+    if (statement.background && calls.length > 0 && statement !== commands.at(-1))
+      throw invalid('an unquoted & ends the curl command early', 'put the URL or the data in quotes');
+    return calls;
+  });
+}
+
+function callsOf(node: PipelineNode | AndOr, scope: Scope): readonly CurlCall[] {
+  if (node.type === 'Command') return callsOfCommand(node, scope);
+  if (node.type === 'Pipeline') return node.commands.flatMap(each => callsOf(each, scope));
+  if (node.type === 'AndOr') {
+    if (node.commands.some((each, at) => node.operators[at - 1] === '||' && mentionsCurl(each)))
+      throw invalid('an example runs curl only if another command fails, after ||', plainHint);
+    return node.commands.flatMap(each => callsOf(each, scope));
+  }
+  if (mentionsCurl(node)) throw invalid('an example runs curl in a loop, condition, group or function', plainHint);
+  return [];
+}
+
+function callsOfCommand(command: Command, scope: Scope): readonly CurlCall[] {
+  const words = [command.name ?? [], command.args].flat().filter(each => each.type === 'Word');
+  const [name, ...args] = ['sudo', 'command', 'exec'].includes(words[0]?.value ?? '') ? words.slice(1) : words;
+  const assignments = [...command.prefix, ...command.args].filter(each => each.type === 'Assignment');
+  if (name && curlName.test(name.value)) {
+    const setting = assignments.find(each => /proxy|curl/i.test(each.name));
+    if (setting) throw invalid(`the variable ${setting.name} changes what curl does`, 'remove it');
+    const input = command.redirects.map(each => inputOf(each, scope)).findLast(each => each !== undefined);
+    return [{ args: args.map(each => expandWord(each, scope)), input }];
+  }
+  if (mentionsCurl(command)) {
+    rejectTypography(command.name?.text ?? '');
+    const start = excerpt(command.name?.text ?? assignments[0]?.text ?? '');
+    throw invalid(`an example has ${start} before or around curl`, plainHint);
+  }
+  if (!name || name.value === 'export') for (const each of assignments) assign(each, scope);
+  return [];
+}
+
+function mentionsCurl(node: SyntaxNode): boolean {
+  let found = node.type === 'Word' && node.value.split(/\s/).some(each => curlName.test(each));
+  forEachChild(node, child => {
+    found ||= mentionsCurl(child);
+  });
+  return found;
+}
+
+/** A value that cannot be known is an error only if an example uses it. */
+function assign({ name, value, append, index, text }: Assignment, scope: Scope): void {
+  const before = { ...scope, assigned: new Map(scope.assigned) };
+  scope.assigned.set(name, () => {
+    if (value.type === 'Word' && !append && !index) return expandWord(value, before, { isSplit: false });
+    throw invalid(`an example uses the assignment ${excerpt(text)}`, 'write the value instead');
+  });
+}
+
+function inputOf(redirection: Redirection, scope: Scope): string | undefined {
+  if (redirection.type === 'HereDoc') return hereDocument(redirection, scope);
+  const { operator, target } = redirection;
+  if (operator === '<<<') return target && `${expandWord(target, scope, { isSplit: false })}\n`;
+  const written = excerpt(`${operator} ${target?.text ?? ''}`);
+  if (operator.startsWith('<'))
+    throw invalid(`a shell would read a file at ${written}`, 'write the content, or a sample value in place of <name>');
+  if (/^-./.test(target?.value ?? ''))
+    throw invalid(`a shell would write a file at ${written}`, 'remove the prompt > from that line');
+  return undefined;
+}
+
+function hereDocument({ operator, delimiter, body }: HereDoc, scope: Scope): string {
+  const isLiteral = delimiter?.quoted === true || !body.text.includes('\\');
+  if (!body.parts && !isLiteral)
+    throw invalid('a here-document has backslashes that a shell may remove', "quote its delimiter: <<'EOF'");
+  const whole = { type: 'Literal', text: body.text, value: body.text, pos: body.pos, end: body.end } as const;
+  const text = expandParts(body.parts ?? [whole], scope, false);
+  return operator === '<<-' ? text.replaceAll(/^\t+/gm, '') : text;
+}
