@@ -105,7 +105,7 @@ function minoritiesOf(nodes: readonly NodeName[], leader: NodeName | undefined):
 async function awaitRejoin(options: QuorumOptions, resumed: readonly NodeName[]): Promise<void> {
   const { plan, probing } = options;
   const deadlineMs = plan.convergenceDeadlineMs;
-  await settle(options, deadlineMs);
+  await awaitSettled(options, deadlineMs);
   await runProbe({
     ...probing,
     readers: probing.readers.filter(node => resumed.includes(node)),
