@@ -22,31 +22,55 @@ import type { DescribedFault } from '../system/endpoints/stored.ts';
 import { nemesisByName } from './nemesis/nemesis.ts';
 import { completeSettings, parseSettings } from './settings.ts';
 import { parseYaml, readText } from './yaml/document.ts';
+import { read } from './schema/read.ts';
+import { block, converted, deferred, some, text, where } from './schema/schema.ts';
 import {
   elementsOf,
   type Field,
   fieldOf,
   invalidValue,
-  membersOf,
+  memberOf,
   oneOrMore,
   placeOf,
-  required,
-  someTextOf,
   withPlace,
 } from './yaml/field.ts';
 
 type Declared = readonly DescribedFault[] | null;
+
+const versioned = block(
+  {
+    version: where(deferred, isFormatVersion, 'this is not a format version', `version: ${formatVersion}`),
+    entries: deferred,
+  },
+  { required: { version: '', entries: '' }, unknownKeysFirst: true },
+);
+
+const entry = block(
+  {
+    signature: converted(text, signatureOf),
+    system: converted(text, systemOf),
+    nemesis: some(text),
+    reason: text,
+    issue: text,
+    owner: text,
+    expires: where(text, isDay, '%s is not a date', '2027-03-31'),
+  },
+  {
+    required: { signature: '', system: '', nemesis: '', reason: '', issue: '', owner: '', expires: '' },
+    unknownKeysFirst: true,
+  },
+);
 
 /**
  * Throws `CANNOT_READ_QUARANTINE`, `INVALID_YAML`, `INVALID_QUARANTINE`, or the error for an unknown name. `declared`: the
  * faults of the configuration, which are nemeses too; null if they are not known, and any name is accepted.
  */
 export function loadQuarantine(file: string, declared: Declared = []): readonly KnownFinding[] {
-  const text = readText(file, `the quarantine ${file}`, {
+  const content = readText(file, `the quarantine ${file}`, {
     code: 'CANNOT_READ_QUARANTINE',
     hint: 'correct the path, or omit quarantine if there are no known findings',
   });
-  const top = fieldOf(parseYaml(text, file), 'INVALID_QUARANTINE');
+  const top = fieldOf(parseYaml(content, file), 'INVALID_QUARANTINE');
   const entries = entriesIn(top, file);
   return entries.value === null ? [] : elementsOf(entries).map(field => entryOf(field, declared));
 }
@@ -55,64 +79,48 @@ function entriesIn(top: Field, file: string): Field {
   if (!isJsonObject(top.value) || !('version' in top.value)) return top;
   const { version } = top.value;
   rejectNewerFormat(version, { what: 'the quarantine', file });
-  const members = membersOf(top, ['version', 'entries']);
-  if (isFormatVersion(version)) return required(members, top, 'entries');
-  throw invalidValue(required(members, top, 'version'), 'this is not a format version', `version: ${formatVersion}`);
+  read(versioned, top);
+  return memberOf(top, 'entries');
 }
-
-const keys = ['signature', 'system', 'nemesis', 'reason', 'issue', 'owner', 'expires'] as const;
 
 function entryOf(field: Field, declared: Declared): KnownFinding {
-  const members = membersOf(field, keys);
-  const fieldAt = (key: (typeof keys)[number]): Field => required(members, field, key);
-  const nemesis = oneOrMore(fieldAt('nemesis')).map(each => nemesisOf(each, declared));
-  return {
-    signature: signatureOf(fieldAt('signature')),
-    system: systemOf(fieldAt('system')),
-    nemesis: nemesis.length > 0 ? nemesis : ['none'],
-    reason: someTextOf(fieldAt('reason')),
-    issue: someTextOf(fieldAt('issue')),
-    owner: someTextOf(fieldAt('owner')),
-    expires: dayOf(fieldAt('expires')),
-  };
+  const { signature, system, nemesis, reason, issue, owner, expires } = read(entry, field);
+  for (const name of oneOrMore(memberOf(field, 'nemesis'))) requireNemesis(name, declared);
+  return { signature, system, nemesis: nemesis.length > 0 ? nemesis : ['none'], reason, issue, owner, expires };
 }
 
-function signatureOf(field: Field): string {
-  const text = someTextOf(field);
-  const [violation = '', workload] = text.split(':');
-  if (workload && findingIds.includes(violation)) return text;
+function signatureOf(field: Field<string>): string {
+  const signature = field.value;
+  const [violation = '', workload] = signature.split(':');
+  if (workload && findingIds.includes(violation)) return signature;
   throw invalidValue(
     field,
-    `${JSON.stringify(text)} is not a finding signature`,
-    workload && text.split(':').length === 2
+    `${JSON.stringify(signature)} is not a finding signature`,
+    workload && signature.split(':').length === 2
       ? suggestion(violation, findingIds)
       : 'signatures look like stale-read:lin-kv and are listed in verdict.json under diagnosis.findings',
   );
 }
 
 /** Of a system that comes with ordeal, the settings and bugs must exist; any other name may be that of the user's own. */
-function systemOf(field: Field): string {
-  const text = someTextOf(field);
-  const [name = '', ...chosen] = text.split(/\s+/);
+function systemOf(field: Field<string>): string {
+  const [name = '', ...chosen] = field.value.split(/\s+/);
   withPlace(placeOf(field), () => {
     const description = descriptionOf({ name, bugs: [] });
     if (description) completeSettings(description, { settings: parseSettings(chosen) });
-    if (name === 'toy') systemFor({ name, bugs: chosen.filter(word => word !== 'with') });
+    if (name === 'toy') systemFor({ name, bugs: chosen.filter(part => part !== 'with') });
   });
-  return text;
+  return field.value;
 }
 
 /** A nemesis of the user's own is named by its path. */
-function nemesisOf(field: Field, declared: Declared): string {
-  const text = someTextOf(field);
-  if (declared && text !== auditNemesis && !/\.ya?ml(@[\w.-]+)?$/i.test(text))
-    withPlace(placeOf(field), () => nemesisByName(text, [], declared));
-  return text;
+function requireNemesis(field: Field, declared: Declared): void {
+  const name = read(text, field);
+  if (declared && name !== auditNemesis && !/\.ya?ml(@[\w.-]+)?$/i.test(name))
+    withPlace(placeOf(field), () => nemesisByName(name, [], declared));
 }
 
-function dayOf(field: Field): string {
-  const text = someTextOf(field);
-  const day = new Date(`${text}T00:00:00Z`);
-  if (/^\d{4}-\d\d-\d\d$/.test(text) && !Number.isNaN(day.getTime()) && day.toISOString().startsWith(text)) return text;
-  throw invalidValue(field, `${JSON.stringify(text)} is not a date`, '2027-03-31');
+function isDay(written: string): boolean {
+  const day = new Date(`${written}T00:00:00Z`);
+  return /^\d{4}-\d\d-\d\d$/.test(written) && !Number.isNaN(day.getTime()) && day.toISOString().startsWith(written);
 }

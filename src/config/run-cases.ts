@@ -13,16 +13,15 @@ import { override, type RunRequest } from './request.ts';
 import type { FileContext } from './file-context.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
 import { read } from './schema/read.ts';
-import { block, either, some, text, textOrNumber, word } from './schema/schema.ts';
+import { block, either, keysOnly, some, text, textOrNumber, word } from './schema/schema.ts';
 import {
   elementsOf,
+  entriesWithValue,
   type Field,
   invalidKey,
   invalidValue,
   memberOf,
-  membersOf,
   oneOrMore,
-  someTextOf,
 } from './yaml/field.ts';
 
 /** A case as a program may write it. */
@@ -65,9 +64,10 @@ export function casesOf(field: Field, common: RunRequest, context: FileContext):
 }
 
 function caseOf(field: Field, common: RunRequest, context: FileContext, earlier: readonly RunCase[]): RunCase {
-  const members = membersOf(field, Object.keys(properties));
+  read(keysOnly(Object.keys(properties)), field);
+  const members = entriesWithValue(field);
   const nameField = memberOf(field, 'name');
-  const name = someTextOf(nameField);
+  const name = read(text, nameField);
   if (earlier.some(other => other.name === name)) throw invalidValue(nameField, `duplicate case "${name}"`);
   const expect = members.get('expect');
   const same = members.get('same-history-as');
@@ -87,7 +87,7 @@ const mustPass: CaseExpectation = { verdict: 'pass', anomaly: [] };
 
 /** The case that records the history: an earlier one, which is run itself. */
 function recordedCase(field: Field, earlier: readonly RunCase[]): RunCase {
-  const name = someTextOf(field);
+  const name = read(text, field);
   const found = earlier.find(other => other.name === name);
   if (found?.sameHistoryAs === null) return found;
   const recording = earlier.filter(other => other.sameHistoryAs === null).map(other => other.name);
@@ -108,7 +108,7 @@ function expectationOf(field: Field, request: RunRequest): CaseExpectation {
 
 /** Refuses a name that no anomaly has. A checker of the user's own may find something that nobody has heard of. */
 function anomalyOf(field: Field, { checkers: asked = [] }: RunRequest): string {
-  const asWritten = someTextOf(field);
+  const asWritten = read(text, field);
   const [wanted = ''] = asWritten.toLowerCase().split(':');
   const names = anomalyNames();
   const isOwn = asked.some(checker => !checkers.some(({ name }) => name === checker));

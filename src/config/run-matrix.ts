@@ -10,8 +10,9 @@ import type { FileContext } from './file-context.ts';
 import { override, type RunRequest } from './request.ts';
 import type { RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
-import { block, list, nonEmpty } from './schema/schema.ts';
-import { elementsOf, type Field, invalidValue, membersOf } from './yaml/field.ts';
+import { read } from './schema/read.ts';
+import { block, keysOnly, list, nonEmpty } from './schema/schema.ts';
+import { elementsOf, entriesWithValue, type Field, invalidValue } from './yaml/field.ts';
 
 /** A matrix as a program may write it. */
 export type MatrixChoices = { readonly [K in keyof RunChoices]: readonly RunChoices[K][] };
@@ -22,7 +23,8 @@ const mostCases = 1_000;
 
 /** The cases are named by their values: `etcd/kill-one`. */
 export function matrixOf(field: Field, common: RunRequest, context: FileContext): readonly RunCase[] {
-  const members = membersOf(field, Object.keys(runKeySchemas));
+  read(keysOnly(Object.keys(runKeySchemas)), field);
+  const members = entriesWithValue(field);
   if (members.size === 0) throw invalidValue(field, 'is empty', 'nemesis: [kill-one, pause-one]');
   let combinations: readonly ReadonlyMap<string, Field>[] = [new Map()];
   for (const [key, member] of members) {

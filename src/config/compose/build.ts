@@ -5,28 +5,37 @@ import { relative, resolve } from 'node:path';
 import type { OrdealError } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import type { ImageSpec } from '../../runtime/docker/spec.ts';
-import { entriesOf, type Field, invalidKey, invalidValue, membersOf, someTextOf } from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { allOf, before, block, deferred, ignored, text } from '../schema/schema.ts';
+import { type Field, invalidKey, invalidValue, memberOf } from '../yaml/field.ts';
 import { type EnvironmentContext, pairsOf } from './environment.ts';
 import { buildKeysWithoutEffect } from './without-effect.ts';
 
+/** A variable that is not set leaves empty text, which counts like a missing key. */
+export const textIfAny = before(({ value }) => (value === '' ? null : value), text.nullable());
+const longBuild = block(
+  {
+    context: textIfAny,
+    dockerfile: textIfAny,
+    target: textIfAny,
+    args: deferred,
+    ...allOf(Object.keys(buildKeysWithoutEffect), ignored),
+  },
+  { misplaced: unsupportedBuildKey, unknownKeysFirst: true },
+);
+
 export function buildOf(field: Field, { directory, lookup }: EnvironmentContext): NonNullable<ImageSpec['build']> {
   if (!isJsonObject(field.value)) return { directory: contextOf(field, directory) };
-  const lacking = Array.from(entriesOf(field), ([key, member]) => unsupportedBuildKey(key, member)).find(Boolean);
-  if (lacking) throw lacking;
-  const known = ['context', 'dockerfile', 'target', 'args'];
-  const members = membersOf(field, [...known, ...Object.keys(buildKeysWithoutEffect)]);
-  // A variable that is not set leaves empty text, which counts like a missing key.
-  const [context, dockerfile, target, args] = known.map(key =>
-    members.get(key)?.value === '' ? undefined : members.get(key),
-  );
-  const folder = context ? contextOf(context, directory) : directory;
+  const { context, dockerfile, target, args = '' } = read(longBuild, field);
+  const folder = context ? contextOf(memberOf(field, 'context'), directory) : directory;
   // Equal builds look equal, however they are written.
-  const file = dockerfile ? relative(folder, resolve(folder, someTextOf(dockerfile))) : 'Dockerfile';
-  const pairs = Object.entries(args ? pairsOf(args, lookup) : {}).toSorted(([a], [b]) => (a < b ? -1 : 1));
+  const file = dockerfile ? relative(folder, resolve(folder, dockerfile)) : 'Dockerfile';
+  const given = args === '' ? {} : pairsOf(memberOf(field, 'args'), lookup);
+  const pairs = Object.entries(given).toSorted(([a], [b]) => (a < b ? -1 : 1));
   return {
     directory: folder,
     ...(file !== 'Dockerfile' && { dockerfile: file }),
-    ...(target && { target: someTextOf(target) }),
+    ...(target && { target }),
     ...(pairs.length > 0 && { arguments: Object.fromEntries(pairs) }),
   };
 }
@@ -38,7 +47,7 @@ export function unsupportedBuildKey(key: string, field: Field): OrdealError | fa
 }
 
 function contextOf(field: Field, directory: string): string {
-  const text = someTextOf(field);
-  if (/^([a-z+]+:\/\/|git@)/.test(text)) throw invalidValue(field, 'must be a local folder, not a URL');
-  return resolve(directory, text);
+  const path = read(text, field);
+  if (/^([a-z+]+:\/\/|git@)/.test(path)) throw invalidValue(field, 'must be a local folder, not a URL');
+  return resolve(directory, path);
 }

@@ -12,11 +12,11 @@ import { isJsonObject } from '../../base/json-object.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { composeCommand } from '../../runtime/docker/engine/compose-command.ts';
 import type { FixedAddresses } from '../../runtime/docker/spec.ts';
-import { entriesIfAny, entriesOf, type Field, invalidValue, memberOf, type Members, required } from '../yaml/field.ts';
+import { entriesIfAny, entriesOf, type Field, invalidValue, memberOf, type Members } from '../yaml/field.ts';
 import { fallbackModel } from './fallback.ts';
 import { declaredFiles } from './granted-files.ts';
 import { declaredNetworks, fixedAddressesIn } from './networks.ts';
-import { type ComposeFile, type Model, type Project, projectName, projectOf } from './project.ts';
+import { type ComposeFile, type Model, type Project, projectName, projectOf, servicesIn } from './project.ts';
 import { type Dependencies, linksOf } from './relations.ts';
 import { resolvedModel } from './resolved.ts';
 import { replicasOf, type Service, type ServiceContext, serviceOf } from './service.ts';
@@ -85,7 +85,7 @@ function composeOf({ top, members, name: given, lookup }: Model, project: Projec
     // The digest in the tag tells images of one name apart, so services that build the same share one.
     imageName: imageName(name),
   };
-  const fields = entriesOf(required(members, top, 'services'));
+  const fields = entriesOf(servicesIn(members, top));
   const replicas = new Map(Array.from(fields, ([service, field]) => [service, replicaNames(service, field)]));
   const services = servicesOf(fields, replicas, context, isProject);
   const fixedAddresses = fixedAddressesIn(fields, networks);

@@ -1,22 +1,22 @@
 /** The keys that a system with one image for all nodes shares with a Compose service. `containerOf` interprets both. */
-import { z } from 'zod';
 import { isJsonObject, mapValues } from '../../base/json-object.ts';
 import { unsupportedBuildKey } from './build.ts';
+import { longPortKeys } from './ports.ts';
+import { longVolumeKeys } from './volumes.ts';
 import { buildKeysWithoutEffect } from './without-effect.ts';
 import {
   before,
   block,
   boolean,
   either,
+  ignored,
   integer,
   list,
   map,
-  port,
   scalar,
   some,
   text,
   textOrNumber,
-  word,
 } from '../schema/schema.ts';
 import type { Field } from '../yaml/field.ts';
 
@@ -27,40 +27,17 @@ export function withoutBlank({ value }: Field, keys: readonly string[]): unknown
   );
 }
 
-export const ignored = z.unknown().describe('has no effect');
 export const words = either(scalar.meta({ type: 'string' }), [Array.isArray, list(scalar)]);
 const pairs = either(map(scalar.nullable()), [Array.isArray, list(scalar)]);
-const limit = integer(-1, Number.MAX_SAFE_INTEGER);
+export const limit = integer(-1, Number.MAX_SAFE_INTEGER);
+export const limitKeys = { soft: limit, hard: limit };
 const buildKeys = { context: text, dockerfile: text, target: text, args: pairs };
 const build = block(
   { ...mapValues(buildKeysWithoutEffect, () => ignored), ...buildKeys },
   { misplaced: unsupportedBuildKey },
 );
-const longPort = block(
-  {
-    target: port,
-    protocol: scalar,
-    published: ignored,
-    mode: ignored,
-    host_ip: ignored,
-    name: ignored,
-    app_protocol: ignored,
-  },
-  { required: { target: '' } },
-);
-const longVolume = block(
-  {
-    type: word(['bind', 'volume', 'tmpfs']),
-    source: scalar,
-    target: text,
-    read_only: boolean,
-    consistency: ignored,
-    bind: ignored,
-    volume: ignored,
-    tmpfs: ignored,
-  },
-  { required: { type: '', target: '' } },
-);
+const longPort = block(longPortKeys, { required: { target: '' } });
+const longVolume = block(longVolumeKeys, { required: { type: '', target: '' } });
 
 export const containerKeys = {
   image: text.describe('image for every node'),
@@ -77,9 +54,9 @@ export const containerKeys = {
   ports: list(either(textOrNumber, [isJsonObject, longPort])).describe('container ports that clients connect to'),
   volumes: list(either(text, [isJsonObject, longVolume])).describe('bind mounts; for a volume per node, use data'),
   tmpfs: some(text).describe('in-memory mounts, as in Compose'),
-  ulimits: map(
-    either(limit, [isJsonObject, block({ soft: limit, hard: limit }, { required: { soft: '', hard: '' } })]),
-  ).describe('resource limits, as in Compose'),
+  ulimits: map(either(limit, [isJsonObject, block(limitKeys, { required: { soft: '', hard: '' } })])).describe(
+    'resource limits, as in Compose',
+  ),
   user: textOrNumber.describe('user that runs the command'),
   init: boolean.describe('whether to run an init process'),
   cap_add: list(text).describe('additional Linux capabilities; ALL is rejected'),

@@ -8,18 +8,16 @@ import { OrdealError } from '../../base/errors.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { readLimited } from '../../base/read-limited.ts';
 import type { FileContext } from '../file-context.ts';
+import { read } from '../schema/read.ts';
+import { boolean, keysOnly, scalar, text } from '../schema/schema.ts';
 import {
-  booleanOf,
   elementsOf,
   entriesOf,
+  entriesWithValue,
   type Field,
   invalidValue,
   type Members,
-  membersOf,
   oneOrMore,
-  optional,
-  someTextOf,
-  textOf,
 } from '../yaml/field.ts';
 import { type EnvironmentFile, parseEnvironmentFile } from '../environment/env-file.ts';
 import type { UserEnvironment } from '../environment/user-environment.ts';
@@ -54,32 +52,35 @@ export function lookupIn(files: readonly string[], environment: UserEnvironment,
 
 /** The variables of `env_file`, overridden by those of `environment`. */
 export function environmentOf(members: Members, context: EnvironmentContext): Record<string, string> {
-  const fromFiles = (optional(members, 'env_file', oneOrMore) ?? []).flatMap(file => [
-    ...environmentFile(file, context),
-  ]);
+  const files = members.get('env_file');
+  const own = members.get('environment');
+  const fromFiles = (files ? oneOrMore(files) : []).flatMap(file => [...environmentFile(file, context)]);
   // In a file, a name without any value unsets nothing.
-  const set = fromFiles.filter(([name, text]) => (text ?? context.lookup(name)) !== undefined);
-  return withUser([...set, ...(optional(members, 'environment', written) ?? [])], context.lookup);
+  const set = fromFiles.filter(([name, value]) => (value ?? context.lookup(name)) !== undefined);
+  return withUser([...set, ...(own ? written(own) : [])], context.lookup);
 }
+
+const longEnvironmentFile = keysOnly(['path', 'required']);
 
 /** Reads an `env_file` and registers its values as secrets. */
 export function environmentFile(
   field: Field,
   { directory, environment, lookup, defaults }: EnvironmentContext,
 ): EnvironmentFile {
-  const members = isJsonObject(field.value) ? membersOf(field, ['path', 'required']) : null;
+  const members = isJsonObject(field.value) ? entriesWithValue(field) : null;
+  if (members) read(longEnvironmentFile, field);
   const path = members?.get('path') ?? field;
   const needed = members?.get('required');
-  const file = resolve(directory, someTextOf(path));
-  let text: string;
+  const file = resolve(directory, read(text, path));
+  let content: string;
   try {
-    text = readLimited(file);
+    content = readLimited(file);
   } catch (error) {
-    if (needed && !booleanOf(needed) && !(error instanceof OrdealError)) return new Map();
+    if (needed && !read(boolean, needed) && !(error instanceof OrdealError)) return new Map();
     throw invalidValue(path, `cannot be read: ${(error as Error).message}`);
   }
   try {
-    const values = parseEnvironmentFile(text, lookup);
+    const values = parseEnvironmentFile(content, lookup);
     for (const [name, value] of values)
       environment.take(name, value ?? undefined, { file, ...(defaults && { defaults }) });
     return values;
@@ -97,15 +98,15 @@ type Pairs = readonly (readonly [name: string, text: string | null])[];
 
 function written(field: Field): Pairs {
   if (!Array.isArray(field.value))
-    return [...entriesOf(field)].map(([name, member]) => [name, member.value === null ? null : textOf(member)]);
+    return [...entriesOf(field)].map(([name, member]) => [name, member.value === null ? null : read(scalar, member)]);
   return elementsOf(field).map(element => {
-    const [name = '', ...rest] = textOf(element).split('=');
+    const [name = '', ...rest] = read(scalar, element).split('=');
     return [name, rest.length === 0 ? null : rest.join('=')];
   });
 }
 
 /** Of equal names the last counts, also when it has no value. */
 function withUser(pairs: Pairs, lookup: Lookup): Record<string, string> {
-  const values = Array.from(new Map(pairs), ([name, text]) => [name, text ?? lookup(name)] as const);
+  const values = Array.from(new Map(pairs), ([name, value]) => [name, value ?? lookup(name)] as const);
   return Object.fromEntries(values.flatMap(([name, value]) => (value === undefined ? [] : [[name, value]])));
 }

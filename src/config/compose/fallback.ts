@@ -7,6 +7,8 @@ import { OrdealError, type Place } from '../../base/errors.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { interpolate, type Lookup, VariableError } from '../environment/variables.ts';
 import { parseYaml, readText } from '../yaml/document.ts';
+import { read } from '../schema/read.ts';
+import { text } from '../schema/schema.ts';
 import {
   entriesIfAny,
   entriesOf,
@@ -15,26 +17,24 @@ import {
   invalidAt,
   memberOf,
   oneOrMore,
-  optional,
-  required,
-  someTextOf,
   unknownKey,
   withEachText,
 } from '../yaml/field.ts';
 import { lookupIn } from './environment.ts';
 import { withInherited } from './inherited.ts';
-import { type Model, type Project, projectName } from './project.ts';
+import { type Model, type Project, projectName, servicesIn } from './project.ts';
 
 const topKeys = ['services', 'volumes', 'networks', 'configs', 'secrets', 'name', 'version', 'include', 'models'];
 
 export function fallbackModel(project: Project): Model {
   const { file, directory, environment, namedAt = { file } } = project;
-  const text = readText(file, `the compose file ${basename(file)}`, { code: 'CANNOT_READ_COMPOSE', place: namedAt });
+  const content = readText(file, `the compose file ${basename(file)}`, { code: 'CANNOT_READ_COMPOSE', place: namedAt });
   rejectOtherFiles(project);
-  environment.showFile(text);
+  environment.showFile(content);
   const lookup = lookupIn(project.variableFiles, environment);
-  const top = fieldOf(parseYaml(text, file, { merge: true, isCompose: true }), 'INVALID_COMPOSE');
-  const name = optional(entriesOf(top), 'name', field => someTextOf(interpolated(field, lookup)));
+  const top = fieldOf(parseYaml(content, file, { merge: true, isCompose: true }), 'INVALID_COMPOSE');
+  const nameField = entriesOf(top).get('name');
+  const name = nameField && read(text, interpolated(nameField, lookup));
   const shown = name === undefined || hide(name) !== name ? basename(directory) : name;
   const withProject: Lookup = key => lookup(key) ?? (key === 'COMPOSE_PROJECT_NAME' ? projectName(shown) : undefined);
   const members = new Map<string, Field>();
@@ -44,7 +44,7 @@ export function fallbackModel(project: Project): Model {
     if (key === 'include') throw needsCompose('include', keyOf(member));
     members.set(key, interpolated(member, withProject));
   }
-  const services = required(members, top, 'services');
+  const services = servicesIn(members, top);
   for (const service of entriesIfAny(services).values()) rejectUnsupported(service, project);
   members.set('services', withInherited(services));
   return { top, members, name, lookup };
@@ -77,9 +77,9 @@ function needsCompose(feature: string, place: Place, alternative = ''): OrdealEr
 
 /** The field with its variables replaced, except in keys. */
 function interpolated(field: Field, lookup: Lookup): Field {
-  const value = withEachText(field, (text, at) => {
+  const value = withEachText(field, (written, at) => {
     try {
-      return interpolate(text, lookup);
+      return interpolate(written, lookup);
     } catch (error) {
       throw error instanceof VariableError ? invalidAt(at, error.message, error.hint) : error;
     }

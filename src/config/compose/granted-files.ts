@@ -3,16 +3,9 @@
  */
 import { resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
-import {
-  elementsIfAny,
-  entriesIfAny,
-  type Field,
-  invalidValue,
-  memberOf,
-  type Members,
-  someTextOf,
-  textOf,
-} from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { scalar, text } from '../schema/schema.ts';
+import { elementsIfAny, entriesIfAny, type Field, invalidValue, memberOf, type Members } from '../yaml/field.ts';
 import type { EnvironmentContext } from './environment.ts';
 import type { Mount } from './volumes.ts';
 
@@ -26,9 +19,9 @@ export function declaredFiles(field: Field | undefined, { directory, lookup }: E
   return new Map(
     Array.from(entriesIfAny(field), ([name, entry]): [string, Content | null] => {
       const [file, content, variable] = ['file', 'content', 'environment'].map(key => memberOf(entry, key));
-      if (file?.value) return [name, { source: resolve(directory, someTextOf(file)) }];
-      if (content?.value) return [name, { text: textOf(content) }];
-      return [name, variable?.value ? { text: lookup(someTextOf(variable)) ?? '' } : null];
+      if (file?.value) return [name, { source: resolve(directory, read(text, file)) }];
+      if (content?.value) return [name, { text: read(scalar, content) }];
+      return [name, variable?.value ? { text: lookup(read(text, variable)) ?? '' } : null];
     }),
   );
 }
@@ -45,10 +38,10 @@ export function grantedFiles(
     for (const element of elementsIfAny(members.get(kind))) {
       const source = isJsonObject(element.value) ? memberOf(element, 'source') : element;
       const target = memberOf(element, 'target');
-      const path = resolve(folders[kind], someTextOf(target.value === undefined ? source : target));
-      const content = declared[kind].get(someTextOf(source));
+      const path = resolve(folders[kind], read(text, target.value === undefined ? source : target));
+      const content = declared[kind].get(read(text, source));
       if (!content) {
-        const hint = `declare it at the top level: ${kind}: {${someTextOf(source)}: {file: ./FILE}}`;
+        const hint = `declare it at the top level: ${kind}: {${read(text, source)}: {file: ./FILE}}`;
         throw invalidValue(source, 'the content is not in this file', hint);
       }
       for (const earlier of [mounts, texts]) earlier.delete(path);

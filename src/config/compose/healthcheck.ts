@@ -1,50 +1,54 @@
 /** The health check of a service. Durations have the format of compose files: `1m30s`, `500ms`. */
 import type { HealthCheck } from '../../runtime/docker/spec.ts';
-import {
-  booleanOf,
-  elementsOf,
-  type Field,
-  invalidValue,
-  membersOf,
-  optional,
-  textOf,
-  wholeNumberOf,
-} from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { block, boolean, converted, deferred, integer, keysOnly, scalar } from '../schema/schema.ts';
+import { type Field, invalidValue, memberOf } from '../yaml/field.ts';
+import { words } from './container-keys.ts';
 
-const keys = ['test', 'interval', 'timeout', 'retries', 'start_period', 'start_interval', 'disable'];
+const duration = converted(deferred, durationOf);
+const healthCheckKeys = {
+  test: converted(words, testOf),
+  interval: duration,
+  timeout: duration,
+  retries: integer(1, 10_000),
+  start_period: duration,
+  start_interval: duration,
+  disable: boolean,
+};
+const healthCheck = block(healthCheckKeys);
+const keyNames = keysOnly(Object.keys(healthCheckKeys));
 
-/** Null when the health check is disabled. */
+/** Null when the health check is disabled. Its other values may then be anything. */
 export function healthCheckOf(field: Field): HealthCheck | null {
-  const members = membersOf(field, keys);
-  if (optional(members, 'disable', booleanOf)) return null;
-  const test = optional(members, 'test', testOf);
-  if (test === null) return null;
+  read(keyNames, field);
+  if (read(boolean.nullish(), memberOf(field, 'disable'))) return null;
+  const test = read(healthCheckKeys.test.nullish(), memberOf(field, 'test'));
+  if (test?.[0] === 'NONE') return null;
+  const keys = read(healthCheck, field);
   // Without a test the image's check is adjusted, and zero keeps the image's value.
   const usualMs = test ? 30_000 : 0;
-  const startIntervalMs = optional(members, 'start_interval', durationOf);
   return {
     test: test ?? [],
-    intervalMs: optional(members, 'interval', durationOf) ?? usualMs,
-    timeoutMs: optional(members, 'timeout', durationOf) ?? usualMs,
-    startPeriodMs: optional(members, 'start_period', durationOf) ?? 0,
-    retries:
-      optional(members, 'retries', retries => wholeNumberOf(retries, { low: 1, high: 10_000 })) ?? (test ? 3 : 0),
-    ...(startIntervalMs && { startIntervalMs }),
+    intervalMs: keys.interval ?? usualMs,
+    timeoutMs: keys.timeout ?? usualMs,
+    startPeriodMs: keys.start_period ?? 0,
+    retries: keys.retries ?? (test ? 3 : 0),
+    ...(keys.start_interval && { startIntervalMs: keys.start_interval }),
   };
 }
 
-function testOf(field: Field): readonly string[] | null {
-  if (!Array.isArray(field.value)) return ['CMD-SHELL', textOf(field)];
-  const words = elementsOf(field).map(textOf);
-  if (words[0] === 'NONE') return null;
-  if ((words[0] === 'CMD' || words[0] === 'CMD-SHELL') && words.length > 1) return words;
+function testOf(field: Field<string | readonly string[]>): readonly string[] {
+  const { value } = field;
+  if (typeof value === 'string') return ['CMD-SHELL', value];
+  if (value[0] === 'NONE') return value;
+  if ((value[0] === 'CMD' || value[0] === 'CMD-SHELL') && value.length > 1) return value;
   throw invalidValue(field, 'a list must begin with CMD, CMD-SHELL or NONE', '["CMD", "etcdctl", "endpoint"]');
 }
 
 const unitsMs: Readonly<Record<string, number>> = { us: 0.001, ms: 1, s: 1_000, m: 60_000, h: 3_600_000 };
 
 function durationOf(field: Field): number {
-  const text = textOf(field).trim().replace('µ', 'u');
+  const text = read(scalar, field).trim().replace('µ', 'u');
   const parts = [...text.matchAll(/(\d+(?:\.\d+)?)(us|ms|s|m|h)/g)];
   if (parts.length > 0 && parts.map(([part]) => part).join('') === text) {
     return parts.reduce((sum, [, count, unit]) => sum + Number(count) * (unitsMs[unit as string] as number), 0);

@@ -4,7 +4,9 @@
  */
 import { isJsonObject } from '../../base/json-object.ts';
 import type { DocumentPath } from '../yaml/document.ts';
-import { type Field, invalidValue, memberOf, someTextOf } from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { text } from '../schema/schema.ts';
+import { type Field, invalidValue, memberOf } from '../yaml/field.ts';
 
 /** The map of all services, in which each has what it takes from others. */
 export function withInherited(services: Field): Field {
@@ -14,7 +16,7 @@ export function withInherited(services: Field): Field {
     const from = memberOf(service, 'extends');
     if (!from.value) return service.value;
     const base = isJsonObject(from.value) ? memberOf(from, 'service') : from;
-    const other = someTextOf(base);
+    const other = read(text, base);
     if (memberOf(services, other).value === undefined) throw invalidValue(base, `there is no service "${other}"`);
     if (waiting.includes(other)) throw invalidValue(base, `${name} and ${other} extend each other`);
     return merged(complete(other, [...waiting, name]), service.value, []);
@@ -71,7 +73,7 @@ function longForm(key: string, value: unknown): unknown {
   if (key === 'networks') return Object.fromEntries(texts.map(name => [name, null]));
   if (key === 'depends_on') return Object.fromEntries(texts.map(name => [name, usualDependency]));
   if (!variables.includes(key)) return value;
-  return Object.fromEntries(texts.map(pair => pair.split(/=(.*)/s)).map(([name = '', text = null]) => [name, text]));
+  return Object.fromEntries(texts.map(pair => pair.split(/=(.*)/s)).map(([name = '', given = null]) => [name, given]));
 }
 
 const usualDependency = { condition: 'service_started', required: true };

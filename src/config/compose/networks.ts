@@ -5,6 +5,8 @@
 import { isJsonObject } from '../../base/json-object.ts';
 import { parseRange } from '../../runtime/docker/network/subnet.ts';
 import type { FixedAddresses } from '../../runtime/docker/spec.ts';
+import { read } from '../schema/read.ts';
+import { text } from '../schema/schema.ts';
 import {
   elementsIfAny,
   elementsOf,
@@ -14,7 +16,6 @@ import {
   invalidValue,
   memberOf,
   type Members,
-  someTextOf,
 } from '../yaml/field.ts';
 import type { WithoutEffect } from './without-effect.ts';
 
@@ -73,7 +74,7 @@ export function fixedAddressesIn(services: Members, { subnets }: DeclaredNetwork
         const why = `all services share one network, and another service has an address in ${used}`;
         throw invalidValue(address, why, 'put all fixed addresses in one network');
       }
-      of[service] = someTextOf(address);
+      of[service] = read(text, address);
     }
   }
   return used === null ? null : { subnet: used, of };
@@ -82,13 +83,15 @@ export function fixedAddressesIn(services: Members, { subnets }: DeclaredNetwork
 /** The networks of a service: its options in each, by name. */
 export function networksOf(field: Field | undefined): readonly (readonly [string, Field])[] {
   if (!field || (field.value ?? '') === '') return [];
-  if (Array.isArray(field.value)) return elementsOf(field).map(element => [someTextOf(element), element] as const);
+  if (Array.isArray(field.value)) return elementsOf(field).map(element => [read(text, element), element] as const);
   return [...entriesOf(field)];
 }
 
 /** The aliases of a service in all of its networks. */
 export function namesOf(field: Field | undefined): readonly string[] {
-  return networksOf(field).flatMap(([, network]) => elementsIfAny(memberOf(network, 'aliases')).map(someTextOf));
+  return networksOf(field).flatMap(([, network]) =>
+    elementsIfAny(memberOf(network, 'aliases')).map(alias => read(text, alias)),
+  );
 }
 
 /** Throws for a network that is not declared. */

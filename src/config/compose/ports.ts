@@ -3,20 +3,23 @@
  * the container.
  */
 import { isJsonObject } from '../../base/json-object.ts';
-import {
-  elementsIfAny,
-  type Field,
-  invalidValue,
-  type Members,
-  membersOf,
-  optional,
-  portOf,
-  portRange,
-  required,
-  textOf,
-} from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { block, deferred, ignored, port, portRange, scalar } from '../schema/schema.ts';
+import { elementsIfAny, type Field, invalidValue, memberOf, type Members } from '../yaml/field.ts';
 
 const maxPorts = 100;
+
+export const longPortKeys = {
+  target: port,
+  protocol: scalar,
+  published: ignored,
+  mode: ignored,
+  host_ip: ignored,
+  name: ignored,
+  app_protocol: ignored,
+};
+/** The target of a UDP port is never used, so it may be anything. */
+const longPort = block({ ...longPortKeys, target: deferred }, { required: { target: '' }, unknownKeysFirst: true });
 
 /** The TCP ports of the container, without duplicates. */
 export function portsOf(members: Members): readonly number[] {
@@ -27,20 +30,19 @@ export function portsOf(members: Members): readonly number[] {
 export function publishedPortsOf(members: Members): readonly number[] {
   const entries = elementsIfAny(members.get('ports')).filter(field => tcpPortsIn(field).length > 0);
   const ports = entries.flatMap(field => {
-    const text = isJsonObject(field.value) ? String(field.value['published']) : textOf(field).split(':').at(-2);
+    const text = isJsonObject(field.value) ? String(field.value['published']) : read(scalar, field).split(':').at(-2);
     const [low = 0, high = low] = (text ?? '').split('-').map(Number);
     return Array.from({ length: Math.min(maxPorts, high - low + 1) }, (_, index) => low + index);
   });
-  return [...new Set(ports.filter(port => port >= portRange.low && port <= portRange.high))];
+  return [...new Set(ports.filter(each => each >= portRange.low && each <= portRange.high))];
 }
 
 function tcpPortsIn(field: Field): readonly number[] {
   if (isJsonObject(field.value)) {
-    const members = membersOf(field, ['target', 'published', 'protocol', 'mode', 'host_ip', 'name', 'app_protocol']);
-    const target = required(members, field, 'target');
-    return optional(members, 'protocol', textOf) === 'udp' ? [] : [portOf(target)];
+    const { protocol } = read(longPort, field);
+    return protocol === 'udp' ? [] : [read(port, memberOf(field, 'target'))];
   }
-  const text = textOf(field);
+  const text = read(scalar, field);
   const match = /^(?:.*:)?(\d+)(?:-(\d+))?(?:\/(tcp|udp))?$/.exec(text);
   const [low, high] = [Number(match?.[1]), Number(match?.[2] ?? match?.[1])];
   if (!match || low < portRange.low || high > portRange.high || high < low || high - low >= maxPorts) {

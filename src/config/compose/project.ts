@@ -7,7 +7,7 @@ import { readLimited } from '../../base/read-limited.ts';
 import { parseEnvironmentFile } from '../environment/env-file.ts';
 import type { UserEnvironment, Variables } from '../environment/user-environment.ts';
 import type { Lookup } from '../environment/variables.ts';
-import type { Field, Members } from '../yaml/field.ts';
+import { type Field, invalidAt, type Members } from '../yaml/field.ts';
 
 export interface ComposeFile {
   readonly file: string;
@@ -35,6 +35,12 @@ export interface Model {
   /** The top-level `name`. */
   readonly name: string | undefined;
   readonly lookup: Lookup;
+}
+
+export function servicesIn(members: Members, top: Field): Field {
+  const services = members.get('services');
+  if (!services) throw invalidAt(top, 'services is missing');
+  return services;
 }
 
 /** Both in the order in which Docker Compose looks for them. */

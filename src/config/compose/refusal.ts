@@ -4,7 +4,9 @@
  */
 import type { OrdealError } from '../../base/errors.ts';
 import { dangerOf } from '../../runtime/docker/container/copies.ts';
-import { elementsIfAny, type Field, invalidAt, invalidKey, invalidValue, type Members, textOf } from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { scalar } from '../schema/schema.ts';
+import { elementsIfAny, type Field, invalidAt, invalidKey, invalidValue, type Members } from '../yaml/field.ts';
 import { type DeclaredNetworks, networksOf } from './networks.ts';
 import { type Mount, mountText } from './volumes.ts';
 
@@ -15,7 +17,7 @@ const useNames = 'remove it, and let the services find each other by their names
 /** Null for a service that can be run. */
 export function refusalOf(members: Members, mounts: readonly Mount[], { host }: DeclaredNetworks): OrdealError | null {
   const mode = members.get('network_mode');
-  if (mode && !['bridge', 'default'].includes(textOf(mode))) {
+  if (mode && !['bridge', 'default'].includes(read(scalar, mode))) {
     if (mode.value === 'host') return invalidKey(mode, `network_mode: ${whyNotHostNetwork}`, useNames);
     return invalidKey(mode, 'network_mode: every container gets its own address in the network of the run', useNames);
   }
@@ -42,7 +44,7 @@ export function allCapabilities(field: Field | undefined): OrdealError | null {
 /** The error about a name that Docker would refuse, such as `store:` or `/store`. The finer rules are left to the engine. */
 export function invalidImage(field: Field | undefined): OrdealError | null {
   if (!field) return null;
-  const name = textOf(field).trim();
+  const name = read(scalar, field).trim();
   const hasCapitals = /(^|\/)[^/:@[]*[A-Z][^/]*$/.test(name);
   if (/^(\w[\w.-]*|\[[\da-f:]+\])([/:@]\w[\w.-]*)*$/i.test(name) && !hasCapitals) return null;
   const hint = 'use name or name:TAG; variables are expanded only in a compose file, where an unset one is empty';

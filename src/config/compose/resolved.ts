@@ -8,7 +8,9 @@ import { hide } from '../../base/secrets/secrets.ts';
 import type { ComposeCommand } from '../../runtime/docker/engine/compose-command.ts';
 import type { Lookup } from '../environment/variables.ts';
 import type { DocumentPath, YamlDocument } from '../yaml/document.ts';
-import { entriesIfAny, entriesOf, fieldOf, memberOf, textOf } from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { scalar } from '../schema/schema.ts';
+import { entriesIfAny, entriesOf, fieldOf, memberOf } from '../yaml/field.ts';
 import { type Model, type Project } from './project.ts';
 import { expanded, registerSecrets, type Source, sourcesOf, valuesOf } from './sources.ts';
 
@@ -60,7 +62,7 @@ export function resolvedModel(project: Project, command: ComposeCommand): Model 
     .slice(0, files.length)
     .map(each => memberOf(each.top, 'name'))
     .findLast(({ value }) => value);
-  return { top, members: entriesOf(top), name: (name && textOf(expanded(name, lookup))) || undefined, lookup };
+  return { top, members: entriesOf(top), name: (name && read(scalar, expanded(name, lookup))) || undefined, lookup };
 }
 
 /** Compose doubles dollar signs, adds empty maps, and omits limits that are zero. */

@@ -9,24 +9,33 @@ import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { splitSecret } from '../../base/secrets/secrets.ts';
 import type { ContainerSpec, HealthCheck, ImageSpec, PostStart } from '../../runtime/docker/spec.ts';
 import { splitCommand } from '../command.ts';
+import { read } from '../schema/read.ts';
 import {
-  booleanOf,
+  allOf,
+  block,
+  boolean,
+  converted,
+  deferred,
+  either,
+  ignored,
+  integer,
+  list,
+  scalar,
+  text,
+  type Values,
+} from '../schema/schema.ts';
+import {
   elementsOf,
   entriesOf,
+  entriesWithValue,
   type Field,
   invalidValue,
-  type Members,
   memberOf,
-  membersOf,
+  type Members,
   oneOrMore,
-  optional,
-  required,
-  someTextOf,
-  textOf,
-  wholeNumberOf,
 } from '../yaml/field.ts';
-import { buildOf } from './build.ts';
-import { containerKeys } from './container-keys.ts';
+import { buildOf, textIfAny } from './build.ts';
+import { containerKeys, limit, limitKeys, words } from './container-keys.ts';
 import { type EnvironmentContext, environmentOf, pairsOf } from './environment.ts';
 import { type DeclaredFiles, grantedFiles } from './granted-files.ts';
 import { healthCheckOf } from './healthcheck.ts';
@@ -73,42 +82,78 @@ export interface Service {
   readonly withoutEffect: readonly WithoutEffect[];
 }
 
-const serviceKeys: readonly string[] = [
-  ...Object.keys(containerKeys),
-  'expose',
-  'hostname',
-  'configs',
-  'container_name',
-  'depends_on',
-  'extends',
-  'extra_hosts',
-  'healthcheck',
-  'links',
-  'network_mode',
-  'networks',
-  'post_start',
-  'profiles',
-  'restart',
-  'scale',
-  'secrets',
-  'shm_size',
-  'volumes_from',
-  ...Object.keys(serviceKeysWithoutEffect),
-];
+/** The keys of a container that mean the same wherever they are written. */
+const plainKeys = {
+  platform: converted(text, platformOf),
+  user: text,
+  working_dir: text,
+  init: boolean,
+  cap_add: list(text),
+  hostname: text,
+};
+const plainValues = block(plainKeys);
+
+const serviceKeys = block(
+  {
+    ...allOf(Object.keys(containerKeys), deferred),
+    expose: deferred,
+    hostname: textIfAny,
+    configs: deferred,
+    container_name: textIfAny,
+    depends_on: deferred,
+    extends: deferred,
+    extra_hosts: deferred,
+    healthcheck: deferred,
+    links: deferred,
+    network_mode: deferred,
+    networks: deferred,
+    post_start: deferred,
+    profiles: deferred,
+    restart: deferred,
+    scale: deferred,
+    secrets: deferred,
+    shm_size: deferred,
+    volumes_from: deferred,
+    ...allOf(Object.keys(serviceKeysWithoutEffect), deferred),
+  },
+  { anchors: true, unknownKeysFirst: true },
+);
+
+const postStartKeys = block(
+  {
+    command: deferred,
+    user: textIfAny,
+    working_dir: textIfAny,
+    environment: deferred,
+    privileged: ignored,
+    per_replica: ignored,
+  },
+  { required: { command: '' }, unknownKeysFirst: true },
+);
+const ulimit = either(limit, [
+  isJsonObject,
+  block(limitKeys, { required: { soft: '', hard: '' }, unknownKeysFirst: true }),
+]);
+const replicaCount = integer(0, 99);
 
 /** Reads a service. Throws for a key that does not exist. */
 export function serviceOf(field: Field, context: ServiceContext): Service {
-  const present = withoutEmpty(membersOf(field, serviceKeys, { anchors: true }));
+  const keys = read(serviceKeys, field);
+  const present = withoutEmpty(entriesWithValue(field));
   const { container, mounts, ports } = containerOf(present, field, context);
   const granted = grantedFiles(present, context);
   refuseUndeclared(present.get('networks'), context.networks);
   // Other containers find this one by these names as well.
-  const names = ['container_name', 'hostname'].flatMap(key => optional(present, key, someTextOf) ?? []);
+  const names = [keys.container_name, keys.hostname].flatMap(name => name ?? []);
   const aliases = [...new Set([...names, ...namesOf(present.get('networks'))])].filter(
     name => name !== context.service,
   );
   const { needs, wishes } = dependenciesOf(present);
-  const [hosts, postStart] = [present.get('extra_hosts'), present.get('post_start')];
+  const hosts = present.get('extra_hosts');
+  const postStart = present.get('post_start');
+  const healthCheck = present.get('healthcheck');
+  const profiles = present.get('profiles');
+  const labels = present.get('labels');
   const publishedPorts = publishedPortsOf(present);
   const restart = restartPolicyOf(field);
   const taken = [...mounts.map(({ target }) => target), ...Object.keys(container.tmpfs ?? {})];
@@ -126,13 +171,13 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
     },
     mounts: all,
     ports,
-    healthy: optional(present, 'healthcheck', healthCheckOf) ?? null,
+    healthy: healthCheck ? healthCheckOf(healthCheck) : null,
     wishes,
     refusal: refusalOf(present, all, context.networks),
     imageError: container.image.build ? null : invalidImage(present.get('image')),
-    onDemand: Boolean(optional(present, 'profiles', oneOrMore)?.length),
+    onDemand: profiles !== undefined && oneOrMore(profiles).length > 0,
     hasReplicas: replicasOf(field) > 0,
-    labels: optional(present, 'labels', labels => pairsOf(labels, () => '')) ?? {},
+    labels: labels ? pairsOf(labels, () => '') : {},
     withoutEffect: withoutEffectIn(present),
   };
 }
@@ -141,7 +186,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
 export function replicasOf(field: Field): number {
   const counts = [memberOf(field, 'scale'), memberOf(field, 'deploy', 'replicas')];
   const count = counts.find(({ value }) => (value ?? null) !== null);
-  return count ? wholeNumberOf(count, { low: 0, high: 99 }) : 1;
+  return count ? read(replicaCount, count) : 1;
 }
 
 /** A variable that is not set leaves empty text, which counts like a missing key, except where it means something. */
@@ -167,22 +212,19 @@ function withoutEffectIn(members: Members): readonly WithoutEffect[] {
 }
 
 function postStartOf(field: Field, { lookup }: ServiceContext): PostStart {
-  const members = withoutEmpty(
-    membersOf(field, ['command', 'user', 'working_dir', 'environment', 'privileged', 'per_replica']),
-  );
-  const [user, directory, environment] = ['user', 'working_dir', 'environment'].map(key => members.get(key));
+  const { user, working_dir: workingDirectory, environment = '' } = read(postStartKeys, field);
   return {
-    command: wordsOf(required(members, field, 'command'), { inCompose: true }),
-    ...(user ? { user: someTextOf(user) } : {}),
-    ...(directory ? { workingDirectory: someTextOf(directory) } : {}),
-    ...(environment ? { environment: pairsOf(environment, lookup) } : {}),
+    command: wordsOf(memberOf(field, 'command'), { inCompose: true }),
+    ...(user && { user }),
+    ...(workingDirectory && { workingDirectory }),
+    ...(environment !== '' && { environment: pairsOf(memberOf(field, 'environment'), lookup) }),
   };
 }
 
 /** `["name:address"]`, `["name=address"]` or `{name: address}`. */
 function extraHostsOf(field: Field): readonly string[] {
-  if (Array.isArray(field.value)) return elementsOf(field).map(element => someTextOf(element).replace('=', ':'));
-  return [...entriesOf(field)].map(([name, address]) => `${name}:${someTextOf(address)}`);
+  if (Array.isArray(field.value)) return elementsOf(field).map(element => read(text, element).replace('=', ':'));
+  return [...entriesOf(field)].map(([name, address]) => `${name}:${read(text, address)}`);
 }
 
 /** Reads everything that does not refer to other services. */
@@ -194,55 +236,65 @@ export function containerOf(
   const members = withoutEmpty(given);
   const { mounts, tmpfs } = mountsOf(members.get('volumes'), context);
   const shared = members.get('shm_size');
+  const ownTmpfs = members.get('tmpfs');
   const allTmpfs = {
     ...tmpfs,
-    ...tmpfsOf(optional(members, 'tmpfs', oneOrMore) ?? []),
-    ...(shared ? { '/dev/shm': `size=${textOf(shared).replace(/(?<=[kmg])b$/i, '')}` } : {}),
+    ...tmpfsOf(ownTmpfs ? oneOrMore(ownTmpfs) : []),
+    ...(shared ? { '/dev/shm': `size=${read(scalar, shared).replace(/(?<=[kmg])b$/i, '')}` } : {}),
   };
   const environment = environmentOf(members, context);
-  const words = (field: Field) => wordsOf(field, { inCompose: context.service !== undefined });
+  const plain = plainValuesIn(members, owner);
+  const wordsAt = (key: string): readonly string[] | undefined => {
+    const field = members.get(key);
+    return field && wordsOf(field, { inCompose: context.service !== undefined });
+  };
+  const ulimits = members.get('ulimits');
   const container: ContainerSpec = {
-    image: imageOf(members, owner, context),
+    image: { ...imageOf(members, owner, context), ...withoutUndefined({ platform: plain.platform }) },
     ...withoutUndefined({
-      entrypoint: optional(members, 'entrypoint', words),
-      command: optional(members, 'command', words),
+      entrypoint: wordsAt('entrypoint'),
+      command: wordsAt('command'),
       environment: Object.keys(environment).length > 0 ? environment : undefined,
-      user: optional(members, 'user', someTextOf),
-      workingDirectory: optional(members, 'working_dir', someTextOf),
-      init: optional(members, 'init', booleanOf),
-      capAdd: optional(members, 'cap_add', capabilitiesOf),
+      user: plain.user,
+      workingDirectory: plain.working_dir,
+      init: plain.init,
+      capAdd: plain.cap_add?.map(name => name.toUpperCase().replace(/^CAP_/, '')),
       tmpfs: Object.keys(allTmpfs).length > 0 ? allTmpfs : undefined,
-      ulimits: optional(members, 'ulimits', ulimitsOf),
-      hostname: optional(members, 'hostname', someTextOf),
+      ulimits: ulimits && ulimitsOf(ulimits),
+      hostname: plain.hostname,
     }),
   };
   return { container, mounts, ports: portsOf(members) };
 }
 
+function plainValuesIn(members: Members, owner: Field): Values<typeof plainKeys> {
+  const value = Object.fromEntries(Object.keys(plainKeys).map(key => [key, members.get(key)?.value]));
+  return read(plainValues, { ...owner, value });
+}
+
 function imageOf(members: Members, owner: Field, context: ImageContext): ImageSpec {
   const build = members.get('build');
   const image = members.get('image');
-  const platform = withoutUndefined({ platform: optional(members, 'platform', platformOf) });
-  if (build) return { name: context.imageName, build: buildOf(build, context), ...platform };
-  if (image) return { name: textOf(image).trim(), ...platform };
+  if (build) return { name: context.imageName, build: buildOf(build, context) };
+  if (image) return { name: read(scalar, image).trim() };
   throw invalidValue(owner, 'has neither image nor build', 'image: NAME, or build: FOLDER');
 }
 
-function platformOf(field: Field): string {
-  const text = someTextOf(field).toLowerCase();
-  if (/^[\w.-]+(\/[\w.-]+){0,2}$/.test(text)) return text;
-  throw invalidValue(field, `${JSON.stringify(text)} is not a platform`, 'linux/amd64, linux/arm64');
+function platformOf(field: Field<string>): string {
+  const platform = field.value.toLowerCase();
+  if (/^[\w.-]+(\/[\w.-]+){0,2}$/.test(platform)) return platform;
+  throw invalidValue(field, `${JSON.stringify(platform)} is not a platform`, 'linux/amd64, linux/arm64');
 }
 
 /** Splits text into words like a shell, but without variables and patterns. */
 export function wordsOf(field: Field, { inCompose = false } = {}): readonly string[] {
-  if (Array.isArray(field.value)) return elementsOf(field).map(textOf);
-  const text = textOf(field);
-  if (text.trim() === '') return [];
+  const written = read(words, field);
+  if (typeof written !== 'string') return written;
+  if (written.trim() === '') return [];
   try {
-    const words = splitCommand(text, { inCompose });
-    const name = splitSecret(text, words);
-    if (name === undefined) return words;
+    const split = splitCommand(written, { inCompose });
+    const name = splitSecret(written, split);
+    if (name === undefined) return split;
     throw new OrdealError(`the value of ${name} is split into words here, so it could not be redacted`, {
       code: 'SPLIT_SECRET',
       hint: `write the command as a list, or declare the variable public in the configuration: public: [${name}]`,
@@ -253,19 +305,9 @@ export function wordsOf(field: Field, { inCompose = false } = {}): readonly stri
   }
 }
 
-function capabilitiesOf(field: Field): readonly string[] {
-  return elementsOf(field).map(element => someTextOf(element).toUpperCase().replace(/^CAP_/, ''));
-}
-
 function ulimitsOf(field: Field): NonNullable<ContainerSpec['ulimits']> {
-  const range = { low: -1, high: Number.MAX_SAFE_INTEGER };
-  return [...entriesOf(field)].map(([name, limit]) => {
-    if (!isJsonObject(limit.value)) {
-      const both = wholeNumberOf(limit, range);
-      return { name, soft: both, hard: both };
-    }
-    const members = membersOf(limit, ['soft', 'hard']);
-    const bound = (key: string): number => wholeNumberOf(required(members, limit, key), range);
-    return { name, soft: bound('soft'), hard: bound('hard') };
+  return Array.from(entriesOf(field), ([name, member]) => {
+    const value = read(ulimit, member);
+    return typeof value === 'number' ? { name, soft: value, hard: value } : { name, ...value };
   });
 }

@@ -5,7 +5,9 @@
  * How it can mislead: a `FROM` in a Dockerfile that names such an image gets what the engine has.
  */
 import { isDeepStrictEqual } from 'node:util';
-import { elementsIfAny, type Field, invalidValue, memberOf, textOf } from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { scalar } from '../schema/schema.ts';
+import { elementsIfAny, type Field, invalidValue, memberOf } from '../yaml/field.ts';
 import type { Service } from './service.ts';
 
 interface Read {
@@ -33,7 +35,7 @@ function builds({ name, field, own }: Read, image: string, isProject: IsProject)
   if (!own.container.image.build) return false;
   const given = memberOf(field, 'image');
   const tags = [given, ...elementsIfAny(memberOf(field, 'build', 'tags'))].filter(({ value }) => value);
-  if (tags.some(tag => shortest(textOf(tag)) === image)) return true;
+  if (tags.some(tag => shortest(read(scalar, tag)) === image)) return true;
   const endsInService = ['-', '_'].some(separator => image.endsWith(separator + name.toLowerCase()));
   return !given.value && endsInService && isProject(image.slice(0, -name.length - 1));
 }

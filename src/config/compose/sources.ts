@@ -7,16 +7,9 @@ import { basename, dirname, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
 import { interpolate, type Lookup, VariableError } from '../environment/variables.ts';
 import { parseYaml, readText } from '../yaml/document.ts';
-import {
-  entriesOf,
-  type Field,
-  fieldOf,
-  invalidValue,
-  memberOf,
-  oneOrMore,
-  textOf,
-  withEachText,
-} from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { scalar } from '../schema/schema.ts';
+import { entriesOf, type Field, fieldOf, invalidValue, memberOf, oneOrMore, withEachText } from '../yaml/field.ts';
 import { type EnvironmentContext, environmentFile, lookupIn, pairsOf } from './environment.ts';
 import { type Project } from './project.ts';
 import { wordsOf } from './service.ts';
@@ -48,7 +41,7 @@ export function sourcesOf({ files, directory, environment, variableFiles, namedA
 function* referencesOf(source: Source): Generator<readonly [file: string, context: EnvironmentContext]> {
   const pathsIn = (field: Field): readonly string[] =>
     listed(expanded(field, source.lookup)).map(each => {
-      if (!/^([a-z+]+:\/\/|git@)/.test(textOf(each))) return resolve(source.directory, textOf(each));
+      if (!/^([a-z+]+:\/\/|git@)/.test(read(scalar, each))) return resolve(source.directory, read(scalar, each));
       throw invalidValue(each, 'the secrets of a remote file cannot be redacted', 'use a local copy');
     });
   for (const entry of listed(memberOf(source.top, 'include'))) {

@@ -6,18 +6,9 @@
 import { homedir } from 'node:os';
 import { isAbsolute, posix, resolve } from 'node:path';
 import { isJsonObject } from '../../base/json-object.ts';
-import {
-  booleanOf,
-  elementsIfAny,
-  type Field,
-  invalidValue,
-  memberOf,
-  membersOf,
-  optional,
-  required,
-  textOf,
-  wordOf,
-} from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { block, boolean, deferred, ignored, scalar, text, word } from '../schema/schema.ts';
+import { elementsIfAny, type Field, invalidValue, memberOf } from '../yaml/field.ts';
 
 export interface Mount {
   readonly source: string;
@@ -42,6 +33,22 @@ export interface VolumeContext {
   readonly service?: string;
 }
 
+export const longVolumeKeys = {
+  type: word(['bind', 'volume', 'tmpfs']),
+  source: scalar,
+  target: text,
+  read_only: boolean,
+  consistency: ignored,
+  bind: ignored,
+  volume: ignored,
+  tmpfs: ignored,
+};
+/** A tmpfs uses neither `source` nor `read_only`, so they may be anything there. */
+const longVolume = block(
+  { ...longVolumeKeys, source: deferred, target: scalar, read_only: deferred },
+  { required: { type: '', target: '' }, unknownKeysFirst: true },
+);
+
 /** Of several at one path the last counts, so a service can replace what it inherits. */
 export function mountsOf(field: Field | undefined, context: VolumeContext): Mounts {
   const all = elementsIfAny(field).map(entry => (isJsonObject(entry.value) ? longMount : shortMount)(entry, context));
@@ -54,23 +61,22 @@ export function mountsOf(field: Field | undefined, context: VolumeContext): Moun
 
 /** A tmpfs has only a target. */
 function longMount(field: Field, context: VolumeContext): Mount | { readonly target: string } {
-  const keys = ['type', 'source', 'target', 'read_only', 'consistency', 'bind', 'volume', 'tmpfs'];
-  const members = membersOf(field, keys);
-  const type = wordOf(required(members, field, 'type'), ['bind', 'volume', 'tmpfs']);
-  const path = required(members, field, 'target');
-  const target = absolute(path, textOf(path));
-  if (type === 'tmpfs') return { target };
-  const from = members.get('source');
-  const given = from && (type === 'bind' ? hostPath(textOf(from), context) : namedVolume(from, textOf(from), context));
-  const source = given ?? unnamedVolume(field, target, context);
-  return { source, target, readOnly: optional(members, 'read_only', booleanOf) ?? false };
+  const keys = read(longVolume, field);
+  const target = absolute(memberOf(field, 'target'), keys.target);
+  if (keys.type === 'tmpfs') return { target };
+  const readOnly = keys.read_only !== undefined && read(boolean, memberOf(field, 'read_only'));
+  if (keys.source === undefined) return { source: unnamedVolume(field, target, context), target, readOnly };
+  const from = memberOf(field, 'source');
+  const name = read(scalar, from);
+  const source = keys.type === 'bind' ? hostPath(name, context) : namedVolume(from, name, context);
+  return { source, target, readOnly };
 }
 
 /** `tmpfs: /run`, or a list of `/run:size=64m`. */
 export function tmpfsOf(fields: readonly Field[]): Readonly<Record<string, string>> {
   return Object.fromEntries(
     fields.map(field => {
-      const [path = '', ...options] = textOf(field).split(':');
+      const [path = '', ...options] = read(scalar, field).split(':');
       return [absolute(field, path), options.join(':')];
     }),
   );
@@ -81,14 +87,18 @@ const modes = ['ro', 'rw', 'z', 'Z', 'cached', 'delegated', 'consistent', 'nocop
 
 /** `/target`, or `source:/target[:ro|rw]` */
 function shortMount(field: Field, context: VolumeContext): Mount {
-  const text = textOf(field);
-  const [source = '', target, mode = 'rw', ...more] = text.split(':');
+  const written = read(scalar, field);
+  const [source = '', target, mode = 'rw', ...more] = written.split(':');
   if (target === undefined) {
     return { source: unnamedVolume(field, source, context), target: absolute(field, source), readOnly: false };
   }
   const chosen = mode.split(',');
-  if (more.length > 0 || !chosen.every(word => modes.includes(word))) {
-    throw invalidValue(field, `${JSON.stringify(text)} is not a volume`, 'write source:/target, or source:/target:ro');
+  if (more.length > 0 || !chosen.every(each => modes.includes(each))) {
+    throw invalidValue(
+      field,
+      `${JSON.stringify(written)} is not a volume`,
+      'write source:/target, or source:/target:ro',
+    );
   }
   const isPath = /^[./~]/.test(source);
   return {

@@ -11,19 +11,8 @@ import type { DescribedClient } from '../../system/described/described.ts';
 import type { Lookup } from '../environment/variables.ts';
 import type { FileContext } from '../file-context.ts';
 import { read } from '../schema/read.ts';
-import { block, boolean, either, scalar, where } from '../schema/schema.ts';
-import {
-  entriesIfAny,
-  type Field,
-  invalidKey,
-  invalidValue,
-  memberOf,
-  optional,
-  placeOf,
-  someTextOf,
-  textOf,
-  withPlace,
-} from '../yaml/field.ts';
+import { block, boolean, either, scalar, text, where } from '../schema/schema.ts';
+import { entriesIfAny, type Field, invalidKey, invalidValue, memberOf, placeOf, withPlace } from '../yaml/field.ts';
 import { onlyInBraces, substituted } from './request-variables.ts';
 
 const tlsBlock = where(
@@ -69,16 +58,21 @@ export function connectionOf(
   if (members.size === 0) return undefined;
   const lookup = variablesOf(system, context);
   const expand = (field: Field): string => {
-    const written = textOf(field);
+    const written = read(scalar, field);
     // A module may have inserted a secret itself, and its dollar signs start no variable.
     if (context.environment.secrets.some(({ value }) => value === written)) return written;
     return context.environment.perShard(() => substituted(onlyInBraces(written), lookup, field));
   };
+  const expanded = (key: string): string | undefined => {
+    const member = members.get(key);
+    return member && expand(member);
+  };
+  const tlsField = members.get('tls');
   return withoutUndefined({
-    user: optional(members, 'user', expand) || undefined,
-    password: optional(members, 'password', expand),
-    database: optional(members, 'database', expand) || undefined,
-    tls: optional(members, 'tls', field => tlsOf(field, { directory: context.directory, expand })),
+    user: expanded('user') || undefined,
+    password: expanded('password'),
+    database: expanded('database') || undefined,
+    tls: tlsField && tlsOf(tlsField, { directory: context.directory, expand }),
   });
 }
 
@@ -86,7 +80,7 @@ export function connectionOf(
 export function embeddedTlsOf(field: Field, directory: string): TlsSpec | undefined {
   if (isJsonObject(field.value) && Object.keys(field.value).some(key => key !== 'ca' && key !== 'insecure'))
     return undefined;
-  const declared = tlsOf(field, { directory, expand: someTextOf });
+  const declared = tlsOf(field, { directory, expand: each => read(text, each) });
   return declared && loadTls(declared);
 }
 
@@ -122,7 +116,7 @@ function tlsOf(field: Field, reading: Reading): DeclaredTls | undefined {
 }
 
 function pemFile(field: Field, kind: 'certificate' | 'private key', { directory, expand }: Reading): string {
-  const name = expand(field) || someTextOf(field);
+  const name = expand(field) || read(text, field);
   if (name.includes('-----BEGIN')) throw invalidValue(field, 'must be the path of a file, not its content');
   const path = resolve(directory, name);
   let content: string;

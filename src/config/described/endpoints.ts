@@ -6,8 +6,9 @@ import { namesIn } from '../../fault/target.ts';
 import type { DescribedChoice, DescribedClient, DescribedSystem } from '../../system/described/stored.ts';
 import type { DescribedEndpoints } from '../../system/endpoints/stored.ts';
 import type { FileContext } from '../file-context.ts';
+import { read } from '../schema/read.ts';
 import { boolean, either, list, map, port as portNumber, some, text, type Values } from '../schema/schema.ts';
-import { entriesOf, type Field, invalidKey, invalidValue, memberOf, oneOrMore, someTextOf } from '../yaml/field.ts';
+import { entriesOf, type Field, invalidKey, invalidValue, memberOf, oneOrMore } from '../yaml/field.ts';
 import { clientOf, commonKeys, workloadsOf } from './client.ts';
 import { commandFaults, commandFaultsOf, variablesIn } from './command-faults.ts';
 import { connectionOf } from './connection.ts';
@@ -127,7 +128,7 @@ function addressesOf(field: Field, context: FileContext): DescribedEndpoints['ad
 /** Errors do not repeat the text, which may be a URL with a password. */
 function addressOf(field: Field, { environment }: FileContext): string {
   // Each shard needs a store of its own.
-  const address = environment.perShard(() => substituted(someTextOf(field), environment.lookup, field));
+  const address = environment.perShard(() => substituted(read(text, field), environment.lookup, field));
   if (/[/@]/.test(address))
     throw invalidValue(field, 'must be host:port, not a URL', 'put the user, password, database and tls in connection');
   const { port = 1 } = parseAdvertised(address);

@@ -6,8 +6,10 @@ import type { NodeGroup } from '../../runtime/cluster.ts';
 import type { PortsByNode } from '../../system/described/traits.ts';
 import { read } from '../schema/read.ts';
 import {
+  allOf,
   block,
   boolean,
+  deferred,
   either,
   list,
   map,
@@ -18,7 +20,7 @@ import {
   text,
   type Values,
 } from '../schema/schema.ts';
-import { type Field, invalidAt, invalidKey, invalidValue, memberOf, membersOf, required } from '../yaml/field.ts';
+import { type Field, invalidAt, invalidKey, invalidValue, memberOf } from '../yaml/field.ts';
 import { traitKeys } from './group-traits.ts';
 import { podKeys } from './pod-keys.ts';
 
@@ -105,8 +107,10 @@ export function nodePortsOf({ keys, nodes, field: group }: WrittenGroup): PortsB
   if (!('ports' in keys)) return undefined;
   const field = memberOf(group, 'ports');
   if (nodes.length === 0) throw invalidValue(field, 'needs the names of the nodes', 'nodes: [a, b, c]');
-  const byNode = isJsonObject(field.value) ? membersOf(field, nodes) : null;
-  const own = (node: NodeName): Field =>
-    byNode ? required(byNode, field, node, 'give the ports of every node') : field;
+  if (isJsonObject(field.value)) {
+    const required = Object.fromEntries(nodes.map(node => [node, 'give the ports of every node']));
+    read(block(allOf(nodes, deferred), { required, unknownKeysFirst: true }), field);
+  }
+  const own = (node: NodeName): Field => (isJsonObject(field.value) ? memberOf(field, node) : field);
   return Object.fromEntries(nodes.map(node => [node, read(ports, own(node))]));
 }

@@ -23,7 +23,7 @@ import type { DeclaredRequest } from '../../client/http-request.ts';
 import { type JsonPath, parseJsonPath } from '../../client/json-path.ts';
 import { read } from '../schema/read.ts';
 import { block, converted, either, some, text, textOrNumber } from '../schema/schema.ts';
-import { type Field, invalidValue, memberOf, placeOf, someTextOf, withPlace } from '../yaml/field.ts';
+import { type Field, invalidValue, memberOf, placeOf, withPlace } from '../yaml/field.ts';
 import { misplacedLogin, tls } from './connection.ts';
 import { clientPort, functionsHint, functionsIn, headers, requestsOf } from './http-client.ts';
 import type { Dialect } from './responses.ts';
@@ -85,7 +85,7 @@ export function grpcStep(step: HttpStep, field: Field, methods: readonly GrpcMet
 
 /** `Get`, `KV/Get`, `KV.Get` or `store.KV/Get`. */
 function methodOf(field: Field, methods: readonly GrpcMethod[]): GrpcMethod {
-  const name = someTextOf(field);
+  const name = read(text, field);
   const dotted = (path: string): string => `/${path}`.replaceAll(/[/.]+/g, '.');
   const exact = methods.filter(({ path }) => dotted(path) === dotted(name));
   const found = exact.length > 0 ? exact : methods.filter(({ path }) => dotted(path).endsWith(dotted(name)));
@@ -100,7 +100,7 @@ function methodOf(field: Field, methods: readonly GrpcMethod[]): GrpcMethod {
 }
 
 function statusOf(field: Field): number {
-  const name = someTextOf(field);
+  const name = read(text, field);
   const plain = (written: string): string => written.replaceAll('_', '').toUpperCase();
   const code = grpcStatuses.findIndex((each, index) => [plain(each), String(index)].includes(plain(name)));
   if (code < 0) throw invalidValue(field, `${name} is not a gRPC status`, suggestion(name, grpcStatuses));

@@ -3,8 +3,9 @@ import { withoutUndefined } from '../../base/json-object.ts';
 import type { DescribedChoice, DescribedSystem } from '../../system/described/stored.ts';
 import type { DescribedKubernetes } from '../../system/kubernetes/stored.ts';
 import type { FileContext } from '../file-context.ts';
+import { read } from '../schema/read.ts';
 import { block, port, some, text, type Values } from '../schema/schema.ts';
-import { type Field, invalidAt, invalidKey, invalidValue, memberOf, someTextOf } from '../yaml/field.ts';
+import { type Field, invalidAt, invalidKey, invalidValue, memberOf } from '../yaml/field.ts';
 import { commonKeys } from './client.ts';
 import { sharedClient, sharedKeys } from './endpoints.ts';
 import { probeKeys, traitKeys, traitsOf } from './group-traits.ts';
@@ -50,7 +51,7 @@ export function kubernetesChoice(keys: Keys, field: Field, context: FileContext)
   // Each shard needs a store of its own.
   const value = (owner: Field, key: string): string => {
     const member = memberOf(owner, key);
-    const result = environment.perShard(() => substituted(someTextOf(member), environment.lookup, member)).trim();
+    const result = environment.perShard(() => substituted(read(text, member), environment.lookup, member)).trim();
     // An empty context would mean the current one, and an empty selector every pod.
     if (result === '') throw invalidValue(member, 'must not be empty');
     return result;

@@ -2,12 +2,13 @@
 import type { OrdealError } from '../../base/errors.ts';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { anyTask } from '../../runtime/maintenance.ts';
+import { read } from '../schema/read.ts';
 import { block, boolean, converted, either, list, map, nonEmpty, scalar, some, text, where } from '../schema/schema.ts';
-import { type Field, invalidKey, memberOf, someTextOf } from '../yaml/field.ts';
+import { type Field, invalidKey, memberOf } from '../yaml/field.ts';
 import { files } from './pod-keys.ts';
 
 const program = converted(nonEmpty(list(scalar), 'must name a program'), field =>
-  field.value.with(0, someTextOf(memberOf(field, 0))),
+  field.value.with(0, read(text, memberOf(field, 0))),
 );
 const command = either(text, [Array.isArray, program]).meta({ id: 'node-command' });
 const log = where(

@@ -13,14 +13,15 @@ import type { PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedSystem } from '../../system/described/described.ts';
 import { misspeltPlaceholder } from '../../system/described/placeholders.ts';
 import { type Compose, imageName, loadCompose } from '../compose/compose.ts';
-import { containerKeys, ignored } from '../compose/container-keys.ts';
+import { containerKeys } from '../compose/container-keys.ts';
 import { allCapabilities, invalidImage } from '../compose/refusal.ts';
 import { containerOf, type Service } from '../compose/service.ts';
 import { startedWith } from '../compose/started.ts';
 import { mountText } from '../compose/volumes.ts';
 import type { FileContext } from '../file-context.ts';
-import { integer, nonEmpty, some, text, type Values } from '../schema/schema.ts';
-import { type Field, invalidValue, memberOf, membersOf, placeOf } from '../yaml/field.ts';
+import { read } from '../schema/read.ts';
+import { ignored, integer, keysOnly, nonEmpty, some, text, type Values } from '../schema/schema.ts';
+import { entriesWithValue, type Field, invalidValue, memberOf, placeOf } from '../yaml/field.ts';
 import { commonKeys } from './client.ts';
 import { traitKeys } from './group-traits.ts';
 import { type GroupKeys, serviceKeys, type WrittenGroup, writtenGroups } from './groups.ts';
@@ -59,7 +60,7 @@ export const runningKeys = {
 };
 
 export function imageNodes(keys: Values<typeof imageKeys>, owner: Field, context: FileContext): Nodes {
-  const members = membersOf(owner, Object.keys(imageKeys));
+  const members = entriesWithValue(owner);
   const { directory, environment } = context;
   const image = members.has('build') ? undefined : members.get('image');
   const refusal = allCapabilities(members.get('cap_add')) ?? invalidImage(image);
@@ -149,7 +150,9 @@ function nodeNames(listed: readonly string[], field: Field, { services, replicas
 
 function dataOf({ keys: { data }, field, nodes }: WrittenGroup<ServiceKeys>, node: NodeName): string | null {
   if (typeof data !== 'object') return data ?? null;
-  return membersOf(memberOf(field, 'data'), nodes).has(node) ? present(data[node]) : null;
+  const byNode = memberOf(field, 'data');
+  read(keysOnly(nodes), byNode);
+  return entriesWithValue(byNode).has(node) ? present(data[node]) : null;
 }
 
 export function podOf({ container, mounts, ports, healthy }: Service, data: string | null): PodSpec {

@@ -5,17 +5,29 @@
  * ends in `Ms` is written without this ending and with a unit (`delay: 100ms`), and every number may be a range.
  */
 
-import type { z } from 'zod';
+import { z } from 'zod';
 import { nearest, suggestion } from '../../base/by-name.ts';
-import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
+import { isJsonObject, mapValues, withoutUndefined } from '../../base/json-object.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
 import type { FaultKind, Parameters } from '../../fault/fault.ts';
 import { type CompleteFaultKind, faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import type { FaultStep, Nemesis, Range, WaitStep } from '../../fault/schedule.ts';
 import { parseAim } from '../../fault/scope.ts';
 import { parseYaml } from '../yaml/document.ts';
+import { read, type Typed } from '../schema/read.ts';
 import {
-  booleanOf,
+  allOf,
+  before,
+  block,
+  boolean,
+  converted,
+  deferred,
+  integer,
+  type Shape,
+  type Values,
+  word,
+} from '../schema/schema.ts';
+import {
   elementsOf,
   entriesOf,
   type Field,
@@ -24,13 +36,8 @@ import {
   invalidKey,
   invalidValue,
   memberOf,
-  type Members,
-  membersOf,
-  optional,
   placeOf,
   unknownKey,
-  wholeNumberOf,
-  wordOf,
 } from '../yaml/field.ts';
 import { durationRangeOf, numberRangeOf } from './range.ts';
 
@@ -41,15 +48,43 @@ interface NemesisText {
   readonly name: string;
 }
 
+/** Unlike `text`, it rejects a number. */
+const string = z.string('must be a string');
+const durationRange = converted(deferred, field => durationRangeOf(field));
+
+const nemesisKeys = nemesisBlock(
+  {
+    hypothesis: converted(string, hypothesisOf),
+    overlap: boolean,
+    steps: deferred,
+    swarm: deferred,
+    faults: deferred,
+  },
+  ['hypothesis'],
+);
+const swarmKeys = nemesisBlock(
+  { choose: converted(deferred, faultCountOf), gap: durationRange, 'at-once': integer(1, 100) },
+  ['choose', 'gap'],
+);
+const waitKeys = block({ wait: durationRange }, { required: { wait: '' }, nullable: ['wait'], unknownKeysFirst: true });
+/** The keys that every fault has. */
+const faultKeys = {
+  fault: deferred,
+  target: string,
+  for: converted(deferred, faultDurationOf),
+  when: word(awaitedStates),
+  until: word(['failover']),
+};
+
 /** Throws `INVALID_YAML`, or `INVALID_NEMESIS` with the place of the first mistake. */
 export function parseNemesis({ text, file, name }: NemesisText, own: readonly FaultKind[] = []): Nemesis {
   const top = fieldOf(parseYaml(text, file), 'INVALID_NEMESIS');
-  const members = mapOf(top, ['hypothesis', 'overlap', 'steps', 'swarm', 'faults']);
-  const said = needed(top, 'hypothesis');
-  const hypothesis = stringOf(said).trim().replace(/\s+/g, ' ');
-  if (hypothesis === '') throw invalidValue(said, 'must describe what the nemesis tests');
-  const common = { name, hypothesis, ...withoutUndefined({ overlap: optional(members, 'overlap', booleanOf) }) };
-  const [steps, swarm, faults] = ['steps', 'swarm', 'faults'].map(key => members.get(key));
+  const { hypothesis, overlap } = read(nemesisKeys, top);
+  const common = { name, hypothesis, ...withoutUndefined({ overlap }) };
+  const members = entriesOf(top);
+  const steps = members.get('steps');
+  const swarm = members.get('swarm');
+  const faults = members.get('faults');
   if (steps && (swarm || faults)) {
     const other = faults ? 'faults' : 'swarm';
     throw invalidKey(memberOf(top, other), `${other} cannot be combined with steps`, 'use steps, or swarm with faults');
@@ -60,13 +95,18 @@ export function parseNemesis({ text, file, name }: NemesisText, own: readonly Fa
   throw invalidValue(top, faults ? 'swarm is missing' : swarm ? 'faults are missing' : 'steps are missing', hint);
 }
 
+function hypothesisOf(field: Field<string>): string {
+  const hypothesis = field.value.trim().replace(/\s+/g, ' ');
+  if (hypothesis === '') throw invalidValue(field, 'must describe what the nemesis tests');
+  return hypothesis;
+}
+
 function stepsOf(field: Field, own: readonly FaultKind[]): readonly (WaitStep | FaultStep)[] {
   const steps = elementsOf(field).map(step => {
     if (!isJsonObject(step.value)) throw invalidAt(step, 'a step must be a wait or a fault', stepHint);
     if (!('wait' in step.value)) return faultOf(step, own);
     if ('fault' in step.value) throw invalidAt(step, 'a step is a wait or a fault, not both', 'write two steps');
-    membersOf(step, ['wait']);
-    return { waitMs: durationRangeOf(memberOf(step, 'wait')) };
+    return { waitMs: read(waitKeys, step).wait };
   });
   if (steps.length > 0 && !steps.some(step => 'kind' in step)) throw invalidAt(field, 'no step is a fault', stepHint);
   return steps;
@@ -75,19 +115,20 @@ function stepsOf(field: Field, own: readonly FaultKind[]): readonly (WaitStep | 
 function swarmOf(swarm: Field, list: Field, own: readonly FaultKind[]): Nemesis['body'] {
   const faults = elementsOf(list);
   if (faults.length === 0) throw invalidValue(list, 'must contain at least one fault');
-  const members = mapOf(swarm, ['choose', 'gap', 'at-once']);
-  const count = needed(swarm, 'choose');
-  const choose = numberRangeOf(count);
-  if (choose.low < 1) throw invalidValue(count, `${written(count.value)} is too small`, 'at least 1');
-  if (!Number.isInteger(choose.low) || !Number.isInteger(choose.high)) {
-    throw invalidValue(count, 'must be an integer or a range of integers');
-  }
-  const gapMs = durationRangeOf(needed(swarm, 'gap'));
-  const atOnce = optional(members, 'at-once', field => wholeNumberOf(field, { low: 1, high: 100 })) ?? 1;
+  const { choose, gap: gapMs, 'at-once': atOnce = 1 } = read(swarmKeys, swarm);
   if (choose.high > faults.length) {
-    throw invalidValue(count, `must not be more than the number of faults (${faults.length})`);
+    throw invalidValue(memberOf(swarm, 'choose'), `must not be more than the number of faults (${faults.length})`);
   }
   return { type: 'swarm', choose, gapMs, atOnce, faults: faults.map(fault => faultOf(fault, own)) };
+}
+
+function faultCountOf(field: Field): Range {
+  const count = numberRangeOf(field);
+  if (count.low < 1) throw invalidValue(field, `${written(field.value)} is too small`, 'at least 1');
+  if (!Number.isInteger(count.low) || !Number.isInteger(count.high)) {
+    throw invalidValue(field, 'must be an integer or a range of integers');
+  }
+  return count;
 }
 
 const stepHint = '- wait: 1s, or - {fault: partition, shape: halves, for: 2s}';
@@ -96,27 +137,44 @@ const stepHint = '- wait: 1s, or - {fault: partition, shape: halves, for: 2s}';
 function faultOf(field: Field, own: readonly FaultKind[]): FaultStep {
   const kind = kindOf(field, own);
   const schemas = Object.entries<z.ZodType>(kind.schema.shape);
-  const members = mapOf(field, ['fault', 'target', 'for', 'when', 'until', ...schemas.map(([name]) => yamlName(name))]);
-  const named = optional(members, 'target', stringOf);
-  const duration = needed(field, 'for');
-  const forMs = durationRangeOf(duration);
-  if (forMs.low < 50) throw invalidValue(duration, `${written(duration.value)} is too small`, 'at least 50ms');
-  const when = optional(members, 'when', state => wordOf(state, awaitedStates));
-  const until = optional(members, 'until', event => wordOf(event, ['failover'] as const));
-  const parameters = Object.fromEntries(
-    schemas
-      .filter(([name, schema]) => members.has(yamlName(name)) || !schema.safeParse(undefined).success)
-      .map(([name, schema]) => [name, parameterOf(needed(field, yamlName(name)), name, schema)]),
-  );
+  const { target, for: forMs, when, until } = read(keysOf(kind), field);
+  const parameters: Record<string, Drawable> = {};
+  for (const [name, schema] of schemas) {
+    const member = memberOf(field, yamlName(name));
+    if (member.value === undefined && schema.safeParse(undefined).success) continue;
+    requireValue(member);
+    parameters[name] = parameterOf(member, name, schema);
+  }
   const sample = kind.schema.parse(
     Object.fromEntries(Object.entries(parameters).map(([name, value]) => [name, bounds(value)[0]])),
   ) as Parameters;
-  const aim = parseAim(named ?? kind.defaultTarget(sample));
+  const aim = parseAim(target ?? kind.defaultTarget(sample));
   const contradiction = kind.contradiction({ ...aim, parameters: sample });
   if (contradiction !== null) throw invalidAt(field, contradiction);
   // The target can still be wrong, which shows only when the nodes are known.
-  const place = placeOf(members.get('target') ?? field);
+  const place = placeOf(target === undefined ? field : memberOf(field, 'target'));
   return { kind: kind.name, ...aim, forMs, parameters, place, ...(when && { when }), ...(until && { until }) };
+}
+
+type FaultKeys = Typed<Values<typeof faultKeys, 'for'>>;
+
+/** Building a schema costs more than using it, and an audit reads every nemesis. */
+const keysBySchema = new WeakMap<object, FaultKeys>();
+
+function keysOf({ schema }: CompleteFaultKind): FaultKeys {
+  const cached = keysBySchema.get(schema);
+  if (cached) return cached;
+  const names = Object.keys(schema.shape).map(yamlName);
+  const ownNames = names.filter(name => !Object.hasOwn(faultKeys, name));
+  const keys = nemesisBlock({ ...faultKeys, ...allOf(ownNames, deferred) }, ['for']);
+  keysBySchema.set(schema, keys);
+  return keys;
+}
+
+function faultDurationOf(field: Field): Range {
+  const durationMs = durationRangeOf(field);
+  if (durationMs.low < 50) throw invalidValue(field, `${written(field.value)} is too small`, 'at least 50ms');
+  return durationMs;
 }
 
 function kindOf(field: Field, own: readonly FaultKind[]): CompleteFaultKind {
@@ -179,24 +237,23 @@ function yamlName(planName: string): string {
   return planName.replace(/Ms$/, '');
 }
 
-/** Refuses unknown keys, and keys without a value. */
-function mapOf(field: Field, known: readonly string[]): Members {
-  if (!isJsonObject(field.value)) throw invalidAt(field, `${field.path.at(-1) ?? 'a nemesis'} must be a map`);
-  const members = membersOf(field, known);
-  for (const key of entriesOf(field).keys()) needed(field, key);
-  return members;
+/** Unlike a block of a configuration, it rejects a key without a value. */
+function nemesisBlock<S extends Shape, R extends keyof S & string>(
+  shape: S,
+  required: readonly R[],
+): Typed<Values<S, R>> {
+  const withRequired = (field: Field): unknown => {
+    if (!isJsonObject(field.value)) throw invalidAt(field, `${field.path.at(-1) ?? 'a nemesis'} must be a map`);
+    return { ...Object.fromEntries(required.map(key => [key, null])), ...field.value };
+  };
+  const members = mapValues<Typed, Typed>(shape, schema => before(requireValue, schema));
+  const keys = block(members, { nullable: Object.keys(shape), unknownKeysFirst: true });
+  return before(withRequired, keys) as never;
 }
 
-function needed(map: Field, key: string): Field {
-  const member = memberOf(map, key);
-  if (member.value === undefined || member.value === null) throw invalidAt(member, `${key} is missing`);
-  return member;
-}
-
-/** Unlike `textOf`, refuses a number. */
-function stringOf(field: Field): string {
-  if (typeof field.value === 'string') return field.value;
-  throw invalidValue(field, 'must be a string');
+function requireValue(field: Field): unknown {
+  if (field.value === undefined || field.value === null) throw invalidAt(field, `${field.path.at(-1)} is missing`);
+  return field.value;
 }
 
 /** The value as it looks in the file. */

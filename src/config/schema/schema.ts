@@ -6,22 +6,11 @@
  * a known key without a value.
  */
 import { z } from 'zod';
+import { suggestion } from '../../base/by-name.ts';
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import type { OrdealError } from '../../base/errors.ts';
 import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
-import {
-  booleanOf,
-  entriesOf,
-  type Field,
-  invalidAt,
-  invalidValue,
-  portRange,
-  someTextOf,
-  textOf,
-  unknownKey,
-  wholeNumberOf,
-  wordOf,
-} from '../yaml/field.ts';
+import { entriesOf, type Field, invalidAt, invalidValue, unknownKey } from '../yaml/field.ts';
 import { rule, type Typed, zodOf } from './read.ts';
 
 /** The part of `ZodType` that declarations use. Comparing whole `ZodType`s this deeply nested slows the compiler severalfold. */
@@ -39,27 +28,61 @@ export function before<O, I>(convert: (field: Field) => unknown, schema: Typed<O
 }
 
 /** Trimmed and not empty. */
-export const text = before(someTextOf, z.string());
+export const text = before(toText, z.string());
 export const textOrNumber = text.meta({ type: ['string', 'number'] }) as Schema<string, string | number>;
 /** Any scalar as a string, untrimmed. */
-export const scalar = before(textOf, z.string().meta({ type: ['string', 'number', 'boolean'] })) as Schema<
+export const scalar = before(toString, z.string().meta({ type: ['string', 'number', 'boolean'] })) as Schema<
   string,
   string | number | boolean
 >;
-export const boolean = before(booleanOf, z.boolean());
+export const boolean = before(toBoolean, z.boolean());
+export const portRange = { low: 1, high: 65_535 };
 export const port = integer(portRange.low, portRange.high);
+/** A value that is read later, from its field, because its meaning depends on other keys or files. */
+export const deferred = z.unknown();
+export const ignored = z.unknown().describe('has no effect');
+
+function toString(field: Field): string {
+  const { value } = field;
+  if (typeof value === 'string') return value;
+  if (typeof value === 'number' || typeof value === 'boolean') return String(value);
+  throw invalidValue(field, 'must be a string');
+}
+
+function toText(field: Field): string {
+  const trimmed = toString(field).trim();
+  if (trimmed === '') throw invalidValue(field, 'must not be empty');
+  return trimmed;
+}
+
+function toBoolean(field: Field): boolean {
+  if (typeof field.value === 'boolean') return field.value;
+  if (field.value === 'true' || field.value === 'false') return field.value === 'true';
+  throw invalidValue(field, 'must be true or false');
+}
 
 export function integer(low: number, high: number): Schema<number, number> {
-  return before(field => wholeNumberOf(field, { low, high }), z.int().min(low).max(high));
+  const check = (field: Field): number => {
+    const written = toString(field).trim();
+    const value = Number(written);
+    if (written !== '' && Number.isInteger(value) && value >= low && value <= high) return value;
+    throw invalidValue(field, `${JSON.stringify(field.value)} is not an integer from ${low} to ${high}`);
+  };
+  return before(check, z.int().min(low).max(high));
 }
 
 export function word<const W extends string>(words: readonly W[]): Schema<W, W> {
-  return before(field => wordOf(field, words), z.enum(words));
+  const check = (field: Field): string => {
+    const written = toString(field);
+    if (words.some(each => each === written)) return written;
+    throw invalidValue(field, `${JSON.stringify(written)} is not allowed`, suggestion(written, words));
+  };
+  return before(check, z.enum(words));
 }
 
 export function durationMs(leastMs = 0): Schema<number, string> {
   const check = (field: Field): string => {
-    const written = someTextOf(field);
+    const written = toText(field);
     const ms = parseDurationMs(written);
     if (ms && ms >= leastMs) return written;
     const problem =
@@ -172,12 +195,14 @@ interface BlockOptions<R extends PropertyKey> {
   readonly misplaced?: (key: string, field: Field) => OrdealError | false;
   /** Ignores keys that begin with `x-`. */
   readonly anchors?: boolean;
+  /** Reports only the first unknown key, if there is one. It is often the wrong name for a key that is missing. */
+  readonly unknownKeysFirst?: boolean;
 }
 
 /** A map with these keys and no others. */
 export function block<S extends Shape, R extends keyof S = never>(
   shape: S,
-  { required, nullable = [], misplaced, anchors }: BlockOptions<R> = {},
+  { required, nullable = [], misplaced, anchors, unknownKeysFirst }: BlockOptions<R> = {},
 ): Schema<Values<S, R>, Values<S, R, 'input'>> {
   const known = Object.keys(shape);
   const members = Object.entries(shape).map(([key, schema]) => {
@@ -188,23 +213,37 @@ export function block<S extends Shape, R extends keyof S = never>(
     };
     return [key, hint === undefined ? zodOf(schema).optional() : zodOf(before(present, schema))] as const;
   });
-  const unknown = converted(z.unknown(), field => {
+  const rejectKey = (field: Field): never => {
     const key = String(field.path.at(-1));
     throw misplaced?.(key, field) || unknownKey(field, key, known);
-  });
+  };
   const counts = (key: string, value: unknown): boolean =>
     known.includes(key)
       ? value !== undefined && (value !== null || nullable.includes(key))
       : !(anchors && key.startsWith('x-'));
+  const prepare = (field: Field): JsonObject => {
+    for (const [key, member] of unknownKeysFirst ? entriesOf(field) : []) {
+      if (!known.includes(key) && counts(key, member.value)) rejectKey(member);
+    }
+    return plainCopy(field, counts);
+  };
+  const unknown = converted(z.unknown(), rejectKey);
   const forEditors = {
     additionalProperties: false,
     ...(required && { required: Object.keys(required) }),
     ...(anchors && { patternProperties: { '^x-': {} } }),
   };
-  return before(
-    field => plainCopy(field, counts),
-    z.object(Object.fromEntries(members)).catchall(zodOf(unknown)).meta(forEditors),
-  ) as never;
+  return before(prepare, z.object(Object.fromEntries(members)).catchall(zodOf(unknown)).meta(forEditors)) as never;
+}
+
+/** The shape of keys that all have the same schema. */
+export function allOf<K extends string, T extends Typed>(keys: readonly K[], schema: T): Readonly<Record<K, T>> {
+  return Object.fromEntries(keys.map(key => [key, schema])) as Record<K, T>;
+}
+
+/** A map with these keys and no others, whose values are read later. */
+export function keysOnly(keys: readonly string[]): Typed {
+  return block(allOf(keys, deferred), { unknownKeysFirst: true });
 }
 
 function plainCopy(field: Field, counts: (key: string, value: unknown) => boolean): JsonObject {

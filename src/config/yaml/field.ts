@@ -1,8 +1,7 @@
 /**
  * A value in a YAML file with its place, so that errors name the file, line, column and key.
  *
- * The functions below read a field as a certain type. When it is something else, they throw an `OrdealError` that
- * points at the value.
+ * The functions below navigate a document and make errors. Types and keys are declared with `schema/schema.ts`.
  */
 
 import { suggestion } from '../../base/by-name.ts';
@@ -62,32 +61,13 @@ export function entriesIfAny(field: Field | undefined): Members {
   return field && (field.value ?? null) !== null ? entriesOf(field) : new Map();
 }
 
-/**
- * The members of a map that are not null. Throws for an unknown name, and suggests the nearest. `anchors` also allows names that begin
- * with `x-`.
- */
-export function membersOf(field: Field, known: readonly string[], { anchors = false } = {}): Members {
-  const members = entriesOf(field);
-  for (const [key, member] of members) {
-    if (!known.includes(key) && !(anchors && key.startsWith('x-'))) throw unknownKey(member, key, known);
-  }
-  return new Map([...members].filter(([, { value }]) => value !== null && value !== undefined));
+/** As `entriesOf`, without the members that are null. */
+export function entriesWithValue(field: Field): Members {
+  return new Map([...entriesOf(field)].filter(([, { value }]) => value !== null && value !== undefined));
 }
 
 export function unknownKey(member: Field, key: string, known: readonly string[]): OrdealError {
   return invalidKey(member, `unknown key "${key}"`, suggestion(key, known));
-}
-
-export function required(members: Members, owner: Field, key: string, hint = ''): Field {
-  const member = members.get(key);
-  if (member) return member;
-  throw invalidAt(owner, `${key} is missing`, hint);
-}
-
-/** Reads a member if it exists. */
-export function optional<T>(members: Members, key: string, read: (field: Field) => T): T | undefined {
-  const member = members.get(key);
-  return member && read(member);
 }
 
 export function elementsOf(field: Field): readonly Field[] {
@@ -103,52 +83,6 @@ export function elementsIfAny(field: Field | undefined): readonly Field[] {
 /** The elements of a list; a value that is not a list counts as a list with one element. */
 export function oneOrMore(field: Field): readonly Field[] {
   return Array.isArray(field.value) ? elementsOf(field) : [field];
-}
-
-/** Text. A number or a boolean is converted. */
-export function textOf(field: Field): string {
-  const { value } = field;
-  if (typeof value === 'string') return value;
-  if (typeof value === 'number' || typeof value === 'boolean') return String(value);
-  throw invalidValue(field, 'must be a string');
-}
-
-export function someTextOf(field: Field): string {
-  const text = textOf(field).trim();
-  if (text === '') throw invalidValue(field, 'must not be empty');
-  return text;
-}
-
-export interface WholeNumberRange {
-  readonly low: number;
-  readonly high: number;
-}
-
-export function wholeNumberOf(field: Field, { low, high }: WholeNumberRange): number {
-  const text = textOf(field).trim();
-  const value = Number(text);
-  if (text !== '' && Number.isInteger(value) && value >= low && value <= high) return value;
-  throw invalidValue(field, `${JSON.stringify(field.value)} is not an integer from ${low} to ${high}`);
-}
-
-export const portRange = { low: 1, high: 65_535 };
-
-export function portOf(field: Field): number {
-  return wholeNumberOf(field, portRange);
-}
-
-export function booleanOf(field: Field): boolean {
-  if (typeof field.value === 'boolean') return field.value;
-  if (field.value === 'true' || field.value === 'false') return field.value === 'true';
-  throw invalidValue(field, 'must be true or false');
-}
-
-/** One of the given words. */
-export function wordOf<W extends string>(field: Field, words: readonly W[]): W {
-  const text = textOf(field);
-  const found = words.find(word => word === text);
-  if (found !== undefined) return found;
-  throw invalidValue(field, `${JSON.stringify(text)} is not allowed`, suggestion(text, words));
 }
 
 /** The value of the field with every text in it changed, except for keys. */
