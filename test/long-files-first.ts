@@ -21,12 +21,27 @@ const longFiles = [
   'docker/groups/examples',
   'docker/watch-and-lease',
   'docker/episodes',
+  // Long only when every test runs.
+  'docker/conformance/conformance',
+  'docker/endpoints/clean-up',
+  'docker/connections/connections',
 ];
 
 export class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const long = longFiles.flatMap(name => files.filter(({ moduleId }) => moduleId.endsWith(`/test/${name}.test.ts`)));
     // oxlint-disable-next-line unicorn/no-array-sort -- not an array
-    return [...new Set([...long, ...(await super.sort(files))])];
+    return longFirst(await super.sort(files));
   }
+
+  /** Deals the files out in turn, so that the long ones are in different shards. The order must be the same on every machine. */
+  override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
+    const { index, count } = this.ctx.config.shard;
+    const byPath = files.toSorted((left, right) => (left.moduleId < right.moduleId ? -1 : 1));
+    return longFirst(byPath).filter((_, at) => at % count === index - 1);
+  }
+}
+
+function longFirst(files: readonly TestSpecification[]): TestSpecification[] {
+  const long = longFiles.flatMap(name => files.filter(({ moduleId }) => moduleId.endsWith(`/test/${name}.test.ts`)));
+  return [...new Set([...long, ...files])];
 }

@@ -8,7 +8,8 @@ jobs:
       matrix:
         node: ['20.19', '22', '24']
     runs-on: ubuntu-latest
-    timeout-minutes: 45
+    # .ci/run takes about 40 minutes, and longer when the commit samples a store with a large image.
+    timeout-minutes: 90
     steps:
       - uses: actions/checkout@v5
       - uses: actions/setup-node@v5

@@ -8,15 +8,7 @@ permissions:
   contents: read
 jobs:
   test:
-    runs-on: ubuntu-latest
-    timeout-minutes: 60
-    steps:
-      - uses: actions/checkout@v5.0.0
-      - uses: actions/setup-node@v5.0.0
-        with:
-          node-version: '24'
-      - uses: mamba-org/setup-micromamba@v2
-      - run: sudo env "PATH=$PATH" CI=true ORDEAL_SAMPLE=all bash .ci/run
+    uses: ./.github/workflows/all-tests.yml
   publish:
     needs: test
     runs-on: ubuntu-latest

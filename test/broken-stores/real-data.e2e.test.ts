@@ -4,10 +4,11 @@ import { bulkDeletedKeys } from '../../src/history/bulk-delete.ts';
 import type { Invocation } from '../../src/history/event.ts';
 import type { EntryWrite } from '../../src/history/watch.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
+import { runsEverything } from '../sampled.ts';
 import { runStore } from './run-store.ts';
 import { except, healthy, healthyStores, type Request, type Store } from './stores.ts';
 
-const isFull = process.env['ORDEAL_MATRIX_SEEDS'] !== undefined;
+const isFull = runsEverything() || process.env['ORDEAL_MATRIX_SEEDS'] !== undefined;
 const keyed = workloads.filter(({ keyAccess }) => keyAccess).map(({ name }) => name);
 const takers = workloads.filter(({ keyAccess }) => keyAccess?.takesSamples).map(({ name }) => name);
 

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../../src/history/event.ts';
 import type { RunFacts } from '../../src/run/facts.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { sampled } from '../sampled.ts';
+import { requested, sampled } from '../sampled.ts';
 
 const configured = {
   build: fileURLToPath(new URL('../../src/system/redis/image', import.meta.url)),
@@ -67,7 +67,7 @@ const taken = sampled(
 );
 
 test.each<Case>(
-  process.env['ORDEAL_MAINTENANCE'] === 'all' ? [...quick, ...slow] : quick.filter(({ name }) => taken.includes(name)),
+  requested('ORDEAL_MAINTENANCE') === 'all' ? [...quick, ...slow] : quick.filter(({ name }) => taken.includes(name)),
 )('$name passes $nemesis, which takes effect', async ({ name, kinds, ...run }) => {
   using workplace = new Workplace();
   const file = join(workplace.out, 'ordeal.yaml');

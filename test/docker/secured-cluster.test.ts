@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { Workplace } from '../promises/ordeal.ts';
 import { tells } from '../tells.ts';
-import { sampled } from '../sampled.ts';
+import { requested, sampled } from '../sampled.ts';
 
 const parent = mkdtempSync(join(tmpdir(), 'ordeal-secured-'));
 /** The image is named after this folder. */
@@ -55,7 +55,7 @@ test.each(clients)('%s logs in, follows redirects and leaks no secret', { timeou
   expect([leaking, tells(Buffer.from(stdout + stderr), secrets)]).toEqual([[], false]);
 });
 
-if (process.env['ORDEAL_CONNECTIONS'] === 'all') {
+if (requested('ORDEAL_CONNECTIONS') === 'all') {
   test.each([
     ['a shard that is not a node', 'UNRESOLVED_REDIRECT', { nodes: ['a', 'b'] }, {}],
     ['a client without TLS', 'LOGIN_REJECTED', {}, { tls: false }],

@@ -5,11 +5,12 @@
 import { expect, test } from 'vitest';
 import { planRun, runAndJudge } from '../../src/index.ts';
 import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
+import { requested } from '../sampled.ts';
 import { drawn, isCompiled, sourceOf } from './drawn.ts';
 import { storeContract } from './store-contract.ts';
 
 const stores = listSystems().flatMap(({ name }) => descriptionOf({ name, bugs: [] }) ?? []);
-const named = process.env['ORDEAL_STORES'];
+const named = requested('ORDEAL_STORES');
 const candidates = stores
   .filter(store => named !== undefined || !isCompiled(store))
   .map(({ name }) => ({ name, source: sourceOf(name) }));

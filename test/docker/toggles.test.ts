@@ -16,10 +16,11 @@ import { parse } from 'yaml';
 import { present } from '../../src/base/assert.ts';
 import { descriptionOf } from '../../src/system/catalogue.ts';
 import { Workplace } from '../promises/ordeal.ts';
+import { requested } from '../sampled.ts';
 import { type Candidate, drawn, isCompiled, sourceOf } from './drawn.ts';
 
 const folder = fileURLToPath(new URL('../toggles', import.meta.url));
-const named = process.env['ORDEAL_TOGGLES'];
+const named = requested('ORDEAL_TOGGLES');
 
 interface Case {
   readonly system?: string;

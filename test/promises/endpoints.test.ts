@@ -2,6 +2,7 @@
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test, vi } from 'vitest';
+import { requested } from '../sampled.ts';
 import { existing, functions, outage, secrets, sharedStore } from './shared-store.ts';
 
 type Store = Awaited<ReturnType<typeof sharedStore>>;
@@ -126,7 +127,7 @@ describe.concurrent('a run by endpoints', () => {
   });
 });
 
-if (process.env['ORDEAL_ENDPOINTS'] === 'all') {
+if (requested('ORDEAL_ENDPOINTS') === 'all') {
   test('doctor, episodes, audit, replay and minimise work without Docker, one fault at a time', {
     timeout: 600_000,
   }, async () => {

@@ -12,7 +12,7 @@ import type { HistoryEvent } from '../../../src/history/event.ts';
 import { planRun, type RunRequest, runAndJudge } from '../../../src/index.ts';
 import { WarmCluster } from '../../../src/session/pool/warm-cluster.ts';
 import { workloadByName } from '../../../src/workloads/catalogue.ts';
-import { sampled } from '../../sampled.ts';
+import { requested, sampled } from '../../sampled.ts';
 import { problemsBesides } from '../known-bugs.ts';
 import { type Cell, cells } from './matrix.ts';
 
@@ -20,7 +20,7 @@ const quick =
   'etcd/quota,nats/defaults/g-set,postgres/defaults/cas-counter,postgres/defaults/range-txn,etcd/defaults/range-txn,mysql/tiny/g-set';
 const out = '.ordeal/conformance';
 
-const selected = (process.env['ORDEAL_CONFORMANCE']?.split(',') ?? sampled(3, quick.split(','))).flatMap(prefix => {
+const selected = (requested('ORDEAL_CONFORMANCE')?.split(',') ?? sampled(3, quick.split(','))).flatMap(prefix => {
   const found = cells.filter(({ name }) => prefix === 'all' || `${name}/`.startsWith(`${prefix}/`));
   if (found.length === 0) throw new Error(`ORDEAL_CONFORMANCE: no cell matches "${prefix}"`);
   return found;

@@ -19,6 +19,7 @@ import type { DockerDescription } from '../../../src/system/docker/description.t
 import { dockerSystem } from '../../../src/system/docker/docker.ts';
 import type { OpenOptions, OpenSystem } from '../../../src/system/system.ts';
 import { makeCertificates, serverName } from '../../client/certificates.ts';
+import { requested } from '../../sampled.ts';
 import { problemsBesides } from '../known-bugs.ts';
 import { type Mode, modes, password, pem, type SecuredServer, type Security, user } from './secured-server.ts';
 
@@ -45,7 +46,7 @@ async function cellsOf(file: string): Promise<readonly Cell[]> {
 }
 
 const cells = (await Promise.all(readdirSync(new URL('servers', import.meta.url)).map(cellsOf))).flat();
-const selected = (process.env['ORDEAL_CONNECTIONS'] ?? quick).split(',').flatMap(prefix => {
+const selected = (requested('ORDEAL_CONNECTIONS') ?? quick).split(',').flatMap(prefix => {
   const found = cells.filter(({ name }) => prefix === 'all' || `${name}/`.startsWith(`${prefix}/`));
   if (found.length === 0) throw new Error(`ORDEAL_CONNECTIONS: no cell matches "${prefix}"`);
   return found;

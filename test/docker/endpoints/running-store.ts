@@ -11,9 +11,10 @@ import type { DockerDescription } from '../../../src/system/docker/description.t
 import { dockerSystem } from '../../../src/system/docker/docker.ts';
 import type { OpenSystem, System } from '../../../src/system/system.ts';
 import { Workplace } from '../../promises/ordeal.ts';
+import { requested } from '../../sampled.ts';
 import type { Profile } from '../conformance/server.ts';
 
-const wanted = (process.env['ORDEAL_ENDPOINTS'] ?? 'redis').split(',');
+const wanted = (requested('ORDEAL_ENDPOINTS') ?? 'redis').split(',');
 export const isSelected = (client: string): boolean => wanted.includes('all') || wanted.includes(client);
 
 const short = { nemesis: [], timeLimit: '1s', timeout: '20s', concurrency: '2', rate: 50 };

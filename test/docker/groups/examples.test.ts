@@ -3,6 +3,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { RunRecord } from '../../../src/outcome/record.ts';
 import { Workplace } from '../../promises/ordeal.ts';
+import { requested } from '../../sampled.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -16,7 +17,7 @@ const patroni = [
   ['patroni', 'SYNCHRONOUS', 'false', [], ['lost-write']],
 ] as const;
 
-test.each([...zeromq, ...(process.env['ORDEAL_GROUPS'] === 'all' ? patroni : [])])(
+test.each([...zeromq, ...(requested('ORDEAL_GROUPS') === 'all' ? patroni : [])])(
   '%s with %s=%s',
   { timeout: 600_000 },
   async (example, variable, value, flags, findings) => {

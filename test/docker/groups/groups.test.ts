@@ -10,6 +10,7 @@ import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../src/history/event.ts';
 import type { RunRecord } from '../../../src/outcome/record.ts';
 import { Workplace } from '../../promises/ordeal.ts';
+import { requested } from '../../sampled.ts';
 
 const compose = fileURLToPath(new URL('compose.yaml', import.meta.url));
 const meta = { nodes: ['meta1', 'meta2', 'meta3'], clients: false, protocol: 'etcd', data: '/data' };
@@ -72,7 +73,7 @@ const cases = [
   },
 ];
 
-test.each(process.env['ORDEAL_GROUPS'] === 'all' ? cases : cases.slice(0, 1))(
+test.each(requested('ORDEAL_GROUPS') === 'all' ? cases : cases.slice(0, 1))(
   '$name',
   async ({ system, run, expected }) => {
     using workplace = new Workplace();

@@ -12,9 +12,10 @@ import { temporaryFolder } from '../../../src/cli/temporary-folder.ts';
 import { identify } from '../../../src/client/greet.ts';
 import { signatures } from '../../../src/client/signatures.ts';
 import { DockerCluster } from '../../../src/runtime/docker/cluster.ts';
+import { requested } from '../../sampled.ts';
 import { cells } from '../conformance/matrix.ts';
 
-const wanted = (process.env['ORDEAL_GREETINGS'] ?? 'etcd').split(',');
+const wanted = (requested('ORDEAL_GREETINGS') ?? 'etcd').split(',');
 const selected = signatures.flatMap(({ protocol, products }) => {
   const server = cells.find(cell => cell.server.client === protocol)?.server;
   return server && wanted.some(name => name === protocol || name === 'all')

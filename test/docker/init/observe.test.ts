@@ -5,6 +5,7 @@ import { expect, test, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { packageFile } from '../../../src/base/package-files.ts';
 import { Workplace } from '../../promises/ordeal.ts';
+import { requested } from '../../sampled.ts';
 
 const build = packageFile('src/system/redis/image');
 /** Neither the program nor its port can be read from this. */
@@ -74,7 +75,7 @@ test('two curl lines give a client, a data folder, a primary rule, and a gate wi
 });
 
 // Each workload that the server rejects takes 10 s, so this needs ORDEAL_GREETINGS=all.
-if (process.env['ORDEAL_GREETINGS'] === 'all')
+if (requested('ORDEAL_GREETINGS') === 'all')
   test('a server with only GET and SET gets rw-kv', { timeout: 600_000 }, async () => {
     const without = ['SADD', 'EVAL', 'EVALSHA', 'WATCH'].map(name => `--rename-command ${name} no-${name}`);
     const { exit, stderr, text } = await observed({ a: hidden(`--protected-mode no ${without.join(' ')}`) });
