@@ -110,7 +110,7 @@ export class Pods implements Disposable {
     if (refusal)
       throw unavailable(
         refusal,
-        'kubectl proxy opens WebSockets without proxy-url or HTTPS_PROXY, so it must reach the API server directly; otherwise run ordeal as a Job, with context: in-cluster',
+        'the API server must reach the kubelet, and be reachable without proxy-url or HTTPS_PROXY, which kubectl proxy ignores for WebSockets; or run ordeal as a Job, with context: in-cluster',
       );
   }
 
