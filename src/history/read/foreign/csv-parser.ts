@@ -1,4 +1,4 @@
-/** The CSV library, in a module of its own so that only a CSV file loads it. Import nothing but its types. */
+/** The CSV library, in a module of its own so that only an irregular CSV file loads it. Import nothing but its types. */
 import { parse } from 'csv-parse/sync';
 
 export interface Row {
@@ -7,12 +7,10 @@ export interface Row {
 }
 
 /** Throws an error with the number of `lines` read. */
-export function rowsOf(bytes: Buffer, delimiter: string, fromLine: number): readonly Row[] {
-  return parse(bytes, {
+export function rowsOf(text: string, delimiter: string): readonly Row[] {
+  return parse(text, {
     delimiter,
-    from_line: fromLine,
     record_delimiter: ['\r\n', '\n'],
-    bom: true,
     info: true,
     trim: true,
     relax_quotes: true,
