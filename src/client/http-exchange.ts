@@ -55,6 +55,8 @@ export async function exchange(given: Exchange): Promise<{ answer: HttpAnswer; c
   } catch (error) {
     throw mayBeDone ? withEffect(error) : error;
   }
+  // The missing part of an object may be an error.
+  if (answer.mayBeCut && /^\s*\{\s*("[^}]*)?$/.test(answer.body) && !onlyReads) throw cutOff(answer);
   const isDoubtful = answer.mayBeCut === true && dependsOnBody(given, answer);
   if (isDoubtful && onlyReads && !confirms(await send(request, target), answer)) throw cutOff(answer);
   const completion = given.interpret(answer);

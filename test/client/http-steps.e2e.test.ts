@@ -380,6 +380,21 @@ describe('a redirect', () => {
     expect(await redirectedWrite(307, { outcomes: 'ok: 200, fail: 307' })).toEqual(['fail']);
   });
 
+  test('302 after a POST is not repeated, and means what the description declares', async () => {
+    const port = await listening((_, response) => response.writeHead(302, { location: 'http://b:80/1' }).end());
+    const redirected = () => expect.unreachable();
+    const posted = async (outcomes: string) => {
+      await using client = await clientFor(put(outcomes).replace('PUT', 'POST'), port, { redirected });
+      return await ending(client, write);
+    };
+    expect(await posted('ok: 200')).toMatchObject({ type: 'info', errorCode: 'unlisted-status' });
+    expect(await posted('ok: 302')).toEqual({ type: 'ok' });
+    expect(await posted('ok: 200, wrong-node: {status: 302, value: {header: Location}}')).toMatchObject({
+      type: 'fail',
+      redirect: 'http://b:80/1',
+    });
+  });
+
   test('keeps a backslash in its path, so that a secret with one is still found', async () => {
     using _ = keepSecret('TOKEN', 'top\\secret');
     const heard = await redirectedWrite(307, { location: 'http://leader/top\\secret/x' });
@@ -396,4 +411,14 @@ describe('a redirect', () => {
     await using client = await clientFor(put('ok: 200'), port, { redirected });
     expect([(await ending(client, write)).type, asked]).toEqual(['info', 4]);
   });
+});
+
+test.each([
+  ['', 'ok'],
+  ['stored', 'ok'],
+  ['{"err', 'info'],
+])('a write that is ok by its status, with the body %j up to the end of the connection, is %s', async (body, type) => {
+  const port = await listening(request => request.resume().socket.end(`HTTP/1.0 200 OK\r\n\r\n${body}`));
+  await using client = await clientFor("\n  write: {request: 'PUT /{key}', ok: 200}", port);
+  expect((await ending(client, write)).type).toBe(type);
 });

@@ -3,17 +3,17 @@ import { forEachChild, type ParsedScript, parse, type SyntaxNode } from 'unbash'
 import { excerpt, invalid } from './invalid.ts';
 
 /** Prose may mention curl too, but not before an option, a variable or a URL. */
-const curlCommand = /(^|[;|&(]\s*)curl(\.exe)?(\s|$)|(^|[\s/`'"\\])curl(\.exe)?\s+([-\\^$'"]|\S*[:/]\S)/;
+const curlCommand = /(^|[;|&(]\s*)curl(\.exe)?(\s|$)|(^|\W)(curl|Curl|CURL)(\.exe)?\s+([-\\^$'"]|\S*[:/]\S)/;
 const assignment = /^(export\s+)?[A-Za-z_]\w*=/;
 
 /** `$`, `dev@laptop:~$`, `(venv) [dev@laptop app]$`, `dev@laptop app %`, `root@db:/#`, `/ #`, `❯` and `➜ app`. */
 const firstPrompt =
-  /^(?:(?:\(\S+\) )?(?:\[[^\]]*\]|\S+@\S+(?: \S+)?|[\w.-]+:\S+ \S+|[^\s'"=]*) ?[$%>❯λ»]\s+|(?:\[[^\]]*\]|[^\s'"=#]+|[/~]\S* )#\s+|➜\s.*?\s(?=curl\s))/;
+  /^(?:(?:\(\S+\) )?(?:\[[^\]]*\]|\S+@\S+(?: \S+)?|[\w.-]+:\S+ \S+|[^\s'"=]*) ?[$%>❯λ»](?:\s+|(?=curl\s))|(?:\[[^\]]*\]|[^\s'"=#]+|[/~]\S* )#\s+|➜\s.*?\s(?=curl\s))/;
 const rootPrompt = /^#\s+/;
 const nextPrompt = /^\s*(?:d?quote|heredoc|pipe|cmdand)?>(?: |$)/;
 
 export function scriptsIn(text: string): readonly ParsedScript[] {
-  const lines = text.replace(/^\ufeff/, '').split(/\r?\n/);
+  const lines = text.replace(/^\ufeff/, '').split(/\r?\n|\r$/);
   const scripts = scriptsAfter(firstPrompt, lines);
   // `#` begins a comment, unless that leaves nothing.
   return scripts.length > 0 ? scripts : scriptsAfter(rootPrompt, lines);
@@ -25,6 +25,7 @@ function scriptsAfter(prompt: RegExp, lines: readonly string[]): readonly Parsed
     const line = lines[at]?.trimStart() ?? '';
     const first = /^curl\s/.test(line) ? line : line.replace(prompt, '');
     if (first.startsWith('#')) continue;
+    rejectWindows(line);
     rejectWindows(first);
     if (curlCommand.test(first)) {
       const rest = withoutPrompts(lines.slice(at + 1), { hasPrompt: first !== line });

@@ -19,7 +19,8 @@ export interface CurlCall {
   readonly input: string | undefined;
 }
 
-const curlName = /(^|\/)curl(\.exe)?$/;
+/** macOS finds a program in any case. */
+const curlName = /(^|\/)curl(\.exe)?$/i;
 const plainHint = 'write each request as a plain curl command';
 
 export function callsIn({ commands }: ParsedScript, scope: Scope): readonly CurlCall[] {
