@@ -1,11 +1,12 @@
 /**
- * Every kind of operation of every workload, broken in each way while the others work. By default each kind gets one of its
- * defects; `ORDEAL_MATRIX_SEEDS` runs them all.
+ * Every kind of operation of every workload, broken in each way while the others work. In CI, the commit chooses one defect
+ * for each kind. `ORDEAL_MATRIX_SEEDS` sets the number of seeds.
  */
 import { describe, expect, test } from 'vitest';
 import { decisiveIn } from '../../src/checker/anomalies.ts';
 import type { BuiltInWorkload } from '../../src/workloads/built-in.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
+import { sampled } from '../sampled.ts';
 import { afterFault, defects, kindsOf, underLoad } from './operation-kinds.ts';
 import { runStore } from './run-store.ts';
 
@@ -35,13 +36,14 @@ const seconds: Record<string, number> = {
   'watch with name': 6,
   list_committed_offsets: 3,
 };
-const seedCount = process.env['ORDEAL_MATRIX_SEEDS'];
-const seeds = Array.from({ length: Number(seedCount ?? 1) }, (_, at) => String(at + 1));
+const seeds = Array.from({ length: Number(process.env['ORDEAL_MATRIX_SEEDS'] ?? 1) }, (_, at) => String(at + 1));
 const rows = workloads.flatMap(workload => kindsOf(workload).map(kind => ({ workload, kind })));
 
 describe.each(rows)('$workload.name: $kind', row => {
   const { workload, kind } = row;
-  for (const column of seedCount ? columns : [columns[rows.indexOf(row) % columns.length]!]) {
+  const cells = columns.map((_, position) => ({ workload: workload.name, kind, position }));
+  for (const { position } of sampled(1, cells)) {
+    const column = columns[position];
     const { defect, store, when } = column;
     const reason = exemption({ ...row, ...column });
     const title = `${defect} ${when === afterFault ? 'after a fault' : 'under load'}`;
