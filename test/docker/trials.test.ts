@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, test, vi } from 'vitest';
 import { systemClock } from '../../src/base/time.ts';
 import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
 import { connectEngine } from '../../src/runtime/docker/engine/engine.ts';
+import { HolderShell } from '../../src/runtime/docker/pod/holder-shell.ts';
 import { whyNoWrapper } from '../../src/runtime/docker/points/wrap.ts';
 import { tryEngine } from '../../src/runtime/docker/trials/trials.ts';
 import { textCluster, textPod } from './text-cluster.ts';
@@ -68,4 +69,13 @@ test.each([
   expect(await fixture.inside('n1', 'system', write)).toMatch(/^(?!tmpfs|dd:)\S+\s*$/);
   expect(cluster.capabilities.has('disk')).toBe(isLimited);
   expect(cluster.capabilities.has('wipe')).toBe(true);
+});
+
+test('where tmpfs rejects direct writes, a node that does not start gets the cure', async () => {
+  vi.spyOn(HolderShell.prototype, 'run').mockResolvedValueOnce('dd: Invalid argument');
+  const pod = () => ({ ...textPod, entrypoint: ['false'] });
+  await expect(textCluster({ nodes: ['n1'], pod })).rejects.toMatchObject({
+    code: 'NODE_NOT_READY',
+    hint: expect.stringContaining('data-on: disk'),
+  });
 });
