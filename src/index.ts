@@ -148,6 +148,7 @@ export type { Workload, WorkloadOptions } from './generator/workload.ts';
  */
 
 export type { Budget, Checker } from './checker/checker.ts';
+export type { Verified } from './checker/verified/verified.ts';
 export { linearizable } from './checker/linearizable/linearizable.ts';
 export type { FaultWindow, History, Operations } from './history/history.ts';
 

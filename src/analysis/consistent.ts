@@ -26,6 +26,8 @@ import { withinBounds } from '../checker/transactions/bounded-levels.ts';
 import { withoutInitialState } from '../checker/transactions/initial-state.ts';
 import { isolation } from '../checker/transactions/isolation.ts';
 import type { Level } from '../checker/transactions/levels.ts';
+import { keyedDataReadBack } from '../checker/verified/keyed-data.ts';
+import { everyResponse } from '../checker/verified/verified.ts';
 import { consistencyModels, refuseOtherData } from '../checker/consistency/levels.ts';
 
 export interface ConsistentOptions {
@@ -49,6 +51,11 @@ export function consistent(
     name: asked.join(','),
     summary: `the history is ${asked.join(' or ')}`,
     anomalies: asked.map(name => `not-${name}`),
+    verified: history => [
+      everyResponse('consistency', history),
+      everyResponse('integrity', history),
+      ...keyedDataReadBack(history, initial ?? chosen?.initial),
+    ],
     check(history, budget, announce) {
       const { functions } = history.operations;
       const extensions = [withInspections, withCounts, withReplacements];

@@ -8,6 +8,7 @@ import type { Importable } from '../base/imports.ts';
 import type { Key } from '../base/names.ts';
 import type { History } from '../history/history.ts';
 import type { Evidence } from './evidence.ts';
+import type { Verified } from './verified/verified.ts';
 import type { Violation } from './violations.ts';
 
 /** What a search may spend. */
@@ -115,6 +116,8 @@ export type CheckResult = {
   readonly levels?: readonly JudgedLevel[];
   /** Results of the system's own assertions and test commands. */
   readonly properties?: readonly Property[];
+  /** In the runs of an audit, what `Checker.verified` returned. */
+  readonly verified?: readonly Verified[];
 } & (
   | { readonly validity: 'valid'; readonly witness?: Witness }
   | {
@@ -154,4 +157,10 @@ export interface Checker extends Importable {
   /** By the name that a threshold has: `latency_p99`. */
   readonly metrics?: Readonly<Record<string, Metric>>;
   check(history: History, budget: Budget, announce?: Announce): CheckResult;
+  /**
+   * What `check` has verified in the history, apart from the anomalies in its result. Audits call it, and say that a guarantee
+   * held only if a checker has verified it.
+   * @default nothing; the verdict of the checker still counts
+   */
+  verified?(history: History, result: CheckResult): readonly Verified[];
 }

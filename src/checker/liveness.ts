@@ -12,6 +12,7 @@ import { createFlaws, type Flaw } from './flaws/flaws.ts';
 import { inMs } from './answer-times.ts';
 import { showError } from './frequent-error.ts';
 import { checkQuorum } from './quorum.ts';
+import type { Verified } from './verified/verified.ts';
 
 const checker = 'liveness';
 
@@ -36,7 +37,15 @@ export const liveness: Checker = {
   judgesEnd: true,
   anomalies: Object.keys(kinds),
   check,
+  verified,
 };
+
+function verified({ liveness: event }: History, { validity }: CheckResult): readonly Verified[] {
+  if (validity !== 'valid' || event?.probe.status !== 'probed') return [];
+  const served = [...event.probe.writes, ...event.probe.checks].filter(({ result }) => result === 'ok');
+  const nodes = new Set(served.map(({ node, servedBy = node }) => servedBy));
+  return [{ guarantee: 'recovery', count: nodes.size }];
+}
 
 function check(history: History): CheckResult {
   const probe = history.liveness?.probe;

@@ -102,7 +102,7 @@ export interface Workload extends Importable {
 export interface WorkloadAuditTraits {
   /** 1 for workloads that reveal most kinds of bugs, 3 for narrow ones. @default 2, or 3 if it borrows its operations */
   readonly rank?: 1 | 2 | 3;
-  /** What a pass shows besides integrity, convergence and recovery. @default durability, and consistency if it has a model */
+  /** @deprecated Ignored. Checkers say what they have verified; see `Checker.verified`. */
   readonly checks?: readonly Guarantee[];
   /** Whether its operations are `read`, `write` and `cas` of numbers, which can be padded to any size. */
   readonly canPadValues?: boolean;

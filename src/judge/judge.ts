@@ -56,6 +56,8 @@ export interface JudgeRequest {
   readonly expectation?: Expectation;
   /** Signatures with an active quarantine entry. The judge removes the responses behind them and checks the rest again. */
   readonly excused?: readonly string[];
+  /** Whether each result lists what its checker has verified, which takes another pass over the history. @default false */
+  readonly listsVerified?: boolean;
 }
 
 /**
@@ -100,6 +102,7 @@ export function taskOf(request: JudgeRequest): { readonly task: JudgeTask; reado
     checkers: checkers?.map(nameOf) ?? null,
     bail: bail && excused.length === 0,
     excused,
+    listsVerified: request.listsVerified ?? false,
     expectation,
     imports: own.map(object => importOf(isModel(object) ? 'model' : 'checker', object)),
     budget,

@@ -26,6 +26,7 @@ import { confirmed, otherReadings, settledHeader } from './adapters/other-readin
 import { modelHint } from './adapters/vocabulary.ts';
 import { diagnoseRemainder } from './remainder.ts';
 import type { JudgeTask, ResultStep } from './task.ts';
+import { withVerified } from './verified.ts';
 import { wellFormed } from './well-formed.ts';
 
 export type { BankRules, JudgeTask, Reading } from './task.ts';
@@ -90,9 +91,10 @@ export function* judgingHistory(
       if (!others.some(({ questions }) => questions.includes(early.validity)))
         task.onDecided?.(resultStep(history, early));
     });
-    const result = confirmed(found, others, (other, itsTask) =>
+    const settled = confirmed(found, others, (other, itsTask) =>
       resultOf(checkerByName(name, { ...itsTask, bail: true }), other, itsTask),
     );
+    const result = task.listsVerified ? withVerified(settled, checker, history) : settled;
     results.push(result);
     yield resultStep(history, result);
   }

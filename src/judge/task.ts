@@ -35,6 +35,8 @@ export interface JudgeTask {
   readonly expectation: Expectation;
   /** Signatures with an active quarantine entry. */
   readonly excused?: readonly string[];
+  /** Whether results get the facts of `Checker.verified`. */
+  readonly listsVerified?: boolean;
   /** Models and checkers that are not in a catalogue. */
   readonly imports: readonly Import[];
   /** For each checker. */

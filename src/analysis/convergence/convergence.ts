@@ -30,6 +30,7 @@ import { atNode, moment, showKey } from '../../checker/flaws/words.ts';
 import { lackingElements } from '../../checker/convergence/compare-answers.ts';
 import { finalOperations, finalStatements, lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { confirmedFollowers, leadershipIn } from '../../checker/convergence/followers.ts';
+import type { Verified } from '../../checker/verified/verified.ts';
 import { findSilence, type Silence, type Unreadable } from './silence.ts';
 import {
   createStandings,
@@ -60,6 +61,7 @@ export const convergence: Checker = {
   },
   anomalies: Object.keys(kinds),
   check,
+  verified,
 };
 
 function check(history: History): CheckResult {
@@ -128,6 +130,12 @@ function check(history: History): CheckResult {
   const count = elementsOrKeys(differing, asked.every(({ key }) => key === null) ? kind : 'other');
   const others = silent.length === 0 ? '' : `, and ${countOf(silent.length, 'silent replica')}`;
   return { ...result, summary: `the replicas disagree${count === null ? '' : ` on ${count}`}${others}` };
+}
+
+/** A single replica has nothing to agree with. */
+function verified(history: History, { validity, stats }: CheckResult): readonly Verified[] {
+  const count = Math.max(Number(stats['copies']), mostServers(history));
+  return validity === 'valid' && count > 1 ? [{ guarantee: 'convergence', count }] : [];
 }
 
 /** The most nodes that served the same final read themselves. */

@@ -10,6 +10,8 @@ import type { Checker } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { withoutFollowers } from '../../checker/convergence/followers.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
+import { totalsReadBack } from '../../checker/verified/read-back.ts';
+import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import { rollbacksIn } from '../../history/backups.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -42,10 +44,11 @@ export const bank: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified,
 });
 
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
-  const beginsEmpty = (history.header.operationsOf ?? history.header.workload) === 'bank';
+  const beginsEmpty = hasEmptyStart(history);
   const statements = statementsIn(history, flaws);
   if (history.bank) checkRules(statements, history.bank, flaws);
   const attempts = [...history.operations].filter(({ f, outcome }) => f === 'transfer' && outcome !== 'fail');
@@ -142,4 +145,25 @@ function cancelOut(transfers: readonly Transfer[], used: ReadonlySet<string>): b
 function omitsAccount({ input }: Operation, used: ReadonlySet<string>): boolean {
   const named = Array.isArray(input) && new Set(input.map(accountName));
   return named && [...used].some(account => !named.has(account));
+}
+
+/** Balances show transfers only if the accounts began empty. */
+function verified(history: History): readonly Verified[] {
+  const operations = [...history.operations];
+  const transfers = hasEmptyStart(history) ? (parseTransfers(operations.filter(({ f }) => f === 'transfer')) ?? []) : [];
+  const used = new Set(transfers.flatMap(({ from, to }) => [from, to]));
+  const snapshots = operations
+    .filter(({ f, outcome, output }) => f === 'read' && outcome === 'ok' && balancesIn(output))
+    .map(operation => ({ operation, balances: balancesOf(operation, used) }));
+  const accounts = Array.from(used, account => ({
+    additions: transfers
+      .map(transfer => ({ operation: transfer.operation, amount: effectOn(account, transfer) }))
+      .filter(({ amount }) => amount !== 0),
+    reads: snapshots.map(({ operation, balances }) => ({ operation, value: balances?.get(account) ?? 0 })),
+  }));
+  return [everyResponse('consistency', history), ...totalsReadBack(history, accounts)];
+}
+
+function hasEmptyStart({ header }: History): boolean {
+  return (header.operationsOf ?? header.workload) === 'bank';
 }

@@ -15,6 +15,8 @@ import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { totalsReadBack } from '../../checker/verified/read-back.ts';
+import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { silentNodes } from '../shared/ending.ts';
@@ -38,6 +40,7 @@ export const casCounter: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified,
 });
 
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
@@ -141,4 +144,14 @@ function older(before: Given, operation: Given): Flaw {
     `${atNode(operation)} responded to ${operation.f} with ${operation.output}, ` +
     `although ${before.f === 'read' ? 'a read' : 'an increment'} had returned ${before.output} before that request: by ${atNode(before)}.`;
   return { explanation, operations: [before.id, operation.id] };
+}
+
+function verified(history: History): readonly Verified[] {
+  const operations = [...history.operations];
+  const counts = operations.filter(({ outcome }) => outcome === 'ok').filter(givesCount);
+  const total = {
+    additions: operations.filter(({ f }) => f === 'increment').map(operation => ({ operation, amount: 1 })),
+    reads: counts.map(operation => ({ operation, value: numberOf(operation) })),
+  };
+  return [everyResponse('consistency', history), ...totalsReadBack(history, [total])];
 }

@@ -19,7 +19,6 @@ const readShare = 0.2;
 export const casCounter: BuiltInWorkload = {
   name: 'cas-counter',
   summary: 'a counter that is increased by compare-and-set; no two clients may get the same number',
-  audit: { checks: ['durability', 'consistency'] },
   functions: ['increment', 'read'],
   unconditionalWrite: 'increment',
   readFunctions: ['read'],

@@ -9,7 +9,7 @@ import { probe } from './probe.ts';
 export const echo: BuiltInWorkload = {
   name: 'echo',
   summary: 'sends strings; every response must be the string that was sent',
-  audit: { rank: 3, checks: [] },
+  audit: { rank: 3 },
   functions: ['echo'],
   unconditionalWrite: 'echo',
   readFunctions: [],

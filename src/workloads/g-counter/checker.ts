@@ -17,6 +17,8 @@ import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, finalReads, leftOut } from '../../checker/flaws/words.ts';
 import { requireExactSums } from '../../checker/parts/as-meant.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { totalsReadBack } from '../../checker/verified/read-back.ts';
+import type { Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { counter as model } from '../../model/counter.ts';
@@ -38,6 +40,7 @@ export const counter: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified,
 });
 
 /** Nobody adds up more numbers by hand; then only the read is cited. */
@@ -223,4 +226,15 @@ function selection(open: readonly Addition[], sums: RunningSums): string {
   const deltas = deltasOf(open).map(String);
   if (deltas.length === 1) return `0 or ${deltas[0]}`;
   return `any subset of ${enumerate(deltas)}`;
+}
+
+function verified(history: History): readonly Verified[] {
+  const operations = [...history.operations];
+  const additions = operations.filter(({ f }) => f === 'add');
+  const reads = operations.filter(({ f, outcome }) => f === 'read' && outcome === 'ok').filter(isNumberRead);
+  const total = {
+    additions: additions.map(operation => ({ operation, amount: Number(operation.input) })),
+    reads: reads.map(operation => ({ operation, value: operation.output ?? 0 })),
+  };
+  return totalsReadBack(history, [total]);
 }

@@ -18,6 +18,8 @@ import type { Checker } from '../../checker/checker.ts';
 import { addPhantom } from '../../checker/flaws/answers.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
+import { valuesReadBack } from '../../checker/verified/read-back.ts';
+import type { Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { finalAnswers, nothingWritten, withAdvice } from '../shared/ending.ts';
@@ -44,6 +46,7 @@ export const set: Checker = workloadChecker({
   kinds: setKinds,
   operations: operationTypes,
   check,
+  verified: elementsReadBack,
 });
 
 type SetFlaws = Flaws<keyof typeof setKinds>;
@@ -192,4 +195,13 @@ function vanished(element: SetElement, sighting: Operation, missing: readonly Se
     operations: [...addition, sighting.id, ...missing.map(read => read.operation.id)],
     variant: 'final',
   };
+}
+
+/** Nothing is ever removed, so the final reads show all that any read does. */
+export function elementsReadBack(history: History): readonly Verified[] {
+  const finals = new Set(finalAnswers(history, ['read'], ({ output }) => Array.isArray(output)).map(({ id }) => id));
+  return valuesReadBack(history, {
+    written: ({ f, input }) => (f === 'read' ? [] : [input]),
+    shown: ({ id, output }) => (finals.has(id) ? (output as readonly unknown[]) : []),
+  });
 }

@@ -2,9 +2,11 @@
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { Flaws, Kind } from '../../checker/flaws/flaws.ts';
+import { valuesReadBack } from '../../checker/verified/read-back.ts';
+import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { consumerFunctions } from '../kafka/operations.ts';
+import { consumerFunctions, messagesByLog } from '../kafka/operations.ts';
 import { finalAnswers, isUnmarked, nothingWritten } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { type AtomicityKind, judgeAtomicity } from './atomicity.ts';
@@ -43,6 +45,7 @@ export const checker: Checker = workloadChecker({
   kinds,
   operations: { ...operationTypes, ...Object.fromEntries(consumerFunctions.map(f => [f, {}])) },
   check,
+  verified,
 });
 
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
@@ -85,4 +88,12 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
         ? `no read reached ${countOf(unread, 'committed message')}, which may be lost or behind an open transaction`
         : (noEnd ?? nothingWritten(written.length) ?? idleGroup ?? (isWaived ? null : lag)),
   };
+}
+
+function verified(history: History): readonly Verified[] {
+  const readBack = valuesReadBack(history, {
+    written: operation => (operation.f === 'transact' ? requestOf(operation).send : []),
+    shown: ({ f, output }) => (f === 'read' || f === 'poll' ? messagesByLog(output) : []),
+  });
+  return [everyResponse('consistency', history), ...readBack];
 }

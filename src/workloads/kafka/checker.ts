@@ -21,6 +21,8 @@
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { Flaws, Kind } from '../../checker/flaws/flaws.ts';
+import { valuesReadBack } from '../../checker/verified/read-back.ts';
+import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import { nothingWritten } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
@@ -28,7 +30,7 @@ import { requireMember } from '../shared/shape.ts';
 import { type CommitKind, judgeCommits } from './commits.ts';
 import { observeLogs } from './observations.ts';
 import { judgeOffsets, type OffsetKind } from './offsets.ts';
-import { consumerFunctions, operationTypes } from './operations.ts';
+import { consumerFunctions, messagesByLog, operationTypes } from './operations.ts';
 import { judgeOrder, judgePhantoms, type PollKind } from './polls.ts';
 import { judgeSkips, type SkipKind } from './skips.ts';
 import { judgeUnseen, type UnseenKind } from './unseen.ts';
@@ -58,6 +60,7 @@ export const kafka: Checker = workloadChecker({
   kinds,
   operations: { ...operationTypes, ...Object.fromEntries(consumerFunctions.map(f => [f, {}])) },
   check,
+  verified,
 });
 
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
@@ -80,4 +83,12 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     missing:
       polls === 0 ? 'no poll succeeded, so the contents of the logs are unknown' : (open ?? nothingWritten(sends)),
   };
+}
+
+function verified(history: History): readonly Verified[] {
+  const readBack = valuesReadBack(history, {
+    written: ({ f, key, input }) => (f === 'send' ? [[String(key), input]] : []),
+    shown: ({ f, output }) => (f === 'poll' ? messagesByLog(output) : []),
+  });
+  return [everyResponse('consistency', history), ...readBack];
 }

@@ -32,6 +32,13 @@ export function isBatch(value: unknown): value is readonly (readonly [offset: nu
   return Array.isArray(value) && value.every(pair => Array.isArray(pair) && pair.length === 2 && isOffset(pair[0]));
 }
 
+/** The messages in the response to a poll, each with its log. */
+export function messagesByLog(output: unknown): readonly (readonly [log: string, message: unknown])[] {
+  return Object.entries(isJsonObject(output) ? output : {}).flatMap(([log, batch]) =>
+    isBatch(batch) ? batch.map(([, message]) => [log, message] as const) : [],
+  );
+}
+
 export function isCommitted(value: unknown): value is Readonly<Record<string, number | null>> {
   return isJsonObject(value) && Object.values(value).every(offset => offset === null || Number.isSafeInteger(offset));
 }

@@ -27,7 +27,6 @@ const commitShare = 0.1;
 export const kafka: BuiltInWorkload = {
   name: 'kafka',
   summary: 'append-only logs with offsets; no acknowledged message may be lost, moved or duplicated',
-  audit: { checks: ['durability', 'consistency'] },
   functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'],
   unconditionalWrite: 'send',
   readFunctions: ['poll', 'list_committed_offsets'],

@@ -13,12 +13,14 @@ import type { Checker } from '../../checker/checker.ts';
 import { addPhantom } from '../../checker/flaws/answers.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, moment } from '../../checker/flaws/words.ts';
+import { valuesReadBack } from '../../checker/verified/read-back.ts';
+import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { checkEndless, overdueLease } from './late-expiry.ts';
 import { type Lease, leaseOf, promiseAt } from './lease.ts';
-import { operationTypes } from './operations.ts';
+import { isId, operationTypes } from './operations.ts';
 import { checkRefusals } from './refusals.ts';
 
 const kinds = {
@@ -49,6 +51,7 @@ export const lease: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified,
 });
 
 function check(history: History, flaws: Found): Conclusion {
@@ -135,4 +138,12 @@ function checkExpiry(each: Lease, clockFaults: readonly FaultWindow[], flaws: Fo
       `${promise === grant ? '' : ', and every renewal was in time'}.`,
     operations: [...new Set([grant.id, promise.id, miss.id])],
   }));
+}
+
+function verified(history: History): readonly Verified[] {
+  const readBack = valuesReadBack(history, {
+    written: ({ f, key }) => (f === 'grant-lease' ? [key] : []),
+    shown: ({ f, key, output }) => (f === 'read-lease' && isId(output) ? [key] : []),
+  });
+  return [everyResponse('consistency', history), ...readBack];
 }

@@ -18,6 +18,7 @@ import type { Checker } from '../../checker/checker.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, moment } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { everyResponse } from '../../checker/verified/verified.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -40,6 +41,7 @@ export const lock: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified: history => [everyResponse('consistency', history)],
 });
 
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {

@@ -33,6 +33,7 @@ import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { addPhantom } from '../../checker/flaws/answers.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey, showRequest } from '../../checker/flaws/words.ts';
+import { keyedDataReadBack } from '../../checker/verified/keyed-data.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -59,6 +60,7 @@ export const overwritten: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified: keyedDataReadBack,
 });
 
 type OverwrittenFlaws = Flaws<keyof typeof kinds>;

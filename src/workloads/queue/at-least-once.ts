@@ -18,6 +18,8 @@ import type { Checker } from '../../checker/checker.ts';
 import { confirmedFollowers } from '../../checker/convergence/followers.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode } from '../../checker/flaws/words.ts';
+import { valuesReadBack } from '../../checker/verified/read-back.ts';
+import type { Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { finalAnswers, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
@@ -37,6 +39,7 @@ export const atLeastOnce: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified,
 });
 
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
@@ -108,4 +111,11 @@ function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Fl
     explanation: `${loss}, and in the end the queue was empty: nothing was left after the ${last.length === 1 ? 'response' : 'responses'} of ${enumerate(last.map(atNode))}.`,
     operations: [...new Set([...enqueues, ...deliveries, ...last].map(({ id }) => id))],
   };
+}
+
+function verified(history: History): readonly Verified[] {
+  return valuesReadBack(history, {
+    written: ({ f, input }) => (f === 'enqueue' ? [input] : []),
+    shown: ({ f, output = null }) => (f === 'dequeue' && output !== null ? [output] : []),
+  });
 }

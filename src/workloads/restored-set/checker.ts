@@ -14,11 +14,13 @@ import { countOf, enumerate, showCount, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showRequest } from '../../checker/flaws/words.ts';
+import type { Verified } from '../../checker/verified/verified.ts';
 import { backupsAndRestores, restoreKind, type Rollback, rollbacksIn } from '../../history/backups.ts';
 import { nameFault } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import {
+  elementsReadBack,
   finalSetReads,
   findWrongAnswers,
   kindOfLoss,
@@ -43,6 +45,7 @@ export const restore: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified,
 });
 
 /** An element that was added once and acknowledged, with the final reads that lack it and those that have it. */
@@ -136,4 +139,12 @@ function notKept(added: Added, rollbacks: readonly Judged[]): Flaw {
     explanation: `${explanation}\n${why}`,
     operations: [...operations, ...(later ? [later.id] : [])],
   };
+}
+
+/** A restore brings back what an earlier fault may have destroyed. */
+function verified(history: History): readonly Verified[] {
+  const own = backupsAndRestores(history);
+  const restored = Math.max(-1, ...own.map(({ end }) => end));
+  const masked = history.faults.filter(window => window.begin < restored && !own.includes(window));
+  return elementsReadBack(history).filter(fact => !masked.some(({ fault }) => fault.id === fact.fault));
 }

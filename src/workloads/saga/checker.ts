@@ -11,10 +11,12 @@ import { dirtyRead, wrongAnswer } from '../../checker/flaws/answers.ts';
 import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode } from '../../checker/flaws/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
+import { valuesReadBack } from '../../checker/verified/read-back.ts';
+import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { finalsBegin, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
+import { finalAnswers, finalsBegin, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { requireMember } from '../shared/shape.ts';
 import { isSteps, operationTypes } from './operations.ts';
@@ -33,6 +35,7 @@ export const saga: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified,
 });
 
 type SagaFlaws = Flaws<keyof typeof kinds>;
@@ -193,4 +196,13 @@ function lost(start: Operation, services: readonly Service[]): Flaw {
     explanation: `${acknowledged(start)}, but in the end no service has executed or undone it: not ${enumerate(services.map(({ read }) => atNode(read)))}.`,
     operations: [start.id, ...services.map(({ read }) => read.id)],
   };
+}
+
+function verified(history: History): readonly Verified[] {
+  const finals = new Set(finalAnswers(history, ['read'], ({ output }) => isSteps(output)).map(({ id }) => id));
+  const readBack = valuesReadBack(history, {
+    written: ({ f, input }) => (f === 'start' ? [input] : []),
+    shown: ({ id, output }) => (finals.has(id) && isSteps(output) ? output.map(Math.abs) : []),
+  });
+  return [everyResponse('consistency', history), ...readBack];
 }

@@ -20,7 +20,6 @@ import { probe } from './probe.ts';
 export const saga: BuiltInWorkload = {
   name: 'saga',
   summary: 'sagas with one step in each of several services; each step is executed once, or all are undone',
-  audit: { checks: ['durability', 'consistency'] },
   functions: ['start', 'read'],
   readFunctions: ['read'],
   answers: 'other',

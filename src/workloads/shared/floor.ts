@@ -12,6 +12,7 @@
 import type { Budget, Checker } from '../../checker/checker.ts';
 import { wrongAnswer } from '../../checker/flaws/answers.ts';
 import { createFlaws, type Flaw, type Flaws, type Kind } from '../../checker/flaws/flaws.ts';
+import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import { checkEachKey, hasIndependentKeys } from './independent-keys.ts';
 import type { OperationTypes } from './operation-types.ts';
@@ -34,6 +35,8 @@ interface Definition<K extends string> extends Pick<Checker, 'name' | 'summary' 
   readonly operations: OperationTypes | ((history: History) => OperationTypes);
   /** Skips malformed responses, which are already reported. */
   readonly check: (history: History, flaws: Flaws<NoInfer<K>>, budget: Budget) => Conclusion;
+  /** Besides the integrity that rules 1 and 2 verify. @default nothing else */
+  readonly verified?: (history: History) => readonly Verified[];
 }
 
 /** The checker throws `UNSUPPORTED_OPERATION`. */
@@ -41,12 +44,14 @@ export function workloadChecker<K extends string>({
   kinds,
   operations,
   check,
+  verified = () => [],
   ...description
 }: Definition<K>): Checker {
   const allKinds = { ...kinds, ...malformedKind };
   return {
     ...description,
     anomalies: Object.keys(allKinds),
+    verified: history => [everyResponse('integrity', history), ...verified(history)],
     check(history, budget) {
       const types = typeof operations === 'function' ? operations(history) : operations;
       const functions = Object.keys(types);

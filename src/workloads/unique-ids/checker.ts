@@ -8,6 +8,7 @@ import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode } from '../../checker/flaws/words.ts';
+import { everyResponse } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -24,6 +25,7 @@ export const uniqueIds: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified: history => [everyResponse('consistency', history)],
 });
 
 function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {

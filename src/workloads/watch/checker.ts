@@ -3,10 +3,14 @@
  * part of that log, and the final listings show its end.
  */
 import { groupBy } from '../../base/group-by.ts';
+import { isJsonObject } from '../../base/json-object.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
+import { valuesReadBack } from '../../checker/verified/read-back.ts';
+import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
 import { isEvent } from '../../history/watch.ts';
 import { finalAnswers, nothingWritten } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
@@ -28,6 +32,7 @@ export const watch: Checker = workloadChecker({
   kinds,
   operations: operationTypes,
   check,
+  verified,
 });
 
 function check(history: History, flaws: WatchFlaws): Conclusion {
@@ -78,4 +83,21 @@ function check(history: History, flaws: WatchFlaws): Conclusion {
     doubt: directories.flatMap(({ silences }) => silences)[0] ?? null,
     missing: stats.events === 0 ? 'no watch delivered an event' : (nothingWritten(stats.writes) ?? notLive),
   };
+}
+
+function verified(history: History): readonly Verified[] {
+  const readBack = valuesReadBack(history, { written: entriesPut, shown: entriesShown });
+  return [everyResponse('consistency', history), ...readBack];
+}
+
+function entriesPut(operation: Operation): readonly unknown[] {
+  return partsOf(operation).flatMap(({ f, key, input }) =>
+    f === 'put-entry' && isJsonObject(input) ? [[key, input['name'], input['value']]] : [],
+  );
+}
+
+/** A watch may deliver what it had buffered before a fault, so only listings count. */
+function entriesShown({ f, key, output }: Operation): readonly unknown[] {
+  if (f !== 'list-entries' || !isListing(output)) return [];
+  return Object.entries(output).map(([name, { value }]) => [key, name, value]);
 }

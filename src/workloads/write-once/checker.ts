@@ -12,6 +12,7 @@ import { withoutFollowers } from '../../checker/convergence/followers.ts';
 import { addPhantom } from '../../checker/flaws/answers.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import { keyedDataReadBack } from '../../checker/verified/keyed-data.ts';
 import { bulkDeletedKeys } from '../../history/bulk-delete.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -36,6 +37,7 @@ export const readBack: Checker = workloadChecker({
   kinds,
   operations,
   check,
+  verified: keyedDataReadBack,
 });
 
 /** A key whose last acknowledged write no replica showed. */
