@@ -3,11 +3,14 @@
  * `inputs/`. The name defaults to the version. Run it once for each release, and never edit its output.
  */
 import assert from 'node:assert/strict';
-import { spawnSync } from 'node:child_process';
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
+import { spawn, spawnSync } from 'node:child_process';
+import { once } from 'node:events';
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, realpathSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
-import { dirname, join, resolve } from 'node:path';
+import { dirname, join, relative, resolve } from 'node:path';
+import { setTimeout } from 'node:timers/promises';
 import { storesOf } from './containers.mjs';
+import { reportsOf } from './endings.mjs';
 import { namesOf, readJson } from './names.mjs';
 import { signaturesOf } from './signatures.mjs';
 
@@ -48,8 +51,47 @@ function run(name, exit, flags, store) {
 
 /** A whole output directory, without the pages that `ordeal report` makes from it. */
 function saveOutput(name) {
-  const filter = path => !/(\.html|\/latest)$/.test(path);
+  const filter = path => !/(\.html|\/latest|\.owner)$/.test(path);
   cpSync(join(cwd, name), join(target, name), { recursive: true, filter });
+}
+
+/** Sends the signal when the second episode has recorded some operations. */
+async function stopAudit(out, signal) {
+  const line = `audit healthy.yaml -w g-set --fault pause --episodes 2 --jobs 1 --out ${out}`;
+  const child = spawn(process.execPath, [join(root, bin.ordeal), ...line.split(' ')], { cwd, stdio: 'ignore' });
+  const runs = join(cwd, out, 'runs');
+  const isUnderWay = () => {
+    const history = existsSync(runs) && join(runs, readdirSync(runs).toSorted()[1] ?? 'none', 'history.jsonl');
+    return history && existsSync(history) && readFileSync(history, 'utf8').includes('"type":"ok"');
+  };
+  while (!isUnderWay()) await setTimeout(20);
+  child.kill(signal);
+  await once(child, 'exit');
+}
+
+async function recordEndings() {
+  ordeal(0, 'run healthy.yaml --checker ./throws-once.mjs --retry-errors 1 --out endings/retried');
+  ordeal(1, 'run rechecked.yaml --out endings/rechecked');
+  await stopAudit('endings/killed', 'SIGKILL');
+  await stopAudit('endings/interrupted', 'SIGINT');
+  await stopAudit('endings/resumed', 'SIGINT');
+  ordeal(0, 'audit --resume --out endings/resumed');
+  for (const shard of [1, 2])
+    ordeal(1, `audit lossy.yaml -w g-set --fault none --episodes 2 --bail --shard ${shard}/2 --out endings/sharded`);
+  ordeal(0, 'run healthy.yaml --episodes 2 --shard 1/2 --out endings/lost-shard');
+  saveOutput('endings');
+  const outputs = [
+    ...readdirSync(join(target, 'endings')).map(name => join(target, 'endings', name)),
+    ...['0.1.0/recorded/runs', '1.0.0/recorded/runs', '78aa48f9/recorded/audit', '78aa48f9/recorded/shards'].map(path =>
+      join(import.meta.dirname, path),
+    ),
+  ];
+  const inputs = join(import.meta.dirname, 'inputs');
+  const reports = outputs.map(output => [
+    relative(import.meta.dirname, output),
+    reportsOf(join(root, bin.ordeal), { inputs, output }),
+  ]);
+  saveTable('endings.json', Object.fromEntries(reports));
 }
 
 const names = namesOf(root);
@@ -75,6 +117,7 @@ if ('ordeal audit' in names) {
   for (const shard of [1, 2]) ordeal(0, `run healthy.yaml --episodes 2 --shard ${shard}/2 --out shards/${shard}`);
   saveOutput('shards');
 }
+if (names['ordeal audit']?.includes('--resume')) await recordEndings();
 for (const system of ['http.yaml', 'command.yaml', 'etcd', 'redis', 'redis-sentinel', 'zookeeper']) {
   ordeal(69, `run ${system} --seed 1 --time-limit 8s --out ${system}.out`);
   save(`plans/${system.replace('.yaml', '')}.json`, readFileSync(join(cwd, `${system}.out/latest/plan.json`), 'utf8'));
