@@ -68,7 +68,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     ],
     why: 'a run does not know how it will be judged or reported',
   },
-  ...each(['outcome', 'report'], {
+  ...each(['outcome', 'journal', 'report'], {
     mayImport: [
       'base',
       'history',
@@ -82,6 +82,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
       'judge',
       'run',
       'outcome',
+      'journal',
     ],
     why: 'a verdict and a report are functions of what was recorded',
   }),
@@ -104,7 +105,19 @@ const machine: Readonly<Record<string, readonly string[]>> = {
   'node:net': ['history', 'runtime', 'client', 'system'],
   'node:http': ['runtime', 'client', 'system'],
   'node:worker_threads': ['checker', 'runtime', 'judge'],
-  'node:fs': ['base', 'history', 'application', 'runtime', 'system', 'run', 'report', 'config', 'session', 'cli'],
+  'node:fs': [
+    'base',
+    'history',
+    'application',
+    'runtime',
+    'system',
+    'run',
+    'journal',
+    'report',
+    'config',
+    'session',
+    'cli',
+  ],
 };
 
 interface Import {
@@ -150,12 +163,13 @@ describe('the architecture', () => {
     expect(offences).toEqual([]);
   });
 
-  test('reports and verdicts take only types from a run, so that a report opens quickly', () => {
+  test('reports and verdicts take only types and the paths of its files from a run, so that a report opens quickly', () => {
     const offences = files
-      .filter(({ folder }) => ['outcome', 'report'].includes(folder))
+      .filter(({ folder }) => ['outcome', 'journal', 'report'].includes(folder))
       .flatMap(({ path, imports }) =>
         imports
           .filter(({ target, isTypeOnly }) => /^(run|judge|runtime)\//.test(target) && !isTypeOnly)
+          .filter(({ target }) => target !== 'run/run-directory.ts')
           .map(({ target }) => `${path} imports more than types from ${target}`),
       );
     expect(offences).toEqual([]);
@@ -184,7 +198,7 @@ describe('the architecture', () => {
     expect(linesWith(compared).filter(line => /^(session|audit|cli)\//.test(line))).toEqual([]);
     // `client` and `replay` test a program, and have no run to decide.
     const exits = linesWith(/exitCode\.(fail|vacuous|limit)\b/);
-    expect(exits.filter(line => !/^(outcome\/|cli\/(client|replay)\.ts)/.test(line))).toEqual([]);
+    expect(exits.filter(line => !/^(outcome\/|journal\/|cli\/(client|replay)\.ts)/.test(line))).toEqual([]);
   });
 
   test('the outcome depends on no clock, and config does not import report', () => {

@@ -10,6 +10,8 @@ const longFiles = [
   'system/toy/episodes.e2e',
   'broken-stores/matrix.e2e',
   'audit/gate.e2e',
+  'audit/evidence.e2e',
+  'audit/evidence.e2e',
   'package/package.e2e',
   'docker/systems',
   'docker/toggles',

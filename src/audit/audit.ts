@@ -9,20 +9,21 @@ import { present } from '../base/assert.ts';
 import { Random } from '../base/random.ts';
 import { withPlan } from '../config/plan/plan-run.ts';
 import { type FailoverTimes, failoverLimitMs, untilFailover } from '../fault/until-failover.ts';
-import { factsOf } from '../report/journal/journal.ts';
-import type { EntryOf } from '../report/journal/schema.ts';
+import { factsOf } from '../journal/journal.ts';
+import type { EntryOf } from '../journal/schema.ts';
+import type { Plan } from '../run/plan.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import { readPoints } from '../runtime/points.ts';
-import type { CaseOutcome } from '../session/cases.ts';
+import { type CaseOutcome, suspectsOf } from '../session/case.ts';
 import type { Shard } from '../session/episodes/draw.ts';
 import { type EpisodeSource, type EpisodesOptions, runEpisodes } from '../session/episodes/episodes.ts';
-import { suspectsOf } from '../session/journal/execution.ts';
-import type { JournalWriter } from '../session/journal/journal.ts';
+import type { JournalWriter } from '../session/journal/writer.ts';
+import type { FailingPlan } from '../session/keep-plan.ts';
 import { everyOutcome } from '../session/mix/outcomes.ts';
-import type { PooledCase } from '../session/pool/pool.ts';
+import type { PooledCase } from '../session/pool/pooled-case.ts';
 import { DataAndLoadSampler } from './data-and-load.ts';
 import { Feedback } from './feedback.ts';
-import { investigate, type Lead, type ShrunkPlan } from './investigate.ts';
+import { investigate, type Lead } from './investigate.ts';
 import { Planner } from './planner/planner.ts';
 import type { Episode } from './planner/space.ts';
 import { PointCoverage } from './point-coverage.ts';
@@ -41,7 +42,7 @@ export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'
   readonly timeIsUp: AbortSignal;
   readonly leftMs: () => number;
   readonly onOutcome: (outcome: CaseOutcome) => void;
-  readonly onShrunk: (plan: ShrunkPlan) => void;
+  readonly onShrunk: (plan: FailingPlan, original: Plan) => void;
   readonly onNotice: (sentence: string) => void;
 }
 
@@ -173,10 +174,13 @@ export class Audit implements EpisodeSource {
       ...probes.map(planned => probe(planned, { ...options, name, signal: timeIsUp })),
     ]);
     const whyNot = new Map(probes.map(({ plan }, at) => [plan.workload, reasons[at]]));
-    for (const [workload, reason] of whyNot) if (reason !== null) this.planner.avoid({ workload });
+    for (const [workload, probed] of whyNot) if (probed?.unavailable !== null) this.planner.avoid({ workload });
     for (const entry of journal.entries.slice(since))
       if (entry.type === 'run' && entry.role === 'probe' && entry.result.name === name) feedback.take(entry);
-    const probed = workloads.map(each => ({ ...each, unavailable: whyNot.get(each.name) ?? each.unavailable }));
+    const probed = workloads.map(each => ({
+      ...each,
+      unavailable: whyNot.get(each.name)?.unavailable ?? each.unavailable,
+    }));
     this.survey = { ...this.survey, probes: [], workloads: probed };
     journal.append({ ...present(factsOf(journal).audits.find(each => each.name === name)), workloads: probed });
   }
@@ -239,7 +243,7 @@ export class Audit implements EpisodeSource {
       const plan = await investigate(lead, { ...options, budget: options.timeIsUp });
       if (!plan) return;
       this.planner.noteFinding({ workload: plan.workload, kinds: plan.schedule.map(({ kind }) => kind) });
-      options.onShrunk(plan);
+      options.onShrunk(plan, lead.planned.plan);
     } catch (error) {
       options.onNotice(`${lead.title} could not be shrunk: ${(error as Error).message}`);
     } finally {

@@ -2,8 +2,8 @@
  * Steers the planner by the entries of the journal, so a resumed audit knows what the first one knew.
  */
 import { symptomOf } from '../diagnosis/signature.ts';
-import type { Execution, Sighting } from '../outcome/journal/execution.ts';
-import { supportOf } from '../outcome/journal/probe.ts';
+import type { Execution, Sighting } from '../journal/execution.ts';
+import { supportOf } from '../journal/probe.ts';
 import { isConclusive, isRoutine } from '../outcome/verdict.ts';
 import { explains } from '../report/audit/findings.ts';
 import type { Planner } from './planner/planner.ts';

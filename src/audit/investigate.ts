@@ -4,15 +4,16 @@
 import { join } from 'node:path';
 import { present } from '../base/assert.ts';
 import { orElse } from '../base/or-else.ts';
-import { wallTime } from '../base/time.ts';
 import { loadPlan } from '../config/plan/load-plan.ts';
-import type { Execution } from '../outcome/journal/execution.ts';
-import { planSize } from '../report/audit/words.ts';
-import type { KnownFailure, Plan, PlannedRun } from '../run/plan.ts';
+import type { Execution } from '../journal/execution.ts';
+import { planSize } from '../journal/plan-size.ts';
+import type { PlannedRun } from '../run/plan.ts';
 import { runDirectory, writeJson } from '../run/run-directory.ts';
 import { storedPlan } from '../run/saved-password.ts';
-import type { JournalWriter } from '../session/journal/journal.ts';
+import type { JournalWriter } from '../session/journal/writer.ts';
 import { type MinimiseOptions, minimisePlan } from '../session/minimise/minimise-plan.ts';
+import type { FailingPlan } from '../session/keep-plan.ts';
+import { shrunkPlan } from '../session/minimise/shrunk-plan.ts';
 
 export interface Lead {
   readonly planned: PlannedRun;
@@ -23,13 +24,11 @@ export interface Lead {
   readonly suspects: readonly number[];
 }
 
-export type ShrunkPlan = Plan & { readonly failure: KnownFailure };
-
 /** Saves the result beside the plan of the episode, and in the journal. Null if there was no time for a repetition. */
 export async function investigate(
   { planned, execution, signature, title, suspects }: Lead,
   options: Pick<MinimiseOptions, 'pool' | 'budget' | 'budgetMs' | 'signal'> & { readonly journal: JournalWriter },
-): Promise<ShrunkPlan | null> {
+): Promise<FailingPlan | null> {
   const { journal, pool, budget } = options;
   const path = present(execution.path);
   const directory = runDirectory(join(journal.out, path));
@@ -45,7 +44,7 @@ export async function investigate(
     plan: { ...planned.plan, schedule, ...(saved.earlier && { earlier: saved.earlier }) },
   };
   const quiet = { onTry: () => undefined, onStep: () => undefined };
-  const { plan, after, example } = await minimisePlan(replayed, {
+  const minimal = await minimisePlan(replayed, {
     ...options,
     ...quiet,
     signature,
@@ -53,19 +52,13 @@ export async function investigate(
     suspects,
     pool: { run: (each, unwanted) => pool.run({ ...each, ...trial }, unwanted) },
   });
-  if (after.runs === 0) return null;
-  const earlier = example ? undefined : orElse(() => loadPlan({ plan: directory.planWithPast }).earlier, undefined);
-  const { episode: _, ...smallest } = { ...plan, ...(earlier && { earlier }) };
-  // If it never failed again, the episode itself is the one failure.
-  const rate =
-    example && after.failed > 0 ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
-  const shrunk = {
-    ...smallest,
-    failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) },
-  };
-  writeJson(directory.minimalPlan, storedPlan(shrunk));
+  if (minimal.after.runs === 0) return null;
+  const plan = shrunkPlan(minimal, directory, { signature, title });
+  writeJson(directory.minimalPlan, storedPlan(plan));
   const left = execution.begun.filter(each => plan.schedule.some(({ kind }) => kind === (each.plannedAs ?? each.kind)));
   const needs = plan.schedule.length < schedule.length ? left.map(({ kind, family }) => ({ kind, family })) : null;
-  journal.append({ type: 'shrunk', path, signature, rate, size: planSize(plan), needs });
-  return shrunk;
+  const rate = { failed: plan.failure.failed, runs: plan.failure.runs };
+  const confirmed = left.filter(each => minimal.needs.includes(each.plannedAs ?? each.kind)).map(({ kind }) => kind);
+  journal.append({ type: 'shrunk', path, signature, rate, size: planSize(plan), needs, confirmed });
+  return plan;
 }

@@ -1,11 +1,12 @@
 /**
  * Probes a workload that was guessed to apply. The journal gets the run, and decides what it shows.
  */
-import type { Execution } from '../outcome/journal/execution.ts';
-import { supportOf } from '../outcome/journal/probe.ts';
-import { entriesOfType, type Journal } from '../report/journal/schema.ts';
+import { present } from '../base/assert.ts';
+import type { Execution } from '../journal/execution.ts';
+import { supportInWords, supportOf } from '../journal/probe.ts';
+import { entriesOfType, type Journal } from '../journal/schema.ts';
 import type { PlannedRun } from '../run/plan.ts';
-import type { CaseOutcome } from '../session/cases.ts';
+import type { CaseOutcome } from '../session/case.ts';
 import type { Pool } from '../session/pool/pool.ts';
 
 export interface ProbeOptions {
@@ -18,42 +19,53 @@ export interface ProbeOptions {
   readonly onDoubt: (outcome: CaseOutcome) => void;
 }
 
-/** Long enough for an election. */
-const secondProbeMs = 5_000;
+/** Long enough for an election, or for a store to warm up. */
+const longProbeMs = 5_000;
 
-/** Returns why the workload cannot run, or null. A probe that the journal already has is not repeated. */
-export async function probe(planned: PlannedRun, options: ProbeOptions): Promise<string | null> {
-  const { name, journal, pool, signal } = options;
-  const last = (): Execution | undefined =>
-    entriesOfType(journal, 'run').findLast(
-      ({ role, end, result }) =>
-        role === 'probe' && end !== 'interrupted' && result.name === name && result.workload === planned.plan.workload,
-    );
-  for (const timeLimitMs of last() ? [] : [planned.plan.timeLimitMs, secondProbeMs]) {
-    const each = {
-      name,
-      planned: { ...planned, plan: { ...planned.plan, timeLimitMs } },
-      expect: null,
-      sameHistoryAs: null,
-    };
-    const outcome = await pool.run({ ...each, purpose: { role: 'probe' }, noRetryAfter: signal }, signal);
-    const execution = last();
-    if (!outcome || !execution) break;
-    if (supportOf(execution) === 'doubted') options.onDoubt(outcome);
-    if (supportOf(execution) !== 'unsupported' || !mayHaveBeenSlow(outcome)) break;
-  }
-  const execution = last();
-  if (!execution) return 'the audit ended before it was probed';
-  const [error] = execution.result.reasons[0]?.split('\n') ?? [];
-  if (execution.failsSelfTest) return `it fails the self-test (${error})`;
-  if (supportOf(execution) !== 'unsupported') return null;
-  return execution.end === 'not-started'
-    ? `not supported (${error})`
-    : `not supported: no ${execution.unanswered.join(' or ')} succeeded`;
+/** Says why the workload cannot run, if so. Null if the audit ended first. A probe that the journal already has is not repeated. */
+export async function probe(
+  planned: PlannedRun,
+  options: ProbeOptions,
+): Promise<{ readonly unavailable: string | null } | null> {
+  const first = lastProbe(planned, options) ?? (await runProbe(planned, { ...options, isLongProbe: false }));
+  const isRepeated = first !== undefined && !first.isLongProbe && mayHaveBeenSlow(first);
+  const longer = { ...planned, plan: { ...planned.plan, timeLimitMs: longProbeMs } };
+  const last = isRepeated ? await runProbe(longer, { ...options, isLongProbe: true }) : first;
+  return last ? { unavailable: whyUnavailable(last) } : null;
 }
 
-/** Only the final reads succeeded, so the store may not have been ready before. */
-function mayHaveBeenSlow({ run }: CaseOutcome): boolean {
-  const { writes, finalReads } = run?.judgement.coverage ?? {};
-  return writes?.ok === 0 && (finalReads?.answered ?? 0) > 0;
+function lastProbe({ plan }: PlannedRun, { journal, name }: ProbeOptions): Execution | undefined {
+  return entriesOfType(journal, 'run').findLast(
+    ({ role, end, result }) =>
+      role === 'probe' && end !== 'interrupted' && result.name === name && result.workload === plan.workload,
+  );
+}
+
+async function runProbe(
+  planned: PlannedRun,
+  options: ProbeOptions & { readonly isLongProbe: boolean },
+): Promise<Execution | undefined> {
+  const { name, pool, signal, isLongProbe } = options;
+  const purpose = { role: 'probe', isLongProbe } as const;
+  const each = { name, planned, expect: null, sameHistoryAs: null, purpose, noRetryAfter: signal };
+  const outcome = await pool.run(each, signal);
+  if (!outcome || outcome.end === 'interrupted') return undefined;
+  const execution = present(lastProbe(planned, options));
+  if (supportOf(execution) === 'doubted') options.onDoubt(outcome);
+  return execution;
+}
+
+/** The store asked for a later try, or served only the final reads. */
+function mayHaveBeenSlow(execution: Execution): boolean {
+  const { writes, succeeded = 0, served = 0 } = execution;
+  const support = supportOf(execution);
+  return support === 'unavailable' || (support === 'unanswered' && writes === 0 && served > succeeded);
+}
+
+/** A workload that was only temporarily unavailable stays in the search, where it may yet work. */
+function whyUnavailable(execution: Execution): string | null {
+  const support = supportOf(execution);
+  if (execution.failsSelfTest) return `it fails the self-test (${supportInWords(execution)})`;
+  if (support === 'unsupported') return supportInWords(execution);
+  return support === 'unanswered' ? `it never worked: ${supportInWords(execution)}` : null;
 }

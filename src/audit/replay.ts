@@ -3,18 +3,19 @@
  * faults are taken, and applied to the system under audit.
  */
 import { OrdealError } from '../base/errors.ts';
-import { groupBy } from '../base/group-by.ts';
 import { orElse } from '../base/or-else.ts';
 import { signalAfter, systemClock } from '../base/time.ts';
 import { loadPlan } from '../config/plan/load-plan.ts';
 import { planSchema } from '../config/plan/schema.ts';
-import { auditRecordsOf } from '../report/audit/record.ts';
-import type { EarlierFinding, ReplaySetup } from '../report/audit/schema.ts';
-import type { Journal } from '../report/journal/schema.ts';
+import { decideJob } from '../journal/decision.ts';
+import { factsOf } from '../journal/journal.ts';
+import { mostReplays } from '../journal/obligations/obligations.ts';
+import type { EarlierFinding, ReplaySetup } from '../journal/audit-schema.ts';
+import type { Journal } from '../journal/schema.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import type { EpisodesOptions } from '../session/episodes/episodes.ts';
 import { everyOutcome } from '../session/mix/outcomes.ts';
-import type { PooledCase } from '../session/pool/pool.ts';
+import type { PooledCase } from '../session/pool/pooled-case.ts';
 import { planFor, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
 import { tuned, tuningIn, withoutTuningInName } from './tuning.ts';
@@ -24,8 +25,6 @@ interface ReplayOptions extends Omit<EpisodesOptions, 'onGivenUp'> {
   readonly leftMs: () => number;
 }
 
-/** Per plan and audit. It is enough for a shrunk plan that always failed; others are settled over several audits. */
-const mostReplays = 6;
 const budgetShare = 1 / 3;
 
 /** Each plan has one run before any has a second. */
@@ -48,13 +47,14 @@ export async function replayBaseline(subject: Subject, survey: Survey, options: 
     const outcome = await pool.run(each, unwanted);
     for (const own of outcome ? everyOutcome(outcome) : []) onOutcome(own, each);
   };
+  const findings = factsOf(journal).audits.find(({ name }) => name === subject.name)?.baseline?.findings ?? [];
   for (let round = 0; round < mostReplays && !unwanted.aborted; round++) {
-    const findings = auditRecordsOf(journal).find(({ name }) => name === subject.name)?.baseline?.findings ?? [];
-    // One replay without a result is allowed for.
-    const due = findings.filter(
-      ({ state, clean }) => state !== 'still failing' && state !== 'fixed' && clean <= round && clean >= round - 1,
+    const open = decideJob([journal]).obligations.filter(
+      ({ kind, name, state }) => kind === 'baseline' && name === subject.name && state === 'open',
     );
-    await Promise.all([...groupBy(due, ({ run }) => run).values()].flatMap(same => same.slice(0, 1).map(replay)));
+    // One replay without a result is allowed for.
+    const due = open.filter(({ passed = 0 }) => passed === round || passed === round - 1);
+    await Promise.all(due.flatMap(each => findings.find(({ run }) => run === each.subject) ?? []).map(replay));
   }
 }
 

@@ -8,7 +8,8 @@ import { exitOf, reasonOf } from '../base/host-error.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
 import { latestAudits } from '../report/audit/merge.ts';
-import { readOutcome } from '../report/stored-outcome.ts';
+import { factsOf } from '../journal/journal.ts';
+import { auditRecordsOf } from '../report/audit/record.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
 import { writeArchive } from '../session/bundle/archive.ts';
 import { fillBundle } from '../session/bundle/bundle.ts';
@@ -68,13 +69,15 @@ export const subcommand = new Command('bundle')
 async function lastFailure(): Promise<string> {
   const last = await lastInvocation('.ordeal');
   if (!last) return '.ordeal/latest';
-  const [worst] = latestAudits(last.audits).flatMap(({ findings }) => findings);
+  const [worst] = latestAudits(last.flatMap(auditRecordsOf)).flatMap(({ findings }) => findings);
   if (worst) return `.ordeal/runs/${worst.run}`;
-  const runs = last.runs.map(path => ({ path, ...readOutcome(runDirectory(path)).decision }));
+  const runs = last
+    .flatMap(journal => factsOf(journal).executions)
+    .filter(({ directory }) => directory && existsSync(directory));
   const failed =
-    runs.find(({ blocking }) => blocking?.length) ??
-    runs.find(({ asExpected, end }) => asExpected === false && end === 'complete');
-  return failed?.path ?? '.ordeal/latest';
+    runs.find(({ violations }) => violations.some(({ status }) => status === 'violated')) ??
+    runs.find(({ result, end }) => !result.asExpected && end === 'complete');
+  return failed?.directory ?? '.ordeal/latest';
 }
 
 function recordedRun(path: string): RunDirectory {

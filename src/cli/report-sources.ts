@@ -1,127 +1,139 @@
 /**
- * What `ordeal report` reads: the runs and journals under the given paths, or those of the last invocation.
+ * The journals that `ordeal report` reads: those under the given paths, or those of the last invocation. Whatever has no journal is
+ * converted to one.
  */
 import { existsSync, realpathSync } from 'node:fs';
 import { basename, dirname, join, resolve } from 'node:path';
-import { exitCode } from '../base/errors.ts';
 import { orElse } from '../base/or-else.ts';
-import { isTrial } from '../outcome/journal/execution.ts';
-import type { SuiteProblem } from '../outcome/suite.ts';
-import { auditRecordsOf } from '../report/audit/record.ts';
-import type { StoredAudit } from '../report/audit/schema.ts';
-import { readAudits } from '../report/audit/stored.ts';
-import { jobsOf, lastActivity, stateOf, unfinishedRuns } from '../report/journal/journal.ts';
-import { shownDirectories } from '../report/journal/merged-runs.ts';
-import { recoveredEntry } from '../report/journal/recovered.ts';
-import { entriesOfType } from '../report/journal/schema.ts';
 import {
-  journalFiles,
-  journalsFolder,
-  latestJournalFile,
-  readJournal,
-  type StoredJournal,
-} from '../report/journal/stored.ts';
-import { findRecords, findRuns, findShardRecords } from '../report/many-runs/find-runs.ts';
-import { startInName } from '../report/many-runs/read-files.ts';
-import { readOutcome } from '../report/stored-outcome.ts';
+  journalOf,
+  journalOfAuditRecord,
+  journalOfShardRecord,
+  journalsOfLooseRuns,
+  seedOfInvocation,
+} from '../journal/directories/as-journals.ts';
+import { readAudits } from '../journal/directories/audit-files.ts';
+import { findRecords, findRuns, findShardRecords } from '../journal/directories/find-runs.ts';
+import { startInName } from '../journal/directories/read-files.ts';
+import { readOutcome } from '../journal/directories/read-outcome.ts';
+import { checkedAgainstDirectories, missingStarts } from '../journal/directories/reconcile.ts';
+import { recoveredEntry } from '../journal/directories/run-entries.ts';
+import { isTrial } from '../journal/execution.ts';
+import { journalFiles, journalsFolder, latestJournalFile, readJournal, type StoredJournal } from '../journal/file.ts';
+import { jobsOf } from '../journal/jobs.ts';
+import { factsOf, lastActivity, stateOf, unfinishedRuns } from '../journal/journal.ts';
+import { entriesOfType, type Journal } from '../journal/schema.ts';
+import { shownDirectories } from '../report/many-runs/rows.ts';
 import { runDirectory } from '../run/run-directory.ts';
 import { describeError } from './failure.ts';
 
-export interface Sources {
-  readonly runs: readonly string[];
-  readonly journals: readonly StoredJournal[];
-  readonly audits: readonly StoredAudit[];
-  readonly shardRecords: readonly string[];
-  /** Journals that cannot be read. */
-  readonly problems: readonly SuiteProblem[];
-  readonly isOneInvocation: boolean;
-}
-
-export async function sourcesIn(paths: readonly string[]): Promise<Sources> {
+export async function journalsIn(paths: readonly string[]): Promise<readonly Journal[]> {
   const named = findRecords(paths, name => name === journalsFolder).map(dirname);
   const found = findRuns(paths, { mayBeNone: named.length > 0 });
   const outs = new Map([...named, ...found.map(run => join(run, '..', '..'))].map(out => [realpathSync(out), out]));
-  const { journals: all, problems } = readJournals([...outs.values()].flatMap(out => journalFiles(out)));
+  const read = [...outs.values()].map(out => readJournals(journalFiles(out)));
   const chosen = new Set(found.map(run => resolve(run)));
   const isChosen = (path: string): boolean => chosen.has(resolve(path));
-  // One that ended before its first run matters only until the next invocation, or if a probe found something.
-  const isNamed = (journal: StoredJournal): boolean =>
-    named.some(each => resolve(each) === resolve(journal.out)) &&
-    (latestJournalFile(journal.out) === journal.file || shownDirectories(journal).length > 0);
-  // A journal whose runs were all deleted is history.
-  const journals = await Promise.all(
-    all.filter(each => (ownRuns(each).length === 0 ? isNamed(each) : ownRuns(each).some(isChosen))).map(recovered),
-  );
-  const whole = journals.filter(each => ownRuns(each).every(path => isChosen(path) || !existsSync(path)));
-  const trials = whole.flatMap(shownDirectories).filter(path => !isChosen(path));
-  return {
-    runs: [...(journals.length + problems.length === 0 ? findRuns(paths) : found), ...trials],
-    audits: [...readAudits(paths, warn), ...whole.flatMap(auditRecordsOf)],
-    ...{ journals, problems, shardRecords: findShardRecords(paths), isOneInvocation: false },
+  const isNamed = (journal: Journal): boolean => named.some(out => resolve(out) === resolve(journal.out));
+  const isWanted = (journal: StoredJournal): boolean => {
+    // A journal whose runs were all deleted is history.
+    if (ownRuns(journal).length > 0) return ownRuns(journal).some(isChosen);
+    // One that ended before its first run matters only until the next invocation, or if a probe found something.
+    return (
+      isNamed(journal) && (latestJournalFile(journal.out) === journal.file || shownDirectories(journal).length > 0)
+    );
   };
+  const wanted = await Promise.all(read.flatMap(each => each.journals.filter(isWanted)).map(reconciled));
+  const journals = wanted.map((journal): Journal => {
+    const isWhole = ownRuns(journal).every(path => isChosen(path) || !existsSync(path));
+    // Whoever names the runs of a shard does not ask for the other shards.
+    const entries = journal.entries.filter(({ type }) => type !== 'shard' || isNamed(journal));
+    return { ...journal, entries, ...(!isWhole && { chosen }) };
+  });
+  const unreadable = read.flatMap(each => each.unreadable);
+  const entered = new Set(
+    journals.flatMap(each => factsOf(each).executions.map(({ directory }) => resolve(directory ?? ''))),
+  );
+  const runs = journals.length + unreadable.length === 0 ? findRuns(paths) : found;
+  // Of two records of one audit or shard the later counts, so the journals come last.
+  return [
+    ...readAudits(paths, warn).map(journalOfAuditRecord),
+    ...findShardRecords(paths).map(journalOfShardRecord),
+    ...journalsOfLooseRuns(runs.filter(path => !entered.has(resolve(path)))),
+    ...unreadable,
+    ...journals,
+  ];
 }
 
 /** With the other shards of its job in the same directory. Null if it was a single run, which is `latest`. */
-export async function lastInvocation(out: string): Promise<Sources | null> {
+export async function lastInvocation(out: string): Promise<readonly Journal[] | null> {
   const file = latestJournalFile(out);
   const latest = orElse(() => realpathSync(join(out, 'latest')), '');
-  const {
-    journals: [last],
-    problems,
-  } = readJournals(file === undefined ? [] : [file]);
-  if (!last && problems.length > 0) return await sourcesIn([out]);
+  const { journals, unreadable } = readJournals(file === undefined ? [] : [file]);
+  const [last] = journals;
+  if (!last && unreadable.length > 0) return await journalsIn([out]);
   // The API and earlier releases write no journal.
   if (!last || (startInName(latest) ?? '') > lastActivity(last)) return await episodesBeside(latest, out);
-  if (last.header.isSingle && ownRuns(last).length > 0 && problems.length === 0) return null;
+  if (last.header.isSingle && ownRuns(last).length > 0 && unreadable.length === 0) return null;
   const others = last.header.shard.count === 1 ? [] : journalFiles(out).filter(each => each !== file);
   const job = jobsOf([last, ...readJournals(others).journals]).find(each => each.includes(last)) ?? [];
-  const journals = await Promise.all(job.map(recovered));
-  return {
-    ...{ runs: journals.flatMap(shownDirectories), journals, audits: journals.flatMap(auditRecordsOf) },
-    ...{ problems, shardRecords: [], isOneInvocation: true },
-  };
+  return [...(await Promise.all(job.map(reconciled))), ...unreadable];
 }
 
-/** The episodes of an invocation without a journal share the beginning of their seeds. */
-async function episodesBeside(latest: string, out: string): Promise<Sources | null> {
-  const seedOf = (path: string): string | undefined => {
-    const { plan } = readOutcome(runDirectory(path));
-    return plan?.episode === undefined ? undefined : plan.seed.replace(/-\d+$/, '');
-  };
-  const seed = latest === '' ? undefined : seedOf(latest);
-  if (seed === undefined) return null;
-  const { runs, audits } = await sourcesIn([out]);
-  return {
-    ...{ runs: runs.filter(run => seedOf(run) === seed), audits: audits.filter(audit => audit.seed === seed) },
-    ...{ journals: [], problems: [], shardRecords: [], isOneInvocation: true },
-  };
-}
-
-function readJournals(files: readonly string[]): Pick<Sources, 'journals' | 'problems'> {
-  const problems: SuiteProblem[] = [];
-  const read = (file: string): StoredJournal | null =>
-    readJournal(file, reason =>
-      problems.push({ name: basename(file), title: 'Unreadable journal', reason, exit: exitCode.usage }),
+/** The episodes without a journal that have the same seed as the latest, and the records of their audit. */
+async function episodesBeside(latest: string, out: string): Promise<readonly Journal[] | null> {
+  const plan = latest === '' ? null : readOutcome(runDirectory(latest)).plan;
+  if (plan?.episode === undefined) return null;
+  const seed = seedOfInvocation(plan.seed);
+  const hasSeed = (journal: Journal): boolean =>
+    entriesOfType(journal, 'record').some(({ record }) => record.seed === seed) ||
+    entriesOfType(journal, 'run').some(
+      ({ episode, result }) => episode !== undefined && seedOfInvocation(result.seed) === seed,
     );
-  return { journals: files.flatMap(file => read(file) ?? []), problems };
+  return (await journalsIn([out])).filter(hasSeed);
 }
 
-function ownRuns(journal: StoredJournal): readonly string[] {
+/** The files are in one directory. Each journal gets the runs that name it as theirs. */
+function readJournals(files: readonly string[]): {
+  readonly journals: readonly StoredJournal[];
+  readonly unreadable: readonly Journal[];
+} {
+  const unreadable: Journal[] = [];
+  const read = files.flatMap(file => {
+    const onProblem = (reason: string): void =>
+      void unreadable.push(
+        journalOf(dirname(file), { type: 'unreadable', what: 'journal', name: basename(file), reason }, ''),
+      );
+    return readJournal(file, onProblem) ?? [];
+  });
+  const starts = missingStarts(read);
+  const journals = read.map(journal => ({ ...journal, entries: [...journal.entries, ...(starts.get(journal) ?? [])] }));
+  return { journals, unreadable };
+}
+
+function ownRuns(journal: Journal): readonly string[] {
   return [...entriesOfType(journal, 'run'), ...unfinishedRuns(journal)].flatMap(each =>
     each.path === null || isTrial(each) ? [] : [join(journal.out, each.path)],
   );
 }
 
-/** With the runs that were under way when it was killed. */
-async function recovered(journal: StoredJournal): Promise<StoredJournal> {
-  const unfinished = unfinishedRuns(journal);
-  if (unfinished.length === 0 || stateOf(journal) !== 'open') return journal;
-  const { writerState } = await import('../session/journal/journal.ts');
-  if ((await writerState(journal)) === 'alive') return journal;
+async function reconciled(journal: StoredJournal): Promise<StoredJournal> {
+  return checkedAgainstDirectories(await withUnfinishedRuns(journal));
+}
+
+/** With the runs that were under way when it was killed, or whose entries never reached the disk. */
+async function withUnfinishedRuns(journal: StoredJournal): Promise<StoredJournal> {
+  const isOpen = stateOf(journal) === 'open';
+  const unfinished = unfinishedRuns(journal).filter(({ path }) => isOpen || existsSync(join(journal.out, path)));
+  if (unfinished.length === 0) return journal;
+  const { writerState } = await import('../session/journal/writer.ts');
+  if (isOpen && (await writerState(journal)) === 'alive') return journal;
   // Loads faults and systems, which no other report needs.
   const { judgeKilledRuns } = await import('../session/journal/killed-runs.ts');
   await judgeKilledRuns(journal, error => warn(describeError(error)));
-  const entries = unfinished.map(start => recoveredEntry(start, runDirectory(join(journal.out, start.path))));
+  const entries = unfinished.map(start =>
+    recoveredEntry(start, readOutcome(runDirectory(join(journal.out, start.path)))),
+  );
   return { ...journal, entries: [...journal.entries, ...entries] };
 }
 

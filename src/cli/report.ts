@@ -8,19 +8,21 @@ import { Command, Option } from 'commander';
 import { conflict, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
-import type { StoredRun } from '../outcome/stored-run.ts';
+import { journalsOfLooseRuns } from '../journal/directories/as-journals.ts';
+import { findingPlan } from '../journal/finding-plan.ts';
+import type { Journal } from '../journal/schema.ts';
 import { decideSuite, type SuiteDecision } from '../outcome/suite.ts';
-import { latestAudits } from '../report/audit/merge.ts';
 import { runAgain } from '../report/commands.ts';
 import { makeIndex, writeIndex } from '../report/many-runs/many-runs.ts';
+import type { IndexRun } from '../report/many-runs/data.ts';
+import { rowsOf, shownDirectories } from '../report/many-runs/rows.ts';
 import { indexText } from '../report/many-runs/terminal.ts';
 import { citedOperations, readRun, type RecordedRun, titleOf, writePage } from '../report/run-report/run-report.ts';
-import { readOutcome } from '../report/stored-outcome.ts';
 import { remarksOn } from '../report/terminal/remarks.ts';
 import { suiteLine, textReport } from '../report/terminal/terminal.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
 import { redactedReport, writeReportFiles } from '../session/write-report.ts';
-import { lastInvocation, type Sources, sourcesIn } from './report-sources.ts';
+import { journalsIn, lastInvocation } from './report-sources.ts';
 import { textWidth, usesColour } from './screen.ts';
 import { describeError } from './failure.ts';
 
@@ -75,18 +77,19 @@ export const subcommand = new Command('report')
     process.exitCode = suite.exit;
   });
 
-type Reported = SuiteDecision<StoredRun & { readonly path: string }>;
+type Reported = SuiteDecision<Pick<IndexRun, 'verdict' | 'exit' | 'wasRetried' | 'surprises' | 'path'>>;
 
 async function reportOn(paths: readonly string[], flags: ReportFlags): Promise<Reported> {
   const last = paths.length === 0 && (await lastInvocation('.ordeal'));
-  if (last) return await reportMany(last, { ...flags, out: flags.out ?? '.ordeal/index.html' });
+  if (last) return await reportMany(last, { ...flags, out: flags.out ?? '.ordeal/index.html', isOneInvocation: true });
   const [first = '.ordeal/latest', ...others] = paths;
   // Another run may become the latest while this one is read.
   if (others.length === 0 && isRun(runDirectory(first))) return await reportRun(realpathSync(first), flags);
   for (const path of paths) refuseFile(path);
-  return await reportMany(await sourcesIn([first, ...others]), {
+  return await reportMany(await journalsIn([first, ...others]), {
     ...flags,
     out: flags.out ?? join(first, 'index.html'),
+    isOneInvocation: false,
   });
 }
 
@@ -98,14 +101,14 @@ async function reportRun(path: string, flags: ReportFlags): Promise<Reported> {
   const { format, out } = flags;
   const directory = runDirectory(path);
   const run = await readOrJudge(directory);
-  const report = () => redactedReport(run, shownPath(directory.plan));
+  const report = () => redactedReport(run, shownPath(findingPlan(directory, null)));
   if (format === 'html') {
     if (out === undefined) writeReportFiles(directory, report());
     else writePage(out, report());
     process.stdout.write(`${shownPath(out ?? directory.report)}\n`);
     if (flags.open) await show(out ?? directory.report);
   } else process.stdout.write(format === 'text' ? runText(run) : report().data.markdown);
-  return decideSuite([{ ...readOutcome(directory).run, path }]);
+  return decideSuite(rowsOf(journalsOfLooseRuns([path])).runs);
 }
 
 function runText(run: RecordedRun): string {
@@ -115,25 +118,26 @@ function runText(run: RecordedRun): string {
     title: titleOf(header),
     judgement: { results, diagnosis, truncated, notes, operations: citedOperations(run) },
     verdict,
-    closing: [...remarksOn(facts), `rerun:  ${runAgain(shownPath(directory.plan))}`],
+    closing: [...remarksOn(facts), `rerun:  ${runAgain(shownPath(findingPlan(directory, null)))}`],
     colour: usesColour(),
     width: textWidth(),
   });
 }
 
-async function reportMany(sources: Sources, flags: ReportFlags & { readonly out: string }): Promise<Reported> {
-  const { format, out: path } = flags;
-  const runs = sources.runs.map(runDirectory);
-  if (format === 'html') await writeMissingReports(runs);
+async function reportMany(
+  journals: readonly Journal[],
+  flags: ReportFlags & { readonly out: string; readonly isOneInvocation: boolean },
+): Promise<Reported> {
+  const { format, out: path, isOneInvocation } = flags;
+  if (format === 'html') await writeMissingReports(journals.flatMap(shownDirectories).map(runDirectory));
   // Loads the faults, which the report of one run does not need.
   const { singleFaults } = await import('../config/nemesis/single-faults.ts');
   const index = (format === 'html' ? writeIndex : makeIndex)({
-    ...sources,
+    journals,
+    isOneInvocation,
     offers: singleFaults,
-    runs,
     path,
     decidesAll: flags.exitCode === true,
-    audits: latestAudits(sources.audits),
   });
   const text = indexText(index, { colour: usesColour() });
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
@@ -162,7 +166,10 @@ async function writeMissingReports(directories: readonly RunDirectory[]): Promis
   for (const [at, directory] of missing.entries()) {
     process.stderr.write(`report ${at + 1} of ${missing.length}: ${shownPath(directory.report)}\n`);
     try {
-      writeReportFiles(directory, redactedReport(await readOrJudge(directory), shownPath(directory.plan)));
+      writeReportFiles(
+        directory,
+        redactedReport(await readOrJudge(directory), shownPath(findingPlan(directory, null))),
+      );
     } catch (error) {
       process.stderr.write(`${describeError(error)}\n`);
     }

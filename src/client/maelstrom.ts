@@ -75,6 +75,8 @@ function failure({ code, text }: Body, exchange: Exchange, invocation: Invocatio
   const error = `${name} (${code})${typeof text === 'string' && text !== '' ? `: ${text}` : ''}`;
   const observed = exchange.observed?.(name, invocation);
   if (observed) return observed.type === 'fail' ? { ...observed, error: observed.error ?? error } : observed;
+  if (name === 'not-supported' || name === 'temporarily-unavailable')
+    throw new CodedFailure({ error, errorCode: name });
   if (definite) throw new DefiniteError(error);
   return { type: 'info', error };
 }

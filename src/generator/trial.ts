@@ -16,6 +16,8 @@ export interface Trial {
   fits(completion: Completion): boolean;
   /** What is wrong when no answer ever fits. */
   readonly otherwise: string;
+  /** Whether a correct store may lack this ability. A miss then shows that the workload does not apply, rather than a bug. */
+  readonly isOptional?: boolean;
   /** What to change when it is not the client that is wrong then. */
   readonly hint?: string;
   /** Whether a node that answers this knows nothing of the change that another node has accepted before. */

@@ -110,6 +110,8 @@ export interface WorkloadAuditTraits {
   readonly faults?: readonly string[];
   /** Entries of `through` with which even a correct store fails. */
   readonly unsoundThrough?: readonly string[];
+  /** Whether an eventually consistent store may fail it. @default whether it has a model */
+  readonly needsConsistency?: boolean;
   /** A transactional store must promise one of these levels to pass. */
   readonly needsIsolation?: readonly string[];
 }

@@ -44,6 +44,10 @@ const fates = {
   'unresolved-redirect': 'none',
   /** The node rejected the credentials, or one side rejected the other's certificate. */
   'login-rejected': 'none',
+  /** The store said that it does not implement the operation. */
+  'not-supported': 'none',
+  /** The store said that it cannot execute the operation now. */
+  'temporarily-unavailable': 'none',
   /** The store has reached a configured limit on its size. */
   'quota-exceeded': 'none',
 } as const satisfies Record<string, Fate>;

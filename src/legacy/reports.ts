@@ -13,8 +13,8 @@ import { redactedReport } from '../session/write-report.ts';
 import { textReport as currentTextReport, type TextReport } from '../report/terminal/terminal.ts';
 import type { RunFacts as CurrentFacts } from '../run/facts.ts';
 import { conclude as decide } from '../outcome/old-runs.ts';
-import { diagnoseResults, upgradeResult } from '../report/upgrade/results.ts';
-import { type OldVerdict, upgradeSkipped, upgradeVerdict } from '../report/upgrade/verdict-file.ts';
+import { diagnoseResults, upgradeResult } from '../journal/directories/upgrade/results.ts';
+import { type OldVerdict, upgradeSkipped, upgradeVerdict } from '../journal/directories/upgrade/verdict-file.ts';
 import { numeric, withBits, withNumericRecovery } from './histories.ts';
 import { type OldDirectory, oldFacts, type RunFacts, wholeDirectory } from './runs.ts';
 

@@ -4,6 +4,7 @@
  */
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
 import type { HostDelay } from '../run/facts.ts';
+import type { Observations } from './observations.ts';
 import type { RunScope } from './scope.ts';
 
 export interface RunRecord {
@@ -11,6 +12,10 @@ export interface RunRecord {
   readonly end: Ending;
   /** Missing if no history was recorded. */
   readonly scope?: RunScope;
+  /** Missing if no history was recorded, and before format 4. */
+  readonly observations?: Observations;
+  /** Whether the self-test ended the run because the store accepted an operation and responded wrongly. */
+  readonly failsSelfTest?: boolean;
   /** Why deadlines prove nothing in this run, such as a machine that was too busy. */
   readonly disturbed?: string;
   /** Limits what `disturbed` excuses. @default it excuses every missed deadline */

@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { type Claims, faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { exitCode } from '../base/errors.ts';
+import type { Observations } from './observations.ts';
 import type { Policy } from './policy.ts';
 import { checkProblemKinds, endings, type RunRecord } from './record.ts';
 import type { RunScope } from './scope.ts';
@@ -52,6 +53,22 @@ export const scopeSchema: z.ZodType<RunScope> = z.object({
   command: text.nullable(),
 });
 
+const count = z.number();
+const observationsSchema: z.ZodType<Observations> = z.object({
+  operations: count,
+  succeeded: count,
+  served: count,
+  writes: count,
+  unanswered: texts,
+  unsupported: texts,
+  declined: texts,
+  failovers: z.array(z.object({ kind: text, ms: count })),
+  noFailoverWithinMs: count.optional(),
+  idleFaults: z.array(z.object({ kind: text, isDeclared: z.boolean(), hasFailed: z.boolean(), reason: text })),
+  suspects: z.record(text, texts),
+  verified: z.array(z.object({ guarantee: z.enum(guaranteeNames), count, family: z.enum(faultFamilies).optional() })),
+});
+
 export const recordSchema: z.ZodType<RunRecord> = z.object({
   problems: z.array(
     z.discriminatedUnion('kind', [
@@ -62,6 +79,8 @@ export const recordSchema: z.ZodType<RunRecord> = z.object({
   ),
   end: z.enum(endings),
   scope: scopeSchema.exactOptional(),
+  observations: observationsSchema.exactOptional(),
+  failsSelfTest: z.boolean().exactOptional(),
   disturbed: text.exactOptional(),
   hostDelay: z
     .object({ waitedMs: z.number(), stalledMs: z.number(), queuedMs: z.number(), deadlineMs: z.number() })

@@ -63,8 +63,13 @@ export function decideSuite<Run extends SuiteRun>(runs: readonly Run[], ending: 
   const exits = new Set([...counted, ...(ending.problems ?? [])].map(each => each.exit));
   if (ending.interrupted) exits.add(exitCode.interrupted);
   if (ending.isIncomplete) exits.add(exitCode.unknown);
-  const exit = bySeverity.find(each => exits.has(each)) ?? exitCode.vacuous;
+  const exit = mostSevere([...exits]);
   return { verdict: labelOfExit(exit), exit, counted };
+}
+
+/** Without any, nothing was tested. */
+export function mostSevere(exits: readonly number[]): ExitCode {
+  return bySeverity.find(each => exits.includes(each)) ?? exitCode.vacuous;
 }
 
 export function hasFailure(runs: readonly SuiteRun[]): boolean {

@@ -26,6 +26,7 @@ import type { PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/facts.ts';
 import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { earlyViolations } from './early-violations.ts';
+import { observationsOf } from './observations.ts';
 import { scopeOf } from './run-scope.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
 import { type JudgedRun, writePolicy, writeVerdict } from './write-verdict.ts';
@@ -55,6 +56,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     model: workload.model ?? undefined,
     checkers: checkersFor(planned, given ?? { interrupted: true }),
     excused: waivedSignatures(policy),
+    listsVerified: policy.isExploratory === true,
     expectation: {
       functions: workload.functions,
       plannedFaults: plan.schedule.length,
@@ -71,6 +73,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
   }));
   const scope = scopeOf(planned, faults, found.dataKinds);
+  const observations = observationsOf(planned, judged, found.skipped);
   const faultsBefore = await earlyViolations(
     { plan, workload, request, judged: { ...judged, faults }, scope },
     policy.claims,
@@ -91,6 +94,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
       ...checked,
       problems: [...checked.problems, ...overdue],
       scope,
+      observations,
       ...(hasHostFailed && { disturbed: error.message }),
     };
     const record = error ? abortedBy(error, own) : own;
@@ -172,7 +176,8 @@ export async function judgeKilledRun(directory: RunDirectory, { isKnownDead = fa
   const planned = await planRun({ plan: directory.plan }, { toRun: false });
   const errors = ['the run was killed, or ended with an error, before it was checked', ...faultsLeft(directory)];
   const facts = { errors, crashed: null, interrupted: true, skipped: [] };
-  const policy = savedPolicy(directory.plan) ?? policyOf(planned);
-  writePolicy(directory, policy);
+  const saved = savedPolicy(directory.plan);
+  const policy = saved ?? policyOf(planned);
+  if (!saved) writePolicy(directory, policy);
   writeVerdict(directory.verdict, (await judgeRun({ ...planned, directory, facts, policy }))());
 }

@@ -8,17 +8,11 @@ import { existsSync, readdirSync } from 'node:fs';
 import { join, parse } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
 import { exitOf, reasonOf } from '../base/host-error.ts';
-import { orElse } from '../base/or-else.ts';
-import { shownPath } from '../base/shown-path.ts';
-import { wallTime } from '../base/time.ts';
 import { loadPlan, portable } from '../config/plan/load-plan.ts';
 import { planRun } from '../config/plan/plan-run.ts';
-import { signaturesOf } from '../diagnosis/signature.ts';
-import { makeFolder } from '../run/make-folder.ts';
-import { describeSystem, type KnownFailure, type Plan, type PlannedRun } from '../run/plan.ts';
+import type { Obligation } from '../journal/obligations/obligation.ts';
+import type { KnownFailure, PlannedRun } from '../run/plan.ts';
 import { writeJson } from '../run/run-directory.ts';
-import { storedPlan } from '../run/saved-password.ts';
-import type { CaseOutcome } from './cases.ts';
 import { repeat, type RepeatOptions } from './pool/repeat.ts';
 import { cleanRunsNeeded, isFixed } from '../outcome/fixed.ts';
 
@@ -68,7 +62,13 @@ async function load(file: string): Promise<Regression> {
   });
 }
 
-/** Runs the plan at least once, and at most as often as it takes to call it fixed. Returns what is known afterwards, and writes that to the file. */
+/** It must run at least once, and as often as it takes to call it fixed. */
+export function obligationOf({ name, failure }: Regression): Obligation {
+  const runs = Math.max(1, cleanRunsNeeded(failure) - failure.clean);
+  return { kind: 'regression', name, subject: failure.signature, isNamed: true, runs };
+}
+
+/** Runs the plan until it fails. Returns what is known afterwards, and writes that to the file. */
 export async function retry(
   { file, name, planned, failure: before }: Regression,
   options: Pick<RepeatOptions, 'pool' | 'atMost' | 'timeIsUp' | 'onOutcome'> & {
@@ -80,7 +80,6 @@ export async function retry(
   const { failed, passed } = await repeat(each, {
     ...options,
     signature: before.signature,
-    atMost: Math.min(options.atMost, Math.max(1, cleanRunsNeeded(before) - before.clean)),
     isEnough: (counts, { blocking, end }) => counts.failed > 0 || blocking.length > 0 || end === 'not-started',
   });
   const wasFixed = isFixed(before);
@@ -97,54 +96,4 @@ export async function retry(
     options.onNotice?.(`the counts in ${file} could not be updated: ${reasonOf(error)}`);
   }
   return failure;
-}
-
-/** As `keepFailure`. Returns a line that says where the new plan is or why there is none, since the verdict does not depend on it. */
-export function keepAndTell(folder: string, outcome: CaseOutcome): string {
-  try {
-    const file = keepFailure(folder, outcome);
-    return file === null ? '' : `a new regression plan: ${shownPath(file)}\n`;
-  } catch (error) {
-    return `no regression plan could be saved in ${folder}: ${reasonOf(error)}; choose another folder with --regressions\n`;
-  }
-}
-
-/** Keeps the plan of a run for its gravest finding, unless that has one which is not fixed. Returns the new file, or null. */
-export function keepFailure(folder: string, outcome: CaseOutcome): string | null {
-  const [found] = outcome.blocking;
-  if (!found || outcome.asExpected || signaturesOf(found).includes(outcome.plan.failure?.signature ?? '')) return null;
-  const { signature, title } = found;
-  const failure = { signature, title, failed: 1, runs: 1, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) };
-  const plan = { ...outcome.plan, failure };
-  return existsSync(fileOf(folder, plan)) ? null : keepPlan(folder, plan);
-}
-
-type FailingPlan = Plan & { readonly failure: KnownFailure };
-
-/** Replaces the plan for the same finding on the same system unless that is fixed, but keeps the day on which it was found. Returns the file. */
-export function keepPlan(folder: string, failing: FailingPlan): string {
-  const { episode: _, ...plan } = failing;
-  const file = fileOf(folder, plan);
-  const { foundOn } = failureIn(file) ?? plan.failure;
-  makeFolder(folder);
-  writeJson(file, storedPlan(portable({ ...plan, failure: { ...plan.failure, foundOn } })));
-  return file;
-}
-
-/** A plan that is fixed keeps its file, since it guards against its own bug. The same finding may have another cause now. */
-function fileOf(folder: string, plan: FailingPlan): string {
-  const words = `${describeSystem(plan).slice(-100)} ${plan.failure.signature.slice(0, 100)}`;
-  const stem = `${words.match(/[\w=.]+/g)?.join('-')}`.replace(/^\.+/, '');
-  const numbered = (number: number): string => join(folder, `${stem}${number > 1 ? `-${number}` : ''}.json`);
-  const taken = orElse(() => readdirSync(folder), [])
-    .map(name => join(folder, name))
-    .filter(file => file === numbered(1) || file === numbered(Number(/-(\d+)\.json$/.exec(file)?.[1])));
-  const open = taken.find(file => !isFixed(failureIn(file) ?? plan.failure));
-  let free = 1;
-  while (taken.includes(numbered(free))) free++;
-  return open ?? numbered(free);
-}
-
-function failureIn(file: string): KnownFailure | undefined {
-  return existsSync(file) ? loadPlan({ plan: file }).failure : undefined;
 }

@@ -2,6 +2,7 @@
  * Collects the scope of a run for its record.
  */
 import { present } from '../base/assert.ts';
+import type { FaultFamily } from '../base/claims.ts';
 import { dataKinds } from '../base/data-kinds.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { NodeName } from '../base/names.ts';
@@ -11,7 +12,7 @@ import { familyOf } from '../fault/family.ts';
 import { sparesOf } from '../fault/founders.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
 import type { Workload } from '../generator/workload.ts';
-import { actualKind } from '../history/event.ts';
+import { actualKind, type FaultRecord } from '../history/event.ts';
 import type { FaultWindow } from '../history/history.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import type { RunScope, TriedFault } from '../outcome/scope.ts';
@@ -30,10 +31,9 @@ export function scopeOf(
 ): RunScope {
   const { plan, faults } = planned;
   const { workloads, moves } = applicableTo(planned);
-  const parameters = new Map(plan.schedule.map(fault => [fault.id, fault.parameters]));
   const namesIn = ({ fault, end }: FaultWindow): Omit<TriedFault, 'effective'> => ({
     kind: actualKind(fault),
-    family: orElse(() => familyOf(faultKind(actualKind(fault), faults), parameters.get(fault.id)), 'custom' as const),
+    family: familyOfFault(fault, planned),
     ...(fault.alsoInjected && { alsoInjects: fault.alsoInjected }),
     ...(fault.actedAs && { plannedAs: fault.kind }),
     ...(end === Infinity && { isUnended: true }),
@@ -63,6 +63,11 @@ export function scopeOf(
     }),
     command: auditCommand(planned),
   };
+}
+
+export function familyOfFault(fault: FaultRecord, { plan, faults }: Pick<PlannedRun, 'plan' | 'faults'>): FaultFamily {
+  const parameters = plan.schedule.find(({ id }) => id === fault.id)?.parameters;
+  return orElse(() => familyOf(faultKind(actualKind(fault), faults), parameters), 'custom' as const);
 }
 
 interface Applicable {

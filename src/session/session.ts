@@ -7,17 +7,21 @@ import { exitCode, OrdealError } from '../base/errors.ts';
 import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/time.ts';
 import { policyOf } from '../config/policy.ts';
 import type { HistoryEvent } from '../history/event.ts';
+import type { Origin } from '../journal/execution.ts';
 import { defaultPolicy, type Policy } from '../outcome/policy.ts';
 import { failedStart, uncheckedRun } from '../outcome/problems.ts';
+import type { RunRecord } from '../outcome/record.ts';
 import type { Decision } from '../outcome/run.ts';
 import { readTrace, type Trace } from '../report/leads/trace.ts';
-import type { Plan, PlannedRun } from '../run/plan.ts';
+import type { EarlierPlan, Plan, PlannedRun } from '../run/plan.ts';
 import type { HostDelay, RunFacts } from '../run/facts.ts';
 import type { RunOptions } from '../run/run-options.ts';
 import { run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import { isWrongResponse } from '../run/self-test/mistake.ts';
 import { EvidenceKeeper } from './evidence/evidence.ts';
 import { type DecidedRun, judgeRun } from './judge-run.ts';
+import { savePast } from './pool/past.ts';
 import { recoverEarlierRuns } from './recovery/recovery.ts';
 import { watchAnswers } from './watch-answers.ts';
 import { writeReport } from './write-report.ts';
@@ -67,6 +71,10 @@ export interface AttemptOptions
   readonly stopsEarly?: boolean;
   /** Called before the directory is created, so that a kill leaves none that the journal does not know. */
   readonly onPath?: (path: string) => void;
+  /** Where it belongs in a journal. */
+  readonly origin?: Origin | undefined;
+  /** Called after the run. Returns what its cluster had served before. */
+  readonly past?: () => readonly EarlierPlan[];
   /** Whether `latest` points to its directory. @default true */
   readonly isLatest?: boolean;
   /** Awaited between recording and checking. */
@@ -80,6 +88,7 @@ export interface AttemptOptions
 export interface Attempt extends Decision {
   /** Null when there is no checked history. */
   readonly run: FinishedRun | null;
+  readonly record: RunRecord | undefined;
   /** Null when not even the directory could be created. */
   readonly directory: string | null;
   /** Decides the same history, with the same ending, for another case. */
@@ -103,7 +112,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
       ...(options.isTrial && { isLatest: false, folder: 'trials' }),
       onPath: path => options.onPath?.(path),
     });
-    writePolicy(directory, policy);
+    writePolicy(directory, policy, options.origin);
     options.onDirectory?.(directory);
     await recoverEarlierRuns(planned.system, { ...options, clock, signal });
     recorded = await record({ ...planned, ...options, system: evidence.system, policy, clock, signal, directory });
@@ -116,19 +125,21 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     const late = (await options.release?.(first).catch(asError)) ?? unremoved;
     const { decision, error, ...judged } = decide(recorded.error ?? late ?? null);
     const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error);
+    if (!decision.isClean) savePast(directory, judged.judgement, options.past?.() ?? []);
     options.onProgress?.('writing the report');
     const trace = traceOf({ ...ended, ...judged, decision }, options);
     const reportError = writeReport(directory, judged, options.keep === 'failures' && decision.isClean);
     await noticeSignals();
     const seconds = (clock.now() - begin) / nanosPerSecond;
     const finished = { ...planned, ...judged, directory, seconds, reportError, trace };
-    return { ...decision, run: finished, directory: directory.path, error, recheck };
+    return { ...decision, run: finished, record: judged.record, directory: directory.path, error, recheck };
   } catch (thrown) {
     const cause = signal.aborted ? interruption(thrown) : directory ? causeOfEnd(thrown, directory) : thrown;
     const error = recorded?.error ?? asError(cause);
-    const problems = recorded ? uncheckedRun(error, recorded.facts, planned.plan) : failedStart(error);
+    const ended = recorded ? uncheckedRun(error, recorded.facts, planned.plan) : failedStart(error);
+    const problems = isWrongResponse(error) ? { ...ended, failsSelfTest: true } : ended;
     const decision = decideWithoutHistory(problems, { directory, policy, error });
-    return { ...decision, run: null, directory: directory?.path ?? null, error };
+    return { ...decision, run: null, record: problems, directory: directory?.path ?? null, error };
   }
 }
 

@@ -6,6 +6,7 @@ import { existsSync } from 'node:fs';
 import { reasonOf } from '../base/host-error.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { shownPath } from '../base/shown-path.ts';
+import { findingPlan } from '../journal/finding-plan.ts';
 import type { Report } from '../report/data.ts';
 import { writeWhole } from '../report/page/page.ts';
 import { runFiles } from '../report/run-report/run-files.ts';
@@ -20,7 +21,7 @@ export function writeReport(directory: RunDirectory, judged: JudgedRun, isBrief 
     if (isBrief) removeRecordings(directory);
     writeVerdict(directory.verdict, judged, isBrief);
     if (isBrief) return 'the run passed, and only failures are saved';
-    writeReportFiles(directory, redactedReport(readRun(directory), hide(shownPath(directory.plan))));
+    writeReportFiles(directory, redactedReport(readRun(directory), hide(shownPath(findingPlan(directory, null)))));
     return null;
   } catch (error) {
     return `${reasonOf(error)}${existsSync(directory.verdict) ? '' : '; verdict.json is missing too'}`;

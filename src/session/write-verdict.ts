@@ -5,7 +5,7 @@ import type { OrdealError } from '../base/errors.ts';
 import { formatVersion } from '../base/format-version.ts';
 import { orElse } from '../base/or-else.ts';
 import { wallTime } from '../base/time.ts';
-import type { Execution } from '../outcome/journal/execution.ts';
+import type { Origin } from '../journal/execution.ts';
 import type { Policy } from '../outcome/policy.ts';
 import type { RunRecord } from '../outcome/record.ts';
 import { decideRun, type Decision } from '../outcome/run.ts';
@@ -24,8 +24,8 @@ export interface JudgedRun {
   readonly record?: RunRecord;
 }
 
-export function writePolicy({ path, policy: file }: RunDirectory, policy: Policy): void {
-  makeOutput(path, () => writeJson(file, { version: formatVersion, ...policy }));
+export function writePolicy({ path, policy: file }: RunDirectory, policy: Policy, origin?: Origin): void {
+  makeOutput(path, () => writeJson(file, { version: formatVersion, ...policy, origin }));
 }
 
 /** `isCompact`: on one line, for the thousands of passing episodes of a nightly run. */
@@ -37,15 +37,13 @@ export function writeVerdict(path: string, { facts, record, ...judged }: JudgedR
       ...verdictRecord(judged),
       facts,
       record,
-      answered: answeredIn(judged.judgement),
+      answered: record?.observations && {
+        writes: record.observations.writes,
+        unanswered: record.observations.unanswered,
+      },
     },
     isCompact ? 0 : 2,
   );
-}
-
-export function answeredIn({ availability, coverage }: Judgement): Pick<Execution, 'writes' | 'unanswered'> {
-  const unanswered = Object.entries(availability.byFunction).filter(([, { ok, refused }]) => ok + refused === 0);
-  return { writes: coverage.writes.ok, unanswered: unanswered.map(([name]) => name) };
 }
 
 /** For a run without a history to check. A report would otherwise take it for a killed one. */

@@ -5,6 +5,7 @@ import { once } from 'node:events';
 import { existsSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { callSchema } from '../../src/report/call/call.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
@@ -116,4 +117,16 @@ test('a declared fault that never works is vacuous, with its error, although ano
   const { exit, problems, texts } = await audit(place, '-w', 'rw-kv', '--episodes', '3');
   expect([exit, problems], texts[0]).toMatchObject([3, [{ title: expect.stringContaining('restart') }]]);
   for (const text of texts) expect(text).toContain('denied');
+}, 180_000);
+
+test('listing only workloads that work never turns a pass into an error', async () => {
+  const lists = fc.subarray(['lin-kv', 'rw-kv'], { minLength: 1 });
+  const property = fc.asyncProperty(lists, async listed => {
+    using place = new Workplace();
+    // Workloads such as lock are built from cas, but also need to create a key, which this store cannot.
+    await serve(place, 'no-create', { workloads: listed });
+    const result = await audit(place, '--episodes', '2', ...among('rw-kv', 'lin-kv', 'lock', 'cas-counter'));
+    expect(result.exit, result.texts[0]).toBe(0);
+  });
+  await fc.assert(property, { numRuns: 2, examples: [[['lin-kv']]] });
 }, 180_000);

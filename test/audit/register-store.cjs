@@ -11,6 +11,7 @@ function serve({ type, key, value, from, to }) {
   else if (type === 'remove') data.delete(bug === 'delete-ignored' ? null : key);
   else if (type === 'cas') {
     if (bug === 'exits-on-cas') process.exit(1);
+    if (bug === 'no-create' && !data.has(key)) return { code: 22 };
     if ((data.get(key) ?? null) !== from && bug !== 'cas-always') return { code: 22 };
     data.set(key, to);
   } else if (type !== 'init') return { code: 10 };

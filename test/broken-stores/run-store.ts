@@ -34,6 +34,8 @@ interface Options extends RunRequest, Pick<System, 'clientFeatures'> {
   /** Moves the clock of n1 by so much instead. */
   readonly offsetMs?: number;
   readonly signal?: AbortSignal;
+  /** Whether it is decided as an episode of an audit. */
+  readonly isExploratory?: boolean;
 }
 
 const defaults = { nodes: 3, seed: '1', timeLimit: '1s', timeout: '100ms', convergeWithin: '300ms', nemesis: ['none'] };
@@ -50,6 +52,7 @@ export async function runStore(store: Store, options: Options) {
     offsetMs,
     faultsMs = [[400, 500]],
     signal = new AbortController().signal,
+    isExploratory = false,
     ...request
   } = options;
   const planned = await planRun({ bin: 'in-memory', ...defaults, ...request });
@@ -110,6 +113,7 @@ export async function runStore(store: Store, options: Options) {
   const policy = {
     ...defaultPolicy,
     thresholds: plan.thresholds ?? [],
+    isExploratory,
     ...(request.claims && { claims: request.claims }),
   };
   const { judgement, verdict, record } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();

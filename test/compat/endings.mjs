@@ -11,7 +11,7 @@ const changes = {
 };
 
 function pathsIn(folder) {
-  return readdirSync(folder, { recursive: true }).toSorted();
+  return readdirSync(folder, { recursive: true }).map(String).toSorted();
 }
 
 function runsIn(folder) {

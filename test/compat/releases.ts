@@ -6,7 +6,7 @@ import { onTestFinished } from 'vitest';
 
 const here = import.meta.dirname;
 export const repository = join(here, '../..');
-export const releases = readdirSync(here).filter(name => /^\d/.test(name));
+export const releases = readdirSync(here).filter(name => existsSync(join(here, name, 'recorded')));
 export const recorded = (release: string, ...path: string[]) => join(here, release, 'recorded', ...path);
 export const releasesWith = (file: string) => releases.filter(release => existsSync(recorded(release, file)));
 export const readJson = (...path: string[]) => JSON.parse(readFileSync(join(...path), 'utf8'));

@@ -6,12 +6,12 @@ import { formatVersion, upgradeHint } from '../../src/base/format-version.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { loadQuarantine } from '../../src/config/quarantine.ts';
 import { readHistory } from '../../src/history/read/read.ts';
-import { readRunForIndex } from '../../src/report/many-runs/read-run.ts';
 import { readRun, runReport } from '../../src/report/run-report/run-report.ts';
 import { openFaults } from '../../src/run/nemesis/ledger.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
 import { judgeFile } from '../../src/session/judge-file.ts';
 import { readJson, recorded, releases, workspace } from './releases.ts';
+import { rowOf } from '../report/many-runs/stored-runs.ts';
 
 describe.each(releases)('the files of %s', release => {
   const runs = readdirSync(recorded(release, 'runs'));
@@ -26,7 +26,7 @@ describe.each(releases)('the files of %s', release => {
     expect(messages.length).toBeGreaterThan(history.operations);
     expect(data.logs).toHaveLength(1);
     expect(data.diagnosis.findings.some(({ violation }) => violation === 'lost-write')).toBe(name !== 'passing');
-    expect(readRunForIndex(directory)).toMatchObject({ verdict, exit, faults: { begun: length, effective: length } });
+    expect(rowOf(directory)).toMatchObject({ verdict, exit, faults: { begun: length, effective: length } });
   });
 
   test.each(runs)('the history of %s gets the same results', async name => {
@@ -62,7 +62,7 @@ describe.each(releases)('the files of %s', release => {
   test('a run without its history keeps its finding', () => {
     const directory = runDirectory(join(workspace(release), 'runs/lost-element'));
     rmSync(directory.history);
-    expect(readRunForIndex(directory)).toMatchObject({ exit: 1, findings: [{ signature: 'lost-write:g-set' }] });
+    expect(rowOf(directory)).toMatchObject({ exit: 1, findings: [{ signature: 'lost-write:g-set' }] });
   });
 
   test.each(readdirSync(recorded(release, 'plans')))('the plan %s loads', async name => {

@@ -5,7 +5,6 @@ import { expect, test } from 'vitest';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { withQuarantine } from '../../src/outcome/quarantine.ts';
 import { decideRun } from '../../src/outcome/run.ts';
-import { decideStored } from '../../src/outcome/stored-run.ts';
 import { decideSuite } from '../../src/outcome/suite.ts';
 import { callResult, callSchema, published } from '../../src/report/call/call.ts';
 import { githubAnnotations } from '../../src/report/call/github.ts';
@@ -14,9 +13,10 @@ import { callMarkdown } from '../../src/report/call/markdown.ts';
 import { indexHtml } from '../../src/report/many-runs/many-runs.ts';
 import { markdownSummary } from '../../src/report/markdown/markdown.ts';
 import { suiteLine, textReport } from '../../src/report/terminal/terminal.ts';
-import { callRun } from '../../src/session/call-result.ts';
 import { indexOf, told } from '../report/many-runs/runs.ts';
 import { policies, problems, records } from './combinations.ts';
+import { entryOf } from '../../src/journal/entry.ts';
+import { labelOf } from '../../src/outcome/verdict.ts';
 
 const words = {
   0: 'PASS',
@@ -51,7 +51,16 @@ function outputsOf({ record, policy, decision }, ending = {}) {
     }));
   const diagnosis = withQuarantine({ findings, unexplained: 0, errors: [] }, policy, verdict.cause);
   const judgement = { diagnosis, results: [], truncated: null, notes: [], operations: [] };
-  const run = callRun({ ...decision, ...policy, name: 'a', plan, seconds: 1, run: { judgement }, directory: 'a' });
+  const ended = {
+    name: 'a',
+    system: 'toy',
+    plan,
+    expect: policy.expect,
+    decision,
+    findings: diagnosis.findings,
+    seconds: 1,
+  };
+  const run = { ...entryOf(ended).result, directory: 'a' };
   const call = callResult([run], { startedAt: '2026-06-01T00:00:00Z', seconds: 1, ...ending });
   const summary = markdownSummary({ ...judgement, title: 'a', verdict, reproduce: '', run: null });
   return {
@@ -72,7 +81,7 @@ test('the terminal, JSON, JUnit, Markdown, HTML and annotations agree with the e
   for (const [key, each] of distinct) {
     const { exit, verdict } = each.decision;
     const { json, report, summary, lastLine, markdown, junit, annotations } = outputsOf(each);
-    const html = indexHtml(indexOf([told({ at: '2026-11-21T22:00', ...decideStored(each.decision, [], null) })]));
+    const html = indexHtml(indexOf([told({ at: '2026-11-21T22:00', verdict: labelOf(verdict), exit })]));
     const own = verdict.verdict === 'fail' ? 'FAIL' : words[verdict.exit];
     expect(
       {

@@ -6,7 +6,6 @@ import { defaultPolicy } from '../../src/outcome/policy.ts';
 import { abortedBy } from '../../src/outcome/record.ts';
 import { decideRun } from '../../src/outcome/run.ts';
 import { policySchema, recordSchema } from '../../src/outcome/schemas.ts';
-import { decideStored } from '../../src/outcome/stored-run.ts';
 import { decideSuite } from '../../src/outcome/suite.ts';
 import { activeEntry, policies, problems, records } from './combinations.ts';
 
@@ -36,14 +35,9 @@ test('a blocking violation is never retried, and exits with 0 only if it was exp
   holds(blocked, ({ got, policy }) => policy.expect?.verdict === 'fail' || [1, 130].includes(got.exit));
 });
 
-test('no passing run of its group and no retry mark excuses a blocking violation', () => {
+test('no passing run of its group excuses a blocking violation', () => {
   const pass = { verdict: 'pass', exit: 0, group: 'a' };
-  for (const kind of ['short', 'retried']) {
-    holds(blocked, ({ got }) => {
-      const stored = decideStored(got, [{ name: 'a', verdict: 'fail', exit: got.exit, kind }], null);
-      return decideSuite([stored, pass]).exit === got.exit;
-    });
-  }
+  holds(blocked, ({ got }) => decideSuite([{ verdict: got.got, exit: got.exit, group: 'a' }, pass]).exit === got.exit);
 });
 
 test('a harness error never removes a finding, and never exits with 0', () => {
@@ -81,7 +75,6 @@ test('records and policies are reloaded unchanged, so the reloaded decision is t
   const reloaded = (schema, values) => JSON.parse(JSON.stringify(values)).map(value => schema.parse(value));
   expect(reloaded(recordSchema, records)).toEqual(records);
   expect(reloaded(policySchema, policies)).toEqual(policies);
-  holds(all, ({ got }) => decideStored(got, [], null).exit === got.exit);
 });
 
 test.each([

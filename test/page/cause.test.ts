@@ -12,6 +12,7 @@ import { auditRecord, lostWrites } from '../report/audit-records.ts';
 import { readTrace } from '../../src/report/leads/trace.ts';
 import { readRun } from '../../src/report/run-report/run-report.ts';
 import { present } from '../../src/base/assert.ts';
+import { journalsOfLooseRuns } from '../../src/journal/directories/as-journals.ts';
 
 const { openFile, openReport } = useBrowser();
 const node = join(import.meta.dirname, '../promises/nodes/drops-its-set.mjs');
@@ -30,7 +31,11 @@ test('an error in the middle of a 50 MB log is one click from the audit page, an
   );
   const findings = [{ ...lostWrites, run: 'latest', incident, leads: { compared: 1, unmatched: [], lines, more: 0 } }];
   const path = join(workplace.out, 'audit.html');
-  writeIndex({ path, runs: [directory], audits: latestAudits([auditRecord({ findings })]) });
+  writeIndex({
+    path,
+    journals: journalsOfLooseRuns([directory.path]),
+    audits: latestAudits([auditRecord({ findings })]),
+  });
 
   await using opened = await openFile(path);
   const { page } = opened;

@@ -9,10 +9,10 @@ import { present } from '../../src/base/assert.ts';
 import { repeatUntil, systemClock } from '../../src/base/time.ts';
 import { violations } from '../../src/checker/violations.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
-import { keepPlan } from '../../src/session/regressions.ts';
 import type { Plan } from '../../src/run/plan.ts';
 import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
+import { keepPlan } from '../session/keep-plan.ts';
 
 test.concurrent('a failure of an episode is kept, run first by the next call, and made smaller', async () => {
   using workplace = new Workplace();

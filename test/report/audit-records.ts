@@ -1,5 +1,5 @@
 /** Audit records for tests of the reports. */
-import type { AuditFinding, StoredAudit } from '../../src/report/audit/schema.ts';
+import type { AuditFinding, StoredAudit } from '../../src/journal/audit-schema.ts';
 
 export const lostWrites: AuditFinding = {
   ...{

@@ -4,7 +4,7 @@
 import { expect, test } from 'vitest';
 import { auditMarkdown } from '../../src/report/audit/markdown.ts';
 import { latestAudits } from '../../src/report/audit/merge.ts';
-import type { StoredAudit } from '../../src/report/audit/schema.ts';
+import type { StoredAudit } from '../../src/journal/audit-schema.ts';
 import { auditText } from '../../src/report/audit/terminal.ts';
 import { auditRecord, lostWrites } from './audit-records.ts';
 
@@ -30,7 +30,7 @@ test('shards add up, each once, and a violation in one outweighs the passes of t
     'recovery pause': { episodes: 2 },
     'durability pause': { state: 'violated', was: null },
   });
-  expect(latestAudits([first, second])[0]?.findings[0]?.command).toContain('second/runs/r1/minimal-plan.json');
+  expect(latestAudits([first, second])[0]?.findings[0]?.command).toContain('second/runs/r1/');
 });
 
 test('a later audit replaces an earlier one, even with the same seed, and takes no finding for fixed without a replay', () => {

@@ -7,7 +7,6 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, describe, expect, test } from 'vitest';
 import { exitCode, OrdealError } from '../../src/base/errors.ts';
-import { systemClock } from '../../src/base/time.ts';
 import { casesTable, outcomeLine, successRates } from '../../src/cli/run/run-text.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
@@ -17,12 +16,13 @@ import { decideRun } from '../../src/outcome/run.ts';
 import { decideSuite } from '../../src/outcome/suite.ts';
 import type { RunVerdict } from '../../src/outcome/verdict.ts';
 import type { PlannedRun } from '../../src/run/plan.ts';
-import { type CaseOutcome, type CasesOptions, type PlannedCase, runCases } from '../../src/session/cases.ts';
+import type { CaseOutcome, PlannedCase } from '../../src/session/case.ts';
+import { runCases } from '../../src/session/cases.ts';
 import { checkersFor } from '../../src/session/judge-run.ts';
-import { attemptRun } from '../../src/session/session.ts';
-import { FakeClock } from '../fake-clock.ts';
 import { anyMessage, withSnapshot } from '../messages.ts';
 import { problems } from '../outcome/combinations.ts';
+import { Pool } from '../../src/session/pool/pool.ts';
+import { MemoryStore } from './memory-store.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-cases-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -41,17 +41,13 @@ function plain(text: string): readonly string[] {
   return text.split('\n').map(line => line.replace(/\d+\.\d s$/, 'T s').replace(/\d+\.\d {2,}\S+$/, 'T directory'));
 }
 
-function reallyRun(text: string, runs: PlannedRun[] = []): Promise<readonly CaseOutcome[]> {
-  const options: CasesOptions = {
-    clock: systemClock(),
-    signal: never,
-    run(each, policy) {
-      runs.push(each);
-      return attemptRun(each, { out, ...policy });
-    },
-    onOutcome: () => undefined,
+async function reallyRun(text: string, runs: PlannedRun[] = []): Promise<readonly CaseOutcome[]> {
+  await using pool = new Pool({ out, signal: never, jobs: 1 });
+  const show = (planned: PlannedRun) => {
+    runs.push(planned);
+    return { close: () => undefined };
   };
-  return planCases(text).then(round => runCases([round], options));
+  return await runCases([await planCases(text)], { pool, signal: never, show, onOutcome: () => undefined });
 }
 
 describe('cases of the toy store', () => {
@@ -104,23 +100,25 @@ const problemsOf = {
 async function madeUp(
   cases: string,
   verdicts: readonly (RunVerdict | OrdealError | 'interrupted')[],
-  { rounds = 1, retries = 0 } = {},
+  { rounds = 1 } = {},
 ) {
   const controller = new AbortController();
   const round = await planCases(`nemesis: none\ncases: ${cases}\n`);
   let count = 0;
+  await using real = new Pool({ out, signal: controller.signal });
+  const run: Pool['run'] = async (each, unwanted) => {
+    if (unwanted.aborted || each.sameHistoryAs !== null) return await real.run(each, unwanted);
+    const verdict = verdicts[count++] ?? 'pass';
+    const error = verdict instanceof OrdealError ? verdict : null;
+    if (verdict === 'interrupted') controller.abort();
+    const end = controller.signal.aborted ? 'interrupted' : 'complete';
+    const record = error ? failedStart(error) : { problems: problemsOf[verdict] ?? [], end };
+    const decision = decideRun(record, { ...defaultPolicy, expect: each.expect });
+    return { ...decision, ...each, plan: each.planned.plan, seconds: 0, run: null, directory: null, error };
+  };
   const outcomes = await runCases(Array<typeof round>(rounds).fill(round), {
-    clock: new FakeClock(),
+    pool: { run },
     signal: controller.signal,
-    retries,
-    async run(_, policy) {
-      const verdict = verdicts[count++] ?? 'pass';
-      const error = verdict instanceof OrdealError ? verdict : null;
-      if (verdict === 'interrupted') controller.abort();
-      const end = controller.signal.aborted ? 'interrupted' : 'complete';
-      const record = error ? failedStart(error) : { problems: problemsOf[verdict] ?? [], end };
-      return { ...decideRun(record, { ...defaultPolicy, ...policy }), run: null, directory: null, error };
-    },
     onOutcome: () => undefined,
   });
   const lines = outcomes.flatMap(outcome => plain(outcomeLine(outcome)));
@@ -179,14 +177,24 @@ describe('the outcome of cases', () => {
   });
 
   test('only a run that says nothing about the system is tried again', async () => {
-    const tried = async (verdicts: Parameters<typeof madeUp>[1]): Promise<readonly [number, number]> => {
-      const { exit, count } = await madeUp('[{name: a}]', verdicts, { retries: 2 });
-      return [exit, count];
+    const fates = {
+      unavailable: () => Promise.reject(unavailable),
+      error: () => Promise.reject(new TypeError('a bug')),
+      misconfigured: () => Promise.reject(new OrdealError('no such node', { code: 'X' })),
+      pass: options => new MemoryStore().system.open(options),
+      fail: options => Object.assign(new MemoryStore(), { bug: 'stale' }).system.open(options),
     };
-    expect(await tried([unavailable, 'error', 'pass'])).toEqual([0, 3]);
-    expect(await tried(['error', 'fail', 'pass'])).toEqual([1, 2]);
-    expect(await tried(['unknown', 'pass'])).toEqual([1, 1]);
-    expect(await tried(['error', 'error', 'error', 'pass'])).toEqual([70, 3]);
+    const tried = async (...order: (keyof typeof fates)[]) => {
+      let count = 0;
+      const store = new MemoryStore({ open: options => fates[order[count++]](options) });
+      await using pool = new Pool({ out, signal: never, retries: 2 });
+      const outcomes = await runCases([[await store.planned()]], { pool, signal: never, onOutcome: () => undefined });
+      return [decideSuite(outcomes).exit, count];
+    };
+    expect(await tried('unavailable', 'error', 'pass')).toEqual([0, 3]);
+    expect(await tried('error', 'fail', 'pass')).toEqual([1, 2]);
+    expect(await tried('misconfigured', 'pass')).toEqual([64, 1]);
+    expect(await tried('error', 'error', 'error', 'pass')).toEqual([70, 3]);
   });
 
   test('an abort ends the run that is under way, and no other case begins', async () => {

@@ -5,19 +5,22 @@ import { readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { OrdealError } from '../../src/base/errors.ts';
-import { systemClock } from '../../src/base/time.ts';
 import { policyOf } from '../../src/config/policy.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { readRun } from '../../src/report/run-report/run-report.ts';
-import { readOutcome } from '../../src/report/stored-outcome.ts';
+import { readOutcome } from '../../src/journal/directories/read-outcome.ts';
 import { createRunDirectory, runDirectory } from '../../src/run/run-directory.ts';
-import { runCases, tryCase } from '../../src/session/cases.ts';
+import { runCases } from '../../src/session/cases.ts';
 import { judgeKilledRun } from '../../src/session/judge-run.ts';
 import { runAndJudge } from '../../src/session/run-and-judge.ts';
 import { attemptRun } from '../../src/session/session.ts';
 import { writePolicy } from '../../src/session/write-verdict.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore } from './memory-store.ts';
+import { Pool } from '../../src/session/pool/pool.ts';
+import { rowOf } from '../report/many-runs/stored-runs.ts';
+
+const { signal } = new AbortController();
 
 const errors = {
   full: Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' }),
@@ -45,12 +48,9 @@ test.concurrent.for([
   [null, 'full', 'pass'],
 ])('with one retry, the bug %s and the teardown error %s end in %s', async ([bug, error, got], { expect: own }) => {
   using workplace = new Workplace();
-  const outcome = await tryCase(await failingOnce(bug, errors[error]).planned(), new Map(), {
-    clock: systemClock(),
-    signal: new AbortController().signal,
-    retries: 1,
-    run: planned => attemptRun(planned, { out: workplace.out }),
-  });
+  await using pool = new Pool({ out: workplace.out, signal, retries: 1 });
+  const each = await failingOnce(bug, errors[error]).planned();
+  const outcome = await pool.run({ ...each, purpose: { role: 'case' } }, signal);
   own(outcome).toMatchObject({ got, exit: got === 'fail' ? 1 : 0 });
   own(outcome).toMatchObject(readOutcome(runDirectory(outcome.directory)).decision);
 });
@@ -60,11 +60,10 @@ test('a history is not replaced by a retry when another case finds a violation i
   const store = failingOnce('stale', errors.full);
   const weak = await store.planned({ consistency: 'monotonic-reads' });
   const strict = await store.planned({ consistency: 'sequential' });
+  await using pool = new Pool({ out: workplace.out, signal, retries: 1 });
   const outcomes = await runCases([[weak, { ...strict, name: 'strict', sameHistoryAs: weak.name }]], {
-    clock: systemClock(),
-    signal: new AbortController().signal,
-    retries: 1,
-    run: planned => attemptRun(planned, { out: workplace.out }),
+    pool,
+    signal,
     onOutcome() {},
   });
   expect(outcomes.map(({ exit }) => exit)).toEqual([69, 1]);
@@ -114,5 +113,5 @@ test.each(['verdict', 'policy'])('a %s of a newer format is rejected as such', a
   const { directory } = await killedRun(workplace);
   writeFileSync(directory[file], '{"version":99}');
   expect(() => readRun(directory)).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
-  expect(readOutcome(directory).run).toMatchObject({ verdict: 'unfinished', reasons: [expect.stringContaining('99')] });
+  expect(rowOf(directory)).toMatchObject({ verdict: 'unfinished', reasons: [expect.stringContaining('99')] });
 });

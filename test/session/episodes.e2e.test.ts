@@ -6,7 +6,7 @@ import { groupBy } from '../../src/base/group-by.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { episodesOf } from '../../src/cli/run/episodes.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
-import type { PlannedCase } from '../../src/session/cases.ts';
+import type { PlannedCase } from '../../src/session/case.ts';
 import { drawEpisode, episodeNumbers, type Shard } from '../../src/session/episodes/draw.ts';
 import { complaint } from '../config/complaint.ts';
 import { mentioning, rejectionOf, startingWith, withSnapshot } from '../messages.ts';

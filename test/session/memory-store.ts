@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { RunRequest } from '../../src/config/request.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
-import type { PlannedCase } from '../../src/session/cases.ts';
+import type { PlannedCase } from '../../src/session/case.ts';
 import type { LoadMeter } from '../../src/session/pool/machine-load.ts';
 import { externalSystem } from '../../src/system/external/external.ts';
 import type { System } from '../../src/system/system.ts';

@@ -9,11 +9,9 @@ import { OrdealError } from '../../src/base/errors.ts';
 import { systemClock } from '../../src/base/time.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
 import { decideSuite } from '../../src/outcome/suite.ts';
-import { findRuns } from '../../src/report/many-runs/find-runs.ts';
-import { makeIndex } from '../../src/report/many-runs/many-runs.ts';
-import { readOutcome } from '../../src/report/stored-outcome.ts';
+import { findRuns } from '../../src/journal/directories/find-runs.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
-import type { CaseOutcome } from '../../src/session/cases.ts';
+import type { CaseOutcome } from '../../src/session/case.ts';
 import { drawnEpisodes } from '../../src/session/episodes/draw.ts';
 import { runEpisodes } from '../../src/session/episodes/episodes.ts';
 import { jobLimit } from '../../src/session/pool/job-limit.ts';
@@ -21,6 +19,7 @@ import { Pool, type PoolOptions } from '../../src/session/pool/pool.ts';
 import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
+import { indexOfDirectories, rowOf } from '../report/many-runs/stored-runs.ts';
 
 const { signal } = new AbortController();
 
@@ -302,15 +301,13 @@ test.each([
   const store = lostStore(isReusable);
   await using pool = poolIn(workplace);
   const { exit, directory } = await runOn(pool, store);
-  expect([exit, readOutcome(runDirectory(directory)).run.exit]).toEqual([69, 69]);
+  expect([exit, rowOf(runDirectory(directory)).exit]).toEqual([69, 69]);
   expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'error', reasons: ['it is gone'] });
 });
 
 describe('a report counts runs as their call did:', () => {
   const exitsIn = ({ out }: Workplace) =>
-    decideSuite(makeIndex({ runs: findRuns([out]).map(runDirectory), path: 'index.html' }).runs).counted.map(
-      run => run.exit,
-    );
+    decideSuite(indexOfDirectories(findRuns([out])).runs).counted.map(run => run.exit);
 
   test.each([
     ['is excused by a pass of its own case, also in another shard', 'memory', [0]],
@@ -339,4 +336,22 @@ describe('a report counts runs as their call did:', () => {
     await using pool = poolIn(workplace, { retries: 1 });
     expect([(await runOn(pool, store)).exit, exitsIn(workplace)]).toEqual([exit, [exit]]);
   });
+});
+
+test('a retry repeats only the workloads of a mix that ended with an error, and keeps a violation', async () => {
+  using workplace = new Workplace();
+  const opened: string[] = [];
+  const store = new MemoryStore({
+    isReusable: false,
+    workloads: ['rw-kv', 'write-once'],
+    open(options) {
+      opened.push(options.workload);
+      if (opened.length === 2) return unstartable().system.open(options);
+      return Object.assign(new MemoryStore(), { bug: opened.length === 1 ? 'stale' : null }).system.open(options);
+    },
+  });
+  await using pool = poolIn(workplace, { retries: 1 });
+  const outcome = await pool.run(await store.planned({ workload: 'rw-kv', alongside: ['write-once'] }), signal);
+  expect(outcome).toMatchObject({ got: 'fail', others: [{ got: 'pass', name: 'write-once (with memory)' }] });
+  expect(opened).toHaveLength(3);
 });

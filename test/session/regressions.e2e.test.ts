@@ -12,10 +12,12 @@ import { cleanRunsNeeded, isFixed } from '../../src/outcome/fixed.ts';
 import { shows } from '../../src/outcome/run.ts';
 import type { KnownFailure } from '../../src/run/plan.ts';
 import { Pool } from '../../src/session/pool/pool.ts';
-import { keepAndTell, keepFailure, keepPlan, loadRegressions, retry } from '../../src/session/regressions.ts';
+import { loadRegressions, obligationOf, retry } from '../../src/session/regressions.ts';
+import { failureKeeper, keepFailure } from '../../src/session/keep-plan.ts';
 import { mentioning, startingWith, withSnapshot } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
+import { keepPlan } from './keep-plan.ts';
 
 const { signal } = new AbortController();
 const known = { signature: 'lost-write:lin-kv', title: 'Lost', failed: 18, runs: 20, clean: 0, foundOn: '2026-01-01' };
@@ -48,7 +50,12 @@ test('a failure is kept once, and its file counts what later calls have seen', a
     store.bug = bug;
     let count = 0;
     const regression = { file, name: 'kept', planned: each.planned, failure: stored() };
-    await retry(regression, { pool, atMost: Infinity, timeIsUp: signal, onOutcome: () => count++ });
+    await retry(regression, {
+      pool,
+      atMost: obligationOf(regression).runs,
+      timeIsUp: signal,
+      onOutcome: () => count++,
+    });
     const { failed, runs } = stored();
     return `${count} run, ${failed} of ${runs}${isFixed(stored()) ? ', fixed' : ''}`;
   };
@@ -85,7 +92,7 @@ test('a folder that cannot be written hides no failure', async () => {
   const folder = join(workplace.out, 'file');
   writeFileSync(folder, '');
   const outcome = present(await pool.run(each, signal));
-  expect(withSnapshot(keepAndTell(folder, outcome))).toEqual(mentioning(folder, '--regressions'));
+  expect(withSnapshot(failureKeeper(folder)(outcome))).toEqual(mentioning(folder, '--regressions'));
 
   const notices: string[] = [];
   const file = join(folder, 'kept.json');
@@ -116,7 +123,7 @@ test('a finding that is quarantined, so that its runs pass, is not fixed', async
   const verdicts: string[] = [];
   const after = await retry(
     { file: join(workplace.out, 'kept.json'), name: 'kept', planned, failure },
-    { pool, atMost: Infinity, timeIsUp: signal, onOutcome: ({ got }) => verdicts.push(got) },
+    { pool, atMost: 2, timeIsUp: signal, onOutcome: ({ got }) => verdicts.push(got) },
   );
   expect([verdicts, after]).toEqual([['pass'], { ...failure, failed: 19, runs: 21 }]);
   // Another finding may fail the same run.

@@ -1,5 +1,5 @@
 /** Shards of one job merge from any machine, and a shard of another job never stands in for a lost one. */
-import { mkdirSync, readdirSync, writeFileSync } from 'node:fs';
+import { mkdirSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import fc from 'fast-check';
 import { afterEach, expect, test, vi } from 'vitest';
@@ -9,11 +9,12 @@ import { type AuditFlags, planAudits } from '../../src/cli/audit/audit-session.t
 import { jobFlagsOf } from '../../src/cli/per-shard.ts';
 import { subcommand as run } from '../../src/cli/run/run.ts';
 import { identityOf, planWork, type RunFlags } from '../../src/cli/run/run-session.ts';
-import { missingShards, type ShardRecord, shardNotes } from '../../src/report/many-runs/shards.ts';
+import { shardNotes } from '../../src/journal/obligations/shards.ts';
+import type { ShardRecord } from '../../src/journal/obligations/shard-record.ts';
 import { shardIdentity } from '../../src/session/episodes/shard-identity.ts';
-import { beginShard } from '../../src/session/episodes/shard-record.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { scratchDirectory } from '../history/files.ts';
+import { beginShardIn, shardsIn } from '../report/many-runs/stored-runs.ts';
 
 type Identity = Pick<ShardRecord, 'cases' | 'selection' | 'variant'>;
 type Files = Readonly<Record<string, string>>;
@@ -58,13 +59,12 @@ async function ofAudit(target: string, index: number, flags: Partial<AuditFlags>
 
 function gaps(shards: readonly (Identity & Pick<ShardRecord, 'index' | 'count'>)[]): readonly string[] {
   const out = scratchDirectory();
-  for (const shard of shards) beginShard(out, { seed: '1', ...shard })({ withoutTurn: [], runs: [] });
+  for (const shard of shards) beginShardIn(out, { seed: '1', ...shard })({ withoutTurn: [], runs: [] });
   return gapsIn(out);
 }
 
 function gapsIn(out: string): readonly string[] {
-  const files = readdirSync(out).flatMap(name => (name.startsWith('shard-') ? join(out, name) : []));
-  return missingShards(files, { names: new Set(), since: null });
+  return shardNotes(shardsIn(out), { names: new Set(), since: null }).missingShards;
 }
 
 const halves = (...both: Identity[]): readonly string[] =>
@@ -202,9 +202,8 @@ test.each<Partial<RunFlags>>([
 ])('shards that differ in %j merge with a warning, but hide no lost shard', async flags => {
   const both = [await ofRun('toy'), await ofRun('toy', flags)];
   const out = scratchDirectory();
-  both.forEach((identity, at) => beginShard(out, { seed: '1', ...identity, index: at + 1, count: 2 })({}));
-  const files = readdirSync(out).flatMap(name => (name.startsWith('shard-') ? join(out, name) : []));
-  expect(shardNotes(files, { names: new Set(), since: null })).toEqual({
+  both.forEach((identity, at) => beginShardIn(out, { seed: '1', ...identity, index: at + 1, count: 2 })({}));
+  expect(shardNotes(shardsIn(out), { names: new Set(), since: null })).toEqual({
     missingShards: [],
     mixedShards: [expect.stringContaining(`--${Object.keys(flags)[0]} `)],
   });

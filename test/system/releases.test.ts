@@ -6,7 +6,7 @@ import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { RunRequest } from '../../src/config/request.ts';
 import { descriptionOf } from '../../src/system/catalogue.ts';
 import { usualPod } from '../../src/system/docker/usual-pod.ts';
-import { recorded, releases, repository } from '../compat/releases.ts';
+import { readJson, recorded, releases } from '../compat/releases.ts';
 import { scratchDirectory } from '../history/files.ts';
 
 async function releaseOf(request: RunRequest) {
@@ -38,9 +38,12 @@ test.each<[string, Record<string, string>, string, string?]>([
   for (const each of [first, await releaseOf({ plan })]) expect(each).toMatchObject({ source, year });
 });
 
-test.each(releases)("a plan of %s keeps Debian's release", async release => {
-  for (const store of ['etcd', 'redis'])
-    expect((await releaseOf({ plan: recorded(release, `plans/${store}.json`) })).source).toBe('folder image');
+test.each(releases)('a plan of %s keeps the release of its store', async release => {
+  const plan = recorded(release, 'plans/etcd.json');
+  const hasDebians = readJson(plan).version < 3;
+  expect((await releaseOf({ plan })).source).toBe(hasDebians ? 'folder image' : 'folder 3.6.18');
+  const redis = await releaseOf({ plan: recorded(release, 'plans/redis.json') });
+  expect(redis.source === 'folder image').toBe(hasDebians);
 });
 
 test('every image that downloads a file verifies a checksum', () => {

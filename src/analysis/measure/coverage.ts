@@ -14,7 +14,7 @@
 import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showCount } from '../../base/text.ts';
 import { columnsOf } from '../../history/columns/columns.ts';
-import { errorCodeId, errorCodes, isUnchecked } from '../../history/error-code.ts';
+import { errorCodeId, errorCodes, isUnchecked, type OperationErrorCode } from '../../history/error-code.ts';
 import { describeFault, isForeign } from '../../history/event.ts';
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { commandKind } from '../../history/own-tests/test-command.ts';
@@ -57,6 +57,8 @@ export interface Coverage {
     readonly unended: readonly string[];
   };
   readonly functions: Readonly<Record<string, { readonly asked: number; readonly ok: number }>>;
+  /** For functions that never succeeded: the codes of their errors. Omitted if there are none. */
+  readonly errorCodes?: Readonly<Record<string, readonly OperationErrorCode[]>>;
   readonly writes: WriteCounts;
   readonly finalReads: { readonly asked: number; readonly answered: number };
 }
@@ -194,6 +196,7 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
     ],
     faults,
     functions,
+    ...(fallen.length > 0 && { errorCodes: Object.fromEntries(fallen.map(([f]) => [f, errorCodesOf(history, f)])) }),
     writes,
     finalReads,
   };
@@ -213,6 +216,10 @@ function writesOf(history: History, functions: Coverage['functions']): WriteCoun
   const reads = readFunctionsIn(history);
   const counts = Object.entries(functions).flatMap(([f, own]) => (isWrite({ f, value: null }, reads) ? [own] : []));
   return { asked: sum(counts.map(({ asked }) => asked)), ok: sum(counts.map(({ ok }) => ok)) };
+}
+
+function errorCodesOf(history: History, f: string): readonly OperationErrorCode[] {
+  return [...new Set([...callsOf(history, f)].flatMap(({ errorCode }) => errorCode ?? []))];
 }
 
 function* callsOf({ operations }: History, f: string): Generator<Operation> {

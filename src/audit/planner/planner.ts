@@ -11,7 +11,7 @@
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
 import { sum } from '../../base/sum.ts';
-import type { Purpose } from '../../outcome/journal/execution.ts';
+import type { Purpose } from '../../journal/execution.ts';
 import { pickKind, pickNodes, randomEpisode, variationOf } from './candidates.ts';
 import { Coverage, overheadMs } from './coverage.ts';
 import { Discoveries } from './discoveries.ts';

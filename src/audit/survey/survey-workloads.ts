@@ -4,7 +4,7 @@
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { includes, isLevel } from '../../checker/transactions/levels.ts';
-import type { AuditRecord } from '../../report/audit/schema.ts';
+import type { AuditRecord } from '../../journal/audit-schema.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { requirePossible } from '../../run/run.ts';
 import { separationOf } from '../../session/pool/cluster-kind.ts';
@@ -48,10 +48,9 @@ export async function surveyWorkloads(
   const left = (): readonly PlannedRun[] => plans.filter((_, at) => reasons[at] === null);
   const borrows = ({ workload }: PlannedRun): boolean =>
     faultCheckedBy(workload) !== undefined && workload.operationsOf === base.plan.workload;
-  const guesses =
-    probe && !only && (areWorkloadsGuessed(base) || mayLackCommands(base))
-      ? left().filter(each => !isChosen(each) && !borrows(each))
-      : [];
+  const isGuess = (each: PlannedRun): boolean =>
+    !isChosen(each) && !borrows(each) && needsProbe(each.plan.workload, base);
+  const guesses = probe && !only ? left().filter(isGuess) : [];
   while (probe && guesses.length > 0 && left().every(each => guesses.includes(each) || borrows(each))) {
     const guess = present(guesses.shift());
     reasons[plans.indexOf(guess)] = await probe(await probePlan(subject, guess));
@@ -70,6 +69,18 @@ export async function surveyWorkloads(
     code: 'WORKLOAD_NOT_SUPPORTED',
     hint: 'name the one that it implements with --workload, to see how it fails',
   });
+}
+
+/** A list in the configuration vouches for its own workloads, but not for others that could be built from their operations. */
+function needsProbe(workload: string, base: PlannedRun): boolean {
+  const listed = listedWorkloads(base);
+  return listed.length > 0 ? !listed.includes(workload) : areWorkloadsGuessed(base) || mayLackCommands(base);
+}
+
+/** Those that the user wrote in `system.workloads`. */
+export function listedWorkloads(base: PlannedRun): readonly string[] {
+  const { system } = base.plan;
+  return 'described' in system && !areWorkloadsGuessed(base) ? system.described.workloads : [];
 }
 
 /** A store that speaks a known protocol, and is configured for get and put, may implement nothing else of it. */

@@ -8,7 +8,7 @@ import { familyOf } from '../../fault/family.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { targetSize } from '../../fault/target.ts';
 import { isExcepted } from '../../outcome/claims.ts';
-import type { AuditRecord } from '../../report/audit/schema.ts';
+import type { AuditRecord } from '../../journal/audit-schema.ts';
 import { changesNodes } from '../../run/nemesis/overlap.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { descriptionOf } from '../../system/catalogue.ts';

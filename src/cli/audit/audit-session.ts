@@ -12,6 +12,7 @@ import { expectsPass } from '../../outcome/policy.ts';
 import { Audit } from '../../audit/audit.ts';
 import { type Subject, subjectOf } from '../../audit/subject.ts';
 import { survey } from '../../audit/survey/survey.ts';
+import { listedWorkloads } from '../../audit/survey/survey-workloads.ts';
 import { checkShard, onlyShard } from '../../session/episodes/draw.ts';
 import { requestIn } from '../run/options.ts';
 import { readRequest } from '../run/read-request.ts';
@@ -50,8 +51,9 @@ export async function planAudits(target: string | undefined, flags: AuditFlags):
   const baselines = baselinesFor(subjects, { ...flags, seed });
   const share = { seed, shard, mostEpisodes: flags.episodes ?? Infinity, bails: Boolean(flags.bail) };
   const pending = subjects.map((subject, at): PendingAudit => {
-    const namedWorkloads = subject.request.workload === undefined ? [] : [subject.base.plan.workload, ...moreWorkloads];
-    const only = { faults: flags.fault, workloads: flags.workload && namedWorkloads, excluded: flags.excludeWorkload };
+    const chosen = subject.request.workload === undefined ? [] : [subject.base.plan.workload, ...moreWorkloads];
+    const namedWorkloads = [...new Set([...chosen, ...(flags.workload ? [] : listedWorkloads(subject.base))])];
+    const only = { faults: flags.fault, workloads: flags.workload && chosen, excluded: flags.excludeWorkload };
     return {
       ...{ subject, baseline: baselines[at] ?? null, namedFaults: flags.fault ?? [], namedWorkloads },
       start: async host => new Audit(subject, await survey(subject, { ...only, ...host }), share),

@@ -3,15 +3,17 @@
  */
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
+import { present } from '../../base/assert.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
-import { decideJob } from '../../outcome/journal/journal.ts';
-import { guessInWords } from '../../outcome/journal/probe.ts';
-import { hasFailure } from '../../outcome/suite.ts';
+import { decideJob } from '../../journal/decision.ts';
+import { guessInWords } from '../../journal/probe.ts';
+import { hasFailure, problemInWords } from '../../outcome/suite.ts';
 import type { AuditReport } from '../../report/audit/schema.ts';
 import { auditText } from '../../report/audit/terminal.ts';
-import { factsOf } from '../../report/journal/journal.ts';
-import { type EntryOf, entriesOfType } from '../../report/journal/schema.ts';
+import { requestedObligations } from '../../journal/obligations/obligations.ts';
+import { problemOf } from '../../journal/obligations/words.ts';
+import { type EntryOf, entriesOfType } from '../../journal/schema.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import { makeOutput } from '../../run/run-directory.ts';
 import type { Audit } from '../../audit/audit.ts';
@@ -19,14 +21,14 @@ import { probe } from '../../audit/probe.ts';
 import type { Subject } from '../../audit/subject.ts';
 import { hostCapabilities } from '../../session/applicable/capabilities.ts';
 import type { SurveyOptions } from '../../audit/survey/survey.ts';
-import type { CaseOutcome } from '../../session/cases.ts';
-import { appendSkipped, hasHadTurn } from '../../session/journal/execution.ts';
-import { keepPlan } from '../../session/regressions.ts';
+import type { CaseOutcome } from '../../session/case.ts';
+import { appendSkipped } from '../../session/journal/append.ts';
+import { keepShrunk } from '../../session/keep-plan.ts';
 import { describeError } from '../failure.ts';
 import { episodeNews } from '../run/episode-news.ts';
 import type { RunFlags } from '../run/run-session.ts';
 import { caseText } from '../run/run-text.ts';
-import type { Work, WorkContext } from '../run/work.ts';
+import { caseObligations, type Work, type WorkContext } from '../run/work.ts';
 import { type ShownPool, shownPool } from '../shown-pool.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { auditPage, LiveResults, saveRecords } from './live-results.ts';
@@ -42,6 +44,10 @@ export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<
   const audits: Audit[] = [];
   return {
     reporters: [{ name: 'html', file: auditPage(flags.out) }],
+    obligations: pending.flatMap(({ subject: { name }, baseline, namedWorkloads, namedFaults }) => [
+      ...caseObligations([{ name }]),
+      ...requestedObligations({ name, baseline, namedWorkloads, namedFaults }),
+    ]),
     async prepare(context) {
       makeOutput(flags.out, () => undefined);
       await using shown = shownPool({ ...context, status: () => ['finding out what applies'] });
@@ -51,12 +57,7 @@ export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<
       for (const each of pending)
         if (!context.signal.aborted) audits.push(...(await begin(each, { ...context, shown })));
     },
-    async run(context) {
-      const hasBailed = await runAudits(audits, { ...context, flags });
-      for (const { subject } of context.signal.aborted || hasBailed ? [] : pending)
-        if (!hasHadTurn(context.journal, subject.name))
-          appendSkipped(context.journal, { name: subject.name, plan: subject.base.plan });
-    },
+    run: context => runAudits(audits, { ...context, flags }),
     conclude({ audits: reports = [] }, { journal, stream }) {
       saveRecords(journal, sentence => process.stderr.write(`${sentence}\n`));
       stream.write(`\n${reports.map(auditText).join('\n')}\nreport: ${shownPath(auditPage(flags.out))}\n`);
@@ -76,16 +77,20 @@ async function begin(
     const audit = await start({
       capabilitiesOf: planned =>
         hostCapabilities(planned, { directory: mkdtempSync(join(scratch.path, 'survey-')), signal, onProgress: say }),
-      probe: planned =>
-        probe(planned, {
-          ...{ name, journal, pool: shown.pool, signal },
-          onDoubt: outcome => shown.write(doubtText(outcome), stream),
-        }),
+      async probe(planned) {
+        const onDoubt = (outcome: CaseOutcome): void => shown.write(doubtText(outcome), stream);
+        const probed = await probe(planned, { name, journal, pool: shown.pool, signal, onDoubt });
+        signal.throwIfAborted();
+        return present(probed).unavailable;
+      },
     });
     const { workloads, faults, space, probes } = audit.survey;
     const { baseline } = entriesOfType(journal, 'audit').find(each => each.name === name) ?? duties;
     const needsFaults = space.moves.length > 0 || duties.namedFaults.some(each => each !== 'none');
     journal.append({ type: 'audit', name, claims, workloads, faults, ...duties, baseline, needsFaults });
+    for (const each of decideJob([journal]).obligations)
+      if (each.name === name && each.cause === 'unavailable')
+        shown.notice(`${problemInWords(problemOf(each))}; the audit cannot pass`);
     const guesses = probes.length > 0 ? ` (and ${probes.length} to be probed)` : '';
     const counts = `${countOf(usable(workloads) - probes.length, 'workload')}${guesses}, ${countOf(usable(faults), 'fault kind')}`;
     say(`auditing ${name}: ${counts}, seed ${journal.header.seed}`);
@@ -101,8 +106,7 @@ async function begin(
   }
 }
 
-/** Returns whether `--bail` ended them. */
-async function runAudits(audits: readonly Audit[], context: WorkContext & { readonly flags: Flags }): Promise<boolean> {
+async function runAudits(audits: readonly Audit[], context: WorkContext & { readonly flags: Flags }): Promise<void> {
   const { flags, journal, signal } = context;
   const leftMs = (): number => Math.max(0, context.leftMs() ?? 0);
   const status = (): readonly string[] => [
@@ -117,7 +121,7 @@ async function runAudits(audits: readonly Audit[], context: WorkContext & { read
   const news = episodeNews(shown, context);
   const enough = new AbortController();
   const bailOnFailure = (): void => {
-    const counted = flags.bail ? decideJob([factsOf(journal)]).counted : [];
+    const counted = flags.bail ? decideJob([journal]).counted : [];
     if (hasFailure(counted.filter(({ execution }) => execution.role !== 'regression'))) enough.abort();
   };
   bailOnFailure();
@@ -136,13 +140,13 @@ async function runAudits(audits: readonly Audit[], context: WorkContext & { read
         shown.write(doubtText(outcome), context.stream);
         live.update();
       },
-      onShrunk(plan) {
+      onShrunk(plan, original) {
         live.update();
-        if (flags.regressions !== undefined && !signal.aborted) keepPlan(flags.regressions, plan);
+        if (flags.regressions !== undefined && !signal.aborted)
+          keepShrunk(flags.regressions, plan, { from: [original], onlyIfNew: true });
       },
     });
   await Promise.all(audits.map(run));
-  return enough.signal.aborted;
 }
 
 function doubtText(outcome: CaseOutcome): string {

@@ -6,10 +6,11 @@ import { OrdealError } from '../../base/errors.ts';
 import { baselineOf } from '../../report/audit/baseline.ts';
 import { latestAudits } from '../../report/audit/merge.ts';
 import { auditRecordsOf } from '../../report/audit/record.ts';
-import type { Baseline, StoredAudit } from '../../report/audit/schema.ts';
-import { readAudits } from '../../report/audit/stored.ts';
-import { journalFiles, journalsFolder, readJournal } from '../../report/journal/stored.ts';
-import { findRecords } from '../../report/many-runs/find-runs.ts';
+import type { Baseline, StoredAudit } from '../../journal/audit-schema.ts';
+import { readAudits } from '../../journal/directories/audit-files.ts';
+import { journalFiles, journalsFolder, readJournal } from '../../journal/file.ts';
+import { findRecords } from '../../journal/directories/find-runs.ts';
+import { findingPlan } from '../../journal/finding-plan.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { setupIn } from '../../audit/replay.ts';
 import type { Subject } from '../../audit/subject.ts';
@@ -26,8 +27,8 @@ export function baselinesFor(subjects: readonly Subject[], flags: Flags): readon
     const before = audits.find(({ name }) => isOnePair || name === subject.name);
     if (!before && flags.baseline !== undefined) warn(`the baseline has no audit of ${subject.name}`);
     if (!before) return null;
-    return baselineOf(before, ({ run, plan }) => {
-      const files = outs.map(out => runDirectory(join(out, 'runs', run))[plan.isShrunk ? 'minimalPlan' : 'plan']);
+    return baselineOf(before, ({ run, signature }) => {
+      const files = outs.map(out => findingPlan(runDirectory(join(out, 'runs', run)), signature));
       return files.flatMap(file => setupIn(file, subject) ?? [])[0] ?? null;
     });
   });

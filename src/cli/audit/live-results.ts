@@ -4,19 +4,18 @@
 import { join } from 'node:path';
 import { formatVersion } from '../../base/format-version.ts';
 import { reasonOf } from '../../base/host-error.ts';
-import { systemClock, wallTime } from '../../base/time.ts';
-import { symptomOf } from '../../diagnosis/signature.ts';
+import { systemClock } from '../../base/time.ts';
+import { findingKey } from '../../journal/findings.ts';
 import { latestAudits } from '../../report/audit/merge.ts';
 import { auditRecordsOf } from '../../report/audit/record.ts';
-import type { AuditReport, StoredAudit } from '../../report/audit/schema.ts';
-import { auditFile } from '../../report/audit/stored.ts';
+import type { AuditReport } from '../../report/audit/schema.ts';
+import type { StoredAudit } from '../../journal/audit-schema.ts';
+import { auditFile } from '../../journal/directories/audit-files.ts';
 import { findingInWords } from '../../report/audit/words.ts';
-import { shownDirectories } from '../../report/journal/merged-runs.ts';
-import type { Journal } from '../../report/journal/schema.ts';
-import { indexHtml, indexOfRuns } from '../../report/many-runs/many-runs.ts';
-import { type ReadRun, readRunForIndex } from '../../report/many-runs/read-run.ts';
-import { writeWhole } from '../../report/page/page.ts';
-import { runDirectory, writeJson } from '../../run/run-directory.ts';
+import type { Journal } from '../../journal/schema.ts';
+import { writeIndex } from '../../report/many-runs/many-runs.ts';
+import { type RunDetails, readRunDetails } from '../../report/many-runs/read-run.ts';
+import { type RunDirectory, writeJson } from '../../run/run-directory.ts';
 import type { WorkContext } from '../run/work.ts';
 import type { ShownPool } from '../shown-pool.ts';
 
@@ -32,7 +31,7 @@ export class LiveResults {
   private readonly context: WorkContext;
   private readonly shown: ShownPool;
   private readonly clock = systemClock();
-  private readonly runs = new Map<string, ReadRun>();
+  private readonly runs = new Map<string, RunDetails>();
   private readonly announced = new Set<string>();
   private dueAt = 0;
 
@@ -50,7 +49,7 @@ export class LiveResults {
     this.save();
     for (const { name, findings } of this.records) {
       for (const finding of findings) {
-        const key = [name, finding.status, symptomOf(finding)].join();
+        const key = `${finding.status} ${findingKey({ ...finding, system: name, isAudit: true })}`;
         if (!this.announced.has(key))
           this.shown.write(`found on ${name}: ${findingInWords(finding)}\n`, this.context.stream);
         this.announced.add(key);
@@ -73,10 +72,12 @@ export class LiveResults {
   private writePage(): void {
     const { journal } = this.context;
     const path = auditPage(journal.out);
-    for (const directory of shownDirectories(journal))
-      if (!this.runs.has(directory)) this.runs.set(directory, readRunForIndex(runDirectory(directory)));
-    const source = { read: [...this.runs.values()], journals: [journal], audits: this.records };
-    writeWhole(path, indexHtml(indexOfRuns({ ...source, path, madeAt: wallTime(), isOneInvocation: true })));
+    const details = (directory: RunDirectory): RunDetails => {
+      const known = this.runs.get(directory.path) ?? readRunDetails(directory);
+      this.runs.set(directory.path, known);
+      return known;
+    };
+    writeIndex({ journals: [journal], details, audits: this.records, path, isOneInvocation: true });
   }
 }
 

@@ -4,9 +4,9 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { conflict, exitCode, OrdealError } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
-import { entriesOfType } from '../../report/journal/schema.ts';
-import { journalFiles, readJournal, type StoredJournal } from '../../report/journal/stored.ts';
-import { writerState } from '../../session/journal/journal.ts';
+import { entriesOfType } from '../../journal/schema.ts';
+import { journalFiles, readJournal, type StoredJournal } from '../../journal/file.ts';
+import { writerState } from '../../session/journal/writer.ts';
 import type { CommandLine } from '../run/run-session.ts';
 import type { AuditFlags } from './audit-session.ts';
 

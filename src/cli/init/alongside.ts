@@ -2,7 +2,7 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { Workload } from '../../generator/workload.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { candidateWorkloads, guaranteesOf, rankOf } from '../../session/applicable/workloads.ts';
+import { candidateWorkloads, rankOf } from '../../session/applicable/workloads.ts';
 import { separationOf } from '../../session/pool/cluster-kind.ts';
 
 /** Each runs at the full rate, and a gate must fit on a small CI machine. */
@@ -19,7 +19,8 @@ export function alongsideOf(planned: PlannedRun): readonly string[] {
   const isLinearizable = own.checkers.includes('linearizable') && plan.consistency === undefined;
   const isSound = (workload: Workload): boolean => {
     if (workload.audit?.needsIsolation) return false;
-    if (!guaranteesOf(workload).includes('consistency') || workload.operationsOf === own.name) return true;
+    const needsConsistency = workload.audit?.needsConsistency ?? workload.model !== null;
+    if (!needsConsistency || workload.operationsOf === own.name) return true;
     // Linearizable keys promise nothing about watches or leases.
     return isLinearizable && workload.checkers.includes('linearizable');
   };

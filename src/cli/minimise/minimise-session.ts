@@ -5,9 +5,11 @@ import { existsSync, realpathSync, statSync } from 'node:fs';
 import { basename, join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { orElse } from '../../base/or-else.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
-import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
+import { signalAfter, systemClock } from '../../base/time.ts';
+import { loadPlan } from '../../config/plan/load-plan.ts';
 import { imported, planRun } from '../../config/plan/plan-run.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { policyOf } from '../../config/policy.ts';
@@ -18,7 +20,7 @@ import { runAgain } from '../../report/commands.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import { requireWritable } from '../../report/page/page.ts';
 import { readRun } from '../../report/run-report/run-report.ts';
-import { readOutcome } from '../../report/stored-outcome.ts';
+import { readOutcome } from '../../journal/directories/read-outcome.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { runDirectory, writeJson } from '../../run/run-directory.ts';
 import { storedPlan } from '../../run/saved-password.ts';
@@ -26,7 +28,8 @@ import { asUserMeans } from '../../session/judge-file.ts';
 import { plannedCheckers } from '../../session/judge-run.ts';
 import { type MinimiseOptions, minimisePlan } from '../../session/minimise/minimise-plan.ts';
 import type { Counts } from '../../session/pool/repeat.ts';
-import { keepPlan } from '../../session/regressions.ts';
+import { keepShrunk } from '../../session/keep-plan.ts';
+import { shrunkPlan } from '../../session/minimise/shrunk-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { type ReadingFlags, readingOf } from '../reading.ts';
@@ -116,10 +119,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   });
   const { before, after, example, elapsedMs } = minimal;
   if (example === null && limits.signal.aborted) return;
-  const { episode: _, ...smallest } = minimal.plan;
-  // The run that is minimised has failed, too.
-  const rate = example ? { failed: after.failed, runs: after.runs } : { failed: 1, runs: after.runs + 1 };
-  const plan = { ...smallest, failure: { signature, title, ...rate, clean: 0, foundOn: wallTime().slice(0, 10) } };
+  const plan = shrunkPlan(minimal, directory, { signature, title });
   const file = join(out, basename(directory.minimalPlan));
   const cutShort = minimal.isCutShort ? ['The time budget ran out: increase --budget to shrink further.'] : [];
   if (example === null && existsSync(file)) {
@@ -127,6 +127,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     process.stdout.write([notAgain(after), ...cutShort, stays].join('\n'));
     return;
   }
+  const from = [planned.plan, ...orElse(() => [loadPlan({ plan: file })], [])];
   writeJson(file, storedPlan(plan));
 
   const request = {
@@ -154,7 +155,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     lines.push(
       example === null || limits.signal.aborted
         ? `Nothing was saved in ${shownPath(regressions)}. To keep this plan anyway, copy it there.`
-        : `  saved as: ${shownPath(keepPlan(regressions, plan))}`,
+        : `  saved as: ${shownPath(keepShrunk(regressions, plan, { from, onlyIfNew: false }))}`,
     );
   process.stdout.write(`${history}\n${lines.join('\n')}\n`);
 }

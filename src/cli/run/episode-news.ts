@@ -1,10 +1,11 @@
 /**
  * What is printed while episodes run: of outcomes that are alike, only the first.
  */
-import { symptomOf } from '../../diagnosis/signature.ts';
+import { findingKey } from '../../journal/findings.ts';
+import { auditNemesis } from '../../outcome/quarantine.ts';
 import { isRoutine } from '../../outcome/verdict.ts';
 import { describeSystem } from '../../run/plan.ts';
-import type { CaseOutcome } from '../../session/cases.ts';
+import type { CaseOutcome } from '../../session/case.ts';
 import type { ShownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
 import type { WorkContext } from './work.ts';
@@ -21,11 +22,14 @@ export function episodeNews(shown: ShownPool, context: WorkContext): EpisodeNews
     onGivenUp: name => shown.notice(`${name} cannot be started; skipping its remaining episodes`),
     onOutcome(outcome) {
       const { name, got, plan, verdict } = outcome;
-      const what = verdict.cause
-        ? [describeSystem(plan), symptomOf({ ...plan, signature: verdict.cause })]
-        : [name, got];
-      const isNews = !isRoutine(got) && !told.has(what.join());
-      told.add(what.join());
+      const seen = {
+        system: describeSystem(plan),
+        workload: plan.workload,
+        isAudit: plan.nemesis.includes(auditNemesis),
+      };
+      const key = verdict.cause ? findingKey({ ...seen, signature: verdict.cause }) : `${name} ${got}`;
+      const isNews = !isRoutine(got) && !told.has(key);
+      told.add(key);
       shown.write((isNews ? caseText(outcome) : '') + context.onOutcome(outcome), context.stream);
       return isNews;
     },

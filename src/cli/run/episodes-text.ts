@@ -2,10 +2,12 @@
  * What is printed about episodes: before the first, while they run, and after the last.
  */
 import { existsSync } from 'node:fs';
+import { present } from '../../base/assert.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import { countEach, groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf, showCount } from '../../base/text.ts';
+import { groupFindings } from '../../journal/findings.ts';
 import { decideSuite } from '../../outcome/suite.ts';
 import { isConclusive } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
@@ -34,23 +36,32 @@ export function statusLines(runs: readonly CallRun[], drawing: Drawing, leftMs: 
     ...(drawing.count === Infinity ? [] : [countOf(ownCount(drawing) - runs.length, 'episode')]),
     ...(leftMs === undefined ? [] : [showHours(Math.max(0, leftMs))]),
   ];
-  const found = [...byCause(runs)].map(([words, { length }]) => `found: ${words}, in ${countOf(length, 'episode')}`);
+  const found = byCause(runs).map(([words, { length }]) => `found: ${words}, in ${countOf(length, 'episode')}`);
   return [`${verdictsInWords(runs)}; ${left.join(' or ')} left`, ...found, ...quarantinedLines(runs)];
 }
 
-/** By the title of the verdict and the system. */
-function byCause(runs: readonly CallRun[]): ReadonlyMap<string, readonly CallRun[]> {
+/** The failed runs by the finding that fails each: `Stale reads on etcd`. */
+function byCause(runs: readonly CallRun[]): readonly (readonly [words: string, runs: readonly CallRun[]])[] {
   const failed = runs.filter(({ cause }) => cause !== undefined);
-  return groupBy(failed, ({ title, system }) => `${title} on ${system}`);
+  const findings = groupFindings(failed, run => ({ ...run, signature: present(run.cause), isAudit: false }));
+  return findings.map(own => [`${own[0]?.title} on ${own[0]?.system}`, own]);
 }
 
 /** `quarantined until 2027-03-31: Stale reads on etcd, in 3 episodes` */
 function quarantinedLines(runs: readonly CallRun[]): readonly string[] {
-  const seen = runs.flatMap(({ findings, system }) => {
-    const known = findings.filter(({ quarantinedUntil }) => quarantinedUntil !== undefined);
-    return [...new Set(known.map(one => `quarantined until ${one.quarantinedUntil}: ${one.title} on ${system}`))];
+  const seen = runs.flatMap(run =>
+    run.findings.filter(each => each.quarantinedUntil).map(finding => ({ run, finding })),
+  );
+  const findings = groupFindings(seen, ({ run, finding }) => ({
+    ...run,
+    signature: finding.signature,
+    isAudit: false,
+  }));
+  return findings.map(own => {
+    const { run, finding } = present(own[0]);
+    const episodes = countOf(new Set(own.map(each => each.run)).size, 'episode');
+    return `quarantined until ${finding.quarantinedUntil}: ${finding.title} on ${run.system}, in ${episodes}`;
   });
-  return Array.from(countEach(seen), ([words, count]) => `${words}, in ${countOf(count, 'episode')}`);
 }
 
 /** `190 passed, 7 failed, 3 vacuous` */
@@ -78,7 +89,7 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     const why = isConclusive(verdict) ? '' : `: ${counted.find(({ asExpected }) => !asExpected)?.reasons[0]}`;
     return [[`${verdicts[verdict].mark} ${name}`, verdictsInWords(own) + why]];
   });
-  const found = [...byCause(runs)].flatMap(([words, own]) => {
+  const found = byCause(runs).flatMap(([words, own]) => {
     const path = shownPath(own.toSorted((left, right) => left.seconds - right.seconds)[0]?.directory ?? '');
     return [
       '',

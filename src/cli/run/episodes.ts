@@ -9,8 +9,7 @@ import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import { expectsPass } from '../../outcome/policy.ts';
-import type { CallRun } from '../../report/call/call.ts';
-import { runsIn } from '../../report/journal/result.ts';
+import { runsIn } from '../../report/call/from-journal.ts';
 import {
   checkShard,
   type Drawing,
@@ -21,11 +20,10 @@ import {
   type Shard,
 } from '../../session/episodes/draw.ts';
 import { runEpisodes } from '../../session/episodes/episodes.ts';
-import { appendSkipped } from '../../session/journal/execution.ts';
 import { shownPool } from '../shown-pool.ts';
 import { episodeNews } from './episode-news.ts';
 import { closingText, openingLine, statusLines } from './episodes-text.ts';
-import { casesOrOnlyRun, planCase, type ShownPlan, type Work, type WorkContext } from './work.ts';
+import { caseObligations, casesOrOnlyRun, planCase, type ShownPlan, type Work, type WorkContext } from './work.ts';
 
 export interface EpisodeFlags {
   readonly episodes?: number;
@@ -48,13 +46,9 @@ export async function episodesOf(file: RunFile, flags: EpisodeFlags): Promise<Wo
   const drawn = flags.dryRun ? episodeNumbers({ shard, count: flags.episodes ?? shownInDryRun * shard.count }) : null;
   return {
     plans: drawn ? await Promise.all(Array.from(drawn, number => drawEpisode(drawing, number))) : plans,
-    async run(context) {
-      const runs = await runShown(drawing, flags, context);
-      // What one shard has no time for, another one may have run.
-      const isComplete = context.signal.aborted || (shard.count > 1 && runs.length > 0);
-      const missed = isComplete ? [] : plans.filter(({ name }) => runs.every(run => run.name !== name));
-      for (const { name, planned } of missed) appendSkipped(context.journal, { name, plan: planned.plan });
-    },
+    obligations: caseObligations(plans),
+    sharesCases: shard.count > 1,
+    run: context => runShown(drawing, flags, context),
   };
 }
 
@@ -76,7 +70,7 @@ async function plansOfCases(file: RunFile, seed: string): Promise<readonly Requi
   throw conflict('test templates cannot be split into episodes', 'repeat them instead: --runs 10');
 }
 
-async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<readonly CallRun[]> {
+async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<void> {
   const { out, stream, quiet, timeIsUp, journal } = context;
   const runs = throttled(() => runsIn(journal, 'episode'));
   if (!quiet) process.stderr.write(`${openingLine(drawing, flags.for)}\n`);
@@ -94,7 +88,6 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
   }
   const all = runsIn(journal, 'episode');
   stream.write(closingText(all, { drawing, out, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
-  return all;
 }
 
 /** The journal of a long night takes time to read, during which the clients wait. This keeps that to 1 % of the time. */

@@ -3,14 +3,14 @@
  */
 import { join } from 'node:path';
 import { conflict } from '../../base/errors.ts';
-import type { CallResult } from '../../report/call/call.ts';
-import { unfinishedRuns } from '../../report/journal/journal.ts';
-import { recoveredEntry } from '../../report/journal/recovered.ts';
-import type { JournalHeader } from '../../report/journal/schema.ts';
-import { journalFiles, type StoredJournal } from '../../report/journal/stored.ts';
+import { readOutcome } from '../../journal/directories/read-outcome.ts';
+import { missingStarts } from '../../journal/directories/reconcile.ts';
+import { unfinishedRuns } from '../../journal/journal.ts';
+import { recoveredEntry } from '../../journal/directories/run-entries.ts';
+import type { Journal, JournalHeader } from '../../journal/schema.ts';
+import { journalFiles, type StoredJournal } from '../../journal/file.ts';
 import { runDirectory } from '../../run/run-directory.ts';
-import { onlyShard } from '../../session/episodes/draw.ts';
-import { beginJournal, type JournalWriter, reopenJournal } from '../../session/journal/journal.ts';
+import { beginJournal, type JournalWriter, reopenJournal } from '../../session/journal/writer.ts';
 import { judgeKilledRuns } from '../../session/journal/killed-runs.ts';
 import { describeError } from '../failure.ts';
 
@@ -22,28 +22,28 @@ export interface JournalFlags {
 
 export async function openJournal(header: Omit<JournalHeader, 'version'>, flags: JournalFlags): Promise<JournalWriter> {
   const { out, resumed } = flags;
-  if (!resumed) return beginJournal(out, header);
+  if (!resumed) return beginJournal(out, header, warn);
   if (resumed.header.selection !== header.selection)
     throw conflict(
       'the configuration has changed since the audit began',
       'restore it, or omit --resume to start a new audit',
     );
-  const journal = reopenJournal(resumed);
-  await judgeKilledRuns(journal, error => process.stderr.write(`${describeError(error)}\n`), { isResumed: true });
+  const journal = reopenJournal(resumed, warn);
+  for (const start of missingStarts([journal]).get(journal) ?? []) journal.append(start);
+  await judgeKilledRuns(journal, error => warn(describeError(error)), { isResumed: true });
   for (const start of unfinishedRuns(journal))
-    journal.append(recoveredEntry(start, runDirectory(join(out, start.path))));
+    journal.append(recoveredEntry(start, readOutcome(runDirectory(join(out, start.path)))));
   journal.append({ type: 'resume', forMs: flags.for });
   return journal;
 }
 
 /** An audit that was rejected becomes the last invocation, so that `ordeal report` does not pass on the one before it. */
-export function recordRejection({ startedAt, runs }: CallResult, out: string): void {
+export function saveRejection({ header, entries }: Journal, out: string): void {
   if (journalFiles(out).length === 0) return;
-  const journal = beginJournal(out, { startedAt, command: 'audit', shard: onlyShard });
-  const nothing = { unanswered: [], planned: [], begun: [], violations: [], held: [], contradicted: [] };
-  for (const { directory: path, ...result } of runs) {
-    const counts = { nodes: 0, size: '', operations: 0, writes: 0 };
-    journal.append({ type: 'run', role: 'skipped', end: 'not-started', path, result, ...counts, ...nothing });
-  }
-  journal.append({ type: 'end', interrupted: false, seconds: 0 });
+  const journal = beginJournal(out, { ...header, command: 'audit' }, warn);
+  for (const entry of entries) journal.append(entry);
+}
+
+function warn(sentence: string): void {
+  process.stderr.write(`${sentence}\n`);
 }

@@ -8,15 +8,16 @@ import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
 import { loadQuarantine } from '../../config/quarantine.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
+import { decideJob } from '../../journal/decision.ts';
+import type { Journal } from '../../journal/schema.ts';
 import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
-import { runsIn } from '../../report/journal/result.ts';
+import { runsIn } from '../../report/call/from-journal.ts';
 import { describeSystem, type KnownFailure } from '../../run/plan.ts';
-import type { CaseOutcome } from '../../session/cases.ts';
+import type { CaseOutcome } from '../../session/case.ts';
 import type { Shard } from '../../session/episodes/draw.ts';
 import { cleanRunsNeeded, isFixed } from '../../outcome/fixed.ts';
-import { appendSkipped, hasHadTurn } from '../../session/journal/execution.ts';
-import { loadRegressions, type Regression, retry } from '../../session/regressions.ts';
+import { loadRegressions, obligationOf, type Regression, retry } from '../../session/regressions.ts';
 import { shownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
 import type { Work, WorkContext } from './work.ts';
@@ -36,12 +37,21 @@ export async function regressionsOf(
   const own = all.filter(({ name }) => Random.fromSeed(name).integer(1, count) === index);
   return {
     plans: own.map(({ name, planned }) => ({ name, planned, expect: null, sameHistoryAs: null })),
+    obligations: own.map(obligationOf),
     async run(context) {
-      // A resumed audit has run some of them.
-      const open = own.filter(({ name }) => !hasHadTurn(context.journal, name));
+      // A resumed audit has finished some of them.
+      const open = own.filter(each => runsLeft(each, context.journal) > 0);
       if (open.length > 0) await retryAll(open, context);
     },
   };
+}
+
+/** None once it has failed, or has met an error that a further run would not undo. */
+function runsLeft(regression: Regression, journal: Journal): number {
+  const own = decideJob([journal]).obligations.find(
+    ({ kind, name }) => kind === 'regression' && name === regression.name,
+  );
+  return own?.cause === 'no-time' ? (own.runs ?? 1) - (own.passed ?? 0) : 0;
 }
 
 async function retryAll(regressions: readonly Regression[], context: WorkContext): Promise<void> {
@@ -54,7 +64,6 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
   ];
   await using shown = shownPool({ ...context, status });
   context.onShown(shown.notice);
-  const verdictsOf = ({ name }: Regression) => runs().flatMap(run => (run.name === name ? [run.verdict] : []));
   const tried = async (regression: Regression, atMost: number): Promise<Regression> => {
     const onOutcome = (outcome: CaseOutcome): void => {
       const isNews = !isRoutine(outcome.got) && !told.has(`${outcome.name} ${outcome.got}`);
@@ -68,15 +77,17 @@ async function retryAll(regressions: readonly Regression[], context: WorkContext
   const once = await Promise.all(regressions.map(regression => tried(regression, 1)));
   const finish = async (regression: Regression, at: number): Promise<void> => {
     const before = present(regressions[at]);
-    const [first] = verdictsOf(regression);
-    const isOpen = first && isRoutine(first) && regression.failure.failed === before.failure.failed;
-    const { failure } = isOpen && !isFixed(regression.failure) ? await tried(regression, Infinity) : regression;
+    let now = regression;
+    // A run may test nothing by chance. The missing ones are repeated for as long as some pass.
+    for (let due = Infinity; runsLeft(now, journal) < due; ) {
+      due = runsLeft(now, journal);
+      if (due > 0) now = await tried(now, due);
+    }
     done++;
     const own = runs().filter(({ name }) => name === regression.name);
-    if (first !== undefined) return shown.write(`${stateInWords(before, failure, own)}\n`, stream);
-    if (context.signal.aborted) return;
-    appendSkipped(journal, { name: regression.name, plan: regression.planned.plan });
-    shown.write(`✗ skipped, the --for budget ran out: ${shownPath(regression.file)}\n`, stream);
+    if (own.length > 0) shown.write(`${stateInWords(before, now.failure, own)}\n`, stream);
+    else if (!context.signal.aborted)
+      shown.write(`✗ skipped, the --for budget ran out: ${shownPath(regression.file)}\n`, stream);
   };
   await Promise.all(once.map(finish));
 }

@@ -13,8 +13,7 @@ import { junitXml } from '../../report/call/junit.ts';
 import { callMarkdown } from '../../report/call/markdown.ts';
 import { withRecord } from '../../report/call/record.ts';
 import { singleFaults } from '../../config/nemesis/single-faults.ts';
-import { shownDirectories } from '../../report/journal/merged-runs.ts';
-import type { Journal } from '../../report/journal/schema.ts';
+import type { Journal } from '../../journal/schema.ts';
 import { writeIndex } from '../../report/many-runs/many-runs.ts';
 import { requireWritable, writeWhole } from '../../report/page/page.ts';
 import { runDirectory } from '../../run/run-directory.ts';
@@ -48,16 +47,8 @@ export const reporters: Readonly<Record<string, ReporterKind>> = {
   html: {
     summary: 'an HTML index of the runs of this invocation',
     usualFile: 'ordeal.html',
-    write: ({ exit, audits }, file, journals) =>
-      void writeIndex({
-        offers: singleFaults,
-        exit,
-        audits,
-        journals,
-        isOneInvocation: true,
-        runs: journals.flatMap(shownDirectories).map(runDirectory),
-        path: file!,
-      }),
+    write: ({ audits }, file, journals) =>
+      void writeIndex({ offers: singleFaults, audits, journals, isOneInvocation: true, path: file! }),
   },
   record: {
     summary: 'a Markdown table of how often each case had the expected verdict; preserves rows from other invocations',
@@ -117,11 +108,10 @@ export function ownsOutput({ name, file }: ChosenReporter): boolean {
   return file === null && !reporters[name]?.hasOwnPlace;
 }
 
-/** A call that was rejected before it began has no journal. */
-export function reportCall(call: CallResult, chosen: readonly ChosenReporter[], journal?: Journal): void {
+export function reportCall(call: CallResult, chosen: readonly ChosenReporter[], journal: Journal): void {
   for (const { name, file } of chosen) {
     try {
-      reporters[name]?.write(call, file, journal ? [journal] : []);
+      reporters[name]?.write(call, file, [journal]);
     } catch (error) {
       process.stderr.write(`the reporter ${name} failed (the verdict is unaffected): ${reasonOf(error)}\n`);
     }

@@ -10,31 +10,31 @@ import { type JsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { nanosPerMs, signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { originsOf } from '../../config/plan/origins.ts';
 import type { RunRequest } from '../../config/request.ts';
-import { decideJob } from '../../outcome/journal/journal.ts';
+import { decideJob } from '../../journal/decision.ts';
 import { problemInWords } from '../../outcome/suite.ts';
-import { factsOf } from '../../report/journal/journal.ts';
-import { shownDirectories } from '../../report/journal/merged-runs.ts';
-import { journalResult } from '../../report/journal/result.ts';
-import type { ShardRecord } from '../../report/many-runs/shards.ts';
+import { shownDirectories } from '../../report/many-runs/rows.ts';
+import { journalResult } from '../../report/call/from-journal.ts';
+import type { ShardRecord } from '../../journal/obligations/shard-record.ts';
 import { suiteLine } from '../../report/terminal/terminal.ts';
 import { isOneRun } from '../../run/mix/mix-plan.ts';
 import { requirePossible } from '../../run/run.ts';
-import { refusedCall } from '../../session/call-result.ts';
-import type { CaseOutcome } from '../../session/cases.ts';
+import { journalOfRejection } from '../../session/ended-run.ts';
+import type { CaseOutcome } from '../../session/case.ts';
 import { onlyShard } from '../../session/episodes/draw.ts';
 import { shardIdentity, type WrittenJob } from '../../session/episodes/shard-identity.ts';
 import { beginShard } from '../../session/episodes/shard-record.ts';
-import { hasHadTurn } from '../../session/journal/execution.ts';
-import { keepAndTell } from '../../session/regressions.ts';
+import { appendObligations } from '../../session/journal/append.ts';
+import { failureKeeper } from '../../session/keep-plan.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { usesColour } from '../screen.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
-import { type JournalFlags, openJournal, recordRejection } from './open-journal.ts';
+import { type JournalFlags, openJournal, saveRejection } from './open-journal.ts';
 import { requestIn } from './options.ts';
 import { readRequest } from './read-request.ts';
 import { regressionsOf } from './regressions.ts';
 import { chosenReporters, ownsOutput, reportCall } from './reporters.ts';
-import { roundsOf } from './rounds.ts';
+import { roundsOf } from './cases.ts';
+import { skipUnstarted } from './unstarted.ts';
 import { originsTable, planLine, scheduleTable, warningsText } from './run-text.ts';
 import type { ShownPlan, Work, WorkContext } from './work.ts';
 
@@ -93,10 +93,10 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   const prepared = await prepare().catch((thrown: unknown) => {
     const error = explained(thrown);
     if (!(error instanceof OrdealError)) throw error;
-    const refused = refusedCall(error, target ?? 'toy', startedAt);
+    const rejection = journalOfRejection(error, target ?? 'toy', startedAt);
     // A CI service shows only what a reporter has written.
-    reportCall(refused, asked);
-    if (resumable && !flags.dryRun && !flags.resumed) recordRejection(refused, flags.out);
+    reportCall(journalResult(rejection), asked, rejection);
+    if (resumable && !flags.dryRun && !flags.resumed) saveRejection(rejection, flags.out);
     throw error;
   });
   const { works, isSingle, seed } = prepared;
@@ -118,30 +118,30 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
     ...(resumable && { target, flags: resumable }),
   };
   const journal = await openJournal({ ...header, ...job }, flags);
-  const endShard = shard && beginShard(flags.out, { seed: present(seed), ...present(identity), ...shard });
-  const context = await execute(works, { ...flags, journal, stream });
+  appendObligations(
+    journal,
+    works.flatMap(work => work.obligations),
+  );
+  const endShard = shard && beginShard(journal, { seed: present(seed), ...present(identity), ...shard });
+  const context = await execute(works, { ...flags, journal, stream, endShard });
 
   const call = journalResult(journal);
   const { runs, problems = [], scope } = call;
   for (const work of works) work.conclude?.(call, context);
   if (!isSingle) stream.write(warningsText(runs));
-  // A run without a directory is in no report, so its shard must not look complete.
-  if (endShard && !context.signal.aborted && runs.every(({ directory }) => directory !== null)) {
-    const withoutTurn = plans.map(({ name }) => name).filter(name => !hasHadTurn(journal, name));
-    endShard({ withoutTurn, runs: shownDirectories(journal).map(path => basename(path)) });
-  }
   reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])], journal);
   const remarks = [...problems.map(problemInWords), ...((!isSingle && scope) || [])];
   if (remarks.length > 0) stream.write(`\n${remarks.join('\n')}\n`);
-  const suite = decideJob([factsOf(journal)]);
+  const suite = decideJob([journal]);
   stream.write(suiteLine(suite, { colour: usesColour() }));
   return suite.exit;
 }
 
-/** Does the works within the budget, and ends the journal. */
+/** Runs each work within the budget, and ends the journal. */
 async function execute(
   works: readonly Work[],
-  flags: SessionFlags & Pick<WorkContext, 'journal' | 'stream'>,
+  flags: SessionFlags &
+    Pick<WorkContext, 'journal' | 'stream'> & { readonly endShard: ReturnType<typeof beginShard> | undefined },
 ): Promise<WorkContext> {
   const { out, journal, stream, jobs, bail = false, quiet = false, verbose = false, retryErrors: retries = 0 } = flags;
   let show: (sentence: string) => void = () => undefined;
@@ -149,6 +149,7 @@ async function execute(
   const { signal } = interrupt;
   const clock = systemClock();
   const leftMs = (): number | undefined => (flags.for === undefined ? undefined : flags.for - journal.spentMs());
+  const keepFailure = flags.regressions === undefined ? null : failureKeeper(flags.regressions);
   const untimed: WorkContext = {
     ...{ out, journal, bail, quiet, verbose, signal, stream, jobs, retries, leftMs },
     timeIsUp: signal,
@@ -157,7 +158,7 @@ async function execute(
     },
     onOutcome(outcome) {
       flags.onOutcome?.(outcome);
-      return flags.regressions === undefined ? '' : keepAndTell(flags.regressions, outcome);
+      return keepFailure?.(outcome) ?? '';
     },
   };
   for (const work of works) await work.prepare?.(untimed);
@@ -166,6 +167,10 @@ async function execute(
   using time = signalAfter(clock, budgetMs && Math.max(0, budgetMs));
   const timeIsUp = (budgetMs ?? 1) <= 0 ? AbortSignal.abort() : AbortSignal.any([time.signal, signal]);
   for (const work of works) await work.run({ ...untimed, timeIsUp });
+  if (!signal.aborted) {
+    const withoutTurn = skipUnstarted(works, journal);
+    flags.endShard?.({ withoutTurn, runs: shownDirectories(journal).map(path => basename(path)) });
+  }
   journal.append({ type: 'end', interrupted: signal.aborted, seconds: Math.round(clock.now() / nanosPerMs) / 1000 });
   return untimed;
 }

@@ -6,6 +6,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf, enumerate, wrap } from '../../base/text.ts';
 import type { Origin } from '../../config/plan/origins.ts';
+import { findingPlan } from '../../journal/finding-plan.ts';
 import { expectationInWords } from '../../outcome/policy.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { runAgain } from '../../report/commands.ts';
@@ -14,7 +15,7 @@ import { missedBug, remarksOn } from '../../report/terminal/remarks.ts';
 import { textReport } from '../../report/terminal/terminal.ts';
 import { showAim } from '../../fault/scope.ts';
 import { describeSystem, type Plan } from '../../run/plan.ts';
-import type { CaseOutcome } from '../../session/cases.ts';
+import type { CaseOutcome } from '../../session/case.ts';
 import type { FinishedRun } from '../../session/session.ts';
 import { describeError } from '../failure.ts';
 import { textWidth, usesColour } from '../screen.ts';
@@ -48,7 +49,7 @@ export function runText({ plan, directory, judgement, verdict, facts, reportErro
       ...missedBug(plan, verdict, judgement),
       `report: ${reportError === null ? shownPath(directory.report) : `could not be written: ${reportError}`}`,
       `files:  ${shownPath(directory.path)}/`,
-      `rerun:  ${runAgain(shownPath(directory.plan))}`,
+      `rerun:  ${runAgain(shownPath(findingPlan(directory, null)))}`,
     ],
     colour: usesColour(),
     width: textWidth(),

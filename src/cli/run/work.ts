@@ -5,8 +5,9 @@ import { OrdealError } from '../../base/errors.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import { expectationNotices, type RunCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
+import type { Obligation } from '../../journal/obligations/obligation.ts';
 import type { CallResult } from '../../report/call/call.ts';
-import type { CaseOutcome, PlannedCase } from '../../session/cases.ts';
+import type { CaseOutcome, PlannedCase } from '../../session/case.ts';
 import { mixNotices } from '../../session/mix/mix.ts';
 import type { PoolOptions } from '../../session/pool/pool.ts';
 import type { RunRequest } from '../../config/request.ts';
@@ -15,6 +16,10 @@ import type { ChosenReporter } from './reporters.ts';
 export interface Work {
   /** For `--dry-run`, and so that a mistake shows before the first run. */
   readonly plans: readonly ShownPlan[];
+  /** What it is asked to test. They enter the journal before anything runs. */
+  readonly obligations: readonly Obligation[];
+  /** Whether another shard may run a case for which this one has no time. @default false */
+  readonly sharesCases?: boolean;
   /** Runs before the time of `--for` starts to count. */
   prepare?(context: WorkContext): Promise<void>;
   /** Appends its runs to the journal. */
@@ -43,6 +48,10 @@ export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'clock
   readonly onOutcome: (outcome: CaseOutcome) => string;
   /** To be called with the function that prints a notice without disturbing the display of progress. */
   readonly onShown: (notice: (sentence: string) => void) => void;
+}
+
+export function caseObligations(cases: readonly { readonly name: string }[]): readonly Obligation[] {
+  return cases.map(({ name }) => ({ kind: 'case', name, isNamed: true }));
 }
 
 /** A configuration without cases is one case without a name. */

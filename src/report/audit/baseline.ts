@@ -7,14 +7,15 @@ import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { cleanRunsNeeded } from '../../outcome/fixed.ts';
-import type { Execution } from '../../outcome/journal/execution.ts';
+import { stateAfter } from '../../journal/baseline.ts';
 import { appearancesOf, explains } from './findings.ts';
-import type { Appearance, AuditFinding, AuditReport, Baseline, EarlierFinding } from './schema.ts';
+import type { Appearance, AuditFinding, Baseline, EarlierFinding } from '../../journal/audit-schema.ts';
+import type { AuditReport } from './schema.ts';
 
 /** `setupOf` reads the plan of an appearance, if it still exists. */
 export function baselineOf(
   { name, startedAt, cells, findings, baseline }: AuditReport,
-  setupOf: (appearance: Appearance) => EarlierFinding['setup'] = () => null,
+  setupOf: (appearance: Pick<Appearance, 'run' | 'signature'>) => EarlierFinding['setup'] = () => null,
 ): Baseline {
   const own = findings
     .filter(({ status }) => status !== 'observed')
@@ -35,37 +36,19 @@ export function baselineOf(
     );
   const open = (baseline?.findings ?? [])
     .filter(({ state }) => state === 'not retried' || state === 'not reproduced')
-    .map(each => ({ ...each, state: 'not retried' as const, clean: 0, cleanBefore: each.cleanBefore + each.clean }));
+    .map(
+      (each): EarlierFinding => ({
+        ...each,
+        state: 'not retried',
+        clean: 0,
+        cleanBefore: each.cleanBefore + each.clean,
+        setup: each.setup ?? setupOf(each),
+      }),
+    );
   return {
     ...{ name, startedAt, cells: cells.map(({ guarantee, family, state }) => ({ guarantee, family, state })) },
     findings: [...own, ...open],
   };
-}
-
-export function withReplays(baseline: Baseline, executions: readonly Execution[]): Baseline {
-  const replays = groupBy(executions, ({ replayOf }) => replayOf);
-  const findings = (baseline.findings ?? []).map((finding): EarlierFinding => {
-    const own = replays.get(finding.run) ?? [];
-    const hasFailed = own.some(({ violations }) =>
-      violations.some(each => signaturesOf(each).includes(finding.signature)),
-    );
-    const clean = own.filter(each => isCleanReplay(each, finding)).length;
-    return { ...finding, clean, state: hasFailed ? 'still failing' : stateAfter(clean, finding) };
-  });
-  return { ...baseline, findings };
-}
-
-/** It ran in full, and the faults that the finding needs took effect. */
-function isCleanReplay(
-  { result, held, violations, begun, isCutShort }: Execution,
-  { guarantee, kinds }: EarlierFinding,
-): boolean {
-  const isClean = held.includes(guarantee) || (result.verdict === 'pass' && violations.length === 0);
-  return isClean && !isCutShort && kinds.every(kind => begun.some(each => each.kind === kind && each.effective > 0));
-}
-
-function stateAfter(clean: number, { cleanBefore, needed }: EarlierFinding): EarlierFinding['state'] {
-  return clean === 0 ? 'not retried' : cleanBefore + clean >= needed ? 'fixed' : 'not reproduced';
 }
 
 /** Adds up the replays of shards. A finding that an ordinary episode showed again is still failing too. */

@@ -1,7 +1,5 @@
 /**
- * The findings of an audit. Violations with the same symptom are one finding, which lists where it appeared.
- *
- * How it can mislead: two bugs with one symptom are one finding, and one bug whose symptoms show apart is several.
+ * The findings of an audit, each with the workloads and faults that it appeared with.
  */
 import { posix } from 'node:path';
 import { present } from '../../base/assert.ts';
@@ -10,25 +8,31 @@ import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { findingIds } from '../../checker/violations.ts';
 import { symptomOf } from '../../diagnosis/signature.ts';
-import { findingStatuses } from '../../outcome/journal/execution.ts';
-import type { Standing } from '../../outcome/journal/standing.ts';
-import type { PlacedExecution } from '../journal/journal.ts';
-import type { EntryOf } from '../journal/schema.ts';
+import { findingStatuses } from '../../journal/execution.ts';
+import { groupFindings } from '../../journal/findings.ts';
+import type { Standing } from '../../journal/standing.ts';
+import type { PlacedExecution } from '../../journal/journal.ts';
+import type { EntryOf } from '../../journal/schema.ts';
 import { leadsOf } from '../leads/leads.ts';
-import type { Appearance, AuditFinding } from './schema.ts';
+import type { Appearance, AuditFinding } from '../../journal/audit-schema.ts';
 
 export function findingsIn(
   standings: readonly Standing<PlacedExecution>[],
   shrunk: readonly EntryOf<'shrunk'>[],
 ): AuditFinding[] {
-  const sightings = standings.flatMap(({ execution: { path, violations, result, spentMs, size }, isGuess }) =>
+  const sightings = standings.flatMap(({ execution: { path, violations, result, spentMs, size, begun }, isGuess }) =>
     violations.map(({ signature, title, status, guarantee, suspects }): AuditFinding => {
       const small = shrunk.findLast(each => each.path === path && each.signature === signature);
       const worst = violations.find(each => each.status === status && each.guarantee === guarantee);
       const faults = small?.needs ?? suspects;
+      const needs = [...new Set(small?.confirmed)].toSorted();
+      const seenWith = kindsOf(small?.needs ?? begun).filter(kind => !needs.includes(kind));
       return {
         ...{ signature, title, status, guarantee, workload: result.workload },
-        ...{ kinds: [...new Set(faults.map(({ kind }) => kind))].toSorted(), families: familiesOf(faults) },
+        kinds: kindsOf(faults),
+        seenWith,
+        needs,
+        families: familiesOf(faults),
         ...{ episodes: 1, afterSeconds: Math.round(spentMs / 100) / 10, run: runName(path), rate: small?.rate ?? null },
         plan: { size: small?.size ?? size, isShrunk: small !== undefined },
         ...(worst &&
@@ -49,14 +53,19 @@ export function runName(path: string | null): string {
   return path === null ? '' : posix.relative('/runs', `/${path}`);
 }
 
+function kindsOf(faults: readonly FaultNames[]): string[] {
+  return [...new Set(faults.map(({ kind }) => kind))].toSorted();
+}
+
 export function familiesOf(faults: readonly FaultNames[]): FaultFamily[] {
   return faults.length === 0 ? ['none'] : [...new Set(faults.map(({ family }) => family))];
 }
 
 /** The most severe first. Each has the fields of its simplest example. */
 export function mergeFindings<F extends AuditFinding>(findings: readonly F[]): F[] {
-  const alike = groupBy(findings, each => `${each.status} ${symptomOf(each)}`);
-  const merged = Array.from(alike.values(), (same): F => {
+  const byStatus = [...groupBy(findings, ({ status }) => status).values()];
+  const alike = byStatus.flatMap(own => groupFindings(own, each => ({ ...each, system: '', isAudit: true })));
+  const merged = alike.map((same): F => {
     const appearances = mergeAppearances(same.flatMap(appearancesOf));
     const [example] = same.toSorted(
       (one, other) => Number(one.isGuess ?? 0) - Number(other.isGuess ?? 0) || bySimplicity(one, other),

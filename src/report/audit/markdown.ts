@@ -16,6 +16,7 @@ import {
   reproductionInWords,
   rowsOf,
   sectionsOf,
+  stateInWords,
 } from './words.ts';
 
 export function auditMarkdown(audit: AuditReport): string {
@@ -60,6 +61,6 @@ function cellText(cell: AuditCell, { findings }: AuditReport): string {
   const titles = [...new Set(cell.findings.map(at => findings[at]?.title))].join('; ');
   if (cell.state === 'held')
     return `${verdicts.pass.emoji} held${cell.isCutShort ? ' (cut short)' : ''}: ${evidenceInWords(cell)}`;
-  if (cell.state === 'violated') return `${verdicts.fail.emoji} violated: ${titles}`;
+  if (cell.state === 'violated') return `${verdicts.fail.emoji} ${stateInWords(cell)}: ${titles}`;
   return titles === '' ? cell.state : `${cell.state}; observed: ${titles}`;
 }

@@ -1,12 +1,15 @@
 /**
  * The matrix of guarantees by fault families. A cell holds only with positive evidence: a fault of its family took effect in a
- * complete episode whose workload checks the guarantee, and no episode with such a fault contradicts it.
+ * complete episode in which a checker verified the guarantee, and no episode with such a fault contradicts it.
  */
 import { type FaultFamily, faultFamilies, type Guarantee, guaranteeNames } from '../../base/claims.ts';
 import { sum } from '../../base/sum.ts';
 import { enumerate } from '../../base/text.ts';
+import type { Settled } from '../../journal/obligations/obligation.ts';
 import { exceptionFor } from '../../outcome/claims.ts';
-import type { AuditCell, AuditRecord } from './schema.ts';
+import { appearancesOf } from './findings.ts';
+import type { AuditCell } from './schema.ts';
+import type { AuditRecord } from '../../journal/audit-schema.ts';
 
 export function matrixOf(record: AuditRecord): AuditCell[] {
   const hasCustom = record.faults.some(({ family, unavailable }) => family === 'custom' && unavailable === null);
@@ -18,7 +21,7 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
   const isHere = (other: Pick<AuditCell, 'guarantee' | 'family'>): boolean =>
     other.guarantee === guarantee && other.family === family;
   const held = record.held.filter(isHere);
-  const total = (key: 'episodes' | 'operations' | 'faults' | 'succeeded' | 'failovers'): number =>
+  const total = (key: 'episodes' | 'operations' | 'faults' | 'succeeded' | 'failovers' | 'verified'): number =>
     sum(held.map(each => each[key] ?? 0));
   // Records of earlier releases lack these counts.
   const hasCounts = held.length > 0 && held.every(({ succeeded }) => succeeded !== undefined);
@@ -39,7 +42,7 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
   const reasons = {
     violated: family !== 'none' && failsWithoutFaults(record, guarantee) ? alsoWithoutFaults : null,
     held: limits.filter(Boolean).join('; ') || null,
-    untested: doubt ?? whyUntested(record, family),
+    untested: doubt ?? whyUntested(record, { guarantee, family }),
     'not claimed': excuse,
   };
   const was = record.baseline?.cells.find(isHere)?.state ?? state;
@@ -54,10 +57,22 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
       findings,
     },
     ...(hasCounts && { succeeded: total('succeeded'), failovers: total('failovers') }),
+    ...(total('verified') > 0 && { verified: total('verified') }),
     reason: reasons[state],
+    ...(isViolated && !isCauseKnown(record, { guarantee, family }) && { isSeenWith: true }),
     ...(cutShort !== null && { isCutShort: true }),
     was: was === state ? null : was,
   };
+}
+
+/** Whether it was violated without faults, or a replay has shown that a fault of the family is needed for it. */
+function isCauseKnown(
+  { findings, faults }: AuditRecord,
+  { guarantee, family }: Pick<AuditCell, 'guarantee' | 'family'>,
+): boolean {
+  const violations = findings.filter(each => each.status !== 'observed' && each.guarantee === guarantee);
+  const needed = violations.flatMap(appearancesOf).flatMap(({ needs = [] }) => needs);
+  return family === 'none' || faults.some(each => each.family === family && needed.includes(each.kind));
 }
 
 const alsoWithoutFaults = 'also fails without faults';
@@ -84,11 +99,16 @@ function whyDoubted(
   return isUnsettled ? 'the failing plan of the baseline was not retried' : null;
 }
 
-function whyCutShort({ faults, workloads, isCutShort }: AuditRecord, family: FaultFamily): string | null {
-  const missing = faults.filter(each => each.family === family && each.unavailable === null && each.effective === 0);
-  if (missing.length > 0) return `cut short: not tested under ${enumerate(missing.map(({ kind }) => kind))}`;
-  const idle = workloads.filter(({ unavailable, episodes }) => unavailable === null && episodes === 0);
-  if (idle.length > 0) return `cut short: not tested with ${enumerate(idle.map(({ name }) => name))}`;
+function whyCutShort({ obligations = [], faults, isCutShort }: AuditRecord, family: FaultFamily): string | null {
+  const open = (wanted: Settled['kind']): readonly string[] => [
+    ...new Set(
+      obligations.flatMap(({ kind, state, subject }) => (kind === wanted && state === 'open' ? (subject ?? []) : [])),
+    ),
+  ];
+  const kinds = open('fault').filter(kind => faults.some(each => each.kind === kind && each.family === family));
+  if (kinds.length > 0) return `cut short: not tested under ${enumerate(kinds)}`;
+  const workloads = open('workload');
+  if (workloads.length > 0) return `cut short: not tested with ${enumerate(workloads)}`;
   return isCutShort ? 'cut short: the audit has not run to its end' : null;
 }
 
@@ -109,7 +129,18 @@ function whyNotClaimed(
   return exceptions.includes(undefined) ? null : (exceptions[0]?.reason ?? null);
 }
 
-function whyUntested({ faults, findings, held, inconclusive }: AuditRecord, family: FaultFamily): string {
+const nothingVerified: Readonly<Record<Guarantee, string>> = {
+  durability: 'no checker verified that earlier writes survived',
+  consistency: 'no checker verified a consistency level',
+  integrity: 'no checker verified the responses',
+  convergence: 'no two replicas were compared',
+  recovery: 'no write was verified after healing',
+};
+
+function whyUntested(
+  { faults, findings, held, inconclusive }: AuditRecord,
+  { guarantee, family }: Pick<AuditCell, 'guarantee' | 'family'>,
+): string {
   const own = faults.filter(fault => fault.family === family);
   const [first] = own;
   if (first?.unavailable && own.every(({ unavailable }) => unavailable !== null)) return first.unavailable;
@@ -117,7 +148,7 @@ function whyUntested({ faults, findings, held, inconclusive }: AuditRecord, fami
   const isActive = held.some(cell => cell.family === family);
   if (findings.some(({ families }) => families.includes(family) || (isActive && families.includes('none'))))
     return 'another finding got in the way';
-  if (isActive) return 'no workload that ran checks it';
+  if (isActive) return nothingVerified[guarantee];
   if (inconclusive.some(({ kinds }) => (first ? own.some(({ kind }) => kinds.includes(kind)) : kinds.length === 0)))
     return 'its episodes were inconclusive';
   if (own.some(({ effective }) => effective > 0)) return 'another finding got in the way';

@@ -6,34 +6,32 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { sum } from '../../base/sum.ts';
+import { findingPlan } from '../../journal/finding-plan.ts';
+import { intoJobs } from '../../journal/jobs.ts';
+import { runDirectory } from '../../run/run-directory.ts';
 import { ordealCommand, runAgain } from '../commands.ts';
 import { baselineOf, mergeBaselines } from './baseline.ts';
 import { foldFindings, mergeFindings } from './findings.ts';
 import { matrixOf } from './matrix.ts';
-import type { AuditFinding, AuditRecord, AuditReport, StoredAudit } from './schema.ts';
+import { mergeObligations } from './obligations.ts';
+import type { AuditFinding, AuditRecord, StoredAudit } from '../../journal/audit-schema.ts';
+import type { AuditReport } from './schema.ts';
 
 /** The latest audit of each system. */
 export function latestAudits(records: readonly StoredAudit[]): AuditReport[] {
   const distinct = new Map(records.map(each => [JSON.stringify([each.name, each.startedAt, each.shard]), each]));
-  const newestFirst = [...distinct.values()].toSorted(
-    (one, other) => Date.parse(other.startedAt) - Date.parse(one.startedAt),
-  );
-  return Array.from(groupBy(newestFirst, ({ name }) => name).values(), own => {
-    const latest = shardsOfFirst(own);
-    const earlier = shardsOfFirst(own.filter(record => !latest.includes(record)));
-    return reportOf(latest, earlier.length > 0 ? baselineOf(reportOf(earlier, null)) : null);
+  return Array.from(groupBy(distinct.values(), ({ name }) => name).values(), own => {
+    const jobs = intoJobs(own, record => ({ ...record, job: record.seed, hasEnded: !record.isCutShort }));
+    const [latest = [], earlier] = jobs.map(job => job.toReversed()).toSorted(newestFirst);
+    return reportOf(latest, earlier ? baselineOf(reportOf(earlier, null)) : null);
   });
 }
 
-/** With the unfinished attempts at each shard, which may have found what its last one did not. */
-function shardsOfFirst(records: readonly StoredAudit[]): readonly StoredAudit[] {
-  const same = records.filter(({ seed, shard }) => seed === records[0]?.seed && shard.count === records[0].shard.count);
-  return [...groupBy(same, ({ shard }) => shard.index).values()].flatMap(attempts => {
-    const earlier = attempts.findIndex(({ shard, isCutShort }, at) => at > 0 && !(isCutShort && shard.count > 1));
-    return earlier < 0 ? attempts : attempts.slice(0, earlier);
-  });
+function newestFirst([one]: readonly StoredAudit[], [other]: readonly StoredAudit[]): number {
+  return Date.parse(other?.startedAt ?? '') - Date.parse(one?.startedAt ?? '');
 }
 
+/** `shards` has every attempt at each shard, the newest first. */
 function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline']): AuditReport {
   const { out: _, isCutShort: _isCutShort, ...first } = present(shards.at(-1));
   const findings = mergeFindings(
@@ -63,6 +61,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     guesses: [...new Set(shards.flatMap(({ guesses = [] }) => guesses))],
     inconclusive: shards.flatMap(({ inconclusive }) => inconclusive),
     notes: [...new Set(shards.flatMap(({ notes }) => notes))],
+    obligations: mergeObligations(shards),
     baseline: mergeBaselines(baselines.length === 0 && earlier ? [earlier] : baselines, findings),
   };
   const { held: _held, contradicted: _contradicted, shard: _shard, ...report } = merged;
@@ -72,7 +71,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
 function withCommands(finding: AuditFinding, out: string): AuditReport['findings'][number] {
   const run = join(out, 'runs', finding.run);
   const { isShrunk } = finding.plan;
-  const command = runAgain(shownPath(join(run, isShrunk ? 'minimal-plan.json' : 'plan.json')));
+  const command = runAgain(shownPath(findingPlan(runDirectory(run), finding.signature)));
   // `ordeal minimise` takes only a run that failed.
   if (isShrunk || finding.status !== 'violated') return { ...finding, command };
   return { ...finding, command, shrinkCommand: ordealCommand('minimise', shownPath(run)) };

@@ -1,32 +1,34 @@
 /**
- * The record of each audit in a journal. It only counts; `outcome` has decided the runs and how they stand.
+ * The record of each audit in a journal. It only counts; `journal` has decided the runs and how they stand.
  */
 import { present } from '../../base/assert.ts';
-import type { FaultFamily } from '../../base/claims.ts';
+import type { FaultFamily, Guarantee } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
-import { type Execution, isTrial, onePerEpisode } from '../../outcome/journal/execution.ts';
-import { guessInWords } from '../../outcome/journal/probe.ts';
-import { type Standing, standingsOf } from '../../outcome/journal/standing.ts';
+import { type Execution, isTrial, onePerEpisode } from '../../journal/execution.ts';
+import { guessInWords } from '../../journal/probe.ts';
+import { decideJob, type JobDecision } from '../../journal/decision.ts';
+import type { Standing } from '../../journal/standing.ts';
+import { testedFamilies } from '../../journal/verified-cells.ts';
 import { hasFailure } from '../../outcome/suite.ts';
 import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
-import { factsOf, type PlacedExecution, stateOf } from '../journal/journal.ts';
-import { type EntryOf, entriesOfType, type Journal } from '../journal/schema.ts';
-import { withReplays } from './baseline.ts';
+import { factsOf, type PlacedExecution, stateOf } from '../../journal/journal.ts';
+import { type EntryOf, entriesOfType, type Journal } from '../../journal/schema.ts';
+import { withReplays } from '../../journal/baseline.ts';
 import { familiesOf, findingsIn, runName } from './findings.ts';
-import type { AuditRecord, StoredAudit } from './schema.ts';
+import type { AuditRecord, StoredAudit } from '../../journal/audit-schema.ts';
 
+/** None for a journal of which the user named only some runs. */
 export function auditRecordsOf(journal: Journal): StoredAudit[] {
-  const { executions, audits } = factsOf(journal);
-  const byName = groupBy(standingsOf(executions), ({ execution }) => execution.result.name);
-  return audits.map(audit => recordOf(journal, audit, byName.get(audit.name) ?? []));
+  const { audits } = factsOf(journal);
+  const stored = entriesOfType(journal, 'record').map(({ record }) => ({ ...record, out: journal.out }));
+  if (audits.length === 0 || journal.chosen) return stored;
+  const decision = decideJob([journal]);
+  return audits.map(audit => recordOf(journal, audit, decision));
 }
 
-function recordOf(
-  journal: Journal,
-  audit: EntryOf<'audit'>,
-  standings: readonly Standing<PlacedExecution>[],
-): StoredAudit {
+function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecision): StoredAudit {
+  const standings = decision.standings.filter(({ execution }) => execution.result.name === audit.name);
   const { seed = '', shard, startedAt, flags } = journal.header;
   const { name, claims, baseline } = audit;
   const excused = (why: Standing['excuse']): readonly PlacedExecution[] =>
@@ -35,7 +37,7 @@ function recordOf(
     each => !isTrial(each) && each.role !== 'skipped' && each.result.verdict !== 'interrupted',
   );
   const conclusive = tests.filter(({ result }) => isConclusive(result.verdict));
-  const relevant = standings.filter(({ excuse }) => excuse !== 'unsupported');
+  const relevant = standings.filter(({ excuse }) => excuse !== 'unsupported' && excuse !== 'unanswered');
   const points = entriesOfType(journal, 'points').filter(each => each.name === name);
   const begun = onePerEpisode(conclusive).flatMap(each => each.begun);
   const failedSizes = new Map(excused('unsupported-size').map(({ nodes, result }) => [nodes, result.reasons[0]]));
@@ -60,17 +62,18 @@ function recordOf(
       };
     }),
     ...((stateOf(journal) !== 'ended' || (flags?.['bail'] === true && hasFailure(standings))) && { isCutShort: true }),
-    held: tally(conclusive, 'held'),
+    held: tally(conclusive.flatMap(heldCells)),
     contradicted: tally(
-      relevant.flatMap(({ excuse, execution }) => (excuse === 'replaced' ? [] : execution)),
-      'contradicted',
+      relevant.flatMap(({ excuse, execution }) => (excuse === 'replaced' ? [] : contradictedCells(execution))),
     ),
     findings: findingsIn(
       relevant.filter(({ excuse, execution }) => excuse === null || execution.role !== 'shrink'),
       entriesOfType(journal, 'shrunk'),
     ),
     inconclusive: standings
-      .filter(({ excuse, verdict }) => excuse === null && !isConclusive(verdict) && !isRoutine(verdict))
+      .filter(
+        ({ excuse, verdict, isDead }) => excuse === null && !isConclusive(verdict) && (isDead || !isRoutine(verdict)),
+      )
       .flatMap(({ execution }) => (isConclusive(execution.result.verdict) ? [] : listed(execution))),
     repeated: excused('replaced').map(listed),
     guesses: [...new Set(guesses.map(({ execution }) => guessInWords(execution.result.workload)))],
@@ -78,26 +81,40 @@ function recordOf(
       failedSizes,
       ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`,
     ),
+    obligations: decision.obligations.filter(each => each.name === name),
     baseline: baseline && withReplays(baseline, tests),
   };
 }
 
-function tally(executions: readonly Execution[], what: 'held' | 'contradicted'): AuditRecord['held'] {
-  const familiesIn = ({ begun }: Execution): readonly FaultFamily[] => {
-    // A fault whose nodes never recovered has no measured effect.
-    const faults = what === 'held' ? begun.filter(({ effective }) => effective > 0) : begun;
-    return begun.length > 0 && faults.length === 0 ? [] : familiesOf(faults);
-  };
-  const all = executions.flatMap(each =>
-    each[what].flatMap(guarantee => familiesIn(each).map(family => ({ guarantee, family, each }))),
-  );
+interface Cell {
+  readonly guarantee: Guarantee;
+  readonly family: FaultFamily;
+  readonly count?: number;
+  readonly each: Execution;
+}
+
+/** An entry of format 3 has no facts, and keeps what its release made of it. */
+function heldCells(each: Execution): readonly Cell[] {
+  const cells =
+    each.verified ?? each.held.flatMap(guarantee => testedFamilies(each.begun).map(family => ({ guarantee, family })));
+  return cells.map(cell => ({ ...cell, each }));
+}
+
+/** A fault whose nodes never recovered has no measured effect, so all that began count. */
+function contradictedCells(each: Execution): readonly Cell[] {
+  return each.contradicted.flatMap(guarantee => familiesOf(each.begun).map(family => ({ guarantee, family, each })));
+}
+
+function tally(all: readonly Cell[]): AuditRecord['held'] {
   return Array.from(groupBy(all, ({ guarantee, family }) => `${guarantee} ${family}`).values(), own => {
     const { guarantee, family } = present(own[0]);
     const episodes = onePerEpisode(own.map(({ each }) => each));
+    const counts = own.flatMap(({ count }) => count ?? []);
     return {
       ...{ guarantee, family, episodes: episodes.length, operations: sum(own.map(({ each }) => each.operations)) },
       faults: sum(episodes.flatMap(each => each.begun.map(fault => (fault.family === family ? fault.effective : 0)))),
       succeeded: sum(own.map(({ each }) => each.succeeded ?? 0)),
+      ...(counts.length > 0 && { verified: sum(counts) }),
       failovers: sum(episodes.map(each => failoversUnder(family, each))),
     };
   });

@@ -1,140 +1,32 @@
 /**
- * The record of one shard of an audit, which is derived from its journal, and the report that is derived from the records.
+ * The report of an audit, which is derived from the records of its shards.
  */
 import { z } from 'zod';
-import { faultFamilies, guaranteeNames } from '../../base/claims.ts';
-import { findingStatuses } from '../../outcome/journal/execution.ts';
-import { claimsSchema } from '../../outcome/schemas.ts';
-import { incidentSchema, leadsSchema } from '../leads/schema.ts';
+import { auditRecordSchema, cellCountsSchema, cellStateSchema, findingSchema } from '../../journal/audit-schema.ts';
 
 const text = z.string();
-const count = z.int().nonnegative();
-const family = z.enum(faultFamilies);
-const place = { guarantee: z.enum(guaranteeNames), family };
-const evidence = {
-  episodes: count,
-  operations: count,
-  faults: count.describe('faults that took effect'),
-  succeeded: count.exactOptional().describe('operations that ended ok'),
-  failovers: count.exactOptional().describe('faults during which a new leader took over and a write succeeded'),
-};
-const state = z.enum(['held', 'violated', 'not claimed', 'untested']);
-const unavailable = text.nullable().describe('why it could not be tried');
-export const pointsSchema = z.object({ known: count, tried: count });
-export const rateSchema = z.object({ failed: count, runs: count });
-const points = pointsSchema.exactOptional().describe('the injection points that one shard observed');
-const run = text.describe('the run directory, relative to runs/');
-
-const appearance = z.object({
-  signature: text,
-  workload: text,
-  kinds: z.array(text).describe('the faults of the shrunk plan, or else those that the diagnosis suspects'),
-  families: z.array(family),
-  episodes: count,
-  run,
-  rate: rateSchema.nullable().describe('of the smallest plan; null if it was not repeated'),
-  plan: z.object({ size: text, isShrunk: z.boolean().describe('whether the run directory has a minimal-plan.json') }),
-});
-
-const finding = appearance.extend({
-  title: text,
-  status: z.enum(findingStatuses).describe('observed: outside the claims'),
-  guarantee: place.guarantee,
-  afterSeconds: z.number().describe('time to detection'),
-  isGuess: z
-    .boolean()
-    .exactOptional()
-    .describe('its workload was only guessed to apply, so it makes the audit unknown'),
-  accompanies: text.exactOptional().describe('a worse symptom that every run with this one had too'),
-  incident: incidentSchema.exactOptional().describe('when it first went wrong in its run'),
-  leads: leadsSchema.exactOptional().describe('what its run has and passing episodes lack'),
-  appearances: z.array(appearance).exactOptional().describe('the workloads and faults under which it appeared'),
-});
-
-const setup = z.object({ nodes: count, tuning: z.record(text, text), plan: z.record(text, z.unknown()) });
-
-const earlierFinding = finding
-  .pick({ signature: true, title: true, guarantee: true, workload: true, kinds: true, families: true, run: true })
-  .extend({
-    state: z.enum(['still failing', 'not retried', 'not reproduced', 'fixed']),
-    clean: count.describe('replays of its plan in this audit that did not show it'),
-    cleanBefore: count.describe('the same in earlier audits'),
-    needed: count.describe('clean replays after which it counts as fixed'),
-    setup: setup.nullable().describe('the load and faults of its plan; null if the plan is gone'),
-  });
-
-const cellCounts = z.array(z.object({ ...place, ...evidence }));
-const episodes = z.array(z.object({ workload: text, kinds: z.array(text), reason: text, run }));
-
-export const auditRecordSchema = z.object({
-  name: text.describe('the case, or the system and its settings'),
-  seed: text,
-  shard: z.object({ index: count, count }),
-  startedAt: z.iso.datetime(),
-  seconds: z.number(),
-  episodes: count,
-  claims: claimsSchema,
-  workloads: z.array(z.object({ name: text, consistency: text.nullable(), episodes: count, unavailable })),
-  faults: z.array(
-    z.object({
-      kind: text,
-      family,
-      episodes: count,
-      effective: count,
-      unavailable,
-      points,
-      error: text.exactOptional().describe('why it never took effect'),
-    }),
-  ),
-  held: cellCounts,
-  contradicted: cellCounts.exactOptional(),
-  isCutShort: z.boolean().exactOptional().describe('the audit is unfinished, or was ended by --bail'),
-  findings: z.array(finding),
-  inconclusive: episodes,
-  repeated: episodes.exactOptional().describe('attempts that a later one replaced'),
-  guesses: z.array(text).exactOptional().describe('what to do about each guessed workload that failed its probe'),
-  notes: z.array(text),
-  baseline: z
-    .object({
-      name: text,
-      startedAt: z.iso.datetime(),
-      cells: z.array(z.object({ ...place, state })),
-      findings: z.array(earlierFinding).exactOptional(),
-    })
-    .nullable()
-    .describe('the earlier audit with which this one is compared'),
-});
 
 export const auditReportSchema = auditRecordSchema.omit({ held: true, contradicted: true, shard: true }).extend({
   findings: z.array(
-    finding.extend({
+    findingSchema.extend({
       command: text.describe('runs the smallest plan'),
       shrinkCommand: text.exactOptional().describe('shrinks the plan of a violation that the audit did not shrink'),
     }),
   ),
   cells: z.array(
-    z.object({
-      ...place,
-      state,
-      ...evidence,
-      findings: z.array(count).describe('indexes into findings'),
+    cellCountsSchema.extend({
+      state: cellStateSchema,
+      findings: z.array(z.int().nonnegative()).describe('indexes into findings'),
       reason: text.nullable().describe('why it is untested or not claimed, or what limits its state'),
       isCutShort: z.boolean().exactOptional().describe('it held, but its search did not finish'),
-      was: state.nullable().describe('the state in the baseline, if it differs'),
+      isSeenWith: z
+        .boolean()
+        .exactOptional()
+        .describe('it was violated in episodes with such faults, but no replay has shown that they are needed'),
+      was: cellStateSchema.nullable().describe('the state in the baseline, if it differs'),
     }),
   ),
 });
 
-export type AuditFinding = z.infer<typeof finding>;
-export type AuditRecord = z.infer<typeof auditRecordSchema>;
 export type AuditReport = z.infer<typeof auditReportSchema>;
-export type Appearance = z.infer<typeof appearance>;
-export type Baseline = NonNullable<AuditRecord['baseline']>;
-export type EarlierFinding = z.infer<typeof earlierFinding>;
-export type ReplaySetup = z.infer<typeof setup>;
 export type AuditCell = AuditReport['cells'][number];
-
-export interface StoredAudit extends AuditRecord {
-  /** The output directory that holds its runs. */
-  readonly out: string;
-}

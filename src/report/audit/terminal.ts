@@ -14,6 +14,7 @@ import {
   reproductionInWords,
   rowsOf,
   sectionsOf,
+  stateInWords,
   stateMarks,
 } from './words.ts';
 
@@ -35,9 +36,9 @@ export function auditText(audit: AuditReport): string {
   const lines = [
     auditHeadline(audit),
     '',
-    columns(['(episodes)', ...guaranteeNames, isOld ? 'ops / faults' : 'ok ops / faults / failovers']),
+    columns(['faults', ...guaranteeNames, isOld ? 'ops / faults' : 'ok ops / faults / failovers']),
     ...rows,
-    ...(audit.cells.some(({ isCutShort }) => isCutShort) ? ['  * cut short; see the notes below'] : []),
+    ...legendOf(audit),
     ...findings,
     ...sections,
     '',
@@ -45,8 +46,22 @@ export function auditText(audit: AuditReport): string {
   return lines.map(line => showForeign(line.replaceAll(/\s*\n\s*/g, ' '), 500)).join('\n');
 }
 
-function cellText({ state, episodes, isCutShort }: AuditCell): string {
-  return `${stateMarks[state]} ${state === 'violated' ? 'VIOLATED' : state}${state === 'held' ? ` (${showCount(episodes)})${isCutShort ? '*' : ''}` : ''}`;
+function cellText(cell: AuditCell): string {
+  const { state, verified, isCutShort, isSeenWith } = cell;
+  if (state === 'violated' && !isSeenWith) return `${stateMarks[state]} VIOLATED`;
+  const count = state === 'held' && verified !== undefined ? ` ${showCount(verified)}` : '';
+  return `${stateMarks[state]} ${stateInWords(cell)}${count}${isCutShort ? '*' : ''}`;
+}
+
+function legendOf({ cells }: AuditReport): readonly string[] {
+  const lines = [
+    cells.some(({ state, verified }) => state === 'held' && verified) &&
+      'counts: writes read back, responses checked (twice), replicas compared, nodes that recovered',
+    cells.some(({ isSeenWith }) => isSeenWith) &&
+      'seen with: violated, but no replay has shown that these faults are needed',
+    cells.some(({ isCutShort }) => isCutShort) && '* cut short; see the notes below',
+  ];
+  return lines.flatMap(line => (line ? `  ${line}` : []));
 }
 
 function columns(cells: readonly string[]): string {

@@ -1,12 +1,11 @@
 /**
  * The wording that the terminal, Markdown and the page share for an audit.
  */
-import { formatDurationMs } from '../../base/duration.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate } from '../../base/text.ts';
-import type { Plan } from '../../run/plan.ts';
 import { showHours, showMinute } from '../many-runs/show.ts';
-import type { AuditCell, AuditFinding, AuditReport, EarlierFinding } from './schema.ts';
+import type { Appearance, AuditFinding, EarlierFinding } from '../../journal/audit-schema.ts';
+import type { AuditCell, AuditReport } from './schema.ts';
 
 export const stateMarks: Readonly<Record<AuditCell['state'], string>> = {
   held: '✓',
@@ -39,8 +38,25 @@ export function rowsOf({ cells }: AuditReport): readonly MatrixRow[] {
   );
 }
 
-export function evidenceInWords({ episodes, operations, succeeded, faults, failovers, family }: AuditCell): string {
+/** `held`, or `seen with` where the faults of the row may not be the cause. */
+export function stateInWords({ state, isSeenWith }: AuditCell): string {
+  return isSeenWith ? 'seen with' : state;
+}
+
+function verifiedInWords({ guarantee, family }: AuditCell, count: number): string {
+  return {
+    durability: `read ${countOf(count, 'write')} acknowledged ${family === 'none' ? 'earlier' : 'before such a fault'}`,
+    consistency: `checked ${countOf(count, 'response')}`,
+    integrity: `checked ${countOf(count, 'response')}`,
+    convergence: `compared ${countOf(count, 'replica')}`,
+    recovery: `saw ${countOf(count, 'node')} serve after healing`,
+  }[guarantee];
+}
+
+export function evidenceInWords(cell: AuditCell): string {
+  const { verified, episodes, operations, succeeded, faults, failovers, family } = cell;
   return [
+    ...(verified === undefined ? [] : [verifiedInWords(cell, verified)]),
     countOf(episodes, 'episode'),
     succeeded === undefined ? countOf(operations, 'operation') : countOf(succeeded, 'successful operation'),
     ...(family === 'none' ? [] : [countOf(faults, 'effective fault')]),
@@ -48,13 +64,25 @@ export function evidenceInWords({ episodes, operations, succeeded, faults, failo
   ].join(', ');
 }
 
-export function findingInWords({ title, workload, kinds, status, isGuess }: AuditFinding): string {
+export function findingInWords(finding: AuditFinding): string {
+  const { title, workload, status, isGuess } = finding;
   const label = {
     violated: isGuess ? ' (guessed workload)' : '',
     quarantined: ' (quarantined)',
     observed: ' (observed, not claimed)',
   }[status];
-  return `${title}: ${workload} ${underFaults(kinds)}${label}`;
+  return `${title}: ${workload}, ${faultsOfFinding(finding)}${label}`;
+}
+
+/** `under kill` says that replays without kills passed. Any other fault was only `seen with` the finding. */
+function faultsOfFinding({
+  kinds,
+  needs = [],
+  seenWith = kinds,
+}: Pick<Appearance, 'kinds' | 'needs' | 'seenWith'>): string {
+  if (seenWith.length === 0) return underFaults(needs);
+  const seen = `seen with ${seenWith.join(' + ')}`;
+  return needs.length === 0 ? seen : `${underFaults(needs)} and ${seen}`;
 }
 
 /** Empty if it appeared in only one way. */
@@ -63,8 +91,8 @@ export function appearancesInWords({ appearances = [] }: AuditFinding): readonly
   return Array.from(
     groupBy(appearances, ({ signature }) => signature),
     ([signature, own]) => {
-      const places = own.map(({ kinds }) => underFaults(kinds));
-      return `${signature} appeared ${enumerate(places, 8)}`;
+      const places = own.map(faultsOfFinding);
+      return `${signature}: ${enumerate(places, 8)}`;
     },
   );
 }
@@ -75,20 +103,6 @@ export function reproductionInWords({ rate, plan, episodes }: AuditFinding): str
 
 export function commandsOf({ command, shrinkCommand }: AuditReport['findings'][number]): readonly string[] {
   return shrinkCommand === undefined ? [command] : [command, shrinkCommand];
-}
-
-export function planSize({
-  schedule,
-  nodes,
-  concurrency,
-  timeLimitMs,
-}: Pick<Plan, 'nodes' | 'concurrency' | 'timeLimitMs'> & { readonly schedule: readonly unknown[] }): string {
-  return [
-    countOf(schedule.length, 'fault'),
-    countOf(nodes.length, 'node'),
-    countOf(concurrency, 'client'),
-    formatDurationMs(timeLimitMs),
-  ].join(', ');
 }
 
 export interface Section {
@@ -107,11 +121,12 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
       `not claimed: ${guarantees.join(', ')}${only ? ` of ${only.join(', ')}` : ''}${under ? ` under ${under.join(', ')}` : ''}${majority ? ' of a majority' : ''} (${reason})`,
   );
   const partly = rowsOf(audit).flatMap(row => (row.untested === null ? row.cells : []));
+  const failures = new Map(audit.obligations?.flatMap(({ subject, reason }) => (reason ? [[subject, reason]] : [])));
   const gaps = byReason([
     ...partly.map(cell => [cellName(cell), cell.state === 'untested' ? cell.reason : null] as const),
     ...workloads.map(
       ({ name, unavailable, episodes }) =>
-        [name, unavailable ?? (episodes === 0 ? 'no episode with a result' : null)] as const,
+        [name, unavailable ?? (episodes === 0 ? (failures.get(name) ?? 'no episode with a result') : null)] as const,
     ),
     ...faults
       .filter(({ family, effective }) => effective === 0 && partly.some(cell => cell.family === family))
@@ -173,7 +188,7 @@ function changesOf(baseline: AuditReport['baseline'], cells: readonly AuditCell[
   if (!baseline) return [];
   const weight = ({ state, was }: AuditCell): number => (state === 'violated' ? 0 : was === 'violated' ? 1 : 2);
   const fates = byReason(
-    (baseline.findings ?? []).map(each => [`${each.signature} ${underFaults(each.kinds)}`, fateInWords(each)]),
+    (baseline.findings ?? []).map(each => [`${each.signature} ${faultsOfFinding(each)}`, fateInWords(each)]),
   );
   const changes = byReason(
     cells

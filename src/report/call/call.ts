@@ -6,52 +6,13 @@ import { z } from 'zod';
 import { exitCode } from '../../base/errors.ts';
 import { ordealVersion } from '../../base/package-files.ts';
 import { hideInOwnWords } from '../../base/secrets/secrets.ts';
-import { roles } from '../../outcome/journal/execution.ts';
-import type { Decision } from '../../outcome/run.ts';
-import { type Scoped, scopeInWords } from '../../outcome/scope.ts';
+import { roles } from '../../journal/execution.ts';
+import { publishedRunSchema, type RunResult } from '../../journal/result.ts';
+import { scopeInWords } from '../../outcome/scope.ts';
 import { decideSuite, type SuiteEnding, type SuiteRun } from '../../outcome/suite.ts';
-import { labelOfExit, runVerdicts } from '../../outcome/verdict.ts';
+import { labelOfExit } from '../../outcome/verdict.ts';
 import { auditReportSchema } from '../audit/schema.ts';
 import { untestedClaims } from '../audit/untested-claims.ts';
-
-const finding = z.strictObject({
-  signature: z.string().describe('identifies the finding across seeds, such as lost-write:lin-kv'),
-  title: z.string(),
-  cases: z.int().positive().describe('number of occurrences, counted once per key'),
-  sentences: z.array(z.string()).describe('a human-readable description of the clearest occurrence'),
-  claimed: z
-    .literal(false)
-    .exactOptional()
-    .describe('the system does not claim this guarantee, so the finding does not fail the run'),
-  quarantinedUntil: z
-    .string()
-    .exactOptional()
-    .describe('the finding is quarantined and does not fail the run until this date'),
-});
-
-const run = z.strictObject({
-  name: z.string().describe('the case name, or the system and workload'),
-  system: z.string().describe('the system and its settings'),
-  workload: z.string(),
-  nemesis: z.array(z.string()),
-  seed: z.string(),
-  verdict: z.enum([...runVerdicts, 'not run', 'interrupted']),
-  title: z.string(),
-  reasons: z.array(z.string()),
-  scope: z.array(z.string()).exactOptional().describe('for a pass: what was tested, and what was not'),
-  expected: z.string().nullable().describe('the expected result; null if none was declared'),
-  asExpected: z.boolean(),
-  exit: z.int().describe('0 if the run had the expected result'),
-  seconds: z.number(),
-  warnings: z.array(z.string()).exactOptional().describe('gaps in the client description, which can hide bugs'),
-  findings: z.array(finding).describe('most severe first'),
-  directory: z
-    .string()
-    .nullable()
-    .describe(
-      'contains report.html, verdict.json, plan.json and the history, or the logs of nodes that did not start; null if the run never started',
-    ),
-});
 
 export const callSchema = z.strictObject({
   version: z.literal(1),
@@ -59,7 +20,7 @@ export const callSchema = z.strictObject({
   startedAt: z.iso.datetime(),
   seconds: z.number(),
   exit: z.int().describe('the exit code of the invocation'),
-  runs: z.array(run),
+  runs: z.array(publishedRunSchema),
   scope: z
     .array(z.string())
     .exactOptional()
@@ -70,7 +31,7 @@ export const callSchema = z.strictObject({
     .describe('what prevents a pass although no single run shows it, such as a fault that never took effect'),
   uncounted: z
     .array(
-      run.pick({ name: true, workload: true, verdict: true, title: true, directory: true }).extend({
+      publishedRunSchema.pick({ name: true, workload: true, verdict: true, title: true, directory: true }).extend({
         role: z.enum(roles),
         reason: z.string().describe('why it does not count'),
       }),
@@ -81,8 +42,7 @@ export const callSchema = z.strictObject({
 });
 
 /** With what the reporters need beyond the published fields. */
-export type CallRun = z.infer<typeof run> &
-  Pick<SuiteRun, 'group'> & { readonly cause?: string | undefined; readonly tested?: Scoped | undefined };
+export type CallRun = RunResult & Pick<SuiteRun, 'group'> & { readonly directory: string | null };
 export type CallResult = Omit<z.infer<typeof callSchema>, 'runs'> & { readonly runs: readonly CallRun[] };
 
 export function published(call: CallResult): z.infer<typeof callSchema> {
@@ -105,7 +65,7 @@ export function entriesOf({ runs, exit: total, problems = [] }: CallResult): rea
   ];
 }
 
-/** A run that does not count is listed as expected. */
+/** A run that does not count is listed as expected. `gaps` are further sentences about what a pass did not test. */
 export function callResult(
   runs: readonly CallRun[],
   {
@@ -113,8 +73,10 @@ export function callResult(
     seconds,
     audits,
     uncounted,
+    gaps = [],
     ...ending
-  }: Pick<CallResult, 'startedAt' | 'seconds' | 'audits' | 'uncounted'> & SuiteEnding,
+  }: Pick<CallResult, 'startedAt' | 'seconds' | 'audits' | 'uncounted'> &
+    SuiteEnding & { readonly gaps?: readonly string[] },
 ): CallResult {
   const { exit, counted } = decideSuite(runs, ending);
   const counts = new Set(counted);
@@ -127,6 +89,7 @@ export function callResult(
             { isAudit: Boolean(audits?.length) },
           ),
           ...untestedClaims(audits ?? []),
+          ...gaps,
         ]
       : [];
   const optional = {
@@ -136,10 +99,4 @@ export function callResult(
     ...(ending.problems?.length && { problems: [...ending.problems] }),
   };
   return hideInOwnWords({ version: 1, ordeal: ordealVersion(), startedAt, seconds, exit, runs: listed, ...optional });
-}
-
-type Result = Pick<CallRun, 'verdict' | 'title' | 'reasons' | 'cause' | 'asExpected' | 'exit'>;
-
-export function resultOf({ got, verdict: { title, reasons, cause }, asExpected, exit }: Decision): Result {
-  return { verdict: got, title, reasons: [...reasons], cause, asExpected, exit };
 }

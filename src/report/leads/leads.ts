@@ -3,8 +3,8 @@
  *
  * How it can mislead: a lead may be a consequence or a coincidence, and a bug that logs nothing has none.
  */
-import type { EntryOf } from '../journal/schema.ts';
-import type { Candidates, Leads } from './schema.ts';
+import type { EntryOf } from '../../journal/schema.ts';
+import type { Candidates, Leads } from '../../journal/leads-schema.ts';
 import type { Trace } from './trace.ts';
 
 type Fields = Pick<EntryOf<'run'>, 'seen' | 'candidates'>;

@@ -10,11 +10,11 @@ import { nanosPerMs } from '../../base/time.ts';
 import type { Judgement } from '../../judge/judging.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { errorLevel, kindOf, ownMark } from '../log-kinds.ts';
-import { firstLines } from '../many-runs/read-files.ts';
+import { firstLines } from '../../journal/directories/read-files.ts';
 import { momentsOf } from '../run-report/logs/choose-blocks.ts';
 import { readNodeLogs } from '../run-report/node-logs.ts';
 import { readUsage } from '../run-report/node-usage.ts';
-import type { Candidates, Lead } from './schema.ts';
+import type { Candidates, Lead } from '../../journal/leads-schema.ts';
 
 export interface Trace {
   /** The most frequent first. */

@@ -6,8 +6,7 @@
  * clients, rate and length; see `setup`.
  */
 import type { HitRole } from '../../history/event.ts';
-import type { StoredRun } from '../../outcome/stored-run.ts';
-import type { SuiteProblem } from '../../outcome/suite.ts';
+import type { SuiteProblem, SuiteRun } from '../../outcome/suite.ts';
 import type { AuditReport } from '../audit/schema.ts';
 import type { AnyVerdict } from '../verdicts.ts';
 
@@ -57,7 +56,10 @@ export interface Combination {
   readonly planted: boolean;
 }
 
-export interface IndexRun extends StoredRun {
+export interface IndexRun extends Pick<SuiteRun, 'exit' | 'wasRetried'> {
+  readonly verdict: AnyVerdict;
+  /** What the verdict of the run does not tell: corrupt files, and cases that did not come out as expected. */
+  readonly surprises: readonly string[];
   /** The run directory, as the user wrote it. */
   readonly path: string;
   /** Address of the report, relative to the index; null if there is none. */

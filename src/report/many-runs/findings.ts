@@ -6,14 +6,13 @@
  * unless it was seen more often before.
  */
 import { present } from '../../base/assert.ts';
-import { groupBy } from '../../base/group-by.ts';
 import { findingIds, nodeDied } from '../../checker/violations.ts';
-import { symptomOf } from '../../diagnosis/signature.ts';
+import { groupFindings } from '../../journal/findings.ts';
 import { isFixed } from '../../outcome/fixed.ts';
 import { auditNemesis } from '../../outcome/quarantine.ts';
 import type { FindingStatus, IndexFinding, RunSum } from './data.ts';
 import { statusWords } from './finding-words.ts';
-import type { ReadFinding, ReadRun } from './read-run.ts';
+import type { ReadFinding, ReadRun } from './rows.ts';
 
 export interface PlacedRun {
   readonly run: ReadRun;
@@ -25,20 +24,15 @@ export interface PlacedRun {
 
 /** `runs` are in order of time. The most newsworthy first, then the gravest, then those that were seen last. */
 export function findingsOf(runs: readonly PlacedRun[], nightCount: number): readonly IndexFinding[] {
-  const sightings = runs.flatMap(({ run: { findings, about } }, at) => {
-    // An audit shows one bug under many workloads.
-    const [workload = ''] = about.workload.split(', ');
-    const nameOf = (found: ReadFinding): string =>
-      about.nemesis === auditNemesis ? symptomOf({ ...found, workload }) : found.signature;
-    return Array.from(groupBy(findings, nameOf), ([name, [found]]) => ({
-      found: present(found),
-      at,
-      name,
-      system: about.system,
-    }));
-  });
-  const alike = groupBy(sightings, ({ name, system }) => `${name}\n${system}`);
-  return Array.from(alike.values(), same => findingOf(same, runs, nightCount)).toSorted(byNews);
+  const sightings = runs.flatMap(({ run }, at) => run.findings.map(found => ({ found, at, about: run.about })));
+  const alike = groupFindings(sightings, ({ found: { signature }, about }) => ({
+    system: about.system,
+    signature,
+    workload: about.workload.split(', ')[0] ?? '',
+    isAudit: about.nemesis === auditNemesis,
+  }));
+  const oncePerRun = alike.map(same => same.filter(({ at }, index) => same[index - 1]?.at !== at));
+  return oncePerRun.map(same => findingOf(same, runs, nightCount)).toSorted(byNews);
 }
 
 /** `at` is the index of the run that has the finding. */
@@ -78,14 +72,14 @@ function findingOf(
     return isFixed({ failed: own(seen).length, runs: own(tested).length - own(since).length, clean });
   };
   const plans = sightings.flatMap(({ found }) => found.plan ?? []);
-  const latest = sightings.filter(({ at }) => nightOf(at) === nightOf(last)).map(({ found }) => found.quarantine);
-  const quarantine = latest.every(each => each && !each.isOver) ? latest.at(-1) : undefined;
+  const latest = sightings.filter(({ at }) => nightOf(at) === nightOf(last)).map(({ found }) => found.quarantinedUntil);
+  const quarantinedUntil = latest.includes(undefined) ? undefined : latest.at(-1);
   return {
     system,
     planted,
     title,
     signature,
-    ...(quarantine && { quarantinedUntil: quarantine.expires }),
+    ...(quarantinedUntil !== undefined && { quarantinedUntil }),
     ...(example === undefined ? {} : { example }),
     combinations: [...where].toSorted((left, right) => left - right),
     runs: seen,

@@ -10,7 +10,7 @@ import type { FaultOffer, FaultOffers } from '../../run/fault-offers.ts';
 import { withFlags } from '../commands.ts';
 import { isJudged } from './cells.ts';
 import type { Tested, TestedFault } from './data.ts';
-import type { ReadRun } from './read-run.ts';
+import type { ReadRun } from './rows.ts';
 
 /** Leaves out systems with a planted bug, and runs that have not recorded what they could do. */
 export function testedBySystem(runs: readonly ReadRun[], offers: FaultOffers): readonly Tested[] {

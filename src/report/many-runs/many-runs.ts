@@ -1,17 +1,17 @@
 /**
- * Makes the page of many runs: reads each run, puts them into nights and combinations, and lists each defect once.
+ * Makes the page of many runs: takes the runs of the journals, puts them into nights and combinations, and lists each defect once.
  */
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { ordealVersion } from '../../base/package-files.ts';
 import { wallTime } from '../../base/time.ts';
 import { scopeInWords } from '../../outcome/scope.ts';
-import { decideSuite, type SuiteProblem } from '../../outcome/suite.ts';
-import { labelOfExit } from '../../outcome/verdict.ts';
+import { shardNotes } from '../../journal/obligations/shards.ts';
+import type { Journal } from '../../journal/schema.ts';
+import { decideSuite } from '../../outcome/suite.ts';
 import type { FaultOffers } from '../../run/fault-offers.ts';
-import type { RunDirectory } from '../../run/run-directory.ts';
+import { latestAudits } from '../audit/merge.ts';
+import { auditRecordsOf } from '../audit/record.ts';
 import { untestedClaims } from '../audit/untested-claims.ts';
-import { mergeWithJournals } from '../journal/merged-runs.ts';
-import type { Journal } from '../journal/schema.ts';
 import { encodeIndex } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { lastNightRuns } from './cells.ts';
@@ -19,28 +19,17 @@ import { type Combination, type IndexData, type IndexRun, undated } from './data
 import { findingsOf } from './findings.ts';
 import { testedBySystem } from './gaps.ts';
 import { indexMarkdown } from './markdown.ts';
-import { nightOf } from './night.ts';
-import { type ReadRun, readRunForIndex } from './read-run.ts';
-import { shardNotes } from './shards.ts';
-import { hourMs } from './show.ts';
+import { nightOf, startOfNight } from './night.ts';
+import { type JobRemarks, type ReadRun, type RowOptions, rowsOf } from './rows.ts';
 import { headline } from './words.ts';
 
-export interface IndexSource {
-  readonly runs: readonly RunDirectory[];
-  /** Files in which shards have recorded their beginning and their end. @default none */
-  readonly shardRecords?: readonly string[];
-  /** Those of the invocations that made the runs. @default each directory counts by itself */
-  readonly journals?: readonly Journal[];
-  /** In addition to those that the journals show. */
-  readonly problems?: readonly SuiteProblem[];
-  /** Whether the page shows one invocation instead of nights. @default false */
-  readonly isOneInvocation?: boolean;
+export interface IndexSource extends RowOptions {
+  readonly journals: readonly Journal[];
   /** Which faults the systems could have had. @default none, and then nothing is said about what was never tested */
   readonly offers?: FaultOffers;
-  /** The exit code of the command that made these runs. @default that of last night's runs */
-  readonly exit?: number;
   /** Whether the verdict covers the runs of every night, as `report --exit-code` does. @default false */
   readonly decidesAll?: boolean;
+  /** @default the latest of each system in the journals */
   readonly audits?: IndexData['audits'];
   /** Where the index will be written. Links to the reports are relative to it. */
   readonly path: string;
@@ -58,19 +47,24 @@ export function indexHtml(data: IndexData): string {
   return pageHtml({ viewer: 'index', title, payload: encodeIndex(data), text: data.markdown });
 }
 
-export function makeIndex({ runs, ...source }: IndexSource): IndexData {
-  return indexOfRuns({ ...source, read: runs.map(readRunForIndex), madeAt: wallTime() });
+export function makeIndex(source: IndexSource): IndexData {
+  const { journals } = source;
+  const { runs, jobs } = rowsOf(journals, source);
+  const audits = source.audits ?? latestAudits(journals.flatMap(auditRecordsOf));
+  return indexOfRuns({ ...source, read: runs, jobs, audits, madeAt: wallTime() });
 }
 
-interface ReadSource extends Omit<IndexSource, 'runs'>, Pick<IndexData, 'madeAt'> {
+interface ReadSource extends Omit<IndexSource, 'journals'>, Pick<IndexData, 'madeAt'> {
   readonly read: readonly ReadRun[];
+  readonly jobs?: readonly JobRemarks[];
+  /** For the records of their shards. */
+  readonly journals?: readonly Journal[];
 }
 
 export function indexOfRuns(source: ReadSource): IndexData {
-  const { path, madeAt, shardRecords = [], offers, exit, audits = [], journals = [], isOneInvocation = false } = source;
+  const { path, madeAt, offers, audits = [], journals = [], isOneInvocation = false } = source;
   const decidesAll = source.decidesAll || isOneInvocation;
-  const merged = mergeWithJournals(source.read, { journals, isOneInvocation });
-  const ordered = withWholeInvocations(merged.runs.toSorted(byTime));
+  const ordered = source.read.toSorted(byTime);
   const nights = [...new Set(ordered.map(nightName))].toSorted((left, right) =>
     left === undated ? -1 : right === undated ? 1 : left < right ? -1 : 1,
   );
@@ -85,6 +79,8 @@ export function indexOfRuns(source: ReadSource): IndexData {
   }));
   const findings = findingsOf(placed, nights.length);
   const night = nights.findLast(name => name !== undated) ?? '';
+  const jobs = (source.jobs ?? []).filter(({ at }) => decidesAll || (nightOf(at) ?? night) >= night);
+  const seeds = ordered.flatMap(run => (nightName(run) === night ? [run.seed] : []));
   const data: Omit<IndexData, 'markdown' | 'verdict'> = {
     ordeal: ordealVersion(),
     madeAt,
@@ -105,34 +101,33 @@ export function indexOfRuns(source: ReadSource): IndexData {
       } = run;
       const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
-      const group = run.group && { group: `${place.night} ${place.combination} ${run.group}` };
-      return { ...rest, ...place, ...group, report, findings: found };
+      return { ...rest, ...place, report, findings: found };
     }),
     findings,
     ...(isOneInvocation && { isOneInvocation }),
-    problems: [
-      ...merged.problems.filter(({ at }) => decidesAll || (nightOf(at) ?? '') >= night),
-      ...(source.problems ?? []),
-    ],
+    problems: jobs.flatMap(({ problems }) => problems),
     tested: offers ? testedBySystem(ordered, offers) : [],
-    ...shardNotes(shardRecords, {
+    // One shard alone is not expected to have the others beside it.
+    ...shardNotes(isOneInvocation ? [] : journals, {
       names: new Set(ordered.map(run => basename(run.path))),
-      since: decidesAll ? null : { night, seeds: ordered.flatMap(run => (nightName(run) === night ? [run.seed] : [])) },
+      since: decidesAll ? null : { from: night && startOfNight(night), seeds },
     }),
   };
   const suite = decideSuite(decidesAll ? data.runs : lastNightRuns(data), {
     problems: data.problems ?? [],
     isIncomplete: data.missingShards.length > 0,
   });
-  const verdict = labelOfExit(exit ?? suite.exit);
+  const verdict = suite.verdict;
   const tested = ordered.flatMap(run =>
     verdict === 'pass' && nightName(run) === night ? [run.tested ?? [], run.alongside ?? []].flat() : [],
   );
+  const gaps =
+    verdict === 'pass' ? jobs.filter(({ at }) => (nightOf(at) ?? night) >= night).flatMap(each => each.gaps) : [];
   const decided = {
     ...data,
     verdict,
     audits,
-    scope: [...scopeInWords(tested, { isAudit: audits.length > 0 }), ...untestedClaims(audits)],
+    scope: [...scopeInWords(tested, { isAudit: audits.length > 0 }), ...untestedClaims(audits), ...gaps],
   };
   return { ...decided, markdown: indexMarkdown(decided) };
 }
@@ -141,21 +136,6 @@ export function indexOfRuns(source: ReadSource): IndexData {
 function byTime(left: ReadRun, right: ReadRun): number {
   const timeOf = ({ startedAt }: ReadRun): number => (startedAt === null ? -Infinity : Date.parse(startedAt));
   return timeOf(left) - timeOf(right) || (left.path < right.path ? -1 : 1);
-}
-
-/** Episodes without a journal belong to one invocation if they share its seed and follow each other closely. */
-function withWholeInvocations(ordered: readonly ReadRun[]): readonly ReadRun[] {
-  const later = new Map<string, ReadRun>();
-  const placed = ordered.toReversed().map(run => {
-    if (run.nightAt !== undefined || run.group === undefined || run.startedAt === null) return run;
-    const seed = run.seed.replace(/-\d+$/, '');
-    const next = later.get(seed);
-    const isClose = Date.parse(next?.startedAt ?? '') - Date.parse(run.startedAt) < hourMs;
-    const own = { ...run, nightAt: (isClose && next?.nightAt) || run.startedAt };
-    later.set(seed, own);
-    return own;
-  });
-  return placed.toReversed();
 }
 
 function nightName({ startedAt, nightAt }: ReadRun): string {

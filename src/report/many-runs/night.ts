@@ -20,6 +20,11 @@ export function nightOf(startedAt: string | null): string | null {
   return Number.isNaN(time) ? null : dateOf(time - halfDayMs);
 }
 
+/** ISO 8601. */
+export function startOfNight(night: string): string {
+  return `${night}T12:00:00.000Z`;
+}
+
 export function nextDay(date: string): string {
   return dateOf(Date.parse(date) + dayMs);
 }

@@ -1,39 +1,40 @@
 /**
- * Reads what the index needs of one run, and forgets everything else. A damaged run does not throw: its problem becomes
- * the reason for its missing verdict.
+ * Reads what the index shows of a run directory besides its result: its setup, measurements and commands. A damaged run does not throw.
  */
 import { existsSync } from 'node:fs';
 import { formatDurationMs } from '../../base/duration.ts';
-import { countOf, cut } from '../../base/text.ts';
-import { nodeDied } from '../../checker/violations.ts';
+import { countOf } from '../../base/text.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
-import type { Scoped } from '../../outcome/scope.ts';
+import { readJsonFile, startInHistory, startInName } from '../../journal/directories/read-files.ts';
+import {
+  environmentSchema,
+  planSchema,
+  type ReadPlan,
+  type ReadVerdict,
+  verdictSchema,
+} from '../../journal/directories/run-files.ts';
+import { findingPlan } from '../../journal/finding-plan.ts';
 import type { Reach } from '../../run/facts.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { runAgain, runSystem } from '../commands.ts';
-import { environmentSchema, planSchema, type ReadPlan, type ReadVerdict } from '../run-report/stored.ts';
-import { readOutcome } from '../stored-outcome.ts';
 import { isJudged } from './cells.ts';
 import type { Combination, IndexRun, SmallPlan, Version } from './data.ts';
-import { readJsonFile, startInHistory, startInName } from './read-files.ts';
 
-/** A run before it is compared with others. */
-export interface ReadRun extends Omit<IndexRun, 'night' | 'combination' | 'findings' | 'report'> {
+export interface RunDetails extends Pick<IndexRun, 'path' | 'seed' | 'setup' | 'reproduce' | 'startedAt'> {
   readonly about: Combination;
-  /** When the last run of its invocation began, which decides the night of all. @default its own start */
-  readonly nightAt?: string;
   readonly hasReport: boolean;
-  readonly findings: readonly ReadFinding[];
+  /** Null without a readable plan and verdict. */
+  readonly measured: Measured | null;
+  /** By signature, the checkers that found them. */
+  readonly checkers: ReadonlyMap<string, string>;
+}
+
+export interface Measured extends Pick<IndexRun, 'durationMs' | 'measures' | 'faults' | 'version'> {
   /** Names of the checkers that came to a result. None if the run tested nothing, or came to no result itself. */
   readonly decidedCheckers: readonly string[];
-  /** Missing if the run came to no result. */
   readonly timeLimitMs?: number;
   /** Missing if the run did not get to its end. */
   readonly reach?: ReadReach;
-  /** Missing if the run came to no result. */
-  readonly tested?: Scoped | undefined;
-  /** What the workloads tested that passed under the same faults, and have no directory. */
-  readonly alongside?: readonly Scoped[];
 }
 
 export interface ReadReach extends Reach {
@@ -44,58 +45,36 @@ export interface ReadReach extends Reach {
   readonly command: string;
 }
 
-export interface ReadFinding {
-  readonly checker: string;
-  readonly title: string;
-  readonly signature: string;
-  readonly quarantine?: { readonly expires: string; readonly isOver: boolean } | undefined;
-  /** The sentences of its clearest case. */
-  readonly example?: string;
-  /** The plan that `ordeal minimise` has made for it, or else that of the run. */
-  readonly plan?: SmallPlan;
-}
-
 /** Stands for a checker when the run itself noticed the problem. */
-const theRun = 'run';
+export const theRun = 'run';
 
-const mostReasons = 3;
-const longestReason = 300;
-
-export function readRunForIndex(directory: RunDirectory): ReadRun {
-  const { plan, stored, run, decision } = readOutcome(directory);
-  const common = {
-    ...run,
-    reasons: run.reasons.slice(0, mostReasons).map(reason => cut(reason, longestReason)),
-    reasonsLeftOut: Math.max(0, run.reasons.length - mostReasons),
+export function readRunDetails(directory: RunDirectory): RunDetails {
+  const plan = readJsonFile(directory.plan, planSchema).value;
+  const stored = readJsonFile(directory.verdict, verdictSchema).value;
+  return {
     path: directory.path,
     hasReport: existsSync(directory.report),
     about: aboutOf(plan),
     seed: plan?.seed ?? '',
     setup: plan === null ? '' : setupOf(plan),
-    reproduce: plan && runAgain(directory.plan),
+    reproduce: plan && runAgain(findingPlan(directory, null)),
     startedAt: stored?.history.startedAt ?? startInHistory(directory.history) ?? startInName(directory.path),
+    measured: plan && stored && measuredIn(stored, plan, directory),
+    checkers: new Map(stored?.diagnosis.findings.map(({ signature, checker }) => [signature, checker])),
   };
-  if (!plan || !stored || ['unfinished', 'interrupted'].includes(run.verdict)) return { ...common, ...noResult };
-  const result = resultOf(stored, plan);
-  const claimed = result.findings.filter(
-    found => !decision?.observed.some(({ signature }) => signature === found.signature),
-  );
-  const findings = claimed.map(found => {
-    const minimal = readJsonFile(directory.minimalPlan, planSchema).value;
-    const isMinimal = minimal?.failure !== undefined && signaturesOf(found).includes(minimal.failure.signature);
-    const small = isMinimal ? smallPlan(minimal, directory.minimalPlan, found) : smallPlan(plan, directory.plan, found);
-    return { ...found, plan: small };
-  });
-  const { reach } = stored.facts;
-  const version = versionOf(plan, directory);
+}
+
+/** Null if it cannot be read. */
+export function readSmallPlan(directory: RunDirectory, signature: string): SmallPlan | null {
+  const file = findingPlan(directory, signature);
+  const plan = readJsonFile(file, planSchema).value;
+  if (!plan) return null;
+  const { schedule, timeLimitMs, failure } = plan;
   return {
-    ...common,
-    ...result,
-    findings,
-    timeLimitMs: plan.timeLimitMs,
-    ...(isJudged(run) && { tested: stored.record }),
-    ...(version && { version }),
-    ...(reach && { reach: reachOf(plan, reach) }),
+    size: `${countOf(schedule.length, 'fault')}, ${setupOf(plan)}`,
+    timeLimitMs,
+    rate: failure && signaturesOf(failure).includes(signature) ? { failed: failure.failed, runs: failure.runs } : null,
+    command: runAgain(file),
   };
 }
 
@@ -118,34 +97,12 @@ function versionOf(plan: ReadPlan, { environment }: RunDirectory): Version | nul
   };
 }
 
-function smallPlan(plan: ReadPlan, path: string, { signature }: ReadFinding): SmallPlan {
-  const { schedule, timeLimitMs, failure } = plan;
-  return {
-    size: `${countOf(schedule.length, 'fault')}, ${setupOf(plan)}`,
-    timeLimitMs,
-    rate: failure && signaturesOf(failure).includes(signature) ? { failed: failure.failed, runs: failure.runs } : null,
-    command: runAgain(path),
-  };
-}
-
-const noResult = {
-  durationMs: null,
-  measures: { operations: null, okPerSecond: null, p99Ms: null, recoveryMs: null, convergedMs: null },
-  faults: null,
-  findings: [],
-  decidedCheckers: [],
-} as const;
-
-function resultOf(
-  { verdict, facts, results, diagnosis, history }: ReadVerdict,
+function measuredIn(
+  { verdict, facts, results, history }: ReadVerdict,
   plan: ReadPlan,
-): Pick<ReadRun, keyof typeof noResult> {
-  const found: readonly ReadFinding[] = [
-    ...diagnosis.findings.map(withExample),
-    ...(facts.crashed
-      ? [{ checker: theRun, title: nodeDied.title, signature: `${nodeDied.name}:${plan.workload}` }]
-      : []),
-  ];
+  directory: RunDirectory,
+): Measured {
+  const version = versionOf(plan, directory);
   const decided = results.filter(({ validity }) => validity !== 'unknown').map(({ checker }) => checker);
   // A failure hides that the run was vacuous as well, as when a node dies before any operation has succeeded.
   const isVacuous = results.some(({ checker, validity }) => checker === 'coverage' && validity === 'unknown');
@@ -153,19 +110,16 @@ function resultOf(
     durationMs: history.durationMs,
     measures: measuresOf(results, history.operations),
     faults: faultsOf(results),
-    findings: [...new Map(found.map(finding => [finding.signature, finding])).values()],
+    timeLimitMs: plan.timeLimitMs,
+    ...(version && { version }),
+    ...(facts.reach && { reach: reachOf(plan, facts.reach) }),
     decidedCheckers: isJudged({ verdict }) && !isVacuous && !facts.interrupted ? [...decided, theRun] : [],
   };
 }
 
 type Results = ReadVerdict['results'];
 
-function withExample({ cases, ...finding }: ReadVerdict['diagnosis']['findings'][number]): ReadFinding {
-  const sentences = cases[0]?.sentences;
-  return sentences ? { ...finding, example: cut(sentences.join(' '), longestReason) } : finding;
-}
-
-function measuresOf(results: Results, operations: number): ReadRun['measures'] {
+function measuresOf(results: Results, operations: number): Measured['measures'] {
   const hasConverged = results.some(({ checker, validity }) => checker === 'convergence' && validity === 'valid');
   return {
     operations: stat(results, 'availability', 'operations') ?? operations,
@@ -177,7 +131,7 @@ function measuresOf(results: Results, operations: number): ReadRun['measures'] {
   };
 }
 
-function faultsOf(results: Results): ReadRun['faults'] {
+function faultsOf(results: Results): Measured['faults'] {
   const begun = stat(results, 'coverage', 'faults');
   const effective = stat(results, 'coverage', 'faults that took effect');
   return begun === null || effective === null ? null : { begun, effective };

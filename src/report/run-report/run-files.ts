@@ -7,7 +7,7 @@ import { orElse } from '../../base/or-else.ts';
 import { auditNemesis } from '../../outcome/quarantine.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import type { ReportData, RunFiles } from '../data.ts';
-import { readJsonFile } from '../many-runs/read-files.ts';
+import { readJsonFile } from '../../journal/directories/read-files.ts';
 
 const indexSchema: z.ZodType<EvidenceIndex> = z.object({
   kept: z.array(z.object({ path: z.string(), bytes: z.number(), isRedacted: z.boolean() })),

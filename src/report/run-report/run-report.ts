@@ -11,7 +11,7 @@ import { readJsonText } from '../../base/read-limited.ts';
 import type { CheckResult } from '../../checker/checker.ts';
 import { citedInDiagnosis, type Diagnosis } from '../../diagnosis/diagnosis.ts';
 import { withIncidents } from '../../diagnosis/incident.ts';
-import { upgradeVerdictFile } from '../upgrade/verdict-file.ts';
+import { upgradeVerdictFile } from '../../journal/directories/upgrade/verdict-file.ts';
 import { policySchema } from '../../outcome/schemas.ts';
 import { labelOf, type Verdict } from '../../outcome/verdict.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';
@@ -27,16 +27,16 @@ import type { RuntimeEnvironment } from '../../runtime/environment.ts';
 import { foundAnomalies } from '../anomalies.ts';
 import { runAgain } from '../commands.ts';
 import type { Report } from '../data.ts';
-import { versionOf } from '../many-runs/read-files.ts';
+import { versionOf } from '../../journal/directories/read-files.ts';
 import { encodeReport } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { historyReport } from '../report.ts';
-import { readOutcome } from '../stored-outcome.ts';
+import { readOutcome } from '../../journal/directories/read-outcome.ts';
 import { readMessages } from './messages.ts';
 import { momentsOf } from './logs/choose-blocks.ts';
 import { readNodeLogs } from './node-logs.ts';
 import { readUsage } from './node-usage.ts';
-import { planSchema, verdictSchema } from './stored.ts';
+import { planSchema, verdictSchema } from '../../journal/directories/run-files.ts';
 
 /** The content of `verdict.json`. */
 export interface StoredVerdict extends Verdict {

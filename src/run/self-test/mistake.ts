@@ -31,10 +31,11 @@ export function mistakeIn({ trial, attempt, before }: Missed): OrdealError {
     line => `\n  ${line}`,
   );
   const sentence = isOfClient ? `the client does not work with this store: ${what}` : what;
+  const isWrong = !isNonsense && !trial.isOptional && wasProcessed(completion) && before !== null;
   return new OrdealError(`${sentence}${lines.join('')}`, {
     code: isOfClient ? 'CLIENT_DOES_NOT_WORK' : 'STORE_NOT_SET_UP',
     hint: isOfClient ? hintFor(attempt) : trial.hint,
-    ...(!isNonsense && wasProcessed(completion) && before !== null && { cause: wrongResponse }),
+    ...(isWrong && { cause: wrongResponse }),
   });
 }
 

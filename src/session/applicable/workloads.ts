@@ -4,7 +4,6 @@
  * A built-in client knows its workloads. Of a custom client we know at most the names of its functions, and `add` may be that of
  * a set or of a counter. Its workloads are therefore guesses, which an audit probes before it relies on them.
  */
-import type { Guarantee } from '../../base/claims.ts';
 import { orElse } from '../../base/or-else.ts';
 import { workloadsFor } from '../../config/described/http-client.ts';
 import type { FaultKind } from '../../fault/fault.ts';
@@ -82,12 +81,4 @@ export function areWorkloadsGuessed({ plan: { system } }: PlannedRun): boolean {
 
 export function rankOf({ audit, operationsOf, through }: Workload): number {
   return audit?.rank ?? ((operationsOf ?? through) ? 3 : 2);
-}
-
-/** What a pass of the workload shows, apart from convergence and recovery, which have their own checkers. */
-export function guaranteesOf({ audit, model }: Workload): readonly Guarantee[] {
-  return [
-    ...(audit?.checks ?? (model ? (['durability', 'consistency'] as const) : (['durability'] as const))),
-    'integrity',
-  ];
 }

@@ -11,6 +11,9 @@ import { packageFile } from '../../base/package-files.ts';
 import { withValues } from '../../config/environment/user-environment.ts';
 import { anyOf } from '../../config/environment/variables.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
+import { readJsonFile } from '../../journal/directories/read-files.ts';
+import { verdictSchema } from '../../journal/directories/run-files.ts';
+import { findingPlan } from '../../journal/finding-plan.ts';
 import { bugReport } from '../../report/markdown/bug-report.ts';
 import { readEvidenceIndex } from '../../report/run-report/run-files.ts';
 import { readRun } from '../../report/run-report/run-report.ts';
@@ -53,8 +56,10 @@ export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
     folders: [...(index?.configuration ? [dirname(index.configuration.path)] : []), ...include],
     isOutput: path => isWithin(path, from.path) || path === to.path || /^ordeal-.*\.tar\.gz$/.test(basename(path)),
   });
-  // The first is the one to rerun. Until a failure is shrunk, nothing shows that it recurs without the past of its cluster.
-  const planFiles = [from.minimalPlan, from.planWithPast, from.plan].filter(isFile);
+  // The first is the one to rerun.
+  const [worst] = readJsonFile(from.verdict, verdictSchema).value?.diagnosis.findings ?? [];
+  const toRerun = findingPlan(from, worst?.signature ?? null);
+  const planFiles = [...new Set([toRerun, from.minimalPlan, from.planWithPast, from.plan])].filter(isFile);
   const moved = planFiles.map(file => ({ name: basename(file), plan: relocated(loadPlan({ plan: file }), project) }));
   for (const path of include) project.add(path);
   const needed = new Set(project.entries.keys());

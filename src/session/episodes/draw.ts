@@ -16,7 +16,7 @@ import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { type Timetable, timetableOf } from '../../fault/part-of-schedule.ts';
 import { isExcepted } from '../../outcome/claims.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import type { PooledCase } from '../pool/pool.ts';
+import type { PooledCase } from '../pool/pooled-case.ts';
 import type { EpisodeSource } from './episodes.ts';
 
 /** `index` is from 1 to `count`. */

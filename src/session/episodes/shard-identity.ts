@@ -3,7 +3,7 @@
  * counts, so a new flag or key needs no change here. What is resolved later, such as defaults and the host's capabilities, does not.
  *
  * `selection` is the same for all shards of a job. `variant` covers what may differ between them, but may also be all that separates
- * two jobs: the checkout and the addresses of a running store. `report/many-runs/shards.ts` uses both.
+ * two jobs: the checkout and the addresses of a running store. `journal/obligations/shards.ts` uses both.
  *
  * Shards of `run` with different selections can still complete each other if they have the same `subject`.
  */
@@ -12,7 +12,7 @@ import { relative } from 'node:path';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { JsonObject } from '../../base/json-object.ts';
 import { hideIn, mapTexts } from '../../base/secrets/secrets.ts';
-import type { ShardRecord } from '../../report/many-runs/shards.ts';
+import type { ShardRecord } from '../../journal/obligations/shard-record.ts';
 import type { Plan } from '../../run/plan.ts';
 import { checkoutOf } from './checkout.ts';
 

@@ -1,21 +1,30 @@
 /**
- * The record that a shard leaves beside its runs, so that the merged report can tell what is missing.
+ * The record that a shard leaves in its journal and beside its runs, so that the merged report can tell what is missing.
  */
 import { join } from 'node:path';
 import { formatVersion } from '../../base/format-version.ts';
+import { orElse } from '../../base/or-else.ts';
 import { wallTime } from '../../base/time.ts';
-import { variantOf, readShardRecord, type ShardRecord } from '../../report/many-runs/shards.ts';
+import { readJsonFile } from '../../journal/directories/read-files.ts';
+import { type ShardRecord, shardRecordSchema, variantOf } from '../../journal/obligations/shard-record.ts';
 import { makeOutput, writeJson } from '../../run/run-directory.ts';
+import type { JournalWriter } from '../journal/writer.ts';
 
 /** Returns the function that records the end. */
 export function beginShard(
-  out: string,
+  journal: JournalWriter,
   shard: Pick<ShardRecord, 'seed' | 'index' | 'count' | 'cases' | 'selection' | 'variant' | 'subject' | 'parts'>,
 ): (end: Pick<ShardRecord, 'withoutTurn' | 'runs'>) => void {
-  const record: ShardRecord = { version: formatVersion, ...shard, startedAt: wallTime(), hasEnded: false };
-  const file = fileFor(out, record);
-  makeOutput(out, () => writeJson(file, record));
-  return end => writeJson(file, { ...record, hasEnded: true, ...end });
+  const begun: ShardRecord = { version: formatVersion, ...shard, startedAt: wallTime(), hasEnded: false };
+  const file = fileFor(journal.out, begun);
+  journal.append({ type: 'shard', record: begun });
+  makeOutput(journal.out, () => writeJson(file, begun));
+  return end => {
+    const record = { ...begun, hasEnded: true, ...end };
+    journal.append({ type: 'shard', record });
+    // The disk may be full. The command still exits with the right code.
+    orElse(() => writeJson(file, record), undefined);
+  };
 }
 
 /** A repeated shard replaces its own record, but not that of another invocation. */
@@ -23,7 +32,7 @@ function fileFor(out: string, record: ShardRecord): string {
   const stem = `shard-${record.index}-of-${record.count}-${record.seed.replace(/[^\w.-]/g, '_')}`;
   for (let number = 1; ; number++) {
     const file = join(out, `${stem}${number === 1 ? '' : `.${number}`}.json`);
-    const existing = readShardRecord(file);
+    const existing = readJsonFile(file, shardRecordSchema).value;
     if (!existing?.cases || variantOf(existing) === variantOf(record)) return file;
   }
 }

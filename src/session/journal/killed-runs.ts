@@ -3,11 +3,11 @@
  */
 import { existsSync } from 'node:fs';
 import { join } from 'node:path';
-import { unfinishedRuns } from '../../report/journal/journal.ts';
-import type { StoredJournal } from '../../report/journal/stored.ts';
+import { unfinishedRuns } from '../../journal/journal.ts';
+import type { StoredJournal } from '../../journal/file.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { judgeKilledRun } from '../judge-run.ts';
-import { writerState } from './journal.ts';
+import { writerState } from './writer.ts';
 
 /** A run that cannot be checked stays without a verdict. */
 export async function judgeKilledRuns(

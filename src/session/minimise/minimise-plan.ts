@@ -12,9 +12,10 @@ import { type Clock, nanosPerMs, signalAfter, systemClock } from '../../base/tim
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { shows } from '../../outcome/run.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
-import type { CaseOutcome } from '../cases.ts';
+import type { CaseOutcome } from '../case.ts';
 import type { Pool } from '../pool/pool.ts';
 import { type Counts, repeat } from '../pool/repeat.ts';
+import { neededKinds } from './needed-kinds.ts';
 import { fewerFaults, fewerWorkloads, largerAgain, reductions, type PlanStep, surerPlans } from './smaller-plans.ts';
 
 export interface MinimiseOptions {
@@ -42,6 +43,8 @@ export interface MinimalPlan {
   readonly after: Counts;
   /** A run of `plan` that shows the finding; null when the plan is that of the first failure and has not failed again. */
   readonly example: CaseOutcome | null;
+  /** The fault kinds of `plan` without which it passed every time. The others were only seen with the finding. */
+  readonly needs: readonly string[];
   /** Whether the budget ended the steps. */
   readonly isCutShort: boolean;
 }
@@ -50,6 +53,10 @@ interface Tried {
   readonly plan: Plan;
   readonly counts: Counts;
   readonly example: CaseOutcome | null;
+}
+
+interface StepOptions extends MinimiseOptions {
+  readonly onCounted: (tried: Tried) => void;
 }
 
 /** So many steps are tried before the plan itself is repeated. */
@@ -62,6 +69,12 @@ const shortestStepMs = 500;
 
 /** Rejects with the error of the plan if that cannot be run at all. */
 export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions): Promise<MinimalPlan> {
+  const tries: Tried[] = [];
+  const minimal = await takeSteps(planned, { ...options, onCounted: tried => tries.push(tried) });
+  return { ...minimal, needs: minimal.example ? neededKinds(minimal.plan, tries) : [] };
+}
+
+async function takeSteps(planned: PlannedRun, options: StepOptions): Promise<Omit<MinimalPlan, 'needs'>> {
   const { runs, budget, budgetMs = Infinity, clock = systemClock(), signal, signature, onStep } = options;
   const began = clock.now();
   const leftMs = (): number => (budget.aborted ? 0 : budgetMs - (clock.now() - began) / nanosPerMs);
@@ -150,7 +163,7 @@ interface Limits {
 async function countFailures(
   planned: PlannedRun,
   words: string,
-  options: MinimiseOptions & Limits & { readonly timeIsUp: AbortSignal },
+  options: StepOptions & Limits & { readonly timeIsUp: AbortSignal },
 ): Promise<Tried> {
   const { signature, needed, runs } = options;
   options.onTry(words);
@@ -177,7 +190,9 @@ async function countFailures(
   const failures = outcomes.filter(outcome => shows(outcome, signature));
   const sizeOf = ({ run }: CaseOutcome): number => run?.judgement.operationCount ?? 0;
   const [example = null] = failures.toSorted((left, right) => sizeOf(left) - sizeOf(right));
-  return { plan: planned.plan, counts, example };
+  const tried = { plan: planned.plan, counts, example };
+  options.onCounted(tried);
+  return tried;
 }
 
 function suspectsIn(outcome: CaseOutcome | null, signature: string): readonly number[] | undefined {

@@ -90,8 +90,11 @@ export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): r
     schedule.slice(0, half),
     schedule.slice(half),
   ]);
+  // Dropping a whole kind also shows whether the finding needs it.
+  const kinds = [...new Set(schedule.map(({ kind }) => kind))];
   const steps = [
     ...bold.flatMap(step => withMoreChances(step, planned)),
+    ...stepsTo(kinds.map(kind => schedule.filter(other => other.kind !== kind))),
     ...stepsTo(schedule.map(fault => schedule.filter(other => other !== fault))),
   ];
   const none = { words: 'no faults', plan: { ...plan, schedule: [], nemesis: [] } };

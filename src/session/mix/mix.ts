@@ -16,7 +16,7 @@ import { changesCluster, clusterKind, mustRunAlone } from '../pool/cluster-kind.
 import { WarmCluster } from '../pool/warm-cluster.ts';
 import { type Attempt, type AttemptOptions, attemptRun } from '../session.ts';
 
-export interface MixOptions extends Omit<AttemptOptions, 'mix' | 'release' | 'beforeCheck'> {
+export interface MixOptions extends Omit<AttemptOptions, 'mix' | 'release' | 'beforeCheck' | 'past'> {
   /** Keeps the cluster for further runs. @default it is removed at the end */
   readonly cluster?: WarmCluster;
 }
@@ -98,6 +98,8 @@ async function attemptTogether(
         {
           ...(at === 0 ? options : ofOthers(options)),
           ...{ clock, mix, onNotice, earlierData: cluster.data },
+          // A plan that lists its past needs no second file.
+          past: () => (planned.plan.earlier ? [] : cluster.past),
           // Node warns of more than ten listeners on one signal.
           ...(at > 0 && options.signal && { signal: AbortSignal.any([options.signal]) }),
           beforeCheck: () => check.together(null, () => undefined).then(() => takeTurn(at)),

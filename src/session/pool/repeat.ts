@@ -2,8 +2,9 @@
  * Runs one plan again and again, several times at once, and counts how often it shows a finding.
  */
 import { shows } from '../../outcome/run.ts';
-import type { CaseOutcome } from '../cases.ts';
-import type { Pool, PooledCase } from './pool.ts';
+import type { CaseOutcome } from '../case.ts';
+import type { Pool } from './pool.ts';
+import type { PooledCase } from './pooled-case.ts';
 
 export interface Counts {
   /** Runs that showed the finding. */

@@ -150,7 +150,9 @@ function omitsAccount({ input }: Operation, used: ReadonlySet<string>): boolean 
 /** Balances show transfers only if the accounts began empty. */
 function verified(history: History): readonly Verified[] {
   const operations = [...history.operations];
-  const transfers = hasEmptyStart(history) ? (parseTransfers(operations.filter(({ f }) => f === 'transfer')) ?? []) : [];
+  const transfers = hasEmptyStart(history)
+    ? (parseTransfers(operations.filter(({ f }) => f === 'transfer')) ?? [])
+    : [];
   const used = new Set(transfers.flatMap(({ from, to }) => [from, to]));
   const snapshots = operations
     .filter(({ f, outcome, output }) => f === 'read' && outcome === 'ok' && balancesIn(output))

@@ -21,7 +21,7 @@ const accounts: readonly number[] = [0, 1, 2, 3, 4, 5, 6, 7];
 export const bank: BuiltInWorkload = {
   name: 'bank',
   summary: 'transfers between accounts, each a transaction; the total must never change',
-  audit: { needsIsolation: ['snapshot-isolation', 'repeatable-read'] },
+  audit: { needsIsolation: ['snapshot-isolation', 'repeatable-read'], needsConsistency: true },
   functions: ['transfer', 'read'],
   readFunctions: ['read'],
   answers: 'other',

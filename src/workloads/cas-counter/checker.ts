@@ -151,7 +151,7 @@ function verified(history: History): readonly Verified[] {
   const counts = operations.filter(({ outcome }) => outcome === 'ok').filter(givesCount);
   const total = {
     additions: operations.filter(({ f }) => f === 'increment').map(operation => ({ operation, amount: 1 })),
-    reads: counts.map(operation => ({ operation, value: numberOf(operation) })),
+    reads: counts.map(operation => ({ operation, value: Number(operation.output) })),
   };
   return [everyResponse('consistency', history), ...totalsReadBack(history, [total])];
 }

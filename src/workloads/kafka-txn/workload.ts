@@ -45,7 +45,7 @@ const probe: Probe = {
 export const kafkaTxn: BuiltInWorkload = {
   name: 'kafka-txn',
   summary: 'transactions on logs, with a consumer group; detects aborted reads, and lost and torn transactions',
-  audit: { rank: 2, faults: ['kill', 'pause'] },
+  audit: { rank: 2, faults: ['kill', 'pause'], needsConsistency: true },
   functions: ['transact', 'poll', 'read'],
   readFunctions: ['poll', 'read'],
   answers: 'other',

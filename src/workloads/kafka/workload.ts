@@ -33,6 +33,7 @@ export const kafka: BuiltInWorkload = {
   answers: 'logs',
   model: null,
   checkers: ['kafka'],
+  audit: { needsConsistency: true },
   main: options => eachThread(thread => consumer(options, thread)),
   selfTest: { isRecorded: true, trials },
   finalReads: () => [{ f: 'poll', key: null, value: from(() => 0) }],

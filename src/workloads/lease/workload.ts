@@ -14,7 +14,7 @@ const read = (key: Key): Invocation => ({ f: 'read-lease', key, value: null });
 export const lease: BuiltInWorkload = {
   name: 'lease',
   summary: 'leases that are renewed, revoked or left to expire; none may end early or come back',
-  audit: { rank: 2 },
+  audit: { rank: 2, needsConsistency: true },
   functions: Object.keys(operationTypes),
   readFunctions: ['read-lease'],
   answers: 'other',

@@ -95,7 +95,7 @@ export function trials(round: number, more: (key: Key) => readonly Trial[]): rea
 function creating(key: Key): readonly Trial[] {
   const otherwise = 'this workload creates keys by a cas from null, which never returns ok';
   return [
-    { ...accepted({ f: 'cas', key, value: [null, 106] }), otherwise },
+    { ...accepted({ f: 'cas', key, value: [null, 106] }), otherwise, isOptional: true },
     returned({ f: 'read', key }, 106),
     refused({ f: 'cas', key, value: [null, 107] }),
   ];

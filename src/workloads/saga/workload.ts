@@ -26,6 +26,7 @@ export const saga: BuiltInWorkload = {
   empty: [],
   model: null,
   checkers: ['saga'],
+  audit: { needsConsistency: true },
   // Saga 0 could not be told from its undoing.
   main: ({ random }) =>
     map(each => (each.f === 'start' ? start(Number(each.value) + 1) : each), growing({ f: 'start', random })),

@@ -9,7 +9,7 @@ import { probe } from './probe.ts';
 export const uniqueIds: BuiltInWorkload = {
   name: 'unique-ids',
   summary: 'identifiers that every node generates; no two may be equal',
-  audit: { rank: 3 },
+  audit: { rank: 3, needsConsistency: true },
   functions: ['generate'],
   unconditionalWrite: 'generate',
   readFunctions: [],

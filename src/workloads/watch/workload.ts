@@ -10,7 +10,7 @@ import { probe, selfTest } from './probe.ts';
 export const watch: BuiltInWorkload = {
   name: 'watch',
   summary: 'puts and deletes, watched from past and future revisions; every change must arrive once and in order',
-  audit: { rank: 1 },
+  audit: { rank: 1, needsConsistency: true },
   functions: Object.keys(operationTypes),
   readFunctions: ['list-entries', 'watch'],
   answers: 'other',

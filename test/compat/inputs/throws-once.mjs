@@ -1,6 +1,7 @@
 // A checker with a bug that strikes once, so that a run ends in an error and is retried.
 import { existsSync, writeFileSync } from 'node:fs';
 
+// oxlint-disable-next-line import/no-default-export -- a configuration loads it
 export default {
   name: 'throws-once',
   summary: 'throws the first time',

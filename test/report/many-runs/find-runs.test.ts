@@ -6,19 +6,17 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import { makePlan } from '../../../src/config/plan/plan.ts';
-import { findRuns } from '../../../src/report/many-runs/find-runs.ts';
-import { makeIndex } from '../../../src/report/many-runs/many-runs.ts';
-import { readRunForIndex } from '../../../src/report/many-runs/read-run.ts';
+import { findRuns } from '../../../src/journal/directories/find-runs.ts';
 import { indexText } from '../../../src/report/many-runs/terminal.ts';
 import { readRun } from '../../../src/report/run-report/run-report.ts';
-import { readOutcome } from '../../../src/report/stored-outcome.ts';
 import { runDirectory } from '../../../src/run/run-directory.ts';
 import { prefixOf, textsIn } from '../../checked-text.ts';
+import { indexOfDirectories, rowOf } from './stored-runs.ts';
 
 const root = mkdtempSync(join(tmpdir(), 'ordeal-many-'));
 afterAll(() => rmSync(root, { recursive: true, force: true }));
 
-const exitOfRun = run => readOutcome(run).run.exit;
+const exitOfRun = run => rowOf(run).exit;
 
 const plan = {
   version: 1,
@@ -113,7 +111,7 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
   });
   const command = `npx ordeal run --plan '${path.replace("'", "'\\''")}/plan.json'`;
   const small = { size: '0 faults, 3 nodes, 6 clients, unlimited rate, 90s', timeLimitMs: 90_000, rate: null, command };
-  expect(readRunForIndex(runDirectory(path))).toEqual({
+  expect(rowOf(runDirectory(path))).toEqual({
     path,
     hasReport: true,
     timeLimitMs: 90_000,
@@ -132,6 +130,10 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     reasonsLeftOut: 1,
     exit: 1,
     surprises: [],
+    wasRetried: false,
+    nightAt: '2026-11-21T23:00:00Z',
+    tested: {},
+    alongside: [],
     durationMs: 95_000,
     measures: { operations: 499, okPerSecond: 83.7, p99Ms: 351.1, recoveryMs: 303, convergedMs: null },
     faults: { begun: 3, effective: 2 },
@@ -150,7 +152,7 @@ test('a finding comes with what happened, and the command for gaps keeps the pac
     'plan.json': { ...plan, slower: makePlan({ slower: 3 }).slower, operationTimeoutMs: 4000 },
     'verdict.json': { ...verdict, facts: { ...verdict.facts, reach }, diagnosis: { findings } },
   });
-  const run = readRunForIndex(runDirectory(path));
+  const run = rowOf(runDirectory(path));
   expect([run.findings[0]?.example, run.reach?.command]).toEqual([
     'One. Two.',
     'npx ordeal run etcd --nodes 3 --set reads=serializable --slower 3 --timeout 4s',
@@ -162,7 +164,7 @@ test('takes the start of a killed run from its history', () => {
     'plan.json': plan,
     'history.jsonl': '{"ordeal":1,"startedAt":"2026-11-20T01:00:00.000Z"}\n{"index":0}\n',
   });
-  expect(readRunForIndex(runDirectory(path))).toMatchObject({
+  expect(rowOf(runDirectory(path))).toMatchObject({
     verdict: 'unfinished',
     startedAt: '2026-11-20T01:00:00.000Z',
   });
@@ -176,7 +178,7 @@ test.each([
   ['foreign', { 'plan.json': '[1]', 'verdict.json': verdict }, /^plan.json .*: Invalid input/],
 ] as const)('a damaged run (%s) is unfinished, with the reason', (name, files, reason) => {
   const path = directory(`broken/20261121-210358858-${name}`, files);
-  const run = readRunForIndex(runDirectory(path));
+  const run = rowOf(runDirectory(path));
   const startedAt =
     name === 'without a plan' || name === 'foreign' ? verdict.history.startedAt : '2026-11-21T21:03:58.858Z';
   expect(run).toMatchObject({ verdict: 'unfinished', startedAt, durationMs: null });
@@ -194,7 +196,7 @@ test.each([
     'plan.json': plan,
     'verdict.json': { ...verdict, verdict: stored, exit: 130, reasons: ['one'], facts },
   };
-  expect(readRunForIndex(runDirectory(directory(`interrupted/${stored}`, files)))).toMatchObject({
+  expect(rowOf(runDirectory(directory(`interrupted/${stored}`, files)))).toMatchObject({
     verdict: listed,
     reasons,
   });
@@ -206,7 +208,7 @@ test('a run that lost its engine is an error, with the time that it tested', () 
     'plan.json': plan,
     'verdict.json': { ...verdict, verdict: 'error', exit: 69, reasons: ['gone'], facts },
   };
-  expect(readRunForIndex(runDirectory(directory('lost', files)))).toMatchObject({
+  expect(rowOf(runDirectory(directory('lost', files)))).toMatchObject({
     verdict: 'error',
     reasons: ['gone'],
     durationMs: verdict.history.durationMs,
@@ -220,8 +222,8 @@ test('a failure that 1.0.0 retried after an error at teardown counts', () => {
     'verdict.json': { ...verdict, exit: 69 },
     'cases.json': cases,
   });
-  const { exit, wasRetried } = readRunForIndex(runDirectory(path));
-  expect([exit, wasRetried]).toEqual([1, undefined]);
+  const { exit, wasRetried } = rowOf(runDirectory(path));
+  expect([exit, wasRetried]).toEqual([1, false]);
 });
 
 test('a run that passed is listed as failed when another case has refused its history', () => {
@@ -230,7 +232,7 @@ test('a run that passed is listed as failed when another case has refused its hi
     { name: 'strict', expected: 'pass', verdict: 'fail', exit: 1 },
   ];
   const files = { 'plan.json': plan, 'verdict.json': { ...verdict, verdict: 'pass', exit: 0 }, 'cases.json': cases };
-  const result = readRunForIndex(runDirectory(directory('stricter', files)));
+  const result = rowOf(runDirectory(directory('stricter', files)));
   expect(result).toMatchObject({ verdict: 'fail' });
   expect(textsIn(result, 'reasons')).toMatchInlineSnapshot(`
     [
@@ -255,7 +257,7 @@ test.each(['plan.json', 'cases.json'])('a run whose %s is damaged does not pass'
   const passed = { ...verdict, verdict: 'pass', exit: 0 };
   const run = runDirectory(directory(`damaged ${name}`, { 'plan.json': plan, 'verdict.json': passed, [name]: '{' }));
   expect(exitOfRun(run)).toBe(64);
-  expect(readRunForIndex(run)).toMatchObject({ verdict: 'unfinished', reasons: [expect.stringContaining(name)] });
+  expect(rowOf(run)).toMatchObject({ verdict: 'unfinished', reasons: [expect.stringContaining(name)] });
 });
 
 /** The index of one run in each night, from 1 November on. Each is `verdict` with these changes. */
@@ -268,7 +270,7 @@ function indexOfNights(name: string, changes: readonly Record<string, object | s
       directory(`${name}/${at}`, { 'plan.json': Object.assign({ ...plan }, changed['plan']), 'verdict.json': stored }),
     );
   });
-  return makeIndex({ runs, path: 'index.html' });
+  return indexOfDirectories(runs.map(({ path }) => path));
 }
 
 const withoutFinding = (coverage: string) => ({

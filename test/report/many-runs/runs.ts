@@ -5,7 +5,7 @@ import { type Violation, violationTitle } from '../../../src/checker/violations.
 import { exitOf } from '../../../src/outcome/verdict.ts';
 import type { IndexData } from '../../../src/report/many-runs/data.ts';
 import { indexOfRuns } from '../../../src/report/many-runs/many-runs.ts';
-import type { ReadRun } from '../../../src/report/many-runs/read-run.ts';
+import type { ReadRun } from '../../../src/report/many-runs/rows.ts';
 
 export interface Told extends Partial<Omit<ReadRun, 'about' | 'measures'>> {
   /** `2026-11-21T23:00`, UTC */

@@ -4,12 +4,12 @@
 import { mkdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
-import { findRuns, findShardRecords } from '../../../src/report/many-runs/find-runs.ts';
+import { findRuns } from '../../../src/journal/directories/find-runs.ts';
 import { indexOfRuns } from '../../../src/report/many-runs/many-runs.ts';
 import { newsLines } from '../../../src/report/many-runs/news.ts';
-import { beginShard } from '../../../src/session/episodes/shard-record.ts';
 import { Workplace } from '../../promises/ordeal.ts';
 import { indexOf, staleRead, told } from './runs.ts';
+import { beginShardIn, shardsIn } from './stored-runs.ts';
 
 const at = '2026-11-21T23:00';
 
@@ -28,19 +28,19 @@ test('shards of last night that did not come back, or not to their end, are name
   record(1, { seed: 'short', count: 2, withoutTurn: ['etcd', 'redis'] });
   record(2, { seed: 'short', count: 2, withoutTurn: ['redis', 'consul'] });
   record(1, { seed: 'earlier', startedAt: '2026-11-20T23:00:00.000Z' });
-  const shardRecords = findShardRecords([workplace.out]);
+  const journals = shardsIn(workplace.out);
   const index = indexOfRuns({
     read: [told({ at, seed: 'noon-7' })],
     path: 'index.html',
     madeAt: `${at}:00.000Z`,
-    shardRecords,
+    journals,
   });
   expect(index.verdict).toBe('unknown');
   expect(newsLines(index, []).map(({ text }) => text)).toMatchInlineSnapshot(`
     [
+      "shard 2 of 2 did not report results (seed noon)",
       "shards 2 and 4 of 5 did not report results (seed a)",
       "shard 3 of 5 did not finish (seed a)",
-      "shard 2 of 2 did not report results (seed noon)",
       "no shard had time for redis (seed short)",
     ]
   `);
@@ -61,13 +61,13 @@ test('a gate passes only if every shard of every configuration ended and deliver
       const read = shards.flatMap(shard => {
         const own = shard === victim ? fate : 'complete';
         if (own === 'absent') return [];
-        const end = beginShard(workplace.out, { seed: 'a', index: shard.index, count: 2, cases: [shard.name] });
+        const end = beginShardIn(workplace.out, { seed: 'a', index: shard.index, count: 2, cases: [shard.name] });
         const runs = [1, 2].map(number => `${shard.name}-${shard.index}-${number}`);
         if (own !== 'killed') end({ runs });
         return runs.slice(own === 'partial' ? 1 : 0).map(name => ({ ...told({ at }), path: join('runs', name) }));
       });
-      const shardRecords = findShardRecords([workplace.out]);
-      const index = indexOfRuns({ read, shardRecords, path: 'index.html', madeAt: `${at}:00.000Z`, decidesAll: true });
+      const journals = shardsIn(workplace.out);
+      const index = indexOfRuns({ read, journals, path: 'index.html', madeAt: `${at}:00.000Z`, decidesAll: true });
       expect(index.verdict, JSON.stringify([fate, victim])).toBe(fate === 'complete' ? 'pass' : 'unknown');
     }
   }
@@ -78,10 +78,10 @@ test.each([
   ['has a damaged record', {}],
 ])('a gate does not pass if a shard %s', (_, record) => {
   using workplace = new Workplace();
-  beginShard(workplace.out, { seed: 'a', index: 1, count: 1 })({});
+  beginShardIn(workplace.out, { seed: 'a', index: 1, count: 1 })({});
   writeFileSync(join(workplace.out, 'shard-1-of-2-b.json'), JSON.stringify(record));
-  const shardRecords = findShardRecords([workplace.out]);
-  const source = { read: [told({ at })], shardRecords, path: 'index.html', madeAt: `${at}:00.000Z` };
+  const journals = shardsIn(workplace.out);
+  const source = { read: [told({ at })], journals, path: 'index.html', madeAt: `${at}:00.000Z` };
   expect([false, true].map(decidesAll => indexOfRuns({ ...source, decidesAll }).verdict)).toEqual(['pass', 'unknown']);
 });
 
@@ -92,17 +92,6 @@ test('the last run counts once, also where its link has become a copy', () => {
     writeFileSync(join(folder, 'plan.json'), '{}');
   }
   expect(findRuns([workplace.out])).toEqual([join(workplace.out, 'runs/one')]);
-});
-
-test('an episode that tested nothing counts only if none of its case tested something', () => {
-  const vacuous = { at, verdict: 'vacuous', group: 'a' } as const;
-  const verdicts = [
-    [told(vacuous), told({ at, group: 'a' })],
-    [told(vacuous), told({ at, group: 'b' })],
-    [told(vacuous), told({ at, group: 'a', about: 'etcd, lin-kv, kill-one' })],
-    [told({ at, verdict: 'vacuous' }), told({ at })],
-  ].map(runs => indexOf(runs).verdict);
-  expect(verdicts).toEqual(['pass', 'vacuous', 'vacuous', 'vacuous']);
 });
 
 test('a finding is fixed when it has stayed away for longer than chance explains', () => {

@@ -1,11 +1,12 @@
 /** Runs that take no time, and are decided, saved and journalled by the code of real ones. */
+import { basename } from 'node:path';
 import { dependsOnTime } from '../../../src/checker/violations.ts';
 import { policyOf } from '../../../src/config/policy.ts';
 import { familyOf } from '../../../src/fault/family.ts';
 import { faultKind } from '../../../src/fault/kinds/catalogue.ts';
-import { isTrial } from '../../../src/outcome/journal/execution.ts';
+import { isTrial } from '../../../src/journal/execution.ts';
 import { createRunDirectory } from '../../../src/run/run-directory.ts';
-import { appendRun } from '../../../src/session/journal/execution.ts';
+import { appendRun } from '../../../src/session/journal/append.ts';
 import { decideWithoutHistory, writePolicy } from '../../../src/session/write-verdict.ts';
 
 export function violation(id, { workload }) {
@@ -22,7 +23,14 @@ export function violation(id, { workload }) {
 }
 
 export function instantRun(journal, { name, planned, purpose }, events = {}) {
-  const { problems = [], end = 'complete', tookEffect = true, isKilled = false, disturbed, ...circumstances } = events;
+  const {
+    problems = [],
+    end = 'complete',
+    tookEffect = true,
+    isKilled = false,
+    isDead = false,
+    ...circumstances
+  } = events;
   const { plan } = planned;
   const faults = plan.schedule.map(({ kind }) => ({
     kind,
@@ -36,31 +44,40 @@ export function instantRun(journal, { name, planned, purpose }, events = {}) {
     applicable: { workloads: [], faults: [] },
     command: null,
   };
-  const idle =
-    tookEffect || faults.length === 0 ? [] : [{ kind: 'untested', code: 'coverage', messages: ['no effect'] }];
-  const record = { end, problems: [...problems, ...idle], scope, ...(disturbed && { disturbed }) };
+  const isIdle = isDead || (!tookEffect && faults.length > 0);
+  const idle = isIdle ? [{ kind: 'untested', code: 'coverage', messages: ['too little'] }] : [];
+  const served = Number(!isDead);
+  const observations = {
+    operations: 1,
+    succeeded: served,
+    served,
+    writes: served,
+    unanswered: isDead ? ['read', 'write'] : [],
+    unsupported: [],
+    declined: [],
+    failovers: faults.filter(({ kind }) => kind === 'pause').map(({ kind }) => ({ kind, ms: 700 })),
+    idleFaults: tookEffect
+      ? []
+      : faults.map(({ kind }) => ({ kind, isDeclared: false, hasFailed: false, reason: 'denied' })),
+    suspects: {},
+    verified: [
+      ...['durability', 'consistency', 'integrity', 'recovery'].map(guarantee => ({ guarantee, count: 1 })),
+      ...faults.map(({ family }) => ({ guarantee: 'durability', count: 1, family })),
+    ],
+  };
+  const record = { end, problems: [...problems, ...idle], scope, observations };
   const directory = createRunDirectory(journal.out, plan, {
     isLatest: false,
     folder: isTrial(purpose) ? 'trials' : 'runs',
   });
   const policy = policyOf(planned);
-  writePolicy(directory, policy);
+  writePolicy(directory, policy, { ...purpose, name, journal: basename(journal.file) });
   journal.append({ type: 'start', ...purpose, name, path: journal.pathOf(directory.path) });
-  const judgement = {
-    ...{
-      operationCount: 1,
-      results: [{ checker: 'liveness', stats: {}, validity: 'valid' }],
-      diagnosis: { findings: [], errors: [] },
-    },
-    ...{ availability: { byFunction: {}, total: { ok: 1 } }, coverage: { writes: { ok: 1 } } },
-    faults: plan.schedule.map(fault => ({
-      fault: { ...fault, tookEffect, evidence: 'denied', failoverMs: fault.kind === 'pause' ? 700 : undefined },
-    })),
-  };
   const outcome = {
     ...decideWithoutHistory(record, { directory, policy }),
     ...{ name, plan, expect: null, seconds: 0, directory: directory.path, error: null },
-    run: { ...planned, record, judgement, facts: { crashed: null, skipped: [] } },
+    run: null,
+    record,
   };
   if (!isKilled) appendRun(journal, outcome, { ...purpose, ...circumstances });
   return outcome;

@@ -6,18 +6,16 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { guaranteeOf } from '../../../src/checker/violations.ts';
-import { lastInvocation, sourcesIn } from '../../../src/cli/report-sources.ts';
+import { journalsIn, lastInvocation } from '../../../src/cli/report-sources.ts';
 import { openJournal } from '../../../src/cli/run/open-journal.ts';
 import { planRun } from '../../../src/config/plan/plan-run.ts';
 import { overdueProblems } from '../../../src/outcome/problems.ts';
 import { labelOfExit } from '../../../src/outcome/verdict.ts';
-import { latestAudits } from '../../../src/report/audit/merge.ts';
 import { callSchema, published } from '../../../src/report/call/call.ts';
 import { junitXml } from '../../../src/report/call/junit.ts';
-import { journalResult } from '../../../src/report/journal/result.ts';
-import { readJournal } from '../../../src/report/journal/stored.ts';
+import { journalResult } from '../../../src/report/call/from-journal.ts';
+import { readJournal } from '../../../src/journal/file.ts';
 import { makeIndex } from '../../../src/report/many-runs/many-runs.ts';
-import { runDirectory } from '../../../src/run/run-directory.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { Workplace } from '../../promises/ordeal.ts';
 import { instantRun, violation } from './instant-run.ts';
@@ -97,13 +95,8 @@ async function runJob(root, steps, { count = 1, known = [], claims = { except: [
 
 const reloaded = ({ file }) => readJournal(file, problem => expect.unreachable(problem));
 
-function reportOf(sources) {
-  return makeIndex({
-    ...sources,
-    runs: sources.runs.map(runDirectory),
-    audits: latestAudits(sources.audits),
-    path: 'index.html',
-  });
+function reportOf(journals, isOneInvocation = false) {
+  return makeIndex({ journals, isOneInvocation, path: 'index.html' });
 }
 
 test('a violation anywhere prevents a pass, unless a quarantine or a claim names it', async () => {
@@ -123,8 +116,8 @@ test('a violation anywhere prevents a pass, unless a quarantine or a claim names
     const live = journalResult(own);
     const verdicts = [
       labelOfExit(live.exit),
-      reportOf(await lastInvocation(own.out)).verdict,
-      reportOf(await sourcesIn([place.out])).verdict,
+      reportOf(await lastInvocation(own.out), true).verdict,
+      reportOf(await journalsIn([place.out])).verdict,
     ];
     expect(verdicts).toEqual(Array(3).fill(step.role === 'probe' ? 'unknown' : 'fail'));
     expect(junitXml(live)).toContain('<failure');
@@ -140,7 +133,7 @@ test('a violation anywhere prevents a pass, unless a quarantine or a claim names
       ? { known: [{ ...entry, reason: '', issue: '', owner: '' }] }
       : { claims: { except: [{ guarantees: [guaranteeOf(id)], reason: '' }] } };
     await runJob(join(place.out, 'known'), steps, { count, ...excuse });
-    expect(reportOf(await sourcesIn([join(place.out, 'known')])).verdict).toBe('pass');
+    expect(reportOf(await journalsIn([join(place.out, 'known')])).verdict).toBe('pass');
   });
   await fc.assert(property, { numRuns: fuzzRuns(400, 40) });
 });
@@ -168,7 +161,7 @@ test('live, reloaded, resumed, moved and merged results are equal, and no cell c
         count: 3,
       });
       for (const folder of ['moved', 'resumed', 'merged']) {
-        const { verdict, audits } = reportOf(await sourcesIn([join(place.out, folder)]));
+        const { verdict, audits } = reportOf(await journalsIn([join(place.out, folder)]));
         expect(essence(verdict, audits), folder).toEqual(expected);
       }
 
@@ -197,7 +190,7 @@ test.each([
   using place = new Workplace();
   const [journal] = await runJob(place.out, [{ ...sound, id }, sound]);
   damage(journal.file, journalResult(journal).runs[0].directory);
-  for (const sources of [await lastInvocation(journal.out), await sourcesIn([place.out])])
+  for (const sources of [await lastInvocation(journal.out), await journalsIn([place.out])])
     expect(reportOf(sources).verdict).toBe(verdict);
 });
 
@@ -217,7 +210,7 @@ test('a shard may be without faults, but not a whole job', async () => {
   const steps = [0, 1].map(shard => ({ ...sound, kinds: [], shard }));
   const journals = await runJob(place.out, steps, { count: 2 });
   expect(journals.map(journal => journalResult(journal).exit)).toEqual([0, 0]);
-  expect(reportOf(await sourcesIn([place.out])).verdict).toBe('vacuous');
+  expect(reportOf(await journalsIn([place.out])).verdict).toBe('vacuous');
 });
 
 test('a run that is stopped while its store is overdue is not resumed away', async () => {
@@ -232,7 +225,7 @@ test('a run that is stopped while its store is overdue is not resumed away', asy
     const [journal] = await runJob(place.out, [{ ...sound, fate, doubts }, sound]);
     const { exit, audits } = journalResult(journal);
     const { state } = audits[0].cells.find(({ guarantee, family }) => guarantee === 'recovery' && family === 'crash');
-    expect([exit, reportOf(await sourcesIn([place.out])).verdict, state, audits[0].inconclusive.length]).toEqual(
+    expect([exit, reportOf(await journalsIn([place.out])).verdict, state, audits[0].inconclusive.length]).toEqual(
       seconds > 10 ? [2, 'unknown', 'untested', 1] : [0, 'pass', 'held', 0],
     );
   });

@@ -1,6 +1,6 @@
 /** Several workloads under one nemesis, on clusters that serve many runs. */
-import { realpathSync } from 'node:fs';
-import { join } from 'node:path';
+import { readFileSync, realpathSync } from 'node:fs';
+import { basename, join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { loadPlan } from '../../../src/config/plan/load-plan.ts';
@@ -8,12 +8,11 @@ import { planSchema } from '../../../src/config/plan/schema.ts';
 import { coldKey } from '../../../src/generator/key-access.ts';
 import { unusedNumber } from '../../../src/generator/trial.ts';
 import { plansOfMix } from '../../../src/run/mix/mix-plan.ts';
-import { tryCase } from '../../../src/session/cases.ts';
+import { findingPlan } from '../../../src/journal/finding-plan.ts';
+import { keepFailure } from '../../../src/session/keep-plan.ts';
 import { reductions } from '../../../src/session/minimise/smaller-plans.ts';
 import { mixNotices } from '../../../src/session/mix/mix.ts';
-import { everyOutcome } from '../../../src/session/mix/outcomes.ts';
 import { keyRange, mostKeyRanges } from '../../../src/session/pool/cluster-share.ts';
-import { savePast } from '../../../src/session/pool/past.ts';
 import { Spaces, spoken } from './spaces.ts';
 
 const verdicts = runs => runs.map(({ got }) => got);
@@ -73,29 +72,15 @@ test('a failure that needs an old cluster recurs only if the plan includes its p
   store.onSpace = () => (store.bugs = store.spaces.length > 2 ? { 'g-set': 'forges' } : {});
   await store.run(await store.plan(['lin-kv', 'g-set']), { cluster: store.warm });
   const last = await store.plan(['g-set'], { seed: '2' });
-  expect(verdicts(await store.run(last, { cluster: store.warm }))).toEqual(['fail']);
-  expect(verdicts(await store.run(last))).toEqual(['pass']);
-  const plan = planSchema.parse({ ...last.plan, earlier: store.warm.past });
+  const failed = await store.attempt(last, { cluster: store.warm });
+  expect([failed.got, ...verdicts(await store.run(last))]).toEqual(['fail', 'pass']);
+  const { directory } = failed.run;
+  const file = findingPlan(directory, failed.verdict.cause);
+  expect(readFileSync(directory.summary, 'utf8')).toContain(basename(file));
+  const plan = planSchema.parse({ ...last.plan, earlier: loadPlan({ plan: file }).earlier });
+  const kept = keepFailure(join(store.place.out, 'kept'), { ...failed, plan: last.plan });
+  expect(JSON.parse(readFileSync(kept, 'utf8')).earlier).toEqual(plan.earlier);
   expect(verdicts(await store.run({ ...last, plan }))).toEqual(['fail', 'pass', 'pass']);
-});
-
-test('a retry repeats only the workloads that ended with an error, and keeps a violation', async () => {
-  const store = new Spaces();
-  store.bugs = { 'lin-kv': 'forges', 'g-set': 'refuses' };
-  const attempts = [];
-  const each = {
-    name: 'case',
-    planned: await store.plan(['lin-kv', 'g-set', 'pn-counter']),
-    expect: null,
-    sameHistoryAs: null,
-  };
-  const outcome = await tryCase(each, new Map(), {
-    ...{ clock: store.clock, signal: new AbortController().signal, retries: 1 },
-    run: planned => store.attempt(planned).finally(() => (store.bugs = {})),
-    onAttempt: ({ name }, replaces) => attempts.push([name, replaces?.got]),
-  });
-  expect(verdicts(everyOutcome(outcome))).toEqual(['fail', 'pass', 'pass']);
-  expect(attempts.slice(3)).toEqual([['g-set (with case)', 'not run']]);
 });
 
 test('the plan of any workload repeats the whole mix, and shrinks to that workload first', async () => {
@@ -144,7 +129,6 @@ test('the saved plan of a loss of earlier data fails on a new cluster', async ()
   await store.attempt(await store.plan(['write-once']), { cluster: store.warm });
   const last = await store.plan(['write-once'], { seed: '2' });
   const failed = await store.attempt(last, { cluster: store.warm });
-  savePast(failed, store.warm.past);
   const { earlier } = loadPlan({ plan: failed.run.directory.plan });
   expect(verdicts(await store.run(last))).toEqual(['pass']);
   expect(verdicts(await store.run({ ...last, plan: { ...last.plan, earlier } }))).toEqual(['fail', 'pass']);

@@ -13,6 +13,7 @@ import {
   reproductionInWords,
   rowsOf,
   sectionsOf,
+  stateInWords,
   stateMarks,
 } from '../../../audit/words.ts';
 import { showForeign } from '../../../format.ts';
@@ -24,7 +25,8 @@ import type { Context } from '../panel.ts';
 import { leadsPart } from './leads.ts';
 
 const hint =
-  'A guarantee held if a fault took effect in an episode that checked it, and no episode with such a fault contradicts it. ' +
+  'A guarantee held if a checker verified it in an episode whose fault took effect, and no episode with such a fault contradicts it. ' +
+  '"Seen with" means violated, but no replay has shown that these faults are needed. ' +
   'An episode with several fault families counts for each. The filters do not apply.';
 
 export function audit({ data, state }: Context): HTMLElement | null {
@@ -110,7 +112,7 @@ function cellPart(cell: AuditCell, report: AuditReport, data: IndexData): HTMLEl
   return element(
     'td',
     { 'data-state': state },
-    element('strong', {}, `${stateMarks[state]} ${state}`),
+    element('strong', {}, `${stateMarks[state]} ${stateInWords(cell)}`),
     was && element('span', { class: 'tag' }, `was ${was}`),
     state === 'held' && detail(evidenceInWords(cell)),
     reason !== null && detail(reason),

@@ -1,6 +1,6 @@
 /** Below a finding: when it went wrong, and its leads. Each links to that moment in the logs of its run. */
 import { countOf } from '../../../../base/text.ts';
-import type { AuditFinding } from '../../../audit/schema.ts';
+import type { AuditFinding } from '../../../../journal/audit-schema.ts';
 import { incidentInWords, showForeign } from '../../../format.ts';
 import { leadPlace, leadsHeading } from '../../../leads/words.ts';
 import { type Child, element } from '../../parts/dom.ts';

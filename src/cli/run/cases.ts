@@ -1,0 +1,80 @@
+/**
+ * The usual work of `ordeal run`: one run after the other, of each case, in as many rounds as `--runs` says.
+ */
+import { shownPath } from '../../base/shown-path.ts';
+import { wrap } from '../../base/text.ts';
+import type { Clock } from '../../base/time.ts';
+import { freshSeed } from '../../config/plan/plan.ts';
+import type { RunFile } from '../../config/run-file.ts';
+import { ordealCommand } from '../../report/commands.ts';
+import { isOneRun } from '../../run/mix/mix-plan.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import type { CaseOutcome, PlannedCase } from '../../session/case.ts';
+import { runCases } from '../../session/cases.ts';
+import { Pool } from '../../session/pool/pool.ts';
+import { printError } from '../failure.ts';
+import { textWidth } from '../screen.ts';
+import { type Progress, progressFor } from './progress.ts';
+import { caseText, casesTable, planLine, mixNotes, runText, successRates } from './run-text.ts';
+import { caseObligations, casesOrOnlyRun, planCase, type Work, type WorkContext } from './work.ts';
+
+type Rounds = readonly (readonly PlannedCase[])[];
+
+export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
+  const rounds = await planRounds(file, runs);
+  const [first = [], ...later] = rounds;
+  const isOnePlan = file.cases === null && runs === 1;
+  const isSingle = isOnePlan && first.every(({ planned }) => isOneRun(planned.plan));
+  return {
+    plans: [
+      ...first.map((each, at) => ({ ...each, request: file.cases?.[at]?.request ?? file.request })),
+      ...later.flat(),
+    ],
+    obligations: caseObligations(first),
+    async run(context) {
+      const { signal, stream, onOutcome } = context;
+      await using pool = new Pool({ ...context, jobs: 1, onNotice: sentence => process.stderr.write(`${sentence}\n`) });
+      const outcomes = await runCases(rounds, {
+        pool,
+        signal,
+        show: (planned, clock) => showProgress(planned, clock, context),
+        onOutcome(outcome) {
+          const text = isSingle ? outcome.run && runText(outcome.run) : caseText(outcome);
+          stream.write((text ?? '') + onOutcome(outcome));
+          if (isSingle && outcome.error) printError(outcome.error);
+        },
+      });
+      if (!isSingle) stream.write((isOnePlan ? mixNotes(outcomes) : '') + closingText(outcomes, rounds, context));
+    },
+  };
+}
+
+/** The cases of a round share a seed, so that they make the same choices; every round has another one. */
+async function planRounds(file: RunFile, runs: number): Promise<Rounds> {
+  const shared = freshSeed();
+  const planRound = (round: number): Promise<PlannedCase>[] =>
+    casesOrOnlyRun(file).map(({ request, ...each }) => {
+      const { seed = shared, plan } = request;
+      const seeded = plan === undefined ? { ...request, seed: runs === 1 ? seed : `${seed}-${round + 1}` } : request;
+      return planCase({ ...each, request: seeded });
+    });
+  return await Promise.all(Array.from({ length: runs }, (_, round) => Promise.all(planRound(round))));
+}
+
+function showProgress({ plan }: PlannedRun, clock: Clock, { quiet, verbose, onShown }: WorkContext): Progress {
+  if (!quiet) process.stderr.write(`${wrap(planLine(plan), textWidth()).join('\n  ')}\n`);
+  const progress = progressFor({ plan, clock, stream: process.stderr, quiet, verbose });
+  onShown(progress.onProgress);
+  return progress;
+}
+
+function closingText(outcomes: readonly CaseOutcome[], rounds: Rounds, { out, signal }: WorkContext): string {
+  return [
+    '',
+    casesTable(outcomes),
+    ...(rounds.length > 1 ? ['', successRates(outcomes)] : []),
+    ...(signal.aborted ? [`interrupted: ${outcomes.length} of ${rounds.flat().length} cases were started`] : []),
+    `report of all runs: ${ordealCommand('report', shownPath(out))}`,
+    '',
+  ].join('\n');
+}

@@ -1,0 +1,29 @@
+/**
+ * Ends the obligations that never had a run. Each gets a skipped run, with a directory, so that no report of it passes either.
+ */
+import { decideJob } from '../../journal/decision.ts';
+import { isTrial } from '../../journal/execution.ts';
+import { hasFailure } from '../../outcome/suite.ts';
+import { appendSkipped } from '../../session/journal/append.ts';
+import type { JournalWriter } from '../../session/journal/writer.ts';
+import type { Work } from './work.ts';
+
+/** Returns the names of the cases that are left to other shards. */
+export function skipUnstarted(works: readonly Work[], journal: JournalWriter): string[] {
+  const { obligations, standings, counted } = decideJob([journal]);
+  const tests = standings.filter(({ excuse, execution }) => excuse === null && !isTrial(execution));
+  const started = new Set(tests.map(({ execution }) => execution.result.name));
+  const unstarted = obligations.filter(
+    ({ kind, name }) => (kind === 'case' || kind === 'regression') && !started.has(name),
+  );
+  const hasBailed = journal.header.flags?.['bail'] === true && hasFailure(counted);
+  const left: string[] = [];
+  for (const { name } of hasBailed ? [] : unstarted) {
+    const work = works.find(({ plans }) => plans.some(each => each.name === name));
+    const plan = work?.plans.find(each => each.name === name)?.planned.plan;
+    const isShared = work?.sharesCases && work.plans.some(each => started.has(each.name));
+    if (isShared) left.push(name);
+    else if (plan) appendSkipped(journal, { name, plan });
+  }
+  return left;
+}

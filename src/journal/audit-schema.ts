@@ -1,0 +1,128 @@
+/**
+ * The record of one shard of an audit, which is derived from its journal. A journal holds parts of it: the survey and the baseline.
+ */
+import { z } from 'zod';
+import { faultFamilies, guaranteeNames } from '../base/claims.ts';
+import { findingStatuses } from './execution.ts';
+import { claimsSchema } from '../outcome/schemas.ts';
+import { incidentSchema, leadsSchema } from './leads-schema.ts';
+import { settledSchema } from './obligations/obligation.ts';
+
+const text = z.string();
+const count = z.int().nonnegative();
+const family = z.enum(faultFamilies);
+const place = { guarantee: z.enum(guaranteeNames), family };
+const evidence = {
+  episodes: count,
+  operations: count,
+  faults: count.describe('faults that took effect'),
+  succeeded: count.exactOptional().describe('operations that ended ok'),
+  verified: count
+    .exactOptional()
+    .describe(
+      'what the checkers counted: writes read back, responses checked, replicas compared or nodes that recovered',
+    ),
+  failovers: count.exactOptional().describe('faults during which a new leader took over and a write succeeded'),
+};
+export const cellStateSchema = z.enum(['held', 'violated', 'not claimed', 'untested']);
+const unavailable = text.nullable().describe('why it could not be tried');
+export const pointsSchema = z.object({ known: count, tried: count });
+export const rateSchema = z.object({ failed: count, runs: count });
+const points = pointsSchema.exactOptional().describe('the injection points that one shard observed');
+const run = text.describe('the run directory, relative to runs/');
+
+const appearance = z.object({
+  signature: text,
+  workload: text,
+  kinds: z.array(text).describe('the faults of the shrunk plan, or else those that the diagnosis suspects'),
+  seenWith: z.array(text).exactOptional().describe('the other faults of its smallest plan, besides needs'),
+  needs: z.array(text).exactOptional().describe('the faults without which replays of its plan passed'),
+  families: z.array(family),
+  episodes: count,
+  run,
+  rate: rateSchema.nullable().describe('of the smallest plan; null if it was not repeated'),
+  plan: z.object({ size: text, isShrunk: z.boolean().describe('whether the run directory has a minimal-plan.json') }),
+});
+
+export const findingSchema = appearance.extend({
+  title: text,
+  status: z.enum(findingStatuses).describe('observed: outside the claims'),
+  guarantee: place.guarantee,
+  afterSeconds: z.number().describe('time to detection'),
+  isGuess: z
+    .boolean()
+    .exactOptional()
+    .describe('its workload was only guessed to apply, so it makes the audit unknown'),
+  accompanies: text.exactOptional().describe('a worse symptom that every run with this one had too'),
+  incident: incidentSchema.exactOptional().describe('when it first went wrong in its run'),
+  leads: leadsSchema.exactOptional().describe('what its run has and passing episodes lack'),
+  appearances: z.array(appearance).exactOptional().describe('the workloads and faults under which it appeared'),
+});
+
+const setup = z.object({ nodes: count, tuning: z.record(text, text), plan: z.record(text, z.unknown()) });
+
+const earlierFinding = findingSchema
+  .pick({ signature: true, title: true, guarantee: true, workload: true, kinds: true, families: true, run: true })
+  .extend({
+    state: z.enum(['still failing', 'not retried', 'not reproduced', 'fixed']),
+    clean: count.describe('replays of its plan in this audit that did not show it'),
+    cleanBefore: count.describe('the same in earlier audits'),
+    needed: count.describe('clean replays after which it counts as fixed'),
+    setup: setup.nullable().describe('the load and faults of its plan; null if the plan is gone'),
+  });
+
+export const cellCountsSchema = z.object({ ...place, ...evidence });
+const cellCounts = z.array(cellCountsSchema);
+const episodes = z.array(z.object({ workload: text, kinds: z.array(text), reason: text, run }));
+
+export const auditRecordSchema = z.object({
+  name: text.describe('the case, or the system and its settings'),
+  seed: text,
+  shard: z.object({ index: count, count }),
+  startedAt: z.iso.datetime(),
+  seconds: z.number(),
+  episodes: count,
+  claims: claimsSchema,
+  workloads: z.array(z.object({ name: text, consistency: text.nullable(), episodes: count, unavailable })),
+  faults: z.array(
+    z.object({
+      kind: text,
+      family,
+      episodes: count,
+      effective: count,
+      unavailable,
+      points,
+      error: text.exactOptional().describe('why it never took effect'),
+    }),
+  ),
+  held: cellCounts,
+  contradicted: cellCounts.exactOptional(),
+  isCutShort: z.boolean().exactOptional().describe('the audit is unfinished, or was ended by --bail'),
+  findings: z.array(findingSchema),
+  inconclusive: episodes,
+  repeated: episodes.exactOptional().describe('attempts that a later one replaced'),
+  guesses: z.array(text).exactOptional().describe('what to do about each guessed workload that failed its probe'),
+  notes: z.array(text),
+  obligations: z.array(settledSchema).exactOptional().describe('what the audit had to test, and what became of each'),
+  baseline: z
+    .object({
+      name: text,
+      startedAt: z.iso.datetime(),
+      cells: z.array(z.object({ ...place, state: cellStateSchema })),
+      findings: z.array(earlierFinding).exactOptional(),
+    })
+    .nullable()
+    .describe('the earlier audit with which this one is compared'),
+});
+
+export type AuditFinding = z.infer<typeof findingSchema>;
+export type AuditRecord = z.infer<typeof auditRecordSchema>;
+export type Appearance = z.infer<typeof appearance>;
+export type Baseline = NonNullable<AuditRecord['baseline']>;
+export type EarlierFinding = z.infer<typeof earlierFinding>;
+export type ReplaySetup = z.infer<typeof setup>;
+
+export interface StoredAudit extends AuditRecord {
+  /** The output directory that holds its runs. */
+  readonly out: string;
+}

@@ -1,0 +1,30 @@
+/**
+ * Finds episodes whose cluster did not serve its clients although no fault was active. Faults may leave a short episode without a
+ * result by chance, and other episodes make up for that. Nothing makes up for these.
+ */
+import { groupBy } from '../base/group-by.ts';
+import { sum } from '../base/sum.ts';
+import type { Execution } from './execution.ts';
+
+/** An episode that the budget ended may have had time for only a few operations. */
+const leastWhenCutShort = 10;
+
+/** All runs of such episodes. */
+export function runsOfDeadClusters(executions: readonly Execution[]): ReadonlySet<Execution> {
+  const recorded = executions.filter(({ served, role }) => served !== undefined && role !== 'case');
+  const episodes = groupBy(recorded, each => each.alongside ?? each.path ?? each);
+  return new Set([...episodes.values()].filter(isDead).flat());
+}
+
+/** Every complete run sends requests before its first fault, and after it has healed the last. */
+function isDead(runs: readonly Execution[]): boolean {
+  const isIdle = ({ result, end, unsupported = [] }: Execution): boolean =>
+    result.verdict === 'vacuous' && end === 'complete' && unsupported.length === 0;
+  if (!runs.every(isIdle)) return false;
+  const isCutShort = runs.some(each => each.isCutShort);
+  if (sum(runs.map(({ operations }) => operations)) < (isCutShort ? leastWhenCutShort : 1)) return false;
+  if (runs.every(({ served }) => served === 0)) return true;
+  const rejectsWrites = ({ planned, writes, unanswered }: Execution): boolean =>
+    planned.length === 0 && writes === 0 && unanswered.length > 0;
+  return !isCutShort && runs.every(rejectsWrites);
+}

@@ -1,0 +1,93 @@
+/**
+ * Decides an invocation from its journal, or a sharded job from the journals of its shards. The command and every later report call
+ * this one function, so they agree.
+ */
+import { basename } from 'node:path';
+import { exitCode } from '../base/errors.ts';
+import { groupBy } from '../base/group-by.ts';
+import { countOf } from '../base/text.ts';
+import type { Scoped } from '../outcome/scope.ts';
+import { decideSuite, type SuiteDecision, type SuiteEnding, type SuiteProblem } from '../outcome/suite.ts';
+import { onePerEpisode } from './execution.ts';
+import { factsOf, type PlacedExecution } from './journal.ts';
+import type { Settled } from './obligations/obligation.ts';
+import { settleObligations } from './obligations/obligations.ts';
+import { gapsInWords, problemOf } from './obligations/words.ts';
+import { entriesOfType, type Journal } from './schema.ts';
+import { type Standing, standingsOf } from './standing.ts';
+
+export interface JobDecision extends SuiteDecision<Standing<PlacedExecution>> {
+  readonly standings: readonly Standing<PlacedExecution>[];
+  readonly obligations: readonly Settled[];
+  readonly ending: Required<SuiteEnding>;
+}
+
+/** `journals` are in order of time. Of several attempts at a shard all runs count, and the last one says whether it is finished. */
+export function decideJob(journals: readonly Journal[]): JobDecision {
+  const facts = journals.map(factsOf);
+  const standings = facts.flatMap(({ executions }) => standingsOf(executions));
+  const obligations = settleObligations(facts, standings);
+  const states = [...new Map(facts.map(({ shard, state }) => [shard.index, state])).values()];
+  const interrupted = states.includes('interrupted');
+  const isIncomplete = states.includes('open');
+  // What is open may yet be met.
+  const unmet = interrupted || isIncomplete ? [] : blocking(obligations, standings).map(problemOf);
+  const problems = [...unmet, ...deadClusters(standings), ...journals.flatMap(unreadableParts)];
+  const ending = { interrupted, isIncomplete, problems };
+  return { ...decideSuite(standings, ending), standings, obligations, ending };
+}
+
+/** The open obligations that prevent a pass, without those that another one or a skipped run already explains. */
+function blocking(obligations: readonly Settled[], standings: readonly Standing[]): readonly Settled[] {
+  const open = obligations.filter(({ exit }) => exit !== exitCode.pass);
+  const skipped = standings.filter(({ execution, excuse }) => execution.role === 'skipped' && excuse === null);
+  const isExplained = ({ kind, name, subject, isNamed }: Settled): boolean => {
+    const others = open.filter(other => other.name === name);
+    if (kind === 'any-fault') return others.some(other => other.kind === 'fault');
+    if (kind === 'regression') return skipped.some(({ execution }) => execution.result.name === name);
+    return !isNamed && others.some(other => other.isNamed && other.subject === subject);
+  };
+  return open.filter(each => !isExplained(each));
+}
+
+function deadClusters(standings: readonly Standing[]): readonly SuiteProblem[] {
+  const episodes = onePerEpisode(standings.filter(({ isDead }) => isDead).map(({ execution }) => execution));
+  return Array.from(
+    groupBy(episodes, ({ result }) => result.name),
+    ([name, own]) => ({
+      name,
+      title: 'A cluster did not serve its clients, although no fault was active',
+      reason: `in ${countOf(own.length, 'episode')}, such as ${basename(own[0]?.path ?? '')} (${own[0]?.size}): ${own[0]?.result.title}`,
+      exit: exitCode.vacuous,
+    }),
+  );
+}
+
+function unreadableParts(journal: Journal): readonly SuiteProblem[] {
+  return entriesOfType(journal, 'unreadable')
+    .filter(({ what }) => what === 'journal')
+    .map(({ name, reason }) => ({ name, title: 'Unreadable journal', reason, exit: exitCode.usage }));
+}
+
+/** What a pass must say besides its scope: what is still open, and which episodes it ignored. */
+export function gapsOf({ obligations, standings, counted }: JobDecision): readonly string[] {
+  const counts = new Set(counted);
+  const kept = standings.filter(({ excuse }) => excuse === null);
+  const ignored = [...groupBy(kept, ({ execution }) => execution.alongside ?? execution.path).values()]
+    .filter(episode => !episode.some(run => counts.has(run)))
+    .map(([first]) => first?.execution.result.reasons[0]);
+  const vacuous =
+    ignored.length === 0 ? [] : [`${countOf(ignored.length, 'episode')} tested too little to count: ${ignored[0]}`];
+  return [...gapsInWords(obligations), ...vacuous];
+}
+
+/** What a run tested. Its system has the workloads that are still open too, though the run may not have known that they apply. */
+export function testedBy({ result }: PlacedExecution, obligations: readonly Settled[]): Scoped | undefined {
+  const scope = result.tested?.scope;
+  if (!scope) return result.tested;
+  const open = obligations.filter(
+    ({ kind, name, state }) => kind === 'workload' && name === result.name && state === 'open',
+  );
+  const workloads = [...open.flatMap(({ subject }) => subject ?? []), ...scope.applicable.workloads];
+  return { ...result.tested, scope: { ...scope, applicable: { ...scope.applicable, workloads } } };
+}

@@ -1,0 +1,31 @@
+/**
+ * Audit records on disk: one file per system and shard. Before format 3 there was no journal, and they are all that an audit left.
+ */
+import { createHash } from 'node:crypto';
+import { statSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { findRecords } from './find-runs.ts';
+import { readJsonFile } from './read-files.ts';
+import { type AuditRecord, auditRecordSchema, type StoredAudit } from '../audit-schema.ts';
+
+export function auditFile(out: string, { name, seed, shard, startedAt }: AuditRecord): string {
+  const digest = createHash('sha256')
+    .update(JSON.stringify([name, seed, shard]))
+    .digest('hex')
+    .slice(0, 8);
+  return join(out, `audit-${startedAt.replace(/\D/g, '')}-${digest}.json`);
+}
+
+/** Takes records, or directories to search for them. */
+export function readAudits(paths: readonly string[], onProblem: (problem: string) => void): readonly StoredAudit[] {
+  const files = paths.flatMap(path =>
+    statSync(path, { throwIfNoEntry: false })?.isFile()
+      ? [path]
+      : findRecords([path], name => /^audit-\d+-\w+\.json$/.test(name)),
+  );
+  return files.flatMap(file => {
+    const { value, problem } = readJsonFile(file, auditRecordSchema);
+    if (problem !== null) onProblem(problem);
+    return value ? [{ ...value, out: dirname(file) }] : [];
+  });
+}

@@ -1,0 +1,83 @@
+/**
+ * Upgrades a `verdict.json` of 0.1.0 to the form of 1.0.0, in memory. The stored verdict and results stand; only the
+ * diagnosis, which did not exist, is derived from them and the history.
+ */
+import { readFileSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { z } from 'zod';
+import { parseJsonObject } from '../../../base/json-object.ts';
+import { orElse } from '../../../base/or-else.ts';
+import { nanosPerMs } from '../../../base/time.ts';
+import type { CheckResult } from '../../../checker/checker.ts';
+import { type Diagnosis, diagnose } from '../../../diagnosis/diagnosis.ts';
+import { type History, phaseStart } from '../../../history/history.ts';
+import { readHistory } from '../../../history/read/read.ts';
+import type { SkippedFault } from '../../../history/skipped-fault.ts';
+import type { Verdict } from '../../../outcome/verdict.ts';
+import { diagnoseResults, upgradeResult } from './results.ts';
+
+export type OldVerdict = Omit<Verdict, 'title'> & { readonly title?: string };
+
+interface OldFile extends OldVerdict {
+  readonly facts: { readonly skipped: readonly string[] };
+  readonly results: readonly CheckResult[];
+}
+
+const missing = z.never().optional();
+const oldFile = z.object({
+  version: missing,
+  diagnosis: missing,
+  facts: z.object({ skipped: z.array(z.string()) }),
+  results: z.array(z.unknown()),
+});
+
+/** Any other file is returned as it is, and so is a corrupt one: the caller validates the result. */
+export function upgradeVerdictFile(json: unknown, path: string): unknown {
+  return oldFile.safeParse(json).success ? orElse(() => upgrade(json as OldFile, dirname(path)), json) : json;
+}
+
+function upgrade(stored: OldFile, directory: string): unknown {
+  const results = stored.results.map(upgradeResult);
+  // A page of many runs needs no histories, so they may have been deleted.
+  const history = orElse(() => readHistory(join(directory, 'history.jsonl')), null);
+  const diagnosis =
+    (history && orElse(() => diagnose(history, results), null)) ?? diagnoseResults(results, workloadIn(directory));
+  return {
+    ...stored,
+    ...upgradeVerdict(stored, diagnosis),
+    ...(history && { history: summaryOf(history) }),
+    facts: { ...stored.facts, skipped: stored.facts.skipped.map(upgradeSkipped) },
+    results,
+    diagnosis,
+  };
+}
+
+function workloadIn(directory: string): string {
+  return String(parseJsonObject(readFileSync(join(directory, 'plan.json'), 'utf8'))?.['workload']);
+}
+
+function summaryOf(history: History): Readonly<Record<string, string | number>> {
+  const { operations, duration, header } = history;
+  const durationMs = (duration - (phaseStart(history, 'main')?.time ?? 0)) / nanosPerMs;
+  return { operations: operations.length, durationMs, startedAt: header.startedAt };
+}
+
+const titles: Readonly<Record<Verdict['verdict'], string>> = {
+  fail: 'The run failed',
+  error: 'The run ended with an error',
+  unknown: 'No verdict was reached',
+  vacuous: 'Nothing was tested',
+  limit: 'A threshold was crossed',
+  pass: 'No violation found',
+};
+
+export function upgradeVerdict(verdict: OldVerdict, { findings }: Diagnosis): Verdict {
+  const finding = verdict.verdict === 'fail' ? findings[0] : undefined;
+  return { title: finding?.title ?? titles[verdict.verdict], ...verdict, ...(finding && { cause: finding.signature }) };
+}
+
+/** From `#3 kill one: every node is busy`. */
+export function upgradeSkipped(text: string): SkippedFault {
+  const [, id = '0', kind = '', target = '', reason = text] = /^#(\d+) (\S+) (.*?): (.*)$/s.exec(text) ?? [];
+  return { id: Number(id), kind, target, reason };
+}

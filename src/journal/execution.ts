@@ -1,0 +1,112 @@
+/**
+ * What a journal keeps of each execution of a plan. The run itself was decided in `outcome/run.ts`; these facts decide how it counts.
+ */
+import { z } from 'zod';
+import { faultFamilies, guaranteeNames } from '../base/claims.ts';
+import { endings } from '../outcome/record.ts';
+import { resultSchema } from './result.ts';
+
+const text = z.string();
+const texts = z.array(text).readonly();
+const count = z.int().nonnegative();
+const flag = z.boolean().optional();
+const guarantee = z.enum(guaranteeNames);
+export const faultNamesSchema = z.object({ kind: text, family: z.enum(faultFamilies) });
+
+/** `replay`: a failing plan of the baseline. `skipped`: stands for runs that never began. */
+export const roles = ['case', 'regression', 'episode', 'probe', 'replay', 'shrink', 'skipped'] as const;
+
+/** Why a plan is executed. */
+export const purposeSchema = z.object({
+  role: z.enum(roles),
+  /** Its position in the first pass of an audit. */
+  opening: count.optional(),
+  /** The run of the baseline that it replays. */
+  replayOf: text.optional(),
+  /** Whether the audit chose the cluster size, which the system need not support. */
+  isOptionalSize: flag,
+  /** Whether a storm follows the faults that the opening is about. */
+  endsWithStorm: flag,
+  /** Whether it is the second, longer probe of a workload. */
+  isLongProbe: flag,
+});
+export type Purpose = z.infer<typeof purposeSchema>;
+
+/** Saved in the `policy.json` of a run, so that it finds its journal if the journal lacks it. */
+export const originSchema = purposeSchema.extend({ journal: text, name: text });
+export type Origin = z.infer<typeof originSchema>;
+
+export const findingStatuses = ['violated', 'quarantined', 'observed'] as const;
+
+const sighting = z.object({
+  signature: text,
+  title: text,
+  status: z.enum(findingStatuses),
+  guarantee,
+  /** False for a crash or a missed deadline. */
+  isWrongResponse: z.boolean(),
+  /** The faults that may have caused it. */
+  suspects: z.array(faultNamesSchema),
+});
+export type Sighting = z.infer<typeof sighting>;
+
+export const executionSchema = purposeSchema.extend({
+  /** The directory, relative to the output directory. Null if there is none. */
+  path: text.nullable(),
+  /** The path of the attempt that this one repeats, after an error or on a starved host. */
+  replaces: text.optional(),
+  /** For the further workloads of a mix, the path of the first. Together they are one episode. */
+  alongside: text.optional(),
+  /** Whether it passed, and its directory was not kept. */
+  isRemoved: flag,
+  end: z.enum(endings),
+  /** Whether the end of the budget shortened or stopped it. */
+  isCutShort: flag,
+  episode: count.optional(),
+  nodes: count,
+  size: text,
+  operations: count,
+  /** These fields are those of `Observations`. Earlier formats lack the optional ones. */
+  succeeded: count.optional(),
+  served: count.optional(),
+  writes: count,
+  failovers: z
+    .array(z.object({ kind: text, ms: count }))
+    .readonly()
+    .optional(),
+  noFailoverWithinMs: count.optional(),
+  unanswered: texts,
+  unsupported: texts.optional(),
+  declined: texts.optional(),
+  /** Whether the self-test ended the run because the store accepted an operation and responded wrongly. */
+  failsSelfTest: flag,
+  /** `isDeclared`: the user wrote the fault. `error`: why it had no effect. */
+  planned: z.array(z.object({ kind: text, isDeclared: flag, error: text.optional() })),
+  begun: z.array(faultNamesSchema.extend({ effective: count, plannedAs: text.optional() })),
+  violations: z.array(sighting),
+  /** The guarantees for which it is positive evidence, and the claimed ones that it violates or puts in doubt. */
+  held: z.array(guarantee),
+  contradicted: z.array(guarantee),
+  /** The facts behind `held`, for each row of the matrix. Missing before format 4. */
+  verified: z.array(z.object({ guarantee, family: z.enum(faultFamilies), count })).optional(),
+  /** Set on reading, if its directory is corrupt or has no verdict. */
+  damage: z.object({ reason: text, exit: z.int() }).optional(),
+  /** Set on reading a run without a journal, if a later attempt replaced it. */
+  isReplaced: flag,
+  result: resultSchema,
+});
+
+export interface Execution extends z.infer<typeof executionSchema> {
+  /** Whether the invocation was resumed later. */
+  readonly isBeforeResume?: boolean;
+}
+
+/** Probes and shrinking runs, which count only if they show something. */
+export function isTrial({ role }: Purpose): boolean {
+  return role === 'probe' || role === 'shrink';
+}
+
+/** One run of each episode. The workloads of a mix all record the same faults. */
+export function onePerEpisode<E extends Execution>(executions: readonly E[]): readonly E[] {
+  return [...new Map(executions.map(each => [each.alongside ?? each.path ?? each, each])).values()];
+}

@@ -1,0 +1,25 @@
+/**
+ * Groups violations into findings, for every report and for the lines that a running command prints.
+ *
+ * How it can mislead: two bugs with one symptom are one finding, and one bug whose symptoms show apart is several.
+ */
+import { groupBy } from '../base/group-by.ts';
+import { symptomOf } from '../diagnosis/signature.ts';
+
+export interface Seen {
+  readonly system: string;
+  readonly signature: string;
+  readonly workload: string;
+  /** An audit shows one bug under many workloads. Elsewhere the user chose the workloads, and each has findings of its own. */
+  readonly isAudit: boolean;
+}
+
+/** The same for the violations of one finding. */
+export function findingKey(seen: Seen): string {
+  return `${seen.system}\n${seen.isAudit ? symptomOf(seen) : seen.signature}`;
+}
+
+/** In the order in which they first showed. */
+export function groupFindings<T>(items: readonly T[], describe: (item: T) => Seen): readonly (readonly T[])[] {
+  return [...groupBy(items, item => findingKey(describe(item))).values()];
+}

@@ -1,0 +1,59 @@
+/**
+ * Reads the entries of a journal as the facts that decisions rest on.
+ */
+import { join } from 'node:path';
+import type { Obligation } from './obligations/obligation.ts';
+import { type EntryOf, entriesOfType, type Journal } from './schema.ts';
+
+export interface PlacedExecution extends EntryOf<'run'> {
+  readonly directory: string | null;
+  readonly isBeforeResume: boolean;
+}
+
+export interface Facts {
+  readonly shard: Journal['header']['shard'];
+  readonly obligations: readonly Obligation[];
+  readonly executions: readonly PlacedExecution[];
+  /** The latest survey of each audited system. */
+  readonly audits: readonly EntryOf<'audit'>[];
+  /** `open`: it is running, or was killed. */
+  readonly state: 'open' | 'interrupted' | 'ended';
+}
+
+export function factsOf(journal: Journal): Facts {
+  const { out, header, entries } = journal;
+  const resumedAt = entries.findLastIndex(({ type }) => type === 'resume');
+  return {
+    shard: header.shard,
+    obligations: entriesOfType(journal, 'obligations').flatMap(({ obligations }) => obligations),
+    executions: entries.flatMap((entry, at) =>
+      entry.type === 'run'
+        ? [
+            {
+              ...entry,
+              directory: entry.isRemoved ? null : entry.path && join(out, entry.path),
+              isBeforeResume: at < resumedAt,
+            },
+          ]
+        : [],
+    ),
+    // A resumed audit surveys its system again.
+    audits: [...new Map(entriesOfType(journal, 'audit').map(audit => [audit.name, audit])).values()],
+    state: stateOf(journal),
+  };
+}
+
+export function stateOf({ entries }: Journal): Facts['state'] {
+  const last = entries.findLast(({ type }) => type === 'end' || type === 'resume');
+  return last?.type !== 'end' ? 'open' : last.interrupted ? 'interrupted' : 'ended';
+}
+
+export function lastActivity({ header, entries }: Journal): string {
+  return entries.at(-1)?.at ?? header.startedAt;
+}
+
+/** The runs that are under way, or were killed. */
+export function unfinishedRuns(journal: Journal): readonly EntryOf<'start'>[] {
+  const finished = new Set(entriesOfType(journal, 'run').map(({ path }) => path));
+  return entriesOfType(journal, 'start').filter(({ path }) => !finished.has(path));
+}

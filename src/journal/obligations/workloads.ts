@@ -1,0 +1,34 @@
+/**
+ * A workload is tested once it has come to a result in an episode. Only the store's own word excuses it.
+ */
+import { isConclusive } from '../../outcome/verdict.ts';
+import { supportInWords, supportOf } from '../probe.ts';
+import { excused, met, neverWorked, noTime, type Obligation, type Settlement } from './obligation.ts';
+import type { Progress } from './progress.ts';
+
+export function settleWorkload({ subject, isNamed }: Obligation, progress: Progress): Settlement {
+  const episodes = progress.episodes.filter(({ result }) => result.workload === subject);
+  if (episodes.some(({ result }) => isConclusive(result.verdict))) return met;
+
+  const probe = progress.probes.findLast(({ result }) => result.workload === subject);
+  const rejection = [...episodes, ...(probe ? [probe] : [])].find(({ unsupported = [] }) => unsupported.length > 0);
+  if (rejection) {
+    const reason = supportInWords(rejection);
+    return isNamed ? neverWorked(reason, { preventsPass: true }) : excused(reason);
+  }
+  const support = probe && supportOf(probe);
+  if (probe && (support === 'unanswered' || support === 'unavailable')) {
+    // A store that asks for a later try knows the operation. So the guess was right, and the operation does not work.
+    const isKnownToStore = support === 'unavailable' && probe.isLongProbe === true;
+    return neverWorked(supportInWords(probe), { preventsPass: isNamed || isKnownToStore });
+  }
+  const surveyed = progress.surveys.flatMap(({ workloads }) => workloads.filter(({ name }) => name === subject));
+  const [first] = surveyed;
+  if (first?.unavailable && surveyed.every(({ unavailable }) => unavailable !== null))
+    return excused(first.unavailable);
+
+  const idle = episodes.filter(({ unanswered, isCutShort }) => unanswered.length > 0 && !isCutShort);
+  // One vacuous episode under faults may be chance.
+  const isChance = idle.length < 2 && idle.every(({ planned }) => planned.length > 0);
+  return isChance ? noTime : neverWorked(`${idle[0]?.result.title}`, { preventsPass: isNamed });
+}

@@ -1,0 +1,82 @@
+/**
+ * The journal of an invocation: one JSON object per line, only ever appended.
+ */
+import { z } from 'zod';
+import { executionSchema, faultNamesSchema, purposeSchema } from './execution.ts';
+import { auditRecordSchema, pointsSchema, rateSchema } from './audit-schema.ts';
+import { traceShape } from './leads-schema.ts';
+import { obligationSchema } from './obligations/obligation.ts';
+import { shardRecordSchema } from './obligations/shard-record.ts';
+
+const text = z.string();
+const texts = z.array(text).readonly();
+/** `spentMs`: how much of the budget had been used. */
+const stamp = { at: z.iso.datetime(), spentMs: z.number() };
+
+export const journalHeaderSchema = z.object({
+  version: z.int(),
+  startedAt: z.iso.datetime(),
+  command: text,
+  /** Whether it consists of one run. */
+  isSingle: z.boolean().optional(),
+  target: text.optional(),
+  /** Those of an audit, for `--resume`. */
+  flags: z.record(text, z.unknown()).optional(),
+  seed: text.optional(),
+  shard: auditRecordSchema.shape.shard,
+  /** A digest of the command line and the configuration; see `ShardRecord`. */
+  selection: text.optional(),
+});
+
+const entries = {
+  start: purposeSchema.extend({ type: z.literal('start'), ...stamp, name: text, path: text }),
+  run: executionSchema.extend({ type: z.literal('run'), ...stamp, ...traceShape }),
+  obligations: z.object({ type: z.literal('obligations'), ...stamp, obligations: z.array(obligationSchema) }),
+  /** Written when a shard begins, and again when it ends. */
+  shard: z.object({ type: z.literal('shard'), ...stamp, record: shardRecordSchema }),
+  audit: auditRecordSchema.pick({ name: true, claims: true, workloads: true, faults: true, baseline: true }).extend({
+    ...{ type: z.literal('audit'), ...stamp },
+    ...{ needsFaults: z.boolean(), namedFaults: texts, namedWorkloads: texts },
+  }),
+  points: pointsSchema.extend({ type: z.literal('points'), ...stamp, name: text, kind: text }),
+  shrunk: z.object({
+    ...{ type: z.literal('shrunk'), ...stamp, path: text, signature: text, rate: rateSchema, size: text },
+    /** Null if no fault could be removed. */
+    needs: z.array(faultNamesSchema).nullable(),
+    /** The kinds without which replays passed. Missing before format 4. */
+    confirmed: z.array(text).optional(),
+  }),
+  /** Made on reading, of an `audit-*.json`. Before format 3, that was all that an audit left besides its runs. */
+  record: z.object({ type: z.literal('record'), ...stamp, record: auditRecordSchema }),
+  /** Made on reading, of a journal or a shard's record that cannot be read. */
+  unreadable: z.object({
+    type: z.literal('unreadable'),
+    ...stamp,
+    what: z.enum(['journal', 'shard']),
+    name: text,
+    reason: text,
+  }),
+  resume: z.object({ type: z.literal('resume'), ...stamp, forMs: z.number().optional() }),
+  end: z.object({ type: z.literal('end'), ...stamp, interrupted: z.boolean(), seconds: z.number() }),
+};
+
+const { start, ...others } = entries;
+export const entrySchema = z.discriminatedUnion('type', [start, ...Object.values(others)]);
+
+export type JournalHeader = z.infer<typeof journalHeaderSchema>;
+export type Entry = z.infer<typeof entrySchema>;
+export type EntryOf<Type extends Entry['type']> = Extract<Entry, { readonly type: Type }>;
+export type Unstamped<E extends Entry = Entry> = E extends Entry ? Omit<E, keyof typeof stamp> : never;
+
+export interface Journal {
+  /** The output directory. */
+  readonly out: string;
+  readonly header: JournalHeader;
+  readonly entries: readonly Entry[];
+  /** Set if the user named only some of its run directories: their absolute paths. */
+  readonly chosen?: ReadonlySet<string>;
+}
+
+export function entriesOfType<Type extends Entry['type']>(journal: Journal, type: Type): readonly EntryOf<Type>[] {
+  return journal.entries.filter((entry): entry is EntryOf<Type> => entry.type === type);
+}

@@ -1,0 +1,123 @@
+/**
+ * How each execution of a journal counts. A violation comes first: no retry, budget or resumption sets it aside.
+ */
+import { exitCode } from '../base/errors.ts';
+import { symptomOf } from '../diagnosis/signature.ts';
+import { mostSevere, type SuiteRun } from '../outcome/suite.ts';
+import type { Status } from '../outcome/verdict.ts';
+import { runsOfDeadClusters } from './dead-clusters.ts';
+import { type Execution, isTrial } from './execution.ts';
+import { supportOf } from './probe.ts';
+
+/** Why an execution does not count. */
+export const excuses = {
+  replaced: 'a later attempt counts instead',
+  unsupported: 'the store does not support the operations of this workload',
+  unanswered: 'the store never executed one of the operations of this guessed workload',
+  'unsupported-size': 'the system does not start with this number of nodes',
+  stopped: 'it was stopped before it found anything',
+  trial: 'it showed nothing new',
+} as const;
+export type Excuse = keyof typeof excuses;
+
+export interface Standing<E extends Execution = Execution> extends SuiteRun {
+  readonly execution: E;
+  readonly verdict: Status;
+  readonly excuse: Excuse | null;
+  /** Whether its failure counts as `unknown`, because the store may not mean to implement the workload. */
+  readonly isGuess: boolean;
+  /** Whether its cluster served nothing although no fault was active. */
+  readonly isDead: boolean;
+}
+
+export function standingsOf<E extends Execution>(executions: readonly E[]): readonly Standing<E>[] {
+  const keysOf = (isWanted: (each: E) => boolean, keyOf: (each: E) => string | readonly string[]): Set<string> =>
+    new Set(executions.filter(isWanted).flatMap(keyOf));
+  const replaced = keysOf(
+    each => !(each.isCutShort && each.end === 'interrupted'),
+    each => each.replaces ?? [],
+  );
+  const isDoubt = (each: E): boolean => each.role === 'probe' && supportOf(each) === 'doubted';
+  const doubted = keysOf(each => isDoubt(each) && hasFailed(each), workloadKey);
+  const declined = keysOf(each => each.role === 'probe' && supportOf(each) === 'unavailable', workloadKey);
+  // An operation that has never worked may not be meant to.
+  const isUnproven = (each: E): boolean =>
+    doubted.has(workloadKey(each)) || (declined.has(workloadKey(each)) && (each.declined ?? []).length > 0);
+  const startedSizes = keysOf(each => each.end !== 'not-started' && each.role === 'episode', sizeKey);
+  const known = keysOf(each => !isTrial(each) && !isUnproven(each), symptomKeys);
+
+  function excuseOf(each: E): Excuse | null {
+    const { role, path, result } = each;
+    const support = role === 'probe' ? supportOf(each) : null;
+    if (support === 'unsupported') return 'unsupported';
+    if (support === 'unanswered' || support === 'unavailable') return 'unanswered';
+    if (hasFailed(each)) {
+      const symptoms = role === 'shrink' ? symptomKeys(each) : [];
+      return symptoms.length > 0 && symptoms.every(key => known.has(key)) ? 'trial' : null;
+    }
+    if (each.isReplaced || (path !== null && replaced.has(path))) return 'replaced';
+    if (mayHaveHung(each)) return null;
+    if (wasStopped(each) || (role === 'skipped' && each.isBeforeResume)) return 'stopped';
+    if (role === 'probe') return isDoubt(each) || result.verdict === 'error' ? null : 'trial';
+    if (role === 'shrink') return 'trial';
+    return each.isOptionalSize && !startedSizes.has(sizeKey(each)) ? 'unsupported-size' : null;
+  }
+
+  const dead = runsOfDeadClusters(executions);
+  return executions.map((execution): Standing<E> => {
+    const { role, result } = execution;
+    const excuse = excuseOf(execution);
+    const isGuess = isDoubt(execution) || (hasFailed(execution) && isUnproven(execution));
+    const isDead = excuse === null && dead.has(execution);
+    const isShort = role !== 'case' && role !== 'skipped';
+    return {
+      execution,
+      excuse,
+      isGuess,
+      isDead,
+      wasRetried: excuse !== null,
+      ...countedAs(execution, { isGuess }),
+      ...(isShort && !isDead && { group: result.name }),
+    };
+  });
+}
+
+function countedAs(execution: Execution, { isGuess }: Pick<Standing, 'isGuess'>): Pick<Standing, 'verdict' | 'exit'> {
+  const { result, damage } = execution;
+  const isUnknown = isGuess || mayHaveHung(execution);
+  const ownExit = hasFailed(execution) && wasStopped(execution) ? exitCode.fail : result.exit;
+  const verdict = isUnknown ? 'unknown' : result.verdict;
+  const exit = isUnknown ? exitCode.unknown : ownExit;
+  if (!damage) return { verdict, exit };
+  return { verdict: verdict === 'fail' ? verdict : 'error', exit: mostSevere([exit, damage.exit]) };
+}
+
+function hasFailed({ result }: Execution): boolean {
+  return result.verdict === 'fail';
+}
+
+/** By something other than the signal that ended the invocation. */
+function wasStopped({ end, isCutShort = false, isBeforeResume = false }: Execution): boolean {
+  return end === 'interrupted' && (isCutShort || isBeforeResume);
+}
+
+/** It was stopped while the recovery of its store was overdue. Running it again would hide a rare deadlock. */
+function mayHaveHung(each: Execution): boolean {
+  const isOverdue =
+    each.contradicted.includes('recovery') && each.violations.every(({ guarantee }) => guarantee !== 'recovery');
+  return isOverdue && wasStopped(each) && !hasFailed(each) && !isTrial(each);
+}
+
+function workloadKey({ result }: Execution): string {
+  return `${result.name}\n${result.workload}`;
+}
+
+function sizeKey({ result, nodes }: Execution): string {
+  return `${result.name}\n${nodes}`;
+}
+
+function symptomKeys({ result, violations }: Execution): readonly string[] {
+  return violations
+    .filter(({ status }) => status === 'violated')
+    .map(({ signature }) => `${result.name}\n${symptomOf({ signature, workload: result.workload })}`);
+}

@@ -1,0 +1,42 @@
+/**
+ * What a run observed besides its problems. It is saved with the verdict, so a run that its journal lacks can be entered later.
+ */
+import type { FaultFamily, Guarantee } from '../base/claims.ts';
+
+export interface Observations {
+  readonly operations: number;
+  /** The operations before the final reads that ended `ok`. */
+  readonly succeeded: number;
+  /** All operations that the store executed or refused, final reads included. */
+  readonly served: number;
+  /** The writes that succeeded. */
+  readonly writes: number;
+  /** The functions that the store never served. */
+  readonly unanswered: readonly string[];
+  /** Those of them that it said it does not implement. */
+  readonly unsupported: readonly string[];
+  /** Those of them that it said were temporarily unavailable. */
+  readonly declined: readonly string[];
+  /** By the kind of fault that caused each; see `FaultRecord.failoverMs`. */
+  readonly failovers: readonly { readonly kind: string; readonly ms: number }[];
+  readonly noFailoverWithinMs?: number | undefined;
+  /** The planned fault kinds that never took effect. */
+  readonly idleFaults: readonly IdleFault[];
+  /** By signature, the planned kinds of the faults that the diagnosis names. */
+  readonly suspects: Readonly<Record<string, readonly string[]>>;
+  /** See `Verified`. With a family, it is about a fault of that family which took effect. */
+  readonly verified: readonly {
+    readonly guarantee: Guarantee;
+    readonly count: number;
+    readonly family?: FaultFamily | undefined;
+  }[];
+}
+
+export interface IdleFault {
+  readonly kind: string;
+  /** Whether the user wrote the fault. */
+  readonly isDeclared: boolean;
+  /** Whether it began and failed. Otherwise it may only have lacked the time. */
+  readonly hasFailed: boolean;
+  readonly reason: string;
+}

@@ -1,0 +1,52 @@
+/**
+ * The result of an invocation, from which all its reporters are made, as a function of its journal.
+ */
+import { sum } from '../../base/sum.ts';
+import type { Purpose } from '../../journal/execution.ts';
+import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
+import { guessInWords } from '../../journal/probe.ts';
+import { excuses, type Standing, standingsOf } from '../../journal/standing.ts';
+import { latestAudits } from '../audit/merge.ts';
+import { auditRecordsOf } from '../audit/record.ts';
+import { type CallResult, type CallRun, callResult } from './call.ts';
+import { factsOf, type PlacedExecution } from '../../journal/journal.ts';
+import { entriesOfType, type Journal } from '../../journal/schema.ts';
+
+export function journalResult(journal: Journal): CallResult {
+  const { startedAt, command } = journal.header;
+  const decision = decideJob([journal]);
+  const { standings, obligations, ending } = decision;
+  const uncounted = standings.flatMap(({ excuse, execution: { role, result, directory, operations } }) => {
+    const { name, workload, verdict, title, asExpected } = result;
+    if (excuse === null || asExpected || (excuse === 'stopped' && operations === 0)) return [];
+    return [{ name, role, workload, verdict, title, reason: excuses[excuse], directory }];
+  });
+  const runs = standings
+    .filter(({ excuse }) => excuse === null)
+    .map(each => ({ ...listedRun(each), tested: testedBy(each.execution, obligations) }));
+  return callResult(runs, {
+    gaps: gapsOf(decision),
+    ...{ startedAt, seconds: sum(entriesOfType(journal, 'end').map(({ seconds }) => seconds)), ...ending },
+    ...(uncounted.length > 0 && { uncounted }),
+    ...(command === 'audit' && { audits: latestAudits(auditRecordsOf(journal)) }),
+  });
+}
+
+export function listedRun({
+  execution: { result, directory },
+  verdict,
+  exit,
+  group,
+  isGuess,
+}: Standing<PlacedExecution>): CallRun {
+  const reasons = isGuess ? [guessInWords(result.workload), ...result.reasons] : result.reasons;
+  return { ...result, verdict, exit, reasons, directory, group };
+}
+
+/** The runs of one role that count. */
+export function runsIn(journal: Journal, role: Purpose['role']): readonly CallRun[] {
+  const own = factsOf(journal).executions.filter(each => each.role === role);
+  return standingsOf(own)
+    .filter(({ excuse }) => excuse === null)
+    .map(listedRun);
+}

@@ -1,0 +1,202 @@
+/**
+ * The rows of the index: one for each run directory, with the result that its journal gives it. What no directory shows becomes a problem.
+ */
+import { existsSync } from 'node:fs';
+import { basename, resolve } from 'node:path';
+import { present } from '../../base/assert.ts';
+import { exitCode } from '../../base/errors.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { cut } from '../../base/text.ts';
+import { decideJob, gapsOf, type JobDecision, testedBy } from '../../journal/decision.ts';
+import { isTrial } from '../../journal/execution.ts';
+import { jobsOf } from '../../journal/jobs.ts';
+import { factsOf, lastActivity, type PlacedExecution } from '../../journal/journal.ts';
+import { guessInWords } from '../../journal/probe.ts';
+import type { Journal } from '../../journal/schema.ts';
+import { excuses, type Standing, standingsOf } from '../../journal/standing.ts';
+import type { Scoped } from '../../outcome/scope.ts';
+import { mostSevere, type SuiteProblem } from '../../outcome/suite.ts';
+import { labelOfExit } from '../../outcome/verdict.ts';
+import { type RunDirectory, runDirectory } from '../../run/run-directory.ts';
+import type { IndexRun, SmallPlan } from './data.ts';
+import { type Measured, type RunDetails, readRunDetails, readSmallPlan, theRun } from './read-run.ts';
+import { showMinute } from './show.ts';
+
+type Result = Pick<IndexRun, 'verdict' | 'exit' | 'wasRetried' | 'reasons' | 'reasonsLeftOut' | 'surprises'>;
+
+/** A run before it is compared with others. */
+export interface ReadRun extends Result, Measured, Omit<RunDetails, 'measured' | 'checkers'> {
+  /** When the last run of its job began, which decides the night of all. @default its own start */
+  readonly nightAt?: string;
+  readonly findings: readonly ReadFinding[];
+  /** Missing if the run came to no result. */
+  readonly tested?: Scoped | undefined;
+  /** What the workloads tested that passed under the same faults, and have no directory. */
+  readonly alongside?: readonly Scoped[];
+}
+
+export interface ReadFinding {
+  readonly checker: string;
+  readonly title: string;
+  readonly signature: string;
+  readonly quarantinedUntil?: string;
+  /** The sentences of its clearest case. */
+  readonly example?: string;
+  /** See `findingPlan`. */
+  readonly plan?: SmallPlan | null;
+}
+
+/** What a report says of a job besides its runs. */
+export interface JobRemarks {
+  /** Decides its night. Empty if it belongs to all. */
+  readonly at: string;
+  readonly problems: readonly SuiteProblem[];
+  /** What a pass did not test. */
+  readonly gaps: readonly string[];
+}
+
+export interface RowOptions {
+  /** Whether the page shows one invocation instead of nights. @default false */
+  readonly isOneInvocation?: boolean;
+  /** @default each directory is read */
+  readonly details?: (directory: RunDirectory) => RunDetails;
+}
+
+type Entered = Standing<PlacedExecution>;
+
+const mostReasons = 3;
+const longestReason = 300;
+
+export function rowsOf(
+  journals: readonly Journal[],
+  options: RowOptions = {},
+): { readonly runs: readonly ReadRun[]; readonly jobs: readonly JobRemarks[] } {
+  const jobs = jobsOf(journals).map(job => rowsOfJob(job, options));
+  return { runs: jobs.flatMap(({ runs }) => runs), jobs: jobs.map(({ remarks }) => remarks) };
+}
+
+/** The directories that a report lists: all but the trials that do not count. */
+export function shownDirectories(journal: Journal): readonly string[] {
+  const shown = standingsOf(factsOf(journal).executions).filter(
+    ({ excuse, execution }) => excuse === null || !isTrial(execution),
+  );
+  const directories = new Set(shown.flatMap(({ execution }) => execution.directory ?? []));
+  return [...directories].filter(path => existsSync(path) && (journal.chosen?.has(resolve(path)) ?? true));
+}
+
+function rowsOfJob(
+  job: readonly Journal[],
+  { isOneInvocation = false, details = readRunDetails }: RowOptions,
+): { readonly runs: readonly ReadRun[]; readonly remarks: JobRemarks } {
+  const decision = decideJob(job);
+  const counted = new Set(decision.counted);
+  const byDirectory = groupBy(decision.standings, ({ execution }) => execution.directory);
+  const removed = decision.counted.filter(({ execution }) => execution.isRemoved);
+  const mixes = groupBy(removed, ({ execution }) => execution.alongside);
+  const shown = new Set(job.flatMap(shownDirectories));
+  const rows = Array.from(shown, (path): ReadRun => {
+    const standings = present(byDirectory.get(path));
+    const own = present(standings[0]);
+    const others = mixes.get(own.execution.path ?? '') ?? [];
+    return {
+      ...rowOf(standings, details(runDirectory(path))),
+      wasRetried: !counted.has(own),
+      tested: testedBy(own.execution, decision.obligations),
+      alongside: others.flatMap(({ execution }) => execution.result.tested ?? []),
+    };
+  });
+  const lastStart = rows
+    .flatMap(({ startedAt }) => startedAt ?? [])
+    .toSorted()
+    .at(-1);
+  const runs = rows.map(row => (lastStart === undefined ? row : { ...row, nightAt: lastStart }));
+  const at = lastStart ?? present(job.map(lastActivity).toSorted().at(-1));
+  if (job.some(({ chosen }) => chosen)) return { runs, remarks: { at, problems: [], gaps: [] } };
+  const absent = decision.counted.filter(({ execution }) => !shown.has(execution.directory ?? ''));
+  // Among other invocations, the records of shards say which are unfinished.
+  const endings = isOneInvocation || job[0]?.header.shard.count === 1 ? endingOf(job, decision) : [];
+  const problems = [...absent.flatMap(missingRun), ...decision.ending.problems, ...endings];
+  return { runs, remarks: { at, problems, gaps: gapsOf(decision) } };
+}
+
+/** The first standing is that of the run, and the others are those of cases that checked its history again. */
+function rowOf(standings: readonly Entered[], { measured, checkers, ...details }: RunDetails): ReadRun {
+  const own = present(standings[0]);
+  const { verdict, reasons: all, surprises } = resultOf(standings);
+  const reasons = own.excuse === null ? all : [`not counted: ${excuses[own.excuse]}`, ...all];
+  const hasResult = verdict !== 'unfinished' && verdict !== 'interrupted';
+  return {
+    ...details,
+    ...((hasResult && measured) || unmeasured),
+    verdict,
+    exit: mostSevere(standings.map(({ exit }) => exit)),
+    reasons: reasons.slice(0, mostReasons).map(reason => cut(reason, longestReason)),
+    reasonsLeftOut: Math.max(0, reasons.length - mostReasons),
+    surprises,
+    findings: hasResult ? findingsOf(own.execution, checkers) : [],
+  };
+}
+
+const unmeasured: Measured = {
+  durationMs: null,
+  measures: { operations: null, okPerSecond: null, p99Ms: null, recoveryMs: null, convergedMs: null },
+  faults: null,
+  decidedCheckers: [],
+};
+
+function resultOf(standings: readonly Entered[]): Pick<Result, 'verdict' | 'reasons' | 'surprises'> {
+  const { verdict, exit, isGuess, execution } = present(standings[0]);
+  const { damage, result } = execution;
+  if (damage) return { verdict: 'unfinished', reasons: [damage.reason], surprises: [damage.reason] };
+  const unmet = standings
+    .map(each => each.execution.result)
+    .filter(each => each.expected !== null && each.exit !== exitCode.pass && each.exit !== exitCode.interrupted)
+    .flatMap(each => (each.verdict === 'not run' ? [] : { ...each, verdict: each.verdict }));
+  const surprises = unmet.map(each => `case ${each.name}: ${each.verdict}, expected ${each.expected}`);
+  const failed = verdict === 'fail' ? undefined : unmet.find(each => each.verdict === 'fail');
+  const stricter = failed ?? (verdict === 'pass' ? unmet[0] : undefined);
+  if (stricter) return { verdict: stricter.verdict, reasons: surprises, surprises };
+  const reasons = isGuess ? [guessInWords(result.workload), ...result.reasons] : result.reasons;
+  return { verdict: verdict === 'not run' ? labelOfExit(exit) : verdict, reasons, surprises };
+}
+
+/** Those of the diagnosis, and a crash, which has none. */
+function findingsOf(
+  { result, violations, directory }: PlacedExecution,
+  checkers: RunDetails['checkers'],
+): readonly ReadFinding[] {
+  const diagnosed = result.findings
+    .filter(({ claimed }) => claimed !== false)
+    .map(({ signature, title, sentences, quarantinedUntil }) => ({
+      signature,
+      title,
+      ...(sentences.length > 0 && { example: cut(sentences.join(' '), longestReason) }),
+      ...(quarantinedUntil !== undefined && { quarantinedUntil }),
+    }));
+  const others = violations
+    .filter(({ status }) => status !== 'observed')
+    .map(({ signature, title }) => ({ signature, title }));
+  const distinct = [...groupBy([...diagnosed, ...others], ({ signature }) => signature).values()].flatMap(same =>
+    same.slice(0, 1),
+  );
+  return distinct.map(found => ({
+    ...found,
+    checker: checkers.get(found.signature) ?? theRun,
+    plan: readSmallPlan(runDirectory(present(directory)), found.signature),
+  }));
+}
+
+function missingRun({ exit, execution: { result, path } }: Entered): readonly SuiteProblem[] {
+  const reason = path === null ? (result.reasons[0] ?? '') : `the directory ${basename(path)} is missing`;
+  return exit === exitCode.pass ? [] : [{ name: result.name, title: result.title, reason, exit }];
+}
+
+function endingOf([first]: readonly Journal[], { ending }: JobDecision): readonly SuiteProblem[] {
+  if (!first || (!ending.interrupted && !ending.isIncomplete)) return [];
+  const { command, startedAt } = first.header;
+  const name = `ordeal ${command} of ${showMinute(startedAt)} UTC`;
+  const advice = command === 'audit' ? ' (ordeal audit --resume continues it)' : '';
+  return ending.interrupted
+    ? [{ name, exit: exitCode.interrupted, title: 'Not finished', reason: `it was interrupted${advice}` }]
+    : [{ name, exit: exitCode.unknown, title: 'Not finished', reason: `it is still running, or was killed${advice}` }];
+}

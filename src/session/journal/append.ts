@@ -1,0 +1,45 @@
+/**
+ * Appends obligations and the outcomes of runs to the journal.
+ */
+import { entryOf } from '../../journal/entry.ts';
+import type { Execution, Purpose } from '../../journal/execution.ts';
+import { factsOf } from '../../journal/journal.ts';
+import { type Obligation, obligationKey } from '../../journal/obligations/obligation.ts';
+import { type EntryOf, entriesOfType, type Unstamped } from '../../journal/schema.ts';
+import { traceFields } from '../../report/leads/leads.ts';
+import { endedRun, notStarted } from '../ended-run.ts';
+import type { CaseOutcome } from '../case.ts';
+import type { JournalWriter } from './writer.ts';
+
+export interface Circumstances extends Purpose, Pick<Execution, 'isCutShort' | 'isRemoved'> {
+  readonly replaces?: CaseOutcome | undefined;
+}
+
+/** A resumed invocation keeps the obligations that it had, with their numbers of runs. */
+export function appendObligations(journal: JournalWriter, asked: readonly Obligation[]): void {
+  const known = new Set(factsOf(journal).obligations.map(obligationKey));
+  const obligations = asked.filter(each => !known.has(obligationKey(each)));
+  if (obligations.length > 0) journal.append({ type: 'obligations', obligations });
+}
+
+export function appendRun(journal: JournalWriter, outcome: CaseOutcome, circumstances: Circumstances): void {
+  const { replaces, isCutShort, ...purpose } = circumstances;
+  const { directory, alongside, run } = outcome;
+  const entry: Unstamped<EntryOf<'run'>> = {
+    type: 'run',
+    ...purpose,
+    path: directory && journal.pathOf(directory),
+    ...(replaces?.directory && { replaces: journal.pathOf(replaces.directory) }),
+    ...(alongside && { alongside: journal.pathOf(alongside) }),
+    ...entryOf({ ...endedRun(outcome), isCutShort }),
+  };
+  journal.append({ ...entry, ...(run?.trace && traceFields(entry, run.trace, entriesOfType(journal, 'run'))) });
+}
+
+/** Stands for runs that never began. Without an error, the reason is that no time was left. */
+export function appendSkipped(
+  journal: JournalWriter,
+  { name, plan, error }: Pick<CaseOutcome, 'name' | 'plan'> & { readonly error?: Error },
+): void {
+  appendRun(journal, notStarted(name, plan, { out: journal.out, ...(error && { error }) }), { role: 'skipped' });
+}

@@ -1,0 +1,184 @@
+/**
+ * One attempt at a case: runs it, gives each of its runs a name, and appends them to the journal.
+ */
+import { basename } from 'node:path';
+import { removeIfOwn } from '../../base/own-folder.ts';
+import { type Clock, nanosPerSecond, systemClock } from '../../base/time.ts';
+import { isTrial, type Purpose } from '../../journal/execution.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import type { CaseOutcome, PlannedCase } from '../case.ts';
+import { appendRun } from '../journal/append.ts';
+import type { JournalWriter } from '../journal/writer.ts';
+import { attemptMix, type MixAttempt, type MixOptions } from '../mix/mix.ts';
+import { everyOutcome, isSameRun } from '../mix/outcomes.ts';
+import { addToCasesFile } from './cases-file.ts';
+import { delaySince, type LoadMeter, loadSince, starvationIn } from './machine-load.ts';
+import type { PooledCase } from './pooled-case.ts';
+import { judgeAgain } from './recheck.ts';
+import type { WarmCluster } from './warm-cluster.ts';
+
+/** The runs of the case that an attempt has. A retry of a mix has only some. */
+export interface Round {
+  readonly planned: PlannedRun;
+  readonly replaces: readonly CaseOutcome[];
+  readonly wrapUp: AbortSignal | undefined;
+}
+
+/** What the pool provides. */
+export interface Place extends Required<Pick<MixOptions, 'out' | 'bail' | 'signal' | 'onNotice'>> {
+  readonly journal: JournalWriter | undefined;
+  readonly discard: AbortSignal;
+  readonly job: WarmCluster;
+  readonly clock: Clock;
+  readonly meter: LoadMeter;
+  /** See `Pool.running`. */
+  readonly running: Map<PlannedCase, string | null>;
+}
+
+interface Ran extends MixAttempt {
+  /** Whether `wrapUp` ended its main phase. */
+  readonly isCutShort?: boolean;
+  /** Whether it has no history, and the host was overloaded. */
+  readonly wasStarved?: boolean;
+}
+
+/** `next` is null if the attempt was discarded before it found anything. */
+export async function attemptCase(
+  each: PooledCase,
+  round: Round,
+  place: Place,
+): Promise<{ readonly next: CaseOutcome | null; readonly wasStarved: boolean }> {
+  const begin = place.clock.now();
+  const { isCutShort = false, wasStarved = false, ...attempt } = await execute(each, round, place);
+  const outcome = named(attempt, { each, round, seconds: (place.clock.now() - begin) / nanosPerSecond });
+  const all = everyOutcome(outcome);
+  for (const own of all) enter(own, { each, round, place, isCutShort });
+  const isDiscarded = isStopped(outcome, place) && all.every(({ blocking }) => blocking.length === 0);
+  return { next: isDiscarded ? null : outcome, wasStarved };
+}
+
+function purposeOf({ purpose }: PooledCase): Purpose {
+  return purpose ?? { role: 'episode' };
+}
+
+/** The expectation is for the workload of the case, not for the others of its mix. */
+function expectationOf(each: PooledCase, { planned }: Round): PlannedCase['expect'] {
+  return isSameRun(planned.plan, each.planned.plan) ? each.expect : null;
+}
+
+function execute(each: PooledCase, round: Round, place: Place): Promise<Ran> {
+  if (each.sameHistoryAs !== null) return judgeAgain(each, each.original);
+  const { out, bail, signal, onNotice, journal } = place;
+  const purpose = purposeOf(each);
+  const start = { ...purpose, name: each.name };
+  const options: MixOptions = {
+    out,
+    bail,
+    signal,
+    onNotice,
+    expect: expectationOf(each, round),
+    isTrial: isTrial(purpose),
+    origin: journal && { ...start, journal: basename(journal.file) },
+    onPath: path => journal?.append({ type: 'start', ...start, path: journal.pathOf(path) }),
+  };
+  return purpose.role === 'case' ? runPlain(each, round, options) : runOnJob(each, round, { options, place });
+}
+
+async function runPlain({ show }: PooledCase, { planned }: Round, options: MixOptions): Promise<Ran> {
+  // The time in a history begins with its run.
+  const clock = systemClock();
+  const display = show?.(planned, clock);
+  try {
+    return await attemptMix(planned, { ...options, ...display, clock });
+  } finally {
+    display?.close();
+  }
+}
+
+async function runOnJob(
+  each: PooledCase,
+  { planned, wrapUp }: Round,
+  { options, place }: { readonly options: MixOptions; readonly place: Place },
+): Promise<Ran> {
+  const { job, meter, running } = place;
+  const before = meter.sample();
+  const starvation = (): string | null => starvationIn(loadSince(before, meter));
+  let waitBegan = before;
+  let isCutShort = false;
+  running.set(each, 'starting');
+  if (each.needsNewCluster || planned.plan.earlier) await job.remove(place.onNotice);
+  const attempt = await attemptMix(planned, {
+    ...options,
+    wrapUp,
+    starvation,
+    cluster: job,
+    keep: 'failures',
+    onRecorded: directory => each.onRecorded?.(directory, planned.plan),
+    onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
+    hostDelay: () => ({ ...delaySince(waitBegan, meter), deadlineMs: planned.plan.convergenceDeadlineMs }),
+    onEvent(event) {
+      if (event.type !== 'phase') return;
+      if (event.name === 'heal') isCutShort = wrapUp?.aborted ?? false;
+      if (event.name !== 'main' && event.name !== 'final-reads') return;
+      running.set(each, null);
+      waitBegan = meter.sample();
+    },
+  });
+  return { ...attempt, isCutShort, wasStarved: attempt.run === null && starvation() !== null };
+}
+
+function named(
+  { others, ...attempt }: MixAttempt,
+  { each, round, seconds }: { readonly each: PooledCase; readonly round: Round; readonly seconds: number },
+): CaseOutcome {
+  const { planned } = round;
+  // Each workload that the user named must come to a result, so each is a case.
+  const nameOf = (plan: Plan): string =>
+    replacedBy(plan, round)?.name ??
+    (plan === planned.plan || planned.isExploratory ? each.name : `${plan.workload} (with ${each.name})`);
+  const plan = attempt.run?.plan ?? planned.plan;
+  const own = { ...attempt, name: nameOf(planned.plan), expect: expectationOf(each, round), plan, seconds };
+  if (!others) return own;
+  const alongside = attempt.directory;
+  return {
+    ...own,
+    others: others.map(other => ({ ...other, name: nameOf(other.plan), expect: null, seconds, alongside })),
+  };
+}
+
+function replacedBy(plan: Plan, { replaces }: Round): CaseOutcome | undefined {
+  return replaces.find(earlier => isSameRun(earlier.plan, plan));
+}
+
+function isStopped({ end }: CaseOutcome, { discard }: Place): boolean {
+  return discard.aborted && end === 'interrupted';
+}
+
+interface Circumstances {
+  readonly each: PooledCase;
+  readonly round: Round;
+  readonly place: Place;
+  readonly isCutShort: boolean;
+}
+
+/** Appends the run to the journal, and removes its directory if that has nothing more to show. */
+function enter(outcome: CaseOutcome, { each, round, place, isCutShort }: Circumstances): void {
+  const purpose = purposeOf(each);
+  const wasStopped = isStopped(outcome, place);
+  // An audit has thousands of these, and the journal has their results.
+  const isSpare = round.planned.isExploratory === true && outcome.alongside !== undefined;
+  const isEmpty = outcome.blocking.length === 0 && (outcome.run?.judgement.operationCount ?? 0) === 0;
+  const hasPassed = outcome.isClean && outcome.waived.length === 0;
+  const hasNothing = (wasStopped && isEmpty) || ((isTrial(purpose) || isSpare) && hasPassed);
+  const isOwnRun = outcome.plan.workload === each.planned.plan.workload && !outcome.alongside;
+  if (place.journal)
+    appendRun(place.journal, outcome, {
+      ...purpose,
+      replayOf: isOwnRun ? purpose.replayOf : undefined,
+      replaces: replacedBy(outcome.plan, round),
+      isCutShort: wasStopped || (isCutShort && outcome.end !== 'interrupted'),
+      ...(isSpare && hasNothing && { isRemoved: true }),
+    });
+  if (hasNothing && outcome.directory !== null) removeIfOwn(outcome.directory);
+  else if (purpose.role !== 'case') addToCasesFile(outcome, 'short');
+}

@@ -1,0 +1,37 @@
+/**
+ * What the pool is asked to run.
+ */
+import type { Clock } from '../../base/time.ts';
+import type { Purpose } from '../../journal/execution.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import type { RunDirectory } from '../../run/run-directory.ts';
+import type { CaseOutcome, PlannedCase } from '../case.ts';
+import type { SessionOptions } from '../session.ts';
+
+/** A run that is decided as late as possible. `planned` only tells on which cluster it would like to run. */
+export interface PooledCase extends PlannedCase {
+  /** Returns what is run instead, when its turn has come. */
+  readonly decide?: () => PlannedRun;
+  /** A `case` is a plain run: it gets a new cluster, keeps its files, and is never excused by a busy host. @default an episode */
+  readonly purpose?: Purpose;
+  /** Once it is aborted, a starved run is not repeated. */
+  readonly noRetryAfter?: AbortSignal;
+  /** Once it is aborted, the run ends its main phase and is checked as usual. If it is still starting, it is discarded. */
+  readonly wrapUp?: AbortSignal;
+  /** Once it is aborted, the run is stopped, and counts only if it has found something. */
+  readonly discard?: AbortSignal;
+  /** Whether its result must not depend on what ran before. @default false */
+  readonly needsNewCluster?: boolean;
+  readonly onTurn?: () => void;
+  readonly onRecorded?: (directory: RunDirectory, plan: Plan) => void;
+  /** Shows the progress of each attempt. Times are those of `clock`. */
+  readonly show?: ((planned: PlannedRun, clock: Clock) => Display) | undefined;
+  /** The outcome of the case that `sameHistoryAs` names. */
+  readonly original?: CaseOutcome | undefined;
+  /** The cases that will check its history again. It is not retried if one of them finds a violation. */
+  readonly dependents?: readonly PlannedCase[];
+}
+
+export interface Display extends Pick<SessionOptions, 'onEvent' | 'onProgress' | 'onNotice'> {
+  readonly close: () => void;
+}

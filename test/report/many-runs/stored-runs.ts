@@ -1,0 +1,23 @@
+/** Run directories and shard records without a journal, as reports read them. */
+import { journalOfShardRecord, journalsOfLooseRuns } from '../../../src/journal/directories/as-journals.ts';
+import { findShardRecords } from '../../../src/journal/directories/find-runs.ts';
+import { makeIndex } from '../../../src/report/many-runs/many-runs.ts';
+import { rowsOf } from '../../../src/report/many-runs/rows.ts';
+import { beginShard } from '../../../src/session/episodes/shard-record.ts';
+
+export function rowOf({ path }) {
+  return rowsOf(journalsOfLooseRuns([path])).runs[0];
+}
+
+export function indexOfDirectories(paths) {
+  return makeIndex({ journals: journalsOfLooseRuns(paths), path: 'index.html' });
+}
+
+/** Leaves only the record file. */
+export function beginShardIn(out, shard) {
+  return beginShard({ out, append: () => undefined }, shard);
+}
+
+export function shardsIn(out) {
+  return findShardRecords([out]).map(journalOfShardRecord);
+}
