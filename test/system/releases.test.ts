@@ -6,7 +6,7 @@ import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { RunRequest } from '../../src/config/request.ts';
 import { descriptionOf } from '../../src/system/catalogue.ts';
 import { usualPod } from '../../src/system/docker/usual-pod.ts';
-import { readJson, recorded, releases } from '../compat/releases.ts';
+import { readJson, recorded, releases, repository } from '../compat/releases.ts';
 import { scratchDirectory } from '../history/files.ts';
 
 async function releaseOf(request: RunRequest) {
