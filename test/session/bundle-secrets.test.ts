@@ -2,6 +2,7 @@
 import { generateKeyPairSync } from 'node:crypto';
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { gzipSync } from 'node:zlib';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
@@ -10,7 +11,7 @@ import { parseRunFile } from '../../src/config/run-file.ts';
 import { withPassword } from '../../src/run/password.ts';
 import { copyProject, secretsOfProject } from '../../src/session/bundle/copy-project.ts';
 import { Project } from '../../src/session/bundle/project.ts';
-import { secretsIn, secretsInFile } from '../../src/session/evidence/literal-secrets.ts';
+import { secretsIn, secretsInFile, withoutPrintedSecrets } from '../../src/session/evidence/literal-secrets.ts';
 import { isPrivateKeyFile, privateKeyFilter } from '../../src/session/evidence/private-keys.ts';
 import { redactorFor, withoutLiterals } from '../../src/session/evidence/redaction.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
@@ -67,6 +68,29 @@ const plain = [
   value => `db:\n  password: ${value} # ours\n  port: 1`,
   value => `FROM scratch\nENV DB_PASSWORD ${value}\n`,
   value => `CMD ["kv", "--requirepass", "${value}"]`,
+  value => `mysql -h db \\\n  -u root \\\n  -p${value} app`,
+  value => `kv --password \\\n  ${value}`,
+  value => `command:\n  - kv\n  - --requirepass\n  - ${value}\n`,
+  value => `command: [kv, --requirepass, ${value}]`,
+  value => `[\n  "--password",\n  "${value}"\n]`,
+  value => `redis-cli -a "\${LOGIN:-${value}}" ping`,
+  value => `: "\${DB_PASSWORD:=${value}}"`,
+  value => `PGPASSWORD=$'${value}' psql`,
+  value => `env:\n  - name: DB_PASSWORD\n    value: ${value}\n`,
+  value => `{"name": "DB_PASSWORD", "value": "${value}"}`,
+  value => `<add key="DbPassword" value="${value}"/>`,
+  value => `<name>fs.s3a.secret.key</name>\n<value>${value}</value>`,
+  value => `<password type="plain"><![CDATA[${value}]]></password>`,
+  value => `password: >-\n  ${value}\nport: 1`,
+  value => `{:user "app" :password "${value}"}`,
+  value => `[{default_pass, <<"${value}">>}]`,
+  value => `user app on >${value} ~* +@all`,
+  value => `sentinel auth-pass main ${value}`,
+  value => `\ufeffrequirepass ${value}\r\n`,
+  value => `CREATE USER app IDENTIFIED BY "${value}";`,
+  value => `SET PASSWORD FOR app = '${value}';`,
+  value => `app:${value}@(db:3306)/app`,
+  value => `DB_PW=${value}`,
 ];
 const wrappers = [
   text => `{"setup": ${json(text)}, "next": 1}`,
@@ -129,6 +153,8 @@ test('the variables restore the plan exactly', () => {
 
 test.each([
   { environment: { REDISCLI_AUTH: `${head} ${tail}` } },
+  { environment: { DB_PASSWORD: `scrambled${head}` } },
+  { environment: { UPSTREAM: `postgres://app:${head}/${tail}@db/app` } },
   { command: ['mysqladmin', 'ping', `-p${head} ${tail}`] },
   { command: ['redis-cli', '-a', `${head} ${tail}`, 'ping'] },
   { command: ['kv', `--password=${head} "${tail}`] },
@@ -148,10 +174,48 @@ test.each([
   ['kv.sh', 'mysql -h db -P 330600 -p"$MYSQL_ROOT_PASSWORD"; mkdir -p somewhere'],
   ['kv.sh', 'mongod --auth --port 270170 --bypass everything'],
   ['kv.conf', 'ssl.client.auth=required\nauth = scram-sha-256\npassword_file = secret.txt'],
+  ['kv.yaml', 'password:\n  from-file: somewhere\nargs:\n  - --password\n  - --verbose\n'],
+  ['kv.js', 'const url = "kv://"+user+":"+password+"@db"; const names = ["password", "address"];'],
   ['package.json', '{"jsonwebtoken": "^9.0.2"}'],
   ['kv.py', 'password = request.password\nconnect(token=next_token)\nprint("Enter password: " + prompt + "!")'],
 ])('%s has no credential in %j', (path, text) => {
   expect(secretsInFile(path, text)).toEqual([]);
+});
+
+test.each([
+  ['kv.py', 'password = os.environ.get("DB_PASSWORD", "%")'],
+  ['kv.py', 'settings["password"] = "%"'],
+  ['kv.py', 'password: str = "%"'],
+  ['kv.py', 'DSN = """\nhost=db password=%\n"""'],
+  ['kv.js', "const password = process.env.LOGIN ?? '%';"],
+  ['kv.js', 'connect({ password: `%` });'],
+  ['kv.js', '// redis://:%@db:6379'],
+  ['kv.php', "define('DB_PASSWORD', '%');"],
+  ['Kv.java', 'source.setPassword("%");'],
+  ['kv.c', '#define DB_PASSWORD "%"'],
+  ['README.md', '    psql postgres://app:%@db/app'],
+])('%s has a credential in %j', (path, text) => {
+  expect(secretsInFile(path, text.replace('%', head + tail))).toMatchObject([{ value: head + tail }]);
+});
+
+test('a credential that only a log has is removed from its line', () => {
+  const lines = texts.filter(({ text }) => !text.includes('\n'));
+  fc.assert(
+    fc.property(lines, ({ text }) => {
+      expect(withoutPrintedSecrets(text)).not.toMatch(anyHalf);
+    }),
+    { numRuns: fuzzRuns(500) },
+  );
+  expect(withoutPrintedSecrets('dialling amqp://app:letmein@db now')).toBe('dialling amqp://app:(redacted)@db now');
+});
+
+test.each([
+  'granted with token=1700000042',
+  'auth: simple token is not signed',
+  'bad password: rejected',
+  'token=${T}',
+])('the log line %j stays', line => {
+  expect(withoutPrintedSecrets(line)).toBe(line);
 });
 
 const { privateKey, publicKey } = generateKeyPairSync('ec', { namedCurve: 'P-256' });
@@ -210,6 +274,13 @@ test('project files lose their credentials, and files with private keys are omit
     'signing.asc': pem.replaceAll('PRIVATE KEY', 'PGP PRIVATE KEY BLOCK'),
     'server.der': privateKey.export({ type: 'pkcs8', format: 'der' }),
     'server.jwk': JSON.stringify(privateKey.export({ format: 'jwk' })),
+    'server.pem.gz': gzipSync(pem),
+    'dump.sql.gz': gzipSync(`ALTER ROLE app PASSWORD '${head}4${tail}';`),
+    'windows.ini': Buffer.from(`\ufeffpassword=${head}5${tail}\r\n`, 'utf16le'),
+    'db_password.txt': head + tail,
+    'login.yaml': `kind: Secret\ndata:\n  db: ${base64(head + tail)}\n`,
+    'mongo-keyfile': head + tail,
+    '.erlang.cookie': head + tail,
     'users.txt': Array.from({ length: 60 }, (_, at) => `password=${head}${at}`).join('\n'),
   };
   const others = {

@@ -2,14 +2,16 @@
 import { isUtf8 } from 'node:buffer';
 import { existsSync, readFileSync, statSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
+import { gunzipSync } from 'node:zlib';
 import { formatBytes } from '../../base/bytes.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { orElse } from '../../base/or-else.ts';
 import type { Secret } from '../../base/secrets/search.ts';
 import { sum } from '../../base/sum.ts';
 import { enumerate } from '../../base/text.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { secretsInFile } from '../evidence/literal-secrets.ts';
-import { isPrivateKeyFile } from '../evidence/private-keys.ts';
+import { hasPrivateKey, isPrivateKeyFile } from '../evidence/private-keys.ts';
 import { redactedConfiguration } from '../evidence/redaction.ts';
 import { isFile, type Project } from './project.ts';
 import { marksAdded } from './restore-script.ts';
@@ -17,20 +19,38 @@ import { marksAdded } from './restore-script.ts';
 const mostProjectBytes = 256 * 1024 * 1024;
 /** Larger files are data, and are searched only for private keys and for the credentials found elsewhere. */
 const mostSettingsBytes = 1024 * 1024;
+const mostUnpackedBytes = 64 * 1024 * 1024;
 /** A file with more is a list of credentials. */
 const mostSecretsPerFile = 50;
+/** Its values have any names. */
+const kubernetesSecret = /^kind:[ \t]*["']?Secret\b/m;
 
-/** Returns the credentials that its files spell out, and adds the files that have too many to `secretFiles`. */
+/** Returns the credentials that its files spell out, and adds the files that are lists of them to `secretFiles`. */
 export function secretsOfProject({ entries, secretFiles }: Project): readonly Secret[] {
   const small = [...entries.values()].filter(path => isFile(path) && statSync(path).size <= mostSettingsBytes);
   return small.flatMap(path => {
     const content = readFileSync(path);
     if (content.includes(0)) return [];
-    const found = secretsInFile(path, content.toString());
-    if (new Set(found.map(({ value }) => value)).size <= mostSecretsPerFile) return found;
-    secretFiles.add(path);
-    return [];
+    const text = content.toString();
+    const found = secretsInFile(path, text);
+    const isList = new Set(found.map(({ value }) => value)).size > mostSecretsPerFile;
+    if (isList || kubernetesSecret.test(text)) secretFiles.add(path);
+    return isList ? [] : found;
   });
+}
+
+/** The text of a file in gzip or UTF-16, in which nothing can be replaced. Empty for other files. */
+function encodedText(content: Buffer): string {
+  const mark = content.toString('hex', 0, 2);
+  if (mark === '1f8b') return orElse(() => gunzipSync(content, { maxOutputLength: mostUnpackedBytes }).toString(), '');
+  return mark === 'fffe' || mark === 'feff' ? content.toString('utf8', 2).replaceAll('\0', '') : '';
+}
+
+function hasEncodedSecret(path: string, content: Buffer, redact: CopyOptions['redact']): boolean {
+  const text = encodedText(content);
+  if (text === '') return false;
+  const isSettings = text.length <= mostSettingsBytes;
+  return hasPrivateKey(text) || redact(text) !== text || (isSettings && secretsInFile(path, text).length > 0);
 }
 
 interface CopyOptions {
@@ -68,7 +88,8 @@ export function copyProject(
     const content = readFileSync(path);
     const text = content.toString();
     const clean = /\.ya?ml$/.test(path) ? withoutPaths(redactedConfiguration(text, redact)) : redact(text);
-    if (secretFiles.has(path) || isPrivateKeyFile(content) || (clean !== text && !isUtf8(content))) {
+    const isUnchangeable = hasEncodedSecret(path, content, redact) || (clean !== text && !isUtf8(content));
+    if (secretFiles.has(path) || isPrivateKeyFile(content) || isUnchangeable) {
       omitted.set(place, 'it holds credentials');
       continue;
     }

@@ -10,6 +10,7 @@ import { readArrivals } from '../../report/run-report/logs/arrivals.ts';
 import { linesOf } from '../../report/run-report/logs/blocks.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { type RunDirectory, writeJson } from '../../run/run-directory.ts';
+import { withoutPrintedSecrets } from '../evidence/literal-secrets.ts';
 import { privateKeyFilter } from '../evidence/private-keys.ts';
 import { isFile, isWithin } from './project.ts';
 
@@ -24,16 +25,15 @@ export interface RunCopy {
 /** Returns whether the run has data folders or binary files. */
 export function copyRun({ from, to, index, withData, scrub }: RunCopy): boolean {
   const places = (name: string): Places => ({ source: join(from.path, name), target: join(to.path, name) });
-  const scrubJson = (text: string): string =>
-    scrub(text) === text
-      ? text
-      : orElse(() => JSON.stringify(mapTexts(JSON.parse(text) as unknown, scrub)), scrub(text));
+  const scrubPrinted = (text: string): string => withoutPrintedSecrets(scrub(text));
+  // Different values of a history must stay different, so only known secrets are replaced there.
+  const scrubJson = inJson(scrub);
   const scrubText = (): ((line: string) => string) => {
     const withoutKeys = privateKeyFilter();
-    return line => scrub(withoutKeys(line));
+    return line => scrubPrinted(withoutKeys(line));
   };
   for (const file of [from.verdict, from.policy, from.cases, from.host, from.environment].filter(isFile))
-    writeFileSync(places(basename(file)).target, scrubJson(readFileSync(file, 'utf8')));
+    writeFileSync(places(basename(file)).target, inJson(scrubPrinted)(readFileSync(file, 'utf8')));
   const logs = ['nodes', 'clients'].flatMap(folder =>
     orElse(() => readdirSync(join(from.path, folder)), [])
       .filter(name => /\.(log|jsonl)$/.test(name))
@@ -58,6 +58,13 @@ export function copyRun({ from, to, index, withData, scrub }: RunCopy): boolean 
   const data = places('data');
   if (withData && existsSync(data.source)) cpSync(data.source, data.target, { recursive: true });
   return existsSync(data.source) || all.some(({ isRedacted }) => !isRedacted);
+}
+
+function inJson(change: (text: string) => string): (json: string) => string {
+  return json =>
+    change(json) === json
+      ? json
+      : orElse(() => JSON.stringify(mapTexts(JSON.parse(json) as unknown, change)), change(json));
 }
 
 interface Places {

@@ -7,6 +7,9 @@ import { basename, dirname, extname, isAbsolute, join, posix, relative, resolve,
 
 const credentials =
   /^\.env|\.env$|\.(key|p12|pfx|jks|keystore)$|^id_(rsa|dsa|ecdsa|ed25519)$|^\.(npmrc|netrc|pgpass|pypirc|git-credentials|ssh|aws|kube|docker|gnupg)$|^(credentials|secrets?)(\.(json|ya?ml|txt))?$/i;
+/** Files that hold only a value, as for `POSTGRES_PASSWORD_FILE`, or only logins. */
+const bareCredentials =
+  /(^|[-_.])(password|(ht)?passwd|secret|token|keyfile|pgpass|userlist)(\.txt)?$|^(\.erlang\.cookie|pgpass\.conf|secrets\.toml)$/i;
 const neverNeeded = new Set(['.git', '.ordeal', 'node_modules', '__pycache__', '.venv']);
 
 export function isWithin(folder: string, path: string): boolean {
@@ -98,6 +101,7 @@ export class Project {
     if (!existsSync(path)) return 'not found';
     if ([path, realpathSync(path)].some(each => credentials.test(basename(each)) || this.secretFiles.has(each)))
       return 'it may hold credentials';
+    if (isFile(path) && bareCredentials.test(basename(path))) return 'it may hold credentials';
     return isFile(path) || statSync(path).isDirectory() ? null : 'not a regular file';
   }
 }

@@ -11,8 +11,8 @@ import { levelsOf } from './quoting-levels.ts';
 /** How the name of a credential ends. etcd's cluster token is only a name. */
 export const secretName = [
   'password|passwd|passphrase|secret|(?<!initial[-_]cluster[-_])token|requirepass|masterauth|erlang[-_]cookie',
-  '(?<=[-_.])(?:pass|pwd)|(?:ssh|store|key)pass|(?:root|bind)pw|secret[-_]key[-_]base',
-  '(?:api|access|account|secret|master|admin|auth|private|encryption|signing|licen[cs]e)[-_]?key',
+  '(?<=[-_.])(?:pass|pwd?)|(?:ssh|store|key)pass|(?:root|bind)pw|secret[-_]key[-_]base',
+  '(?:api|access|account|secret|master|admin|auth|private|encryption|signing|licen[cs]e)[-_.]?key',
 ].join('|');
 
 /** Also names that often select a method, which `isCredential` tells by the value. */
@@ -21,14 +21,17 @@ const inName = new RegExp(`${settingName}$`, 'i');
 
 const doubleQuoted = String.raw`"(?<double>(?:\\.|""|[^"\\\n\0])+)"`;
 /** Shells, SQL and libpq each have a way to write a quote within quotes. */
-const singleQuoted = String.raw`'(?<single>(?:'\\''|'"'"'|''|\\.|[^'\\\n\0])+)'`;
+const singleQuoted = String.raw`\$?'(?<single>(?:'\\''|'"'"'|''|\\.|[^'\\\n\0])+)'`;
 const quoted = `${doubleQuoted}|${singleQuoted}`;
 /** An escaped quote or line break belongs to the next level, and `;name=` or `&name=` to the next setting. */
 const bare = String.raw`(?<bare>(?:(?![;&,][\w. -]+=)(?:\\[^\0"'nrt\\]|[^\s\0"'\\]))+)`;
 const word = `(?:${quoted}|${bare})`;
 /** The words of a command are joined by NUL. */
 const wholeWord = String.raw`(?<whole>[^\0]+)`;
-const argument = String.raw`(?:\0(?!-)${wholeWord}|(?: +|["'], *(?=["']))(?!-)${word})`;
+/** Between the words of a line, or the items of a list in JSON or YAML. */
+const nextWord = String.raw`(?: +|["'],\s*(?=["'])|, +(?=[^\s,\]]+[,\]])|["']?\r?\n[ \t]*- +)`;
+const argument = String.raw`(?:\0(?!-)${wholeWord}|${nextWord}(?!-)${word})`;
+const inCode = `(?:${quoted}|\`(?<template>[^\`\\n]+)\`)`;
 const wordStart = String.raw`(?<![^\s\0"'])`;
 /** Up to one of its flags. */
 const command = (programs: string): string =>
@@ -50,16 +53,50 @@ const syntaxes: readonly (readonly [name: string, pattern: RegExp])[] = [
   ['', pattern(String.raw`${named}(?:[ \t]+=[ \t]*|[=:][ \t]+)(?![\w.-]+=)${bare}`)],
   // YAML, INI and properties.
   ['', pattern(String.raw`^[ \t-]*${named}(?:[ \t]*:|[ \t]+=)[ \t]*(?<whole>[^\s"'](?:(?! #)[^\n\r\0])*)`)],
-  ['', pattern(String.raw`<${named}>(?<whole>[^<\n]+)</`)],
-  ['', pattern(String.raw`^[ \t]*(?<name>requirepass|masterauth|rootpw|bindpw|password)[ \t]+(?![=:])${word}`)],
+  ['', pattern(String.raw`${named}:[ \t]*[|>][+-]?\r?\n[ \t]+(?<whole>[^\r\n]+)`)],
+  ['', pattern(String.raw`<${named}(?: [^<>\n]*)?>(?:<!\[CDATA\[(?<data>[^\n]+?)\]\]>|(?<whole>[^<\n]+))</`)],
+  // The name is itself a value, as in Kubernetes, Spring and Hadoop.
+  [
+    '',
+    pattern(
+      String.raw`\b(?:name|key)["']?[ \t]*[:=][ \t]*["']?${named}["']?[\s,]+["']?value["']?[ \t]*[:=][ \t]*${word}`,
+    ),
+  ],
+  ['', pattern(String.raw`<name>${named}</name>\s*<value>(?<whole>[^<\n]+)</`)],
+  // Defaults in a shell.
+  ['', pattern(String.raw`\$\{${named}:?[-=](?<whole>[^}\n]+)\}`)],
+  // Source code: subscripts, types and fallbacks; arguments; macros, EDN and Erlang terms.
+  [
+    '',
+    pattern(
+      String.raw`${named}(?:["']\][ \t]*=|:[ \t]*\w+[ \t]*=|[ \t]*[:=](?:[ \t]*[\w.]+[ \t]*(?:\?\?|\|\|))?)[ \t]*${inCode}`,
+    ),
+  ],
+  ['', pattern(String.raw`\(["']${named}["'],[ \t]*${inCode}\)`)],
+  ['', pattern(String.raw`\.(?:set|with)(?<name>\w{0,40}?(?:${secretName}))\(${inCode}\)`)],
+  ['', pattern(String.raw`(?:#define |(?<![^\s{]):|\{)${named}(?:[ \t]+|,[ \t]*(?:<<)?)${doubleQuoted}`)],
+  // Settings of Redis, Sentinel, OpenLDAP and Erlang's vm.args.
+  [
+    'ACL_PASSWORD',
+    pattern(
+      String.raw`\b(?:set)?user[ \0]\S+?[ \0](?:[^\n]{0,200}?[ \0])?on[ \0](?:[^\n]{0,200}?[ \0])??["']?>${bare}`,
+    ),
+  ],
+  ['', pattern(String.raw`\bsentinel (?<name>auth-pass) \S+ ${word}`)],
+  ['ERLANG_COOKIE', pattern(`${wordStart}-setcookie${argument}`)],
+  ['', pattern(String.raw`^[ \t\ufeff]*(?<name>requirepass|masterauth|rootpw|bindpw|password)[ \t]+(?![=:])${word}`)],
+  ['', pattern(String.raw`(?:["']\ufeff?|\bset )(?<name>requirepass|masterauth) +(?![=:])${word}`)],
   ['', pattern(String.raw`^[ \t]*(?:ENV|ARG)[ \t]+${named}[ \t]+${word}`)],
   ['', pattern(`${wordStart}${flag}${argument}`)],
-  ['SQL_PASSWORD', pattern(String.raw`\b(?:password|identified (?:with \w+ )?by)[ (]+${singleQuoted}`)],
+  ['SQL_PASSWORD', pattern(String.raw`\bpassword(?: for \S+ *= *|[ (]+)E?${singleQuoted}`)],
+  ['SQL_PASSWORD', pattern(String.raw`\bidentified (?:with \w+ )?by[ (]+(?:${quoted})`)],
   ['URL_PASSWORD', pattern(String.raw`://[^\s\0/:@"]*:(?<whole>[^\s\0/"]+)@`)],
+  // A password in base64 may have a slash that nobody escaped.
+  ['URL_PASSWORD', pattern(String.raw`://[\w.-]*:(?!\d+/)(?<whole>[\w+/=-]+)@`)],
   // Go's MySQL driver, and Oracle.
   [
     'DSN_PASSWORD',
-    pattern(String.raw`(?<![\w.:-])[\w.-]+:(?!//)(?<whole>[^\s\0"]{1,200})@(?:(?:tcp[46]?|unix)\(|/\w)`),
+    pattern(String.raw`(?<![\w.:-])[\w.-]+:(?!//)(?<whole>[^\s\0"]{1,200})@(?:(?:tcp[46]?|unix)?\(|/\w)`),
   ],
   ['DSN_PASSWORD', pattern(String.raw`\boracle:\w+:\w+/${word}@`)],
   ['AUTHORIZATION', pattern(String.raw`authorization["']?[ \t]*[:=][ \t]*["']?(?:basic|bearer|token|apikey) +${bare}`)],
@@ -91,9 +128,14 @@ function pattern(source: string, flags = 'gim'): RegExp {
 export interface Sighting extends Secret {
   /** Where its name, flag or URL begins. */
   readonly introducedAt: number;
+  /** Whether only its name shows what it is, so that in a program it may be an expression. */
+  readonly isByName: boolean;
   readonly begin: number;
   readonly end: number;
 }
+
+/** In `${NAME:-default}`, the default is the credential. */
+const withDefault = /^(\$+\{\w+:?[-=])([^}]+)\}$/;
 
 /** Sightings at different levels of quoting may overlap. */
 export function credentialsIn(text: string): readonly Sighting[] {
@@ -104,11 +146,12 @@ export function credentialsIn(text: string): readonly Sighting[] {
         const { name = usualName, ...forms } = match.groups ?? {};
         const [form = '', written = ''] = Object.entries(forms).find(([, each]) => each !== undefined) ?? [];
         // Punctuation after a bare word more likely ends the statement.
-        const value = form === 'bare' ? written.replace(/[;,&|)]+$/, '') : written.trimEnd();
+        const whole = form === 'bare' ? written.replace(/[;,&|)\]]+$/, '') : written.trimEnd();
+        const [, variable = '', value = whole] = withDefault.exec(whole) ?? [];
         if (!isCredential({ name, value })) continue;
-        const [at = 0] = match.indices?.groups?.[form] ?? [];
+        const at = (match.indices?.groups?.[form]?.[0] ?? 0) + variable.length;
         const place = { introducedAt: origin(match.index), begin: origin(at), end: origin(at + value.length) };
-        found.push({ name: variableName(name), value, ...place });
+        found.push({ name: variableName(name), value, isByName: usualName === '', ...place });
       }
     }
   }
@@ -151,7 +194,9 @@ export function isPath(value: string): boolean {
 }
 
 const keyword =
-  /^(required?|request(ed)?|optional|(en|dis)abled?|(pass|user)word|(scram|sasl|oauth|x509|mtls)[\w-]*|kerberos|anonymous|internal|external|default|simple|static|bearer|string|\(redacted\))$/i;
+  /^(required?|request(ed)?|optional|(en|dis)abled?|(pass|user)word|kerberos|anonymous|internal|external|default|simple|static|bearer|string|\(redacted\))$/i;
+/** Only under a name such as `auth`: a password may begin in the same way. */
+const method = /^(scram|sasl|oauth|x509|mtls)[\w-]*$/i;
 /** A shell in the container, or a template, expands these. */
 const reference = /^\$+(\w+$|[({])|^\{\{|^\{[\w.:-]+\}$|^%\w+%$|^<[\w -]+>$/;
 /** As in `"jsonwebtoken": "^9.0.2"`. */
@@ -160,6 +205,7 @@ const version = /^[~^<>=]*v?\d+\.\d+\.[\dx]+$/;
 function isCredential({ name, value }: Secret): boolean {
   if (value.length < shortestSecret || isPath(value)) return false;
   if (name === 'PWD' && value.startsWith('/')) return false;
+  if (/auth/i.test(name) && method.test(value)) return false;
   return ![keyword, reference, version].some(each => each.test(value));
 }
 

@@ -1,7 +1,7 @@
-/** Finds the credentials that a plan or a file of the project spells out. */
+/** Finds the credentials that a plan, a file of the project or a log spells out. */
 import { isJsonObject } from '../../base/json-object.ts';
 import type { Secret } from '../../base/secrets/search.ts';
-import { credentialNamed, credentialsIn, type Sighting, spelledIn } from './credential-syntax.ts';
+import { credentialNamed, credentialsIn, type Sighting, secretName, spelledIn } from './credential-syntax.ts';
 import { privateKeysIn } from './private-keys.ts';
 
 /** Fields whose keys are the user's own names. */
@@ -35,7 +35,7 @@ function secretsInText(text: string): readonly Secret[] {
 }
 
 const sourceCode = /\.([cm]?[jt]sx?|py|rb|p[lm]|go|rs|java|kt|scala|clj|cs|[ch](pp)?|cc|lua|php|exs?|erl|proto|md)$/;
-const stringLiteral = /(["'`])(?:\\.|(?!\1)[^\\\n])*\1/g;
+const stringLiteral = /""".*?"""|'''.*?'''|(["'`])(?:\\.|(?!\1)[^\\\n])*\1/gs;
 
 export function secretsInFile(path: string, text: string): readonly Secret[] {
   const found = credentialsIn(text);
@@ -50,5 +50,25 @@ export function secretsInFile(path: string, text: string): readonly Secret[] {
       const isWhole = literal.begin === begin && literal.end === end && !/\s/.test(value);
       return isWhole || (literal.begin <= introducedAt && end <= literal.end);
     });
-  return spelledIn(text, found.filter(isLiteral));
+  // A URL or a command means the same in a comment, unless it is put together from several strings.
+  const isEvident = ({ isByName, value }: Sighting): boolean => !isByName && !/["'`]/.test(value);
+  const inCode = found.filter(each => isEvident(each) || isLiteral(each));
+  return spelledIn(text, inCode);
+}
+
+/** Most lines of a log have none of these, and need no closer look. */
+const mayIntroduce = new RegExp(
+  String.raw`${secretName}|pass|pwd|auth|identified|cookie|key:|@|>|-[apuw]\b|\s-p|gh[pousr]_|_pat_|glpat-|xox|sk_live_|hvs\.|npm_|eyJ`,
+  'i',
+);
+
+/** For a line of a log or of evidence, whose credentials no rerun needs. Numbers, such as fencing tokens, and prose stay. */
+export function withoutPrintedSecrets(line: string): string {
+  if (!mayIntroduce.test(line)) return line;
+  const isProse = ({ value, begin }: Sighting): boolean =>
+    line.endsWith(': ', begin) && /^[A-Za-z][a-z]*[.:]?( |$)/.test(value);
+  const found = credentialsIn(line).filter(each => !/^\d+$/.test(each.value) && !isProse(each));
+  return spelledIn(line, found)
+    .toSorted((one, other) => other.value.length - one.value.length)
+    .reduce((rest, { value }) => rest.replaceAll(value, '(redacted)'), line);
 }

@@ -12,10 +12,11 @@ type Escape = readonly [pattern: RegExp, resolve: (escaped: string) => string];
 const controls: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t' };
 const entities: Readonly<Record<string, string>> = { quot: '"', apos: "'", amp: '&', lt: '<', gt: '>' };
 
-/** JSON and double quotes, single quotes of a shell, URLs and XML. */
+/** JSON and double quotes, single quotes and continued lines of a shell, URLs and XML. */
 const escapes: readonly Escape[] = [
   [/\\(?:u[\da-fA-F]{4}|[nrt\W])/g, escaped => withoutBackslash(escaped.slice(1))],
   [/'\\''|'"'"'/g, () => "'"],
+  [/\\\r?\n/g, () => ' '],
   [/%[0-7][\da-f]|(?:%[89a-f][\da-f])+/gi, escaped => orElse(() => decodeURIComponent(escaped), escaped)],
   [/&(?:quot|apos|amp|lt|gt);/g, escaped => entities[escaped.slice(1, -1)] ?? escaped],
 ];
