@@ -14,6 +14,7 @@ import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
 import { writeArchive } from '../session/bundle/archive.ts';
 import { fillBundle } from '../session/bundle/bundle.ts';
 import { collect, somePath } from './flag-values.ts';
+import { followLatest } from './follow-latest.ts';
 import { lastInvocation } from './report-sources.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
@@ -42,7 +43,7 @@ export const subcommand = new Command('bundle')
   .option('--no-project', 'omit build contexts, mounted files and programs')
   .addHelpText('after', examples)
   .action(async (path: string | undefined, flags: BundleFlags) => {
-    const run = recordedRun(path ?? (await lastFailure()));
+    const run = recordedRun(followLatest(path ?? (await lastFailure())));
     const {
       out: file = `ordeal-${basename(run.path)}.tar.gz`,
       data: withData = false,

@@ -22,6 +22,7 @@ import { remarksOn } from '../report/terminal/remarks.ts';
 import { suiteLine, textReport } from '../report/terminal/terminal.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
 import { redactedReport, writeReportFiles } from '../session/write-report.ts';
+import { followLatest } from './follow-latest.ts';
 import { journalsIn, lastInvocation } from './report-sources.ts';
 import { textWidth, usesColour } from './screen.ts';
 import { describeError } from './failure.ts';
@@ -82,10 +83,10 @@ type Reported = SuiteDecision<Pick<IndexRun, 'verdict' | 'exit' | 'wasRetried' |
 async function reportOn(paths: readonly string[], flags: ReportFlags): Promise<Reported> {
   const last = paths.length === 0 && (await lastInvocation('.ordeal'));
   if (last) return await reportMany(last, { ...flags, out: flags.out ?? '.ordeal/index.html', isOneInvocation: true });
-  const [first = '.ordeal/latest', ...others] = paths;
+  const [first = followLatest('.ordeal/latest'), ...others] = paths.map(followLatest);
   // Another run may become the latest while this one is read.
   if (others.length === 0 && isRun(runDirectory(first))) return await reportRun(realpathSync(first), flags);
-  for (const path of paths) refuseFile(path);
+  for (const path of paths) refuseFile(followLatest(path));
   return await reportMany(await journalsIn([first, ...others]), {
     ...flags,
     out: flags.out ?? join(first, 'index.html'),

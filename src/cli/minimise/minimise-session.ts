@@ -31,6 +31,7 @@ import type { Counts } from '../../session/pool/repeat.ts';
 import { keepShrunk } from '../../session/keep-plan.ts';
 import { shrunkPlan } from '../../session/minimise/shrunk-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
+import { followLatest } from '../follow-latest.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { type ReadingFlags, readingOf } from '../reading.ts';
 import { planLine, scheduleTable } from '../run/run-text.ts';
@@ -52,7 +53,8 @@ export interface MinimiseFlags extends ReadingFlags {
 
 type Limits = Pick<MinimiseOptions, 'signal' | 'budget'>;
 
-export async function minimiseSession(target: string, flags: MinimiseFlags): Promise<ExitCode> {
+export async function minimiseSession(path: string, flags: MinimiseFlags): Promise<ExitCode> {
+  const target = followLatest(path);
   const isRun = statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? target === '.ordeal/latest';
   const unfit = (
     isRun ? (['model', 'consistency', 'checker'] as const) : (['regressions', 'jobs', 'runs'] as const)
