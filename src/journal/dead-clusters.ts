@@ -4,7 +4,8 @@
  */
 import { groupBy } from '../base/group-by.ts';
 import { sum } from '../base/sum.ts';
-import type { Execution } from './execution.ts';
+import { isConclusive } from '../outcome/verdict.ts';
+import { type Execution, workloadKey } from './execution.ts';
 
 /** An episode that the budget ended may have had time for only a few operations. */
 const leastWhenCutShort = 10;
@@ -13,18 +14,22 @@ const leastWhenCutShort = 10;
 export function runsOfDeadClusters(executions: readonly Execution[]): ReadonlySet<Execution> {
   const recorded = executions.filter(({ served, role }) => served !== undefined && role !== 'case');
   const episodes = groupBy(recorded, each => each.alongside ?? each.path ?? each);
-  return new Set([...episodes.values()].filter(isDead).flat());
+  const working = new Set(recorded.filter(({ result }) => isConclusive(result.verdict)).map(workloadKey));
+  // "Not supported" excuses nothing that another cluster of the system has served.
+  const mayNotApply = (each: Execution): boolean =>
+    (each.unsupported ?? []).length > 0 && !working.has(workloadKey(each));
+  return new Set([...episodes.values()].filter(runs => !runs.some(mayNotApply) && isDead(runs)).flat());
 }
 
 /** Every complete run sends requests before its first fault, and after it has healed the last. */
 function isDead(runs: readonly Execution[]): boolean {
-  const isIdle = ({ result, end, unsupported = [] }: Execution): boolean =>
-    result.verdict === 'vacuous' && end === 'complete' && unsupported.length === 0;
+  const isIdle = ({ result, end }: Execution): boolean => result.verdict === 'vacuous' && end === 'complete';
   if (!runs.every(isIdle)) return false;
   const isCutShort = runs.some(each => each.isCutShort);
   if (sum(runs.map(({ operations }) => operations)) < (isCutShort ? leastWhenCutShort : 1)) return false;
   if (runs.every(({ served }) => served === 0)) return true;
-  const rejectsWrites = ({ planned, writes, unanswered }: Execution): boolean =>
-    planned.length === 0 && writes === 0 && unanswered.length > 0;
+  // Faults wait for the first successful write, so those that were only planned explain nothing.
+  const rejectsWrites = ({ begun, writes, unanswered }: Execution): boolean =>
+    begun.length === 0 && writes === 0 && unanswered.length > 0;
   return !isCutShort && runs.every(rejectsWrites);
 }

@@ -106,6 +106,11 @@ export function isTrial({ role }: Purpose): boolean {
   return role === 'probe' || role === 'shrink';
 }
 
+/** The same for the runs of one workload on one system. */
+export function workloadKey({ result }: Execution): string {
+  return `${result.name}\n${result.workload}`;
+}
+
 /** One run of each episode. The workloads of a mix all record the same faults. */
 export function onePerEpisode<E extends Execution>(executions: readonly E[]): readonly E[] {
   return [...new Map(executions.map(each => [each.alongside ?? each.path ?? each, each])).values()];

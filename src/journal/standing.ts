@@ -6,7 +6,7 @@ import { symptomOf } from '../diagnosis/signature.ts';
 import { mostSevere, type SuiteRun } from '../outcome/suite.ts';
 import type { Status } from '../outcome/verdict.ts';
 import { runsOfDeadClusters } from './dead-clusters.ts';
-import { type Execution, isTrial } from './execution.ts';
+import { type Execution, isTrial, workloadKey } from './execution.ts';
 import { supportOf } from './probe.ts';
 
 /** Why an execution does not count. */
@@ -106,10 +106,6 @@ function mayHaveHung(each: Execution): boolean {
   const isOverdue =
     each.contradicted.includes('recovery') && each.violations.every(({ guarantee }) => guarantee !== 'recovery');
   return isOverdue && wasStopped(each) && !hasFailed(each) && !isTrial(each);
-}
-
-function workloadKey({ result }: Execution): string {
-  return `${result.name}\n${result.workload}`;
 }
 
 function sizeKey({ result, nodes }: Execution): string {

@@ -29,10 +29,13 @@ export function instantRun(journal, { name, planned, purpose }, events = {}) {
     tookEffect = true,
     isKilled = false,
     isDead = false,
+    observed = {},
     ...circumstances
   } = events;
   const { plan } = planned;
-  const faults = plan.schedule.map(({ kind }) => ({
+  // No fault begins before a write has succeeded.
+  const begun = observed.writes === 0 ? [] : plan.schedule;
+  const faults = begun.map(({ kind }) => ({
     kind,
     family: familyOf(faultKind(kind)),
     effective: Number(tookEffect),
@@ -64,6 +67,7 @@ export function instantRun(journal, { name, planned, purpose }, events = {}) {
       ...['durability', 'consistency', 'integrity', 'recovery'].map(guarantee => ({ guarantee, count: 1 })),
       ...faults.map(({ family }) => ({ guarantee: 'durability', count: 1, family })),
     ],
+    ...observed,
   };
   const record = { end, problems: [...problems, ...idle], scope, observations };
   const directory = createRunDirectory(journal.out, plan, {
