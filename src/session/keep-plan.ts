@@ -23,6 +23,8 @@ import type { CaseOutcome } from './case.ts';
 
 export type FailingPlan = Plan & { readonly failure: KnownFailure };
 
+type Failure = Pick<CaseOutcome, 'plan' | 'directory' | 'blocking' | 'asExpected'>;
+
 export function failureOfToday(found: Omit<KnownFailure, 'clean' | 'foundOn'>): KnownFailure {
   return { ...found, clean: 0, foundOn: wallTime().slice(0, 'yyyy-mm-dd'.length) };
 }
@@ -31,7 +33,7 @@ export function failureOfToday(found: Omit<KnownFailure, 'clean' | 'foundOn'>): 
  * Returns the function that keeps the failures of one invocation. That returns a line which says where the new plan is or why there is
  * none, since the verdict does not depend on it.
  */
-export function failureKeeper(folder: string): (outcome: CaseOutcome) => string {
+export function failureKeeper(folder: string): (outcome: Failure) => string {
   // A bug that needs no fault shows under all of them, so an invocation keeps one plan for each finding until it is shrunk.
   const kept = new Set<string>();
   return outcome => {
@@ -48,7 +50,7 @@ export function failureKeeper(folder: string): (outcome: CaseOutcome) => string 
 }
 
 /** Keeps the plan of a run's most severe finding, unless an unfixed plan shows it under one of the same faults. Returns the new file, or null. */
-export function keepFailure(folder: string, outcome: CaseOutcome): string | null {
+export function keepFailure(folder: string, outcome: Failure): string | null {
   const [found] = outcome.blocking;
   if (!found || outcome.asExpected || signaturesOf(found).includes(outcome.plan.failure?.signature ?? '')) return null;
   const { signature, title } = found;
@@ -62,7 +64,7 @@ export function keepFailure(folder: string, outcome: CaseOutcome): string | null
 }
 
 /** The plan in memory knows the modules that the one in the file only names. */
-function pastOf({ directory }: CaseOutcome, signature: string): Pick<Plan, 'earlier'> {
+function pastOf({ directory }: Failure, signature: string): Pick<Plan, 'earlier'> {
   if (directory === null) return {};
   const file = findingPlan(runDirectory(directory), signature);
   const earlier = orElse(() => loadPlan({ plan: file }).earlier, undefined);

@@ -63,7 +63,9 @@ export async function planAudits(target: string | undefined, flags: AuditFlags):
     pending.map(each => firstPlans(each, flags.dryRun ? (flags.episodes ?? shownInDryRun) : 1)),
   );
   const first =
-    flags.regressions === undefined ? [] : [await regressionsOf(flags.regressions, shard, file.quarantines)];
+    flags.regressions === undefined
+      ? []
+      : [await regressionsOf(flags.regressions, shard, file.quarantines, flags.resumed)];
   const main = { plans: plans.flat(), ...auditWork(pending, flags) };
   return { works: [...first, main], isSingle: false, seed, configuration: file.written };
 }

@@ -9,6 +9,7 @@ import { countOf } from '../../base/text.ts';
 import { loadQuarantine } from '../../config/quarantine.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { decideJob } from '../../journal/decision.ts';
+import { factsOf } from '../../journal/journal.ts';
 import type { Journal } from '../../journal/schema.ts';
 import { isConclusive, isRoutine } from '../../outcome/verdict.ts';
 import type { CallRun } from '../../report/call/call.ts';
@@ -27,6 +28,7 @@ export async function regressionsOf(
   folder: string,
   { index, count }: Shard,
   quarantines: readonly string[],
+  resumed?: Journal,
 ): Promise<Work> {
   // A mistake in one must show before the runs, not after.
   for (const file of quarantines) loadQuarantine(file, null);
@@ -34,7 +36,8 @@ export async function regressionsOf(
   if (!existsSync(folder))
     process.stderr.write(`the folder ${folder} does not exist yet; it will be created for the first regression plan\n`);
   // By its name alone, because another shard may have added a plan.
-  const own = all.filter(({ name }) => Random.fromSeed(name).integer(1, count) === index);
+  const dealt = all.filter(({ name }) => Random.fromSeed(name).integer(1, count) === index);
+  const own = resumed ? askedOf(resumed, dealt) : dealt;
   return {
     plans: own.map(({ name, planned }) => ({ name, planned, expect: null, sameHistoryAs: null })),
     obligations: own.map(obligationOf),
@@ -44,6 +47,13 @@ export async function regressionsOf(
       if (open.length > 0) await retryAll(open, context);
     },
   };
+}
+
+/** Without the plans that the invocation has saved itself. The journals of format 3 do not say which those are. */
+function askedOf(journal: Journal, regressions: readonly Regression[]): readonly Regression[] {
+  const { obligations } = factsOf(journal);
+  if (obligations.length === 0) return regressions;
+  return regressions.filter(({ name }) => obligations.some(each => each.kind === 'regression' && each.name === name));
 }
 
 /** None once it has failed, or has met an error that a further run would not undo. */
