@@ -31,10 +31,21 @@ export function decideJob(journals: readonly Journal[]): JobDecision {
   const interrupted = states.includes('interrupted');
   const isIncomplete = states.includes('open');
   // What is open may yet be met.
-  const unmet = interrupted || isIncomplete ? [] : blocking(obligations, standings).map(problemOf);
-  const problems = [...unmet, ...deadClusters(standings), ...journals.flatMap(unreadableParts)];
+  const unmet = interrupted || isIncomplete ? [] : blocking(obligations, standings);
+  const hasBailed = journals.some(({ header }) => header.flags?.['bail'] === true) && standings.some(isFailure);
+  const shown = hasBailed ? unmet.map(endedByBail) : unmet;
+  const problems = [...shown.map(problemOf), ...deadClusters(standings), ...journals.flatMap(unreadableParts)];
   const ending = { interrupted, isIncomplete, problems };
   return { ...decideSuite(standings, ending), standings, obligations, ending };
+}
+
+function isFailure({ exit, excuse }: Standing): boolean {
+  return exit === exitCode.fail && excuse === null;
+}
+
+/** It was the failure that left no time, so a larger budget would not help. */
+function endedByBail(obligation: Settled): Settled {
+  return obligation.cause === 'no-time' ? { ...obligation, reason: '--bail ended the audit first' } : obligation;
 }
 
 /** The open obligations that prevent a pass, without those that another one or a skipped run already explains. */

@@ -6,14 +6,19 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { journalsIn, lastInvocation } from '../../../src/cli/report-sources.ts';
+import { openJournal } from '../../../src/cli/run/open-journal.ts';
+import { regressionsOf } from '../../../src/cli/run/regressions.ts';
+import { planRun } from '../../../src/config/plan/plan-run.ts';
 import { readJournal } from '../../../src/journal/file.ts';
 import { journalResult } from '../../../src/report/call/from-journal.ts';
 import { makeIndex } from '../../../src/report/many-runs/many-runs.ts';
 import { labelOfExit } from '../../../src/outcome/verdict.ts';
+import { appendObligations } from '../../../src/session/journal/append.ts';
 import { beginJournal } from '../../../src/session/journal/writer.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { Workplace } from '../../promises/ordeal.ts';
 import { instantAudit, soundEpisode } from './instant-audit.ts';
+import { instantRun, violation } from './instant-run.ts';
 
 const episode = fc.record({
   kinds: fc.subarray(['kill', 'pause']),
@@ -84,6 +89,47 @@ test('an episode whose cluster served nothing prevents a pass, and is named', as
     expect(await reports(out)).toEqual(['vacuous', 'vacuous']);
   });
   await fc.assert(property, { numRuns: fuzzRuns(200, 20) });
+});
+
+test.each([
+  ['rejected every write', { served: 40, writes: 0, unanswered: ['write'], declined: ['write'] }],
+  ['disowned what other clusters served', { writes: 0, unsupported: ['read', 'write'] }],
+])('a cluster that %s prevents a pass, whichever faults were planned for it', async (_, observed) => {
+  for (const kinds of [[], ['kill'], ['kill', 'pause']]) {
+    using place = new Workplace();
+    const episodes = [soundEpisode, { kinds, isDead: true, observed }];
+    expect(journalResult(await instantAudit(place.out, { episodes })), kinds.join()).toMatchObject({
+      exit: 3,
+      problems: [{ reason: expect.stringContaining('lin-kv-1-1') }],
+    });
+  }
+});
+
+test('a resumed audit saves the plan of a run that failed as it was killed, and does not run it', async () => {
+  silenced();
+  using place = new Workplace();
+  const regressions = join(place.out, 'regressions');
+  const header = { command: 'audit', startedAt: new Date().toISOString(), shard: { index: 1, count: 1 } };
+  const killed = beginJournal(place.out, header);
+  appendObligations(killed, [{ kind: 'case', name: 'toy', isNamed: true }]);
+  const planned = await planRun({ workload: 'lin-kv' });
+  const problems = [violation('lost-write', planned.plan)];
+  instantRun(killed, { name: 'toy', planned, purpose: { role: 'episode' } }, { problems, isKilled: true });
+
+  const resumed = await openJournal(header, { out: place.out, regressions, resumed: killed });
+  expect((await regressionsOf(regressions, header.shard, [])).obligations).toMatchObject([
+    { subject: 'lost-write:lin-kv' },
+  ]);
+  expect((await regressionsOf(regressions, header.shard, [], resumed)).obligations).toEqual([]);
+});
+
+test('an audit that --bail ended does not ask for more time', async () => {
+  using place = new Workplace();
+  const journal = await instantAudit(place.out, { episodes: [{ id: 'lost-write' }] });
+  const { out, entries } = journal;
+  const resultWith = flags => journalResult({ out, entries, header: { ...journal.header, flags } });
+  expect(resultWith({})).toMatchObject({ exit: 1, problems: [{ reason: expect.stringContaining('increase --for') }] });
+  expect(resultWith({ bail: true })).toMatchObject({ exit: 1, problems: [{ reason: '--bail ended the audit first' }] });
 });
 
 test('a pass names the episodes that it ignored, and what was named but had no time', async () => {
