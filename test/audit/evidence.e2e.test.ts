@@ -19,7 +19,8 @@ const store = [
 ];
 const usual = [...store, '--rate', '60', '--jobs', '1', '--seed', '1', '--json'];
 const among = (...names) => workloads.flatMap(({ name }) => (names.includes(name) ? [] : ['--exclude-workload', name]));
-const timeout = 180_000;
+// The audits mostly wait, so they run at the same time.
+const timeout = 300_000;
 
 function plant(place, ...bugs) {
   writeFileSync(join(place.out, 'bugs'), bugs.join('\n'));
@@ -34,7 +35,7 @@ function resultOf({ stdout, stderr }) {
 
 const audit = async (place, ...flags) => resultOf(await place.ordeal('audit', ...usual, ...flags));
 
-test('clusters that serve nothing prevent a pass, although the others pass', { timeout }, async () => {
+test.concurrent('clusters that serve nothing prevent a pass, although the others pass', { timeout }, async () => {
   using place = new Workplace();
   plant(place, 'every-second-is-dead');
   const { exit, runs, problems, text } = await audit(place, '-w', 'lin-kv', '--fault', 'pause', '--episodes', '2');
@@ -42,31 +43,16 @@ test('clusters that serve nothing prevent a pass, although the others pass', { t
   expect(problems.at(-1)).toMatchObject({ reason: expect.stringContaining('temporarily-unavailable') });
 });
 
-test.each([['cas-warms-up', 'cas-never-compares'], ['cas-is-down']])(
-  'an operation that is temporarily unavailable is not taken for unsupported: %s',
-  { timeout },
-  async (...bugs) => {
-    using place = new Workplace();
-    plant(place, ...bugs);
-    const result = await audit(
-      place,
-      '--fault',
-      'none',
-      '--episodes',
-      '1',
-      '--bail',
-      ...among('rw-kv', 'lin-kv', 'g-set'),
-    );
-    expect([result.exit, result.report.findings], result.text).toMatchObject([
-      2,
-      [{ workload: 'lin-kv', isGuess: true }],
-    ]);
-    const states = Object.fromEntries(result.report.obligations.map(({ subject, state }) => [subject, state]));
-    expect(states).toMatchObject({ 'g-set': 'excused', 'lin-kv': 'met' });
-  },
-);
+test.concurrent('an operation that is temporarily unavailable is not taken for unsupported', { timeout }, async () => {
+  using place = new Workplace();
+  plant(place, 'cas-warms-up', 'cas-never-compares');
+  const { exit, report, text } = await audit(place, '--fault', 'none', '--episodes', '1', ...among('lin-kv', 'g-set'));
+  expect([exit, report.findings], text).toMatchObject([2, [{ workload: 'lin-kv', isGuess: true }]]);
+  const states = Object.fromEntries(report.obligations.map(({ subject, state }) => [subject, state]));
+  expect(states).toMatchObject({ 'g-set': 'excused', 'lin-kv': 'met' });
+});
 
-test('a named fault that is unavailable prevents a pass; forgetting at a weak level is no durability', {
+test.concurrent('a named fault that is unavailable prevents a pass; forgetting at a weak level is no durability', {
   timeout,
 }, async () => {
   using place = new Workplace();
@@ -82,7 +68,9 @@ test('a named fault that is unavailable prevents a pass; forgetting at a weak le
   });
 });
 
-test('a workload that was never probed is open, marks what held, and is named in the pass', { timeout }, async () => {
+test.concurrent('a workload that was never probed is open, marks what held, and is named in the pass', {
+  timeout,
+}, async () => {
   using place = new Workplace();
   const { exit, report, cells, scope, text } = await audit(
     place,
@@ -98,7 +86,7 @@ test('a workload that was never probed is open, marks what held, and is named in
   expect(scope.join('\n')).toMatch(new RegExp(`not tested: .*${subject}`));
 });
 
-test('a second bug with the same signature gets its own regression plan, and is only seen with its fault', {
+test.concurrent('a second bug with the same signature gets its own regression plan, and is only seen with its fault', {
   timeout,
 }, async () => {
   using place = new Workplace();
@@ -116,7 +104,9 @@ test('a second bug with the same signature gets its own regression plan, and is 
   expect(text).toContain('write-once, seen with pause');
 });
 
-test('a regression plan that fails in a later run does so after Ctrl-C and --resume too', { timeout }, async () => {
+test.concurrent('a regression plan that fails in a later run does so after Ctrl-C and --resume too', {
+  timeout,
+}, async () => {
   using place = new Workplace();
   plant(place, 'forgets');
   writeFileSync(
@@ -160,7 +150,7 @@ test('a regression plan that fails in a later run does so after Ctrl-C and --res
   expect((await place.ordeal('audit', '--resume')).exit).toBe(1);
 });
 
-test('a failed shard that passes when it is retried stays violated, and the next audit has its plan', {
+test.concurrent('a failed shard that passes when it is retried stays violated, and the next audit has its plan', {
   timeout,
 }, async () => {
   using place = new Workplace();

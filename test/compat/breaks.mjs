@@ -33,8 +33,12 @@ export function breaksBetween(before, now) {
   /** How well two members of unions correspond; 0 if not at all, as when they have different tags. */
   function likeness(old, current) {
     if (isPrimitive(old) || isPrimitive(current)) return 0;
-    if (old.generic || current.generic)
-      return Number(old.generic === current.generic && old.of.length === current.of.length);
+    if (old.generic || current.generic) {
+      if (old.generic !== current.generic || old.of.length !== current.of.length) return 0;
+      // A union may have an array of objects and one of numbers.
+      const [left, right] = [old, current].map(({ of }) => of.flatMap(membersOf).some(isPrimitive));
+      return left === right ? 1 : 0.5;
+    }
     if (!before[old].calls !== !now[current].calls) return 0;
     const [fields, others] = [fieldsOf(before[old]), fieldsOf(now[current])];
     const common = [...fields.keys()].filter(name => others.has(name));

@@ -16,6 +16,11 @@ test('the signatures differ from those of each release only where differences.ya
   }
 });
 
+test.each(releases)('%s does not differ from itself', release => {
+  const signatures = readJson(recorded(release, 'signatures.json'));
+  expect(breaksBetween(signatures, signatures)).toEqual([]);
+});
+
 test('the comparison reports breaking changes, and no others', () => {
   const changes = [
     ['(x: string): void', '(x: number): void', '(0) rejects string'],

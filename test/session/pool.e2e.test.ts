@@ -310,16 +310,15 @@ describe('a report counts runs as their call did:', () => {
     decideSuite(indexOfDirectories(findRuns([out])).runs).counted.map(run => run.exit);
 
   test.each([
-    ['is excused by a pass of its own case, also in another shard', 'memory', [0]],
-    ['is not excused by another case of the same system', 'other', [3, 0]],
-  ])('a vacuous one %s', async (_, name, exits) => {
+    ['is excused by a pass of its own case, also in another shard', 'memory', ['read'], [0]],
+    ['is not excused by another case of the same system', 'other', ['read'], [3, 0]],
+    ['is not excused if its cluster served nothing', 'memory', ['read', 'write'], [3, 0]],
+  ])('a vacuous one %s', async (_, name, rejected, exits) => {
     using workplace = new Workplace();
-    const idle = new MemoryStore({
-      open: async options => ({ ...(await new MemoryStore().system.open(options)), connect: async () => refuses }),
-    });
+    const idle = intercepted(({ f }) => (rejected.includes(f) ? { type: 'fail' } : undefined));
     await using first = poolIn(workplace, { out: join(workplace.out, '1') });
     await using second = poolIn(workplace, { out: join(workplace.out, '2') });
-    await first.run({ ...(await idle.planned()), name }, signal);
+    await first.run({ ...(await idle.planned({ liveness: 'waived' })), name }, signal);
     await runOn(second, new MemoryStore());
     expect(exitsIn(workplace)).toEqual(exits);
   });

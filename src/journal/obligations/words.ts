@@ -13,7 +13,7 @@ export function problemOf(obligation: Settled): SuiteProblem {
 }
 
 function titleOf({ kind, subject, cause }: Settled): string {
-  if (kind === 'any-fault') return 'No fault was tested';
+  if (kind === 'any-fault') return 'No fault took effect';
   if (kind === 'workload') return `The workload ${subject} tested nothing`;
   if (kind !== 'fault') return 'A regression plan is unfinished';
   return cause === 'unavailable' ? `The fault ${subject} is unavailable` : `The fault ${subject} never worked`;
