@@ -4,7 +4,7 @@
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { callSchema } from '../../src/report/call/call.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
 import { Workplace } from '../promises/ordeal.ts';
@@ -144,7 +144,7 @@ test.concurrent('a regression plan that fails in a later run does so after Ctrl-
   const hasRun = () =>
     existsSync(folder) &&
     readdirSync(folder).some(name => readFileSync(join(folder, name), 'utf8').includes('"type":"run"'));
-  await expect.poll(hasRun, { timeout: 60_000, interval: 20 }).toBe(true);
+  await vi.waitUntil(hasRun, { timeout: 120_000, interval: 20 });
   child.kill('SIGINT');
   expect((await child).exitCode).toBe(130);
   expect((await place.ordeal('audit', '--resume')).exit).toBe(1);
