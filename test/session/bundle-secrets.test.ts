@@ -91,6 +91,9 @@ const plain = [
   value => `SET PASSWORD FOR app = '${value}';`,
   value => `app:${value}@(db:3306)/app`,
   value => `DB_PW=${value}`,
+  value => `DB_PASSWORD_ADMIN=${value}`,
+  value => `db:\n  password:\n    ${value}\n  port: 1`,
+  value => `port 1\ndb.password ${value}\n`,
 ];
 const wrappers = [
   text => `{"setup": ${json(text)}, "next": 1}`,
@@ -196,6 +199,12 @@ test.each([
   ['README.md', '    psql postgres://app:%@db/app'],
 ])('%s has a credential in %j', (path, text) => {
   expect(secretsInFile(path, text.replace('%', head + tail))).toMatchObject([{ value: head + tail }]);
+});
+
+test.each(['https://%@example.com/kv.git', 'https://example.com/blob?sp=r&sig=%&se=1'])('%s has a token', url => {
+  const token = `${head}0123456789abcdef${tail}`;
+  expect(secretsInFile('kv.sh', url.replace('%', token))).toMatchObject([{ value: token }]);
+  expect(withoutPrintedSecrets(url.replace('%', token))).not.toContain(token);
 });
 
 test('a credential that only a log has is removed from its line', () => {

@@ -15,8 +15,11 @@ export const secretName = [
   '(?:api|access|account|secret|master|admin|auth|private|encryption|signing|licen[cs]e)[-_.]?key',
 ].join('|');
 
+/** Whose credential it is, as in `DB_PASSWORD_ADMIN`. Other endings, such as `_FILE` or `_POLICY`, name something else. */
+const owner = '[-_.](?:admin|root|app|primary|replica|prod|production|staging|dev|test|old|new)';
+
 /** Also names that often select a method, which `isCredential` tells by the value. */
-const settingName = String.raw`(?:${secretName}|(?<![a-z])(?:pwd|pass|auth))(?:_?\d+)?`;
+const settingName = String.raw`(?:${secretName}|(?<![a-z])(?:pwd|pass|auth))(?:${owner})?(?:_?\d+)?`;
 const inName = new RegExp(`${settingName}$`, 'i');
 
 const doubleQuoted = String.raw`"(?<double>(?:\\.|""|[^"\\\n\0])+)"`;
@@ -54,6 +57,8 @@ const syntaxes: readonly (readonly [name: string, pattern: RegExp])[] = [
   // YAML, INI and properties.
   ['', pattern(String.raw`^[ \t-]*${named}(?:[ \t]*:|[ \t]+=)[ \t]*(?<whole>[^\s"'](?:(?! #)[^\n\r\0])*)`)],
   ['', pattern(String.raw`${named}:[ \t]*[|>][+-]?\r?\n[ \t]+(?<whole>[^\r\n]+)`)],
+  ['', pattern(String.raw`${named}:[ \t]*\r?\n[ \t]+(?:${quoted}|(?<whole>[^\s"'#[{-][^\s:]*))[ \t]*\r?$`)],
+  ['', pattern(String.raw`^[ \t]*(?=\w+\.)${named}[ \t]+(?![=:])${bare}[ \t]*\r?$`)],
   ['', pattern(String.raw`<${named}(?: [^<>\n]*)?>(?:<!\[CDATA\[(?<data>[^\n]+?)\]\]>|(?<whole>[^<\n]+))</`)],
   // The name is itself a value, as in Kubernetes, Spring and Hadoop.
   [
@@ -93,6 +98,9 @@ const syntaxes: readonly (readonly [name: string, pattern: RegExp])[] = [
   ['URL_PASSWORD', pattern(String.raw`://[^\s\0/:@"]*:(?<whole>[^\s\0/"]+)@`)],
   // A password in base64 may have a slash that nobody escaped.
   ['URL_PASSWORD', pattern(String.raw`://[\w.-]*:(?!\d+/)(?<whole>[\w+/=-]+)@`)],
+  // A token in place of the user, and the signature of a signed URL.
+  ['URL_TOKEN', pattern(String.raw`\b(?:https?|nats)://(?<whole>[\w-]{20,})@`)],
+  ['URL_SIGNATURE', pattern(String.raw`[?&](?:sig|x-amz-signature)=(?<whole>[\w%+/=-]{20,})`)],
   // Go's MySQL driver, and Oracle.
   [
     'DSN_PASSWORD',

@@ -58,7 +58,7 @@ export function secretsInFile(path: string, text: string): readonly Secret[] {
 
 /** Most lines of a log have none of these, and need no closer look. */
 const mayIntroduce = new RegExp(
-  String.raw`${secretName}|pass|pwd|auth|identified|cookie|key:|@|>|-[apuw]\b|\s-p|gh[pousr]_|_pat_|glpat-|xox|sk_live_|hvs\.|npm_|eyJ`,
+  String.raw`${secretName}|pass|pwd|auth|identified|cookie|sig=|signature=|key:|@|>|-[apuw]\b|\s-p|gh[pousr]_|_pat_|glpat-|xox|sk_live_|hvs\.|npm_|eyJ`,
   'i',
 );
 
