@@ -18,9 +18,12 @@ describe('--bail', () => {
     const flags = ['--bug', 'stale-read', '--time-limit', '120s', '--seed', '1', '--bail'];
     const { exit, stdout, stderr } = await workplace.ordeal('run', 'toy', ...flags);
     expect(exit, stdout).toBe(1);
-    expect(stderr).toMatch(/read -> \S+ on key \d+ is not linearizable \(#\d+, event \d+\): stopping the run/);
+    // A stale node returns an old value, or refuses a cas because of one.
+    const alarm = /(read|cas)[\w ]* -> \S+ on key \d+ is not linearizable \(#\d+, event \d+\): stopping the run/;
+    expect(stderr).toMatch(alarm);
+    const f = alarm.exec(stderr)?.[1];
     expect(stdout).toContain('not linearizable');
-    expect(stdout).toContain('ended early: read');
+    expect(stdout).toContain(`ended early: ${f}`);
 
     const { facts, results } = workplace.json('verdict.json') as { facts: RunFacts; results: CheckResult[] };
     expect(facts).toMatchObject({ errors: [], crashed: null, interrupted: false });
@@ -33,7 +36,7 @@ describe('--bail', () => {
     const index = Number(/event (\d+)\)/.exec(facts.endedEarly ?? '')?.[1]);
     const culprit = [...history.operations].find(operation => operation.return === index);
     const healed = history.phases.find(({ name }) => name === 'heal');
-    expect(culprit?.f).toBe('read');
+    expect(culprit?.f).toBe(f);
     const { schedule } = workplace.json('plan.json') as { schedule: unknown[] };
     expect(history.faults.length).toBeLessThan(schedule.length);
     // Clients stop at the alarm, so only a few of the planned faults begin after the wrong answer.
