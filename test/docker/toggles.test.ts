@@ -6,7 +6,8 @@
  * reproduces all as well.
  *
  * A failing case must not need a busy host. Hold its window open with a fault (see `toggle-faults/`), or let clients overlap with `rate: 0`.
- * If neither is possible, give the reason in a line `# Probabilistic: ...`. Such a toggle is never drawn, and may miss its finding.
+ * If neither is possible, give the reason in a line `# Probabilistic: ...`. Such a toggle is never drawn. It may miss its finding,
+ * which is printed; its safe case must pass all the same.
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -49,8 +50,11 @@ const longestMs = 600_000;
 
 test.each(drawn(toggles, { count: 1, named }))('%s', { timeout: longestMs }, async file => {
   using workplace = new Workplace();
-  const result = await workplace.ordeal('run', join(folder, file));
-  expect(result.exit, result.stdout + result.stderr).toBe(0);
+  const { exit, stdout, stderr } = await workplace.ordeal('run', join(folder, file), '--json');
+  const surprises = JSON.parse(stdout).runs.filter(({ asExpected }) => !asExpected);
+  const isMiss = surprises.length > 0 && surprises.every(({ verdict }) => verdict === 'pass');
+  if (isMiss && isProbabilistic(file)) console.warn(`${file} missed its finding this time`);
+  else expect(exit, stderr).toBe(0);
 });
 
 function pairIn(file: string): Pair {
