@@ -56,7 +56,7 @@ function cellText(cell: AuditCell): string {
 function legendOf({ cells }: AuditReport): readonly string[] {
   const lines = [
     cells.some(({ state, verified }) => state === 'held' && verified) &&
-      'counts: writes read back, responses checked (twice), replicas compared, nodes that recovered',
+      'counts: writes read back, responses checked for consistency and for integrity, replicas compared, nodes recovered',
     cells.some(({ isSeenWith }) => isSeenWith) &&
       'seen with: violated, but no replay has shown that these faults are needed',
     cells.some(({ isCutShort }) => isCutShort) && '* cut short; see the notes below',
