@@ -35,7 +35,7 @@ const entryPoints = {
   models: 'src/model/catalogue.ts',
   vitest: 'src/vitest.ts',
   'fast-check': 'src/fast-check.ts',
-  pg: 'src/application/record.ts',
+  pg: 'src/pg-recorder/record.ts',
 };
 
 /** Features that are not used here: dockerode's BuildKit sessions and its ssh without the `ssh` command, and Zod's translations. */

@@ -37,9 +37,9 @@ export { modelByName, models } from './model/catalogue.ts';
  */
 
 export { judge, readHistory } from './legacy/histories.ts';
-export type { JudgeRequest } from './judge/judge.ts';
-export type { Judgement } from './judge/judging.ts';
-export type { JudgeOptions } from './judge/workers.ts';
+export type { JudgeRequest } from './check-runner/judge.ts';
+export type { Judgement } from './check-runner/judging.ts';
+export type { JudgeOptions } from './check-runner/workers.ts';
 
 /**
  * Run a system through faults, and judge what happened. This is what `ordeal run` does, and the choices have the names of
@@ -56,10 +56,10 @@ export type { JudgeOptions } from './judge/workers.ts';
 
 export { planRun } from './config/plan/plan-run.ts';
 export type { RunRequest } from './config/request.ts';
-export type { Verdict } from './outcome/verdict.ts';
+export type { Verdict } from './verdict/verdict.ts';
 export type { Plan, PlannedRun } from './run/plan.ts';
-export { runAndJudge } from './session/run-and-judge.ts';
-export type { FinishedRun, SessionOptions } from './session/session.ts';
+export { runAndJudge } from './orchestrator/run-and-judge.ts';
+export type { FinishedRun, SessionOptions } from './orchestrator/session.ts';
 
 /**
  * Write a configuration as a program, for `ordeal run ordeal.config.js`. It has the keys of the YAML file, and your own objects
@@ -228,7 +228,7 @@ export type { Capability, LinkRule, Network, Node, ProcessControl } from './runt
 export type { SystemChoice } from './system/system.ts';
 
 // The single steps of a run, with the arguments and results of 0.1.0. New programs use `planRun` and `runAndJudge`.
-export { checkerByName, checkers } from './analysis/catalogue.ts';
+export { checkerByName, checkers } from './check-catalogue/catalogue.ts';
 export { Recorder } from './history/record/recorder.ts';
 export { ednLines } from './history/write/edn.ts';
 export { formats, historyFromEvents } from './legacy/histories.ts';

@@ -13,15 +13,15 @@ import { OrdealError, withHintInMessage } from './base/errors.ts';
 import { sum } from './base/sum.ts';
 import { safeForTerminal } from './base/terminal-text.ts';
 import { type SimpleEvent, wholeHistory } from './checker/check.ts';
-import { recordOf } from './outcome/problems.ts';
-import { decideRun } from './outcome/run.ts';
+import { recordOf } from './verdict/problems.ts';
+import { decideRun } from './verdict/run.ts';
 import type { History } from './history/history.ts';
-import { judgeInMemory } from './judge/judge.ts';
-import type { Judgement } from './judge/judging.ts';
+import { judgeInMemory } from './check-runner/judge.ts';
+import type { Judgement } from './check-runner/judging.ts';
 import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
 import { storePromises } from './config/store-promises.ts';
-import { asUserMeans } from './session/judge-file.ts';
+import { asUserMeans } from './orchestrator/judge-file.ts';
 import { isStuckInFinalReads, withExpectedVisibility } from './simulation/expectations.ts';
 
 interface WithModel {

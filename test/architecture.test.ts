@@ -28,7 +28,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     mayImport: ['base', 'history', 'model', 'generator', 'checker', 'runtime'],
     why: 'a workload is pure: it describes operations and checks their results',
   },
-  analysis: {
+  'check-catalogue': {
     mayImport: ['base', 'history', 'model', 'checker', 'workloads'],
     why: 'an analysis is pure: it needs only a history and the traits of its workload',
   },
@@ -40,7 +40,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     mayImport: ['base', 'history', 'generator', 'checker', 'workloads', 'runtime', 'client', 'system', 'run'],
     why: 'a simulation records with the phases of a run, and does not know how it will be judged',
   },
-  application: {
+  'pg-recorder': {
     mayImport: ['base', 'history'],
     why: 'a recording runs inside of the application, and loads as little as possible there',
   },
@@ -48,8 +48,8 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     mayImport: ['base', 'history', 'workloads', 'runtime', 'fault', 'client', 'system'],
     why: 'faults, clients and systems act on a cluster and never judge',
   }),
-  judge: {
-    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads', 'analysis', 'diagnosis'],
+  'check-runner': {
+    mayImport: ['base', 'history', 'model', 'generator', 'checker', 'workloads', 'check-catalogue', 'diagnosis'],
     why: 'a judgement depends on the history, not on the run that recorded it',
   },
   run: {
@@ -68,7 +68,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     ],
     why: 'a run does not know how it will be judged or reported',
   },
-  ...each(['outcome', 'journal', 'report'], {
+  ...each(['verdict', 'journal', 'report'], {
     mayImport: [
       'base',
       'history',
@@ -76,17 +76,17 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
       'generator',
       'checker',
       'workloads',
-      'analysis',
+      'check-catalogue',
       'diagnosis',
       'runtime',
-      'judge',
+      'check-runner',
       'run',
-      'outcome',
+      'verdict',
       'journal',
     ],
     why: 'a verdict and a report are functions of what was recorded',
   }),
-  ...each(['config', 'session', 'audit', 'cli', 'legacy', 'index.ts', 'vitest.ts', 'fast-check.ts'], {
+  ...each(['config', 'orchestrator', 'audit', 'cli', 'legacy', 'index.ts', 'vitest.ts', 'fast-check.ts'], {
     mayImport: ['*'],
     why: 'the highest layer puts everything together',
   }),
@@ -104,18 +104,18 @@ const machine: Readonly<Record<string, readonly string[]>> = {
   'node:dgram': ['runtime'],
   'node:net': ['history', 'runtime', 'client', 'system'],
   'node:http': ['runtime', 'client', 'system'],
-  'node:worker_threads': ['checker', 'runtime', 'judge'],
+  'node:worker_threads': ['checker', 'runtime', 'check-runner'],
   'node:fs': [
     'base',
     'history',
-    'application',
+    'pg-recorder',
     'runtime',
     'system',
     'run',
     'journal',
     'report',
     'config',
-    'session',
+    'orchestrator',
     'cli',
   ],
 };
@@ -165,10 +165,10 @@ describe('the architecture', () => {
 
   test('reports and verdicts take only types and the paths of its files from a run, so that a report opens quickly', () => {
     const offences = files
-      .filter(({ folder }) => ['outcome', 'journal', 'report'].includes(folder))
+      .filter(({ folder }) => ['verdict', 'journal', 'report'].includes(folder))
       .flatMap(({ path, imports }) =>
         imports
-          .filter(({ target, isTypeOnly }) => /^(run|judge|runtime)\//.test(target) && !isTypeOnly)
+          .filter(({ target, isTypeOnly }) => /^(run|check-runner|runtime)\//.test(target) && !isTypeOnly)
           .filter(({ target }) => target !== 'run/run-directory.ts')
           .map(({ target }) => `${path} imports more than types from ${target}`),
       );
@@ -176,7 +176,7 @@ describe('the architecture', () => {
   });
 
   test('check loads no library but its flag parser, and nothing that runs a cluster', () => {
-    const loaded = new Set(['cli/check/main.ts', 'cli/check/check-session.ts', 'judge/worker.ts']);
+    const loaded = new Set(['cli/check/main.ts', 'cli/check/check-session.ts', 'check-runner/worker.ts']);
     const forbidden = /^(client|system|fault|runtime|run|simulation)\/|^(?!node:|commander$|.*\.ts$)/;
     const offences: string[] = [];
     for (const path of loaded) {
@@ -190,21 +190,21 @@ describe('the architecture', () => {
     expect(offences).toEqual([]);
   });
 
-  test('session and cli act on decisions, and neither compare nor choose a verdict', () => {
+  test('orchestrator and cli act on decisions, and neither compare nor choose a verdict', () => {
     const verdict = "'(pass|fail|error|unknown|vacuous|limit|not run|interrupted)'";
     const compared = new RegExp(
       `\\b(verdict|got)\\)? [=!]== ${verdict}|${verdict}\\]\\.includes|verdict: (?!'not run')${verdict}`,
     );
-    expect(linesWith(compared).filter(line => /^(session|audit|cli)\//.test(line))).toEqual([]);
+    expect(linesWith(compared).filter(line => /^(orchestrator|audit|cli)\//.test(line))).toEqual([]);
     // `client` and `replay` test a program, and have no run to decide.
     const exits = linesWith(/exitCode\.(fail|vacuous|limit)\b/);
-    expect(exits.filter(line => !/^(outcome\/|journal\/|cli\/(client|replay)\.ts)/.test(line))).toEqual([]);
+    expect(exits.filter(line => !/^(verdict\/|journal\/|cli\/(client|replay)\.ts)/.test(line))).toEqual([]);
   });
 
-  test('the outcome depends on no clock, and config does not import report', () => {
+  test('the verdict depends on no clock, and config does not import report', () => {
     const importers = (from, pattern) =>
       files.filter(({ folder, imports }) => folder === from && imports.some(({ target }) => pattern.test(target)));
-    const offences = [...importers('outcome', /^(base\/time|node:|report\/)/), ...importers('config', /^report\//)];
+    const offences = [...importers('verdict', /^(base\/time|node:|report\/)/), ...importers('config', /^report\//)];
     expect(offences.map(({ path }) => path)).toEqual([]);
   });
 
@@ -230,7 +230,7 @@ describe('the architecture', () => {
 
   test('what writes a file hides secrets, or has a reason why there are none', () => {
     const withoutSecrets: Readonly<Record<string, string>> = {
-      'application/recording-file.ts': 'runs in the process of the application, which has no configuration of ours',
+      'pg-recorder/recording-file.ts': 'runs in the process of the application, which has no configuration of ours',
       'cli/code-cache.ts': 'our own bytecode',
       'cli/convert.ts': 'made from a history, in which they are hidden',
       'cli/record.ts': 'an empty file',
@@ -242,12 +242,12 @@ describe('the architecture', () => {
       'runtime/node-records.ts': 'times and sizes',
       'runtime/processes/process-log.ts':
         'a node writes it itself, and takes nothing from the environment by configuration',
-      'session/bundle/archive.ts': 'packs files in which they are hidden',
-      'session/bundle/bundle.ts': 'passes every text through session/evidence/redaction.ts',
-      'session/bundle/restore-script.ts': 'the text of a script, with only the names of variables',
-      'session/early-violations.ts': 'copies a part of a history, in which they are hidden',
-      'session/judge-stream.ts': 'keeps a copy of what the user gave it',
-      'session/pool/cluster-share.ts': 'copies logs, in which they are hidden',
+      'orchestrator/bundle/archive.ts': 'packs files in which they are hidden',
+      'orchestrator/bundle/bundle.ts': 'passes every text through orchestrator/evidence/redaction.ts',
+      'orchestrator/bundle/restore-script.ts': 'the text of a script, with only the names of variables',
+      'orchestrator/early-violations.ts': 'copies a part of a history, in which they are hidden',
+      'orchestrator/judge-stream.ts': 'keeps a copy of what the user gave it',
+      'orchestrator/pool/cluster-share.ts': 'copies logs, in which they are hidden',
       'system/shared/ledger.ts': 'receives the system with variable names in place of its secrets',
       'system/toy/journal.ts': 'the data of a node, which does not outlive the run',
     };
@@ -256,7 +256,7 @@ describe('the architecture', () => {
     );
     const hides = /^base\/secrets\//;
     const careless = writers.filter(({ imports }) => !imports.some(({ target }) => hides.test(target)));
-    expect(careless.map(({ path }) => path).toSorted()).toEqual(Object.keys(withoutSecrets));
+    expect(careless.map(({ path }) => path).toSorted()).toEqual(Object.keys(withoutSecrets).toSorted());
   });
 
   test('a plan is written without its password, or as it was read', () => {
@@ -266,7 +266,7 @@ describe('the architecture', () => {
   test('only the files in the ownership table destroy anything', () => {
     const page = readFileSync(join(source, '../docs/contributing/architecture.md'), 'utf8');
     const table = /^## Ownership$(.*?)^## /ms.exec(page)?.[1] ?? '';
-    const listed = Array.from(table.matchAll(/`(\w+\/[\w./-]+)`/g), ([, path = '']) => path);
+    const listed = Array.from(table.matchAll(/`([\w-]+\/[\w./-]+)`/g), ([, path = '']) => path);
     const anywhere = /\b(rm|rmdir|unlink)(Sync)?\(|\b(fsfreeze|losetup|mkfs|umount|ioctl|pkill|killall)\b/;
     const inRuntime = /\brm -|-delete\b|\bkill -|nft delete|\.remove\([{)]|container\.(kill|pause|stop|update)\(/;
     const acts = [...linesWith(anywhere), ...linesWith(inRuntime).filter(line => line.startsWith('runtime/'))];

@@ -6,7 +6,7 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test } from 'vitest';
-import { checkerByName } from '../src/analysis/catalogue.ts';
+import { checkerByName } from '../src/check-catalogue/catalogue.ts';
 import { defaultBudget } from '../src/checker/checker.ts';
 import { workloadByName } from '../src/workloads/catalogue.ts';
 import { readHistory } from '../src/history/read/read.ts';

@@ -3,7 +3,7 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { parse } from 'yaml';
-import { isNamedBy } from '../../build/outcome/policy.js';
+import { isNamedBy } from '../../build/verdict/policy.js';
 import { subjectOf } from '../../build/audit/subject.js';
 import { storeOf, toyBugs } from '../../build/system/toy/bugs.js';
 import { allPairs } from '../pairs/pairs.mjs';

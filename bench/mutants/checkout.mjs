@@ -30,22 +30,22 @@ const overrides = {
     'export const makePlan = (request, ...rest) => real.makePlan({ ...request, rate: request.rate ?? 30 }, ...rest);',
   'config/nemesis/nemesis.ts': memoized('nemesisByName'),
   'fault/kinds/catalogue.ts': memoized('faultKind'),
-  'judge/judge.ts': `
+  'check-runner/judge.ts': `
     import { judgementOf, judging } from './judging.ts';
     export async function judge(request) {
       const { task, checkerByName } = real.taskOf(request);
       return judgementOf(judging({ ...task, budget: { ...task.budget, states: 200_000, threads: 1 } }, checkerByName));
     }`,
-  'session/pool/machine-load.ts': `
+  'orchestrator/pool/machine-load.ts': `
     const idle = { busyMs: 0, idleMs: 0, lateMs: 0, standstills: 0, thread: null, availableBytes: 2 ** 40 };
     export const loadMeter = clock => ({ sample: () => ({ ...idle, timeMs: clock.now() / 1e6 }), [Symbol.dispose]() {} });`,
-  'session/write-report.ts': `
+  'orchestrator/write-report.ts': `
     export function writeReport(directory, judged) {
       const { verdict, judgement: { header, faults } } = judged;
       hooks.onRun({ ...verdict, workload: header.workload, kinds: faults.map(({ fault }) => fault.kind) });
       return real.writeReport(directory, judged, true);
     }`,
-  'session/write-verdict.ts': `
+  'orchestrator/write-verdict.ts': `
     export function decideWithoutHistory(...given) {
       const decision = real.decideWithoutHistory(...given);
       hooks.onRun({ ...decision.verdict, end: decision.end, kinds: [] });

@@ -5,7 +5,7 @@
 import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
-import { isNamedBy } from '../../build/outcome/policy.js';
+import { isNamedBy } from '../../build/verdict/policy.js';
 
 const folder = new URL('./', import.meta.url);
 

@@ -4,7 +4,7 @@
 import { symptomOf } from '../diagnosis/signature.ts';
 import type { Execution, Sighting } from '../journal/execution.ts';
 import { supportOf } from '../journal/probe.ts';
-import { isConclusive, isRoutine } from '../outcome/verdict.ts';
+import { isConclusive, isRoutine } from '../verdict/verdict.ts';
 import { explains } from '../report/audit/findings.ts';
 import type { Planner } from './planner/planner.ts';
 import type { Region } from './planner/region.ts';

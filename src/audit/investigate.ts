@@ -10,10 +10,10 @@ import { planSize } from '../journal/plan-size.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { runDirectory, writeJson } from '../run/run-directory.ts';
 import { storedPlan } from '../run/saved-password.ts';
-import type { JournalWriter } from '../session/journal/writer.ts';
-import { type MinimiseOptions, minimisePlan } from '../session/minimise/minimise-plan.ts';
-import type { FailingPlan } from '../session/keep-plan.ts';
-import { shrunkPlan } from '../session/minimise/shrunk-plan.ts';
+import type { JournalWriter } from '../orchestrator/journal/writer.ts';
+import { type MinimiseOptions, minimisePlan } from '../orchestrator/minimise/minimise-plan.ts';
+import type { FailingPlan } from '../orchestrator/keep-plan.ts';
+import { shrunkPlan } from '../orchestrator/minimise/shrunk-plan.ts';
 
 export interface Lead {
   readonly planned: PlannedRun;

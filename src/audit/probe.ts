@@ -6,8 +6,8 @@ import type { Execution } from '../journal/execution.ts';
 import { supportInWords, supportOf } from '../journal/probe.ts';
 import { entriesOfType, type Journal } from '../journal/schema.ts';
 import type { PlannedRun } from '../run/plan.ts';
-import type { CaseOutcome } from '../session/case.ts';
-import type { Pool } from '../session/pool/pool.ts';
+import type { CaseOutcome } from '../orchestrator/case.ts';
+import type { Pool } from '../orchestrator/pool/pool.ts';
 
 export interface ProbeOptions {
   /** Of the audited system. */

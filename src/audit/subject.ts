@@ -10,7 +10,7 @@ import { planRun } from '../config/plan/plan-run.ts';
 import type { RunRequest } from '../config/request.ts';
 import { storePromises } from '../config/store-promises.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
-import { auditNemesis } from '../outcome/quarantine.ts';
+import { auditNemesis } from '../verdict/quarantine.ts';
 import { mixOf } from '../run/mix/mix-plan.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { descriptionOf } from '../system/catalogue.ts';

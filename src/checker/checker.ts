@@ -1,6 +1,6 @@
 /**
  * A checker takes a history and returns a verdict with its evidence. It is pure; a large history is judged in a worker thread
- * (see `judge/`).
+ * (see `check-runner/`).
  *
  * `unknown` never counts as a pass. An `invalid` always comes with at least one anomaly that a person can check by hand.
  */

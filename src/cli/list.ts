@@ -3,7 +3,7 @@
  */
 import { Argument, Command } from 'commander';
 import { wrap } from '../base/text.ts';
-import { checkers } from '../analysis/catalogue.ts';
+import { checkers } from '../check-catalogue/catalogue.ts';
 import { consistencies } from '../checker/consistency/levels.ts';
 import { violations, violationTitle } from '../checker/violations.ts';
 import { storePromises } from '../config/store-promises.ts';
@@ -11,7 +11,7 @@ import { listNemeses } from '../config/nemesis/nemesis.ts';
 import { protocols } from '../client/catalogue.ts';
 import { settingLines } from '../client/protocol.ts';
 import { faultKinds } from '../fault/kinds/catalogue.ts';
-import { metricsOf } from '../outcome/thresholds.ts';
+import { metricsOf } from '../verdict/thresholds.ts';
 import { workloads } from '../workloads/catalogue.ts';
 import { models } from '../model/catalogue.ts';
 import { runnableWith } from '../run/carried-out.ts';

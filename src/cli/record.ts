@@ -8,12 +8,12 @@ import { existsSync, lstatSync, realpathSync, renameSync, rmSync, statSync, writ
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
-import { sealOf } from '../application/recording-file.ts';
+import { sealOf } from '../pg-recorder/recording-file.ts';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { compiledFile } from '../base/package-files.ts';
 import { shellWord } from '../base/text.ts';
 import { noticeSignals } from '../base/time.ts';
-import { decideSuite, recordingExit } from '../outcome/suite.ts';
+import { decideSuite, recordingExit } from '../verdict/suite.ts';
 import { makeFolder } from '../run/make-folder.ts';
 import { endingSignals } from '../base/ending.ts';
 import { type ForegroundEnding, runInForeground } from '../runtime/processes/foreground.ts';
@@ -45,7 +45,7 @@ async function record(command: readonly string[], out: string): Promise<number> 
   if (out === '' || out.endsWith('/') || found?.isFile() === false) throw notAFile(out);
   const file = found ? realpathSync(out) : out;
   const own = resolve(`${file}.${randomBytes(4).toString('hex')}.part`);
-  const recorder = pathToFileURL(compiledFile('application/record.js')).href;
+  const recorder = pathToFileURL(compiledFile('pg-recorder/record.js')).href;
   // No signal may end the process while it has files of its own, as between the command and the judging.
   let isSignalled = false;
   const onSignal = () => (isSignalled = true);

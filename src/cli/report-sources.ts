@@ -126,10 +126,10 @@ async function withUnfinishedRuns(journal: StoredJournal): Promise<StoredJournal
   const isOpen = stateOf(journal) === 'open';
   const unfinished = unfinishedRuns(journal).filter(({ path }) => isOpen || existsSync(join(journal.out, path)));
   if (unfinished.length === 0) return journal;
-  const { writerState } = await import('../session/journal/writer.ts');
+  const { writerState } = await import('../orchestrator/journal/writer.ts');
   if (isOpen && (await writerState(journal)) === 'alive') return journal;
   // Loads faults and systems, which no other report needs.
-  const { judgeKilledRuns } = await import('../session/journal/killed-runs.ts');
+  const { judgeKilledRuns } = await import('../orchestrator/journal/killed-runs.ts');
   await judgeKilledRuns(journal, error => warn(describeError(error)));
   const entries = unfinished.map(start =>
     recoveredEntry(start, readOutcome(runDirectory(join(journal.out, start.path)))),

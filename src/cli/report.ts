@@ -11,7 +11,7 @@ import { shellWord } from '../base/text.ts';
 import { journalsOfLooseRuns } from '../journal/directories/as-journals.ts';
 import { findingPlan } from '../journal/finding-plan.ts';
 import type { Journal } from '../journal/schema.ts';
-import { decideSuite, type SuiteDecision } from '../outcome/suite.ts';
+import { decideSuite, type SuiteDecision } from '../verdict/suite.ts';
 import { runAgain } from '../report/commands.ts';
 import { makeIndex, writeIndex } from '../report/many-runs/many-runs.ts';
 import type { IndexRun } from '../report/many-runs/data.ts';
@@ -21,7 +21,7 @@ import { citedOperations, readRun, type RecordedRun, titleOf, writePage } from '
 import { remarksOn } from '../report/terminal/remarks.ts';
 import { suiteLine, textReport } from '../report/terminal/terminal.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
-import { redactedReport, writeReportFiles } from '../session/write-report.ts';
+import { redactedReport, writeReportFiles } from '../orchestrator/write-report.ts';
 import { followLatest } from './follow-latest.ts';
 import { journalsIn, lastInvocation } from './report-sources.ts';
 import { textWidth, usesColour } from './screen.ts';
@@ -181,7 +181,7 @@ async function readOrJudge(directory: RunDirectory): Promise<RecordedRun> {
   if (!existsSync(directory.verdict)) {
     process.stderr.write(`${shownPath(directory.path)}: no verdict yet, checking the recorded history\n`);
     // Loads faults and systems, which no other report needs.
-    const { judgeKilledRun } = await import('../session/judge-run.ts');
+    const { judgeKilledRun } = await import('../orchestrator/judge-run.ts');
     await judgeKilledRun(directory);
   }
   return readRun(directory);

@@ -4,11 +4,11 @@
 import { nearest, suggestion } from '../base/by-name.ts';
 import { isJsonObject } from '../base/json-object.ts';
 import { enumerate } from '../base/text.ts';
-import { checkers } from '../analysis/catalogue.ts';
+import { checkers } from '../check-catalogue/catalogue.ts';
 import { findingIds, nodeDied } from '../checker/violations.ts';
-import { abbreviates, isUsualSpelling } from '../outcome/old-names.ts';
-import type { CaseExpectation } from '../outcome/policy.ts';
-import { type RunVerdict, runVerdicts } from '../outcome/verdict.ts';
+import { abbreviates, isUsualSpelling } from '../verdict/old-names.ts';
+import type { CaseExpectation } from '../verdict/policy.ts';
+import { type RunVerdict, runVerdicts } from '../verdict/verdict.ts';
 import { override, type RunRequest } from './request.ts';
 import type { FileContext } from './file-context.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';

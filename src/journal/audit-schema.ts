@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { findingStatuses } from './execution.ts';
-import { claimsSchema } from '../outcome/schemas.ts';
+import { claimsSchema } from '../verdict/schemas.ts';
 import { incidentSchema, leadsSchema } from './leads-schema.ts';
 import { settledSchema } from './obligations/obligation.ts';
 

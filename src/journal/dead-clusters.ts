@@ -4,7 +4,7 @@
  */
 import { groupBy } from '../base/group-by.ts';
 import { sum } from '../base/sum.ts';
-import { isConclusive } from '../outcome/verdict.ts';
+import { isConclusive } from '../verdict/verdict.ts';
 import { type Execution, workloadKey } from './execution.ts';
 
 /** An episode that the budget ended may have had time for only a few operations. */

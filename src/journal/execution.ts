@@ -1,9 +1,9 @@
 /**
- * What a journal keeps of each execution of a plan. The run itself was decided in `outcome/run.ts`; these facts decide how it counts.
+ * What a journal keeps of each execution of a plan. The run itself was decided in `verdict/run.ts`; these facts decide how it counts.
  */
 import { z } from 'zod';
 import { faultFamilies, guaranteeNames } from '../base/claims.ts';
-import { endings } from '../outcome/record.ts';
+import { endings } from '../verdict/record.ts';
 import { resultSchema } from './result.ts';
 
 const text = z.string();

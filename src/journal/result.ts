@@ -2,8 +2,8 @@
  * The result of one run, as the journal keeps it and as `--json` publishes it.
  */
 import { z } from 'zod';
-import { scopeSchema } from '../outcome/schemas.ts';
-import { runVerdicts } from '../outcome/verdict.ts';
+import { scopeSchema } from '../verdict/schemas.ts';
+import { runVerdicts } from '../verdict/verdict.ts';
 
 const finding = z.strictObject({
   signature: z.string().describe('identifies the finding across seeds, such as lost-write:lin-kv'),

@@ -3,8 +3,8 @@
  */
 import { exitCode } from '../base/errors.ts';
 import { symptomOf } from '../diagnosis/signature.ts';
-import { mostSevere, type SuiteRun } from '../outcome/suite.ts';
-import type { Status } from '../outcome/verdict.ts';
+import { mostSevere, type SuiteRun } from '../verdict/suite.ts';
+import type { Status } from '../verdict/verdict.ts';
 import { runsOfDeadClusters } from './dead-clusters.ts';
 import { type Execution, isTrial, workloadKey } from './execution.ts';
 import { supportOf } from './probe.ts';

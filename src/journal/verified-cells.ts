@@ -4,11 +4,11 @@
  */
 import { type Claims, type FaultFamily, type Guarantee, guaranteeNames } from '../base/claims.ts';
 import { guaranteeOf, nodeDied } from '../checker/violations.ts';
-import { exceptionFor } from '../outcome/claims.ts';
-import type { Observations } from '../outcome/observations.ts';
-import type { RunRecord } from '../outcome/record.ts';
-import type { Decision } from '../outcome/run.ts';
-import { isConclusive } from '../outcome/verdict.ts';
+import { exceptionFor } from '../verdict/claims.ts';
+import type { Observations } from '../verdict/observations.ts';
+import type { RunRecord } from '../verdict/record.ts';
+import type { Decision } from '../verdict/run.ts';
+import { isConclusive } from '../verdict/verdict.ts';
 import type { Execution } from './execution.ts';
 
 interface Decided {

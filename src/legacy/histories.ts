@@ -4,10 +4,10 @@ import type { HistoryEvent, HistoryHeader } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import { formats as currentFormats } from '../history/read/format.ts';
 import { type ReadOptions, readHistory as read } from '../history/read/read.ts';
-import type { JudgeRequest } from '../judge/judge.ts';
-import type { Judgement } from '../judge/judging.ts';
-import type { JudgeOptions } from '../judge/workers.ts';
-import { judgeFile } from '../session/judge-file.ts';
+import type { JudgeRequest } from '../check-runner/judge.ts';
+import type { Judgement } from '../check-runner/judging.ts';
+import type { JudgeOptions } from '../check-runner/workers.ts';
+import { judgeFile } from '../orchestrator/judge-file.ts';
 import { withBit } from '../history/upgrade/fault-records.ts';
 
 const [jsonl, edn, jepsenLog, porcupine] = currentFormats;

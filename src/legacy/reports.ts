@@ -1,18 +1,18 @@
 /** Verdicts and reports with the arguments of 0.1.0, which had neither a diagnosis nor a title. */
 import { sum } from '../base/sum.ts';
-import { coverageOf } from '../analysis/measure/coverage.ts';
+import { coverageOf } from '../check-catalogue/measure/coverage.ts';
 import { type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
 import { historyFromEvents } from '../history/assemble.ts';
 import { unknownHeader } from '../history/event.ts';
-import type { Judgement } from '../judge/judging.ts';
-import type { Verdict } from '../outcome/verdict.ts';
+import type { Judgement } from '../check-runner/judging.ts';
+import type { Verdict } from '../verdict/verdict.ts';
 import type { Report as CurrentReport, LeftOut, ReportData, ReportFault } from '../report/data.ts';
 import { historyReport as currentHistoryReport, type ReportSource } from '../report/report.ts';
 import * as current from '../report/run-report/run-report.ts';
-import { redactedReport } from '../session/write-report.ts';
+import { redactedReport } from '../orchestrator/write-report.ts';
 import { textReport as currentTextReport, type TextReport } from '../report/terminal/terminal.ts';
 import type { RunFacts as CurrentFacts } from '../run/facts.ts';
-import { conclude as decide } from '../outcome/old-runs.ts';
+import { conclude as decide } from '../verdict/old-runs.ts';
 import { diagnoseResults, upgradeResult } from '../journal/directories/upgrade/results.ts';
 import { type OldVerdict, upgradeSkipped, upgradeVerdict } from '../journal/directories/upgrade/verdict-file.ts';
 import { numeric, withBits, withNumericRecovery } from './histories.ts';

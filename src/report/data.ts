@@ -9,13 +9,13 @@
  */
 import type { Nanos, NodeName } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
-import type { Divergence } from '../analysis/convergence/divergence/divergence.ts';
-import type { Availability } from '../analysis/measure/availability.ts';
-import type { Coverage } from '../analysis/measure/coverage.ts';
-import type { FaultEffect } from '../analysis/measure/fault-effects.ts';
-import type { Staleness } from '../analysis/measure/staleness/staleness.ts';
+import type { Divergence } from '../check-catalogue/convergence/divergence/divergence.ts';
+import type { Availability } from '../check-catalogue/measure/availability.ts';
+import type { Coverage } from '../check-catalogue/measure/coverage.ts';
+import type { FaultEffect } from '../check-catalogue/measure/fault-effects.ts';
+import type { Staleness } from '../check-catalogue/measure/staleness/staleness.ts';
 import type { Diagnosis } from '../diagnosis/diagnosis.ts';
-import type { Verdict } from '../outcome/verdict.ts';
+import type { Verdict } from '../verdict/verdict.ts';
 import type { OperationColumns } from '../history/columns/columns.ts';
 import type { PhaseName } from '../history/event.ts';
 import type { History } from '../history/history.ts';

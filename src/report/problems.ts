@@ -1,7 +1,7 @@
 /**
  * Problems of a run that no checker reports, in sentences.
  */
-import { quarantineInWords } from '../outcome/quarantine.ts';
+import { quarantineInWords } from '../verdict/quarantine.ts';
 import type { ReportData } from './data.ts';
 
 export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData, 'markdown'>): readonly string[] {

@@ -2,7 +2,7 @@
  * What a run can come to, the gravest first: how it is marked, and what it means.
  */
 import type { CheckResult } from '../checker/checker.ts';
-import type { Label } from '../outcome/verdict.ts';
+import type { Label } from '../verdict/verdict.ts';
 
 export type AnyVerdict = Label | 'unfinished';
 

@@ -2,7 +2,7 @@
 import type { Clock } from '../base/time.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { EarlierData } from './mix/earlier-data.ts';
-import type { Attendee } from './mix/meeting.ts';
+import type { Participant } from './mix/barrier.ts';
 import type { PlannedRun } from './plan.ts';
 import type { RunDirectory } from './run-directory.ts';
 
@@ -14,7 +14,7 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   /** Aborted when the verdict is certain: as `signal`, but the run does not count as interrupted. */
   readonly enough?: AbortSignal;
   /** Set if other runs use the cluster at the same time, under the same faults and on the same clock. */
-  readonly mix?: Attendee;
+  readonly mix?: Participant;
   /** Set if the cluster serves one run after the other. */
   readonly earlierData?: EarlierData;
   /** Ends the main phase early. Healing, final reads and checks follow as usual. */

@@ -22,7 +22,7 @@ export interface BuiltInWorkload extends Workload {
   readonly keyAccess?: KeyAccess | undefined;
   /** The checkers defined in its folder. They join the checker catalogue; `checkers` says which ones run. */
   readonly ownCheckers?: readonly Checker[];
-  /** Translates what other tools record for it. Adapters that span workloads are in `judge/adapters`. */
+  /** Translates what other tools record for it. Adapters that span workloads are in `check-runner/adapters`. */
   readonly adapter?: Adapter;
   /** Ignored with `operationsOf`, where the mapping of that workload applies. @default not available over this protocol */
   readonly maelstrom?: Exchanges;

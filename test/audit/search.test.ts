@@ -12,9 +12,9 @@ import { entriesOfType } from '../../src/journal/schema.ts';
 import { Audit } from '../../src/audit/audit.ts';
 import { subjectOf } from '../../src/audit/subject.ts';
 import { survey } from '../../src/audit/survey/survey.ts';
-import { onlyShard } from '../../src/session/episodes/draw.ts';
+import { onlyShard } from '../../src/orchestrator/episodes/draw.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { instantRun, violation } from '../session/journal/instant-run.ts';
+import { instantRun, violation } from '../orchestrator/journal/instant-run.ts';
 
 function newOut() {
   const place = new Workplace();

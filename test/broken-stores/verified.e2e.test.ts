@@ -5,7 +5,7 @@ import { consistencyModels } from '../../src/checker/consistency/levels.ts';
 import { levels } from '../../src/checker/transactions/levels.ts';
 import { acceptsLevel } from '../../src/config/plan/mix.ts';
 import { verifiedCells } from '../../src/journal/verified-cells.ts';
-import { decideRun } from '../../src/outcome/run.ts';
+import { decideRun } from '../../src/verdict/run.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
 import { runStore } from './run-store.ts';
 import { brokenStores, healthy } from './stores.ts';

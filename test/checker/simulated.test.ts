@@ -8,7 +8,7 @@ import { present } from '../../src/base/assert.ts';
 import type { NodeName } from '../../src/base/names.ts';
 import type { Random } from '../../src/base/random.ts';
 import { type Checker, defaultBudget } from '../../src/checker/checker.ts';
-import { convergence } from '../../src/analysis/convergence/convergence.ts';
+import { convergence } from '../../src/check-catalogue/convergence/convergence.ts';
 import { counter } from '../../src/workloads/g-counter/checker.ts';
 import { kafka } from '../../src/workloads/kafka/checker.ts';
 import { overwritten } from '../../src/workloads/lww-map/checker.ts';

@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
 import { closingText, statusLines } from '../../src/cli/run/episodes-text.ts';
 import type { CallRun } from '../../src/report/call/call.ts';
-import { onlyShard } from '../../src/session/episodes/draw.ts';
+import { onlyShard } from '../../src/orchestrator/episodes/draw.ts';
 import { withSnapshot } from '../messages.ts';
 
 test('the report of the shortest failure is named only if it could be written', () => {

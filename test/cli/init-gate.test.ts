@@ -5,8 +5,8 @@ import { mixNotes } from '../../src/cli/run/run-text.ts';
 import { protocols } from '../../src/client/catalogue.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
-import type { CaseOutcome } from '../../src/session/case.ts';
-import { mixNotices } from '../../src/session/mix/mix.ts';
+import type { CaseOutcome } from '../../src/orchestrator/case.ts';
+import { mixNotices } from '../../src/orchestrator/mix/mix.ts';
 
 const read = { request: 'GET /{key}', ok: { status: 200, value: 'body' }, 'not-found': 404 };
 const write = { request: 'PUT /{key}/{value}', ok: 200 };

@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { planWork } from '../../src/cli/run/run-session.ts';
-import { isNamedBy } from '../../src/outcome/policy.ts';
+import { isNamedBy } from '../../src/verdict/policy.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { scratchDirectory } from '../history/files.ts';
-import { problems } from '../outcome/combinations.ts';
+import { problems } from '../verdict/combinations.ts';
 
 async function planned(anomaly: string) {
   const file = join(scratchDirectory(), 'cases.yaml');

@@ -9,7 +9,7 @@ import { readHistory } from '../../src/history/read/read.ts';
 import { readRun, runReport } from '../../src/report/run-report/run-report.ts';
 import { openFaults } from '../../src/run/nemesis/ledger.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
-import { judgeFile } from '../../src/session/judge-file.ts';
+import { judgeFile } from '../../src/orchestrator/judge-file.ts';
 import { readJson, recorded, releases, workspace } from './releases.ts';
 import { rowOf } from '../report/many-runs/stored-runs.ts';
 

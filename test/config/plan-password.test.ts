@@ -10,10 +10,10 @@ import { makePlan } from '../../src/config/plan/plan.ts';
 import { loadRunFile, parseRunFile } from '../../src/config/run-file.ts';
 import { withoutPassword } from '../../src/run/password.ts';
 import { createRunDirectory } from '../../src/run/run-directory.ts';
-import { loadRegressions } from '../../src/session/regressions.ts';
+import { loadRegressions } from '../../src/orchestrator/regressions.ts';
 import type { DescribedChoice } from '../../src/system/described/stored.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
-import { keepPlan } from '../session/keep-plan.ts';
+import { keepPlan } from '../orchestrator/keep-plan.ts';
 
 const environment = { ACCOUNT: 'account-7', SECRET: 'from-the-environment' };
 

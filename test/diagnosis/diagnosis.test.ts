@@ -3,8 +3,8 @@
  */
 import { describe, expect, test } from 'vitest';
 import { type Checker, defaultBudget } from '../../src/checker/checker.ts';
-import { consistent } from '../../src/analysis/consistent.ts';
-import { convergence } from '../../src/analysis/convergence/convergence.ts';
+import { consistent } from '../../src/check-catalogue/consistent.ts';
+import { convergence } from '../../src/check-catalogue/convergence/convergence.ts';
 import { createFlaws } from '../../src/checker/flaws/flaws.ts';
 import { casCounter } from '../../src/workloads/cas-counter/checker.ts';
 import { set } from '../../src/workloads/g-set/checker.ts';

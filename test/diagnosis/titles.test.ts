@@ -3,7 +3,7 @@
  */
 import { expect, test } from 'vitest';
 import { defaultBudget } from '../../src/checker/checker.ts';
-import { consistent } from '../../src/analysis/consistent.ts';
+import { consistent } from '../../src/check-catalogue/consistent.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { log } from '../../src/model/log.ts';
 import type { Model } from '../../src/model/model.ts';

@@ -11,7 +11,7 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { present } from '../../src/base/assert.ts';
-import { cleanRunsNeeded, isFixed } from '../../src/outcome/fixed.ts';
+import { cleanRunsNeeded, isFixed } from '../../src/verdict/fixed.ts';
 import type { KnownFailure, Plan } from '../../src/run/plan.ts';
 import { Workplace } from '../promises/ordeal.ts';
 

@@ -1,13 +1,13 @@
 /**
  * Reports for the tests of pages, made from short histories in the notation of `history/build.ts`.
  */
-import { checkerByName } from '../../src/analysis/catalogue.ts';
+import { checkerByName } from '../../src/check-catalogue/catalogue.ts';
 import { defaultBudget } from '../../src/checker/checker.ts';
-import { availability } from '../../src/analysis/measure/availability.ts';
-import { coverageOf } from '../../src/analysis/measure/coverage.ts';
+import { availability } from '../../src/check-catalogue/measure/availability.ts';
+import { coverageOf } from '../../src/check-catalogue/measure/coverage.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import type { History } from '../../src/history/history.ts';
-import { conclude } from '../../src/outcome/old-runs.ts';
+import { conclude } from '../../src/verdict/old-runs.ts';
 import type { Report } from '../../src/report/data.ts';
 import { historyReport, type ReportSource } from '../../src/report/report.ts';
 import { history } from '../history/build.ts';

@@ -17,7 +17,7 @@ describe('vacuous runs', () => {
     expect(stdout).toContain('no generate succeeded');
   });
 
-  // Under partitions, nodes that never talk to each other pass: `test/session/maelstrom-programs.e2e.test.ts`.
+  // Under partitions, nodes that never talk to each other pass: `test/orchestrator/maelstrom-programs.e2e.test.ts`.
   test('lossy links that lose nothing do not pass', async () => {
     using workplace = new Workplace();
     const flags = ['--bin', node('echoes'), '--workload', 'echo', '--nemesis', 'lossy-links', '--time-limit', '3s'];

@@ -12,7 +12,7 @@ import { makePlan } from '../../src/config/plan/plan.ts';
 import type { Plan } from '../../src/run/plan.ts';
 import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from './ordeal.ts';
-import { keepPlan } from '../session/keep-plan.ts';
+import { keepPlan } from '../orchestrator/keep-plan.ts';
 
 test.concurrent('a failure of an episode is kept, run first by the next call, and made smaller', async () => {
   using workplace = new Workplace();

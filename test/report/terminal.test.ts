@@ -4,11 +4,11 @@
 import { expect, test } from 'vitest';
 import { defaultBudget } from '../../src/checker/checker.ts';
 import { linearizable } from '../../src/checker/linearizable/linearizable.ts';
-import { coverageOf } from '../../src/analysis/measure/coverage.ts';
+import { coverageOf } from '../../src/check-catalogue/measure/coverage.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
-import type { Judgement } from '../../src/judge/judging.ts';
-import { conclude } from '../../src/outcome/old-runs.ts';
+import type { Judgement } from '../../src/check-runner/judging.ts';
+import { conclude } from '../../src/verdict/old-runs.ts';
 import { modelByName } from '../../src/model/catalogue.ts';
 import { missedBug } from '../../src/report/terminal/remarks.ts';
 import { textReport } from '../../src/report/terminal/terminal.ts';

@@ -7,8 +7,8 @@ import { defaultBudget } from '../../src/checker/checker.ts';
 import type { Outcome } from '../../src/history/event.ts';
 import type { History } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read/read.ts';
-import { adapt } from '../../src/judge/adapters/adapt.ts';
-import type { JudgeTask } from '../../src/judge/task.ts';
+import { adapt } from '../../src/check-runner/adapters/adapt.ts';
+import type { JudgeTask } from '../../src/check-runner/task.ts';
 import { checker } from '../../src/workloads/kafka-txn/checker.ts';
 import { Story } from '../checker/story.ts';
 

@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../src/base/random.ts';
-import { checkerByName } from '../../src/analysis/catalogue.ts';
+import { checkerByName } from '../../src/check-catalogue/catalogue.ts';
 import { limit } from '../../src/generator/limits.ts';
 import { workloadByName } from '../../src/workloads/catalogue.ts';
 import { lockedSet } from '../../src/workloads/locked-set/workload.ts';

@@ -1,7 +1,7 @@
 /** After a restore, exactly what was added since the backup is lost. */
 import { expect, test } from 'vitest';
 import { Random } from '../../src/base/random.ts';
-import { stalenessOf } from '../../src/analysis/measure/staleness/staleness.ts';
+import { stalenessOf } from '../../src/check-catalogue/measure/staleness/staleness.ts';
 import { restore } from '../../src/workloads/restored-set/checker.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import type { History } from '../../src/history/history.ts';

@@ -1,12 +1,12 @@
 /** Reference pages for workloads, models, faults, nemeses, thresholds and findings, from their catalogues. */
 import { z } from 'zod';
-import { checkers } from '../../../build/analysis/catalogue.js';
+import { checkers } from '../../../build/check-catalogue/catalogue.js';
 import { consistencies } from '../../../build/checker/consistency/levels.js';
 import { staleOrLost, violations } from '../../../build/checker/violations.js';
 import { storePromises } from '../../../build/config/store-promises.js';
 import { nemesisByName, nemesisNames } from '../../../build/config/nemesis/nemesis.js';
 import { faultKinds } from '../../../build/fault/kinds/catalogue.js';
-import { metricsOf } from '../../../build/outcome/thresholds.js';
+import { metricsOf } from '../../../build/verdict/thresholds.js';
 import { models } from '../../../build/model/catalogue.js';
 import { simulatedFaults } from '../../../build/simulation/episode.js';
 import { workloads } from '../../../build/workloads/catalogue.js';

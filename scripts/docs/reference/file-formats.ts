@@ -15,8 +15,8 @@
  */
 export type { HistoryEvent, HistoryHeader, HistoryTrailer } from '../../../src/history/event.ts';
 export type { Plan } from '../../../src/run/plan.ts';
-export type { Policy } from '../../../src/outcome/policy.ts';
-export type { RunRecord } from '../../../src/outcome/record.ts';
+export type { Policy } from '../../../src/verdict/policy.ts';
+export type { RunRecord } from '../../../src/verdict/record.ts';
 export type { CaseResult } from '../../../src/journal/directories/run-files.ts';
 export type { StoredVerdict } from '../../../src/report/run-report/run-report.ts';
 export type { LedgerLine } from '../../../src/run/nemesis/ledger.ts';

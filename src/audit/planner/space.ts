@@ -4,8 +4,8 @@
  */
 import type { Tuning } from '../../base/claims.ts';
 import type { Timetable } from '../../fault/part-of-schedule.ts';
-import type { NamedFault } from '../../outcome/scope.ts';
-import type { Alignment, Move } from '../../session/applicable/move.ts';
+import type { NamedFault } from '../../verdict/scope.ts';
+import type { Alignment, Move } from '../../orchestrator/applicable/move.ts';
 
 export type { Alignment, Move };
 

@@ -7,13 +7,18 @@ import { includes, isLevel } from '../../checker/transactions/levels.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { requirePossible } from '../../run/run.ts';
-import { separationOf } from '../../session/pool/cluster-kind.ts';
+import { separationOf } from '../../orchestrator/pool/cluster-kind.ts';
 import { isShared } from '../../system/shared/access.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
 import { recipeFaults } from '../planner/recipes.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
-import { areWorkloadsGuessed, candidateWorkloads, faultCheckedBy, rankOf } from '../../session/applicable/workloads.ts';
+import {
+  areWorkloadsGuessed,
+  candidateWorkloads,
+  faultCheckedBy,
+  rankOf,
+} from '../../orchestrator/applicable/workloads.ts';
 
 export interface WorkloadSurveyOptions {
   /** The workloads to which the audit is restricted. They are not probed. */

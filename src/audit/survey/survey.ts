@@ -7,7 +7,7 @@ import { faultNames } from '../../config/claims.ts';
 import { familyOf } from '../../fault/family.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { targetSize } from '../../fault/target.ts';
-import { isExcepted } from '../../outcome/claims.ts';
+import { isExcepted } from '../../verdict/claims.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';
 import { changesNodes } from '../../run/nemesis/overlap.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -15,7 +15,7 @@ import { descriptionOf } from '../../system/catalogue.ts';
 import { isShared } from '../../system/shared/access.ts';
 import type { Move, Space } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
-import { type Available, bestCapabilities } from '../../session/applicable/capabilities.ts';
+import { type Available, bestCapabilities } from '../../orchestrator/applicable/capabilities.ts';
 import {
   catalogueMoves,
   kindNames,
@@ -23,10 +23,10 @@ import {
   scheduledMoves,
   whyImpossible,
   whyUnavailable,
-} from '../../session/applicable/moves.ts';
-import { refusalOf } from '../../session/applicable/refusal.ts';
+} from '../../orchestrator/applicable/moves.ts';
+import { refusalOf } from '../../orchestrator/applicable/refusal.ts';
 import { choiceOf, surveyWorkloads, type WorkloadSurveyOptions } from './survey-workloads.ts';
-import { suits } from '../../session/applicable/workloads.ts';
+import { suits } from '../../orchestrator/applicable/workloads.ts';
 
 export interface Survey extends Pick<AuditRecord, 'workloads' | 'faults'> {
   readonly space: Space;

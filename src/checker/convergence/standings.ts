@@ -50,7 +50,7 @@ export interface Copies {
 }
 
 /** What is known of one subject. */
-export interface Standing extends Subject {
+export interface ReplicaValues extends Subject {
   /** The last answer of each node that has answered. Equal answers have equal numbers. */
   readonly said: Map<NodeName, { readonly value: unknown; readonly number: number; readonly operation: number | null }>;
   /** Whether two nodes differ now. */
@@ -61,22 +61,22 @@ export interface Standing extends Subject {
 
 export interface Standings {
   /** In the order in which they were first spoken of. */
-  readonly subjects: ReadonlyMap<string, Standing>;
+  readonly subjects: ReadonlyMap<string, ReplicaValues>;
   /** Returns the subjects on which something may have changed. */
-  take(statement: Answer | Copies): readonly Standing[];
+  take(statement: Answer | Copies): readonly ReplicaValues[];
 }
 
 export function createStandings(kind: AnswerKind): Standings {
-  const subjects = new Map<string, Standing>();
+  const subjects = new Map<string, ReplicaValues>();
   const numberOf = answerNumbers(kind);
-  const standingOf = ({ f, key }: Subject): Standing => {
+  const standingOf = ({ f, key }: Subject): ReplicaValues => {
     const name = subjectName({ f, key });
     let standing = subjects.get(name);
     if (!standing) subjects.set(name, (standing = { f, key, said: new Map(), isSplit: false, lastSplit: null }));
     return standing;
   };
 
-  function takeAnswer(answer: Answer): readonly Standing[] {
+  function takeAnswer(answer: Answer): readonly ReplicaValues[] {
     const { node, operation } = answer;
     const standing = standingOf(answer);
     const value = kind === 'logs' ? joinedLogs(standing.said.get(node)?.value, answer) : answer.value;
@@ -84,7 +84,7 @@ export function createStandings(kind: AnswerKind): Standings {
     return [standing];
   }
 
-  function takeCopies({ copies }: Copies): readonly Standing[] {
+  function takeCopies({ copies }: Copies): readonly ReplicaValues[] {
     const earlier = [...subjects.values()].filter(({ f }) => f === ofCopies);
     for (const { said } of earlier) said.clear();
     const states = [...copies.values()];
@@ -166,7 +166,7 @@ export interface Side {
 }
 
 /** Who gives which answer, the largest group first; of groups of the same size, the one whose first node comes first. */
-export function sidesOf({ said }: Standing, nodes: readonly NodeName[]): readonly Side[] {
+export function sidesOf({ said }: ReplicaValues, nodes: readonly NodeName[]): readonly Side[] {
   const speakers = nodes.filter(node => said.has(node));
   const sides = Array.from(groupBy(speakers, node => said.get(node)!.number).values(), own => {
     const { value, operation } = said.get(own[0]!)!;

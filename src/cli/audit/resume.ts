@@ -6,7 +6,7 @@ import { conflict, exitCode, OrdealError } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
 import { entriesOfType } from '../../journal/schema.ts';
 import { journalFiles, readJournal, type StoredJournal } from '../../journal/file.ts';
-import { writerState } from '../../session/journal/writer.ts';
+import { writerState } from '../../orchestrator/journal/writer.ts';
 import type { CommandLine } from '../run/run-session.ts';
 import type { AuditFlags } from './audit-session.ts';
 

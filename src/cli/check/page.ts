@@ -2,9 +2,9 @@
  * `ordeal check --report`: the page of one history.
  */
 import { OrdealError } from '../../base/errors.ts';
-import type { Verdict } from '../../outcome/verdict.ts';
+import type { Verdict } from '../../verdict/verdict.ts';
 import { fileName, readHistory } from '../../history/read/read.ts';
-import type { Judgement, Reading } from '../../judge/judging.ts';
+import type { Judgement, Reading } from '../../check-runner/judging.ts';
 import { ordealCommand } from '../../report/commands.ts';
 import { requireWritable } from '../../report/page/page.ts';
 import { historyReport } from '../../report/report.ts';

@@ -9,7 +9,12 @@ import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { groupsIn } from '../../fault/scope.ts';
 import { asksPrimaries, resolveTarget } from '../../fault/target.ts';
 import { askedOperations } from '../../run/carried-out.ts';
-import { describeLedger, type RecoveryOptions, recover, recoverEarlierRuns } from '../../session/recovery/recovery.ts';
+import {
+  describeLedger,
+  type RecoveryOptions,
+  recover,
+  recoverEarlierRuns,
+} from '../../orchestrator/recovery/recovery.ts';
 import { declaredFaults } from '../../system/endpoints/command-fault.ts';
 import { ledgerPaths, StoreLedger } from '../../system/shared/ledger.ts';
 import type { OpenSystem } from '../../system/system.ts';

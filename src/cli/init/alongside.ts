@@ -2,8 +2,8 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { Workload } from '../../generator/workload.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { candidateWorkloads, rankOf } from '../../session/applicable/workloads.ts';
-import { separationOf } from '../../session/pool/cluster-kind.ts';
+import { candidateWorkloads, rankOf } from '../../orchestrator/applicable/workloads.ts';
+import { separationOf } from '../../orchestrator/pool/cluster-kind.ts';
 
 /** Each runs at the full rate, and a gate must fit on a small CI machine. */
 const mostWorkloads = 3;

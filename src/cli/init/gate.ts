@@ -3,7 +3,7 @@ import type { DataKind } from '../../base/data-kinds.ts';
 import { withPlan } from '../../config/plan/plan-run.ts';
 import { mixOf } from '../../run/mix/mix-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { attemptMix } from '../../session/mix/mix.ts';
+import { attemptMix } from '../../orchestrator/mix/mix.ts';
 import { alongsideOf } from './alongside.ts';
 import { guessedKinds } from './data-kinds.ts';
 import type { FoundSystem } from './found-system.ts';

@@ -1,6 +1,6 @@
 /** Lists the faults that a configuration cannot have yet, each with the line that would add it. */
-import { bestCapabilities } from '../../session/applicable/capabilities.ts';
-import { catalogueMoves } from '../../session/applicable/moves.ts';
+import { bestCapabilities } from '../../orchestrator/applicable/capabilities.ts';
+import { catalogueMoves } from '../../orchestrator/applicable/moves.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import type { PlannedRun } from '../../run/plan.ts';

@@ -5,7 +5,7 @@ import { planRun } from '../../config/plan/plan-run.ts';
 import { parseRunFile } from '../../config/run-file.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { type Attempt, attemptRun } from '../../session/session.ts';
+import { type Attempt, attemptRun } from '../../orchestrator/session.ts';
 import { configurationName, type FoundSystem } from './found-system.ts';
 import type { ObserveOptions } from './observe.ts';
 

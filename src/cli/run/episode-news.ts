@@ -2,10 +2,10 @@
  * What is printed while episodes run: of outcomes that are alike, only the first.
  */
 import { findingKey } from '../../journal/findings.ts';
-import { auditNemesis } from '../../outcome/quarantine.ts';
-import { isRoutine } from '../../outcome/verdict.ts';
+import { auditNemesis } from '../../verdict/quarantine.ts';
+import { isRoutine } from '../../verdict/verdict.ts';
 import { describeSystem } from '../../run/plan.ts';
-import type { CaseOutcome } from '../../session/case.ts';
+import type { CaseOutcome } from '../../orchestrator/case.ts';
 import type { ShownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
 import type { WorkContext } from './work.ts';

@@ -8,7 +8,7 @@ import { systemClock } from '../../base/time.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
-import { expectsPass } from '../../outcome/policy.ts';
+import { expectsPass } from '../../verdict/policy.ts';
 import { runsIn } from '../../report/call/from-journal.ts';
 import {
   checkShard,
@@ -18,8 +18,8 @@ import {
   episodeNumbers,
   onlyShard,
   type Shard,
-} from '../../session/episodes/draw.ts';
-import { runEpisodes } from '../../session/episodes/episodes.ts';
+} from '../../orchestrator/episodes/draw.ts';
+import { runEpisodes } from '../../orchestrator/episodes/episodes.ts';
 import { shownPool } from '../shown-pool.ts';
 import { episodeNews } from './episode-news.ts';
 import { closingText, openingLine, statusLines } from './episodes-text.ts';

@@ -12,11 +12,11 @@ import { unfinishedRuns } from '../../journal/journal.ts';
 import { recoveredEntry } from '../../journal/directories/run-entries.ts';
 import type { EntryOf, Journal, JournalHeader } from '../../journal/schema.ts';
 import { journalFiles, type StoredJournal } from '../../journal/file.ts';
-import { hasFailure } from '../../outcome/suite.ts';
+import { hasFailure } from '../../verdict/suite.ts';
 import { runDirectory } from '../../run/run-directory.ts';
-import { beginJournal, type JournalWriter, reopenJournal } from '../../session/journal/writer.ts';
-import { judgeKilledRuns } from '../../session/journal/killed-runs.ts';
-import { failureKeeper } from '../../session/keep-plan.ts';
+import { beginJournal, type JournalWriter, reopenJournal } from '../../orchestrator/journal/writer.ts';
+import { judgeKilledRuns } from '../../orchestrator/journal/killed-runs.ts';
+import { failureKeeper } from '../../orchestrator/keep-plan.ts';
 import { describeError } from '../failure.ts';
 
 export interface JournalFlags {

@@ -5,7 +5,7 @@ import type { RunRequest } from '../../config/request.ts';
 import { type Key, type OptionFacts, runKeys } from '../../config/run-keys.ts';
 import { jsonSchemaOf } from '../../config/schema/read.ts';
 import { parseSettings } from '../../config/settings.ts';
-import type { Shard } from '../../session/episodes/draw.ts';
+import type { Shard } from '../../orchestrator/episodes/draw.ts';
 import { collect, durationMs, jobsFlag, somePath, wholeNumber } from '../flag-values.ts';
 import { perShard } from '../per-shard.ts';
 import { reporters } from './reporters.ts';

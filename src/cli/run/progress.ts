@@ -10,7 +10,7 @@ import { describeFault, type FaultRecord, type HistoryEvent } from '../../histor
 import { assertionsFunction } from '../../history/own-tests/assertions.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import type { Plan } from '../../run/plan.ts';
-import type { SessionOptions } from '../../session/session.ts';
+import type { SessionOptions } from '../../orchestrator/session.ts';
 import { createPanel } from '../panel.ts';
 import { faultLog } from './fault-log.ts';
 

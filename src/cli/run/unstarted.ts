@@ -3,9 +3,9 @@
  */
 import { decideJob } from '../../journal/decision.ts';
 import { isTrial } from '../../journal/execution.ts';
-import { hasFailure } from '../../outcome/suite.ts';
-import { appendSkipped } from '../../session/journal/append.ts';
-import type { JournalWriter } from '../../session/journal/writer.ts';
+import { hasFailure } from '../../verdict/suite.ts';
+import { appendSkipped } from '../../orchestrator/journal/append.ts';
+import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import type { Work } from './work.ts';
 
 /** Returns the names of the cases that are left to other shards. */

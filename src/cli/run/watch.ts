@@ -10,7 +10,7 @@ import { shownPath } from '../../base/shown-path.ts';
 import { enumerate } from '../../base/text.ts';
 import { isRunFolder } from '../../config/run-folder.ts';
 import { sleep, systemClock, wallMs } from '../../base/time.ts';
-import type { CaseOutcome } from '../../session/case.ts';
+import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { printError } from '../failure.ts';
 import { stopListening } from '../interrupt.ts';
 import { type RunFlags, runSession } from './run-session.ts';

@@ -7,9 +7,9 @@ import { expectationNotices, type RunCase } from '../../config/run-cases.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import type { Obligation } from '../../journal/obligations/obligation.ts';
 import type { CallResult } from '../../report/call/call.ts';
-import type { CaseOutcome, PlannedCase } from '../../session/case.ts';
-import { mixNotices } from '../../session/mix/mix.ts';
-import type { PoolOptions } from '../../session/pool/pool.ts';
+import type { CaseOutcome, PlannedCase } from '../../orchestrator/case.ts';
+import { mixNotices } from '../../orchestrator/mix/mix.ts';
+import type { PoolOptions } from '../../orchestrator/pool/pool.ts';
 import type { RunRequest } from '../../config/request.ts';
 import type { ChosenReporter } from './reporters.ts';
 

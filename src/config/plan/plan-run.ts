@@ -13,7 +13,7 @@ import { withoutPassword } from '../../run/password.ts';
 import { offerPassword } from '../../run/saved-password.ts';
 import { commandKind, declaredFaults } from '../../system/endpoints/command-fault.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
-import { checkersAmong } from '../../judge/own.ts';
+import { checkersAmong } from '../../check-runner/own.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { descriptionOf, systemFor } from '../../system/catalogue.ts';
 import { oldReleaseNotices } from '../../system/docker/old-release.ts';

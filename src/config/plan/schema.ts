@@ -7,7 +7,7 @@ import { formatVersions } from '../../base/format-version.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
 import { livenessModes, quorumModes } from '../../history/liveness.ts';
-import { claimsSchema } from '../../outcome/schemas.ts';
+import { claimsSchema } from '../../verdict/schemas.ts';
 import { clusterFields, mixFields, type Plan } from '../../run/plan.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';

@@ -3,10 +3,10 @@
  */
 import { existsSync } from 'node:fs';
 import { exitCode } from '../../base/errors.ts';
-import { decideOldRun } from '../../outcome/old-runs.ts';
-import type { Policy } from '../../outcome/policy.ts';
-import { type Decision, decideRun } from '../../outcome/run.ts';
-import { policySchema } from '../../outcome/schemas.ts';
+import { decideOldRun } from '../../verdict/old-runs.ts';
+import type { Policy } from '../../verdict/policy.ts';
+import { type Decision, decideRun } from '../../verdict/run.ts';
+import { policySchema } from '../../verdict/schemas.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { readJsonFile } from './read-files.ts';
 import {

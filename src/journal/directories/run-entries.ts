@@ -3,7 +3,7 @@
  * append one.
  */
 import { exitCode } from '../../base/errors.ts';
-import { decideRun } from '../../outcome/run.ts';
+import { decideRun } from '../../verdict/run.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { entryOf } from '../entry.ts';
 import type { EntryOf } from '../schema.ts';

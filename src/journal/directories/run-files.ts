@@ -3,8 +3,8 @@
  */
 import { z } from 'zod';
 import type { ExitCode } from '../../base/errors.ts';
-import { exitSchema, recordSchema } from '../../outcome/schemas.ts';
-import { type RunVerdict, runVerdicts } from '../../outcome/verdict.ts';
+import { exitSchema, recordSchema } from '../../verdict/schemas.ts';
+import { type RunVerdict, runVerdicts } from '../../verdict/verdict.ts';
 import { hitRoles } from '../../history/event.ts';
 
 export const planSchema = z.object({

@@ -3,7 +3,7 @@
  */
 import { exitCode } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
-import { isConclusive } from '../../outcome/verdict.ts';
+import { isConclusive } from '../../verdict/verdict.ts';
 import { type Execution, onePerEpisode } from '../execution.ts';
 import { excused, met, neverWorked, noTime, type Obligation, type Settlement } from './obligation.ts';
 import type { Progress } from './progress.ts';

@@ -4,7 +4,7 @@
 import { exitCode } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
-import { isRoutine } from '../../outcome/verdict.ts';
+import { isRoutine } from '../../verdict/verdict.ts';
 import { withReplays } from '../baseline.ts';
 import { type Execution, isTrial } from '../execution.ts';
 import { met, noTime, type Obligation, type Settlement } from './obligation.ts';

@@ -3,7 +3,7 @@
  */
 import { exitCode } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
-import type { SuiteProblem } from '../../outcome/suite.ts';
+import type { SuiteProblem } from '../../verdict/suite.ts';
 import type { Settled } from './obligation.ts';
 
 export function problemOf(obligation: Settled): SuiteProblem {

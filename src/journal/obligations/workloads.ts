@@ -1,7 +1,7 @@
 /**
  * A workload is tested once it has come to a result in an episode. Only the store's own word excuses it.
  */
-import { isConclusive } from '../../outcome/verdict.ts';
+import { isConclusive } from '../../verdict/verdict.ts';
 import { supportInWords, supportOf } from '../probe.ts';
 import { excused, met, neverWorked, noTime, type Obligation, type Settlement } from './obligation.ts';
 import type { Progress } from './progress.ts';

@@ -6,7 +6,7 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
-import { cleanRunsNeeded } from '../../outcome/fixed.ts';
+import { cleanRunsNeeded } from '../../verdict/fixed.ts';
 import { stateAfter } from '../../journal/baseline.ts';
 import { appearancesOf, explains } from './findings.ts';
 import type { Appearance, AuditFinding, Baseline, EarlierFinding } from '../../journal/audit-schema.ts';

@@ -6,7 +6,7 @@ import { type FaultFamily, faultFamilies, type Guarantee, guaranteeNames } from 
 import { sum } from '../../base/sum.ts';
 import { enumerate } from '../../base/text.ts';
 import type { Settled } from '../../journal/obligations/obligation.ts';
-import { exceptionFor } from '../../outcome/claims.ts';
+import { exceptionFor } from '../../verdict/claims.ts';
 import { appearancesOf } from './findings.ts';
 import type { AuditCell } from './schema.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';

@@ -8,9 +8,9 @@ import { ordealVersion } from '../../base/package-files.ts';
 import { hideInOwnWords } from '../../base/secrets/secrets.ts';
 import { roles } from '../../journal/execution.ts';
 import { publishedRunSchema, type RunResult } from '../../journal/result.ts';
-import { scopeInWords } from '../../outcome/scope.ts';
-import { decideSuite, type SuiteEnding, type SuiteRun } from '../../outcome/suite.ts';
-import { labelOfExit } from '../../outcome/verdict.ts';
+import { scopeInWords } from '../../verdict/scope.ts';
+import { decideSuite, type SuiteEnding, type SuiteRun } from '../../verdict/suite.ts';
+import { labelOfExit } from '../../verdict/verdict.ts';
 import { auditReportSchema } from '../audit/schema.ts';
 import { untestedClaims } from '../audit/untested-claims.ts';
 

@@ -4,8 +4,8 @@
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
-import { problemInWords } from '../../outcome/suite.ts';
-import { labelOfExit } from '../../outcome/verdict.ts';
+import { problemInWords } from '../../verdict/suite.ts';
+import { labelOfExit } from '../../verdict/verdict.ts';
 import { auditMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';

@@ -7,7 +7,7 @@ import { orElse } from '../../base/or-else.ts';
 import { sum } from '../../base/sum.ts';
 import { cut } from '../../base/text.ts';
 import { nanosPerMs } from '../../base/time.ts';
-import type { Judgement } from '../../judge/judging.ts';
+import type { Judgement } from '../../check-runner/judging.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import { errorLevel, kindOf, ownMark } from '../log-kinds.ts';
 import { firstLines } from '../../journal/directories/read-files.ts';

@@ -1,8 +1,8 @@
 /**
  * Runs by night and combination, and their verdicts.
  */
-import { decideSuite } from '../../outcome/suite.ts';
-import { isConclusive } from '../../outcome/verdict.ts';
+import { decideSuite } from '../../verdict/suite.ts';
+import { isConclusive } from '../../verdict/verdict.ts';
 import { type AnyVerdict, gravestFirst } from '../verdicts.ts';
 import type { Combination, IndexData, IndexRun } from './data.ts';
 

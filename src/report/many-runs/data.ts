@@ -6,7 +6,7 @@
  * clients, rate and length; see `setup`.
  */
 import type { HitRole } from '../../history/event.ts';
-import type { SuiteProblem, SuiteRun } from '../../outcome/suite.ts';
+import type { SuiteProblem, SuiteRun } from '../../verdict/suite.ts';
 import type { AuditReport } from '../audit/schema.ts';
 import type { AnyVerdict } from '../verdicts.ts';
 

@@ -8,8 +8,8 @@
 import { present } from '../../base/assert.ts';
 import { findingIds, nodeDied } from '../../checker/violations.ts';
 import { groupFindings } from '../../journal/findings.ts';
-import { isFixed } from '../../outcome/fixed.ts';
-import { auditNemesis } from '../../outcome/quarantine.ts';
+import { isFixed } from '../../verdict/fixed.ts';
+import { auditNemesis } from '../../verdict/quarantine.ts';
 import type { FindingStatus, IndexFinding, RunSum } from './data.ts';
 import { statusWords } from './finding-words.ts';
 import type { ReadFinding, ReadRun } from './rows.ts';

@@ -4,10 +4,10 @@
 import { basename, dirname, join, relative, resolve, sep } from 'node:path';
 import { ordealVersion } from '../../base/package-files.ts';
 import { wallTime } from '../../base/time.ts';
-import { scopeInWords } from '../../outcome/scope.ts';
+import { scopeInWords } from '../../verdict/scope.ts';
 import { shardNotes } from '../../journal/obligations/shards.ts';
 import type { Journal } from '../../journal/schema.ts';
-import { decideSuite } from '../../outcome/suite.ts';
+import { decideSuite } from '../../verdict/suite.ts';
 import type { FaultOffers } from '../../run/fault-offers.ts';
 import { latestAudits } from '../audit/merge.ts';
 import { auditRecordsOf } from '../audit/record.ts';

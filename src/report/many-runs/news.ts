@@ -2,7 +2,7 @@
  * What is new since the night before: the lines for somebody who has one minute.
  */
 import { countOf } from '../../base/text.ts';
-import { problemInWords } from '../../outcome/suite.ts';
+import { problemInWords } from '../../verdict/suite.ts';
 import { droppedLastNight, isJudged, lastNightRuns, missedLastNight } from './cells.ts';
 import { type Combination, undated } from './data.ts';
 import { findingTitle, isNews, statusWords } from './finding-words.ts';

@@ -14,9 +14,9 @@ import { factsOf, lastActivity, type PlacedExecution } from '../../journal/journ
 import { guessInWords } from '../../journal/probe.ts';
 import type { Journal } from '../../journal/schema.ts';
 import { excuses, type Standing, standingsOf } from '../../journal/standing.ts';
-import type { Scoped } from '../../outcome/scope.ts';
-import { mostSevere, type SuiteProblem } from '../../outcome/suite.ts';
-import { labelOfExit } from '../../outcome/verdict.ts';
+import type { Scoped } from '../../verdict/scope.ts';
+import { mostSevere, type SuiteProblem } from '../../verdict/suite.ts';
+import { labelOfExit } from '../../verdict/verdict.ts';
 import { type RunDirectory, runDirectory } from '../../run/run-directory.ts';
 import type { IndexRun, SmallPlan } from './data.ts';
 import { type Measured, type RunDetails, readRunDetails, readSmallPlan, theRun } from './read-run.ts';

@@ -2,7 +2,7 @@
  * The report as Markdown, for an issue, a chat, or the summary of a CI job.
  */
 import type { Operation } from '../../history/operation.ts';
-import { labelOf } from '../../outcome/verdict.ts';
+import { labelOf } from '../../verdict/verdict.ts';
 import type { ReportData } from '../data.ts';
 import { showForeign } from '../format.ts';
 import { problems } from '../problems.ts';

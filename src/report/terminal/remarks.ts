@@ -1,8 +1,8 @@
 /**
  * What a reader of a verdict must know about its run.
  */
-import type { Verdict } from '../../outcome/verdict.ts';
-import type { Judgement } from '../../judge/judging.ts';
+import type { Verdict } from '../../verdict/verdict.ts';
+import type { Judgement } from '../../check-runner/judging.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunFacts } from '../../run/facts.ts';
 

@@ -7,10 +7,10 @@
 import { styled } from '../../base/terminal-text.ts';
 import { countOf, wrap } from '../../base/text.ts';
 import { otherFailures } from '../../checker/anomalies.ts';
-import { quarantineInWords } from '../../outcome/quarantine.ts';
-import type { SuiteDecision } from '../../outcome/suite.ts';
-import { labelOf, type Verdict } from '../../outcome/verdict.ts';
-import type { Judgement } from '../../judge/judging.ts';
+import { quarantineInWords } from '../../verdict/quarantine.ts';
+import type { SuiteDecision } from '../../verdict/suite.ts';
+import { labelOf, type Verdict } from '../../verdict/verdict.ts';
+import type { Judgement } from '../../check-runner/judging.ts';
 import { drawingOf, inAll, sentencesOf, valuesOf } from './finding-text.ts';
 import { type AnyVerdict, markOf, verdicts } from '../verdicts.ts';
 

@@ -3,7 +3,7 @@ import type { Random } from '../../base/random.ts';
 import type { Crossings } from '../../runtime/maintenance.ts';
 import type { OpenSystem } from '../../system/system.ts';
 import type { RunFacts } from '../facts.ts';
-import type { Attendee } from '../mix/meeting.ts';
+import type { Participant } from '../mix/barrier.ts';
 import type { OwnTestsRun } from '../own-tests.ts';
 import type { Recording } from '../recording.ts';
 import type { RunOptions } from '../run-options.ts';
@@ -18,7 +18,7 @@ export interface StartedRun extends RunOptions, Recording {
   /** Aborted when a node exits unexpectedly. The reason says which and how. */
   readonly crashSignal: AbortSignal;
   /** Synchronises the runs of a mix. A single run is a mix of one. */
-  readonly mix: Attendee;
+  readonly mix: Participant;
   /** Set if the system's test template replaces the clients. */
   readonly tests: OwnTestsRun | null;
   /** How often the store has crossed its maintenance thresholds since the start. */

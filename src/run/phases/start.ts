@@ -11,7 +11,7 @@ import { withRole } from '../../system/upgrade-system.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { askedOperations } from '../carried-out.ts';
 import { countCrossings } from '../crossings.ts';
-import { Meeting } from '../mix/meeting.ts';
+import { Barrier } from '../mix/barrier.ts';
 import { leaderNote } from '../nemesis/notes.ts';
 import { OwnTestsRun } from '../own-tests.ts';
 import type { Recording } from '../recording.ts';
@@ -79,7 +79,7 @@ function watchSystem(run: RunOptions & Recording & Pick<StartedRun, 'open' | 'ra
   const notices = leaderNote(plan, open);
   for (const notice of notices) run.onNotice?.(notice);
 
-  const mix = run.mix ?? new Meeting().join();
+  const mix = run.mix ?? new Barrier().join();
   return {
     ...run,
     signal,

@@ -33,7 +33,7 @@ import { watchAvailableMemory } from './engine/available-memory.ts';
 import { lossOf } from './engine/engine.ts';
 import { collectEvidence } from './evidence/collect.ts';
 import { leaveRunning } from './evidence/leave-running.ts';
-import { launch, type Made } from './launch.ts';
+import { launch, type LaunchedCluster } from './launch.ts';
 import { removeRun } from './leftovers.ts';
 import { DirectNetwork } from './network/direct/direct-network.ts';
 import type { Peer } from './network/direct/rules.ts';
@@ -89,7 +89,7 @@ export class DockerCluster implements Cluster {
   readonly run: string;
   readonly environment: RuntimeEnvironment;
   readonly hold?: () => Hold;
-  private readonly made: Made;
+  private readonly launched: LaunchedCluster;
   private readonly pods = new Map<NodeName, Pod>();
   private readonly supervisor: Supervisor;
   private readonly holds: Holds;
@@ -98,25 +98,25 @@ export class DockerCluster implements Cluster {
 
   /** Rejects with an `OrdealError` that says what did not start, and why; then nothing is left of the cluster. */
   static start(options: DockerClusterOptions): Promise<DockerCluster> {
-    return launch(options, async (made, signal) => {
-      const cluster = new DockerCluster(options, made);
+    return launch(options, async (launched, signal) => {
+      const cluster = new DockerCluster(options, launched);
       options.onCapabilities?.(cluster);
       await cluster.network.apply([]);
       await options.onCreated?.(cluster);
       await cluster.startAll(options, signal);
       signal.throwIfAborted();
-      const [first] = made.parts.nodes;
+      const [first] = launched.parts.nodes;
       if (first) cluster.memoryWatch = watchAvailableMemory(first.holder.shell, options.clock);
       return cluster;
     });
   }
 
-  private constructor(options: DockerClusterOptions, made: Made) {
-    const { engine, parts, overlay } = made;
+  private constructor(options: DockerClusterOptions, launched: LaunchedCluster) {
+    const { engine, parts, overlay } = launched;
     const { clock, readyDeadlineMs = 60_000 } = options;
-    this.made = made;
+    this.launched = launched;
     this.readyDeadlineMs = readyDeadlineMs;
-    this.run = made.run;
+    this.run = launched.run;
     this.environment = { runtime: 'docker', engine: engine.version, images: parts.images };
     const spared = options.groups?.flatMap(({ nodes, faults }) => (faults ? [] : nodes)) ?? [];
     const faulted = parts.nodes.filter(({ node }) => !spared.includes(node.name));
@@ -130,7 +130,7 @@ export class DockerCluster implements Cluster {
       clock,
     });
     const network = overlay ? twoNetworks({ between: overlay, clients: direct }) : direct;
-    this.network = made.relay?.addedTo(network) ?? network;
+    this.network = launched.relay?.addedTo(network) ?? network;
     this.connections = direct;
     const supervisor = new Supervisor(clock, options.onProgress);
     this.supervisor = supervisor;
@@ -171,7 +171,7 @@ export class DockerCluster implements Cluster {
     if (options.shards) this.shards = options.shards(this);
     const maintenance = options.maintenance?.(this);
     if (maintenance) this.maintenance = this.points?.observing(maintenance) ?? maintenance;
-    const available = availableFaults(options, made, faulted);
+    const available = availableFaults(options, launched, faulted);
     this.capabilities = available.capabilities;
     this.missing = available.missing;
     this.tasks = available.tasks ?? [];
@@ -182,50 +182,50 @@ export class DockerCluster implements Cluster {
 
   /** Where a client reaches this port of the node. */
   endpoint(name: NodeName, port: number): Endpoint {
-    return this.made.relay?.endpoint(name, port) ?? endpointOf(this.made, name, port);
+    return this.launched.relay?.endpoint(name, port) ?? endpointOf(this.launched, name, port);
   }
 
   /** The addresses of the node: another object as soon as it may have got others. */
   peerOf(name: NodeName): Peer {
-    return placeOf(this.made.parts, name).peer;
+    return placeOf(this.launched.parts, name).peer;
   }
 
   /** Every node with what is known of its names and ports. */
   get identities(): readonly Identity[] {
-    return identitiesOf(this.made.parts);
+    return identitiesOf(this.launched.parts);
   }
 
   /** The node with this address, in the containers' network or in the overlay; null when no node has it. */
   nodeAt(address: string): NodeName | null {
-    return nodeAt(this.made.parts, address);
+    return nodeAt(this.launched.parts, address);
   }
 
   /** Gives a file to all containers, before they start. Returns those that did not get it, each with the reason. */
   give(file: GivenFile, options: Pick<GiveOptions, 'signal' | 'onProgress'>): Promise<ReadonlyMap<NodeName, string>> {
     const containers = new Map(this.containers.map(name => [name, this.containerOf(name)]));
-    return giveFile(file, { ...options, docker: this.made.engine.docker, run: this.run, containers });
+    return giveFile(file, { ...options, docker: this.launched.engine.docker, run: this.run, containers });
   }
 
   /** Describes what restart policies have done since the last call. */
   takeNotes(): readonly string[] {
-    return [...this.pods.values(), ...this.made.parts.support].flatMap(({ restarts }) => restarts.takeNotes());
+    return [...this.pods.values(), ...this.launched.parts.support].flatMap(({ restarts }) => restarts.takeNotes());
   }
 
   /** Reports each line that the node prints, across restarts. */
   onLog(name: NodeName, listener: (line: string) => void): void {
-    this.made.parts.nodes.find(({ node }) => node.name === name)?.log.listeners.push(listener);
+    this.launched.parts.nodes.find(({ node }) => node.name === name)?.log.listeners.push(listener);
   }
 
   /** Ends the installation: notes its time, and syncs what the nodes have written. */
   async sync(): Promise<void> {
-    const nodes = this.made.parts.nodes.filter(({ spec }) => spec.data);
-    const script = this.made.realDisks ? `${markInstalled} && ${syncVolume}` : markInstalled;
+    const nodes = this.launched.parts.nodes.filter(({ spec }) => spec.data);
+    const script = this.launched.realDisks ? `${markInstalled} && ${syncVolume}` : markInstalled;
     await Promise.all(nodes.map(({ holder }) => holder.shell.run(script)));
   }
 
   /** The nodes and the other containers that run now. Jobs that have finished are left out. */
   async running(): Promise<readonly NodeName[]> {
-    const { support, spared } = this.made.parts;
+    const { support, spared } = this.launched.parts;
     const states = await Promise.all(support.map(({ name }) => this.stateOf(name).catch(() => null)));
     const alive = support.filter((_, index) => states[index]?.Running !== false).map(({ name }) => name);
     return [...this.pods.keys(), ...alive, ...(spared?.keys() ?? [])];
@@ -252,7 +252,7 @@ export class DockerCluster implements Cluster {
       close: () => this.close(),
       collect: request => collectEvidence(pods, { ...request, clock, processes: this.processes }),
       leaveRunning: async () => {
-        const instructions = await leaveRunning(this.made, pods);
+        const instructions = await leaveRunning(this.launched, pods);
         this.isLeftRunning = true;
         return instructions;
       },
@@ -260,18 +260,18 @@ export class DockerCluster implements Cluster {
   }
 
   private async close(): Promise<void> {
-    const { engine, run, reaper, parts, overlay } = this.made;
+    const { engine, run, reaper, parts, overlay } = this.launched;
     this.supervisor.close();
     this.memoryWatch?.[Symbol.dispose]();
     this.commands[Symbol.dispose]();
     await this.clientProcesses[Symbol.asyncDispose]();
     for (const { holder } of parts.nodes) holder[Symbol.dispose]();
-    this.made.relay?.[Symbol.dispose]();
+    this.launched.relay?.[Symbol.dispose]();
     await overlay?.[Symbol.asyncDispose]();
     if (!this.isLeftRunning)
       await removeRun(engine.docker, run).catch((error: unknown) => Promise.reject(lossOf(error) ?? error));
     reaper.kill('SIGKILL');
-    for (const disk of this.made.disks) await disk[Symbol.asyncDispose]();
+    for (const disk of this.launched.disks) await disk[Symbol.asyncDispose]();
     for (const pod of this.pods.values()) pod[Symbol.dispose]();
     await Promise.all([...parts.nodes, ...parts.support].map(({ log }) => log[Symbol.asyncDispose]()));
   }
@@ -281,7 +281,7 @@ export class DockerCluster implements Cluster {
     const nodes = [...this.pods.values()]
       .filter(({ name }) => !spares.includes(name))
       .map(pod => firstStart(pod, this.supervisor.node(pod.name), { ...options, signal }));
-    const first = [...this.made.parts.support, ...nodes];
+    const first = [...this.launched.parts.support, ...nodes];
     requireIndependent(first, spares);
     await startInOrder(first);
     await Promise.all(nodes.map(node => node.ready()));
@@ -290,7 +290,7 @@ export class DockerCluster implements Cluster {
   }
 
   private containerOf(name: NodeName): Docker.Container {
-    const support = this.made.parts.support.find(other => other.name === name);
+    const support = this.launched.parts.support.find(other => other.name === name);
     return support?.container ?? this.pod(name).container;
   }
 
@@ -301,8 +301,8 @@ export class DockerCluster implements Cluster {
 
 function availableFaults(
   options: DockerClusterOptions,
-  { parts, overlay, kernel, realDisks, without }: Made,
-  faulted: Made['parts']['nodes'],
+  { parts, overlay, kernel, realDisks, without }: LaunchedCluster,
+  faulted: LaunchedCluster['parts']['nodes'],
 ): ReturnType<typeof groupedCapabilities> {
   return groupedCapabilities({
     specs: new Map(faulted.map(({ node, spec }) => [node.name, spec])),

@@ -20,7 +20,7 @@ import { canMount, type RealDisk } from './pod/real-disk.ts';
 import { whyNoWrapper } from './points/wrap.ts';
 import { tryEngine } from './trials/trials.ts';
 
-export interface Made {
+export interface LaunchedCluster {
   readonly engine: Engine;
   readonly run: string;
   readonly reaper: Reaper;
@@ -40,7 +40,7 @@ const noNode: KernelCapabilities = { available: [], missing: new Map() };
 /** `start` makes a running cluster of the parts, and owns them once it has resolved. */
 export async function launch<Started>(
   options: ClusterOptions<Started>,
-  start: (made: Made, signal: AbortSignal) => Promise<Started>,
+  start: (launched: LaunchedCluster, signal: AbortSignal) => Promise<Started>,
 ): Promise<Started> {
   options.signal?.throwIfAborted();
   const engine = await connectEngine(options.clock);
@@ -86,8 +86,10 @@ export async function launch<Started>(
       ...(await hiddenDisks(parts)),
     };
     const hints = tried?.directIo && parts.nodes.some(hasDataInMemory) ? [tried.directIo] : [];
-    const made = { engine, run, reaper, parts, overlay, relay, kernel, realDisks, disks, without };
-    return await start(made, signal).catch((error: unknown) => throwWithNotes(isNodeError(error) ? hints : [], error));
+    const launched = { engine, run, reaper, parts, overlay, relay, kernel, realDisks, disks, without };
+    return await start(launched, signal).catch((error: unknown) =>
+      throwWithNotes(isNodeError(error) ? hints : [], error),
+    );
   } catch (error) {
     // Ends whatever still waits for a container.
     failed.abort(error);
@@ -110,13 +112,13 @@ function isNodeError(error: unknown): boolean {
   return error instanceof OrdealError && error.code === 'NODE_NOT_READY';
 }
 
-function unlimitedDisks({ nodes }: Parts): Made['without'] {
+function unlimitedDisks({ nodes }: Parts): LaunchedCluster['without'] {
   const reason =
     'with data-on: disk, only ordeal as root with a local engine and loop devices can limit the size of the data';
   return nodes.some(({ data }) => data?.sizeBytes === null) ? { disk: reason } : {};
 }
 
-async function hiddenDisks({ nodes }: Parts): Promise<Made['without']> {
+async function hiddenDisks({ nodes }: Parts): Promise<LaunchedCluster['without']> {
   const reason = "ordeal cannot see the engine's mounts, as with Docker from a Snap package or in a virtual machine";
   return await Promise.all(nodes.flatMap(({ data }) => data?.disk ?? []).map(requireVisible)).then(
     () => ({}),

@@ -19,7 +19,7 @@ import { groupDescription } from './groups.ts';
 import { fillPod } from './placeholders.ts';
 import type { DescribedGroup } from './traits.ts';
 import { type DescribedChoice, type DescribedSystem, podsOf, portsOf } from './stored.ts';
-import { talkingTo, withOwnQueries, withoutClients } from './talking.ts';
+import { talkingTo, withOwnQueries, withoutClients } from './client-transport.ts';
 
 export type { DescribedChoice, DescribedClient, DescribedSystem, StoredSecret } from './stored.ts';
 

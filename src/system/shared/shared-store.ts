@@ -123,7 +123,7 @@ async function trialKeys(keys: OwnKeys, connect: Connect, context: SharedContext
 
 /** Starts the reaper, and returns the function that undoes the run without it. */
 function guard(access: StoreAccess, ledger: StoreLedger): () => Promise<void> {
-  const reaper = startReaper(compiledFile('session/recovery/reaper.js'), ledger.path);
+  const reaper = startReaper(compiledFile('orchestrator/recovery/reaper.js'), ledger.path);
   // The pipe carries the secrets that the ledger omits.
   reaper.stdin.write(JSON.stringify(access.choice));
   ledger.tryWrite({ type: 'owners', owners: [process.pid, reaper.pid ?? 0].map(ownerOf) });

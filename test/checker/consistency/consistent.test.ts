@@ -2,7 +2,7 @@
  * One name says what a history is judged by: a consistency model for single operations, an isolation level for transactions.
  */
 import { describe, expect, test } from 'vitest';
-import { checkerByName } from '../../../src/analysis/catalogue.ts';
+import { checkerByName } from '../../../src/check-catalogue/catalogue.ts';
 import { type CheckResult, defaultBudget } from '../../../src/checker/checker.ts';
 import { textsIn, thrownWith } from '../../checked-text.ts';
 import { history } from '../../history/build.ts';

@@ -1,5 +1,5 @@
 import { describe, expect, test } from 'vitest';
-import { convergence } from '../../../src/analysis/convergence/convergence.ts';
+import { convergence } from '../../../src/check-catalogue/convergence/convergence.ts';
 import { type Answer, type Copies, createStandings, haveAgreed } from '../../../src/checker/convergence/standings.ts';
 import { completionOf } from '../../../src/client/http-answer.ts';
 import { textsIn, withFields } from '../../checked-text.ts';

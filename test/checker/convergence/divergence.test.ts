@@ -1,9 +1,9 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { defaultBudget } from '../../../src/checker/checker.ts';
-import { convergence } from '../../../src/analysis/convergence/convergence.ts';
-import { type Divergence, divergenceOf } from '../../../src/analysis/convergence/divergence/divergence.ts';
-import { thinned } from '../../../src/analysis/convergence/divergence/thinned.ts';
+import { convergence } from '../../../src/check-catalogue/convergence/convergence.ts';
+import { type Divergence, divergenceOf } from '../../../src/check-catalogue/convergence/divergence/divergence.ts';
+import { thinned } from '../../../src/check-catalogue/convergence/divergence/thinned.ts';
 import { type History, phaseStart } from '../../../src/history/history.ts';
 import { healed, nodes, round } from './healed.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { convergence } from '../../../src/analysis/convergence/convergence.ts';
+import { convergence } from '../../../src/check-catalogue/convergence/convergence.ts';
 import { Leadership } from '../../../src/checker/convergence/leadership.ts';
 import { watchLeadership } from '../../../src/run/leadership-watch.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';

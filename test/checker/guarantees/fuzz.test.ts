@@ -3,7 +3,7 @@
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
-import { checkerByName } from '../../../src/analysis/catalogue.ts';
+import { checkerByName } from '../../../src/check-catalogue/catalogue.ts';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import { consistencyModels } from '../../../src/checker/consistency/levels.ts';
 import { guarantee } from '../../../src/checker/guarantees/guarantees.ts';

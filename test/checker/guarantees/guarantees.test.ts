@@ -2,7 +2,7 @@
  * One history for each guarantee that breaks nothing else, and how a broken one is explained.
  */
 import { describe, expect, test } from 'vitest';
-import { checkerByName } from '../../../src/analysis/catalogue.ts';
+import { checkerByName } from '../../../src/check-catalogue/catalogue.ts';
 import { type CheckResult, defaultBudget } from '../../../src/checker/checker.ts';
 import { consistencyModels } from '../../../src/checker/consistency/levels.ts';
 import { withFields } from '../../checked-text.ts';

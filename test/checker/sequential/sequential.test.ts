@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
 import type { Clock } from '../../../src/base/time.ts';
-import { checkerByName } from '../../../src/analysis/catalogue.ts';
+import { checkerByName } from '../../../src/check-catalogue/catalogue.ts';
 import { type Budget, type CheckResult, defaultBudget } from '../../../src/checker/checker.ts';
 import { orderFault } from '../../../src/checker/counterexample/replay.ts';
 import { subhistoryOf } from '../../../src/checker/parts/cut.ts';

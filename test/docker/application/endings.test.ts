@@ -2,7 +2,7 @@
  * A transaction may end while the server says that one is open, and may be undecided while it says that none is.
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
-import { recordClients } from '../../../src/application/pg/clients.ts';
+import { recordClients } from '../../../src/pg-recorder/pg/clients.ts';
 import { application } from '../../../src/checker/application/application.ts';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import type { RecordedTransaction } from '../../../src/history/recorded-transaction.ts';

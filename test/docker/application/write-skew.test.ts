@@ -4,7 +4,7 @@
  * Two connections read, then both write, then both commit.
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
-import { recordClients } from '../../../src/application/pg/clients.ts';
+import { recordClients } from '../../../src/pg-recorder/pg/clients.ts';
 import { application } from '../../../src/checker/application/application.ts';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import type { RecordedTransaction } from '../../../src/history/recorded-transaction.ts';

@@ -10,7 +10,7 @@ import { groupBy } from '../../../src/base/group-by.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import type { HistoryEvent } from '../../../src/history/event.ts';
 import { planRun, type RunRequest, runAndJudge } from '../../../src/index.ts';
-import { WarmCluster } from '../../../src/session/pool/warm-cluster.ts';
+import { WarmCluster } from '../../../src/orchestrator/pool/warm-cluster.ts';
 import { workloadByName } from '../../../src/workloads/catalogue.ts';
 import { requested, sampled } from '../../sampled.ts';
 import { problemsBesides } from '../known-bugs.ts';

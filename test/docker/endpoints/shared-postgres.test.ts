@@ -8,7 +8,7 @@ import { portOf } from '../../../src/client/protocol.ts';
 import { readHistory } from '../../../src/history/read/read.ts';
 import { connectEngine } from '../../../src/runtime/docker/engine/engine.ts';
 import { ensureImage } from '../../../src/runtime/docker/engine/image.ts';
-import { checkersFor } from '../../../src/session/judge-run.ts';
+import { checkersFor } from '../../../src/orchestrator/judge-run.ts';
 import { postgres } from '../../../src/system/postgres/postgres.ts';
 import { type Configuration, type RunningStore, runningStore, variantOf } from './running-store.ts';
 

@@ -1,7 +1,7 @@
 /** The ZeroMQ example, and with `ORDEAL_GROUPS=all` the Patroni example: one setting decides the verdict. */
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
-import type { RunRecord } from '../../../src/outcome/record.ts';
+import type { RunRecord } from '../../../src/verdict/record.ts';
 import { Workplace } from '../../promises/ordeal.ts';
 import { requested } from '../../sampled.ts';
 

@@ -3,7 +3,7 @@ import { journalOfShardRecord, journalsOfLooseRuns } from '../../../src/journal/
 import { findShardRecords } from '../../../src/journal/directories/find-runs.ts';
 import { makeIndex } from '../../../src/report/many-runs/many-runs.ts';
 import { rowsOf } from '../../../src/report/many-runs/rows.ts';
-import { beginShard } from '../../../src/session/episodes/shard-record.ts';
+import { beginShard } from '../../../src/orchestrator/episodes/shard-record.ts';
 
 export function rowOf({ path }) {
   return rowsOf(journalsOfLooseRuns([path])).runs[0];

@@ -9,7 +9,7 @@ import { planRun } from '../../../src/config/plan/plan-run.ts';
 import type { AwaitedState } from '../../../src/fault/awaited-state.ts';
 import type { ScheduledFault } from '../../../src/fault/fault.ts';
 import { readHistory } from '../../../src/history/read/read.ts';
-import { runAndJudge } from '../../../src/session/run-and-judge.ts';
+import { runAndJudge } from '../../../src/orchestrator/run-and-judge.ts';
 import { mentioning, withSnapshot } from '../../messages.ts';
 import { fault, isolate, reasons, stage } from './stage.ts';
 

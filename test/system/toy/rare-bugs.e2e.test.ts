@@ -2,7 +2,7 @@
  * Each rare bug shows when the events that it needs happen in their order, and the correct store passes the same episodes.
  */
 import { expect, test } from 'vitest';
-import { checkerByName } from '../../../src/analysis/catalogue.ts';
+import { checkerByName } from '../../../src/check-catalogue/catalogue.ts';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import { type FaultName, type PlannedFault, simulate } from '../../../src/fast-check.ts';
 import { type BugName, toyBugs } from '../../../src/system/toy/bugs.ts';

@@ -5,10 +5,10 @@
  */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
-import { checkerByName } from '../../../src/analysis/catalogue.ts';
+import { checkerByName } from '../../../src/check-catalogue/catalogue.ts';
 import { defaultBudget } from '../../../src/checker/checker.ts';
 import type { History } from '../../../src/history/history.ts';
-import { judgeInMemory } from '../../../src/judge/judge.ts';
+import { judgeInMemory } from '../../../src/check-runner/judge.ts';
 import { workloadCheckers } from '../../../src/workloads/catalogue.ts';
 import { Story } from '../../checker/story.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';

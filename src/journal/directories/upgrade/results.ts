@@ -3,7 +3,7 @@ import type { Anomaly, CheckResult } from '../../../checker/checker.ts';
 import { type Violation, violations } from '../../../checker/violations.ts';
 import type { Diagnosis } from '../../../diagnosis/diagnosis.ts';
 import type { Finding } from '../../../diagnosis/finding.ts';
-import { oldEffectStat } from '../../../analysis/measure/old-counts.ts';
+import { oldEffectStat } from '../../../check-catalogue/measure/old-counts.ts';
 
 /** The kinds of anomalies of 0.1.0, and the last parts of its signatures, unless they equal the name of a violation. */
 const oldNames: Partial<Record<Violation, string>> = {

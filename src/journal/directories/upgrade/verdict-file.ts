@@ -13,7 +13,7 @@ import { type Diagnosis, diagnose } from '../../../diagnosis/diagnosis.ts';
 import { type History, phaseStart } from '../../../history/history.ts';
 import { readHistory } from '../../../history/read/read.ts';
 import type { SkippedFault } from '../../../history/skipped-fault.ts';
-import type { Verdict } from '../../../outcome/verdict.ts';
+import type { Verdict } from '../../../verdict/verdict.ts';
 import { diagnoseResults, upgradeResult } from './results.ts';
 
 export type OldVerdict = Omit<Verdict, 'title'> & { readonly title?: string };

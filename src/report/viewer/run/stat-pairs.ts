@@ -2,7 +2,7 @@
  * The statistics of a checker: `longestGapMs: 312` is shown as `longest gap: 312 ms`.
  */
 import type { Stats } from '../../../checker/checker.ts';
-import { oldEffectStat } from '../../../analysis/measure/old-counts.ts';
+import { oldEffectStat } from '../../../check-catalogue/measure/old-counts.ts';
 import { showMs } from '../../format.ts';
 import { type Pair, pairs } from '../parts/pairs.ts';
 

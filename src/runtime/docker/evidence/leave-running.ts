@@ -1,11 +1,14 @@
 /** Lets a cluster outlive ordeal. A container with the role `kept`, never started, tells later runs that it is no leftover. */
 import { present } from '../../../base/assert.ts';
 import { label, labelsOf } from '../labels.ts';
-import type { Made } from '../launch.ts';
+import type { LaunchedCluster } from '../launch.ts';
 import type { Pod } from '../pod/pod.ts';
 
 /** Resolves with instructions for the user. */
-export async function leaveRunning({ engine, run, overlay }: Made, pods: readonly Pod[]): Promise<readonly string[]> {
+export async function leaveRunning(
+  { engine, run, overlay }: LaunchedCluster,
+  pods: readonly Pod[],
+): Promise<readonly string[]> {
   const { Image } = await present(pods[0]).parts.holder.container.inspect();
   // Earlier releases on the same engine remove a run if the owner of its newest container is dead.
   const Labels = { ...labelsOf({ run, role: 'kept' }), [label.owner]: 'user' };

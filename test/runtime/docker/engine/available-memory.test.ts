@@ -1,7 +1,7 @@
 import { readFileSync } from 'node:fs';
 import { expect, test, vi } from 'vitest';
 import { watchAvailableMemory } from '../../../../src/runtime/docker/engine/available-memory.ts';
-import { loadMeter } from '../../../../src/session/pool/machine-load.ts';
+import { loadMeter } from '../../../../src/orchestrator/pool/machine-load.ts';
 import { FakeClock } from '../../../fake-clock.ts';
 
 const meminfo = 'MemTotal: 8 kB\nMemFree: 1 kB\nMemAvailable:    5 kB\n';

@@ -6,7 +6,7 @@
  * nobody knows here which is right, and the one that most nodes give may be the wrong one. So they only differ in their shade.
  */
 import { countOf, enumerate, showCount } from '../../../../base/text.ts';
-import type { Divergence, Lack } from '../../../../analysis/convergence/divergence/divergence.ts';
+import type { Divergence, Lack } from '../../../../check-catalogue/convergence/divergence/divergence.ts';
 import { showForeign } from '../../../format.ts';
 import { button, element, fill } from '../../parts/dom.ts';
 import { rowHeading, tableHead, tableRow } from '../../parts/table.ts';

@@ -3,7 +3,7 @@
  * the same nodes hold are one row.
  */
 import { groupBy } from '../../../../base/group-by.ts';
-import type { Divergence } from '../../../../analysis/convergence/divergence/divergence.ts';
+import type { Divergence } from '../../../../check-catalogue/convergence/divergence/divergence.ts';
 
 export type Subject = Divergence['subjects'][number];
 

@@ -3,7 +3,7 @@
  */
 import { showCount, showPercent } from '../../../../base/text.ts';
 import type { Served } from '../../../../checker/answer-times.ts';
-import type { FaultEffect } from '../../../../analysis/measure/fault-effects.ts';
+import type { FaultEffect } from '../../../../check-catalogue/measure/fault-effects.ts';
 import type { ReportData, ReportFault } from '../../../data.ts';
 import { showDuration, showForeign } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';

@@ -2,7 +2,7 @@
  * Three small bars: how many operations per second succeeded before, during and after a fault. All faults have the same
  * scale, so they can be compared.
  */
-import type { FaultEffect } from '../../../../analysis/measure/fault-effects.ts';
+import type { FaultEffect } from '../../../../check-catalogue/measure/fault-effects.ts';
 import { icon, svg } from '../../parts/dom.ts';
 
 const bar = { width: 12, gap: 4, height: 26 };

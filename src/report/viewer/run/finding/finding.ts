@@ -2,8 +2,8 @@
  * The first screen: the gravest finding in words and as a picture, what else was found, what was tested, and what to do next.
  */
 import type { Claim } from '../../../../diagnosis/finding.ts';
-import { isNew } from '../../../../outcome/quarantine.ts';
-import { labelOf } from '../../../../outcome/verdict.ts';
+import { isNew } from '../../../../verdict/quarantine.ts';
+import { labelOf } from '../../../../verdict/verdict.ts';
 import { showForeign } from '../../../format.ts';
 import { problems } from '../../../problems.ts';
 import { verdicts } from '../../../verdicts.ts';

@@ -1,7 +1,7 @@
 /**
  * Buttons that copy the finding as an image, or save it.
  */
-import { labelOf } from '../../../../outcome/verdict.ts';
+import { labelOf } from '../../../../verdict/verdict.ts';
 import { showForeign, showStart } from '../../../format.ts';
 import { button } from '../../parts/dom.ts';
 import type { Context } from '../panel.ts';

@@ -65,7 +65,7 @@ export function latencyGroups(
 
 /**
  * The latency that this fraction of the operations did not exceed, by the same rule as
- * `analysis/measure/availability.ts`.
+ * `check-catalogue/measure/availability.ts`.
  */
 export function quantile({ buckets, count, least, most }: LatencyGroup, fraction: number): number {
   const wanted = Math.min(count - 1, Math.floor(fraction * count));

@@ -3,7 +3,7 @@
  */
 import { countOf, showCount } from '../../../../base/text.ts';
 import type { CheckResult } from '../../../../checker/checker.ts';
-import type { Coverage } from '../../../../analysis/measure/coverage.ts';
+import type { Coverage } from '../../../../check-catalogue/measure/coverage.ts';
 import { showForeign } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { dataTable, numberCell, numberHeading, rowHeading, tableRow } from '../../parts/table.ts';

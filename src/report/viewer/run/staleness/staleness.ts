@@ -6,7 +6,7 @@
  * store may have had for longer. So is the number of stale reads: of writes that overlap, neither counts as newer.
  */
 import { countOf, showCount, showPercent } from '../../../../base/text.ts';
-import type { Staleness } from '../../../../analysis/measure/staleness/staleness.ts';
+import type { Staleness } from '../../../../check-catalogue/measure/staleness/staleness.ts';
 import { showDuration, showForeign, showRoundDuration, showTime } from '../../../format.ts';
 import { element } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';

@@ -1,0 +1,295 @@
+/**
+ * Convergence: do the replicas agree after everything was healed, and how long did it take?
+ *
+ * Compared are the last answer of each node to each final read, and the nodes' own copies (`replica` events of the last
+ * round) where they can show them. By the deadline of the run they must be the same.
+ *
+ * - `not-converged`: replicas differ, and the explanation says on what.
+ * - `never-answered`: a node was asked again and again and never answered. A silent replica has not converged; `silence.ts`
+ *   tells it from one that was only slow, and from one that never worked for us at all.
+ * - `unreadable`: all nodes answer, but none for this key, as for a file in split brain.
+ *
+ * How it can mislead: replicas may agree on something wrong, such as nothing at all; other checkers look for that. The time
+ * is that of the last difference that was *seen*, and nobody looks between two rounds of reads.
+ */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { canonicalJson } from '../../base/canonical-json.ts';
+import type { NodeName } from '../../base/names.ts';
+import { countOf, enumerate, showValue, times } from '../../base/text.ts';
+import { formatNanos } from '../../base/time.ts';
+import { answersOf } from '../../workloads/catalogue.ts';
+import { damagedNodes } from '../../history/damaged.ts';
+import { hidesResult } from '../../history/error-code.ts';
+import type { AnswerKind } from '../../history/event.ts';
+import { type History, phaseStart } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import type { Checker, CheckResult } from '../../checker/checker.ts';
+import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
+import { atNode, moment, showKey } from '../../checker/flaws/words.ts';
+import { lackingElements } from '../../checker/convergence/compare-answers.ts';
+import { finalOperations, finalStatements, lastAnswers } from '../../checker/convergence/final-reads.ts';
+import { confirmedFollowers, leadershipIn } from '../../checker/convergence/followers.ts';
+import type { Verified } from '../../checker/verified/verified.ts';
+import { findSilence, type Silence, type Unreadable } from './silence.ts';
+import {
+  createStandings,
+  type Side,
+  type ReplicaValues,
+  type Standings,
+  type Subject,
+  sidesOf,
+  subjectName,
+} from '../../checker/convergence/standings.ts';
+
+const kinds = {
+  'not-converged': { noun: 'disagreement', violation: 'not-converged' },
+  'never-answered': { noun: 'silent replica', violation: 'no-answer' },
+  unreadable: { noun: 'unreadable key', violation: 'unreadable' },
+} as const;
+
+export const convergence: Checker = {
+  name: 'convergence',
+  summary: 'after healing, every replica responds and all return the same data',
+  judgesEnd: true,
+  metrics: {
+    converged: {
+      summary: 'time from healing until the replicas converged',
+      unit: 'duration',
+      of: ({ convergedMs }) => convergedMs,
+    },
+  },
+  anomalies: Object.keys(kinds),
+  check,
+  verified,
+};
+
+function check(history: History): CheckResult {
+  const flaws = createFlaws('convergence', kinds);
+  const leadership = leadershipIn(history);
+  const followers = confirmedFollowers(history, leadership);
+  const kind = answersOf(history);
+  const standings = createStandings(kind);
+  const statements = finalStatements(history);
+  for (const statement of statements) standings.take(statement);
+  const differing = [...standings.subjects.values()].filter(({ isSplit }) => isSplit);
+  const damaged = damagedNodes(history);
+  const absent = damaged.filter(node => ![...standings.subjects.values()].some(({ said }) => said.has(node)));
+  const nodes = history.header.nodes.filter(node => !followers.includes(node) && !absent.includes(node));
+  const asked = finalOperations(history).filter(
+    ({ node, outcome, errorCode }) =>
+      node !== null &&
+      !followers.includes(node) &&
+      (!damaged.includes(node) || outcome === 'ok' || hidesResult(errorCode)),
+  );
+  const { silent, unreadable, untested } = findSilence(history, asked, { ...standings, leadership });
+  const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
+  if (!isCutShort) {
+    if (differing.length > 0) flaws.add('not-converged', () => disagreement(differing, nodes, kind));
+    for (const silence of silent) flaws.add('never-answered', () => silenceInWords(silence));
+    for (const key of unreadable) flaws.add('unreadable', () => unreadableInWords(key));
+  }
+  const last = statements.at(-1);
+  const copies = last && 'copies' in last ? last.copies.size : 0;
+  const { when, notes, afterMs } = timeOfAgreement(history, asked, standings);
+  const compared = Math.max(copies, mostServers(history));
+  const isPartial = compared > 0 && compared < history.header.nodes.length - absent.length;
+  const result = flaws.result({
+    stats: {
+      subjects: new Set(asked.map(subjectName)).size,
+      nodes: nodes.length,
+      copies,
+      ...(isPartial && { compared }),
+      differences: differing.length,
+      ...afterMs,
+    },
+    summary: [
+      followers.length > 0
+        ? `only ${enumerate(nodes)} serves reads, so no reads of ${enumerate(followers)} were compared`
+        : asked.some(read => leadership.defers(read.node, read))
+          ? 'only the leader of a key serves it, so not all replicas were compared'
+          : nodes.length === 1
+            ? 'the only replica responded'
+            : isPartial && history.servedBy
+              ? redirectedInWords(compared, nodes)
+              : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
+      ...(absent.length > 0 ? [`${enumerate(absent)} had damaged files and served no final read`] : []),
+      ...notes,
+    ].join('; '),
+    missing: isCutShort
+      ? 'the history ends before the replicas converged'
+      : untested.length > 0
+        ? untested.join('; ')
+        : notAsked(
+            nodes.filter(node => !damaged.includes(node)),
+            asked,
+            copies,
+          ),
+  });
+  if (result.validity !== 'invalid' || differing.length === 0) return result;
+  const count = elementsOrKeys(differing, asked.every(({ key }) => key === null) ? kind : 'other');
+  const others = silent.length === 0 ? '' : `, and ${countOf(silent.length, 'silent replica')}`;
+  return { ...result, summary: `the replicas disagree${count === null ? '' : ` on ${count}`}${others}` };
+}
+
+/** A single replica has nothing to agree with. */
+function verified(history: History, { validity, stats }: CheckResult): readonly Verified[] {
+  const count = Math.max(Number(stats['copies']), mostServers(history));
+  return validity === 'valid' && count > 1 ? [{ guarantee: 'convergence', count }] : [];
+}
+
+/** The most nodes that served the same final read themselves. */
+function mostServers(history: History): number {
+  const bySubject = groupBy(
+    lastAnswers(history, () => true),
+    subjectName,
+  );
+  const serverOf = (read: Operation): NodeName | null => history.servedBy?.get(read.return) ?? read.node;
+  return [...bySubject.values()].reduce((most, reads) => Math.max(most, new Set(reads.map(serverOf)).size), 0);
+}
+
+function redirectedInWords(compared: number, nodes: readonly NodeName[]): string {
+  return compared === 1
+    ? 'not tested: each final read was redirected to one node, so no replicas were compared'
+    : `${compared} of ${nodes.length} replicas converged; the others redirected their reads`;
+}
+
+/** `3 keys`, `10 elements`; null when nothing can be counted. Without lists, the own copy of a set has a key for each element. */
+function elementsOrKeys(differing: readonly ReplicaValues[], kind: AnswerKind): string | null {
+  const answers = differing.map(({ said }) => Array.from(said.values(), ({ value }) => value));
+  const lacking = answers.map(values => lackingElements(values, kind)).find(found => found !== null);
+  const count = new Set(lacking?.flat().map(canonicalJson) ?? differing.flatMap(({ key }) => key?.toString() ?? []))
+    .size;
+  return count === 0 ? null : countOf(count, kind === 'set' || kind === 'messages' ? 'element' : 'key');
+}
+
+/** A sentence when too little was asked to speak of agreement. */
+function notAsked(nodes: readonly NodeName[], asked: readonly Operation[], copies: number): string | null {
+  if (asked.length === 0) return copies > 1 ? null : 'no final read was attempted';
+  const subjects = new Set(asked.map(subjectName)).size;
+  const reads = groupBy(asked, ({ node }) => node);
+  const left = nodes.filter(node => new Set(reads.get(node)?.map(subjectName)).size < subjects);
+  return left.length === 0
+    ? null
+    : `${enumerate(left)} ${left.length === 1 ? 'was' : 'were'} not sent every final read`;
+}
+
+const shownSubjects = 5;
+
+/** Says what differs where, the shortest answers first, and cites one read of each side of the first. */
+function disagreement(differing: readonly ReplicaValues[], nodes: readonly NodeName[], kind: AnswerKind): Flaw {
+  const read = new Set(differing.filter(each => !isCopy(each)).map(({ key }) => key?.toString()));
+  // The own copy of a key that was read says the same again.
+  const distinct = differing.filter(each => !isCopy(each) || each.key === null || !read.has(each.key.toString()));
+  const shown = distinct
+    .map(standing => ({ standing, sides: sidesOf(standing, nodes).map(side => withoutAccess(standing, side)) }))
+    .map(each => ({ ...each, size: JSON.stringify(each.sides.map(({ value }) => value)).length }))
+    // Own copies come last, because no operation shows them.
+    .toSorted((one, other) => Number(isCopy(one.standing)) - Number(isCopy(other.standing)) || one.size - other.size)
+    .slice(0, shownSubjects);
+  const more = distinct.length - shown.length;
+  return {
+    key: differing.length === 1 ? (differing[0]?.key ?? null) : null,
+    explanation: [
+      'The final states of the replicas differ:',
+      ...shown.map(({ standing, sides }) => `- ${subjectWords(standing)}: ${sidesInWords(sides, kind)}`),
+      ...(more > 0 ? [`- and ${more} more`] : []),
+    ].join('\n'),
+    operations: present(shown[0])
+      .sides.flatMap(({ operation }) => operation ?? [])
+      .toSorted((left, right) => left - right),
+  };
+}
+
+function isCopy({ f }: Subject): boolean {
+  return f === 'replica';
+}
+
+/** Of a transaction that reads one key, what it found there. */
+function withoutAccess({ f }: Subject, side: Side): Side {
+  const [only, ...more] = f === 'txn' && Array.isArray(side.value) ? (side.value as readonly unknown[]) : [];
+  return Array.isArray(only) && more.length === 0 ? { ...side, value: (only as readonly unknown[])[2] } : side;
+}
+
+function subjectWords({ f, key }: Subject): string {
+  const what = f === 'replica' ? 'local copy of' : f === 'txn' && key !== null ? 'the read of key' : f;
+  return key === null ? what : `${what} ${showKey(key)}`;
+}
+
+/** `n1 and n2 say 3; n3 says 2`; of sets `n1 and n2 hold all 12; n3 lacks 4 and 7`. */
+function sidesInWords(sides: readonly Side[], kind: AnswerKind): string {
+  const lacking = lackingElements(
+    sides.map(({ value }) => value),
+    kind,
+  );
+  return sides
+    .map(({ nodes, value }, index) => {
+      const who = enumerate(nodes);
+      const [says, holds, lacks] = nodes.length === 1 ? ['says', 'holds', 'lacks'] : ['say', 'hold', 'lack'];
+      const elements = lacking?.[index]?.map(canonicalJson);
+      if (!elements) return `${who} ${says} ${showValue(value)}`;
+      if (elements.length > 0) return `${who} ${lacks} ${enumerate(elements)}`;
+      return `${who} ${holds} all ${new Set((value as readonly unknown[]).map(canonicalJson)).size}`;
+    })
+    .join('; ');
+}
+
+function silenceInWords({ node, before, reads }: Silence): Flaw {
+  const latest = [...new Map(reads.map(read => [subjectName(read), read])).values()];
+  const answered = `It had responded to ${subjectWords(before)} (#${before.id}) at ${moment(before.returnTime, before.return)}.`;
+  return {
+    explanation:
+      `After healing, ${node} never responded to ${enumerate(latest.map(subjectWords))}, ` +
+      `although it was queried ${times(reads.length)}. ${lastTime(reads)} ${answered}`,
+    operations: [before.id, ...latest.slice(0, shownSubjects).map(({ id }) => id)],
+  };
+}
+
+/** Only the sentence names the key: flaws with a `key` are counted only as far as they are explained. */
+function unreadableInWords({ reads, proof }: Unreadable): Flaw {
+  const firstOfEach = new Map(reads.toReversed().map(read => [read.node, read])).values();
+  const first = present(reads[0]);
+  return {
+    explanation:
+      `After healing, every node served other reads, but none served ${subjectWords(first)}, ` +
+      `which was attempted ${times(reads.length)}. ${lastTime(reads)}`,
+    operations: [...new Set([...proof, ...firstOfEach])].map(({ id }) => id).toSorted((left, right) => left - right),
+  };
+}
+
+function lastTime(reads: readonly Operation[]): string {
+  const last = present(reads.at(-1));
+  return `The last attempt (${atNode(last)}) ended ${last.outcome}${last.error ? `: ${last.error}` : ''}.`;
+}
+
+/** When a difference was last seen, counted from healing; or that there never was one. */
+function timeOfAgreement(
+  history: History,
+  asked: readonly Operation[],
+  { subjects }: Standings,
+): { readonly when: string; readonly notes: readonly string[]; readonly afterMs: Readonly<Record<string, number>> } {
+  const healed = phaseStart(history, 'heal');
+  if (healed === null) return { when: '', notes: ['the history has no heal phase'], afterMs: {} };
+  const late = lastInVain(asked);
+  const notes =
+    late === null
+      ? []
+      : [
+          `${late.node} did not respond in the first ${formatNanos(Math.min(late.returnTime, history.duration) - present(asked[0]).callTime)} of the final reads`,
+        ];
+  const splits = [...subjects.values()].flatMap(({ lastSplit }) => lastSplit ?? []);
+  if (splits.length === 0) return { when: ' (first check)', notes, afterMs: { convergedMs: 0 } };
+  const after = splits.reduce((latest, time) => Math.max(latest, time)) - healed.time;
+  return { when: ` ${formatNanos(after)} after healing`, notes, afterMs: { convergedMs: Math.round(after / 1e6) } };
+}
+
+/** The last read that failed before its node answered the same one. */
+function lastInVain(asked: readonly Operation[]): Operation | null {
+  const answered = new Set<string>();
+  const inVain = asked.filter(read => {
+    const name = JSON.stringify([subjectName(read), read.node]);
+    if (read.outcome === 'ok') answered.add(name);
+    return !answered.has(name);
+  });
+  return inVain.at(-1) ?? null;
+}

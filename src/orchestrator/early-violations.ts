@@ -1,0 +1,110 @@
+/**
+ * Finds the violations that began before the fault that would excuse them. The history is cut where that fault begins, and checked
+ * again. This needs nothing from a checker, and also works for those that report only one example.
+ */
+import { createReadStream, createWriteStream, rmSync } from 'node:fs';
+import { createInterface } from 'node:readline';
+import { pipeline } from 'node:stream/promises';
+import type { Claims } from '../base/claims.ts';
+import { groupBy } from '../base/group-by.ts';
+import { nanosPerMs } from '../base/time.ts';
+import { dependsOnTime, guaranteeOf } from '../checker/violations.ts';
+import type { Finding } from '../diagnosis/finding.ts';
+import { signaturesOf } from '../diagnosis/signature.ts';
+import { actualKind } from '../history/event.ts';
+import type { Operation } from '../history/operation.ts';
+import { readHistory } from '../history/read/read.ts';
+import { judge, type JudgeRequest } from '../check-runner/judge.ts';
+import type { Judgement } from '../check-runner/judging.ts';
+import { exceptionFor, isExcepted } from '../verdict/claims.ts';
+import type { RunScope } from '../verdict/scope.ts';
+import type { PlannedRun } from '../run/plan.ts';
+
+interface CheckedRun extends Pick<PlannedRun, 'plan' | 'workload'> {
+  readonly request: JudgeRequest;
+  readonly judged: Judgement;
+  readonly scope: RunScope;
+}
+
+/** By signature, the fault kinds that had begun when the violation first showed. Other violations may follow from any fault. */
+export async function earlyViolations(
+  run: CheckedRun,
+  claims: Claims | undefined,
+): Promise<ReadonlyMap<string, readonly string[]>> {
+  const { request, judged, scope } = run;
+  const dated = new Map<string, readonly string[]>();
+  const excusable = judged.diagnosis.findings.filter(
+    ({ violation }) => claims && exceptionFor(claims, guaranteeOf(violation), scope)?.under !== undefined,
+  );
+  const begun: string[] = [];
+  for (const { fault, begin } of excusable.length === 0 ? [] : judged.faults) {
+    const kind = actualKind(fault);
+    if (begun.includes(kind)) continue;
+    if (scope.faults.some(each => each.kind === kind && isExcepted(each, claims))) {
+      const file = `${request.file}.before-fault`;
+      try {
+        await pipeline(linesBefore(begin, request.file), createWriteStream(file));
+        const lost = begun.length === 0 && hasOverdueWrites(file, run) ? excusable.filter(isLoss) : [];
+        for (const { signature } of [...(await findingsShownBy(file, run)), ...lost])
+          if (!dated.has(signature)) dated.set(signature, [...begun]);
+      } finally {
+        rmSync(file, { force: true });
+      }
+    }
+    begun.push(kind);
+  }
+  return dated;
+}
+
+async function* linesBefore(index: number, file: string): AsyncGenerator<string> {
+  const input = createReadStream(file);
+  // The first line is the header.
+  let left = index + 1;
+  try {
+    for await (const line of createInterface({ input })) {
+      if (left-- === 0) return;
+      yield `${line}\n`;
+    }
+  } finally {
+    input.destroy();
+  }
+}
+
+/** The findings of the whole history that its beginning already shows, possibly under another name. */
+async function findingsShownBy(file: string, { request, judged }: CheckedRun): Promise<readonly Finding[]> {
+  const { findings } = judged.diagnosis;
+  // Built-in checkers report missing final reads as such. A custom one may take them for a loss.
+  const checkers = (request.checkers ?? []).filter(checker => typeof checker === 'string' || !checker.judgesEnd);
+  const early = await judge({ ...request, file, checkers }).catch(() => null);
+  return (early?.diagnosis.findings ?? [])
+    .filter(({ violation }) => !dependsOnTime(violation))
+    .flatMap(found => {
+      const same = findings.filter(({ signature }) => signaturesOf(found).includes(signature));
+      if (same.length > 0 || request.excused?.includes(found.signature)) return same;
+      return findings.filter(({ checker }) => checker === found.checker).slice(-1);
+    });
+}
+
+/**
+ * Sets and counters may lag, so their checkers prove a loss only by the final reads. It began earlier if the last read of every node
+ * lacks writes that had had the time to converge.
+ */
+function hasOverdueWrites(file: string, { plan, workload }: CheckedRun): boolean {
+  const [final] = workload.finalReads([]);
+  if (!workload.accounts || !final || workload.readOn || workload.probe?.isConsumed || plan.mayDiverge) return false;
+  const operations = [...readHistory(file).operations];
+  const isBehind = (read: Operation): boolean => {
+    const accounts = workload.accounts?.();
+    const dueBy = read.callTime - plan.convergenceDeadlineMs * nanosPerMs;
+    for (const { f, key, input, outcome, output, returnTime } of operations)
+      accounts?.take({ f, key, value: input }, outcome === 'ok' && returnTime > dueBy ? 'info' : outcome, output);
+    return accounts?.areShownBy(read.output) === false;
+  };
+  const reads = operations.filter(({ f, outcome }) => f === final.f && outcome === 'ok');
+  const last = [...groupBy(reads, ({ node }) => node).values()].flatMap(own => own.slice(-1));
+  return last.length > 0 && last.every(isBehind);
+}
+
+function isLoss({ violation }: Finding): boolean {
+  return guaranteeOf(violation) === 'durability';
+}

@@ -1,0 +1,154 @@
+/**
+ * Holds the cluster of a run until the run is decided, and saves evidence if it failed. Missing evidence never changes a verdict.
+ */
+import { readFileSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
+import {
+  defaultEvidenceBytes,
+  type EvidenceIndex,
+  evidenceFolder,
+  evidenceIndexFile,
+  type KeptEvidence,
+} from '../../base/evidence.ts';
+import { formatVersion } from '../../base/format-version.ts';
+import { reasonOf } from '../../base/host-error.ts';
+import { orElse } from '../../base/or-else.ts';
+import { symptomOf } from '../../diagnosis/signature.ts';
+import type { Decision } from '../../verdict/run.ts';
+import type { RunFacts } from '../../run/facts.ts';
+import { makeFolder } from '../../run/make-folder.ts';
+import { describeSystem, type Plan, type PlannedRun } from '../../run/plan.ts';
+import { causeOfEnd, type RunDirectory, writeJson } from '../../run/run-directory.ts';
+import type { Hold } from '../../runtime/holds.ts';
+import type { System } from '../../system/system.ts';
+import { secretsInFile } from './literal-secrets.ts';
+import { redactedConfiguration, redactorFor, usesSecrets } from './redaction.ts';
+
+export interface EvidenceOptions {
+  readonly signal: AbortSignal;
+  /** Probes and shrinking runs copy nothing from their nodes. */
+  readonly isTrial?: boolean;
+  /** Whether the nodes must have stopped before the history is checked. */
+  readonly stopsEarly?: boolean;
+  readonly onProgress?: (sentence: string) => void;
+  readonly onNotice?: (sentence: string) => void;
+}
+
+/** One bug can fail hundreds of episodes. */
+const mostRunsPerFinding = 3;
+const runsByFinding = new Map<string, number>();
+/** The folders of runs for which this process has left a cluster running. */
+const leftRunning = new Set<string>();
+
+export class EvidenceKeeper implements AsyncDisposable {
+  /** To be run in place of the planned one. */
+  readonly system: System;
+  private readonly planned: PlannedRun;
+  private readonly options: EvidenceOptions;
+  private hold: Hold | undefined;
+
+  constructor(planned: PlannedRun, options: EvidenceOptions) {
+    this.planned = planned;
+    this.options = options;
+    const open: System['open'] = async given => {
+      const opened = await planned.system.open(given);
+      const hold = given.signal.aborted ? undefined : opened.cluster.hold?.();
+      if (!hold) return opened;
+      this.hold = hold;
+      const dispose = async (): Promise<void> => {
+        hold.endRecording();
+        await opened[Symbol.asyncDispose]();
+      };
+      return { ...opened, [Symbol.asyncDispose]: dispose };
+    };
+    // A copy would break a custom system that is an instance of a class.
+    const isHeld = Object.hasOwn(planned.system, 'open') && !options.isTrial && !options.stopsEarly;
+    this.system = isHeld ? { ...planned.system, open } : planned.system;
+  }
+
+  /** Ends the hold. Rejects only if the cluster cannot be removed. */
+  async finish(decision: Decision, directory: RunDirectory, facts: RunFacts | null): Promise<void> {
+    if (!decision.isClean)
+      await this.save(decision, directory, facts).catch((error: unknown) =>
+        this.options.onNotice?.(`the evidence is incomplete: ${reasonOf(error)}`),
+      );
+    try {
+      await this.hold?.[Symbol.asyncDispose]();
+    } catch (error) {
+      throw causeOfEnd(error, directory);
+    }
+  }
+
+  /** For a run that ended with an error of its own. If the cluster cannot be removed, its reaper tries again. */
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.allSettled([this.hold?.[Symbol.asyncDispose]()]);
+  }
+
+  private async save(
+    { blocking, asExpected }: Decision,
+    { path }: RunDirectory,
+    facts: RunFacts | null,
+  ): Promise<void> {
+    // A node that hangs after a fault proves no violation, but only its files can tell why.
+    const worst = blocking[0] ?? (facts?.notReady && { signature: 'not-ready' });
+    const { plan, configuration: file, leaveRunning } = this.planned;
+    const { signal, isTrial, onNotice } = this.options;
+    const hasFailed = worst !== undefined && !signal.aborted && !isTrial;
+    const isWanted = hasFailed && (!asExpected || plan.evidence !== undefined);
+    const evidence = isWanted ? await this.collect(path, worst) : { kept: [], omitted: [] };
+    const text = file && orElse(() => configurationText(file, plan), '');
+    const index: EvidenceIndex = {
+      ...evidence,
+      cwd: process.cwd(),
+      ...(file && text && { configuration: { path: resolve(file), text } }),
+    };
+    // If the disk is full, the report says so.
+    orElse(() => {
+      makeFolder(join(path, evidenceFolder));
+      writeJson(join(path, evidenceIndexFile), { version: formatVersion, ...index });
+    }, undefined);
+    if (!hasFailed || !leaveRunning || leftRunning.has(dirname(path))) return;
+    leftRunning.add(dirname(path));
+    const lines = (await this.hold?.leaveRunning()) ?? [
+      '--leave-running applies only to clusters that ordeal starts in Docker',
+    ];
+    for (const line of lines) onNotice?.(line);
+  }
+
+  private async collect(path: string, { signature }: { readonly signature: string }): Promise<KeptEvidence> {
+    const { plan } = this.planned;
+    const { signal, onProgress } = this.options;
+    if (!this.hold)
+      return {
+        kept: [],
+        omitted: plan.evidence ? ['evidence is copied only from nodes that ordeal starts in Docker'] : [],
+      };
+    const finding = JSON.stringify([
+      dirname(path),
+      describeSystem(plan),
+      symptomOf({ signature, workload: plan.workload }),
+    ]);
+    const earlier = runsByFinding.get(finding) ?? 0;
+    runsByFinding.set(finding, earlier + 1);
+    if (earlier >= mostRunsPerFinding)
+      return { kept: [], omitted: [`only the first ${mostRunsPerFinding} runs with this finding keep evidence`] };
+    onProgress?.('saving evidence');
+    const isWithheld = plan.evidence?.data === undefined && usesSecrets(plan);
+    const defaults = { data: !isWithheld, files: [], commands: {}, maxBytes: defaultEvidenceBytes };
+    const { kept, omitted } = await this.hold.collect({
+      ...defaults,
+      ...plan.evidence,
+      folder: join(path, evidenceFolder),
+      signal,
+      redact: redactorFor(plan),
+    });
+    const withheld =
+      'data folders: they may hold secrets of the configuration; to keep them, set evidence.data to true';
+    return { kept, omitted: [...omitted, ...(isWithheld ? [withheld] : [])] };
+  }
+}
+
+function configurationText(file: string, plan: Plan): string {
+  const text = readFileSync(file, 'utf8');
+  return redactedConfiguration(text, redactorFor(plan, secretsInFile(file, text)));
+}

@@ -1,0 +1,183 @@
+/**
+ * Judges what a run recorded: which checkers apply, what the run had to do for its verdict to mean something, and what
+ * cannot be held against a system whose run was cut short.
+ */
+import { statSync } from 'node:fs';
+import { exitCode, OrdealError } from '../base/errors.ts';
+import { shownPath } from '../base/shown-path.ts';
+import { showCount } from '../base/text.ts';
+import { wallMs } from '../base/time.ts';
+import { checkerByName } from '../check-catalogue/catalogue.ts';
+import type { Checker, CheckResult } from '../checker/checker.ts';
+import { sumOf } from '../check-catalogue/measure/availability.ts';
+import { planRun } from '../config/plan/plan-run.ts';
+import { policyOf, savedPolicy } from '../config/policy.ts';
+import type { Judgement } from '../check-runner/judging.ts';
+import type { Policy } from '../verdict/policy.ts';
+import { overdueProblems, recordOf } from '../verdict/problems.ts';
+import { waivedSignatures, withQuarantine } from '../verdict/quarantine.ts';
+import { abortedBy } from '../verdict/record.ts';
+import { decideRun, type Decision } from '../verdict/run.ts';
+import { parseThreshold } from '../verdict/thresholds.ts';
+import { whySkipped } from '../history/skipped-fault.ts';
+import { judge, type JudgeRequest } from '../check-runner/judge.ts';
+import { openFaults } from '../run/nemesis/ledger.ts';
+import type { PlannedRun } from '../run/plan.ts';
+import type { RunFacts } from '../run/facts.ts';
+import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import { earlyViolations } from './early-violations.ts';
+import { observationsOf } from './observations.ts';
+import { scopeOf } from './run-scope.ts';
+import { unlistedAnswers } from './unlisted-answers.ts';
+import { type JudgedRun, writePolicy, writeVerdict } from './write-verdict.ts';
+
+/** Judging needs no system. */
+type JudgedPlan = Omit<PlannedRun, 'system'>;
+
+interface EndedRun extends PlannedRun {
+  readonly directory: RunDirectory;
+  readonly policy: Policy;
+  /** Null when the runner did not reach its end. */
+  readonly facts: RunFacts | null;
+}
+
+export interface DecidedRun extends JudgedRun {
+  readonly decision: Decision;
+  readonly error: Error | null;
+}
+
+/** Checks the history once. The returned function decides the run, given the error that ended it, if any. */
+export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) => DecidedRun> {
+  const { directory, policy, facts: given, ...planned } = ended;
+  const found = given ?? { errors: faultsLeft(directory), crashed: null, interrupted: false, skipped: [] };
+  const { plan, workload } = planned;
+  const request: JudgeRequest = {
+    file: directory.history,
+    model: workload.model ?? undefined,
+    checkers: checkersFor(planned, given ?? { interrupted: true }),
+    excused: waivedSignatures(policy),
+    listsVerified: policy.isExploratory === true,
+    expectation: {
+      functions: workload.functions,
+      plannedFaults: plan.schedule.length,
+      skippedFaults: found.skipped.map(whySkipped),
+      otherRuns: planned.otherRuns,
+    },
+  };
+  const { judged, rejection } = await judgeWhatApplies(request);
+  const notes = [...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)];
+  const results = [...judged.results, ...messagesOf(found, sumOf(judged.availability.total))];
+  const thresholds = policy.thresholds.map(text => parseThreshold(text, planned.checkers));
+  const faults = judged.faults.map(window => ({
+    ...window,
+    fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
+  }));
+  const scope = scopeOf(planned, faults, found.dataKinds);
+  const observations = observationsOf(planned, judged, found.skipped);
+  const faultsBefore = await earlyViolations(
+    { plan, workload, request, judged: { ...judged, faults }, scope },
+    policy.claims,
+  );
+  return cause => {
+    const error = cause ?? rejection;
+    // Nodes die and go silent when the host fails under them. What they returned before still counts.
+    const isLost = error instanceof OrdealError && error.code === 'DOCKER_LOST';
+    const hasHostFailed = error && (isLost || judged.truncated !== null || fullDisk(directory) !== null);
+    const facts = {
+      ...found,
+      ...(notes.length > 0 && { notes }),
+      ...(hasHostFailed && { crashed: null, stalled: false, stuck: false, hostDelay: undefined }),
+    };
+    const checked = recordOf({ ...judged, results, faultsBefore }, facts, thresholds);
+    const overdue = facts.interrupted && !plan.mayDiverge ? overdueProblems(judged, plan.convergenceDeadlineMs) : [];
+    const own = {
+      ...checked,
+      problems: [...checked.problems, ...overdue],
+      scope,
+      observations,
+      ...(hasHostFailed && { disturbed: error.message }),
+    };
+    const record = error ? abortedBy(error, own) : own;
+    const decision = decideRun(record, policy);
+    const { verdict } = decision;
+    const judgement = { ...judged, results, diagnosis: withQuarantine(judged.diagnosis, policy, verdict.cause) };
+    const errors = error ? [error.message, ...facts.errors] : facts.errors;
+    return { facts: { ...facts, errors }, judgement, verdict, record, decision, error };
+  };
+}
+
+/** A checker that rejects the history is an error of the run, and must not erase what the other checkers find. */
+async function judgeWhatApplies(request: JudgeRequest): Promise<{ judged: Judgement; rejection: Error | null }> {
+  try {
+    return { judged: await judge(request), rejection: null };
+  } catch (rejection) {
+    if (!(rejection instanceof OrdealError)) throw rejection;
+    const checkers: (string | Checker)[] = [];
+    for (const checker of request.checkers ?? [])
+      if (await judge({ ...request, checkers: [checker] }).catch(() => null)) checkers.push(checker);
+    return { judged: await judge({ ...request, checkers }), rejection };
+  }
+}
+
+/** What the network between the nodes has seen, as if a checker had measured it. */
+function messagesOf({ traffic }: RunFacts, operations: number): readonly CheckResult[] {
+  if (!traffic) return [];
+  const { messages, remarks } = traffic;
+  const perOperation = Number((messages / Math.max(1, operations)).toFixed(2));
+  const sentence =
+    messages === 0 ? 'none between nodes' : `${perOperation} between nodes per operation, ${showCount(messages)} total`;
+  const summary = [sentence, ...remarks].join('; ');
+  const stats = { messages, 'per operation': perOperation };
+  return [{ checker: 'messages', validity: 'valid', isMeasure: true, summary, stats }];
+}
+
+/** Exported for tests. */
+export function checkersFor(
+  planned: JudgedPlan,
+  facts: Pick<RunFacts, 'interrupted' | 'endedEarly' | 'model' | 'documentedLevels'>,
+): readonly (string | Checker)[] {
+  const ofTests = facts.model === undefined ? [] : [planned.plan.consistency ?? 'linearizable'];
+  const chosen = [...ofTests, ...plannedCheckers(planned, facts.documentedLevels)];
+  const hasNoEnd = facts.interrupted || facts.endedEarly !== undefined;
+  return hasNoEnd
+    ? chosen.filter(checker => !(typeof checker === 'object' ? checker : checkerByName(checker)).judgesEnd)
+    : chosen;
+}
+
+/** The checkers of the workload, with the consistency model that the plan chose, and those that were asked for. */
+export function plannedCheckers(
+  { plan, workload, checkers }: JudgedPlan,
+  documentedLevels: RunFacts['documentedLevels'] = {},
+): readonly (string | Checker)[] {
+  const { consistency = 'linearizable', isConsistencyChosen } = plan;
+  const level = isConsistencyChosen ? consistency : (documentedLevels[consistency] ?? consistency);
+  return [...workload.checkers.map(name => (name === 'linearizable' ? level : name)), ...checkers];
+}
+
+function faultsLeft({ ledger }: RunDirectory): readonly string[] {
+  return openFaults(ledger).map(({ kind, description }) => `${kind} ${description} may not have been undone`);
+}
+
+/** A run writes to its history at least this often. */
+const quietMs = 10_000;
+
+/**
+ * Judges a run that was killed before it could do so itself, and writes its verdict. Errors: `RUN_GOES_ON` when something
+ * was recorded a moment ago.
+ */
+export async function judgeKilledRun(directory: RunDirectory, { isKnownDead = false } = {}): Promise<void> {
+  if (!isKnownDead && wallMs() - statSync(directory.history).mtimeMs < quietMs) {
+    throw new OrdealError(`${shownPath(directory.path)}: the run is still in progress, or was killed a moment ago`, {
+      code: 'RUN_GOES_ON',
+      hint: 'wait until it ends; a run that was killed can be checked 10 s later',
+      exit: exitCode.unavailable,
+    });
+  }
+  const planned = await planRun({ plan: directory.plan }, { toRun: false });
+  const errors = ['the run was killed, or ended with an error, before it was checked', ...faultsLeft(directory)];
+  const facts = { errors, crashed: null, interrupted: true, skipped: [] };
+  const saved = savedPolicy(directory.plan);
+  const policy = saved ?? policyOf(planned);
+  if (!saved) writePolicy(directory, policy);
+  writeVerdict(directory.verdict, (await judgeRun({ ...planned, directory, facts, policy }))());
+}

@@ -1,0 +1,126 @@
+/**
+ * Runs a plan with everything that it lists: what ran `earlier` on its cluster, and the workloads `alongside`. Each of them is an
+ * ordinary run with its own directory and verdict. Workloads that cannot share a cluster run one after the other.
+ */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { noticeSignals, systemClock } from '../../base/time.ts';
+import { withPlan } from '../../config/plan/plan-run.ts';
+import { leavesClusterUsable } from '../../verdict/run.ts';
+import { Barrier } from '../../run/mix/barrier.ts';
+import { earlierPlans, isOneRun, mixOf, plansOfMix } from '../../run/mix/mix-plan.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import { pointLatest } from '../../run/run-directory.ts';
+import { requirePossible } from '../../run/run.ts';
+import { changesCluster, clusterKind, mustRunAlone } from '../pool/cluster-kind.ts';
+import { WarmCluster } from '../pool/warm-cluster.ts';
+import { type Attempt, type AttemptOptions, attemptRun } from '../session.ts';
+
+export interface MixOptions extends Omit<AttemptOptions, 'mix' | 'release' | 'beforeCheck' | 'past'> {
+  /** Keeps the cluster for further runs. @default it is removed at the end */
+  readonly cluster?: WarmCluster;
+}
+
+export interface PlannedAttempt extends Attempt {
+  readonly plan: Plan;
+}
+
+export interface MixAttempt extends Attempt {
+  /** The other runs that the plan lists. */
+  readonly others?: readonly PlannedAttempt[];
+}
+
+/** Never rejects. */
+export async function attemptMix(planned: PlannedRun, options: MixOptions): Promise<MixAttempt> {
+  const { plan } = planned;
+  if (!options.cluster && isOneRun(plan)) return await attemptRun(planned, options);
+  const { out = '.ordeal', clock = systemClock(), cluster = new WarmCluster({ out, clock }) } = options;
+  const groups = [...earlierPlans(plan), plan].flatMap(each => groupsIn(withPlan(planned, each)));
+  const main = groups.at(-groupsIn(planned).length);
+  const attempts: PlannedAttempt[] = [];
+  for (const group of groups) {
+    if (options.signal?.aborted && group !== main) continue;
+    // An idle cluster would hold on to its fixed addresses.
+    const isKept =
+      group !== groups.at(-1) || (options.cluster !== undefined && !mustRunAlone(planned) && !changesCluster(planned));
+    const own = await attemptTogether(group, { ...(group === main ? options : ofOthers(options)), cluster, isKept });
+    attempts[group === main ? 'unshift' : 'push'](...own);
+  }
+  if (!options.cluster) await cluster.remove(options.onNotice);
+  const worst = attempts.find(({ blocking }) => blocking.length > 0) ?? attempts.find(({ isClean }) => !isClean);
+  if (worst?.directory && attempts.length > 1 && options.isLatest !== false && !options.isTrial)
+    pointLatest(out, worst.directory);
+  const [first, ...others] = attempts;
+  return { ...present(first), ...(others.length > 0 && { others }) };
+}
+
+/** Says which workloads must take turns. Throws if the system cannot run one of them. */
+export function mixNotices(planned: PlannedRun): readonly string[] {
+  const groups = planned.plan.alongside ? groupsIn(planned) : [];
+  for (const each of groups.flat()) requirePossible(each);
+  const turns = groups.map(group => group.map(({ plan }) => plan.workload).join(' + ')).join(', then ');
+  return groups.length < 2
+    ? []
+    : [`these workloads cannot share a cluster of ${planned.system.name}, so they take turns: ${turns}`];
+}
+
+/** The workloads that can run at once. The plan's own is the first of the first group. */
+function groupsIn(planned: PlannedRun): readonly (readonly PlannedRun[])[] {
+  if (!planned.plan.alongside) return [[planned]];
+  const groups = groupBy(plansOfMix(planned.plan), plan => clusterKind(withPlan(planned, plan)) ?? plan);
+  return Array.from(groups.values(), plans => plansOfMix(mixOf(plans)).map(plan => withPlan(planned, plan)));
+}
+
+/** Progress and expectations are those of the plan's own workload. */
+function ofOthers(options: MixOptions): MixOptions {
+  const { onEvent: _event, onProgress: _progress, onRecorded: _recorded, ...rest } = options;
+  return { ...rest, expect: null, isLatest: false };
+}
+
+async function attemptTogether(
+  runs: readonly PlannedRun[],
+  { cluster, isKept, ...options }: MixOptions & { readonly cluster: WarmCluster; readonly isKept: boolean },
+): Promise<readonly PlannedAttempt[]> {
+  const { clock = systemClock() } = options;
+  const phases = new Barrier();
+  const checks = new Barrier();
+  const systems = cluster.systemsFor(runs);
+  const told = new Set<string>();
+  const onNotice = (sentence: string): void => {
+    if (!told.has(sentence)) options.onNotice?.(sentence);
+    told.add(sentence);
+  };
+  const attempts = await Promise.all(
+    runs.map(async (planned, at): Promise<PlannedAttempt> => {
+      using mix = phases.join();
+      using check = checks.join();
+      const attempt = await attemptRun(
+        { ...planned, system: present(systems[at]) },
+        {
+          ...(at === 0 ? options : ofOthers(options)),
+          ...{ clock, mix, onNotice, earlierData: cluster.data },
+          // A plan that lists its past needs no second file.
+          past: () => (planned.plan.earlier ? [] : cluster.past),
+          // Node warns of more than ten listeners on one signal.
+          ...(at > 0 && options.signal && { signal: AbortSignal.any([options.signal]) }),
+          beforeCheck: () => check.together(null, () => undefined).then(() => takeTurn(at)),
+          async release(decision) {
+            await check.together(decision, async all => {
+              const isUsable = all.length === runs.length && leavesClusterUsable(all);
+              if (!isKept || !isUsable) await cluster[Symbol.asyncDispose]();
+            });
+            await takeTurn(at);
+          },
+        },
+      );
+      return { ...attempt, plan: planned.plan };
+    }),
+  );
+  if (attempts.some(({ run }) => run === null)) await cluster.remove(onNotice);
+  return attempts;
+}
+
+/** Checks and reports block the thread. The clients of other clusters get it between two of them. */
+async function takeTurn(position: number): Promise<void> {
+  for (let turn = 0; turn < position; turn++) await noticeSignals();
+}

@@ -1,0 +1,78 @@
+/**
+ * Collects the observations of a run for its record.
+ */
+import { sum } from '../base/sum.ts';
+import { faultKind } from '../fault/kinds/catalogue.ts';
+import type { OperationErrorCode } from '../history/error-code.ts';
+import { actualKind } from '../history/event.ts';
+import type { SkippedFault } from '../history/skipped-fault.ts';
+import type { Judgement } from '../check-runner/judging.ts';
+import type { IdleFault, Observations } from '../verdict/observations.ts';
+import type { PlannedRun } from '../run/plan.ts';
+import { familyOfFault } from './run-scope.ts';
+
+type Planned = Pick<PlannedRun, 'plan' | 'faults'>;
+
+export function observationsOf(planned: Planned, judgement: Judgement, skipped: readonly SkippedFault[]): Observations {
+  const { availability, coverage, operationCount } = judgement;
+  const served = Object.entries(availability.byFunction).map(([name, { ok, refused }]) => ({
+    name,
+    count: ok + refused,
+  }));
+  const unanswered = served.filter(({ count }) => count === 0).map(({ name }) => name);
+  const rejectedWith = (code: OperationErrorCode): readonly string[] =>
+    unanswered.filter(name => coverage.errorCodes?.[name]?.includes(code));
+  const faults = judgement.faults.map(({ fault }) => fault);
+  return {
+    operations: operationCount,
+    succeeded: availability.total.ok,
+    served: sum(served.map(({ count }) => count)),
+    writes: coverage.writes.ok,
+    unanswered,
+    unsupported: rejectedWith('not-supported'),
+    declined: rejectedWith('temporarily-unavailable'),
+    failovers: faults.flatMap(each =>
+      each.failoverMs === undefined ? [] : { kind: actualKind(each), ms: each.failoverMs },
+    ),
+    noFailoverWithinMs: faults.find(each => each.noFailoverWithinMs)?.noFailoverWithinMs,
+    idleFaults: idleFaults(planned, judgement, skipped),
+    suspects: suspectedKinds(planned, judgement),
+    verified: verifiedFacts(planned, judgement),
+  };
+}
+
+function idleFaults(planned: Planned, judgement: Judgement, skipped: readonly SkippedFault[]): readonly IdleFault[] {
+  const kinds = new Set(planned.plan.schedule.map(({ kind }) => kind));
+  return [...kinds].flatMap(kind => {
+    const tried = judgement.faults.map(({ fault }) => fault).filter(fault => fault.kind === kind);
+    if (tried.some(({ tookEffect }) => tookEffect)) return [];
+    const omitted = skipped.filter(fault => fault.kind === kind);
+    const failure = omitted.find(({ id }) => tried.some(fault => fault.id === id));
+    const isCustom = planned.faults.some(({ name }) => name === kind);
+    return {
+      kind,
+      isDeclared: isCustom || faultKind(kind, planned.faults).runsUserCommands === true,
+      hasFailed: failure !== undefined,
+      reason: failure?.reason ?? tried[0]?.evidence ?? omitted[0]?.reason ?? 'it had no effect',
+    };
+  });
+}
+
+function suspectedKinds({ plan }: Planned, { diagnosis }: Judgement): Observations['suspects'] {
+  const entries = diagnosis.findings.map(({ signature, cases: [first] }) => {
+    const suspects = plan.schedule.filter(({ id }) => first.faults.includes(id));
+    return [signature, suspects.map(({ kind }) => kind)] as const;
+  });
+  return Object.fromEntries(entries);
+}
+
+/** A fact about a fault that had no effect shows nothing. */
+function verifiedFacts(planned: Planned, { results, faults }: Judgement): Observations['verified'] {
+  return results
+    .flatMap(result => result.verified ?? [])
+    .flatMap(({ guarantee, count, fault: id }) => {
+      if (id === undefined) return { guarantee, count };
+      const window = faults.find(({ fault }) => fault.id === id && fault.tookEffect === true);
+      return window ? { guarantee, count, family: familyOfFault(window.fault, planned) } : [];
+    });
+}

@@ -1,0 +1,60 @@
+/** Which runs can use the same cluster, at once or one after the other, and how their data is kept apart. */
+import { canonicalJson } from '../../base/canonical-json.ts';
+import { orElse } from '../../base/or-else.ts';
+import { namesOf } from '../../fault/family.ts';
+import type { FaultKind } from '../../fault/fault.ts';
+import { capabilitiesFor, faultKind } from '../../fault/kinds/catalogue.ts';
+import { isExcepted } from '../../verdict/claims.ts';
+import { askedOperations } from '../../run/carried-out.ts';
+import { isOneRun } from '../../run/mix/mix-plan.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import type { Capability } from '../../runtime/cluster.ts';
+import { workloads } from '../../workloads/catalogue.ts';
+import { faultCheckedBy } from '../applicable/workloads.ts';
+
+/** Without namespaces, all clients of a cluster are made for one workload. `of` is what they know of it. */
+export type Separation = { readonly by: 'namespace' } | { readonly by: 'keys'; readonly of: string };
+
+/** Null if the workload needs a cluster to itself. */
+export function separationOf({ system, workload, plan }: PlannedRun): Separation | null {
+  const asked = orElse(() => askedOperations(workload, system), null);
+  if (!asked || !system.isReusable || plan.attach !== undefined || faultCheckedBy(workload)) return null;
+  if (system.hasNamespaces) return { by: 'namespace' };
+  const spoken = workloads.find(({ name }) => name === asked.of);
+  if (!(workload.isKeyed ?? (asked.carryOut && spoken?.isKeyed))) return null;
+  return { by: 'keys', of: system.ignoresWorkload ? canonicalJson(spoken?.empty ?? null) : asked.of };
+}
+
+/** Runs with the same text can share a cluster. Null: this one needs a new cluster. */
+export function clusterKind(planned: PlannedRun): string | null {
+  const { plan, isExploratory } = planned;
+  const separation = separationOf(planned);
+  const isPlain = !isExploratory && isOneRun(plan);
+  if (!separation || (isPlain && (mustRunAlone(planned) || changesCluster(planned)))) return null;
+  return canonicalJson([separation, plan.system, plan.nodes, plan.network ?? null, plan.latency]);
+}
+
+export function mustRunAlone({ plan, system }: PlannedRun): boolean {
+  return plan.attach !== undefined || system.runsSideBySide !== true;
+}
+
+/** What a cluster must have been started with to serve the run. */
+export function preparationsFor({ plan, system, faults }: PlannedRun): readonly Capability[] {
+  const special = plan.schedule.filter(({ kind }) => faultKind(kind, faults).needsFreshCluster);
+  const needs = capabilitiesFor(plan.schedule, faults);
+  return system.preparesFor?.filter(each => needs.has(each)) ?? [...capabilitiesFor(special, faults)];
+}
+
+/** Whether it must be the last run on its cluster. */
+export function changesCluster({ plan, faults }: PlannedRun): boolean {
+  const changes = ({ needsFreshCluster = false, keepsCluster }: FaultKind): boolean =>
+    needsFreshCluster && !keepsCluster;
+  return plan.schedule.some(({ kind }) => changes(faultKind(kind, faults)));
+}
+
+/** Whether the claims have an exception for one of its faults. A later run must not be blamed for what that fault did. */
+export function mayLoseData({ plan, faults }: PlannedRun): boolean {
+  return plan.schedule.some(({ kind, parameters }) =>
+    isExcepted(namesOf(faultKind(kind, faults), parameters), plan.claims),
+  );
+}

@@ -1,0 +1,40 @@
+/**
+ * Checks the history of one case again for another, which runs nothing itself.
+ */
+import { join } from 'node:path';
+import { exitCode, OrdealError } from '../../base/errors.ts';
+import { orElse } from '../../base/or-else.ts';
+import { noticeSignals } from '../../base/time.ts';
+import { policyOf } from '../../config/policy.ts';
+import { failedStart } from '../../verdict/problems.ts';
+import { decideRun } from '../../verdict/run.ts';
+import type { PlannedCase } from '../case.ts';
+import type { Attempt } from '../session.ts';
+import { writeVerdict } from '../write-verdict.ts';
+
+/** Only the consistency model may differ: everything else in the plan is how the history came to be. */
+export async function judgeAgain(
+  { name, planned, expect, sameHistoryAs }: PlannedCase,
+  { run, recheck }: Partial<Attempt> = {},
+): Promise<Attempt> {
+  try {
+    const message = `${name}: there is no history to recheck, because ${sameHistoryAs} did not run`;
+    if (!run || !recheck) throw new OrdealError(message, { code: 'NO_HISTORY', exit: exitCode.unknown });
+    const { consistency } = planned.plan;
+    const plan = { ...run.plan, ...(consistency === undefined ? {} : { consistency }) };
+    const { decision, error, ...judged } = await recheck({ plan, policy: policyOf(planned, { expect }) });
+    const file = join(run.directory.path, `verdict-${name.replace(/[^\w.-]/g, '_')}.json`);
+    orElse(() => writeVerdict(file, judged), undefined);
+    await noticeSignals();
+    return {
+      ...decision,
+      run: { ...run, ...judged, plan },
+      record: judged.record,
+      directory: run.directory.path,
+      error,
+    };
+  } catch (error) {
+    const record = failedStart(error as Error);
+    return { ...decideRun(record), run: null, record, directory: null, error: error as Error };
+  }
+}

@@ -1,0 +1,45 @@
+/**
+ * Runs one plan again and again, several times at once, and counts how often it shows a finding.
+ */
+import { shows } from '../../verdict/run.ts';
+import type { CaseOutcome } from '../case.ts';
+import type { Pool } from './pool.ts';
+import type { PooledCase } from './pooled-case.ts';
+
+export interface Counts {
+  /** Runs that showed the finding. */
+  readonly failed: number;
+  /** Runs that passed without it. */
+  readonly passed: number;
+  /** All that have ended, also those that failed in another way or came to no verdict. */
+  readonly runs: number;
+}
+
+export interface RepeatOptions {
+  readonly pool: Pick<Pool, 'run'>;
+  readonly signature: string;
+  readonly atMost: number;
+  /** Asked after each run. Then no more runs begin, but those under way are counted. */
+  readonly isEnough: (counts: Counts, last: CaseOutcome) => boolean;
+  readonly timeIsUp: AbortSignal;
+  readonly onOutcome: (outcome: CaseOutcome) => void;
+}
+
+export async function repeat(each: PooledCase, options: RepeatOptions): Promise<Counts> {
+  const { pool, signature, atMost, isEnough, timeIsUp, onOutcome } = options;
+  const enough = new AbortController();
+  const unwanted = AbortSignal.any([enough.signal, timeIsUp]);
+  const counts = { failed: 0, passed: 0, runs: 0 };
+  const once = async (): Promise<void> => {
+    const outcome = await pool.run(each, unwanted);
+    if (outcome === null) return;
+    onOutcome(outcome);
+    if (outcome.end === 'interrupted') return;
+    counts.runs++;
+    if (shows(outcome, signature)) counts.failed++;
+    else if (outcome.isClean) counts.passed++;
+    if (isEnough(counts, outcome)) enough.abort();
+  };
+  await Promise.all(Array.from({ length: atMost }, once));
+  return counts;
+}

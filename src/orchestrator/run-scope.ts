@@ -1,0 +1,119 @@
+/**
+ * Collects the scope of a run for its record.
+ */
+import { present } from '../base/assert.ts';
+import type { FaultFamily } from '../base/claims.ts';
+import { dataKinds } from '../base/data-kinds.ts';
+import { groupBy } from '../base/group-by.ts';
+import type { NodeName } from '../base/names.ts';
+import { orElse } from '../base/or-else.ts';
+import { shellWord } from '../base/text.ts';
+import { familyOf } from '../fault/family.ts';
+import { sparesOf } from '../fault/founders.ts';
+import { faultKind } from '../fault/kinds/catalogue.ts';
+import type { Workload } from '../generator/workload.ts';
+import { actualKind, type FaultRecord } from '../history/event.ts';
+import type { FaultWindow } from '../history/history.ts';
+import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
+import type { RunScope, TriedFault } from '../verdict/scope.ts';
+import { ordealCommand } from '../report/commands.ts';
+import { describeSystem, type Plan, type PlannedRun } from '../run/plan.ts';
+import { keyAccessOf } from '../workloads/catalogue.ts';
+import { bestCapabilities } from './applicable/capabilities.ts';
+import type { Move } from './applicable/move.ts';
+import { catalogueMoves, whyImpossible, whyUnavailable } from './applicable/moves.ts';
+import { suits, supportedWorkloads } from './applicable/workloads.ts';
+
+export function scopeOf(
+  planned: PlannedRun,
+  windows: readonly FaultWindow[],
+  triedData: readonly string[] = [],
+): RunScope {
+  const { plan, faults } = planned;
+  const { workloads, moves } = applicableTo(planned);
+  const namesIn = ({ fault, end }: FaultWindow): Omit<TriedFault, 'effective'> => ({
+    kind: actualKind(fault),
+    family: familyOfFault(fault, planned),
+    ...(fault.alsoInjected && { alsoInjects: fault.alsoInjected }),
+    ...(fault.actedAs && { plannedAs: fault.kind }),
+    ...(end === Infinity && { isUnended: true }),
+  });
+  const harmful = windows.filter(({ fault }) => !orElse(() => faultKind(fault.kind, faults).addsMember, false));
+  const hit = new Set(harmful.flatMap(({ fault }) => fault.targets));
+  // A fault may have struck before any spare had joined.
+  const spares: readonly NodeName[] = orElse(() => sparesOf(plan, faults), []);
+  const groups = plan.groups ?? [plan];
+  const isMinority = groups.every(
+    ({ nodes }) => 2 * nodes.filter(node => hit.has(node)).length < nodes.filter(node => !spares.includes(node)).length,
+  );
+  return {
+    system: describeSystem(plan),
+    workload: plan.workload,
+    faults: Array.from(groupBy(windows, window => JSON.stringify(namesIn(window))).values(), own => ({
+      ...namesIn(present(own[0])),
+      ...(isMinority && { isMinority }),
+      effective: own.filter(({ fault }) => fault.tookEffect === true).length,
+    })),
+    applicable: {
+      workloads: workloads.map(({ name }) => name),
+      faults: [...new Map(moves.map(({ kind, family }) => [kind, { kind, family }])).values()],
+    },
+    ...(workloads.some(keyAccessOf) && {
+      untriedData: [...dataKinds, 'cold-keys'].filter(kind => !triedData.includes(kind)),
+    }),
+    command: auditCommand(planned),
+  };
+}
+
+export function familyOfFault(fault: FaultRecord, { plan, faults }: Pick<PlannedRun, 'plan' | 'faults'>): FaultFamily {
+  const parameters = plan.schedule.find(({ id }) => id === fault.id)?.parameters;
+  return orElse(() => familyOf(faultKind(actualKind(fault), faults), parameters), 'custom' as const);
+}
+
+interface Applicable {
+  readonly nodes: readonly NodeName[];
+  readonly workloads: readonly Workload[];
+  readonly moves: readonly Move[];
+}
+
+/** The plans of a mix have the very same schedule and nodes. What applies to them is slow to find, so they share it. */
+const ofMixes = new WeakMap<Plan['schedule'], Applicable>();
+
+function applicableTo(planned: PlannedRun): Applicable {
+  const { schedule, nodes, alongside, workload: own } = planned.plan;
+  const known = alongside && ofMixes.get(schedule);
+  if (known?.nodes === nodes && known.workloads.some(({ name }) => name === own)) return known;
+  const available = orElse(() => bestCapabilities(planned), null);
+  const workloads = supportedWorkloads(planned);
+  const moves = catalogueMoves(planned).filter(
+    move =>
+      available &&
+      workloads.some(workload => suits(move, { ...planned, workload })) &&
+      whyUnavailable(move, planned, available) === null &&
+      whyImpossible(move, planned) === null,
+  );
+  ofMixes.set(schedule, { nodes, workloads, moves });
+  return { nodes, workloads, moves };
+}
+
+function auditCommand({ plan, configuration }: PlannedRun): string | null {
+  const { system, workload, imports = [] } = plan;
+  if (workload === ownTestsWorkload) return null;
+  const audit = (...words: readonly string[]): string => ordealCommand('audit', ...words);
+  if ('command' in system)
+    return configuration
+      ? audit(configuration)
+      : audit('--bin', system.command.map(shellWord).join(' '), '--workload', workload);
+  const { chosen = [], settings = {} } = system as {
+    chosen?: readonly string[];
+    settings?: Readonly<Record<string, string>>;
+  };
+  const flags = [
+    ...system.bugs.flatMap(bug => ['--bug', bug]),
+    ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`]),
+  ];
+  if (configuration) return audit(configuration, ...flags);
+  if ('described' in system) return audit(...flags);
+  const own = imports.find(({ type }) => type === 'system');
+  return own?.module === null ? null : audit(own?.module ?? system.name, ...flags);
+}

@@ -1,0 +1,207 @@
+/**
+ * One run from its plan to its verdict: drive the system, judge what was recorded, and leave the verdict and the report
+ * in the run directory.
+ */
+import { AssertionError } from '../base/assert.ts';
+import { exitCode, OrdealError } from '../base/errors.ts';
+import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/time.ts';
+import { policyOf } from '../config/policy.ts';
+import type { HistoryEvent } from '../history/event.ts';
+import type { Origin } from '../journal/execution.ts';
+import { defaultPolicy, type Policy } from '../verdict/policy.ts';
+import { failedStart, uncheckedRun } from '../verdict/problems.ts';
+import type { RunRecord } from '../verdict/record.ts';
+import type { Decision } from '../verdict/run.ts';
+import { readTrace, type Trace } from '../report/leads/trace.ts';
+import type { EarlierPlan, Plan, PlannedRun } from '../run/plan.ts';
+import type { HostDelay, RunFacts } from '../run/facts.ts';
+import type { RunOptions } from '../run/run-options.ts';
+import { run } from '../run/run.ts';
+import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import { isWrongResponse } from '../run/self-test/mistake.ts';
+import { EvidenceKeeper } from './evidence/evidence.ts';
+import { type DecidedRun, judgeRun } from './judge-run.ts';
+import { savePast } from './pool/past.ts';
+import { recoverEarlierRuns } from './recovery/recovery.ts';
+import { watchAnswers } from './watch-answers.ts';
+import { writeReport } from './write-report.ts';
+import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
+
+export interface SessionOptions {
+  /** The output directory, in which each run gets a subdirectory. @default '.ordeal' */
+  readonly out?: string;
+  /** @default the clock of this machine, which begins with the run */
+  readonly clock?: Clock;
+  /** Stops the run gracefully: faults are undone, nodes are stopped, and the partial history is checked. */
+  readonly signal?: AbortSignal;
+  /** Whether to stop at the first non-linearizable response. @default false */
+  readonly bail?: boolean;
+  /** `failures`: a run that passes gets no report, and keeps only its plan and its verdict. @default 'everything' */
+  readonly keep?: 'everything' | 'failures';
+  /** Called during the final reads and after the run. Returns evidence that the host was overloaded, or null. */
+  readonly starvation?: () => string | null;
+  /** Called when the run has a directory, which it keeps even if it cannot start. */
+  readonly onDirectory?: (directory: RunDirectory) => void;
+  /** Called after recording has ended and the nodes have stopped, before checking and cleanup. No evidence is then copied from them. */
+  readonly onRecorded?: (directory: RunDirectory) => void;
+  /** Called with every event of the history as it is recorded. */
+  readonly onEvent?: (event: HistoryEvent) => void;
+  /** Reports progress outside the history, such as building an image. */
+  readonly onProgress?: (sentence: string) => void;
+  /** Called with what a user should not miss: that the run ends early, and why. */
+  readonly onNotice?: (sentence: string) => void;
+}
+
+export interface FinishedRun extends PlannedRun, JudgedRun {
+  readonly directory: RunDirectory;
+  readonly seconds: number;
+  /** Why there is no report; null when it was written. The verdict does not depend on it. */
+  readonly reportError: string | null;
+  /** The kinds of log lines and errors of an audit's run, for comparing it with others. */
+  readonly trace?: Trace | undefined;
+}
+
+export interface AttemptOptions
+  extends SessionOptions,
+    Partial<Pick<Policy, 'expect'>>,
+    Pick<RunOptions, 'wrapUp' | 'mix' | 'earlierData'> {
+  /** Whether its directory goes to `trials/` instead of `runs/`. @default false */
+  readonly isTrial?: boolean;
+  /** See `EvidenceOptions`. @default false */
+  readonly stopsEarly?: boolean;
+  /** Called before the directory is created, so that a kill leaves none that the journal does not know. */
+  readonly onPath?: (path: string) => void;
+  /** Where it belongs in a journal. */
+  readonly origin?: Origin | undefined;
+  /** Called after the run. Returns what its cluster had served before. */
+  readonly past?: () => readonly EarlierPlan[];
+  /** Whether `latest` points to its directory. @default true */
+  readonly isLatest?: boolean;
+  /** Awaited between recording and checking. */
+  readonly beforeCheck?: () => Promise<void>;
+  /** Called after a run that was starved. */
+  readonly hostDelay?: () => HostDelay;
+  /** Called with the decision before it is saved. A rejection is added to the record as an error at teardown. */
+  readonly release?: (decision: Decision) => Promise<void>;
+}
+
+export interface Attempt extends Decision {
+  /** Null when there is no checked history. */
+  readonly run: FinishedRun | null;
+  readonly record: RunRecord | undefined;
+  /** Null when not even the directory could be created. */
+  readonly directory: string | null;
+  /** Decides the same history, with the same ending, for another case. */
+  readonly recheck?: (changes: { readonly plan: Plan; readonly policy: Policy }) => Promise<DecidedRun>;
+  /** The error that ended the run. */
+  readonly error: Error | null;
+}
+
+/** Never rejects: an error is one more problem in the record of the run. */
+export async function attemptRun(planned: PlannedRun, options: AttemptOptions): Promise<Attempt> {
+  const { out = '.ordeal', clock = systemClock(), signal = new AbortController().signal } = options;
+  const begin = clock.now();
+  let policy = defaultPolicy;
+  let directory: RunDirectory | null = null;
+  let recorded: Recorded | null = null;
+  await using evidence = new EvidenceKeeper(planned, { ...options, signal });
+  try {
+    policy = policyOf(planned, options);
+    directory = createRunDirectory(out, planned.plan, {
+      isLatest: options.isLatest ?? true,
+      ...(options.isTrial && { isLatest: false, folder: 'trials' }),
+      onPath: path => options.onPath?.(path),
+    });
+    writePolicy(directory, policy, options.origin);
+    options.onDirectory?.(directory);
+    await recoverEarlierRuns(planned.system, { ...options, clock, signal });
+    recorded = await record({ ...planned, ...options, system: evidence.system, policy, clock, signal, directory });
+    await options.beforeCheck?.();
+    options.onProgress?.('checking the history');
+    const ended = { ...planned, directory, policy, facts: recorded.facts };
+    const decide = await judgeRun(ended);
+    const first = decide(recorded.error).decision;
+    const unremoved = await evidence.finish(first, directory, recorded.facts).catch(asError);
+    const late = (await options.release?.(first).catch(asError)) ?? unremoved;
+    const { decision, error, ...judged } = decide(recorded.error ?? late ?? null);
+    const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error);
+    if (!decision.isClean) savePast(directory, judged.judgement, options.past?.() ?? []);
+    options.onProgress?.('writing the report');
+    const trace = traceOf({ ...ended, ...judged, decision }, options);
+    const reportError = writeReport(directory, judged, options.keep === 'failures' && decision.isClean);
+    await noticeSignals();
+    const seconds = (clock.now() - begin) / nanosPerSecond;
+    const finished = { ...planned, ...judged, directory, seconds, reportError, trace };
+    return { ...decision, run: finished, record: judged.record, directory: directory.path, error, recheck };
+  } catch (thrown) {
+    const cause = signal.aborted ? interruption(thrown) : directory ? causeOfEnd(thrown, directory) : thrown;
+    const error = recorded?.error ?? asError(cause);
+    const ended = recorded ? uncheckedRun(error, recorded.facts, planned.plan) : failedStart(error);
+    const problems = isWrongResponse(error) ? { ...ended, failsSelfTest: true } : ended;
+    const decision = decideWithoutHistory(problems, { directory, policy, error });
+    return { ...decision, run: null, record: problems, directory: directory?.path ?? null, error };
+  }
+}
+
+function traceOf(
+  {
+    isExploratory,
+    directory,
+    judgement,
+    decision,
+  }: Pick<FinishedRun, 'isExploratory' | 'directory' | 'judgement'> & Pick<DecidedRun, 'decision'>,
+  { isLatest = true }: AttemptOptions,
+): Trace | undefined {
+  const hasViolations = [decision.blocking, decision.waived, decision.observed].some(({ length }) => length > 0);
+  // The further workloads of a mix have the same logs as its first.
+  return isExploratory
+    ? readTrace(directory, judgement, { hasViolations, withLogs: hasViolations || isLatest })
+    : undefined;
+}
+
+function asError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown), { cause: thrown });
+}
+
+/** Whatever fails while everything is being stopped fails because of that, except for a broken invariant of ours. */
+function interruption(cause: unknown): unknown {
+  if (cause instanceof AssertionError) return cause;
+  return new OrdealError('interrupted before the run could finish', {
+    code: 'INTERRUPTED',
+    exit: exitCode.interrupted,
+    cause,
+  });
+}
+
+interface Recorded {
+  readonly facts: RunFacts | null;
+  readonly error: Error | null;
+}
+
+/** Rejects only before the clients have started. With `bail`, the first impossible response ends the run. */
+async function record(
+  options: PlannedRun & AttemptOptions & RunOptions & { readonly policy: Policy },
+): Promise<Recorded> {
+  const { directory, policy } = options;
+  let hasStarted = false;
+  let facts: RunFacts | null = null;
+  let error: Error | null = null;
+  const onStopError = (thrown: unknown): void => void (error = asError(causeOfEnd(thrown, directory)));
+  const onEvent = (event: HistoryEvent): void => {
+    hasStarted ||= event.type === 'phase' && event.name === 'main';
+    options.onEvent?.(event);
+  };
+  try {
+    const enough = new AbortController();
+    await using watch = policy.bail ? watchAnswers({ ...options, enough }) : null;
+    facts = await run({ ...options, onEvent, onStopError, enough: enough.signal, onLines: watch?.add.bind(watch) });
+    const starved = options.starvation?.();
+    if (starved) facts = { ...facts, starved, hostDelay: options.hostDelay?.() };
+    if (facts.crashed !== null) error ??= fullDisk(directory);
+    options.onRecorded?.(directory);
+  } catch (thrown) {
+    if (!hasStarted) throw thrown;
+    onStopError(options.signal.aborted ? interruption(thrown) : thrown);
+  }
+  return { facts, error };
+}

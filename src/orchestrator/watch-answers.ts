@@ -1,0 +1,46 @@
+/**
+ * Judges the answers of a run while it goes on (`--bail`), and ends it at the first one that no order explains.
+ *
+ * The alarm only ends the run. The evidence and the verdict come from the recorded history as always. If that turns out
+ * to be linearizable after all, the run reports a bug of ours.
+ */
+import type { Clock } from '../base/time.ts';
+import { showKey } from '../checker/flaws/words.ts';
+import { LiveCheck } from '../checker/linearizable/live/live.ts';
+import { models } from '../model/catalogue.ts';
+import type { Policy } from '../verdict/policy.ts';
+import { waivedSignatures } from '../verdict/quarantine.ts';
+import type { PlannedRun } from '../run/plan.ts';
+import { plannedCheckers } from './judge-run.ts';
+
+export interface WatchOptions extends PlannedRun {
+  readonly clock: Clock;
+  readonly policy: Policy;
+  /** Aborted by the alarm; the reason says which answer was impossible. */
+  readonly enough: AbortController;
+  readonly onNotice?: (sentence: string) => void;
+}
+
+/** Returns null, and says why, when the answers must be judged at the end. */
+export function watchAnswers({ clock, enough, onNotice = () => {}, ...planned }: WatchOptions): LiveCheck | null {
+  const { name, model } = planned.workload;
+  if (model === null || !models.includes(model) || !plannedCheckers(planned).includes('linearizable')) {
+    onNotice(`--bail has no effect: ${name} can only be checked at the end`);
+    return null;
+  }
+  if (waivedSignatures(planned.policy).length > 0) {
+    onNotice('--bail has no effect: with a quarantine, a known finding must not end the run');
+    return null;
+  }
+  return new LiveCheck({
+    model: model.name,
+    clock,
+    onLimit: onNotice,
+    onAlarm({ key, index, operation, description }) {
+      const where = key === null ? '' : ` on key ${showKey(key)}`;
+      const sentence = `${description}${where} is not linearizable (#${operation.id}, event ${index})`;
+      onNotice(`${sentence}: stopping the run`);
+      enough.abort(new Error(sentence));
+    },
+  });
+}

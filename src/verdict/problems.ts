@@ -1,0 +1,204 @@
+/**
+ * Builds the record of a run from the results of its checkers and the facts that the runner saw.
+ */
+import { formatDurationMs } from '../base/duration.ts';
+import { exitCode, formatPlace, OrdealError } from '../base/errors.ts';
+import { sum } from '../base/sum.ts';
+import { countOf, showCount } from '../base/text.ts';
+import { decisiveIn } from '../checker/anomalies.ts';
+import type { CheckResult } from '../checker/checker.ts';
+import { showError } from '../checker/frequent-error.ts';
+import { dependsOnTime, guaranteeOf, nodeDied } from '../checker/violations.ts';
+import type { Finding } from '../diagnosis/finding.ts';
+import { signaturesOf } from '../diagnosis/signature.ts';
+import type { Judgement } from '../check-runner/judging.ts';
+import type { RunFacts } from '../run/facts.ts';
+import { abortedBy, harnessProblem, type Problem, type RunRecord, type ViolationProblem } from './record.ts';
+import { crossedThresholds, type Threshold } from './thresholds.ts';
+
+export type Checked = Pick<Judgement, 'header' | 'results' | 'diagnosis' | 'coverage'> &
+  Partial<Pick<Judgement, 'truncated'>> & {
+    /** By signature; see `ViolationProblem`. */
+    readonly faultsBefore?: ReadonlyMap<string, readonly string[]>;
+  };
+
+/** A history that is checked on its own has no facts. */
+export function recordOf(
+  checked: Checked,
+  facts: Partial<RunFacts> = {},
+  thresholds: readonly Threshold[] = [],
+): RunRecord {
+  const { results, diagnosis } = checked;
+  const { crashed, errors = [], notReady = [], doubts = [], interrupted, endedEarly, starved, traffic } = facts;
+  return {
+    problems: [
+      ...diagnosis.findings.map(finding => violationOf(finding, checked, facts)),
+      ...(crashed ? [crashOf(crashed, checked.header)] : []),
+      ...undiagnosed(checked),
+      ...errors.map(message => internalError('RUNNER', message)),
+      ...falseAlarm(results, endedEarly),
+      ...notReady.map((message): Problem => ({ kind: 'undecided', code: 'not-ready', messages: [message] })),
+      ...doubts.map((message): Problem => ({ kind: 'undecided', code: 'unexplained', messages: [message] })),
+      ...results.flatMap(result => inconclusive(result, checked)),
+      ...incomplete(checked),
+      ...doubted(checked),
+      ...unchecked(results, thresholds),
+      ...crossedThresholds(results, thresholds),
+    ],
+    end: interrupted ? 'interrupted' : endedEarly === undefined ? 'complete' : 'bailed',
+    ...(starved !== undefined && { disturbed: starved }),
+    ...(facts.hostDelay && { hostDelay: facts.hostDelay }),
+    passed: results.filter(({ validity }) => validity === 'valid').map(summaryOf),
+    ...(facts.untouched && { untouched: facts.untouched }),
+    remarks: traffic?.remarks ?? [],
+  };
+}
+
+export function failedStart(error: Error): RunRecord {
+  const { place = null, hint = null } = error instanceof OrdealError ? error : {};
+  const messages = [error.message, place && `at: ${formatPlace(place)}`, hint && `hint: ${hint}`];
+  const title = 'The run could not start';
+  const problem = { ...harnessProblem(error), title, messages: messages.filter(line => line !== null) };
+  return { problems: [problem], end: problem.exit === exitCode.interrupted ? 'interrupted' : 'not-started' };
+}
+
+/** A run whose history could not be checked. A crash still counts, unless the host is to blame. */
+export function uncheckedRun(error: Error, facts: RunFacts | null, plan: { readonly workload: string }): RunRecord {
+  const crashed = harnessProblem(error).exit !== exitCode.unavailable && facts?.crashed;
+  return abortedBy(error, { problems: crashed ? [crashOf(crashed, plan)] : [], end: 'aborted' });
+}
+
+/** An interruption tends to hit a store that hangs, before the deadline that would prove it. */
+export function overdueProblems(
+  { phases, duration }: Pick<Judgement, 'phases' | 'duration'>,
+  deadlineMs: number,
+): readonly Problem[] {
+  const waits = phases.flatMap(({ name, time }, at) =>
+    name === 'final-reads' || name === 'liveness' ? [(phases[at + 1]?.time ?? duration) - time] : [],
+  );
+  const waitedMs = Math.round(Math.max(0, ...waits) / 1e6);
+  if (waitedMs <= deadlineMs) return [];
+  const message = `it had waited ${formatDurationMs(waitedMs)} for the store to recover, longer than converge-within`;
+  return [{ kind: 'undecided', code: 'not-ready', messages: [message] }];
+}
+
+/** A run whose turn never came. */
+export const outOfTime: RunRecord = {
+  end: 'not-started',
+  problems: [
+    {
+      kind: 'untested',
+      code: 'out-of-time',
+      title: 'Skipped: the budget ran out',
+      messages: ['the budget ran out first; increase --for or --episodes, or shrink the regression plans'],
+    },
+  ],
+};
+
+export function crashOf(message: string, { workload }: { readonly workload: string }): ViolationProblem {
+  const { name: id, title } = nodeDied;
+  const signature = `${id}:${workload}`;
+  return { kind: 'violation', id, signature, aliases: [], isTimeDependent: false, title, messages: [message] };
+}
+
+function violationOf(finding: Finding, checked: Checked, { stalled, stuck }: Partial<RunFacts>): Problem {
+  const { violation: id, signature, title, checker } = finding;
+  const { results, diagnosis } = checked;
+  const faultsBefore = checked.faultsBefore?.get(signature);
+  const others = new Set<unknown>(diagnosis.findings.map(({ violation }) => violation).filter(each => each !== id));
+  const own = results.filter(
+    result => result.checker === checker || decisiveIn(result).some(({ violation }) => violation === id),
+  );
+  const anomalies = own.flatMap(decisiveIn).filter(({ violation }) => !others.has(violation));
+  const aliases = [...own.map(result => result.checker), ...anomalies.flatMap(each => [each.kind, each.signature])];
+  return {
+    kind: 'violation',
+    id,
+    signature,
+    aliases: [...new Set([...aliases, ...signaturesOf({ signature }).filter(other => other !== signature)])],
+    isTimeDependent:
+      dependsOnTime(id) && !(stalled && id === 'not-converged') && !(stuck && guaranteeOf(id) === 'recovery'),
+    ...(faultsBefore && { faultsBefore }),
+    title,
+    messages: own.map(summaryOf),
+  };
+}
+
+function undiagnosed({ results, diagnosis: { findings, unexplained } }: Checked): readonly Problem[] {
+  const problem = { kind: 'undiagnosed', code: 'diagnosis' } as const;
+  const invalid = results.filter(({ validity }) => validity === 'invalid');
+  if (findings.length === 0) return invalid.map(result => ({ ...problem, messages: [summaryOf(result)] }));
+  if (unexplained === 0) return [];
+  const message = `${countOf(unexplained, 'violation')} could not be diagnosed and may hide a new finding; shorter runs are easier to diagnose`;
+  return [{ ...problem, title: 'Some violations could not be diagnosed', messages: [message] }];
+}
+
+/** The live check and the final check share only the models. If they disagree, one of them is wrong. */
+function falseAlarm(results: readonly CheckResult[], alarm: string | undefined): readonly Problem[] {
+  const isValid = results.some(({ checker, validity }) => checker === 'linearizable' && validity === 'valid');
+  if (alarm === undefined || !isValid) return [];
+  const bug = 'THIS IS A BUG IN ORDEAL, not in your system; please report it with the history';
+  return [
+    internalError('FALSE_ALARM', `${bug}: the run was stopped because ${alarm}, but its history is linearizable`),
+  ];
+}
+
+function inconclusive(result: CheckResult, checked: Checked): readonly Problem[] {
+  if (result.validity !== 'unknown') return [];
+  const message = `${result.checker}: ${result.detail}`;
+  if (result.reason === 'crash') return [internalError('CHECKER', message)];
+  const problem = { code: result.checker, messages: [message] };
+  if (result.reason !== 'no-data') return [{ kind: 'undecided', ...problem }];
+  const title = whatNeverSucceeded(checked);
+  return [{ kind: 'untested', ...problem, ...(title !== null && { title }) }];
+}
+
+/** What the reader ignored or assumed may hide a violation. */
+function doubted({ header }: Checked): readonly Problem[] {
+  return (header.imported?.doubts ?? []).map(({ message }) => ({
+    kind: 'undecided',
+    code: 'assumption',
+    messages: [message],
+  }));
+}
+
+/** The missing part of a history may hold a violation. */
+function incomplete({ truncated }: Checked): readonly Problem[] {
+  return truncated
+    ? [{ kind: 'undecided', code: 'truncated', messages: [`the history is incomplete: ${truncated}`] }]
+    : [];
+}
+
+/** `coverage` and `liveness` look at no response of the workload. */
+function unchecked(results: readonly CheckResult[], thresholds: readonly Threshold[]): readonly Problem[] {
+  const checksSystem = ({ checker, isMeasure }: CheckResult): boolean =>
+    checker !== 'coverage' &&
+    checker !== 'liveness' &&
+    (!isMeasure || thresholds.some(threshold => threshold.checker === checker));
+  if (results.some(checksSystem)) return [];
+  return [{ kind: 'untested', code: 'no-checker', messages: ['no checker or threshold applies to this history'] }];
+}
+
+const longestError = 80;
+
+/** `No write succeeded: 259 × temporarily-unavailable`; null when operations of every kind succeeded. */
+function whatNeverSucceeded({ coverage, diagnosis }: Checked): string | null {
+  const asked = Object.entries(coverage.functions).filter(([, counts]) => counts.asked > 0);
+  const failed = asked.flatMap(([name, { ok }]) => (ok === 0 ? [name] : []));
+  if (failed.length === 0) return null;
+  const what = failed.length === asked.length ? 'operation' : failed.join(' or ');
+  const total = sum(failed.map(name => coverage.functions[name]!.asked));
+  // An error that other operations had too, or only a few of these, is not the reason.
+  const error = diagnosis.errors.find(
+    ({ functions, count }) => functions.every(name => failed.includes(name)) && 3 * count > total,
+  );
+  return `No ${what} succeeded${error ? `: ${showCount(error.count)} × ${showError(error.text, longestError)}` : ''}`;
+}
+
+function internalError(code: string, message: string): Problem {
+  return { kind: 'harness', code, exit: exitCode.software, messages: [message] };
+}
+
+function summaryOf({ checker, summary }: CheckResult): string {
+  return `${checker}: ${summary}`;
+}

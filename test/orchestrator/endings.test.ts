@@ -1,0 +1,117 @@
+/**
+ * However a run ends, its findings survive, and its directory gives the decision that the live run had.
+ */
+import { readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { OrdealError } from '../../src/base/errors.ts';
+import { policyOf } from '../../src/config/policy.ts';
+import { planRun } from '../../src/config/plan/plan-run.ts';
+import { readRun } from '../../src/report/run-report/run-report.ts';
+import { readOutcome } from '../../src/journal/directories/read-outcome.ts';
+import { createRunDirectory, runDirectory } from '../../src/run/run-directory.ts';
+import { runCases } from '../../src/orchestrator/cases.ts';
+import { judgeKilledRun } from '../../src/orchestrator/judge-run.ts';
+import { runAndJudge } from '../../src/orchestrator/run-and-judge.ts';
+import { attemptRun } from '../../src/orchestrator/session.ts';
+import { writePolicy } from '../../src/orchestrator/write-verdict.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { MemoryStore } from './memory-store.ts';
+import { Pool } from '../../src/orchestrator/pool/pool.ts';
+import { rowOf } from '../report/many-runs/stored-runs.ts';
+
+const { signal } = new AbortController();
+
+const errors = {
+  full: Object.assign(new Error('ENOSPC'), { code: 'ENOSPC' }),
+  lost: new OrdealError('the engine is gone', { code: 'DOCKER_LOST', exit: 69 }),
+  bug: new TypeError('a bug'),
+};
+
+/** Only the first cluster has the bug and fails to stop. */
+function failingOnce(bug, error) {
+  let starts = 0;
+  return new MemoryStore({
+    async open(options) {
+      if (++starts > 1) return await new MemoryStore().system.open(options);
+      const open = await Object.assign(new MemoryStore(), { bug }).system.open(options);
+      return { ...open, [Symbol.asyncDispose]: () => Promise.reject(error) };
+    },
+  });
+}
+
+test.concurrent.for([
+  ['stale', 'full', 'fail'],
+  ['stale', 'lost', 'fail'],
+  ['stale', 'bug', 'fail'],
+  ['diverges', 'full', 'fail'],
+  [null, 'full', 'pass'],
+])('with one retry, the bug %s and the teardown error %s end in %s', async ([bug, error, got], { expect: own }) => {
+  using workplace = new Workplace();
+  await using pool = new Pool({ out: workplace.out, signal, retries: 1 });
+  const each = await failingOnce(bug, errors[error]).planned();
+  const outcome = await pool.run({ ...each, purpose: { role: 'case' } }, signal);
+  own(outcome).toMatchObject({ got, exit: got === 'fail' ? 1 : 0 });
+  own(outcome).toMatchObject(readOutcome(runDirectory(outcome.directory)).decision);
+});
+
+test('a history is not replaced by a retry when another case finds a violation in it', async () => {
+  using workplace = new Workplace();
+  const store = failingOnce('stale', errors.full);
+  const weak = await store.planned({ consistency: 'monotonic-reads' });
+  const strict = await store.planned({ consistency: 'sequential' });
+  await using pool = new Pool({ out: workplace.out, signal, retries: 1 });
+  const outcomes = await runCases([[weak, { ...strict, name: 'strict', sameHistoryAs: weak.name }]], {
+    pool,
+    signal,
+    onOutcome() {},
+  });
+  expect(outcomes.map(({ exit }) => exit)).toEqual([69, 1]);
+});
+
+test.each([
+  ['stale', 1],
+  [null, 64],
+])('a checker that rejects the history erases no finding: %s', async (bug, exit) => {
+  using workplace = new Workplace();
+  const { planned } = await Object.assign(new MemoryStore(), { bug }).planned({ checkers: ['set'] });
+  const attempt = await attemptRun(planned, { out: workplace.out });
+  expect(attempt).toMatchObject({ exit, error: { code: 'UNSUPPORTED_OPERATION' } });
+});
+
+test('runAndJudge rejects with an error at teardown, and leaves the finding', async () => {
+  using workplace = new Workplace();
+  const { planned } = await failingOnce('stale', errors.full).planned();
+  await expect(runAndJudge(planned, { out: workplace.out })).rejects.toMatchObject({ code: 'HOST_LIMIT' });
+  expect(workplace.json('verdict.json')).toMatchObject({ verdict: 'fail', exit: 1 });
+});
+
+/** A killed run with stale reads in quarantine. The quarantine file no longer exists. */
+async function killedRun({ out }) {
+  const quarantine = join(out, 'known.yaml');
+  const entry = { system: 'toy', nemesis: 'none', reason: 'r', issue: 'i', owner: 'o', expires: '2999-01-01' };
+  writeFileSync(quarantine, JSON.stringify([{ ...entry, signature: 'stale-read:lin-kv' }]));
+  const planned = await planRun({ nemesis: ['none'], quarantine });
+  const [directory, policy] = [createRunDirectory(out, planned.plan), policyOf(planned)];
+  writePolicy(directory, policy);
+  rmSync(quarantine);
+  writeFileSync(directory.history, readFileSync(new URL('../../histories/stale-read.jsonl', import.meta.url)));
+  utimesSync(directory.history, 0, 0);
+  await judgeKilledRun(directory);
+  return { directory, policy };
+}
+
+test('a killed run and a rerun keep the quarantine', async () => {
+  using workplace = new Workplace();
+  const { directory, policy } = await killedRun(workplace);
+  expect(readOutcome(directory).decision).toMatchObject({ waived: [{ id: 'stale-read' }], exit: 130 });
+  expect(policyOf(await planRun({ plan: directory.plan })).quarantine).toEqual(policy.quarantine);
+});
+
+test.each(['verdict', 'policy'])('a %s of a newer format is rejected as such', async file => {
+  using workplace = new Workplace();
+  const { directory } = await killedRun(workplace);
+  writeFileSync(directory[file], '{"version":99}');
+  expect(() => readRun(directory)).toThrow(expect.objectContaining({ code: 'NEWER_FORMAT' }));
+  expect(rowOf(directory)).toMatchObject({ verdict: 'unfinished', reasons: [expect.stringContaining('99')] });
+});

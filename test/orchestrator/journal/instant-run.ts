@@ -1,0 +1,88 @@
+/** Runs that take no time, and are decided, saved and journalled by the code of real ones. */
+import { basename } from 'node:path';
+import { dependsOnTime } from '../../../src/checker/violations.ts';
+import { policyOf } from '../../../src/config/policy.ts';
+import { familyOf } from '../../../src/fault/family.ts';
+import { faultKind } from '../../../src/fault/kinds/catalogue.ts';
+import { isTrial } from '../../../src/journal/execution.ts';
+import { createRunDirectory } from '../../../src/run/run-directory.ts';
+import { appendRun } from '../../../src/orchestrator/journal/append.ts';
+import { decideWithoutHistory, writePolicy } from '../../../src/orchestrator/write-verdict.ts';
+
+export function violation(id, { workload }) {
+  const signature = `${id}:${workload}`;
+  return {
+    kind: 'violation',
+    id,
+    signature,
+    aliases: [],
+    isTimeDependent: dependsOnTime(id),
+    title: id,
+    messages: [id],
+  };
+}
+
+export function instantRun(journal, { name, planned, purpose }, events = {}) {
+  const {
+    problems = [],
+    end = 'complete',
+    tookEffect = true,
+    isKilled = false,
+    isDead = false,
+    observed = {},
+    ...circumstances
+  } = events;
+  const { plan } = planned;
+  // No fault begins before a write has succeeded.
+  const begun = observed.writes === 0 ? [] : plan.schedule;
+  const faults = begun.map(({ kind }) => ({
+    kind,
+    family: familyOf(faultKind(kind)),
+    effective: Number(tookEffect),
+  }));
+  const scope = {
+    system: name,
+    workload: plan.workload,
+    faults,
+    applicable: { workloads: [], faults: [] },
+    command: null,
+  };
+  const isIdle = isDead || (!tookEffect && faults.length > 0);
+  const idle = isIdle ? [{ kind: 'untested', code: 'coverage', messages: ['too little'] }] : [];
+  const served = Number(!isDead);
+  const observations = {
+    operations: 1,
+    succeeded: served,
+    served,
+    writes: served,
+    unanswered: isDead ? ['read', 'write'] : [],
+    unsupported: [],
+    declined: [],
+    failovers: faults.filter(({ kind }) => kind === 'pause').map(({ kind }) => ({ kind, ms: 700 })),
+    idleFaults: tookEffect
+      ? []
+      : faults.map(({ kind }) => ({ kind, isDeclared: false, hasFailed: false, reason: 'denied' })),
+    suspects: {},
+    verified: [
+      ...['durability', 'consistency', 'integrity', 'recovery'].map(guarantee => ({ guarantee, count: 1 })),
+      ...faults.map(({ family }) => ({ guarantee: 'durability', count: 1, family })),
+    ],
+    ...observed,
+  };
+  const record = { end, problems: [...problems, ...idle], scope, observations };
+  const directory = createRunDirectory(journal.out, plan, {
+    isLatest: false,
+    folder: isTrial(purpose) ? 'trials' : 'runs',
+  });
+  const policy = policyOf(planned);
+  writePolicy(directory, policy, { ...purpose, name, journal: basename(journal.file) });
+  journal.append({ type: 'start', ...purpose, name, path: journal.pathOf(directory.path) });
+  const outcome = {
+    ...decideWithoutHistory(record, { directory, policy }),
+    ...{ name, plan, expect: null, seconds: 0, directory: directory.path, error: null },
+    run: null,
+    record,
+  };
+  if (!isKilled) appendRun(journal, outcome, { ...purpose, ...circumstances });
+  return outcome;
+}

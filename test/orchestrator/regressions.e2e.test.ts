@@ -1,0 +1,181 @@
+/**
+ * The life of a regression plan: found, still failing, fixed, and back again.
+ */
+import { readFileSync, rmSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { present } from '../../src/base/assert.ts';
+import { stateInWords } from '../../src/cli/run/regressions.ts';
+import { loadPlan } from '../../src/config/plan/load-plan.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
+import { cleanRunsNeeded, isFixed } from '../../src/verdict/fixed.ts';
+import { shows } from '../../src/verdict/run.ts';
+import type { KnownFailure } from '../../src/run/plan.ts';
+import { Pool } from '../../src/orchestrator/pool/pool.ts';
+import { loadRegressions, obligationOf, retry } from '../../src/orchestrator/regressions.ts';
+import { failureKeeper, keepFailure } from '../../src/orchestrator/keep-plan.ts';
+import { mentioning, startingWith, withSnapshot } from '../messages.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { MemoryStore, meterOf } from './memory-store.ts';
+import { keepPlan } from './keep-plan.ts';
+
+const { signal } = new AbortController();
+const known = { signature: 'lost-write:lin-kv', title: 'Lost', failed: 18, runs: 20, clean: 0, foundOn: '2026-01-01' };
+
+test.each([
+  [18, 20, 2],
+  [1, 10, 44],
+  [1, 1, 44],
+  [20, 20, 2],
+  [5, 10, 7],
+])('a failure in %i of %i runs is fixed after %i clean ones', (failed, runs, needed) => {
+  expect(cleanRunsNeeded({ failed, runs })).toBe(needed);
+});
+
+test('a failure is kept once, and its file counts what later calls have seen', async () => {
+  using workplace = new Workplace();
+  const store = new MemoryStore();
+  const each = await store.planned();
+  await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
+  expect(keepFailure(workplace.out, present(await pool.run(each, signal)))).toBeNull();
+  store.bug = 'stale';
+  const outcome = present(await pool.run(each, signal));
+  const file = present(keepFailure(workplace.out, outcome));
+  expect(keepFailure(workplace.out, outcome)).toBeNull();
+
+  const stored = (): KnownFailure => present(loadPlan({ plan: file }).failure);
+  expect(stored()).toMatchObject({ failed: 1, runs: 1, clean: 0 });
+  keepPlan(workplace.out, { ...each.planned.plan, failure: { ...stored(), failed: 18, runs: 20 } });
+  const call = async (bug: MemoryStore['bug']): Promise<string> => {
+    store.bug = bug;
+    let count = 0;
+    const regression = { file, name: 'kept', planned: each.planned, failure: stored() };
+    await retry(regression, {
+      pool,
+      atMost: obligationOf(regression).runs,
+      timeIsUp: signal,
+      onOutcome: () => count++,
+    });
+    const { failed, runs } = stored();
+    return `${count} run, ${failed} of ${runs}${isFixed(stored()) ? ', fixed' : ''}`;
+  };
+  expect([await call('stale'), await call(null), await call(null), await call('stale')]).toEqual([
+    '1 run, 19 of 21',
+    '2 run, 19 of 21, fixed',
+    '1 run, 19 of 21, fixed',
+    '1 run, 20 of 22',
+  ]);
+});
+
+test('a plan that is fixed stays, and a later failure with its signature gets a plan beside it', async () => {
+  using workplace = new Workplace();
+  const store = Object.assign(new MemoryStore(), { bug: 'stale' });
+  await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
+  const outcome = present(await pool.run(await store.planned(), signal));
+  const fixed = { ...known, signature: outcome.verdict.cause, clean: 2 };
+  const first = keepPlan(workplace.out, { ...outcome.plan, failure: fixed });
+  const second = first.replace(/\.json$/, '-2.json');
+  expect([keepFailure(workplace.out, outcome), keepFailure(workplace.out, outcome)]).toEqual([second, null]);
+  // As `ordeal minimise` does.
+  expect(keepPlan(workplace.out, { ...outcome.plan, failure: { ...fixed, clean: 0 } })).toBe(second);
+  expect(loadPlan({ plan: first }).failure).toEqual(fixed);
+  rmSync(first);
+  expect(keepFailure(workplace.out, outcome)).toBeNull();
+});
+
+test('a folder that cannot be written hides no failure', async () => {
+  using workplace = new Workplace();
+  const store = new MemoryStore();
+  store.bug = 'stale';
+  const each = await store.planned();
+  await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
+  const folder = join(workplace.out, 'file');
+  writeFileSync(folder, '');
+  const outcome = present(await pool.run(each, signal));
+  expect(withSnapshot(failureKeeper(folder)(outcome))).toEqual(mentioning(folder, '--regressions'));
+
+  const notices: string[] = [];
+  const file = join(folder, 'kept.json');
+  const failure = { ...known, signature: outcome.verdict.cause };
+  const after = await retry(
+    { file, name: 'kept', planned: each.planned, failure },
+    { pool, atMost: 1, timeIsUp: signal, onOutcome: () => undefined, onNotice: notice => notices.push(notice) },
+  );
+  expect(withSnapshot([after.failed, notices])).toEqual([19, [mentioning(file)]]);
+});
+
+test('a finding that is quarantined, so that its runs pass, is not fixed', async () => {
+  using workplace = new Workplace();
+  const quarantine = join(workplace.out, 'known.yaml');
+  const entry = {
+    system: 'memory',
+    nemesis: 'none',
+    reason: 'known',
+    issue: 'https://example.org/1',
+    owner: 'me',
+    expires: '2999-01-01',
+  };
+  const store = Object.assign(new MemoryStore(), { bug: 'diverges' });
+  const failure = { ...known, signature: 'not-converged:rw-kv' };
+  writeFileSync(quarantine, JSON.stringify([{ ...entry, signature: failure.signature }]));
+  const { planned } = await store.planned({ quarantine });
+  await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
+  const verdicts: string[] = [];
+  const after = await retry(
+    { file: join(workplace.out, 'kept.json'), name: 'kept', planned, failure },
+    { pool, atMost: 2, timeIsUp: signal, onOutcome: ({ got }) => verdicts.push(got) },
+  );
+  expect([verdicts, after]).toEqual([['pass'], { ...failure, failed: 19, runs: 21 }]);
+  // Another finding may fail the same run.
+  const outcome = present(await pool.run({ name: 'kept', planned, expect: null, sameHistoryAs: null }, signal));
+  expect(shows({ ...outcome, got: 'fail' }, failure.signature)).toBe(true);
+  expect(shows({ ...outcome, got: 'vacuous' }, failure.signature)).toBe(true);
+});
+
+test('plans that fail run first, then quick ones, then old ones', async () => {
+  using workplace = new Workplace();
+  const keep = (title: string, timeLimit: string, over: Partial<KnownFailure> = {}) =>
+    keepPlan(workplace.out, { ...makePlan({ timeLimit }), failure: { ...known, title, signature: title, ...over } });
+  keep('a fixed', '1s', { clean: 2 });
+  keep('b slow', '9s');
+  keep('c young', '2s', { foundOn: '2026-02-01' });
+  keep('d old', '2s');
+  const titles = (await loadRegressions(workplace.out)).map(({ failure }) => failure.title);
+  expect(titles).toEqual(['d old', 'c young', 'b slow', 'a fixed']);
+
+  writeFileSync(join(workplace.out, 'plain.json'), JSON.stringify(makePlan({})));
+  await expect(loadRegressions(workplace.out)).rejects.toThrow(
+    expect.objectContaining({ code: 'MALFORMED_PLAN', message: expect.stringMatching(/finding/) }),
+  );
+});
+
+test('a kept plan does not name the folder of this checkout', () => {
+  using workplace = new Workplace();
+  const plan = { ...makePlan({ bin: join(process.cwd(), 'node.py') }), failure: known };
+  const file = keepPlan(workplace.out, plan);
+  expect(readFileSync(file, 'utf8')).not.toContain(process.cwd());
+  expect(loadPlan({ plan: file })).toEqual(plan);
+});
+
+test.each([
+  [['vacuous'], startingWith('?', 'vacuous', 'kept.json')],
+  [['error'], startingWith('?', 'kept.json')],
+  [['vacuous', 'pass'], startingWith('✓', '2', '18', '20', 'kept.json')],
+] as const)('a fixed plan is called so only if a run has tested it: %j', async (verdicts, words) => {
+  const [{ planned }, failure] = [await new MemoryStore().planned(), { ...known, clean: 2 }];
+  const runs = verdicts.map(verdict => ({ verdict, reasons: ['no read'], findings: [] }));
+  expect(withSnapshot(stateInWords({ file: 'kept.json', name: 'kept', planned, failure }, failure, runs))).toEqual(
+    words,
+  );
+});
+
+test.each([
+  ['fail', {}, /^✗ still failing: .* so far \(/],
+  ['fail', { quarantinedUntil: '2999-01-01' }, /^· still failing, quarantined: .* so far \(/],
+  ['vacuous', { quarantinedUntil: '2999-01-01' }, /^· still failing, quarantined: .* so far; vacuous: no read \(/],
+] as const)('a failure that shows again is marked by its own quarantine: %s %j', async (verdict, quarantine, words) => {
+  const { planned } = await new MemoryStore().planned();
+  const runs = [{ verdict, reasons: ['no read'], findings: [{ ...known, cases: 1, sentences: [], ...quarantine }] }];
+  const regression = { file: 'kept.json', name: 'kept', planned, failure: known };
+  expect(stateInWords(regression, { ...known, failed: 19 }, runs)).toMatch(words);
+});

@@ -1,0 +1,45 @@
+/**
+ * Every combination of problems, ending and policy.
+ */
+import { defaultPolicy } from '../../src/verdict/policy.ts';
+import { crashOf } from '../../src/verdict/problems.ts';
+import { endings } from '../../src/verdict/record.ts';
+
+const violation = (id, isTimeDependent = false) => {
+  const names = { id, signature: `${id}:w`, aliases: [] };
+  return { kind: 'violation', ...names, isTimeDependent, title: `Title of ${id}`, messages: [id] };
+};
+
+export const problems = {
+  late: violation('not-converged', true),
+  lost: violation('lost-write'),
+  stale: violation('stale-read'),
+  crash: crashOf('n1 died', { workload: 'w' }),
+  undiagnosed: { kind: 'undiagnosed', code: 'diagnosis', messages: ['undiagnosed'] },
+  bug: { kind: 'harness', code: 'RUNNER', exit: 70, messages: ['bug'] },
+  host: { kind: 'harness', code: 'HOST_LIMIT', exit: 69, messages: ['host'] },
+  undecided: { kind: 'undecided', code: 'a', messages: ['undecided'] },
+  untested: { kind: 'untested', code: 'coverage', messages: ['untested'] },
+  threshold: { kind: 'threshold', code: 'availability', messages: ['threshold'] },
+};
+
+const entry = { signature: 'stale-read:w', system: 's', nemesis: ['none'], reason: 'r', issue: 'i', owner: 'o' };
+const date = '2026-06-01';
+export const activeEntry = { ...entry, expires: date };
+
+const expectations = [
+  null,
+  { verdict: 'pass', anomaly: [] },
+  { verdict: 'vacuous', anomaly: [] },
+  { verdict: 'fail', anomaly: [] },
+  { verdict: 'fail', anomaly: ['stale-read'] },
+];
+
+export const policies = [
+  { quarantine: [activeEntry] },
+  { quarantine: [{ ...entry, expires: '2026-05-31' }], quarantineElsewhere: [activeEntry] },
+].flatMap(quarantine => expectations.map(expect => ({ ...defaultPolicy, date, ...quarantine, expect })));
+
+export const records = Object.values(problems)
+  .reduce((sets, problem) => sets.flatMap(set => [set, [...set, problem]]), [[]])
+  .flatMap(set => endings.flatMap(end => [{}, { disturbed: 'busy' }].map(load => ({ problems: set, end, ...load }))));
