@@ -40,6 +40,10 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     mayImport: ['base', 'history', 'generator', 'checker', 'workloads', 'runtime', 'client', 'system', 'run'],
     why: 'a simulation records with the phases of a run, and does not know how it will be judged',
   },
+  survey: {
+    mayImport: ['base', 'history', 'generator', 'workloads', 'client', 'system', 'run'],
+    why: 'a survey asks a store what it can do, and does not know who wants to know',
+  },
   'pg-recorder': {
     mayImport: ['base', 'history'],
     why: 'a recording runs inside of the application, and loads as little as possible there',

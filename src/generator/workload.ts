@@ -9,6 +9,7 @@ import type { Random } from '../base/random.ts';
 import type { AnswerKind, Completion, Invocation } from '../history/event.ts';
 import type { TestCommand } from '../history/own-tests/test-command.ts';
 import type { Model } from '../model/model.ts';
+import type { Ability } from './ability.ts';
 import type { Accounts } from './accounts.ts';
 import type { Backlog, Drain } from './drain.ts';
 import type { Generator } from './generator.ts';
@@ -106,6 +107,8 @@ export interface WorkloadAuditTraits {
   readonly checks?: readonly Guarantee[];
   /** Whether its operations are `read`, `write` and `cas` of numbers, which can be padded to any size. */
   readonly canPadValues?: boolean;
+  /** What a key-value store must be able to do for it, besides writing and reading keys. */
+  readonly needs?: readonly Ability[];
   /** Fault kinds that it was designed for. */
   readonly faults?: readonly string[];
   /** Entries of `through` with which even a correct store fails. */

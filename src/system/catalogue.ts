@@ -113,7 +113,7 @@ function failingRun(name: string, { finds, workload, nemesis, settings = {} }: E
 export function systemFor(choice: SystemChoice | DescribedChoice, stored = choice): System {
   if ('command' in choice) {
     const { command } = choice;
-    return maelstromSystem({ name: 'bin', summary: command.join(' '), command: () => command });
+    return maelstromSystem({ name: 'bin', summary: command.join(' '), command: () => command, isOneProgram: true });
   }
   // A described system may have any name, also that of a built-in one.
   if (choice.name === 'toy' && !('described' in choice)) return toySystem({ bugs: choice.bugs });

@@ -118,6 +118,8 @@ export interface OpenSystem extends AsyncDisposable {
   connect(node: NodeName, process: ProcessId): Promise<Client>;
   /** Prepares a new namespace for a workload. `isFirst`: it leads its mix, so maintenance should act on its data. */
   inNamespace?(options: OpenOptions & { readonly isFirst: boolean }): Promise<Pick<OpenSystem, 'connect' | 'replica'>>;
+  /** Clients for another workload, on the same data. Omitted if the cluster must be started or prepared for its workload. */
+  forWorkload?(options: OpenOptions): Promise<Pick<OpenSystem, 'connect'>>;
   /** A client connected to a closed port, for the self-test. Omitted if its behaviour is known. */
   connectInVain?(process: ProcessId): Promise<Client>;
   /** Whether the node considers itself the leader. Returns null or rejects if unknown. Polled every second. */

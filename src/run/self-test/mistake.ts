@@ -27,7 +27,7 @@ export function mistakeIn({ trial, attempt, before }: Missed): OrdealError {
   // These errors already say what became of the program.
   const isInError = completion.errorCode === 'client-ended' || completion.errorCode === 'malformed-response';
   const isKnown = program === '' || !isOfClient || isInError;
-  const lines = [...hideIn(related).flatMap(shown), ...(isKnown ? [] : [`the program: ${program}`])].map(
+  const lines = [...hideIn(related).flatMap(attemptInWords), ...(isKnown ? [] : [`the program: ${program}`])].map(
     line => `\n  ${line}`,
   );
   const sentence = isOfClient ? `the client does not work with this store: ${what}` : what;
@@ -47,7 +47,12 @@ export function isWrongResponse(error: Error | null): boolean {
 }
 
 /** The request, and the answer with what the client makes of it. */
-function shown({ node, invocation: { f, key, value }, completion, transcript }: Attempt): readonly string[] {
+export function attemptInWords({
+  node,
+  invocation: { f, key, value },
+  completion,
+  transcript,
+}: Attempt): readonly string[] {
   const operation = [key, value].filter(part => part !== null).map(part => showValue(part));
   const request = transcript?.request ?? [f, ...operation].join(' ');
   const answer = transcript?.answer ?? null;

@@ -177,6 +177,12 @@ async function open(description: DockerDescription, settings: Settings, options:
         return own;
       },
     }),
+    ...((description.ignoresWorkload || description.clientIsProgram) && {
+      async forWorkload({ workload, empty }) {
+        const own = connector(description, cluster, { context: { ...context, workload, empty }, options });
+        return { connect: (node, process) => own(node, process) };
+      },
+    }),
     ...(description.clientIsProgram && {
       connectInVain: process => connect(present(nodes[0]), process, { ...context, endpoint: () => nowhere }),
     }),

@@ -42,6 +42,8 @@ export interface MaelstromSystemOptions {
   readonly command: readonly string[] | ((context: NodeContext) => readonly string[]);
   /** Whether the nodes answer `replica` and `role`. @default false */
   readonly probes?: boolean;
+  /** Whether `command` is the same for every workload, so that one cluster can serve several. @default false */
+  readonly isOneProgram?: boolean;
   /** Whether the nodes may use Maelstrom's services, which a partition then has on one side. @default true */
   readonly services?: boolean;
   /** How long a node may take to respond to `init`. @default 10000 */
@@ -90,6 +92,7 @@ async function openCluster(options: MaelstromSystemOptions, open: OpenOptions): 
     environment: { runtime: 'processes', engine: null, images: [] },
     traffic: () => ({ messages: cluster.messagesBetweenMembers, remarks: cluster.remarks() }),
     connect: async node => maelstromClient({ endpoint: cluster.endpoint(), node, workload }),
+    ...(options.isOneProgram && { forWorkload: other => clientsFor(cluster, other) }),
     ...(options.probes && {
       async role(node) {
         const { role, term } = (await ask(node, 'role')) ?? {};
@@ -106,6 +109,19 @@ async function openCluster(options: MaelstromSystemOptions, open: OpenOptions): 
 }
 
 const probeDeadlineMs = 300;
+const topologyDeadlineMs = 2_000;
+
+async function clientsFor(cluster: StdioCluster, options: OpenOptions): Promise<Pick<OpenSystem, 'connect'>> {
+  const { nodes, workload, clock, topology = 'grid' } = options;
+  if (workload === 'broadcast') {
+    using endpoint = cluster.endpoint();
+    const limit = { clock, deadlineMs: topologyDeadlineMs, what: 'topology' };
+    const tell = (node: NodeName): Promise<void> =>
+      withDeadline(limit, stop => sendTopology(neighbours(topology, nodes), body => endpoint.rpc(node, body, stop)));
+    await Promise.all(nodes.map(tell));
+  }
+  return { connect: async node => maelstromClient({ endpoint: cluster.endpoint(), node, workload }) };
+}
 
 function commandOf(options: MaelstromSystemOptions, open: OpenOptions, node: NodeName): readonly string[] {
   if (typeof options.command !== 'function') return options.command;

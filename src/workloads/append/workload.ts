@@ -17,7 +17,7 @@ export const append: BuiltInWorkload = {
   ...addsToSet,
   name: 'append',
   summary: 'read-modify-write appends to a list; a lost update loses an element',
-  audit: { unsoundThrough: ['rw-kv'] },
+  audit: { unsoundThrough: ['rw-kv'], needs: ['create'] },
   through: {
     'lin-kv': byWriting((held, list) => ({ f: 'cas', key, value: [held, list] })),
     'rw-kv': byWriting((_, list) => ({ f: 'write', key, value: list })),

@@ -27,7 +27,7 @@ export const casCounter: BuiltInWorkload = {
   through: { 'lin-kv': byComparing },
   model: null,
   checkers: ['cas-counter', 'convergence'],
-  audit: { needsConsistency: true },
+  audit: { needsConsistency: true, needs: ['create'] },
   main: ({ random }) =>
     generate(index => (random.fork(index).chance(readShare) ? readAll : { f: 'increment', key: null, value: null })),
   finalReads: () => [readAll],

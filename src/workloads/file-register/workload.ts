@@ -43,7 +43,7 @@ export const fileRegister: BuiltInWorkload = {
   name: 'file-register',
   summary: 'files that are read, written and created exclusively; of several clients that create one, exactly one wins',
   operationsOf: 'lin-kv',
-  audit: { rank: 3 },
+  audit: { rank: 3, needs: ['create', 'overwrite'] },
   main: ({ random, activeKeys = usualKeys }) =>
     onNumberedKeys({ random, activeKeys, operationsPerKey, perKey: key => file(key, random.fork('key', key)) }),
   selfTest: { isRecorded: false, trials },

@@ -44,7 +44,7 @@ interface Shares {
 export const linKv: BuiltInWorkload = {
   name: 'lin-kv',
   summary: 'reads, writes and compare-and-set; each key must be linearizable',
-  audit: { rank: 1, canPadValues: true },
+  audit: { rank: 1, canPadValues: true, needs: ['compare-and-set', 'overwrite'] },
   functions: ['read', 'write', 'cas'],
   unconditionalWrite: 'write',
   readFunctions: ['read'],

@@ -27,7 +27,7 @@ export const lock: BuiltInWorkload = {
   name: 'lock',
   summary:
     'locks that are acquired and released; two clients must not hold one at once, and fencing tokens must increase',
-  audit: { rank: 3, faults: ['pause-clients'], needsConsistency: true },
+  audit: { rank: 3, faults: ['pause-clients'], needsConsistency: true, needs: ['create'] },
   functions: ['acquire', 'release'],
   readFunctions: [],
   answers: 'other',

@@ -22,6 +22,7 @@ export const recreate: BuiltInWorkload = {
   ...writeOnce,
   name: 'recreate',
   summary: 'deletes keys and creates them again; no deleted value may come back, and no new one may be lost',
+  audit: { rank: 2, needs: ['delete'] },
   functions: ['read', 'write', 'delete'],
   through: { 'lww-map': throughMap },
   main: options => eachThread(thread => rounds(round => lives(options, { thread, round }))),

@@ -9,7 +9,7 @@ export const rwKv: BuiltInWorkload = {
   ...linKv,
   name: 'rw-kv',
   summary: 'reads and writes only, for a store without compare-and-set; otherwise as lin-kv',
-  audit: { rank: 2, canPadValues: true, faults: ['clock'] },
+  audit: { rank: 2, canPadValues: true, faults: ['clock'], needs: ['overwrite'] },
   functions: ['read', 'write'],
   through: { 'lin-kv': unchanged },
   main: options => registers(options, { reads: 0.5, writes: 0.5 }),

@@ -1,0 +1,115 @@
+/**
+ * What a survey asks. A *dialect* is a workload that the client knows by name; others are carried out with its operations.
+ *
+ * A dialect of keys is asked for each ability. Each workload is then asked what its runs will ask of a healthy store, the self-test
+ * and the liveness probe, so that a workload which the survey accepts cannot fail those.
+ */
+import { present } from '../base/assert.ts';
+import { groupBy } from '../base/group-by.ts';
+import { type Ability, abilities } from '../generator/ability.ts';
+import type { Probe, ProbeClient } from '../generator/probe.ts';
+import type { Trial } from '../generator/trial.ts';
+import type { CarryOut, Workload } from '../generator/workload.ts';
+import type { Completion } from '../history/event.ts';
+import { askedOperations } from '../run/carried-out.ts';
+import { declaredProbe } from '../run/liveness/declared-probe.ts';
+import type { System } from '../system/system.ts';
+import { workloads as builtIn } from '../workloads/catalogue.ts';
+import { type KeyOperations, keyOperationsOf, trialsOf } from './key-trials.ts';
+import type { Round } from './round.ts';
+
+export interface Dialect {
+  /** The first of the workloads that use it. */
+  readonly user: Workload;
+  /** The workload that the client knows. */
+  readonly spoken: Workload;
+  readonly keys: KeyOperations | null;
+  /** Each comes after those that it needs. */
+  readonly questions: readonly Question[];
+}
+
+export interface Question {
+  readonly about: { readonly ability: Ability } | { readonly workload: string };
+  /** It is asked only if these work. */
+  readonly needs: readonly Question[];
+  /** Whether the first wrong response is the answer. Otherwise the store gets time to catch up, and further rounds. */
+  readonly isStrict?: boolean;
+  /** Rejects with a `Miss`. */
+  ask(round: Round): Promise<void>;
+}
+
+/** In the order of the workloads. */
+export function dialectsOf(system: System, workloads: readonly Workload[]): readonly Dialect[] {
+  const byDialect = groupBy(workloads, workload => askedOperations(workload, system).of);
+  return Array.from(byDialect, ([of, users]) => {
+    const user = present(users[0]);
+    const spoken = builtIn.find(({ name }) => name === of) ?? user;
+    const keys = keyOperationsOf(spoken);
+    const able = keys ? abilityQuestions(keys) : new Map<Ability, Question>();
+    const own = users.map(workload => workloadQuestion(workload, system, able));
+    return { user, spoken, keys, questions: [...able.values(), ...own] };
+  });
+}
+
+function abilityQuestions(keys: KeyOperations): ReadonlyMap<Ability, Question> {
+  const questions = new Map<Ability, Question>();
+  for (const ability of abilities) {
+    const trials = trialsOf(ability, keys);
+    if (trials === null) continue;
+    const control = questions.get(ability === 'create' ? 'compare-and-set' : 'write');
+    questions.set(ability, {
+      about: { ability },
+      needs: control ? [control] : [],
+      isStrict: ability === 'fresh-read',
+      ask: round => expectAll(trials, round),
+    });
+  }
+  return questions;
+}
+
+function workloadQuestion(workload: Workload, system: System, able: ReadonlyMap<Ability, Question>): Question {
+  const { selfTest, carryOut } = askedOperations(workload, system);
+  const probe = declaredProbe({ workload, system })?.probe;
+  const needed: readonly Ability[] = ['write', 'missing-key', ...(workload.audit?.needs ?? [])];
+  return {
+    about: { workload: workload.name },
+    needs: needed.flatMap(ability => able.get(ability) ?? []),
+    async ask(round) {
+      // In a dialect of keys, each round has a range of its own.
+      await expectAll(selfTest?.trials(able.size > 0 ? 0 : round.number) ?? [], round);
+      if (probe) await expectLiveness(probe, carryOut, round);
+    },
+  };
+}
+
+async function expectAll(trials: readonly Trial[], round: Round): Promise<void> {
+  let before: Completion | undefined;
+  for (const trial of trials) before = await round.expect(trial.after?.(present(before)) ?? trial);
+}
+
+/** Beyond the numbers of any run, and small enough for a probe to multiply. */
+const firstFresh = 1_000_000;
+
+async function expectLiveness(probe: Probe, carryOut: CarryOut | null, round: Round): Promise<void> {
+  const sendPlain: ProbeClient['send'] = invocation => round.send(invocation);
+  const send: ProbeClient['send'] = invocation => carryOut?.(invocation, sendPlain) ?? sendPlain(invocation);
+  const client: ProbeClient = {
+    node: round.node,
+    send,
+    async call(invocation) {
+      const { type, value } = await send(invocation);
+      if (type !== 'ok') throw round.miss(`${invocation.f} never returns ok`);
+      return value;
+    },
+  };
+  const check = await probe.write(client, firstFresh + 10 * round.number);
+  if (check === false) throw round.miss('the store does not accept its writes');
+  if (check !== true && !(await round.eventually(() => check(client)))) throw round.miss('its writes never show');
+}
+
+/** Whether both write with an operation of the same name, which may mean something else in each. */
+export function areRivals(one: Dialect, other: Dialect): boolean {
+  if (one === other || one.keys !== null) return false;
+  const { functions, readFunctions = [] } = one.spoken;
+  return functions.some(f => !readFunctions.includes(f) && other.spoken.functions.includes(f));
+}

@@ -1,0 +1,80 @@
+/**
+ * Finds out by experiment what a store can do: which nodes serve, which operations work, and so which workloads apply. It injects no
+ * fault and records no history, and usually needs one cluster.
+ *
+ * How it can mislead: it asks one thing at a time, so an operation that works here may still be broken. And a store that never says
+ * "not supported" cannot be told from one in which that operation is broken; the answers keep the two apart.
+ */
+import { present } from '../base/assert.ts';
+import { exitCode, OrdealError } from '../base/errors.ts';
+import { type Clock, nanosPerMs, systemClock } from '../base/time.ts';
+import type { Workload } from '../generator/workload.ts';
+import type { PlannedRun } from '../run/plan.ts';
+import { isShared } from '../system/shared/access.ts';
+import { Answers } from './answers.ts';
+import type { StoreFacts } from './facts.ts';
+import { Patience } from './patience.ts';
+import { type Dialect, dialectsOf } from './questions.ts';
+import { type RunningStore, runningStore, type Store, type StoreOptions, startStore } from './store.ts';
+import { visit } from './visit.ts';
+
+export interface SurveyOptions extends Omit<StoreOptions, 'clock'> {
+  /** At least one. The cluster is started for the first. */
+  readonly workloads: readonly Workload[];
+  /** A cluster that is neither started nor stopped, and whose clients take the operations of all the workloads. */
+  readonly running?: RunningStore;
+  /** How long a store that has served nothing yet may be silent or unavailable. @default 45_000 */
+  readonly warmUpMs?: number;
+  /** @default that of this machine */
+  readonly clock?: Clock;
+}
+
+/** Rejects if the store or its client does not start, if the login is rejected, and after the abort. */
+export async function surveyStore(planned: PlannedRun, options: SurveyOptions): Promise<StoreFacts> {
+  const { clock = systemClock(), running, signal } = options;
+  const dialects = dialectsOf(planned.system, options.workloads);
+  const answers = new Answers(dialects);
+  const patience = new Patience(clock, options.warmUpMs);
+  let number = 0;
+  const shared = { plan: planned.plan, answers, patience, nextNumber: () => ++number, clock, signal };
+  const start = async (dialect: Dialect): Promise<Store> => {
+    const store = running ? runningStore(running) : await startStore(planned, dialect, { ...options, clock });
+    patience.noteOpened({ isSame: running !== undefined || isShared(planned.system) });
+    return store;
+  };
+
+  const first = present(dialects[0]);
+  const begunAt = clock.now();
+  let startMs: number;
+  let speaksAll: boolean;
+  {
+    await using store = await start(first);
+    startMs = Math.round((clock.now() - begunAt) / nanosPerMs);
+    speaksAll = store.speaksAll;
+    await visit(speaksAll ? dialects : [first], { ...shared, store });
+  }
+  for (const dialect of dialects) {
+    while (answers.next(dialect)) {
+      await using store = await start(speaksAll ? first : dialect).catch((error: unknown) => {
+        if (speaksAll || !isRejection(error)) throw error;
+        answers.giveUp(dialect, `it could not be prepared: ${error.message.split('\n')[0]}`);
+        return null;
+      });
+      if (store) await visit([dialect], { ...shared, store });
+    }
+  }
+  answers.requireConnection();
+  const { firstAnswerMs } = patience;
+  return {
+    startMs,
+    firstAnswerMs,
+    nodes: answers.nodes,
+    operations: answers.operations(),
+    workloads: answers.workloads(),
+  };
+}
+
+/** A store that has started for one workload may lack what another one needs. */
+function isRejection(error: unknown): error is OrdealError {
+  return error instanceof OrdealError && error.exit === exitCode.usage;
+}

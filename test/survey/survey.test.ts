@@ -1,0 +1,192 @@
+/** The survey, on stores in memory and a clock that does not wait. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { CodedFailure, DefiniteError } from '../../src/client/client.ts';
+import { planRun } from '../../src/config/plan/plan-run.ts';
+import { answerTo, factsInWords } from '../../src/survey/facts.ts';
+import { surveyStore } from '../../src/survey/survey.ts';
+import { workloadByName } from '../../src/workloads/catalogue.ts';
+
+const planned = await planRun({ bin: 'node', nodes: 3, nemesis: [] });
+const keyed = [
+  'lin-kv',
+  'rw-kv',
+  'write-once',
+  'file-register',
+  'append',
+  'cas-counter',
+  'lock',
+  'lww-map',
+  'recreate',
+];
+const coded = errorCode => new CodedFailure({ error: errorCode, errorCode });
+const conflict = { type: 'info', error: 'status 409', errorCode: 'unlisted-status' };
+const silence = new Promise(() => undefined);
+
+/** Time passes only when every task waits for it. */
+function skippingClock() {
+  let now = 0;
+  const timers = new Set<{ at: number; callback: () => void }>();
+  const fireNext = () => {
+    const [next] = [...timers].toSorted((one, other) => one.at - other.at);
+    if (!next) return;
+    timers.delete(next);
+    now = Math.max(now, next.at);
+    next.callback();
+  };
+  const clock = {
+    now: () => now,
+    schedule(delayMs, callback) {
+      const timer = { at: now + delayMs * 1e6, callback };
+      timers.add(timer);
+      return () => void timers.delete(timer);
+    },
+  };
+  async function run(task) {
+    const state = { isDone: false };
+    const done = task.finally(() => (state.isDone = true));
+    done.catch(() => undefined);
+    while (!state.isDone) await new Promise(resolve => setImmediate(resolve)).then(() => state.isDone || fireNext());
+    return await done;
+  }
+  return { clock, run };
+}
+
+function serve(data, { f, key, value }) {
+  if (key === null) throw coded('not-supported');
+  if (f === 'read' || f === 'get') return { type: 'ok', value: data.get(key) ?? null };
+  if (f === 'write' || f === 'put') data.set(key, value);
+  else if (f === 'remove') data.delete(key);
+  else if (f !== 'cas') throw coded('not-supported');
+  else if (JSON.stringify(data.get(key) ?? null) === JSON.stringify(value[0])) data.set(key, value[1]);
+  else return { type: 'fail', value: 'refused' };
+  return { type: 'ok' };
+}
+
+/** `quirk` may respond in place of a correct key-value store. */
+async function surveyed(quirk, names = keyed) {
+  const { clock, run } = skippingClock();
+  const data = new Map();
+  const requests = [];
+  const connect = async node => ({
+    async invoke(invocation) {
+      requests.push(invocation);
+      return (await quirk({ ...invocation, node, data, clock, ms: clock.now() / 1e6 })) ?? serve(data, invocation);
+    },
+    [Symbol.asyncDispose]: async () => undefined,
+  });
+  const running = { nodes: ['a', 'b', 'c'], connect };
+  const { signal } = new AbortController();
+  const workloads = names.map(workloadByName);
+  const facts = await run(surveyStore(planned, { workloads, running, clock, signal, directory: '' }));
+  const answers = Object.fromEntries(facts.workloads.map(({ name, answer }) => [name, answer]));
+  const usable = names.filter(name => answers[name] === 'works');
+  return { ...facts, answers, usable, requests, tookMs: clock.now() / 1e6 };
+}
+
+const healthy = () => undefined;
+const raise = error => {
+  throw error;
+};
+
+test('"not supported" ends a question at once', async () => {
+  const others = ['g-set', 'g-counter', 'broadcast', 'echo', 'unique-ids', 'list-append', 'rw-register'];
+  const { usable, answers, requests, tookMs, nodes } = await surveyed(healthy, [...keyed, ...others]);
+  expect(usable).toEqual(keyed);
+  expect(new Set(others.map(name => answers[name]))).toEqual(new Set(['unsupported']));
+  expect(requests.filter(({ key }) => key === null)).toHaveLength(others.length);
+  expect([tookMs, nodes.map(({ role }) => role)]).toEqual([0, ['serves', 'serves', 'serves']]);
+});
+
+const lacks = {
+  overwrite: ({ f, key, data }) => (f === 'write' || f === 'put') && data.has(key),
+  'compare-and-set': ({ f }) => f === 'cas',
+  create: ({ f, value }) => f === 'cas' && value[0] === null,
+  delete: ({ f }) => f === 'remove',
+};
+const needs = {
+  overwrite: ['lin-kv', 'rw-kv', 'file-register', 'lww-map'],
+  'compare-and-set': ['lin-kv', 'file-register', 'append', 'cas-counter', 'lock'],
+  create: ['file-register', 'append', 'cas-counter', 'lock'],
+  delete: ['lww-map', 'recreate'],
+};
+const ways = {
+  'not supported': () => raise(coded('not-supported')),
+  conflict: () => conflict,
+  error: () => raise(new DefiniteError('no')),
+  silence: () => silence,
+};
+
+test('workloads follow from the operations, however a store rejects those that it lacks and whenever it is ready', async () => {
+  const stores = fc.record({
+    lacking: fc.subarray(Object.keys(lacks)),
+    way: fc.constantFrom(...Object.keys(ways)),
+    readyAtMs: fc.integer({ min: 0, max: 8_000 }),
+    leader: fc.constantFrom(null, 'a', 'c'),
+  });
+  const property = fc.asyncProperty(stores, async ({ lacking, way, readyAtMs, leader }) => {
+    const { usable } = await surveyed(request => {
+      const isRead = request.f === 'read' || request.f === 'get';
+      if (request.ms < readyAtMs) throw new DefiniteError('no leader');
+      if (leader && request.node !== leader && !isRead) throw new DefiniteError('not the leader');
+      return lacking.some(ability => lacks[ability](request)) ? ways[way]() : undefined;
+    });
+    expect(usable).toEqual(keyed.filter(name => !lacking.some(ability => needs[ability].includes(name))));
+  });
+  await fc.assert(property, { numRuns: 30 });
+});
+
+test('a store with revisions shows its conflict, and gets write-once', async () => {
+  const facts = await surveyed(request => (lacks.overwrite(request) ? conflict : undefined), ['rw-kv', 'write-once']);
+  expect([answerTo(facts, 'overwrite'), facts.usable]).toEqual(['rejected', ['write-once']]);
+  expect(factsInWords(facts).join('\n')).toContain('status 409');
+});
+
+test.each([
+  [2_000, 'works'],
+  [Infinity, 'unavailable'],
+])('an operation that is temporarily unavailable for %d ms %s', async (untilMs, answer) => {
+  const quirk = ({ f, ms }) => (f === 'cas' && ms < untilMs ? raise(coded('temporarily-unavailable')) : undefined);
+  expect((await surveyed(quirk)).answers).toMatchObject({ 'lin-kv': answer, lock: answer, 'rw-kv': 'works' });
+});
+
+test.each([
+  [
+    'compare-and-set',
+    'lin-kv',
+    ({ f, key, value, data }) => (f === 'cas' ? data.set(key, value[1]) && { type: 'ok' } : undefined),
+  ],
+  ['delete', 'recreate', ({ f }) => (f === 'remove' ? { type: 'ok' } : undefined)],
+])('a wrong %s is told from a missing one', async (ability, workload, quirk) => {
+  const facts = await surveyed(quirk);
+  expect([answerTo(facts, ability), facts.answers[workload]]).toEqual(['wrong', 'wrong']);
+});
+
+test('a store whose writes show late works, but has no fresh reads', async () => {
+  const late = ({ f, key, value, data, clock }) =>
+    f === 'write' ? clock.schedule(600, () => data.set(key, value)) && { type: 'ok' } : undefined;
+  const facts = await surveyed(late, ['rw-kv', 'write-once']);
+  expect([answerTo(facts, 'fresh-read'), facts.usable]).toEqual(['wrong', ['rw-kv', 'write-once']]);
+});
+
+test.each([
+  ['rejects', 'a', () => ({ ...conflict, error: 'status 403' })],
+  ['silent', 'a', () => silence],
+  ['separate', 'b', ({ f }) => ({ type: 'ok', ...(f === 'read' && { value: null }) })],
+  ['serves', 'b', () => ({ type: 'fail', error: 'ask a', errorCode: 'wrong-node' })],
+])('a node that %s is told from its peers', async (role, odd, respond) => {
+  const facts = await surveyed(request => (request.node === odd ? respond(request) : undefined), ['rw-kv']);
+  expect(facts.usable).toEqual(['rw-kv']);
+  expect(facts.nodes).toMatchObject(['a', 'b', 'c'].map(name => ({ name, role: name === odd ? role : 'serves' })));
+});
+
+test('a counter is not taken for a broken set', async () => {
+  let sum = 0;
+  const counter = ({ f, value }) => ({ type: 'ok', ...(f === 'add' ? void (sum += value) : { value: sum }) });
+  const { answers } = await surveyed(counter, ['g-set', 'g-counter']);
+  expect(answers).toEqual({ 'g-set': 'unsupported', 'g-counter': 'works' });
+});
+
+test('a rejected login is an error, and no fact about operations', async () => {
+  await expect(surveyed(() => raise(coded('login-rejected')))).rejects.toMatchObject({ code: 'LOGIN_REJECTED' });
+});
