@@ -2,21 +2,24 @@
  * `ordeal report`: the report of one run, or a page of many runs. A run that was killed is judged first; apart from that,
  * a report never changes a verdict.
  */
-import { existsSync, realpathSync, statSync } from 'node:fs';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
 import { join } from 'node:path';
 import { Command, Option } from 'commander';
 import { conflict, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
 import { journalsOfLooseRuns } from '../journal/directories/as-journals.ts';
+import { auditPage } from '../journal/directories/audit-files.ts';
 import { findingPlan } from '../journal/finding-plan.ts';
 import type { Journal } from '../journal/schema.ts';
 import { decideSuite, type SuiteDecision } from '../verdict/suite.ts';
+import { summaryText, verdictLine } from '../report/audit/terminal.ts';
 import { runAgain } from '../report/commands.ts';
 import { makeIndex, writeIndex } from '../report/many-runs/many-runs.ts';
-import type { IndexRun } from '../report/many-runs/data.ts';
+import type { IndexData, IndexRun } from '../report/many-runs/data.ts';
 import { rowsOf, shownDirectories } from '../report/many-runs/rows.ts';
 import { indexText } from '../report/many-runs/terminal.ts';
+import { writeWhole } from '../report/page/page.ts';
 import { citedOperations, readRun, type RecordedRun, titleOf, writePage } from '../report/run-report/run-report.ts';
 import { remarksOn } from '../report/terminal/remarks.ts';
 import { suiteLine, textReport } from '../report/terminal/terminal.ts';
@@ -45,6 +48,7 @@ interface ReportFlags {
   readonly out?: string;
   readonly open?: boolean;
   readonly exitCode?: boolean;
+  readonly verbose?: boolean;
 }
 
 export const subcommand = new Command('report')
@@ -59,13 +63,14 @@ export const subcommand = new Command('report')
   )
   .option(
     '-o, --out <file>',
-    'the file to write (default: report.html in the run directory, or index.html in the first directory)',
+    'the file to write (default: report.html in the run directory, audit.html for the last audit, or index.html in the first directory)',
   )
   .option(
     '--exit-code',
     'exit with the code of the most severe run, taking expected verdicts and missing shards into account',
   )
   .option('--open', 'open the page in the default browser, or in the program that BROWSER names')
+  .option('--verbose', 'for an audit, explain every finding and every gap')
   .addHelpText('after', examples)
   .action(async (paths: readonly string[], flags: ReportFlags) => {
     if (flags.open && flags.format !== 'html') throw conflict('--open needs an HTML report', 'omit --format');
@@ -74,15 +79,19 @@ export const subcommand = new Command('report')
     for (const { surprises, path } of suite.counted)
       for (const sentence of surprises) process.stderr.write(`✗ ${sentence} (${shownPath(path)})\n`);
     // In the other formats, scripts read standard output.
-    (flags.format === 'text' ? process.stdout : process.stderr).write(suiteLine(suite, { colour: usesColour() }));
+    const stream = flags.format === 'text' ? process.stdout : process.stderr;
+    const screen = { colour: usesColour() };
+    if (!suite.summary) stream.write(suiteLine(suite, screen));
+    else if (flags.format === 'markdown') stream.write(`\n${verdictLine(suite.summary, screen)}\n`);
     process.exitCode = suite.exit;
   });
 
-type Reported = SuiteDecision<Pick<IndexRun, 'verdict' | 'exit' | 'wasRetried' | 'surprises' | 'path'>>;
+type Reported = SuiteDecision<Pick<IndexRun, 'verdict' | 'exit' | 'wasRetried' | 'surprises' | 'path'>> &
+  Pick<IndexData, 'summary'>;
 
 async function reportOn(paths: readonly string[], flags: ReportFlags): Promise<Reported> {
   const last = paths.length === 0 && (await lastInvocation('.ordeal'));
-  if (last) return await reportMany(last, { ...flags, out: flags.out ?? '.ordeal/index.html', isOneInvocation: true });
+  if (last) return await reportLast(last, flags);
   const [first = followLatest('.ordeal/latest'), ...others] = paths.map(followLatest);
   // Another run may become the latest while this one is read.
   if (others.length === 0 && isRun(runDirectory(first))) return await reportRun(realpathSync(first), flags);
@@ -92,6 +101,16 @@ async function reportOn(paths: readonly string[], flags: ReportFlags): Promise<R
     out: flags.out ?? join(first, 'index.html'),
     isOneInvocation: false,
   });
+}
+
+/** An audit has one page. Scripts may know it as `index.html`, so that is a copy. */
+async function reportLast(journals: readonly Journal[], flags: ReportFlags): Promise<Reported> {
+  const index = '.ordeal/index.html';
+  const page = journals.some(({ header }) => header.command === 'audit') ? auditPage('.ordeal') : index;
+  const reported = await reportMany(journals, { ...flags, out: flags.out ?? page, isOneInvocation: true });
+  const needsCopy = flags.format === 'html' && flags.out === undefined && page !== index;
+  if (needsCopy) writeWhole(index, readFileSync(page, 'utf8'));
+  return reported;
 }
 
 function isRun({ plan, history }: RunDirectory): boolean {
@@ -140,11 +159,14 @@ async function reportMany(
     path,
     decidesAll: flags.exitCode === true,
   });
-  const text = indexText(index, { colour: usesColour() });
+  const { summary } = index;
+  const screen = { colour: usesColour(), width: textWidth(), verbose: flags.verbose === true, page: null };
+  const text = summary ? summaryText(summary, screen) : indexText(index, screen);
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
   if (flags.open) await show(path);
-  return decideSuite(index.runs, { isIncomplete: index.missingShards.length > 0, problems: index.problems ?? [] });
+  const ending = { isIncomplete: index.missingShards.length > 0, problems: index.problems ?? [] };
+  return { ...decideSuite(index.runs, ending), ...(summary && { summary }) };
 }
 
 async function show(page: string): Promise<void> {

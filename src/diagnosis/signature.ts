@@ -2,7 +2,7 @@
  * Signatures: `ID:SUBJECT`, such as `lost-write:lin-kv`. Users store them in quarantine and regression files, so they are built from
  * stable ids and from names that the user chose, never from our wording.
  */
-import { staleOrLost } from '../checker/violations.ts';
+import { findingIds, staleOrLost } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import type { Finding, FoundCase } from './finding.ts';
 
@@ -20,6 +20,11 @@ const alike: readonly string[] = ['stale-read', staleOrLost.name];
 export function signaturesOf({ signature }: Pick<Finding, 'signature'>): readonly string[] {
   const [id = ''] = signature.split(':');
   return alike.includes(id) ? alike.map(other => other + signature.slice(id.length)) : [signature];
+}
+
+/** Lower is more severe. A crash comes before all that the checkers find. */
+export function severityOf(signature: string): number {
+  return findingIds.indexOf(signature.split(':')[0] ?? '');
 }
 
 /** What is left of a signature without its workload. One bug usually has the same symptom under every workload. */

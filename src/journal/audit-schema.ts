@@ -44,8 +44,15 @@ const appearance = z.object({
   plan: z.object({ size: text, isShrunk: z.boolean().describe('whether the run directory has a minimal-plan.json') }),
 });
 
+const listedAppearance = appearance.extend({
+  title: text.exactOptional().describe('if it is another symptom than that of its finding'),
+  guarantee: place.guarantee.exactOptional().describe('the guarantee that this other symptom breaks'),
+  worse: z.array(text).exactOptional().describe('worse symptoms of the same incident; each of its runs had one'),
+});
+
 export const findingSchema = appearance.extend({
   title: text,
+  sentences: z.array(text).exactOptional().describe('what happened in its run'),
   status: z.enum(findingStatuses).describe('observed: outside the claims'),
   guarantee: place.guarantee,
   afterSeconds: z.number().describe('time to detection'),
@@ -56,7 +63,7 @@ export const findingSchema = appearance.extend({
   accompanies: text.exactOptional().describe('a worse symptom that every run with this one had too'),
   incident: incidentSchema.exactOptional().describe('when it first went wrong in its run'),
   leads: leadsSchema.exactOptional().describe('what its run has and passing episodes lack'),
-  appearances: z.array(appearance).exactOptional().describe('the workloads and faults under which it appeared'),
+  appearances: z.array(listedAppearance).exactOptional().describe('the workloads and faults under which it appeared'),
 });
 
 const setup = z.object({ nodes: count, tuning: z.record(text, text), plan: z.record(text, z.unknown()) });
@@ -82,6 +89,7 @@ export const auditRecordSchema = z.object({
   startedAt: z.iso.datetime(),
   seconds: z.number(),
   episodes: count,
+  passed: count.exactOptional().describe('the episodes in which every workload that counts passed'),
   claims: claimsSchema,
   workloads: z.array(z.object({ name: text, consistency: text.nullable(), episodes: count, unavailable })),
   faults: z.array(
@@ -96,7 +104,8 @@ export const auditRecordSchema = z.object({
     }),
   ),
   held: cellCounts,
-  contradicted: cellCounts.exactOptional(),
+  contradicted: z.array(cellCountsSchema.extend({ workloads: z.array(text).exactOptional() })).exactOptional(),
+  failed: z.array(z.object({ ...place, episodes: count })).exactOptional(),
   isCutShort: z.boolean().exactOptional().describe('the audit is unfinished, or was ended by --bail'),
   findings: z.array(findingSchema),
   inconclusive: episodes,
@@ -117,7 +126,7 @@ export const auditRecordSchema = z.object({
 
 export type AuditFinding = z.infer<typeof findingSchema>;
 export type AuditRecord = z.infer<typeof auditRecordSchema>;
-export type Appearance = z.infer<typeof appearance>;
+export type Appearance = z.infer<typeof listedAppearance>;
 export type Baseline = NonNullable<AuditRecord['baseline']>;
 export type EarlierFinding = z.infer<typeof earlierFinding>;
 export type ReplaySetup = z.infer<typeof setup>;

@@ -312,7 +312,8 @@ test('an audit shows the state of each guarantee, its findings as text, and what
   await using opened = await openIndex({ ...week, audits });
   const cells = (state: string) => opened.page.locator(`#audit td[data-state="${state}"]`);
   expect(await Promise.all(['held', 'violated', 'not claimed'].map(state => cells(state).count()))).toEqual([1, 1, 2]);
-  expect(await cells('violated').innerText()).toContain(lostWrites.title);
+  expect(await cells('violated').getAttribute('title')).toContain(lostWrites.title);
+  expect(await words(opened.page, '.audit-finding h3')).toContain(lostWrites.title);
   expect(await cells('violated').locator('.tag').innerText()).toContain('held');
 });
 

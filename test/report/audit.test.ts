@@ -8,6 +8,8 @@ import type { StoredAudit } from '../../src/journal/audit-schema.ts';
 import { auditText } from '../../src/report/audit/terminal.ts';
 import { auditRecord, lostWrites } from './audit-records.ts';
 
+const textOf = audit => auditText(audit, { colour: false, width: Infinity });
+
 function cellsOf(...records: readonly StoredAudit[]) {
   return Object.fromEntries(
     latestAudits(records).flatMap(({ cells }) => cells.map(cell => [`${cell.guarantee} ${cell.family}`, cell])),
@@ -56,8 +58,8 @@ test('only a violation that was not shrunk has the command that shrinks it', () 
   ]);
   const command = 'npx ordeal minimise out/runs/r2';
   expect(reports[0]?.findings.map(({ shrinkCommand }) => shrinkCommand)).toEqual([undefined, command, undefined]);
-  for (const text of [...reports.map(auditText), ...reports.map(auditMarkdown)]) {
-    expect(text).toContain('seen in 1 episode, not repeated or shrunk; 2 faults');
+  for (const text of [...reports.map(textOf), ...reports.map(auditMarkdown)]) {
+    expect(text).toContain('found once, not repeated or shrunk; 2 faults');
     expect(text).toContain(`\n${text.startsWith('#') ? '' : '  '}${command}\n`);
   }
 });
@@ -67,6 +69,8 @@ test('a row counts successful operations and failovers, unless a record is too o
   const first = { ...old, held: old.held.map(cell => ({ ...cell, succeeded: 20, failovers: 2 })) };
   const second = { ...first, shard: { index: 2, count: 2 } };
   expect(cellsOf(first, second)['durability pause']).toMatchObject({ operations: 200, succeeded: 40, failovers: 4 });
-  expect(latestAudits([first, second]).map(auditText).join()).toMatch(/pause .* 40 \/ 6 \/ 4\n/);
-  expect(latestAudits([old, second]).map(auditText).join()).toMatch(/pause .* 200 \/ 6\n/);
+  expect(latestAudits([first, second]).map(textOf).join()).toContain(
+    '40 successful operations, 6 effective faults, 4 failovers',
+  );
+  expect(latestAudits([old, second]).map(textOf).join()).toContain('200 operations, 6 effective faults\n');
 });

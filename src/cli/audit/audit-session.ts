@@ -35,7 +35,15 @@ const shownInDryRun = 20;
 
 export async function auditSession(target: string | undefined, flags: AuditFlags): Promise<ExitCode> {
   const { workload: _workload, claims: _claims, bail: _bail, ...shared } = flags;
-  const { given: _given, resumed: _resumed, out: _out, json: _json, quiet: _quiet, ...resumable } = flags;
+  const {
+    given: _given,
+    resumed: _resumed,
+    out: _out,
+    json: _json,
+    quiet: _quiet,
+    verbose: _verbose,
+    ...resumable
+  } = flags;
   return await runWork(() => planAudits(target, flags), { for: usualBudgetMs, ...shared, target, resumable });
 }
 

@@ -7,10 +7,11 @@ import { present } from '../../base/assert.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
 import { decideJob } from '../../journal/decision.ts';
+import { auditPage } from '../../journal/directories/audit-files.ts';
 import { guessInWords } from '../../journal/probe.ts';
 import { hasFailure, problemInWords } from '../../verdict/suite.ts';
 import type { AuditReport } from '../../report/audit/schema.ts';
-import { auditText } from '../../report/audit/terminal.ts';
+import { summaryText } from '../../report/audit/terminal.ts';
 import { requestedObligations } from '../../journal/obligations/obligations.ts';
 import { problemOf } from '../../journal/obligations/words.ts';
 import { type EntryOf, entriesOfType } from '../../journal/schema.ts';
@@ -29,9 +30,10 @@ import { episodeNews } from '../run/episode-news.ts';
 import type { RunFlags } from '../run/run-session.ts';
 import { caseText } from '../run/run-text.ts';
 import { caseObligations, type Work, type WorkContext } from '../run/work.ts';
+import { textWidth, usesColour } from '../screen.ts';
 import { type ShownPool, shownPool } from '../shown-pool.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { auditPage, LiveResults, saveRecords } from './live-results.ts';
+import { LiveResults, saveRecords } from './live-results.ts';
 
 export interface PendingAudit extends Pick<EntryOf<'audit'>, 'baseline' | 'namedFaults' | 'namedWorkloads'> {
   readonly subject: Subject;
@@ -58,9 +60,10 @@ export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<
         if (!context.signal.aborted) audits.push(...(await begin(each, { ...context, shown })));
     },
     run: context => runAudits(audits, { ...context, flags }),
-    conclude({ audits: reports = [] }, { journal, stream }) {
-      saveRecords(journal, sentence => process.stderr.write(`${sentence}\n`));
-      stream.write(`\n${reports.map(auditText).join('\n')}\nreport: ${shownPath(auditPage(flags.out))}\n`);
+    conclude: (_, { journal }) => void saveRecords(journal, sentence => process.stderr.write(`${sentence}\n`)),
+    closingText({ summary }, { verbose }) {
+      const page = shownPath(auditPage(flags.out));
+      return summaryText(present(summary), { colour: usesColour(), width: textWidth(), verbose, page });
     },
   };
 }

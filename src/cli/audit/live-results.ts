@@ -1,7 +1,6 @@
 /**
  * Keeps the page and the records of a running audit up to date, and announces new findings.
  */
-import { join } from 'node:path';
 import { formatVersion } from '../../base/format-version.ts';
 import { reasonOf } from '../../base/host-error.ts';
 import { systemClock } from '../../base/time.ts';
@@ -10,7 +9,7 @@ import { latestAudits } from '../../report/audit/merge.ts';
 import { auditRecordsOf } from '../../report/audit/record.ts';
 import type { AuditReport } from '../../report/audit/schema.ts';
 import type { StoredAudit } from '../../journal/audit-schema.ts';
-import { auditFile } from '../../journal/directories/audit-files.ts';
+import { auditFile, auditPage } from '../../journal/directories/audit-files.ts';
 import { findingInWords } from '../../report/audit/words.ts';
 import type { Journal } from '../../journal/schema.ts';
 import { writeIndex } from '../../report/many-runs/many-runs.ts';
@@ -21,10 +20,6 @@ import type { ShownPool } from '../shown-pool.ts';
 
 /** The clients wait during an update, so the pause after it is this many times as long as it took. */
 const pauseFactor = 50;
-
-export function auditPage(out: string): string {
-  return join(out, 'audit.html');
-}
 
 export class LiveResults {
   records: readonly AuditReport[] = [];

@@ -125,8 +125,9 @@ const flags: readonly Flag[] = [
   { flag: '-q, --quiet', help: 'print only the result', run: 'output', audit: 'output', perShard: true },
   {
     flag: '--verbose',
-    help: 'also print when each fault begins and ends (not for episodes or regression plans)',
+    help: 'print more: when each fault of a run begins and ends; every finding and gap of an audit',
     run: 'output',
+    audit: 'output',
     perShard: true,
     conflicts: ['quiet'],
   },

@@ -130,10 +130,10 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   for (const work of works) work.conclude?.(call, context);
   if (!isSingle) stream.write(warningsText(runs));
   reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])], journal);
-  const remarks = [...problems.map(problemInWords), ...((!isSingle && scope) || [])];
-  if (remarks.length > 0) stream.write(`\n${remarks.join('\n')}\n`);
   const suite = decideJob([journal]);
-  stream.write(suiteLine(suite, { colour: usesColour() }));
+  const remarks = [...problems.map(problemInWords), ...((!isSingle && scope) || [])];
+  const usual = (remarks.length > 0 ? `\n${remarks.join('\n')}\n` : '') + suiteLine(suite, { colour: usesColour() });
+  stream.write(works.at(-1)?.closingText?.(call, context) ?? usual);
   return suite.exit;
 }
 

@@ -26,6 +26,8 @@ export interface Work {
   run(context: WorkContext): Promise<void>;
   /** Called when the journal is complete. */
   conclude?(call: CallResult, context: WorkContext): void;
+  /** The last thing printed. @default the problems, the scope and how many runs passed */
+  closingText?(call: CallResult, context: WorkContext): string;
   /** In addition to those that the user chose. */
   readonly reporters?: readonly ChosenReporter[];
 }

@@ -8,6 +8,10 @@ import { findRecords } from './find-runs.ts';
 import { readJsonFile } from './read-files.ts';
 import { type AuditRecord, auditRecordSchema, type StoredAudit } from '../audit-schema.ts';
 
+export function auditPage(out: string): string {
+  return join(out, 'audit.html');
+}
+
 export function auditFile(out: string, { name, seed, shard, startedAt }: AuditRecord): string {
   const digest = createHash('sha256')
     .update(JSON.stringify([name, seed, shard]))

@@ -8,7 +8,8 @@ import { sum } from '../../base/sum.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { cleanRunsNeeded } from '../../verdict/fixed.ts';
 import { stateAfter } from '../../journal/baseline.ts';
-import { appearancesOf, explains } from './findings.ts';
+import { appearancesOf } from './appearances.ts';
+import { explains } from './findings.ts';
 import type { Appearance, AuditFinding, Baseline, EarlierFinding } from '../../journal/audit-schema.ts';
 import type { AuditReport } from './schema.ts';
 
@@ -22,8 +23,9 @@ export function baselineOf(
     .flatMap(finding =>
       appearancesOf(finding).map((each): EarlierFinding => {
         const { signature, workload, kinds, families, run, rate } = each;
+        const { title = finding.title, guarantee = finding.guarantee } = each;
         return {
-          ...{ title: finding.title, guarantee: finding.guarantee, signature, workload, kinds, families, run },
+          ...{ title, guarantee, signature, workload, kinds, families, run },
           ...{
             state: 'not retried',
             clean: 0,

@@ -6,45 +6,110 @@ import { present } from '../../base/assert.ts';
 import type { FaultFamily, FaultNames } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
-import { findingIds } from '../../checker/violations.ts';
-import { symptomOf } from '../../diagnosis/signature.ts';
-import { findingStatuses } from '../../journal/execution.ts';
+import { severityOf, symptomOf } from '../../diagnosis/signature.ts';
+import { findingStatuses, type Sighting } from '../../journal/execution.ts';
 import { groupFindings } from '../../journal/findings.ts';
 import type { Standing } from '../../journal/standing.ts';
 import type { PlacedExecution } from '../../journal/journal.ts';
 import type { EntryOf } from '../../journal/schema.ts';
 import { leadsOf } from '../leads/leads.ts';
-import type { Appearance, AuditFinding } from '../../journal/audit-schema.ts';
+import type { Appearance, AuditFinding, AuditRecord } from '../../journal/audit-schema.ts';
+import { appearancesOf } from './appearances.ts';
+
+type Shrunk = readonly EntryOf<'shrunk'>[];
 
 export function findingsIn(
   standings: readonly Standing<PlacedExecution>[],
-  shrunk: readonly EntryOf<'shrunk'>[],
-): AuditFinding[] {
-  const sightings = standings.flatMap(({ execution: { path, violations, result, spentMs, size, begun }, isGuess }) =>
-    violations.map(({ signature, title, status, guarantee, suspects }): AuditFinding => {
-      const small = shrunk.findLast(each => each.path === path && each.signature === signature);
-      const worst = violations.find(each => each.status === status && each.guarantee === guarantee);
-      const faults = small?.needs ?? suspects;
-      const needs = [...new Set(small?.confirmed)].toSorted();
-      const seenWith = kindsOf(small?.needs ?? begun).filter(kind => !needs.includes(kind));
-      return {
-        ...{ signature, title, status, guarantee, workload: result.workload },
-        kinds: kindsOf(faults),
-        seenWith,
-        needs,
-        families: familiesOf(faults),
-        ...{ episodes: 1, afterSeconds: Math.round(spentMs / 100) / 10, run: runName(path), rate: small?.rate ?? null },
-        plan: { size: small?.size ?? size, isShrunk: small !== undefined },
-        ...(worst &&
-          worst.signature !== signature && { accompanies: symptomOf({ ...worst, workload: result.workload }) }),
-        ...(isGuess && status === 'violated' && { isGuess }),
-      };
+  shrunk: Shrunk,
+): Required<Pick<AuditRecord, 'findings' | 'failed'>> {
+  const failing = standings.filter(({ execution }) => execution.violations.length > 0);
+  const episodes = groupBy(failing, ({ execution }) => execution.alongside ?? execution.path ?? execution);
+  const byEpisode = Array.from(episodes.values(), runs => sightingsIn(runs, shrunk));
+  const executions = standings.map(({ execution }) => execution);
+  const findings = mergeFindings(byEpisode.flat()).map(finding => {
+    const example = failing.find(({ execution }) => runName(execution.path) === finding.run)?.execution;
+    return { ...finding, ...(example && leadsOf(example, finding.signature, executions)) };
+  });
+  return { findings, failed: failedCells(byEpisode) };
+}
+
+/** The violations of one episode. A symptom counts once, however many of its workloads show it. */
+function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk): readonly AuditFinding[] {
+  const all = runs.flatMap(({ execution, isGuess }) =>
+    execution.violations.map(sighting => {
+      const symptom = symptomOf({ ...sighting, workload: execution.result.workload });
+      return { ...sighting, symptom, execution, isGuess };
     }),
   );
-  const executions = standings.map(({ execution }) => execution);
-  return mergeFindings(sightings).map(finding => {
-    const example = executions.find(({ path }) => runName(path) === finding.run);
-    return { ...finding, ...(example && leadsOf(example, finding.signature, executions)) };
+  return all.map((seen): AuditFinding => {
+    const { signature, title, status, guarantee, symptom, execution } = seen;
+    const [worse] = all.filter(other => isWorseOfIncident(other, seen)).toSorted(bySeverity);
+    const appearance = appearanceOf(seen, shrunk);
+    const isFirst = all.find(other => other.status === status && other.symptom === symptom) === seen;
+    // A crash has no diagnosis.
+    const diagnosed = execution.result.findings.find(each => each.signature === signature);
+    return {
+      ...appearance,
+      title,
+      sentences: diagnosed?.sentences ?? execution.result.reasons.slice(0, mostReasons),
+      status,
+      guarantee,
+      episodes: Number(isFirst),
+      afterSeconds: Math.round(execution.spentMs / 100) / 10,
+      appearances: [{ ...appearance, ...(worse && { worse: [worse.symptom] }) }],
+      ...(worse && { accompanies: worse.symptom }),
+      ...(seen.isGuess && status === 'violated' && { isGuess: true }),
+    };
+  });
+}
+
+const mostReasons = 3;
+
+interface Seen extends Sighting {
+  readonly symptom: string;
+  readonly execution: PlacedExecution;
+}
+
+function appearanceOf({ signature, suspects, execution }: Seen, shrunk: Shrunk): Appearance {
+  const { path, result, size, begun } = execution;
+  const small = shrunk.findLast(each => each.path === path && each.signature === signature);
+  const faults = small?.needs ?? suspects;
+  const needs = [...new Set(small?.confirmed)].toSorted();
+  return {
+    signature,
+    workload: result.workload,
+    kinds: kindsOf(faults),
+    seenWith: kindsOf(small?.needs ?? begun).filter(kind => !needs.includes(kind)),
+    needs,
+    families: familiesOf(faults),
+    episodes: 1,
+    run: runName(path),
+    rate: small?.rate ?? null,
+    plan: { size: small?.size ?? size, isShrunk: small !== undefined },
+  };
+}
+
+/** Wrong data and a store that does not recover are two findings. Without a fault, nothing connects two workloads. */
+function isWorseOfIncident(other: Seen, seen: Seen): boolean {
+  if (other.status !== seen.status || other.symptom === seen.symptom || bySeverity(other, seen) >= 0) return false;
+  if ((other.guarantee === 'recovery') !== (seen.guarantee === 'recovery')) return false;
+  if (seen.suspects.length === 0) return other.execution === seen.execution;
+  return seen.suspects.some(({ kind }) => other.suspects.some(each => each.kind === kind));
+}
+
+function bySeverity(one: Pick<Sighting, 'signature'>, other: Pick<Sighting, 'signature'>): number {
+  return severityOf(one.signature) - severityOf(other.signature);
+}
+
+function failedCells(byEpisode: readonly (readonly AuditFinding[])[]): NonNullable<AuditRecord['failed']> {
+  const cells = byEpisode.flatMap((sightings, episode) =>
+    sightings
+      .filter(({ status }) => status !== 'observed')
+      .flatMap(({ guarantee, families }) => families.map(family => ({ guarantee, family, episode }))),
+  );
+  return Array.from(groupBy(cells, ({ guarantee, family }) => `${guarantee} ${family}`).values(), same => {
+    const { guarantee, family } = present(same[0]);
+    return { guarantee, family, episodes: new Set(same.map(({ episode }) => episode)).size };
   });
 }
 
@@ -68,7 +133,10 @@ export function mergeFindings<F extends AuditFinding>(findings: readonly F[]): F
   const merged = alike.map((same): F => {
     const appearances = mergeAppearances(same.flatMap(appearancesOf));
     const [example] = same.toSorted(
-      (one, other) => Number(one.isGuess ?? 0) - Number(other.isGuess ?? 0) || bySimplicity(one, other),
+      (one, other) =>
+        Number(one.isGuess ?? 0) - Number(other.isGuess ?? 0) ||
+        bySimplicity(one, other) ||
+        openingLength(one) - openingLength(other),
     );
     const { accompanies, ...fields } = present(example);
     return {
@@ -80,29 +148,10 @@ export function mergeFindings<F extends AuditFinding>(findings: readonly F[]): F
       appearances,
     };
   });
-  const severity = ({ signature }: F): number => findingIds.indexOf(signature.split(':')[0] ?? '');
   return merged.toSorted(
     (one, other) =>
-      findingStatuses.indexOf(one.status) - findingStatuses.indexOf(other.status) || severity(one) - severity(other),
+      findingStatuses.indexOf(one.status) - findingStatuses.indexOf(other.status) || bySeverity(one, other),
   );
-}
-
-/** A symptom that never showed without a worse one of the same guarantee is listed among the appearances of that. */
-export function foldFindings<F extends AuditFinding>(findings: readonly F[]): F[] {
-  const ownerOf = ({ status, accompanies }: F): F | undefined =>
-    findings.find(each => each.status === status && symptomOf(each) === accompanies && each.accompanies === undefined);
-  return findings
-    .filter(each => !ownerOf(each))
-    .map(finding => {
-      const appearances = [finding, ...findings.filter(each => ownerOf(each) === finding)].flatMap(appearancesOf);
-      return { ...finding, appearances, families: [...new Set(appearances.flatMap(({ families }) => families))] };
-    });
-}
-
-/** A finding of format 2 is its only appearance. */
-export function appearancesOf(finding: AuditFinding): Appearance[] {
-  const { signature, workload, kinds, families, episodes, run, rate, plan } = finding;
-  return finding.appearances ?? [{ signature, workload, kinds, families, episodes, run, rate, plan }];
 }
 
 /** Whether the faults of `known` are enough to explain another appearance of the same symptom. */
@@ -120,10 +169,21 @@ function mergeAppearances(all: readonly Appearance[]): Appearance[] {
         explains(other, each) &&
         (other.kinds.length > 0 || each.kinds.length === 0),
     );
-    if (known) known.episodes += each.episodes;
+    if (known) addTo(known, each);
     else kept.push({ ...each });
   }
   return kept;
+}
+
+function addTo(known: Appearance, { episodes, worse }: Appearance): void {
+  known.episodes += episodes;
+  if (known.worse && worse) known.worse = [...new Set([...known.worse, ...worse])];
+  else delete known.worse;
+}
+
+/** A read of one key is explained in fewer words than a cycle of transactions. */
+function openingLength({ sentences }: AuditFinding): number {
+  return sentences?.[0]?.length ?? Number.MAX_SAFE_INTEGER;
 }
 
 function bySimplicity(one: Appearance, other: Appearance): number {

@@ -6,24 +6,38 @@ import { showForeign } from '../format.ts';
 import { leadsInWords } from '../leads/words.ts';
 import { markdownBlock, markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
-import type { AuditCell, AuditReport } from './schema.ts';
+import { cellInWords, lookOf, rowsOf } from './cell-words.ts';
+import { countsInWords, headlineOf } from './headline.ts';
+import type { AuditCell, AuditReport, ReportedFinding } from './schema.ts';
+import type { AuditSummary } from './summary.ts';
 import {
   appearancesInWords,
   auditHeadline,
   commandsOf,
-  evidenceInWords,
   findingInWords,
   reproductionInWords,
-  rowsOf,
   sectionsOf,
-  stateInWords,
 } from './words.ts';
 
+/** The headline, and then each system. `scope` is that of a pass. */
+export function summaryMarkdown(summary: AuditSummary, scope: readonly string[]): string {
+  const { title, facts, sentences, notes, next } = headlineOf(summary);
+  const lines = new Set([...(facts === null ? [] : [facts]), sentences.join(' '), ...notes, ...scope]);
+  return [
+    `## ${summary.verdict.toUpperCase()}: ${markdownLine(title)}`,
+    '',
+    ...[...lines].filter(line => line !== '').flatMap(line => [markdownLine(line, 2_000), '']),
+    ...(next === null ? [] : [markdownBlock(next.command), '']),
+    `${verdicts[summary.verdict].emoji} ${countsInWords(summary)}`,
+    '',
+    ...summary.audits.map(auditMarkdown),
+  ].join('\n');
+}
+
 export function auditMarkdown(audit: AuditReport): string {
-  const rows = rowsOf(audit).map(({ label, cells, untested }) => [
-    label,
-    ...cells.map((cell, at) => (untested !== null && at === 0 ? `untested: ${untested}` : cellText(cell, audit))),
-  ]);
+  const rows = rowsOf(audit)
+    .filter(({ isShown }) => isShown)
+    .map(({ label, cells }) => [label, ...cells.map(cell => cellText(cell, audit))]);
   return [
     `### ${markdownLine(auditHeadline(audit))}`,
     '',
@@ -31,23 +45,7 @@ export function auditMarkdown(audit: AuditReport): string {
       markdownRow(cells, 400),
     ),
     '',
-    ...audit.findings.flatMap(finding => [
-      `**${markdownLine(findingInWords(finding))}**; ${markdownLine(reproductionInWords(finding))}`,
-      '',
-      ...appearancesInWords(finding).flatMap(line => [`- ${markdownLine(line)}`, '']),
-      markdownBlock(commandsOf(finding).join('\n')),
-      '',
-      ...(finding.leads?.lines.length
-        ? [
-            markdownBlock(
-              leadsInWords(finding)
-                .map(line => showForeign(line, 500))
-                .join('\n'),
-            ),
-            '',
-          ]
-        : []),
-    ]),
+    ...audit.findings.flatMap(findingLines),
     ...sectionsOf(audit).flatMap(({ title, lines }) => [
       `#### ${markdownLine(title)}`,
       '',
@@ -57,10 +55,23 @@ export function auditMarkdown(audit: AuditReport): string {
   ].join('\n');
 }
 
+function findingLines(finding: ReportedFinding): readonly string[] {
+  const leads = leadsInWords(finding).map(line => showForeign(line, 500));
+  return [
+    `**${markdownLine(findingInWords(finding))}**; ${markdownLine(reproductionInWords(finding))}`,
+    '',
+    ...(finding.sentences?.length ? [markdownLine(finding.sentences.join(' '), 2_000), ''] : []),
+    ...appearancesInWords(finding).flatMap(line => [`- ${markdownLine(line)}`, '']),
+    markdownBlock(commandsOf(finding).join('\n')),
+    '',
+    ...(leads.length === 0 ? [] : [markdownBlock(leads.join('\n')), '']),
+  ];
+}
+
 function cellText(cell: AuditCell, { findings }: AuditReport): string {
   const titles = [...new Set(cell.findings.map(at => findings[at]?.title))].join('; ');
-  if (cell.state === 'held')
-    return `${verdicts.pass.emoji} held${cell.isCutShort ? ' (cut short)' : ''}: ${evidenceInWords(cell)}`;
-  if (cell.state === 'violated') return `${verdicts.fail.emoji} ${stateInWords(cell)}: ${titles}`;
-  return titles === '' ? cell.state : `${cell.state}; observed: ${titles}`;
+  const { tone } = lookOf(cell);
+  if (tone === 'good') return `${verdicts.pass.emoji} ${cellInWords(cell)}`;
+  if (tone === 'bad') return `${verdicts.fail.emoji} ${cellInWords(cell)}: ${titles}`;
+  return titles === '' || cell.explainedBy ? cellInWords(cell) : `${cell.state}; observed: ${titles}`;
 }

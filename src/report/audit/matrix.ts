@@ -7,9 +7,9 @@ import { sum } from '../../base/sum.ts';
 import { enumerate } from '../../base/text.ts';
 import type { Settled } from '../../journal/obligations/obligation.ts';
 import { exceptionFor } from '../../verdict/claims.ts';
-import { appearancesOf } from './findings.ts';
+import { appearancesOf, isRepetition } from './appearances.ts';
 import type { AuditCell } from './schema.ts';
-import type { AuditRecord } from '../../journal/audit-schema.ts';
+import type { Appearance, AuditRecord } from '../../journal/audit-schema.ts';
 
 export function matrixOf(record: AuditRecord): AuditCell[] {
   const hasCustom = record.faults.some(({ family, unavailable }) => family === 'custom' && unavailable === null);
@@ -25,12 +25,18 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
     sum(held.map(each => each[key] ?? 0));
   // Records of earlier releases lack these counts.
   const hasCounts = held.length > 0 && held.every(({ succeeded }) => succeeded !== undefined);
-  const findings = record.findings.flatMap((each, at) =>
-    each.guarantee === guarantee && each.families.includes(family) ? [at] : [],
+  const findings = record.findings.flatMap((finding, at) =>
+    appearancesOf(finding).some(
+      each => (each.guarantee ?? finding.guarantee) === guarantee && each.families.includes(family),
+    )
+      ? [at]
+      : [],
   );
   const isViolated = findings.some(at => record.findings[at]?.status !== 'observed');
   const excuse = whyNotClaimed(record, guarantee, family);
-  const doubt = whyDoubted(record, { guarantee, family });
+  const explainedBy = explanationOf(record, { guarantee, family });
+  const doubt = explainedBy ? explanations[explainedBy] : whyDoubted(record, { guarantee, family });
+  const failed = sum((record.failed ?? []).filter(isHere).map(({ episodes }) => episodes));
   const isHeld = held.length > 0 && doubt === null;
   const state = isViolated ? 'violated' : isHeld ? 'held' : excuse === null ? 'untested' : 'not claimed';
   const cutShort = state === 'held' ? whyCutShort(record, family) : null;
@@ -60,27 +66,59 @@ function cellOf(record: AuditRecord, guarantee: Guarantee, family: FaultFamily):
     ...(total('verified') > 0 && { verified: total('verified') }),
     reason: reasons[state],
     ...(isViolated && !isCauseKnown(record, { guarantee, family }) && { isSeenWith: true }),
+    ...(isViolated && failed > 0 && { failed }),
+    ...(explainedBy && state !== 'not claimed' && { explainedBy }),
     ...(cutShort !== null && { isCutShort: true }),
     was: was === state ? null : was,
   };
 }
 
+type Place = Pick<AuditCell, 'guarantee' | 'family'>;
+
+/** The appearances that break a claim of this guarantee. `isRepeated`: it shows without faults too. */
+function violationsOf(
+  { findings }: AuditRecord,
+  guarantee: Guarantee,
+): readonly (Appearance & { readonly isRepeated: boolean })[] {
+  return findings
+    .filter(({ status }) => status !== 'observed')
+    .flatMap(finding =>
+      appearancesOf(finding)
+        .filter(each => (each.guarantee ?? finding.guarantee) === guarantee)
+        .map(each => ({ ...each, isRepeated: isRepetition(each, finding) })),
+    );
+}
+
 /** Whether it was violated without faults, or a replay has shown that a fault of the family is needed for it. */
-function isCauseKnown(
-  { findings, faults }: AuditRecord,
-  { guarantee, family }: Pick<AuditCell, 'guarantee' | 'family'>,
-): boolean {
-  const violations = findings.filter(each => each.status !== 'observed' && each.guarantee === guarantee);
-  const needed = violations.flatMap(appearancesOf).flatMap(({ needs = [] }) => needs);
-  return family === 'none' || faults.some(each => each.family === family && needed.includes(each.kind));
+function isCauseKnown(record: AuditRecord, { guarantee, family }: Place): boolean {
+  const needed = violationsOf(record, guarantee).flatMap(({ needs = [] }) => needs);
+  return family === 'none' || record.faults.some(each => each.family === family && needed.includes(each.kind));
 }
 
 const alsoWithoutFaults = 'also fails without faults';
+const explanations = { 'no-fault-finding': alsoWithoutFaults, 'lost-writes': 'the lost writes explain it' } as const;
 
-function failsWithoutFaults({ findings }: AuditRecord, guarantee: Guarantee): boolean {
-  return findings.some(
-    each => each.status !== 'observed' && each.guarantee === guarantee && each.families.includes('none'),
-  );
+function failsWithoutFaults(record: AuditRecord, guarantee: Guarantee): boolean {
+  return violationsOf(record, guarantee).some(({ families }) => families.includes('none'));
+}
+
+/** Set if everything that speaks against the cell is shown in another one. */
+function explanationOf(record: AuditRecord, { guarantee, family }: Place): AuditCell['explainedBy'] {
+  const violations = violationsOf(record, guarantee);
+  const here = violations.filter(({ families }) => families.includes(family));
+  if (here.some(({ isRepeated }) => !isRepeated)) return undefined;
+  const doubts = (record.contradicted ?? []).filter(each => each.guarantee === guarantee && each.family === family);
+  if (here.length === 0 && doubts.length === 0) return undefined;
+  const losses = guarantee === 'consistency' ? violationsOf(record, 'durability') : [];
+  const failsAnyway = (workload: string): boolean => {
+    const own = [...violations, ...losses].filter(each => each.workload === workload);
+    return own.length > 0 && own.every(({ isRepeated, kinds }) => isRepeated || kinds.length === 0);
+  };
+  // Records of earlier releases do not name the workloads.
+  const isKnown = doubts.every(({ workloads }) => workloads?.every(failsAnyway));
+  if (family !== 'none' && isKnown) return 'no-fault-finding';
+  const hasLoss = losses.some(({ families }) => families.includes(family));
+  return here.length === 0 && hasLoss ? 'lost-writes' : undefined;
 }
 
 /** Why passing episodes are not enough. */
@@ -89,7 +127,6 @@ function whyDoubted(
   { guarantee, family }: Pick<AuditCell, 'guarantee' | 'family'>,
 ): string | null {
   if (record.contradicted?.some(each => each.guarantee === guarantee && each.family === family)) {
-    if (failsWithoutFaults(record, guarantee)) return alsoWithoutFaults;
     const isOpen = record.findings.every(({ status }) => status === 'observed');
     return isOpen ? 'an inconclusive episode may have violated it' : 'an episode failed, possibly for another reason';
   }

@@ -11,7 +11,8 @@ import { intoJobs } from '../../journal/jobs.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { ordealCommand, runAgain } from '../commands.ts';
 import { baselineOf, mergeBaselines } from './baseline.ts';
-import { foldFindings, mergeFindings } from './findings.ts';
+import { mergeFindings } from './findings.ts';
+import { foldFindings } from './fold.ts';
 import { matrixOf } from './matrix.ts';
 import { mergeObligations } from './obligations.ts';
 import type { AuditFinding, AuditRecord, StoredAudit } from '../../journal/audit-schema.ts';
@@ -33,7 +34,7 @@ function newestFirst([one]: readonly StoredAudit[], [other]: readonly StoredAudi
 
 /** `shards` has every attempt at each shard, the newest first. */
 function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline']): AuditReport {
-  const { out: _, isCutShort: _isCutShort, ...first } = present(shards.at(-1));
+  const { out: _, isCutShort: _isCutShort, passed: _passed, ...first } = present(shards.at(-1));
   const findings = mergeFindings(
     shards.flatMap(({ out, findings: own }) => own.map(finding => withCommands(finding, out))),
   );
@@ -43,6 +44,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     ...first,
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
     episodes: sum(shards.map(({ episodes }) => episodes)),
+    ...(shards.every(({ passed }) => passed !== undefined) && { passed: sum(shards.map(({ passed = 0 }) => passed)) }),
     workloads: summed(
       shards.flatMap(({ workloads }) => workloads),
       ({ name }) => name,
@@ -55,6 +57,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     ),
     held: shards.flatMap(({ held }) => held),
     contradicted: shards.flatMap(({ contradicted = [] }) => contradicted),
+    failed: shards.flatMap(({ failed = [] }) => failed),
     ...(isCutShort && { isCutShort }),
     findings: foldFindings(findings),
     repeated: shards.flatMap(({ repeated = [] }) => repeated),
@@ -64,7 +67,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     obligations: mergeObligations(shards),
     baseline: mergeBaselines(baselines.length === 0 && earlier ? [earlier] : baselines, findings),
   };
-  const { held: _held, contradicted: _contradicted, shard: _shard, ...report } = merged;
+  const { held: _held, contradicted: _contradicted, failed: _failed, shard: _shard, ...report } = merged;
   return { ...report, cells: matrixOf(merged) };
 }
 

@@ -41,11 +41,15 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
   const points = entriesOfType(journal, 'points').filter(each => each.name === name);
   const begun = onePerEpisode(conclusive).flatMap(each => each.begun);
   const failedSizes = new Map(excused('unsupported-size').map(({ nodes, result }) => [nodes, result.reasons[0]]));
+  const counted = new Set(decision.counted.map(({ execution }) => execution));
+  const ofEpisodes = tests.filter(({ role }) => role === 'episode');
+  const episodes = [...groupBy(ofEpisodes, each => each.alongside ?? each.path ?? each).values()];
   const guesses = standings.filter(({ isGuess, excuse }) => isGuess && excuse === null);
   return {
     ...{ out: journal.out, name, seed, shard, startedAt, claims },
     seconds: Math.round((standings.at(-1)?.execution.spentMs ?? 0) / 100) / 10,
-    episodes: onePerEpisode(tests).filter(({ role }) => role === 'episode').length,
+    episodes: episodes.length,
+    passed: episodes.filter(runs => hasPassed(runs, counted)).length,
     workloads: audit.workloads.map(each => ({
       ...each,
       episodes: conclusive.filter(({ result }) => result.workload === each.name).length,
@@ -62,11 +66,11 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
       };
     }),
     ...((stateOf(journal) !== 'ended' || (flags?.['bail'] === true && hasFailure(standings))) && { isCutShort: true }),
-    held: tally(conclusive.flatMap(heldCells)),
-    contradicted: tally(
+    held: byCell(conclusive.flatMap(heldCells)).map(tally),
+    contradicted: byCell(
       relevant.flatMap(({ excuse, execution }) => (excuse === 'replaced' ? [] : contradictedCells(execution))),
-    ),
-    findings: findingsIn(
+    ).map(own => ({ ...tally(own), workloads: [...new Set(own.map(({ each }) => each.result.workload))] })),
+    ...findingsIn(
       relevant.filter(({ excuse, execution }) => excuse === null || execution.role !== 'shrink'),
       entriesOfType(journal, 'shrunk'),
     ),
@@ -84,6 +88,12 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     obligations: decision.obligations.filter(each => each.name === name),
     baseline: baseline && withReplays(baseline, tests),
   };
+}
+
+/** A workload that tested too little does not count against the others of its episode. */
+function hasPassed(runs: readonly Execution[], counted: ReadonlySet<Execution>): boolean {
+  const own = runs.filter(each => counted.has(each));
+  return own.length > 0 && own.every(({ result }) => result.verdict === 'pass');
 }
 
 interface Cell {
@@ -105,19 +115,21 @@ function contradictedCells(each: Execution): readonly Cell[] {
   return each.contradicted.flatMap(guarantee => familiesOf(each.begun).map(family => ({ guarantee, family, each })));
 }
 
-function tally(all: readonly Cell[]): AuditRecord['held'] {
-  return Array.from(groupBy(all, ({ guarantee, family }) => `${guarantee} ${family}`).values(), own => {
-    const { guarantee, family } = present(own[0]);
-    const episodes = onePerEpisode(own.map(({ each }) => each));
-    const counts = own.flatMap(({ count }) => count ?? []);
-    return {
-      ...{ guarantee, family, episodes: episodes.length, operations: sum(own.map(({ each }) => each.operations)) },
-      faults: sum(episodes.flatMap(each => each.begun.map(fault => (fault.family === family ? fault.effective : 0)))),
-      succeeded: sum(own.map(({ each }) => each.succeeded ?? 0)),
-      ...(counts.length > 0 && { verified: sum(counts) }),
-      failovers: sum(episodes.map(each => failoversUnder(family, each))),
-    };
-  });
+function byCell(all: readonly Cell[]): readonly (readonly Cell[])[] {
+  return [...groupBy(all, ({ guarantee, family }) => `${guarantee} ${family}`).values()];
+}
+
+function tally(own: readonly Cell[]): AuditRecord['held'][number] {
+  const { guarantee, family } = present(own[0]);
+  const episodes = onePerEpisode(own.map(({ each }) => each));
+  const counts = own.flatMap(({ count }) => count ?? []);
+  return {
+    ...{ guarantee, family, episodes: episodes.length, operations: sum(own.map(({ each }) => each.operations)) },
+    faults: sum(episodes.flatMap(each => each.begun.map(fault => (fault.family === family ? fault.effective : 0)))),
+    succeeded: sum(own.map(({ each }) => each.succeeded ?? 0)),
+    ...(counts.length > 0 && { verified: sum(counts) }),
+    failovers: sum(episodes.map(each => failoversUnder(family, each))),
+  };
 }
 
 function failoversUnder(family: FaultFamily, { failovers = [], begun }: Execution): number {

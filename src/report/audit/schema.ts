@@ -5,8 +5,9 @@ import { z } from 'zod';
 import { auditRecordSchema, cellCountsSchema, cellStateSchema, findingSchema } from '../../journal/audit-schema.ts';
 
 const text = z.string();
+const ofOneShard = { held: true, contradicted: true, failed: true, shard: true } as const;
 
-export const auditReportSchema = auditRecordSchema.omit({ held: true, contradicted: true, shard: true }).extend({
+export const auditReportSchema = auditRecordSchema.omit(ofOneShard).extend({
   findings: z.array(
     findingSchema.extend({
       command: text.describe('runs the smallest plan'),
@@ -23,10 +24,16 @@ export const auditReportSchema = auditRecordSchema.omit({ held: true, contradict
         .boolean()
         .exactOptional()
         .describe('it was violated in episodes with such faults, but no replay has shown that they are needed'),
+      failed: z.int().positive().exactOptional().describe('in how many episodes it was violated'),
+      explainedBy: z
+        .enum(['no-fault-finding', 'lost-writes'])
+        .exactOptional()
+        .describe('it failed only through a finding that needs no fault, or through the lost writes of its row'),
       was: cellStateSchema.nullable().describe('the state in the baseline, if it differs'),
     }),
   ),
 });
 
 export type AuditReport = z.infer<typeof auditReportSchema>;
+export type ReportedFinding = AuditReport['findings'][number];
 export type AuditCell = AuditReport['cells'][number];

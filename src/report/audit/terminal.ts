@@ -1,69 +1,175 @@
 /**
- * An audit on a terminal.
+ * An audit on a terminal. A terminal leaves the reader at the end, so the matrix comes first, and the worst finding last.
  */
 import { guaranteeNames } from '../../base/claims.ts';
-import { showCount } from '../../base/text.ts';
+import { styled } from '../../base/terminal-text.ts';
+import { wrap } from '../../base/text.ts';
 import { showForeign } from '../format.ts';
 import { leadsInWords } from '../leads/words.ts';
-import type { AuditCell, AuditReport } from './schema.ts';
+import { verdictLabel } from '../terminal/terminal.ts';
+import { verdictOfTone } from '../verdicts.ts';
+import { countInCell, legendOf, lookOf, rowsOf } from './cell-words.ts';
+import { untestedInWords } from './gaps.ts';
+import { countsInWords, type Headline, headlineOf } from './headline.ts';
+import type { AuditReport, ReportedFinding } from './schema.ts';
+import type { AuditSummary } from './summary.ts';
 import {
   appearancesInWords,
   auditHeadline,
   commandsOf,
+  fatesInWords,
   findingInWords,
   reproductionInWords,
-  rowsOf,
   sectionsOf,
-  stateInWords,
-  stateMarks,
 } from './words.ts';
 
-export function auditText(audit: AuditReport): string {
-  const isOld = audit.cells.some(({ episodes, succeeded }) => episodes > 0 && succeeded === undefined);
-  const counted = isOld ? (['operations', 'faults'] as const) : (['succeeded', 'faults', 'failovers'] as const);
-  const rows = rowsOf(audit).map(({ label, cells, untested }) => {
-    if (untested !== null) return columns([label, `${stateMarks.untested} untested: ${untested}`]);
-    const counts = counted.map(key => showCount(Math.max(...cells.map(cell => cell[key] ?? 0))));
-    return columns([label, ...cells.map(cellText), counts.join(' / ')]);
-  });
+export interface Screen {
+  readonly colour: boolean;
+  /** How many characters fit into a line. */
+  readonly width: number;
+}
+
+export interface SummaryOptions extends Screen {
+  /** Whether every finding and every gap is explained. */
+  readonly verbose: boolean;
+  /** The path of the HTML report, if one was written. */
+  readonly page: string | null;
+}
+
+/** With these limits, the headline fits on a screen of 24 rows. */
+const mostSentenceLines = 8;
+const mostNoteLines = 4;
+
+/** The end of `ordeal audit`. */
+export function summaryText(summary: AuditSummary, options: SummaryOptions): string {
+  const headline = headlineOf(summary);
+  const audits = summary.audits.flatMap(audit => [
+    ...(options.verbose ? detailLines(audit, options) : briefLines(audit, headline, options)),
+    '',
+  ]);
+  return ['', ...audits, ...headlineLines(headline, options), '', verdictLine(summary, options), ''].join('\n');
+}
+
+/** `FAIL 1 finding, 3 of 6 episodes passed (exit code 1)` */
+export function verdictLine(summary: AuditSummary, { colour }: Pick<Screen, 'colour'>): string {
+  return `${verdictLabel(summary.verdict, colour)} ${countsInWords(summary)} (exit code ${summary.exit})`;
+}
+
+/** Everything about one system. */
+export function auditText(audit: AuditReport, screen: Screen): string {
+  return [...detailLines(audit, screen), ''].join('\n');
+}
+
+function briefLines(audit: AuditReport, headline: Headline, screen: Screen): readonly string[] {
+  const untested = untestedInWords(audit);
+  const others = audit.findings.filter(finding => finding !== headline.finding);
+  return [
+    ...matrixLines(audit, screen),
+    ...(untested === null ? [] : paragraph(`${untested} (--verbose)`, screen)),
+    ...fatesInWords(audit).flatMap(line => paragraph(`earlier finding ${line}`, screen)),
+    ...(others.length === 0 ? [] : ['']),
+    ...others.flatMap(finding => findingLines(finding, screen)),
+  ];
+}
+
+function detailLines(audit: AuditReport, screen: Screen): readonly string[] {
+  const sections = sectionsOf(audit).flatMap(({ title, lines }) => [
+    '',
+    safe(title),
+    ...lines.flatMap(line => paragraph(line, screen)),
+  ]);
   const findings = audit.findings.flatMap(finding => [
     '',
-    `${stateMarks[finding.status === 'observed' ? 'not claimed' : 'violated']} ${findingInWords(finding)}`,
-    `  ${reproductionInWords(finding)}`,
-    ...[...appearancesInWords(finding), ...commandsOf(finding), ...leadsInWords(finding)].map(line => `  ${line}`),
+    ...findingLines(finding, screen),
+    ...[...(finding.sentences ?? []), reproductionInWords(finding), ...appearancesInWords(finding)].flatMap(line =>
+      paragraph(line, screen),
+    ),
+    ...[...commandsOf(finding), ...leadsInWords(finding)].map(line => `  ${safe(line)}`),
   ]);
-  const sections = sectionsOf(audit).flatMap(({ title, lines }) => ['', title, ...lines.map(line => `  ${line}`)]);
-  const lines = [
-    auditHeadline(audit),
-    '',
-    columns(['faults', ...guaranteeNames, isOld ? 'ops / faults' : 'ok ops / faults / failovers']),
-    ...rows,
-    ...legendOf(audit),
-    ...findings,
-    ...sections,
-    '',
+  return [...matrixLines(audit, screen), ...sections, ...findings];
+}
+
+function matrixLines(audit: AuditReport, screen: Screen): readonly string[] {
+  const rows = rowsOf(audit).filter(({ isShown }) => isShown);
+  const title = hanging(auditHeadline(audit), screen);
+  if (rows.length === 0) return title;
+  const table = [
+    ['', ...guaranteeNames].map(text => ({ text, tone: 'plain' as const })),
+    ...rows.map(({ label, cells }) => [
+      { text: label, tone: 'plain' as const },
+      ...cells.map(cell => ({ text: `${lookOf(cell).mark} ${countInCell(cell)}`.trim(), tone: lookOf(cell).tone })),
+    ]),
   ];
-  return lines.map(line => showForeign(line.replaceAll(/\s*\n\s*/g, ' '), 500)).join('\n');
+  const widthOf = (column: number): number => Math.max(...table.map(row => row[column]?.text.length ?? 0));
+  const lines = table.map(row => {
+    const cells = row.map(({ text, tone }, at) => painted(text, tone, screen) + ' '.repeat(widthOf(at) - text.length));
+    return `  ${cells.join('  ')}`.trimEnd();
+  });
+  const legend = packed(legendOf(rows), screen).map(line => painted(line, 'faint', screen));
+  return [...title, '', ...lines, '', ...legend];
 }
 
-function cellText(cell: AuditCell): string {
-  const { state, verified, isCutShort, isSeenWith } = cell;
-  if (state === 'violated' && !isSeenWith) return `${stateMarks[state]} VIOLATED`;
-  const count = state === 'held' && verified !== undefined ? ` ${showCount(verified)}` : '';
-  return `${stateMarks[state]} ${stateInWords(cell)}${count}${isCutShort ? '*' : ''}`;
+/** As many whole items in a line as fit. */
+function packed(items: readonly string[], { width }: Screen): readonly string[] {
+  const lines: string[] = [];
+  for (const item of items) {
+    const joined = `${lines.at(-1)}   ${item}`;
+    if (lines.length > 0 && joined.length <= Math.min(width, 100)) lines[lines.length - 1] = joined;
+    else lines.push(`  ${item}`);
+  }
+  return lines;
 }
 
-function legendOf({ cells }: AuditReport): readonly string[] {
-  const lines = [
-    cells.some(({ state, verified }) => state === 'held' && verified) &&
-      'counts: writes read back, responses checked for consistency and for integrity, replicas compared, nodes recovered',
-    cells.some(({ isSeenWith }) => isSeenWith) &&
-      'seen with: violated, but no replay has shown that these faults are needed',
-    cells.some(({ isCutShort }) => isCutShort) && '* cut short; see the notes below',
+function findingLines(finding: ReportedFinding, screen: Screen): readonly string[] {
+  return hanging(`${finding.status === 'observed' ? '○' : '✗'} ${findingInWords(finding)}`, screen);
+}
+
+function headlineLines(headline: Headline, options: SummaryOptions): readonly string[] {
+  const { tone, title, facts, sentences, notes, next } = headline;
+  const { page, verbose } = options;
+  const explanation = sentences.flatMap(sentence => paragraph(sentence, options));
+  const noteLines = notes.flatMap(note => paragraph(note, options));
+  // A pass has room for all its notes, and none of them may be missed.
+  const isWhole = verbose || tone === 'good';
+  const links = [
+    ...(next === null ? [] : commandLines(next, options)),
+    ...(page === null ? [] : [`  report: ${safe(page)}`]),
   ];
-  return lines.flatMap(line => (line ? `  ${line}` : []));
+  return [
+    ...hanging(`${verdictOfTone[tone].mark} ${title}`, options).map(line => painted(line, tone, options, 'bold')),
+    ...(facts === null ? [] : paragraph(facts, options)),
+    '',
+    ...(isWhole ? explanation : atMost(explanation, mostSentenceLines)),
+    ...(isWhole || options.width === Infinity ? noteLines : atMost(noteLines, mostNoteLines)),
+    ...(links.length === 0 ? [] : ['', ...links]),
+  ];
 }
 
-function columns(cells: readonly string[]): string {
-  return `  ${cells.map(cell => cell.padEnd(13)).join(' ')}`.trimEnd();
+/** A command is never broken, so that it can be copied. */
+function commandLines({ label, command }: NonNullable<Headline['next']>, { width }: Screen): readonly string[] {
+  const line = `  ${`${label}:`.padEnd(7)} ${safe(command)}`;
+  return line.length <= width ? [line] : [`  ${label}:`, `  ${safe(command)}`];
+}
+
+function atMost(lines: readonly string[], most: number): readonly string[] {
+  return lines.length <= most ? lines : [...lines.slice(0, most - 1), '  … (see --verbose)'];
+}
+
+function paragraph(text: string, { width }: Screen): readonly string[] {
+  return wrap(`  ${safe(text).trim()}`, width);
+}
+
+/** Only the first line is not indented. */
+function hanging(text: string, screen: Screen): readonly string[] {
+  return paragraph(text, screen).map((line, at) => (at === 0 ? line.trimStart() : line));
+}
+
+const colours = { good: ['green'], bad: ['red'], doubt: ['yellow'], faint: ['dim'], plain: [] } as const;
+
+function painted(text: string, tone: keyof typeof colours, { colour }: Screen, ...more: readonly 'bold'[]): string {
+  return colour && tone !== 'plain' ? styled([...colours[tone], ...more], text, { validateStream: false }) : text;
+}
+
+function safe(text: string): string {
+  return showForeign(text.replaceAll(/\s*\n\s*/g, ' '), 500);
 }

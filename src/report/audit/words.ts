@@ -2,76 +2,51 @@
  * The wording that the terminal, Markdown and the page share for an audit.
  */
 import { groupBy } from '../../base/group-by.ts';
-import { countOf, enumerate } from '../../base/text.ts';
+import { countOf, enumerate, times } from '../../base/text.ts';
 import { showHours, showMinute } from '../many-runs/show.ts';
 import type { Appearance, AuditFinding, EarlierFinding } from '../../journal/audit-schema.ts';
+import { appearancesOf, isRepetition } from './appearances.ts';
+import { effortOfRows, rowsOf } from './cell-words.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
-
-export const stateMarks: Readonly<Record<AuditCell['state'], string>> = {
-  held: '✓',
-  violated: '✗',
-  'not claimed': '○',
-  untested: '·',
-};
 
 export function auditHeadline({ name, episodes, seconds, seed }: AuditReport): string {
   return `Audit of ${name}: ${countOf(episodes, 'episode')} in ${showHours(seconds * 1000)}, seed ${seed}`;
 }
 
-export interface MatrixRow {
-  readonly label: string;
-  readonly cells: readonly AuditCell[];
-  /** Set if the whole row is untested for one reason. */
-  readonly untested: string | null;
-}
-
-export function rowsOf({ cells }: AuditReport): readonly MatrixRow[] {
-  return Array.from(
-    groupBy(cells, ({ family }) => family),
-    ([family, own]) => ({
-      label: family === 'none' ? 'no faults' : family,
-      cells: own,
-      untested: own.every(({ state, reason }) => state === 'untested' && reason === own[0]?.reason)
-        ? (own[0]?.reason ?? null)
-        : null,
-    }),
-  );
-}
-
-/** `held`, or `seen with` where the faults of the row may not be the cause. */
-export function stateInWords({ state, isSeenWith }: AuditCell): string {
-  return isSeenWith ? 'seen with' : state;
-}
-
-function verifiedInWords({ guarantee, family }: AuditCell, count: number): string {
-  return {
-    durability: `read ${countOf(count, 'write')} acknowledged ${family === 'none' ? 'earlier' : 'before such a fault'}`,
-    consistency: `checked ${countOf(count, 'response')}`,
-    integrity: `checked ${countOf(count, 'response')}`,
-    convergence: `compared ${countOf(count, 'replica')}`,
-    recovery: `saw ${countOf(count, 'node')} serve after healing`,
-  }[guarantee];
-}
-
-export function evidenceInWords(cell: AuditCell): string {
-  const { verified, episodes, operations, succeeded, faults, failovers, family } = cell;
-  return [
-    ...(verified === undefined ? [] : [verifiedInWords(cell, verified)]),
-    countOf(episodes, 'episode'),
-    succeeded === undefined ? countOf(operations, 'operation') : countOf(succeeded, 'successful operation'),
-    ...(family === 'none' ? [] : [countOf(faults, 'effective fault')]),
-    ...(family === 'none' || failovers === undefined ? [] : [countOf(failovers, 'failover')]),
-  ].join(', ');
-}
-
 export function findingInWords(finding: AuditFinding): string {
-  const { title, workload, status, isGuess } = finding;
-  const label = {
+  return `${finding.title}: ${finding.workload}, ${faultsOfFinding(finding)}${labelOf(finding)}`;
+}
+
+export function titleOfFinding(finding: AuditFinding): string {
+  return finding.title + labelOf(finding);
+}
+
+function labelOf({ status, isGuess }: AuditFinding): string {
+  return {
     violated: isGuess ? ' (guessed workload)' : '',
     quarantined: ' (quarantined)',
     observed: ' (observed, not claimed)',
   }[status];
-  return `${title}: ${workload}, ${faultsOfFinding(finding)}${label}`;
+}
+
+/** `lost-write:lin-kv, under kill; fails in 2 of 3 replays`. The signature is what a quarantine needs. */
+export function factsOfFinding(finding: AuditFinding): string {
+  return `${finding.signature}, ${faultsOfFinding(finding)}; ${frequencyOf(finding)}`;
+}
+
+function frequencyOf({ rate, episodes }: AuditFinding): string {
+  return rate ? `fails in ${rate.failed} of ${countOf(rate.runs, 'replay')}` : `found ${times(episodes)}`;
+}
+
+/** Its other workloads and its other symptoms. */
+export function alsoInWords(finding: AuditFinding): readonly string[] {
+  const appearances = appearancesOf(finding);
+  const workloads = new Set(appearances.map(({ workload }) => workload).filter(name => name !== finding.workload));
+  const titles = new Set(appearances.flatMap(({ title }) => (title === undefined ? [] : `"${title}"`)));
+  return [
+    ...(workloads.size === 0 ? [] : [`Also in ${enumerate([...workloads], 4)}.`]),
+    ...(titles.size === 0 ? [] : [`Also seen as ${enumerate([...titles], 2)}.`]),
+  ];
 }
 
 /** `under kill` says that replays without kills passed. Any other fault was only `seen with` the finding. */
@@ -85,20 +60,20 @@ function faultsOfFinding({
   return needs.length === 0 ? seen : `${underFaults(needs)} and ${seen}`;
 }
 
-/** Empty if it appeared in only one way. */
-export function appearancesInWords({ appearances = [] }: AuditFinding): readonly string[] {
-  if (appearances.length < 2) return [];
+/** A line for each signature. Faults are not listed where it needs none. */
+export function appearancesInWords(finding: AuditFinding): readonly string[] {
+  const appearances = appearancesOf(finding).filter(each => !isRepetition(each, finding));
   return Array.from(
     groupBy(appearances, ({ signature }) => signature),
     ([signature, own]) => {
-      const places = own.map(faultsOfFinding);
-      return `${signature}: ${enumerate(places, 8)}`;
+      const places = [...new Set(own.map(faultsOfFinding))];
+      return `${signature}${own[0]?.title ? ` (${own[0].title})` : ''}: ${enumerate(places, 8)}`;
     },
   );
 }
 
-export function reproductionInWords({ rate, plan, episodes }: AuditFinding): string {
-  return `${rate ? `fails in ${rate.failed} of ${countOf(rate.runs, 'run')}` : `seen in ${countOf(episodes, 'episode')}, not repeated or shrunk`}; ${plan.size}`;
+export function reproductionInWords(finding: AuditFinding): string {
+  return `${frequencyOf(finding)}${finding.rate ? '' : ', not repeated or shrunk'}; ${finding.plan.size}`;
 }
 
 export function commandsOf({ command, shrinkCommand }: AuditReport['findings'][number]): readonly string[] {
@@ -120,33 +95,17 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
     ({ guarantees, under, majority, workloads: only, reason }) =>
       `not claimed: ${guarantees.join(', ')}${only ? ` of ${only.join(', ')}` : ''}${under ? ` under ${under.join(', ')}` : ''}${majority ? ' of a majority' : ''} (${reason})`,
   );
-  const partly = rowsOf(audit).flatMap(row => (row.untested === null ? row.cells : []));
-  const failures = new Map(audit.obligations?.flatMap(({ subject, reason }) => (reason ? [[subject, reason]] : [])));
-  const gaps = byReason([
-    ...partly.map(cell => [cellName(cell), cell.state === 'untested' ? cell.reason : null] as const),
-    ...workloads.map(
-      ({ name, unavailable, episodes }) =>
-        [name, unavailable ?? (episodes === 0 ? (failures.get(name) ?? 'no episode with a result') : null)] as const,
-    ),
-    ...faults
-      .filter(({ family, effective }) => effective === 0 && partly.some(cell => cell.family === family))
-      .map(
-        ({ kind, unavailable, episodes, error }) =>
-          [
-            kind,
-            unavailable ??
-              error ??
-              (episodes === 0 ? 'no episode with a result' : 'never took effect in an episode with a result'),
-          ] as const,
-      ),
-  ]);
   return [
     { title: 'Guessed workloads', lines: guesses },
-    ...changesOf(audit.baseline, cells),
+    ...changesOf(audit),
+    { title: 'What held, by row', lines: effortOfRows(audit) },
     {
       title: 'Notes on the matrix',
       lines: byReason(
-        cells.map(cell => [cellName(cell), cell.state === 'held' || cell.state === 'violated' ? cell.reason : null]),
+        cells.map(cell => [
+          cellName(cell),
+          cell.state === 'held' || cell.state === 'violated' || cell.explainedBy ? cell.reason : null,
+        ]),
       ),
     },
     {
@@ -164,8 +123,37 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
         points ? [`${kind}: ${points.tried} of ${countOf(points.known, 'known point')} tried`] : [],
       ),
     },
-    { title: 'Also untested', lines: [...gaps, ...notes] },
+    { title: 'Untested', lines: [...gapsInWords(audit), ...notes] },
   ].filter(({ lines }) => lines.length > 0);
+}
+
+/** Everything that is untested, by reason. */
+export function gapsInWords(audit: AuditReport): readonly string[] {
+  const { workloads, faults } = audit;
+  const rows = rowsOf(audit);
+  const partly = rows.flatMap(row => (row.untested === null ? row.cells : []));
+  const failures = new Map(audit.obligations?.flatMap(({ subject, reason }) => (reason ? [[subject, reason]] : [])));
+  return byReason([
+    ...rows.map(({ label, untested }) => [label, untested] as const),
+    ...partly.map(
+      cell => [cellName(cell), cell.state === 'untested' && !cell.explainedBy ? cell.reason : null] as const,
+    ),
+    ...workloads.map(
+      ({ name, unavailable, episodes }) =>
+        [name, unavailable ?? (episodes === 0 ? (failures.get(name) ?? 'no episode with a result') : null)] as const,
+    ),
+    ...faults
+      .filter(({ family, effective }) => effective === 0 && partly.some(cell => cell.family === family))
+      .map(
+        ({ kind, unavailable, episodes, error }) =>
+          [
+            kind,
+            unavailable ??
+              error ??
+              (episodes === 0 ? 'no episode with a result' : 'never took effect in an episode with a result'),
+          ] as const,
+      ),
+  ]);
 }
 
 function episodeLines(episodes: AuditReport['inconclusive']): readonly string[] {
@@ -184,18 +172,23 @@ function fateInWords({ state, clean, cleanBefore, needed, setup }: EarlierFindin
   }[state];
 }
 
-function changesOf(baseline: AuditReport['baseline'], cells: readonly AuditCell[]): readonly Section[] {
+/** What became of the findings of the baseline. */
+export function fatesInWords({ baseline }: AuditReport): readonly string[] {
+  return byReason(
+    (baseline?.findings ?? []).map(each => [`${each.signature} ${faultsOfFinding(each)}`, fateInWords(each)]),
+  );
+}
+
+function changesOf(audit: AuditReport): readonly Section[] {
+  const { baseline, cells } = audit;
   if (!baseline) return [];
   const weight = ({ state, was }: AuditCell): number => (state === 'violated' ? 0 : was === 'violated' ? 1 : 2);
-  const fates = byReason(
-    (baseline.findings ?? []).map(each => [`${each.signature} ${faultsOfFinding(each)}`, fateInWords(each)]),
-  );
   const changes = byReason(
     cells
       .toSorted((one, other) => weight(one) - weight(other))
       .map(cell => [cellName(cell), cell.was && `now ${cell.state}, was ${cell.was}`]),
   );
-  const lines = [...fates, ...changes];
+  const lines = [...fatesInWords(audit), ...changes];
   return [
     {
       title: `Changes since the audit of ${baseline.name} at ${showMinute(baseline.startedAt)} UTC`,

@@ -12,7 +12,8 @@ import { scopeInWords } from '../../verdict/scope.ts';
 import { decideSuite, type SuiteEnding, type SuiteRun } from '../../verdict/suite.ts';
 import { labelOfExit } from '../../verdict/verdict.ts';
 import { auditReportSchema } from '../audit/schema.ts';
-import { untestedClaims } from '../audit/untested-claims.ts';
+import { untestedClaims } from '../audit/gaps.ts';
+import type { AuditSummary } from '../audit/summary.ts';
 
 export const callSchema = z.strictObject({
   version: z.literal(1),
@@ -43,9 +44,13 @@ export const callSchema = z.strictObject({
 
 /** With what the reporters need beyond the published fields. */
 export type CallRun = RunResult & Pick<SuiteRun, 'group'> & { readonly directory: string | null };
-export type CallResult = Omit<z.infer<typeof callSchema>, 'runs'> & { readonly runs: readonly CallRun[] };
+export type CallResult = Omit<z.infer<typeof callSchema>, 'runs'> & {
+  readonly runs: readonly CallRun[];
+  /** Of an audit. */
+  readonly summary?: AuditSummary;
+};
 
-export function published(call: CallResult): z.infer<typeof callSchema> {
+export function published({ summary: _summary, ...call }: CallResult): z.infer<typeof callSchema> {
   return { ...call, runs: call.runs.map(({ group: _group, cause: _cause, tested: _tested, ...fields }) => fields) };
 }
 

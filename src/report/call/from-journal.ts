@@ -1,12 +1,14 @@
 /**
  * The result of an invocation, from which all its reporters are made, as a function of its journal.
  */
+import { hideInOwnWords } from '../../base/secrets/secrets.ts';
 import { sum } from '../../base/sum.ts';
 import type { Purpose } from '../../journal/execution.ts';
 import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
 import { guessInWords } from '../../journal/probe.ts';
 import { excuses, type Standing, standingsOf } from '../../journal/standing.ts';
 import { latestAudits } from '../audit/merge.ts';
+import { obstaclesIn, unfinishedJob } from '../audit/obstacles.ts';
 import { auditRecordsOf } from '../audit/record.ts';
 import { type CallResult, type CallRun, callResult } from './call.ts';
 import { factsOf, type PlacedExecution } from '../../journal/journal.ts';
@@ -24,12 +26,16 @@ export function journalResult(journal: Journal): CallResult {
   const runs = standings
     .filter(({ excuse }) => excuse === null)
     .map(each => ({ ...listedRun(each), tested: testedBy(each.execution, obligations) }));
-  return callResult(runs, {
+  const call = callResult(runs, {
     gaps: gapsOf(decision),
     ...{ startedAt, seconds: sum(entriesOfType(journal, 'end').map(({ seconds }) => seconds)), ...ending },
     ...(uncounted.length > 0 && { uncounted }),
     ...(command === 'audit' && { audits: latestAudits(auditRecordsOf(journal)) }),
   });
+  if (!call.audits) return call;
+  const obstacles = [...obstaclesIn(decision.counted), ...ending.problems, ...unfinishedJob([journal], decision)];
+  const words = hideInOwnWords({ obstacles, remarks: gapsOf(decision) });
+  return { ...call, summary: { verdict: decision.verdict, exit: call.exit, audits: call.audits, ...words } };
 }
 
 export function listedRun({

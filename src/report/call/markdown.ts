@@ -6,7 +6,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
 import { problemInWords } from '../../verdict/suite.ts';
 import { labelOfExit } from '../../verdict/verdict.ts';
-import { auditMarkdown } from '../audit/markdown.ts';
+import { summaryMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import type { CallResult, CallRun } from './call.ts';
@@ -15,28 +15,27 @@ const mostRows = 100;
 
 /** `summaryOf`: the Markdown that a run has left in its directory; null when there is none. */
 export function callMarkdown(
-  { runs, exit, scope = [], audits, problems = [] }: CallResult,
+  { runs, exit, scope = [], summary, problems = [] }: CallResult,
   summaryOf: (run: CallRun) => string | null,
 ): string {
   const bad = runs.filter(({ asExpected }) => !asExpected);
-  const isLong = runs.length > mostRows || audits !== undefined;
+  const isLong = runs.length > mostRows || summary !== undefined;
   // Of many runs, one for each thing that went wrong.
   const examples = isLong
     ? Array.from(groupBy(bad, run => `${run.system} ${run.title}`).values(), ([first]) => present(first))
     : bad;
   const describe = (run: CallRun): string => summaryOf(run) ?? withoutSummary(run);
+  if (summary) return [summaryMarkdown(summary, scope), ...examples.map(describe)].join('\n');
   const label = labelOfExit(exit);
-  if (!audits && runs.length === 1 && runs[0]?.verdict === label) return describe(runs[0]);
+  if (runs.length === 1 && runs[0]?.verdict === label) return describe(runs[0]);
   const good = runs.length - bad.length;
   return [
     `## ${label.toUpperCase()}: ${good} of ${countOf(runs.length, 'run')} as expected`,
     '',
     ...[...problems.map(problemInWords), ...scope].flatMap(line => [markdownLine(line), '']),
-    ...(audits?.map(auditMarkdown) ?? [
-      '| | run | expected | got | |',
-      '| --- | --- | --- | --- | --- |',
-      ...(isLong ? examples : runs).map(row),
-    ]),
+    '| | run | expected | got | |',
+    '| --- | --- | --- | --- | --- |',
+    ...(isLong ? examples : runs).map(row),
     '',
     ...examples.map(describe),
   ].join('\n');

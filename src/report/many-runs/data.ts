@@ -7,6 +7,7 @@
  */
 import type { HitRole } from '../../history/event.ts';
 import type { SuiteProblem, SuiteRun } from '../../verdict/suite.ts';
+import type { AuditSummary } from '../audit/summary.ts';
 import type { AuditReport } from '../audit/schema.ts';
 import type { AnyVerdict } from '../verdicts.ts';
 
@@ -39,6 +40,8 @@ export interface IndexData {
   readonly isOneInvocation?: boolean;
   /** The latest audit of each system. */
   readonly audits?: readonly AuditReport[];
+  /** Set if the page shows one invocation of `ordeal audit`. */
+  readonly summary?: AuditSummary;
   /** For a pass: what last night tested, and what it did not. */
   readonly scope?: readonly string[];
   /** The content of the index as Markdown. */

@@ -11,7 +11,7 @@ import { decideSuite } from '../../verdict/suite.ts';
 import type { FaultOffers } from '../../run/fault-offers.ts';
 import { latestAudits } from '../audit/merge.ts';
 import { auditRecordsOf } from '../audit/record.ts';
-import { untestedClaims } from '../audit/untested-claims.ts';
+import { untestedClaims } from '../audit/gaps.ts';
 import { encodeIndex } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { lastNightRuns } from './cells.ts';
@@ -87,21 +87,9 @@ export function indexOfRuns(source: ReadSource): IndexData {
     nights,
     combinations: [...combinations.values()],
     runs: placed.map(({ run, ...place }, at): IndexRun => {
-      const {
-        about: _,
-        findings: __,
-        decidedCheckers: ___,
-        reach: ____,
-        timeLimitMs: _____,
-        tested: _tested,
-        alongside: _alongside,
-        nightAt: _nightAt,
-        hasReport,
-        ...rest
-      } = run;
-      const report = hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
+      const report = run.hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
       const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
-      return { ...rest, ...place, report, findings: found };
+      return { ...shownFields(run), ...place, report, findings: found };
     }),
     findings,
     ...(isOneInvocation && { isOneInvocation }),
@@ -123,13 +111,32 @@ export function indexOfRuns(source: ReadSource): IndexData {
   );
   const gaps =
     verdict === 'pass' ? jobs.filter(({ at }) => (nightOf(at) ?? night) >= night).flatMap(each => each.gaps) : [];
+  const isAudit = jobs.some(({ obstacles }) => obstacles !== undefined);
+  const obstacles = [...jobs.flatMap(each => each.obstacles ?? []), ...(data.problems ?? [])];
   const decided = {
     ...data,
     verdict,
     audits,
+    ...(isAudit && { summary: { verdict, exit: suite.exit, audits, obstacles, remarks: gaps } }),
     scope: [...scopeInWords(tested, { isAudit: audits.length > 0 }), ...untestedClaims(audits), ...gaps],
   };
   return { ...decided, markdown: indexMarkdown(decided) };
+}
+
+function shownFields(run: ReadRun): Omit<IndexRun, 'night' | 'combination' | 'report' | 'findings'> {
+  const {
+    about: _,
+    findings: __,
+    decidedCheckers: ___,
+    reach: ____,
+    timeLimitMs: _____,
+    tested: _tested,
+    alongside: _alongside,
+    nightAt: _nightAt,
+    hasReport: _hasReport,
+    ...rest
+  } = run;
+  return rest;
 }
 
 /** Runs without a time come first. Runs with the same time are sorted by path, so that the index is always the same. */

@@ -1,7 +1,7 @@
 /**
  * The index as Markdown, for the summary of a CI job or a message.
  */
-import { auditMarkdown } from '../audit/markdown.ts';
+import { auditMarkdown, summaryMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdictOfTone, verdicts } from '../verdicts.ts';
 import { failedLastNight } from './cells.ts';
@@ -31,6 +31,7 @@ import {
 const mostRows = 20;
 
 export function indexMarkdown(index: IndexFacts): string {
+  if (index.summary) return summaryMarkdown(index.summary, index.scope ?? []);
   const worst = index.verdict;
   const news = newsLines(index, outliers(index)).map(
     ({ text, weight }) => `- ${verdictOfTone[weight].emoji} ${markdownLine(text)}`,

@@ -7,7 +7,7 @@ import { present } from '../../base/assert.ts';
 import { exitCode } from '../../base/errors.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { cut } from '../../base/text.ts';
-import { decideJob, gapsOf, type JobDecision, testedBy } from '../../journal/decision.ts';
+import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
 import { isTrial } from '../../journal/execution.ts';
 import { jobsOf } from '../../journal/jobs.ts';
 import { factsOf, lastActivity, type PlacedExecution } from '../../journal/journal.ts';
@@ -18,9 +18,10 @@ import type { Scoped } from '../../verdict/scope.ts';
 import { mostSevere, type SuiteProblem } from '../../verdict/suite.ts';
 import { labelOfExit } from '../../verdict/verdict.ts';
 import { type RunDirectory, runDirectory } from '../../run/run-directory.ts';
+import type { Obstacle } from '../audit/summary.ts';
+import { obstaclesIn, unfinishedJob } from '../audit/obstacles.ts';
 import type { IndexRun, SmallPlan } from './data.ts';
 import { type Measured, type RunDetails, readRunDetails, readSmallPlan, theRun } from './read-run.ts';
-import { showMinute } from './show.ts';
 
 type Result = Pick<IndexRun, 'verdict' | 'exit' | 'wasRetried' | 'reasons' | 'reasonsLeftOut' | 'surprises'>;
 
@@ -53,6 +54,8 @@ export interface JobRemarks {
   readonly problems: readonly SuiteProblem[];
   /** What a pass did not test. */
   readonly gaps: readonly string[];
+  /** For the page of one audit: its runs that prevent a pass without showing one of its findings. */
+  readonly obstacles?: readonly Obstacle[];
 }
 
 export interface RowOptions {
@@ -114,9 +117,14 @@ function rowsOfJob(
   if (job.some(({ chosen }) => chosen)) return { runs, remarks: { at, problems: [], gaps: [] } };
   const absent = decision.counted.filter(({ execution }) => !shown.has(execution.directory ?? ''));
   // Among other invocations, the records of shards say which are unfinished.
-  const endings = isOneInvocation || job[0]?.header.shard.count === 1 ? endingOf(job, decision) : [];
+  const endings = isOneInvocation || job[0]?.header.shard.count === 1 ? unfinishedJob(job, decision) : [];
   const problems = [...absent.flatMap(missingRun), ...decision.ending.problems, ...endings];
-  return { runs, remarks: { at, problems, gaps: gapsOf(decision) } };
+  const listed = decision.counted.filter(({ execution }) => shown.has(execution.directory ?? ''));
+  const isAudit = isOneInvocation && job[0]?.header.command === 'audit';
+  return {
+    runs,
+    remarks: { at, problems, gaps: gapsOf(decision), ...(isAudit && { obstacles: obstaclesIn(listed) }) },
+  };
 }
 
 /** The first standing is that of the run, and the others are those of cases that checked its history again. */
@@ -189,14 +197,4 @@ function findingsOf(
 function missingRun({ exit, execution: { result, path } }: Entered): readonly SuiteProblem[] {
   const reason = path === null ? (result.reasons[0] ?? '') : `the directory ${basename(path)} is missing`;
   return exit === exitCode.pass ? [] : [{ name: result.name, title: result.title, reason, exit }];
-}
-
-function endingOf([first]: readonly Journal[], { ending }: JobDecision): readonly SuiteProblem[] {
-  if (!first || (!ending.interrupted && !ending.isIncomplete)) return [];
-  const { command, startedAt } = first.header;
-  const name = `ordeal ${command} of ${showMinute(startedAt)} UTC`;
-  const advice = command === 'audit' ? ' (ordeal audit --resume continues it)' : '';
-  return ending.interrupted
-    ? [{ name, exit: exitCode.interrupted, title: 'Not finished', reason: `it was interrupted${advice}` }]
-    : [{ name, exit: exitCode.unknown, title: 'Not finished', reason: `it is still running, or was killed${advice}` }];
 }

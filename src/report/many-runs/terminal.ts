@@ -45,7 +45,7 @@ export function indexText(data: IndexData, { colour }: { readonly colour: boolea
     '',
     `${safe(headline(data))}: ${verdictsInWords(data, data.runs)}`,
     '',
-    ...(data.audits ?? []).map(auditText),
+    ...(data.audits ?? []).map(audit => auditText(audit, { colour, width: Infinity })),
     ...section('findings', findings, mostFindings),
     ...section(`not passed${data.isOneInvocation ? '' : ' in the latest nightly run'}`, failed, mostFailed),
     `${verdictLabel(data.verdict, colour)} ${safe(lastNightInWords(data))}`,

@@ -3,7 +3,8 @@
  *
  * They contain names of systems and runs as they are. Whoever prints them must make them safe for that place.
  */
-import { countOf, enumerate, showCount } from '../../base/text.ts';
+import { countOf, showCount } from '../../base/text.ts';
+import { headlineOf } from '../audit/headline.ts';
 import { verdicts } from '../verdicts.ts';
 import { countVerdicts, isJudged, lastNightRuns, type VerdictCount } from './cells.ts';
 import { type Combination, type IndexData, undated } from './data.ts';
@@ -12,16 +13,9 @@ import { showHours } from './show.ts';
 
 export type IndexFacts = Omit<IndexData, 'markdown'>;
 
-/** `213 runs in 9 nights, 71 h tested`, `Audit of etcd: Stale reads, and 1 more finding` */
-export function headline({ runs, nights, isOneInvocation, audits = [] }: IndexFacts): string {
-  if (isOneInvocation && audits.length > 0) {
-    const [worst, ...others] = audits.flatMap(({ findings }) => findings.filter(({ status }) => status === 'violated'));
-    const more = others.length === 0 ? '' : `, and ${countOf(others.length, 'more finding')}`;
-    return `Audit of ${enumerate(
-      audits.map(({ name }) => name),
-      3,
-    )}: ${worst ? worst.title + more : countOf(runs.length, 'run')}`;
-  }
+/** `213 runs in 9 nights, 71 h tested`, or the headline of an audit. */
+export function headline({ runs, nights, isOneInvocation, summary }: IndexFacts): string {
+  if (summary) return headlineOf(summary).title;
   const dated = nights.filter(night => night !== undated).length;
   const when = dated === 0 || isOneInvocation ? '' : ` in ${countOf(dated, 'night')}`;
   const testedMs = runs.filter(isJudged).reduce((sum, { durationMs }) => sum + (durationMs ?? 0), 0);
@@ -33,7 +27,7 @@ export function listedFindings({ findings, isOneInvocation, audits = [] }: Index
   const shown = audits.flatMap(audit => audit.findings.flatMap(({ appearances = [] }) => appearances));
   const isShown = ({ signature }: { readonly signature: string }): boolean =>
     shown.some(each => each.signature === signature);
-  return isOneInvocation && findings.every(isShown) ? [] : findings;
+  return isOneInvocation ? findings.filter(each => !isShown(each)) : findings;
 }
 
 /** `3 fail (1 planted), 1 unknown, 209 pass` */

@@ -16,9 +16,11 @@ import { viewLink } from '../../parts/state.ts';
 import { type Context, placeName, showRuns } from '../panel.ts';
 import { findingName } from '../shown.ts';
 import { verdictMark } from '../verdict-mark.ts';
+import { auditBanner } from './audit-banner.ts';
 
 export function banner(context: Context): HTMLElement {
   const { data } = context;
+  if (data.summary) return auditBanner(data.summary, data);
   const { nights, runs } = data;
   const verdict = data.verdict;
   const news = newsLines(data, outliers(data));

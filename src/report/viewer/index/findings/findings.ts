@@ -32,7 +32,7 @@ const rowsAtFirst = 12;
 
 export function findings({ data, state }: Context): HTMLElement | null {
   if (listedFindings(data).length === 0) return null;
-  const rows = data.findings.map(finding => findingRow(finding, { data, state }));
+  const rows = listedFindings(data).map(finding => findingRow(finding, { data, state }));
   const linked = rows.findIndex(({ id }) => id === state.view.at);
   const shown = Math.max(rowsAtFirst, linked + 1);
   const table = dataTable('findings', ['', 'finding', 'frequency', 'by night'], rows.slice(0, shown));

@@ -21,7 +21,9 @@ import { bindArrowKeys } from './arrow-keys.ts';
 const hint =
   'Number of runs per verdict, most severe first. A dot means that there was no run. Click a cell to see its runs.';
 
-export function grid(context: Context): HTMLElement {
+export function grid(context: Context): HTMLElement | null {
+  // One audit has no nights to compare.
+  if (context.data.summary) return null;
   const { state } = context;
   const scroller = element('div', { class: 'scroll-x grid-scroll' });
   state.watch([...filters, 'cell'], () => {

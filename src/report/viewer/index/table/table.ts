@@ -12,6 +12,7 @@ import { filters } from '../state.ts';
 import { type Column, columns } from './columns.ts';
 
 const hint = 'Click a heading to sort, the triangle to expand a run, and the seed to open its report.';
+const auditHint = 'An episode has one run for each of its workloads. Those that passed alongside another are not kept.';
 
 const rowsAtFirst = 100;
 
@@ -41,7 +42,12 @@ export function table(context: Context): HTMLElement {
     limit = rowsAtFirst;
   });
   state.watch([...filters, 'run', 'sort'], draw);
-  return frame({ id: 'runs', title: 'All runs', hint, state }, element('div', { class: 'scroll-x' }, whole), rest);
+  const words = data.summary ? `${auditHint} ${hint}` : hint;
+  return frame(
+    { id: 'runs', title: 'All runs', hint: words, state },
+    element('div', { class: 'scroll-x' }, whole),
+    rest,
+  );
 }
 
 function head({ state }: Context): HTMLElement {

@@ -1,0 +1,47 @@
+/**
+ * Makes one finding of the symptoms of one incident. A symptom is listed among the appearances of a worse one if each of its own
+ * appearances came with that one in the same episode, or is what a lost write looks like under faults that lost writes.
+ *
+ * How it can mislead: two bugs that need the same fault and always show together are one finding.
+ */
+import { staleOrLost } from '../../checker/violations.ts';
+import { symptomOf } from '../../diagnosis/signature.ts';
+import type { Appearance, AuditFinding } from '../../journal/audit-schema.ts';
+import { appearancesOf, needsNoFault } from './appearances.ts';
+
+/** In each of these, an acknowledged write may have had no effect. */
+const signsOfLoss: readonly string[] = [staleOrLost.name, 'lost-update', 'wrong-count'];
+
+/** `findings` have the most severe first. */
+export function foldFindings<F extends AuditFinding>(findings: readonly F[]): F[] {
+  const groups: [F, ...F[]][] = [];
+  for (const finding of findings) {
+    const group = groups.find(each => isSymptom(finding, each));
+    if (group) group.push(finding);
+    else groups.push([finding]);
+  }
+  return groups.map(([worst, ...symptoms]) => {
+    const others = symptoms.flatMap(symptom =>
+      appearancesOf(symptom).map(each => ({ ...each, title: symptom.title, guarantee: symptom.guarantee })),
+    );
+    const appearances = [...appearancesOf(worst), ...others];
+    return { ...worst, appearances, families: [...new Set(appearances.flatMap(({ families }) => families))] };
+  });
+}
+
+function isSymptom(finding: AuditFinding, group: readonly [AuditFinding, ...AuditFinding[]]): boolean {
+  const [worst] = group;
+  if (finding.status !== worst.status || finding.isGuess !== worst.isGuess) return false;
+  // A bug that needs no fault is in every episode, so its company proves nothing.
+  if (needsNoFault(finding) !== needsNoFault(worst)) return false;
+  const symptoms = new Set(group.map(symptomOf));
+  const kinds = new Set(appearancesOf(worst).flatMap(each => each.kinds));
+  const isExplained = (each: Appearance): boolean => {
+    if (!needsNoFault(worst) && !each.kinds.some(kind => kinds.has(kind))) return false;
+    // Records of earlier releases have one symptom for the whole finding.
+    const worse = each.worse ?? (finding.accompanies === undefined ? [] : [finding.accompanies]);
+    if (worse.length > 0 && worse.every(symptom => symptoms.has(symptom))) return true;
+    return symptomOf(worst) === 'lost-write' && signsOfLoss.includes(each.signature.split(':')[0] ?? '');
+  };
+  return appearancesOf(finding).every(isExplained);
+}

@@ -1,0 +1,128 @@
+/**
+ * What a reader of an audit sees first: the worst finding, or else what prevents a pass, or else what held. The terminal, the page and
+ * Markdown all show these words.
+ */
+import { guaranteeNames } from '../../base/claims.ts';
+import { sum } from '../../base/sum.ts';
+import { countOf, enumerate, showCount } from '../../base/text.ts';
+import { mostSevere, problemInWords } from '../../verdict/suite.ts';
+import { verdicts } from '../verdicts.ts';
+import { rowsOf } from './cell-words.ts';
+import { largestGap } from './gaps.ts';
+import type { AuditReport, ReportedFinding } from './schema.ts';
+import type { AuditSummary, Obstacle } from './summary.ts';
+import { alsoInWords, factsOfFinding, titleOfFinding } from './words.ts';
+
+export interface Headline {
+  readonly tone: 'good' | 'bad' | 'doubt';
+  readonly title: string;
+  /** A short line below the title. */
+  readonly facts: string | null;
+  readonly sentences: readonly string[];
+  /** Lines that matter less, but must not be missed. */
+  readonly notes: readonly string[];
+  readonly next: { readonly label: string; readonly command: string } | null;
+  readonly finding: ReportedFinding | null;
+}
+
+export function headlineOf(summary: AuditSummary): Headline {
+  const { verdict, audits, obstacles } = summary;
+  const worst = worstFinding(audits);
+  const exit = mostSevere(obstacles.map(each => each.exit));
+  const obstacle = obstacles.find(each => each.exit === exit);
+  // A guess makes the audit unknown, so it must not stand for a failure.
+  if (worst && !(worst.isGuess && obstacle && verdict !== 'unknown')) return ofFinding(worst, summary);
+  if (obstacle) return ofObstacle(obstacle, summary);
+  if (verdict === 'pass') return ofPass(summary);
+  const { tone, meaning } = verdicts[verdict];
+  const title = 'The audit has no result';
+  return { tone, title, facts: null, sentences: [meaning], notes: [], next: null, finding: null };
+}
+
+/** The most severe finding that prevents a pass. */
+export function worstFinding(audits: readonly AuditReport[]): ReportedFinding | undefined {
+  const violated = audits.flatMap(({ findings }) => findings).filter(({ status }) => status === 'violated');
+  return violated.find(({ isGuess }) => !isGuess) ?? violated[0];
+}
+
+/** `2 findings, 3 of 6 episodes passed` */
+export function countsInWords({ audits }: Pick<AuditSummary, 'audits'>): string {
+  const findings = audits.flatMap(each => each.findings);
+  const counts = [
+    { label: 'finding', count: findings.filter(({ status }) => status === 'violated').length },
+    { label: 'quarantined finding', count: findings.filter(({ status }) => status === 'quarantined').length },
+    { label: 'unclaimed finding', count: findings.filter(({ status }) => status === 'observed').length },
+  ];
+  const episodes = countOf(sum(audits.map(each => each.episodes)), 'episode');
+  // Records of earlier releases do not say how many passed.
+  const isKnown = audits.every(({ passed }) => passed !== undefined);
+  const passed = showCount(sum(audits.map(each => each.passed ?? 0)));
+  return [
+    ...counts.filter(({ count }) => count > 0).map(({ label, count }) => countOf(count, label)),
+    isKnown ? `${passed} of ${episodes} passed` : episodes,
+  ].join(', ');
+}
+
+function ofFinding(finding: ReportedFinding, { audits, obstacles }: AuditSummary): Headline {
+  const audit = audits.find(({ findings }) => findings.includes(finding));
+  const { command, shrinkCommand, sentences = [], isGuess } = finding;
+  return {
+    tone: isGuess ? 'doubt' : 'bad',
+    title: `${titleOfFinding(finding)}${audits.length > 1 ? ` on ${audit?.name}` : ''}`,
+    facts: factsOfFinding(finding),
+    sentences,
+    notes: [...alsoInWords(finding), ...guessesOf(audits), ...obstacles.map(problemInWords)],
+    next: shrinkCommand === undefined ? { label: 'rerun', command } : { label: 'shrink', command: shrinkCommand },
+    finding,
+  };
+}
+
+function ofObstacle(obstacle: Obstacle, { verdict, audits, obstacles }: AuditSummary): Headline {
+  const { title, name, reason, command } = obstacle;
+  return {
+    tone: verdicts[verdict].tone,
+    title,
+    facts: name,
+    sentences: [reason],
+    notes: [...guessesOf(audits), ...obstacles.filter(each => each !== obstacle).map(problemInWords)],
+    next: command === undefined ? null : { label: 'next', command },
+    finding: null,
+  };
+}
+
+function guessesOf(audits: readonly AuditReport[]): readonly string[] {
+  return audits.flatMap(({ guesses = [] }) => guesses);
+}
+
+function ofPass({ audits, remarks }: AuditSummary): Headline {
+  const on = ({ name }: AuditReport): string => (audits.length > 1 ? ` on ${name}` : '');
+  const sentences = audits.flatMap(audit => {
+    const gap = largestGap(audit);
+    return [`Tested${on(audit)}: ${testedInWords(audit)}.`, ...(gap ? [`Largest gap${on(audit)}: ${gap}.`] : [])];
+  });
+  const title = heldInWords(audits);
+  return { tone: 'good', title, facts: null, sentences, notes: remarks, next: null, finding: null };
+}
+
+/** Of the guarantees that held somewhere on every system, and were broken nowhere. */
+function heldInWords(audits: readonly AuditReport[]): string {
+  const held = guaranteeNames.filter(guarantee =>
+    audits.every(({ cells }) => {
+      const own = cells.filter(cell => cell.guarantee === guarantee);
+      const isBroken = own.some(({ findings, explainedBy }) => findings.length > 0 || explainedBy !== undefined);
+      return !isBroken && own.some(({ state }) => state === 'held');
+    }),
+  );
+  if (held.length === 0 || audits.length === 0) return 'No new violation of a claim';
+  const names = enumerate(held);
+  return `${names.charAt(0).toUpperCase()}${names.slice(1)} held`;
+}
+
+function testedInWords(audit: AuditReport): string {
+  const workloads = audit.workloads.filter(({ episodes }) => episodes > 0).map(({ name }) => name);
+  const families = rowsOf(audit)
+    .filter(({ isShown, cells }) => isShown && cells[0]?.family !== 'none')
+    .map(({ label }) => label);
+  const under = families.length === 0 ? 'without faults' : `under ${enumerate(families, 6)} faults`;
+  return `${enumerate(workloads, 4)}, ${under}`;
+}

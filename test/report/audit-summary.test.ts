@@ -1,0 +1,187 @@
+/**
+ * How an audit ends: which findings it has, what its last screen shows, and that all formats of one journal agree.
+ */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { guaranteeOf } from '../../src/checker/violations.ts';
+import { lastInvocation } from '../../src/cli/report-sources.ts';
+import { countInCell } from '../../src/report/audit/cell-words.ts';
+import { untestedClaims } from '../../src/report/audit/gaps.ts';
+import { countsInWords, headlineOf } from '../../src/report/audit/headline.ts';
+import { summaryText } from '../../src/report/audit/terminal.ts';
+import { callSchema, published } from '../../src/report/call/call.ts';
+import { journalResult } from '../../src/report/call/from-journal.ts';
+import { callMarkdown } from '../../src/report/call/markdown.ts';
+import { makeIndex } from '../../src/report/many-runs/many-runs.ts';
+import { decodeIndex } from '../../src/report/page/decode.ts';
+import { encodeIndex } from '../../src/report/page/encode.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { anyEpisodes, auditOf } from './instant-episodes.ts';
+
+const screen = { colour: false, width: 80, verbose: false, page: 'audit.html' };
+
+async function resultOf(...episodes) {
+  using place = new Workplace();
+  const call = journalResult(await auditOf(place.out, episodes));
+  const [audit] = call.audits;
+  const cells = Object.fromEntries(audit.cells.map(cell => [`${cell.guarantee} ${cell.family}`, cell]));
+  const text = summaryText(call.summary, screen).replace(/:\s+(npx .*(minimise|--plan)) \S+/, ': $1 RUN');
+  return { audit, cells, text, titles: audit.findings.map(({ title }) => title) };
+}
+
+const kill = runs => ({ kinds: ['kill'], runs });
+const pause = runs => ({ kinds: ['pause'], runs });
+const calm = runs => ({ kinds: [], runs });
+
+test.each([
+  ['symptoms of one run', [kill({ 'lin-kv': ['lost-write', 'stale-read'] })], ['lost-write']],
+  ['symptoms of one episode', [kill({ 'lin-kv': ['phantom'], 'g-set': ['lost-write'] })], ['lost-write']],
+  [
+    'signs of a loss under its fault',
+    [kill({ 'lin-kv': ['lost-update', 'stale-or-lost'] }), kill({ 'lin-kv': ['lost-write'] })],
+    ['lost-write'],
+  ],
+  [
+    'signs of a loss under another fault',
+    [pause({ 'lin-kv': ['lost-update'] }), kill({ 'lin-kv': ['lost-write'] })],
+    ['lost-write', 'lost-update'],
+  ],
+  [
+    'a symptom that also shows alone',
+    [kill({ 'lin-kv': ['lost-write', 'stale-read'] }), kill({ 'lin-kv': ['stale-read'] })],
+    ['lost-write', 'stale-read'],
+  ],
+  ['wrong data and a dead replica', [kill({ 'lin-kv': ['lost-write', 'no-answer'] })], ['lost-write', 'no-answer']],
+  [
+    'two workloads without faults',
+    [calm({ 'lin-kv': ['phantom'], 'g-set': ['lost-write'] })],
+    ['lost-write', 'phantom'],
+  ],
+  [
+    'a bug that needs a fault, beside one that needs none',
+    [calm({ 'lin-kv': ['lost-write'] }), kill({ 'lin-kv': ['lost-write'], 'g-set': ['stale-read'] })],
+    ['lost-write', 'stale-read'],
+  ],
+])('findings of %s', async (_, episodes, titles) => {
+  expect((await resultOf(...episodes)).titles).toEqual(titles);
+});
+
+test('a bug that needs no fault is shown once, and the other workloads still show what held and what failed', async () => {
+  const stale = { 'lin-kv': ['stale-read'], 'g-set': [] };
+  const { cells, text } = await resultOf(calm(stale), kill(stale), pause({ ...stale, 'g-set': ['stale-read'] }));
+  expect(cells['consistency crash']).toMatchObject({ state: 'violated', explainedBy: 'no-fault-finding', verified: 1 });
+  expect(cells['consistency pause'].explainedBy).toBeUndefined();
+  expect(text).toMatchInlineSnapshot(`
+    "
+    Audit of toy: 3 episodes in 0 s, seed 1
+
+                 durability  consistency  integrity  convergence  recovery
+      no faults  ✓ 1         ✗ 1×         ✓ 2        ·            ✓ 2
+      crash      ✓ 1         ↑ ✓ 1        ✓ 2        ·            ✓ 2
+      pause      ·           ✗? 1×        ✓ 2        ·            ✓ 2
+
+      ✓ held (number of checks)   ✗ violated
+      ✗? violated, but this fault may not be the cause
+      ↑ fails without faults too; ✓ counts the other runs   · untested
+      not tested: convergence (--verbose)
+
+    ✗ stale-read
+      stale-read:lin-kv, without faults; found 3 times
+
+      stale-read
+      Also in g-set.
+
+      shrink: npx ordeal minimise RUN
+      report: audit.html
+
+    FAIL 1 finding, 0 of 3 episodes passed (exit code 1)
+    "
+  `);
+});
+
+test('consistency does not count as untested where lost writes break it', async () => {
+  const { audit, cells } = await resultOf(kill({ 'lin-kv': ['lost-write'] }));
+  expect(cells['consistency crash']).toMatchObject({ explainedBy: 'lost-writes' });
+  expect(untestedClaims([audit]).join()).not.toContain('consistency');
+});
+
+test('a pass says what held, and its largest gap', async () => {
+  expect((await resultOf(kill({ 'lin-kv': [] }))).text).toMatchInlineSnapshot(`
+    "
+    Audit of toy: 1 episode in 0 s, seed 1
+
+             durability  consistency  integrity  convergence  recovery
+      crash  ✓ 1         ✓ 1          ✓ 1        ·            ✓ 1
+
+      ✓ held (number of checks)   · untested
+      not tested: pause; 1 workload; convergence (--verbose)
+
+    ✓ Durability, consistency, integrity and recovery held
+
+      Tested: lin-kv, under crash faults.
+      Largest gap: convergence was not tested (no two replicas were compared).
+
+      report: audit.html
+
+    PASS 1 of 1 episode passed (exit code 0)
+    "
+  `);
+});
+
+test('a regression plan that fails is the headline of an audit without findings', async () => {
+  const { text } = await resultOf(
+    { ...kill({ 'lin-kv': ['lost-write'] }), role: 'regression' },
+    kill({ 'lin-kv': [] }),
+  );
+  expect(text).toMatch(/✗ lost-write\n {2}plan, lin-kv\n[^]*--plan RUN[^]*^FAIL /m);
+});
+
+test('terminal, page, Markdown and JSON of one journal give the same counts and names, and lose no violation', async () => {
+  const property = fc.asyncProperty(anyEpisodes, async episodes => {
+    using place = new Workplace();
+    const call = journalResult(await auditOf(place.out, episodes));
+    const [json] = callSchema.parse(JSON.parse(JSON.stringify(published(call)))).audits;
+    const index = makeIndex({ journals: await lastInvocation(place.out), isOneInvocation: true, path: 'audit.html' });
+    const page = (await decodeIndex(encodeIndex(index))).summary;
+    expect(page).toEqual(JSON.parse(JSON.stringify(call.summary)));
+
+    const violations = episodes.flatMap(({ runs }) =>
+      Object.entries(runs).flatMap(([workload, ids]) => ids.map(id => ({ id, signature: `${id}:${workload}` }))),
+    );
+    const listed = json.findings.flatMap(({ appearances, guarantee }) =>
+      appearances.map(each => `${each.signature} ${each.guarantee ?? guarantee}`),
+    );
+    const guaranteeOfId = id => guaranteeOf(id === 'stale-or-lost' ? 'stale-read' : id);
+    expect(new Set(listed)).toEqual(
+      new Set(violations.map(({ id, signature }) => `${signature} ${guaranteeOfId(id)}`)),
+    );
+    const passed = episodes.filter(({ runs }) => Object.values(runs).flat().length === 0).length;
+    expect([json.passed, json.episodes]).toEqual([passed, episodes.length]);
+    for (const finding of json.findings) expect(finding.episodes).toBeLessThanOrEqual(episodes.length - passed);
+
+    const counts = countsInWords({ audits: [json] });
+    expect(counts).toMatch(
+      new RegExp(`^(${json.findings.length} findings?, )?${passed} of ${episodes.length} episode`),
+    );
+    const terminal = summaryText(call.summary, screen);
+    const markdown = [callMarkdown(call, () => ''), index.markdown].map(text => text.replaceAll('\\', ''));
+    const verbose = summaryText(call.summary, { ...screen, verbose: true });
+    for (const text of [terminal, verbose, ...markdown]) {
+      expect(text).toContain(counts);
+      for (const { title } of json.findings) expect(text).toContain(title);
+    }
+    for (const text of [verbose, ...markdown])
+      for (const { signature } of violations) expect(text).toContain(signature);
+    for (const cell of json.cells) expect(terminal).toContain(countInCell(cell));
+
+    const { title, facts, next } = headlineOf(page);
+    const lastScreen = terminal.split('\n').slice(-24).join('\n');
+    expect(lastScreen).toContain(title);
+    expect(lastScreen.match(/^(FAIL|PASS|VACUOUS) /gm)).toHaveLength(1);
+    if (json.findings.length === 0) return;
+    expect([title, facts.split(',')[0]]).toEqual([json.findings[0].title, json.findings[0].signature]);
+    expect(lastScreen).toContain(next.command);
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(300, 30) });
+});

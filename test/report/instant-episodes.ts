@@ -1,0 +1,51 @@
+/** Audits of instant episodes. An episode is `{ kinds, runs }`, and `runs` has the violations of each workload. */
+import fc from 'fast-check';
+import { openJournal } from '../../src/cli/run/open-journal.ts';
+import { planRun } from '../../src/config/plan/plan-run.ts';
+import { instantRun, violation } from '../orchestrator/journal/instant-run.ts';
+
+const plans = { 'lin-kv': await planRun({ workload: 'lin-kv' }), 'g-set': await planRun({ workload: 'g-set' }) };
+const families = { kill: 'crash', pause: 'pause' };
+const untried = { episodes: 0, unavailable: null };
+
+const ids = fc.oneof(
+  fc.constant([]),
+  fc.subarray(['lost-write', 'no-answer', 'lost-update', 'phantom', 'stale-or-lost'], { maxLength: 3 }),
+);
+const anyRuns = fc.record({ 'lin-kv': ids, 'g-set': ids }, { requiredKeys: ['lin-kv'] });
+export const anyEpisodes = fc.array(fc.record({ kinds: fc.subarray(Object.keys(families)), runs: anyRuns }), {
+  minLength: 1,
+  maxLength: 5,
+});
+
+export async function auditOf(out, episodes, { name = 'toy', command = 'audit', hasEnded = true } = {}) {
+  const header = { command, startedAt: new Date().toISOString(), seed: '1', shard: { index: 1, count: 1 } };
+  const journal = await openJournal(header, { out });
+  if (command === 'audit')
+    journal.append({
+      ...{ type: 'audit', name, claims: { except: [] }, baseline: null, needsFaults: false },
+      ...{ namedFaults: [], namedWorkloads: [] },
+      workloads: Object.keys(plans).map(each => ({ name: each, consistency: null, ...untried })),
+      faults: Object.entries(families).map(([kind, family]) => ({ kind, family, effective: 0, ...untried })),
+    });
+  for (const [at, episode] of episodes.entries()) addEpisode(journal, { name, seed: `1-${at}`, ...episode });
+  if (hasEnded) journal.append({ type: 'end', interrupted: false, seconds: 0 });
+  return journal;
+}
+
+export function addEpisode(journal, { name = 'toy', seed = '1', kinds, runs, role = 'episode' }) {
+  const schedule = kinds.map((kind, index) => ({ id: index + 1, kind, parameters: {} }));
+  let alongside;
+  for (const [workload, found] of Object.entries(runs)) {
+    const plan = { ...plans[workload].plan, seed, nemesis: ['audit'], schedule };
+    const planned = { ...plans[workload], plan, isExploratory: true };
+    const problems = found.map(id => ({
+      ...violation(id === 'stale-or-lost' ? 'stale-read' : id, plan),
+      signature: `${id}:${workload}`,
+      title: id,
+    }));
+    const each = { name: role === 'regression' ? 'plan' : name, planned, purpose: { role } };
+    const { directory } = instantRun(journal, each, { problems, ...(alongside && { alongside }) });
+    alongside ??= journal.pathOf(directory);
+  }
+}
