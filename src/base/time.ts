@@ -129,13 +129,16 @@ export interface Deadline {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** Awaits a step of a task without counting its time towards the task's deadline. One step at a time. */
+export type Untimed = <T>(step: Promise<T>) => Promise<T>;
+
 /**
  * Rejects with a `DeadlineError` when the task takes too long. Its signal tells the task to stop; nobody waits for
  * that.
  */
 export async function withDeadline<T>(
   { clock, deadlineMs, what, signal: given }: Deadline,
-  task: (signal: AbortSignal) => Promise<T>,
+  task: (signal: AbortSignal, untimed: Untimed) => Promise<T>,
 ): Promise<T> {
   given?.throwIfAborted();
   const stop = new AbortController();
@@ -143,11 +146,25 @@ export async function withDeadline<T>(
   const aborted = new Promise<never>((_, reject) => {
     signal.addEventListener('abort', () => reject(signal.reason as Error), { once: true });
   });
-  const cancel = clock.schedule(deadlineMs, () => stop.abort(new DeadlineError(what, deadlineMs)));
+  const expire = (): void => stop.abort(new DeadlineError(what, deadlineMs));
+  let dueAt = clock.now() + deadlineMs * nanosPerMs;
+  let cancel = clock.schedule(deadlineMs, expire);
+  let isOver = false;
+  const untimed: Untimed = async step => {
+    const leftNanos = Math.max(0, dueAt - clock.now());
+    cancel();
+    try {
+      return await step;
+    } finally {
+      dueAt = clock.now() + leftNanos;
+      if (!isOver) cancel = clock.schedule(leftNanos / nanosPerMs, expire);
+    }
+  };
   const unfollow = given && follow(given, stop);
   try {
-    return await Promise.race([task(signal), aborted]);
+    return await Promise.race([task(signal, untimed), aborted]);
   } finally {
+    isOver = true;
     cancel();
     unfollow?.();
   }

@@ -17,6 +17,8 @@ export interface InvokeContext {
    * after each response, which restarts the deadline.
    */
   readonly final?: { onProgress(): void } | undefined;
+  /** Awaits the start of a client program, while the deadline stands still. The start must have a deadline of its own. */
+  untimed?<T>(start: Promise<T>): Promise<T>;
 }
 
 /** What a client last asked and heard, for whoever looks for a mistake in its description or its program. */
@@ -124,6 +126,15 @@ export function messageOf(error: unknown): string {
   if (error instanceof AssertionError) throw error;
   if (error instanceof Error) return error.message || error.name;
   return String(error);
+}
+
+/** Awaits a further client that an operation needs. Starting a program says nothing about the store, so it is not timed; connecting is. */
+export function awaitClient(
+  client: Promise<Client>,
+  context: InvokeContext,
+  { clientIsProgram }: { readonly clientIsProgram?: boolean | undefined },
+): Promise<Client> {
+  return clientIsProgram && context.untimed ? context.untimed(client) : client;
 }
 
 /** The same client, whose operations go through `invoke`. */

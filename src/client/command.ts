@@ -11,7 +11,7 @@ import { parseJsonObject } from '../base/json-object.ts';
 import type { NodeName, ProcessId } from '../base/names.ts';
 import { hide } from '../base/secrets/secrets.ts';
 import { showValue } from '../base/text.ts';
-import { type Clock, withDeadline } from '../base/time.ts';
+import { type Clock, DeadlineError, withDeadline } from '../base/time.ts';
 import { type CodedError, knownErrorCode } from '../history/error-code.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 import { noAnswer } from '../history/malformed-answer.ts';
@@ -27,24 +27,25 @@ export interface CommandClientOptions {
   readonly clock: Clock;
   /** A namespace that `ready` must repeat, to show that the program confines itself to it. */
   readonly namespace?: string | undefined;
-  /** How long the process may take to get ready. @default 5000 */
+  /** How long the process may take to get ready, if it has a core to itself. @default 5000 */
   readonly readyDeadlineMs?: number;
 }
 
 const version = 1;
 const defaultReadyDeadlineMs = 5000;
+/** However many programs start at once. */
+export const longestStartMs = 60_000;
 /** How many characters of a line are quoted in errors. */
 const longestLine = 200;
 
 /** Resolves when the process is ready. Otherwise rejects with the reason, before any operation was sent. */
 export async function commandClient(options: CommandClientOptions): Promise<Client> {
-  const { pipe, hello, clock, readyDeadlineMs = defaultReadyDeadlineMs } = options;
+  const { pipe, hello } = options;
   const lines = pipe.lines[Symbol.asyncIterator]();
   let hasEnded = false;
   try {
     pipe.write(JSON.stringify({ ...hello, type: 'hello', ordeal: version }));
-    const limit = { clock, deadlineMs: readyDeadlineMs, what: 'hello to the client program' };
-    const first = await withDeadline(limit, () => lines.next());
+    const first = await awaitFirstLine(lines.next(), options);
     hasEnded = first.done === true;
     if (first.done === true) throw new Error('the client program exited before it was ready');
     requireReady(first.value);
@@ -60,6 +61,23 @@ export async function commandClient(options: CommandClientOptions): Promise<Clie
     throw new Error(`${messageOf(error)}${story}`, { cause: error });
   }
   return new CommandClient(pipe, lines);
+}
+
+/** Programs that start together share the cores. Killing them for being late would only start them all again. */
+async function awaitFirstLine<Line>(line: Promise<Line>, options: CommandClientOptions): Promise<Line> {
+  const { pipe, clock, readyDeadlineMs = defaultReadyDeadlineMs } = options;
+  const what = 'hello to the client program';
+  let waitedMs = 0;
+  for (;;) {
+    const allowedMs = Math.min(longestStartMs, Math.ceil(readyDeadlineMs * (pipe.startsPerCore?.() ?? 1)));
+    if (allowedMs <= waitedMs) throw new DeadlineError(what, waitedMs);
+    try {
+      return await withDeadline({ clock, deadlineMs: allowedMs - waitedMs, what }, () => line);
+    } catch (error) {
+      if (!(error instanceof DeadlineError)) throw error;
+      waitedMs = allowedMs;
+    }
+  }
 }
 
 /** Ends the process. What becomes of one that has not ended by itself is our doing, and not part of its story. */

@@ -5,7 +5,7 @@
  */
 import type { NodeName } from '../base/names.ts';
 import type { Completion } from '../history/event.ts';
-import { type Client, couldNotConnect, DefiniteError } from './client.ts';
+import { awaitClient, type Client, couldNotConnect, DefiniteError } from './client.ts';
 import { advertisedNode, type Resolver } from './routing.ts';
 
 export interface Following {
@@ -13,15 +13,54 @@ export interface Following {
   readonly node: NodeName;
   readonly nodeAt: Resolver;
   readonly connect: (node: NodeName) => Promise<Client>;
+  /** Whether `connect` starts a program. @default false */
+  readonly clientIsProgram?: boolean | undefined;
 }
 
-export function followingRedirects(own: Client, options: Following): Client {
+/** By node, the other nodes through which its last operation passed. */
+export type Routes = Map<NodeName, readonly NodeName[]>;
+
+/**
+ * Connects to the node, and follows its redirects. The programs for its last route start together with its own, so that a
+ * replacement costs the time of one start.
+ */
+export async function connectFollowing(options: Following & { readonly routes: Routes }): Promise<Client> {
+  const { node, routes, connect } = options;
+  if (!options.clientIsProgram) return followingRedirects(await connect(node), options);
+  const own = connect(node);
+  const ahead = new Map((routes.get(node) ?? []).map(other => [other, connect(other)]));
+  for (const [other, client] of ahead) client.catch(() => ahead.delete(other));
+  const closeAhead = (): void => {
+    for (const client of ahead.values()) client.then(unused => unused[Symbol.asyncDispose]()).catch(() => undefined);
+    ahead.clear();
+  };
+  const takeAhead = (other: NodeName): Promise<Client> => {
+    const client = ahead.get(other) ?? connect(other);
+    ahead.delete(other);
+    return client;
+  };
+  try {
+    const onRoute = (route: readonly NodeName[]): void => void routes.set(node, route);
+    return followingRedirects(await own, { ...options, connect: takeAhead, onRoute, onClose: closeAhead });
+  } catch (error) {
+    routes.delete(node);
+    closeAhead();
+    throw error;
+  }
+}
+
+interface Observed extends Following {
+  readonly onRoute?: (route: readonly NodeName[]) => void;
+  readonly onClose?: () => void;
+}
+
+export function followingRedirects(own: Client, options: Observed): Client {
   const clients = new Map([[options.node, own]]);
   let last = own;
   let isClosed = false;
 
-  async function clientOf(node: NodeName): Promise<Client> {
-    const client = clients.get(node) ?? (await options.connect(node).catch(couldNotConnect));
+  async function connect(node: NodeName): Promise<Client> {
+    const client = await options.connect(node).catch(couldNotConnect);
     clients.set(node, client);
     if (!isClosed) return client;
     await client[Symbol.asyncDispose]();
@@ -41,18 +80,20 @@ export function followingRedirects(own: Client, options: Following): Client {
       last = withPendingError() ?? own;
       for (;;) {
         const completion = await last.invoke(invocation, context);
+        if (completion.type === 'ok') options.onRoute?.(asked.slice(1));
         const servedBy = last === own ? undefined : asked.at(-1);
         if (completion.type === 'ok' && servedBy) return { servedBy, ...completion };
         const next = isClosed ? null : targetOf(completion, options);
         // During an election, nodes may name each other.
         if (next === null || asked.includes(next)) return completion;
         asked.push(next);
-        last = await clientOf(next);
+        last = clients.get(next) ?? (await awaitClient(connect(next), context, options));
       }
     },
     transcript: () => last.transcript?.() ?? null,
     async [Symbol.asyncDispose]() {
       isClosed = true;
+      options.onClose?.();
       await Promise.all([...clients.values()].map(async client => await client[Symbol.asyncDispose]()));
     },
   };

@@ -16,7 +16,7 @@ export interface Stage extends Pick<PlannedRun, 'plan' | 'workload'> {
 /** The part of a stage that clients need. A simulation provides it too. */
 export interface ClientStage extends Pick<InterpreterOptions, 'clock' | 'yieldTurn'> {
   readonly plan: Pick<Plan, 'nodes' | 'operationTimeoutMs'>;
-  readonly open: Pick<OpenSystem, 'connect'>;
+  readonly open: Pick<OpenSystem, 'connect' | 'clientIsProgram'>;
   readonly recorder: OperationRecorder;
 }
 
@@ -28,6 +28,16 @@ export async function askClients(stage: ClientStage, asking: Asking): Promise<Pr
   const { plan, open, recorder, clock, yieldTurn } = stage;
   const { nodes, operationTimeoutMs } = plan;
   const connect: OpenSystem['connect'] = (node, process) => open.connect(node, process);
-  const result = await interpret({ nodes, operationTimeoutMs, connect, recorder, clock, yieldTurn, ...asking });
+  const { clientIsProgram } = open;
+  const result = await interpret({
+    nodes,
+    operationTimeoutMs,
+    connect,
+    clientIsProgram,
+    recorder,
+    clock,
+    yieldTurn,
+    ...asking,
+  });
   return result.nextProcess;
 }

@@ -116,6 +116,8 @@ export interface OpenSystem extends AsyncDisposable {
   /** Set if the system is tested by its own test commands instead of clients. */
   readonly tests?: OwnTests;
   connect(node: NodeName, process: ProcessId): Promise<Client>;
+  /** Whether `connect` starts a program. That may take a minute, and never counts towards the timeout of an operation. @default false */
+  readonly clientIsProgram?: boolean;
   /** Prepares a new namespace for a workload. `isFirst`: it leads its mix, so maintenance should act on its data. */
   inNamespace?(options: OpenOptions & { readonly isFirst: boolean }): Promise<Pick<OpenSystem, 'connect' | 'replica'>>;
   /** Clients for another workload, on the same data. Omitted if the cluster must be started or prepared for its workload. */

@@ -88,6 +88,7 @@ function recorded(pipe: ClientPipe, lines: Line[]): ClientPipe {
     },
     lines: heard(),
     story: () => pipe.story?.() ?? '',
+    startsPerCore: () => pipe.startsPerCore?.() ?? 1,
     [Symbol.asyncDispose]: () => pipe[Symbol.asyncDispose](),
   };
 }

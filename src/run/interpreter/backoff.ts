@@ -16,6 +16,9 @@ const fail = { firstMs: 1, mostMs: 50 };
 /** 10, 20, 40, ... 200 ms: an operation with an unknown outcome makes the history harder to judge. */
 const info = { firstMs: 10, mostMs: 200 };
 
+/** 50, 100, ... 500 ms: starting a program takes CPU time from the store. */
+const start = { firstMs: 50, mostMs: 500 };
+
 /** A `fail` with a value is an answer, such as a refused compare-and-set, and no sign of trouble. */
 export function isFailure(completion: Completion): boolean {
   return completion.type === 'info' || (completion.type === 'fail' && (completion.value ?? null) === null);
@@ -25,6 +28,11 @@ export function isFailure(completion: Completion): boolean {
 export function pauseMs(type: 'fail' | 'info', failuresInARow: number): number {
   const { firstMs, mostMs } = type === 'fail' ? fail : info;
   return Math.min(mostMs, firstMs * 2 ** (failuresInARow - 1));
+}
+
+/** The time from a start of a client program that failed to the next one. */
+export function restartPauseMs(failedStarts: number): number {
+  return Math.min(start.mostMs, start.firstMs * 2 ** (failedStarts - 1));
 }
 
 /** A node that names another one is responding, and may lead the next key. */

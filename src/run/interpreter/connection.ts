@@ -1,12 +1,13 @@
 /**
  * The connection of one thread. It is opened when it is first needed, and replaced after an operation with an unknown
- * outcome.
+ * outcome. A client program is started ahead of its first operation; connecting in any other way is part of that operation.
  *
  * An error of a client becomes the outcome of its operation; only a failed assertion is passed on.
  */
 import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
 import { type Clock, nanosPerMs, withDeadline } from '../../base/time.ts';
-import { type Client, completionOfError, type InvokeContext, messageOf } from '../../client/client.ts';
+import { awaitClient, type Client, completionOfError, type InvokeContext, messageOf } from '../../client/client.ts';
+import { longestStartMs } from '../../client/command.ts';
 import { misconfigurationIn } from '../../client/misconfiguration.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import { withWrongNodeCode } from '../../history/upgrade/wrong-node.ts';
@@ -20,6 +21,8 @@ export interface ConnectionOptions {
   readonly closeTimeoutMs?: number;
   /** Called for the first operation of a process. If it rejects, the operation is recorded as `fail`. */
   connect(node: NodeName, process: ProcessId): Promise<Client>;
+  /** Whether `connect` starts a program, which is not timed as part of an operation. @default false */
+  readonly clientIsProgram?: boolean | undefined;
 }
 
 /** An operation on its way to the client. */
@@ -38,8 +41,10 @@ interface Opening {
   readonly client: Promise<Client>;
 }
 
-/** After this time, a client that is being opened is given up. Programs have 5 s to get ready. */
+/** After this time, a client that is being opened is given up. */
 export const connectDeadlineMs = 6_000;
+/** The same for a program, which has a deadline of its own, and then needs a moment to be ended. */
+export const startDeadlineMs = longestStartMs + 1_000;
 const closeDeadlineMs = 1_000;
 
 export class Connection {
@@ -47,19 +52,44 @@ export class Connection {
   private readonly node: NodeName;
   private client: Client | null = null;
   private opening: Opening | null = null;
+  /** Why the last `start` failed, until an operation has reported it. */
+  private startError: { readonly error: unknown } | null = null;
   private readonly closing = new Set<Promise<void>>();
+  private readonly closed = new AbortController();
+  /** How many programs in a row did not get ready. */
+  failedStarts = 0;
 
   constructor(node: NodeName, options: ConnectionOptions) {
     this.node = node;
     this.options = options;
   }
 
+  /** Whether the next operation would have to wait for a program. */
+  get needsStart(): boolean {
+    return (
+      this.options.clientIsProgram === true && this.startError === null && (this.client === null || this.isSpent())
+    );
+  }
+
+  /** Starts the program for the next operation. Never rejects: that operation reports a failure. */
+  async start(process: ProcessId): Promise<void> {
+    this.replace();
+    try {
+      await this.open(process);
+    } catch (error) {
+      this.startError = { error };
+    }
+  }
+
   /** Connects if necessary, and sends the operation. May never resolve, because a client may never answer. */
   async carryOut(call: Call): Promise<Completion> {
     let client: Client;
-    if (this.client?.ended && !this.client.hasPendingError) this.replace();
+    const { startError } = this;
+    this.startError = null;
+    if (startError !== null) return failedToConnect(startError.error);
+    if (this.isSpent()) this.replace();
     try {
-      client = this.client ?? (await this.open(call));
+      client = this.client ?? (await awaitClient(this.open(call.process), call.context, this.options));
     } catch (error) {
       return failedToConnect(error);
     }
@@ -69,8 +99,29 @@ export class Connection {
     return withWrongNodeCode(await outcomeOf(client, call), { run: this.options.recorder, f: call.invocation.f });
   }
 
-  /** Some clients need longer to get ready than an operation may take. The next operation then waits for the same one. */
-  private open({ process }: Call): Promise<Client> {
+  private isSpent(): boolean {
+    return this.client?.ended === true && !this.client.hasPendingError;
+  }
+
+  private open(process: ProcessId): Promise<Client> {
+    return this.options.clientIsProgram ? this.startProgram(process) : this.openConnection(process);
+  }
+
+  private async startProgram(process: ProcessId): Promise<Client> {
+    const { clock } = this.options;
+    const limit = { clock, signal: this.closed.signal, deadlineMs: startDeadlineMs, what: 'starting the client' };
+    try {
+      const client = await withDeadline(limit, stop => this.connect(process, () => !stop.aborted));
+      this.failedStarts = 0;
+      return client;
+    } catch (error) {
+      this.failedStarts++;
+      throw error;
+    }
+  }
+
+  /** Connecting may take longer than an operation may. The next operation then waits for the same connection. */
+  private openConnection(process: ProcessId): Promise<Client> {
     const begun = this.options.clock.now();
     if (this.opening !== null && begun - this.opening.begun < connectDeadlineMs * nanosPerMs)
       return this.opening.client;
@@ -99,6 +150,7 @@ export class Connection {
   /** Resolves when every client is closed or abandoned. */
   async close(): Promise<void> {
     this.opening = null;
+    if (this.options.clientIsProgram) this.closed.abort();
     this.replace();
     while (this.closing.size > 0) await Promise.all(this.closing);
   }

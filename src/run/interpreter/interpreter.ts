@@ -5,6 +5,9 @@
  * first, so that no node is favoured), and waits for an answer, a deadline, or the time that the generator named. An
  * invocation is recorded before its request leaves, a completion as soon as the answer arrives.
  *
+ * Starting a client program is never timed: a thread is offered only once its program is ready, and the deadline of an
+ * operation stands still while a further program starts for it, as after a redirect.
+ *
  * Nothing waits forever: the interpreter, not the client, owns the deadline of an operation, and ignores an answer that
  * comes later. So each invocation gets exactly one completion, unless the recorder or the generator fails.
  */
@@ -16,7 +19,7 @@ import { WakeUp } from '../../base/wake-up.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { soonest } from '../../generator/step.ts';
 import type { Completion, CompletionEvent, Invocation, InvokeEvent } from '../../history/event.ts';
-import { isFailure, pauseMs } from './backoff.ts';
+import { isFailure, pauseMs, restartPauseMs } from './backoff.ts';
 import { type Call, Connection, type ConnectionOptions, notConnected } from './connection.ts';
 import { OperationContext } from './operation-context.ts';
 
@@ -35,7 +38,7 @@ export interface InterpreterOptions extends ConnectionOptions {
   /** The threads of a node begin only once this holds. It must hold for the first node. @default always */
   readonly takesClients?: (node: NodeName) => boolean;
   readonly recorder: OperationRecorder;
-  /** The time from the invocation to the answer, including the time to connect. */
+  /** The time from the invocation to the answer, including the time to connect, but not to start a program. */
   readonly operationTimeoutMs: number;
   /** When aborted, no operation begins any more; those in flight end by their deadlines at the latest. */
   readonly signal?: AbortSignal | undefined;
@@ -104,6 +107,8 @@ class Interpretation {
   private resting: Thread[] = [];
   /** Threads whose node takes no clients yet. They do not keep the loop from ending. */
   private waiting: readonly Thread[];
+  /** How many threads wait for their program to get ready. */
+  private starting = 0;
   private inFlight = 0;
   private operations = 0;
   /** The earliest deadline of the operations in flight, or a time before it. */
@@ -137,13 +142,14 @@ class Interpretation {
       this.endRests(now);
       this.endWaits();
       const askAgain = this.ask(now);
-      const nobodyToAsk = this.isAborted() || (this.idle.length === 0 && this.resting.length === 0);
+      const nobodyToAsk = this.isAborted() || this.idle.length + this.resting.length + this.starting === 0;
       if (this.inFlight === 0 && nobodyToAsk) return this.result();
 
       let wakeAt = soonest(askAgain, this.nextDeadline);
       for (const thread of this.resting) wakeAt = soonest(wakeAt, thread.restsUntil);
       if (this.waiting.length > 0) wakeAt = soonest(wakeAt, now + waitingPollNanos);
-      assert(this.inFlight > 0 || wakeAt !== null, 'the generator waits for an event, but no operation is in flight');
+      const isBusy = this.inFlight + this.starting > 0;
+      assert(isBusy || wakeAt !== null, 'the generator waits for an event, but no operation is in flight');
       if (wakeAt !== null) this.wakeUp.set(wakeAt);
       await new Promise<void>(resolve => (this.resume = resolve));
       // Answers that arrived meanwhile are handled in the same round, and other tasks get their turn.
@@ -201,6 +207,7 @@ class Interpretation {
     const operation: InFlight = { thread, process, invocation, context, begun, deadline, sent: false, ended: false };
     if (this.options.isFinal)
       context.final = { onProgress: () => void (operation.deadline = clock.now() + operationTimeoutMs * nanosPerMs) };
+    if (this.options.clientIsProgram) context.untimed = start => this.untimed(operation, start);
     thread.operation = operation;
     this.inFlight++;
     this.operations++;
@@ -211,6 +218,19 @@ class Interpretation {
       .carryOut(operation)
       .then(completion => this.end(operation, completion))
       .catch((error: unknown) => this.fail(error));
+  }
+
+  private async untimed<T>(operation: InFlight, start: Promise<T>): Promise<T> {
+    const { clock } = this.options;
+    const leftNanos = operation.deadline - clock.now();
+    operation.deadline = Infinity;
+    try {
+      return await start;
+    } finally {
+      operation.deadline = clock.now() + leftNanos;
+      this.nextDeadline = soonest(this.nextDeadline, operation.deadline);
+      this.wake();
+    }
   }
 
   /** Records how the operation ended, once: an answer after the deadline is ignored. */
@@ -235,24 +255,40 @@ class Interpretation {
   private free({ thread, begun }: InFlight, completion: Completion): void {
     if (completion.type === 'ok' || !(this.options.isFailure ?? isFailure)(completion)) {
       thread.failuresInARow = 0;
-      this.idle.push(thread);
+      this.offer(thread);
       return;
     }
     thread.failuresInARow++;
     thread.restsUntil = begun + pauseMs(completion.type, thread.failuresInARow) * nanosPerMs;
+    const { failedStarts } = thread.connection;
+    if (failedStarts > 0) thread.restsUntil = this.options.clock.now() + restartPauseMs(failedStarts) * nanosPerMs;
     this.resting.push(thread);
+  }
+
+  /** Makes the thread idle, as soon as its program is ready or has failed to start. */
+  private offer(thread: Thread): void {
+    if (!thread.connection.needsStart || this.isAborted()) {
+      this.idle.push(thread);
+      return;
+    }
+    this.starting++;
+    void thread.connection.start(thread.process).then(() => {
+      this.starting--;
+      this.idle.push(thread);
+      this.wake();
+    });
   }
 
   private endRests(now: Nanos): void {
     if (this.resting.length === 0) return;
-    this.idle.push(...this.resting.filter(thread => thread.restsUntil <= now));
+    for (const thread of this.resting) if (thread.restsUntil <= now) this.offer(thread);
     this.resting = this.resting.filter(thread => thread.restsUntil > now);
   }
 
   private endWaits(): void {
     if (this.waiting.length === 0) return;
     const ready = this.waiting.filter(({ node }) => this.options.takesClients?.(node) ?? true);
-    this.idle.push(...ready);
+    for (const thread of ready) this.offer(thread);
     this.waiting = this.waiting.filter(thread => !ready.includes(thread));
   }
 
@@ -261,7 +297,7 @@ class Interpretation {
     const timeoutMs = this.options.operationTimeoutMs;
     this.nextDeadline = null;
     for (const { operation } of this.threads) {
-      if (operation === null) continue;
+      if (operation === null || operation.deadline === Infinity) continue;
       if (now < operation.deadline) {
         this.nextDeadline = soonest(this.nextDeadline, operation.deadline);
       } else if (operation.sent) {

@@ -8,7 +8,7 @@
 import type { Key, NodeName, ProcessId } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import { countOf } from '../../base/text.ts';
-import { type Client, withInvoke } from '../../client/client.ts';
+import { awaitClient, type Client, withInvoke } from '../../client/client.ts';
 import { bulkDeletedKeys } from '../../history/bulk-delete.ts';
 import type { Invocation } from '../../history/event.ts';
 import type { OpenSystem } from '../../system/system.ts';
@@ -63,7 +63,9 @@ export class EarlierData {
     const sample = random.fork('earlier keys').shuffle(certain).slice(0, sampleSize);
     if (sample.length === 0) return null;
     const keys = new Map<Key | null, Key>(sample.map(({ name, key }) => [name, key]));
-    open.connect = async (node, id) => withEarlierKeys(await own.connect(node, id), keys, () => run.connect(node, id));
+    const { clientIsProgram } = open;
+    open.connect = async (node, id) =>
+      withEarlierKeys(await own.connect(node, id), { keys, clientIsProgram, connect: () => run.connect(node, id) });
     recorder.phase('warmup');
     const writes = sample.map(({ name, node, value }) => ({ f: 'write', key: name, value, node, process }));
     for (const write of writes) {
@@ -101,8 +103,16 @@ function remembering(workload: string, connect: OpenSystem['connect']): Written 
   };
 }
 
+interface EarlierKeys {
+  /** By their names in this run. */
+  readonly keys: ReadonlyMap<Key | null, Key>;
+  readonly clientIsProgram: boolean | undefined;
+  readonly connect: () => Promise<Client>;
+}
+
 /** The second connection is opened when it is first needed. */
-function withEarlierKeys(client: Client, keys: ReadonlyMap<Key | null, Key>, connect: () => Promise<Client>): Client {
+function withEarlierKeys(client: Client, earlier: EarlierKeys): Client {
+  const { keys, connect } = earlier;
   let second: Promise<Client> | undefined;
   const closeSecond = async (): Promise<void> => {
     const closing = second?.then(old => old[Symbol.asyncDispose]());
@@ -112,7 +122,8 @@ function withEarlierKeys(client: Client, keys: ReadonlyMap<Key | null, Key>, con
   const routed = withInvoke(client, async (invocation, context) => {
     const key = keys.get(invocation.key);
     if (key === undefined) return await client.invoke(invocation, context);
-    const old = await (second ??= connect()).catch(failedToConnect);
+    second ??= connect();
+    const old = await awaitClient(second, context, earlier).catch(failedToConnect);
     try {
       return 'type' in old ? old : await old.invoke({ ...invocation, key }, context);
     } finally {

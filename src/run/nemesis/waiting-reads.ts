@@ -61,9 +61,11 @@ export class WaitingReads implements WaitingClients, AsyncDisposable {
     const { plan, open, recorder, clock } = this.stage;
     if (!plan.nodes.includes(node) || this.process === this.nextProcess) return;
     const connectOne = async (): Promise<void> => {
-      const connection = new Connection(node, { recorder, clock, connect: open.connect.bind(open) });
+      const { clientIsProgram } = open;
+      const connection = new Connection(node, { recorder, clock, clientIsProgram, connect: open.connect.bind(open) });
       const reader = { faultId, node, connection, process: this.process++ };
       try {
+        if (connection.needsStart) await connection.start(reader.process);
         // Many clients connect only for their first request.
         if (await this.read(reader)) this.idle.add(reader);
       } finally {
@@ -108,8 +110,8 @@ export class WaitingReads implements WaitingClients, AsyncDisposable {
     recorder.invoke({ ...invocation, process, node });
     const call = { process, invocation, sent: false, ended: false };
     const limit = { clock, deadlineMs: plan.operationTimeoutMs + undoMs, what: 'timeout' };
-    const completion = await withDeadline(limit, signal =>
-      connection.carryOut(Object.assign(call, { context: { signal } })),
+    const completion = await withDeadline(limit, (signal, untimed) =>
+      connection.carryOut(Object.assign(call, { context: { signal, untimed } })),
     ).catch((error: unknown): Completion => {
       if (!(error instanceof DeadlineError)) throw error;
       call.ended = true;

@@ -22,6 +22,7 @@ export async function checkClient(run: StartedRun): Promise<CheckedClient> {
     operationTimeoutMs: plan.operationTimeoutMs,
     convergenceDeadlineMs: plan.convergenceDeadlineMs,
     connect: open.connect.bind(open),
+    clientIsProgram: open.clientIsProgram,
     connectInVain: open.connectInVain?.bind(open),
     recorder,
     clock,

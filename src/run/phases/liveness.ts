@@ -44,6 +44,7 @@ export async function checkLiveness(run: StartedRun, inputs: Inputs): Promise<Ph
   const { plan, open, recorder, clock, signal } = run;
   await using asker = new Asker({
     connect: open.connect.bind(open),
+    clientIsProgram: open.clientIsProgram,
     recorder: null,
     clock,
     signal,

@@ -3,15 +3,23 @@
  * a mistake in the client.
  */
 import { OrdealError } from '../../base/errors.ts';
-import type { NodeName, ProcessId } from '../../base/names.ts';
-import { type Clock, DeadlineError, withDeadline } from '../../base/time.ts';
+import type { Nanos, NodeName, ProcessId } from '../../base/names.ts';
+import { type Clock, DeadlineError, type Untimed, withDeadline } from '../../base/time.ts';
 import { type Client, completionOfError, type Transcript } from '../../client/client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { closeClient, connectDeadlineMs, failedToConnect, understood } from '../interpreter/connection.ts';
+import {
+  closeClient,
+  connectDeadlineMs,
+  failedToConnect,
+  startDeadlineMs,
+  understood,
+} from '../interpreter/connection.ts';
 import type { OperationRecorder } from '../interpreter/interpreter.ts';
 
 export interface AskerOptions {
   connect(node: NodeName, process: ProcessId): Promise<Client>;
+  /** Whether `connect` starts a program. @default false */
+  readonly clientIsProgram?: boolean | undefined;
   /** Null when the operations do not belong to the history. */
   readonly recorder: OperationRecorder | null;
   readonly clock: Clock;
@@ -36,6 +44,8 @@ export interface Attempt {
 /** A process of the history, and its client once that is connected. */
 interface Asking {
   readonly process: ProcessId;
+  /** Whether it is the first process for its node. */
+  readonly isFirst: boolean;
   client: Client | null;
 }
 
@@ -45,15 +55,32 @@ export class Asker implements AsyncDisposable {
   private readonly options: AskerOptions;
   /** One for each node that was asked. */
   private readonly asking = new Map<NodeName, Asking>();
+  private readonly asked = new Set<NodeName>();
+  private startNanos: Nanos = 0;
+  /**
+   * For the patience of a caller that asks one node at a time: it omits the time in which the first programs of each node started.
+   * That of their replacements counts, so that a client which keeps failing is not started for ever.
+   */
+  readonly patienceClock: Clock;
 
   constructor(options: AskerOptions) {
+    const { clock } = options;
     this.options = options;
+    this.patienceClock = {
+      now: () => clock.now() - this.startNanos,
+      schedule: (delayMs, callback) => clock.schedule(delayMs, callback),
+    };
   }
 
   /** Throws only an `OrdealError`: the client cannot even be started. */
   async ask(node: NodeName, invocation: Invocation): Promise<Attempt> {
     const { recorder } = this.options;
-    const asking = this.asking.get(node) ?? { process: this.nextProcess++, client: null };
+    const asking = this.asking.get(node) ?? {
+      process: this.nextProcess++,
+      isFirst: !this.asked.has(node),
+      client: null,
+    };
+    this.asked.add(node);
     this.asking.set(node, asking);
     recorder?.invoke({ process: asking.process, node, ...invocation });
     const { completion, isLate } = await this.carryOut(asking, node, invocation);
@@ -73,7 +100,7 @@ export class Asker implements AsyncDisposable {
   private async carryOut(asking: Asking, node: NodeName, invocation: Invocation) {
     const { clock, signal, operationTimeoutMs } = this.options;
     try {
-      asking.client ??= await this.connect(node, asking.process);
+      asking.client ??= await this.noteStart(asking, this.connect(node, asking.process));
     } catch (error) {
       if (error instanceof OrdealError) throw error;
       return { completion: failedToConnect(error), isLate: false };
@@ -81,17 +108,29 @@ export class Asker implements AsyncDisposable {
     const { client } = asking;
     const answering = { clock, signal, deadlineMs: operationTimeoutMs, what: invocation.f };
     try {
-      const completion = await withDeadline(answering, async stop => await client.invoke(invocation, { signal: stop }));
+      const completion = await withDeadline(answering, async (stop, outsideDeadline) => {
+        const untimed: Untimed = start => outsideDeadline(this.noteStart(asking, start));
+        return await client.invoke(invocation, { signal: stop, untimed });
+      });
       return { completion: understood(completion), isLate: false };
     } catch (error) {
       return { completion: completionOfError(error), isLate: error instanceof DeadlineError };
     }
   }
 
+  private async noteStart<T>({ isFirst }: Asking, start: Promise<T>): Promise<T> {
+    const { clock, clientIsProgram } = this.options;
+    const begun = clock.now();
+    const started = await start;
+    if (clientIsProgram && isFirst) this.startNanos += clock.now() - begun;
+    return started;
+  }
+
   /** A client that is connected too late is closed. */
   private async connect(node: NodeName, process: ProcessId): Promise<Client> {
-    const { clock, signal } = this.options;
-    const limit = { clock, signal, deadlineMs: connectDeadlineMs, what: `connecting to ${node}` };
+    const { clock, signal, clientIsProgram } = this.options;
+    const deadlineMs = clientIsProgram ? startDeadlineMs : connectDeadlineMs;
+    const limit = { clock, signal, deadlineMs, what: `connecting to ${node}` };
     return await withDeadline(limit, async stop => {
       const client = await this.options.connect(node, process);
       if (stop.aborted) await closeClient(client, clock);

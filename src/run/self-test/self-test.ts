@@ -57,7 +57,7 @@ export async function testClient(options: SelfTestOptions): Promise<ProcessId> {
     onCompletion: failOnMisconfiguration(options),
     recorder: test.isRecorded ? recorder : null,
   });
-  let missed = await firstMissed(options, asker);
+  let missed = await firstMissed({ ...options, clock: asker.patienceClock }, asker);
   if (missed === null && connectInVain) {
     const connect = (_: NodeName, process: ProcessId): Promise<Client> => connectInVain(process);
     // What nobody hears does not belong to the history.

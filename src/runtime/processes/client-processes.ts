@@ -7,6 +7,7 @@
  */
 import { on } from 'node:events';
 import { rmSync } from 'node:fs';
+import { availableParallelism } from 'node:os';
 import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
@@ -29,6 +30,8 @@ export interface ClientPipe extends AsyncDisposable {
   readonly lines: AsyncIterable<string>;
   /** How the process ended, if it has, and the last lines that it wrote to standard error. @default nothing is known */
   story?(): string;
+  /** The most processes per core that were starting together with this one, until its first output. At least 1. @default 1 */
+  startsPerCore?(): number;
 }
 
 /** The process printed a line that is too long, or not UTF-8. */
@@ -48,6 +51,8 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
   private readonly logs: string;
   private readonly graceMs: number;
   private readonly running = new Map<string, ReturnType<typeof startChild>>();
+  /** The processes that have printed nothing yet, each with the most that there have been in its time. */
+  private readonly starting = new Set<{ most: number }>();
   private reaper: ReaperLink | null = null;
 
   /** `logs` is a folder. A process is killed when it still runs `graceMs` after the end of its input. */
@@ -65,6 +70,10 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
     const { pid } = child;
     if (pid !== undefined) this.reaper.watch(pid);
     this.running.set(name, child);
+    const crowd = { most: 1 };
+    this.starting.add(crowd);
+    for (const each of this.starting) each.most = Math.max(each.most, this.starting.size);
+    const leaveCrowd = (): void => void this.starting.delete(crowd);
     let ending: string | null = null;
     let written = '';
     void child.then(result => {
@@ -73,6 +82,7 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
       log[Symbol.dispose]();
       if (written === '') rmSync(log.path, { force: true });
       this.running.delete(name);
+      leaveCrowd();
       if (pid !== undefined) this.reaper?.forget(pid);
     });
     child.stdin.on('error', () => undefined);
@@ -80,7 +90,8 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
     const end = (): Promise<boolean> => endChild(child, { clock: this.clock, graceMs: this.graceMs });
     return {
       write: line => void child.stdin.write(`${line}\n`),
-      lines: linesOf(child, program),
+      lines: linesOf(child, program, leaveCrowd),
+      startsPerCore: () => Math.max(1, crowd.most / availableParallelism()),
       story() {
         const errors = ending === null ? log.tail(shownLines) : written;
         const wrote = errors === '' ? ' nothing' : `:${errors.includes('\n') ? '\n' : ' '}${errors}`;
@@ -116,7 +127,11 @@ export class LocalClientProcesses implements ClientProcesses, AsyncDisposable {
 }
 
 /** Throws `CLIENT_NOT_STARTED` when there is no process that could print anything. */
-async function* linesOf(child: ReturnType<typeof startChild>, program: Program): AsyncGenerator<string> {
+async function* linesOf(
+  child: ReturnType<typeof startChild>,
+  program: Program,
+  onOutput: () => void,
+): AsyncGenerator<string> {
   if (child.pid === undefined) {
     const cause = (await child).cause as NodeJS.ErrnoException;
     const { reason, hint } = whyNotStarted(program, cause);
@@ -133,6 +148,7 @@ async function* linesOf(child: ReturnType<typeof startChild>, program: Program):
   });
   // The stream flows on while nobody takes lines, so that the process can end.
   for await (const [chunk] of on(child.stdout, 'data', { close: ['end', 'close'], highWaterMark: 1024 })) {
+    onOutput();
     splitter.push(chunk as Buffer);
     for (const line of lines.splice(0)) yield textOf(line);
   }

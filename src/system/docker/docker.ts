@@ -8,7 +8,7 @@ import { throwWithNotes } from '../../base/errors.ts';
 import type { NodeName, ProcessId } from '../../base/names.ts';
 import type { Client } from '../../client/client.ts';
 import { loadConnection, requireSupported } from '../../client/declared-connection.ts';
-import { followingRedirects } from '../../client/follow-redirects.ts';
+import { connectFollowing, type Routes } from '../../client/follow-redirects.ts';
 import { newNamespace } from '../../client/namespace.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import { resolverFor } from '../../client/resolver.ts';
@@ -184,6 +184,7 @@ async function open(description: DockerDescription, settings: Settings, options:
       },
     }),
     ...(description.clientIsProgram && {
+      clientIsProgram: true,
       connectInVain: process => connect(present(nodes[0]), process, { ...context, endpoint: () => nowhere }),
     }),
     ...((description.formed || groups.tellsFormed) && {
@@ -277,7 +278,9 @@ async function openNamespace(
 function connector(description: DockerDescription, cluster: DockerCluster, connecting: Connecting) {
   const { context, options, pausesNoClients } = connecting;
   const { random, attach } = options;
+  const { clientIsProgram } = description;
   const firstKey = firstFreeKey();
+  const routes: Routes = new Map();
   const connect = async (node: NodeName, process: ProcessId, { endpoint } = context, suffix = ''): Promise<Client> => {
     const peer = cluster.peerOf(node);
     const client = await description.connect({
@@ -293,10 +296,10 @@ function connector(description: DockerDescription, cluster: DockerCluster, conne
     return withOwnKeys(client, { firstKey, hasMoved: () => cluster.peerOf(node) !== peer });
   };
   return async (node: NodeName, process: ProcessId, reached = context): Promise<Client> => {
-    const own = await connect(node, process, reached);
+    const connectTo = (to: NodeName): Promise<Client> => connect(to, process, reached, to === node ? '' : `-${to}`);
     // Negative processes ask a node for its own role.
-    if (process < 0) return own;
-    return followingRedirects(own, { ...context, node, connect: to => connect(to, process, reached, `-${to}`) });
+    if (process < 0) return await connectTo(node);
+    return await connectFollowing({ ...context, node, routes, clientIsProgram, connect: connectTo });
   };
 }
 

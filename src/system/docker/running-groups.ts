@@ -57,6 +57,10 @@ export class RunningGroups {
   ): Pick<OpenSystem, 'role'> {
     if (!this.groups.some(reportsLeader)) return {};
     const askClient = clientRoles(context.nodes, connect);
+    // The programs start now, because the questions of a run have a deadline that is too short for that.
+    for (const node of context.nodes) {
+      if (groupWith(node, this.groups).clientTellsRole) askClient(node).catch(() => undefined);
+    }
     return {
       role: async (node: NodeName, signal) => {
         const group = groupWith(node, this.groups);

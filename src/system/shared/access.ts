@@ -5,7 +5,7 @@ import type { Random } from '../../base/random.ts';
 import type { Clock } from '../../base/time.ts';
 import type { Client } from '../../client/client.ts';
 import { loadConnection } from '../../client/declared-connection.ts';
-import { followingRedirects } from '../../client/follow-redirects.ts';
+import { connectFollowing, type Routes } from '../../client/follow-redirects.ts';
 import type { ClusterContext, ConnectContext } from '../../client/protocol.ts';
 import type { CommandResult } from '../../runtime/command-result.ts';
 import type { DescribedChoice } from '../described/stored.ts';
@@ -59,6 +59,8 @@ export function contextOf(
 export type Connect = (node: NodeName, process: ProcessId) => Promise<Client>;
 
 export function connector({ description, spawn }: StoreAccess, context: SharedContext, random: Random): Connect {
+  const { clientIsProgram } = description;
+  const routes: Routes = new Map();
   const connect = (node: NodeName, process: ProcessId, suffix = ''): Promise<Client> =>
     description.connect({
       ...{ ...context, node, process },
@@ -66,10 +68,9 @@ export function connector({ description, spawn }: StoreAccess, context: SharedCo
       spawn: (name, program) => spawn(name + suffix, program),
     });
   return async (node, process) => {
-    const own = await connect(node, process);
+    const connectTo = (to: NodeName): Promise<Client> => connect(to, process, to === node ? '' : `-${to}`);
     // Negative processes ask the node itself.
-    return process < 0
-      ? own
-      : followingRedirects(own, { ...context, node, connect: to => connect(to, process, `-${to}`) });
+    if (process < 0) return await connectTo(node);
+    return await connectFollowing({ ...context, node, routes, clientIsProgram, connect: connectTo });
   };
 }
