@@ -237,6 +237,7 @@ describe('the architecture', () => {
       'pg-recorder/recording-file.ts': 'runs in the process of the application, which has no configuration of ours',
       'cli/code-cache.ts': 'our own bytecode',
       'cli/convert.ts': 'made from a history, in which they are hidden',
+      'cli/init/client-program/write-program.ts': 'copies a template of the package',
       'cli/record.ts': 'an empty file',
       'report/page/page.ts': 'made from the files of a run, in which they are hidden',
       'run/correct-level.ts': 'rewrites a history that is already redacted',

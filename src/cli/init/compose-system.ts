@@ -7,6 +7,8 @@ import { composeFileIn, settingsIn } from '../../config/compose/project.ts';
 import { startedWith } from '../../config/compose/started.ts';
 import { UserEnvironment } from '../../config/environment/user-environment.ts';
 import { type Candidate, candidatesOf } from './candidates.ts';
+import { programClient, programNodes } from './client-program/client-program.ts';
+import type { LanguageName } from './client-program/languages.ts';
 import { connectionBlock, exampleConnection } from './connection-block.ts';
 import { curlHint } from './curl/invalid.ts';
 import type { Learned } from './curl/learn.ts';
@@ -24,6 +26,8 @@ export interface FoundProject {
   readonly candidates: readonly Candidate[];
   readonly examples?: readonly Example[];
   readonly learned?: Learned;
+  /** Set if the user asked for a client program. */
+  readonly language?: LanguageName | undefined;
   readonly primary?: Rules | null;
   /** Whether a run without faults has passed. */
   readonly isProven?: boolean;
@@ -50,22 +54,25 @@ export function composeSystem(project: FoundProject): FoundSystem {
   const nodes = [...own, ...others];
   const support = [...startedWith(nodes, compose).services.keys()].filter(name => !nodes.includes(name));
   const sample = front.find(({ known }) => known) ?? front.find(({ port }) => port);
+  const ownProtocol = learned ? null : programNodes(front, project.language);
   const client = learned
     ? learnedClient(learned, sample?.port)
-    : describedClient({
-        known: sample?.known ?? null,
-        speaks: sample?.speaks,
-        isVariant: front.some(({ isVariant }) => isVariant),
-        port: sample?.port,
-        portDoubt: isProven ? null : portDoubt(front),
-        backends: behind.flatMap(({ members }) => members),
-      });
-  const primaryOnly = !learned && front.length > 1 && sample?.known?.product.primaryOnly;
+    : ownProtocol
+      ? programClient(ownProtocol.find(({ port }) => port)?.port, project.language)
+      : describedClient({
+          known: sample?.known ?? null,
+          speaks: sample?.speaks,
+          isVariant: front.some(({ isVariant }) => isVariant),
+          port: sample?.port,
+          portDoubt: isProven ? null : portDoubt(front),
+          backends: behind.flatMap(({ members }) => members),
+        });
+  const primaryOnly = !learned && !ownProtocol && front.length > 1 && sample?.known?.product.primaryOnly;
   const settings = primaryOnly ? `settings: ${inYaml(primaryOnly)}  # replicas may lag; remove to read them too\n` : '';
   const connection = learned ? exampleConnection(front, examples) : connectionBlock(front, environment);
   const lines = [
     `compose: ${inYaml(files.length > 1 ? files : files[0])}`,
-    ...nodeLines(layout, project),
+    ...nodeLines({ ...layout, front: ownProtocol ?? front }, project, ownProtocol !== null),
     ...(connection.line ? [connection.line + guess(isProven ? null : "from the nodes' settings and defaults")] : []),
   ];
   const more = (words: string, names: readonly string[]): string =>
@@ -76,7 +83,7 @@ export function composeSystem(project: FoundProject): FoundSystem {
     todo:
       [
         client.todo ?? [],
-        client.isTemplate && sample?.speaks !== 'grpc'
+        client.isTemplate && !ownProtocol && sample?.speaks !== 'grpc'
           ? `or let init write them: npx ordeal init --force ${curlHint}`
           : [],
         connection.todo,
@@ -84,18 +91,25 @@ export function composeSystem(project: FoundProject): FoundSystem {
         .flat()
         .join('\nto do: ') || undefined,
     isTemplate: client.isTemplate,
+    program: client.program,
     ...(client.workloads && { workloads: client.workloads }),
   };
 }
 
-function nodeLines({ front, behind, rivals }: Layout, { primary, isProven }: FoundProject): readonly string[] {
+function nodeLines(
+  { front, behind, rivals }: Layout,
+  { primary, isProven }: FoundProject,
+  needsPorts: boolean,
+): readonly string[] {
   const unseen = isProven ? null : portDoubt(front) && 'from images, commands and depends_on';
   const doubt = rivals.length > 0 ? `the store could also be ${namesOf(rivals).join(', ')}` : unseen;
   const isUniform = behind.length === 0 && new Set(front.map(({ image }) => image)).size === 1;
   const ports = portsOf(front);
   const lines = [
     `nodes: ${inYaml(namesOf(front))}${guess(doubt ?? (isUniform || isProven ? null : 'these serve the clients'))}`,
-    ...(typeof ports === 'object' ? [`ports: ${inYaml(ports)}${guess(portDoubt(front))}`] : []),
+    ...(typeof ports === 'object' || needsPorts
+      ? [`ports: ${inYaml(typeof ports === 'number' ? [ports] : ports)}${guess(portDoubt(front))}`]
+      : []),
     dataLine(front, isProven),
     ...(primary ? [`primary: ${inYaml(primary)}${guess(isProven ? null : 'it matched one node')}`] : []),
   ];

@@ -56,7 +56,7 @@ export function describedClient({
     todo:
       speaks === 'grpc'
         ? `port ${port} seems to speak gRPC: replace the requests with calls from your .proto file`
-        : 'adapt the port and requests to your store',
+        : 'adapt the port and requests to your store; if it does not speak HTTP, run npx ordeal init --force --client python',
   };
 }
 

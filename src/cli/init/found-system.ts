@@ -1,5 +1,6 @@
 /** What `ordeal init` finds in a folder, and what the configuration says about it. */
 import { stringify } from 'yaml';
+import type { ClientProgram } from './client-program/languages.ts';
 
 export const configurationName = 'ordeal.yaml';
 
@@ -14,6 +15,8 @@ export interface FoundSystem {
   readonly todo?: string | undefined;
   /** Whether the client's requests are only examples. */
   readonly isTemplate?: boolean | undefined;
+  /** Set if the client is a program, whose template must be written too. */
+  readonly program?: ClientProgram | undefined;
   /** Whether its nodes probably keep their data only in memory. */
   readonly isVolatile?: boolean;
 }

@@ -4,12 +4,14 @@
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { knownByPort } from './candidates.ts';
+import { defaultPort, programClient } from './client-program/client-program.ts';
+import type { LanguageName } from './client-program/languages.ts';
 import { describedClient } from './described-client.ts';
 import { type FoundSystem, guess, inYaml } from './found-system.ts';
 import { lastStage } from './service-settings.ts';
 
 /** Null when there is no Dockerfile. */
-export function imageSystem(folder: string): FoundSystem | null {
+export function imageSystem(folder: string, language?: LanguageName): FoundSystem | null {
   const path = join(folder, 'Dockerfile');
   if (!existsSync(path)) return null;
   const {
@@ -17,11 +19,10 @@ export function imageSystem(folder: string): FoundSystem | null {
     volumes: [volume],
   } = lastStage(readFileSync(path, 'utf8'));
   const known = knownByPort(ports);
-  const client = describedClient({
-    known,
-    port: known?.product.port ?? ports[0],
-    portDoubt: `it exposes ${ports.join(', ')}`,
-  });
+  const port = known?.product.port ?? ports[0];
+  const portDoubt = `it exposes ${ports.join(', ') || 'no port'}`;
+  const client = language ? programClient(port, language) : describedClient({ known, port, portDoubt });
+  const portsLine = language ? `  ports: [${port ?? defaultPort}]${guess(portDoubt)}\n` : '';
   return {
     found: `a Dockerfile, for a store with 1 node${client.found}`,
     system: `system:
@@ -30,7 +31,8 @@ export function imageSystem(folder: string): FoundSystem | null {
   # With more nodes, tell each where the others are: {node}, {address} and {nodes:http://{peer}:2380} expand to names and addresses.
   # command: [--name, '{node}', --peers, '{nodes:http://{peer}:2380}']
   ${volume ? `data: ${inYaml(volume)}${guess('from VOLUME')}` : '# data: /data  # the data directory of a node'}
-${client.system}`,
+${portsLine}${client.system}`,
+    program: client.program,
     todo: client.todo,
   };
 }

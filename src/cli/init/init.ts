@@ -3,13 +3,15 @@
  */
 import { existsSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
-import { Command } from 'commander';
+import { Command, Option } from 'commander';
 import { conflict, OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { shellWord } from '../../base/text.ts';
 import { makePlan } from '../../config/plan/plan.ts';
 import { parseRunFile } from '../../config/run-file.ts';
+import { type LanguageName, languageNames } from './client-program/languages.ts';
+import { writeProgram } from './client-program/write-program.ts';
 import { composeSystem, type FoundProject, findProject } from './compose-system.ts';
 import { examplesIn } from './curl/examples.ts';
 import { curlHint } from './curl/invalid.ts';
@@ -29,6 +31,7 @@ interface Flags extends StatefulSetFlags {
   readonly force?: boolean;
   readonly observe?: boolean;
   readonly curl?: readonly string[];
+  readonly client?: LanguageName;
 }
 
 export const subcommand = new Command('init')
@@ -49,6 +52,12 @@ export const subcommand = new Command('init')
     'an example request of an HTTP store, from which the client is written: repeat it for any setup, a write and a read (implies --observe)',
     (command: string, earlier?: readonly string[]) => [...(earlier ?? []), command],
   )
+  .addOption(
+    new Option(
+      '--client <language>',
+      "write a client program to fill in (default: if --observe finds no known protocol, in the project's language)",
+    ).choices(languageNames),
+  )
   .option('--statefulset <namespace/name>', 'describe this running StatefulSet instead of the folder')
   .option('--context <name>', 'with --statefulset: the context of the kubeconfig')
   .option('--agent-image <image>', 'with --statefulset: the image that injects network and process faults')
@@ -58,7 +67,7 @@ export const subcommand = new Command('init')
 async function init(files: readonly string[], flags: Flags): Promise<void> {
   const { force = false } = flags;
   const isOnKubernetes = (flags.statefulset ?? flags.context ?? flags.agentImage) !== undefined;
-  const tests = force || isOnKubernetes || flags.curl || files.length > 0 ? null : foundTests('.');
+  const tests = force || isOnKubernetes || flags.curl || flags.client || files.length > 0 ? null : foundTests('.');
   if (tests !== null) {
     process.stdout.write(
       `found: ${tests}\nnext:  npx ordeal run .\nor:    npx ordeal init --force, if these are not Antithesis tests\n`,
@@ -67,16 +76,24 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
   }
   if (!force && existsSync(file))
     throw new OrdealError(`${file} already exists`, { code: 'FILE_EXISTS', hint: '--force replaces it' });
+  if (flags.client && (flags.curl || isOnKubernetes))
+    throw conflict('--client cannot be combined with --curl or --statefulset', 'omit one of them');
   if (isOnKubernetes) return await initStatefulSet(files, flags);
-  const project = findProject('.', files);
-  const guessed = systemIn('.', project);
+  const inFolder = findProject('.', files);
+  const project = inFolder && { ...inFolder, language: flags.client };
+  const guessed = systemIn('.', project, flags.client);
   const trial = await tryOut(guessed, project, flags);
   const proof = trial?.proof ?? null;
   const system = trial?.found ?? guessed;
   const gate = trial?.gate ?? (await guessGate(system, proof?.workload));
   const { text, found, todo } = initialFile('.', system, { proof, gate });
+  const program = system.program ? writeProgram('.', system.program) : [];
   write(text, force);
-  const again = ['npx ordeal init --observe --force', ...files.map(name => shellWord(name))].join(' ');
+  const again = [
+    'npx ordeal init --observe --force',
+    ...(flags.client ? ['--client', flags.client] : []),
+    ...files.map(name => shellWord(name)),
+  ].join(' ');
   const canTry = !trial && (project || guessed.workloads);
   const lines = [
     `found: ${found}`,
@@ -89,6 +106,7 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
       !neverStarted(proof) &&
       !flags.curl &&
       `to do: if this is the wrong client and the store has an HTTP API, run npx ordeal init --force ${curlHint}`,
+    ...program,
     `next:  npx ordeal run ${file} --profile gate`,
     `night: ${audit}`,
     ...(guessed === toy ? [] : missingFaults(await plannedFrom(text))),
@@ -139,7 +157,15 @@ function resultOf({ works, failure }: Proof): string {
 
 const audit = `npx ordeal audit ${file} --for 30m`;
 
-function systemIn(folder: string, project: FoundProject | null): FoundSystem {
+function systemIn(folder: string, project: FoundProject | null, language?: LanguageName): FoundSystem {
+  if (language && !project) {
+    const image = imageSystem(folder, language);
+    if (image) return image;
+    throw new OrdealError('--client needs a compose file or a Dockerfile, and this folder has neither', {
+      code: 'CANNOT_READ_COMPOSE',
+      hint: `name it: ordeal init --client ${language} FILE`,
+    });
+  }
   const found = project ? composeSystem(project) : (stdioProgram(folder) ?? imageSystem(folder));
   if (!found) rejectUncompiled(folder);
   return found ?? toy;

@@ -22,6 +22,11 @@ export function isSettled({ known, port, isAsked }: Candidate, { exitCode, ports
 
 export function withSighting(candidate: Candidate, sighting: Sighting | undefined): Candidate {
   if (!sighting) return candidate;
+  const unknownPorts = [...sighting.ports].flatMap(([port, greeted]) => (greeted ? [] : [port]));
+  return { ...corrected(candidate, sighting), unknownPorts };
+}
+
+function corrected(candidate: Candidate, sighting: Sighting): Candidate {
   const { exitCode, ports } = sighting;
   const { known, port: likely } = candidate;
   if (ports.size === 0) {

@@ -74,7 +74,7 @@ export function tryProgram(found: FoundSystem): Promise<Trial> {
 export function tryProject(guessed: FoundProject): Promise<Trial> {
   return inTemporaryFolder(async options => {
     const project = await observe(guessed, options, async (seen, cluster) => {
-      const asks = !seen.examples && isInteractive() && composeSystem(seen).isTemplate;
+      const asks = !seen.examples && isInteractive() && composeSystem(seen).isTemplate && !composeSystem(seen).program;
       const given = asks ? withExamples(seen, await askForExamples(seen, options)) : seen;
       return given.examples ? await learnStore(given, cluster, options) : given;
     });

@@ -1,0 +1,80 @@
+/** A store with a protocol of its own, in which two of three nodes redirect to the leader. */
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { packageFile } from '../../../src/base/package-files.ts';
+import { Workplace } from '../../promises/ordeal.ts';
+import { sampled } from '../../sampled.ts';
+
+const server = `
+import json, os, socketserver
+values = {}
+class Handler(socketserver.StreamRequestHandler):
+    def handle(self):
+        self.wfile.write(b"WELCOME\\n")
+        for line in self.rfile:
+            request = json.loads(line)
+            if os.environ["ROLE"] != "leader":
+                response = {"type": "fail", "errorCode": "wrong-node", "redirect": "a:7000"}
+            else:
+                if request["f"] == "write": values[request["key"]] = request["value"]
+                response = {"type": "ok", "value": values.get(request["key"])}
+            self.wfile.write(json.dumps({**response, "id": request["id"]}).encode() + b"\\n")
+socketserver.ThreadingTCPServer(("", 7000), Handler).serve_forever()
+`;
+
+/** It takes longer to start than an operation may take. */
+const slowClient = `
+import json, socket, sys, time
+print("started", file=open("starts", "a"))
+time.sleep(1.5)
+host, port = json.loads(input())["endpoints"]["7000"].split(":")
+wire = socket.create_connection((host, int(port))).makefile("rw")
+wire.readline()
+print('{"type": "ready"}', flush=True)
+for line in sys.stdin:
+    print(line, end="", file=wire, flush=True)
+    print(wire.readline(), end="", flush=True)
+`;
+
+function writeProject({ out }: Workplace): void {
+  const node = (ROLE: string) => ({
+    build: packageFile('examples/compose-store'),
+    command: ['python3', '-c', server],
+    environment: { ROLE },
+    expose: [7000],
+  });
+  const services = { a: node('leader'), b: node('follower'), c: node('follower') };
+  writeFileSync(join(out, 'compose.yaml'), stringify({ name: 'observed', services }));
+}
+
+const cases = {
+  async 'init writes its port and a client program, and points to the protocol'(workplace: Workplace) {
+    const { exit, stdout, stderr } = await workplace.ordeal('init', '--observe');
+    expect(exit, stderr).toBe(0);
+    const { system } = parse(readFileSync(join(workplace.out, 'ordeal.yaml'), 'utf8'));
+    const command = ['python3', 'ordeal-client.py'];
+    expect(system).toMatchObject({ nodes: ['a', 'b', 'c'], ports: [7000], client: { command } });
+    expect(existsSync(join(workplace.out, 'ordeal-client.py'))).toBe(true);
+    expect(stdout).toContain('client-protocol.md');
+    expect(stdout).not.toContain('--curl');
+  },
+
+  async 'a client that starts slowly passes, and is not replaced again and again'(workplace: Workplace) {
+    const client = { command: ['python3', '-S', '-c', slowClient] };
+    const system = { compose: 'compose.yaml', nodes: ['a', 'b', 'c'], ports: [7000], workloads: ['rw-kv'], client };
+    const run = { system, nemesis: 'none', 'time-limit': '2s', rate: 30, concurrency: 3 };
+    writeFileSync(join(workplace.out, 'ordeal.yaml'), stringify(run));
+    const { exit, stdout, stderr } = await workplace.ordeal('run');
+    expect(exit, stdout + stderr).toBe(0);
+    // Five for each phase: one for the leader, and two for each follower.
+    expect(readFileSync(join(workplace.out, 'starts'), 'utf8').split('\n').length).toBeLessThan(40);
+  },
+};
+
+test.each(sampled(1, Object.keys(cases)))('%s', { timeout: 300_000 }, async title => {
+  using workplace = new Workplace();
+  writeProject(workplace);
+  await cases[title as keyof typeof cases](workplace);
+});
