@@ -1,9 +1,9 @@
-/** The ZeroMQ example, and with `ORDEAL_GROUPS=all` the Patroni example: one setting decides the verdict. */
+/** The ZeroMQ and Tarantool examples, and with `ORDEAL_GROUPS=all` the Patroni example: one setting decides the verdict. */
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { RunRecord } from '../../../src/verdict/record.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { requested } from '../../sampled.ts';
+import { requested, sampled } from '../../sampled.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -12,12 +12,16 @@ const zeromq = [
   ['zeromq', 'REPLICATION', 'catch-up', short, []],
   ['zeromq', 'REPLICATION', 'pubsub', [...short, '--converge-within', '2s'], ['not-converged']],
 ] as const;
+const tarantool = [
+  ['tarantool', 'READS', 'confirmed', ['--time-limit', '6s'], []],
+  ['tarantool', 'READS', 'dirty', ['--time-limit', '8s'], ['dirty-read']],
+] as const;
 const patroni = [
   ['patroni', 'SYNCHRONOUS', 'true', [], []],
   ['patroni', 'SYNCHRONOUS', 'false', [], ['lost-write']],
 ] as const;
 
-test.each([...zeromq, ...(requested('ORDEAL_GROUPS') === 'all' ? patroni : [])])(
+test.each([...sampled(2, [...zeromq, ...tarantool]), ...(requested('ORDEAL_GROUPS') === 'all' ? patroni : [])])(
   '%s with %s=%s',
   { timeout: 600_000 },
   async (example, variable, value, flags, findings) => {

@@ -1,0 +1,15 @@
+# npx ordeal run examples/tarantool/ordeal.yaml                passes
+# READS=dirty npx ordeal run examples/tarantool/ordeal.yaml    reads a write that is then rolled back
+system:
+  compose: compose.yaml
+  nodes: [tt1, tt2, tt3]
+  ports: [3301]
+  data: /data
+  client: {command: [python3, ordeal-client.py]}
+  workloads: [lin-kv]
+  primary: client
+workload: lin-kv
+nemesis: partition-primary
+timeout: 2s
+rate: 40
+time-limit: 12s
