@@ -12,7 +12,8 @@
 import { readFileSync } from 'node:fs';
 import { orElse } from '../../base/or-else.ts';
 import { ownerState } from './owner.ts';
-import { allPids, OwnProcess, processStatus, startTime } from './process-group.ts';
+import { OwnProcess, processStatus, startTime } from './process-group.ts';
+import { allPids } from './process-table.ts';
 
 /** Variables in the environment of every child. */
 export const childVariables = { name: 'ORDEAL_NODE', harness: 'ORDEAL_HARNESS', reaper: 'ORDEAL_REAPER' } as const;

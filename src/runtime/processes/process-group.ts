@@ -8,15 +8,16 @@
  * zombie still has its pid and its group, but counts as dead, because only its parent can remove it.
  */
 import { spawnSync } from 'node:child_process';
-import { readdirSync, readFileSync } from 'node:fs';
 import { orElse } from '../../base/or-else.ts';
 import type { ProcessState } from '../cluster.ts';
+import { allPids, ProcessTable, readStat, type Stat } from './process-table.ts';
 
 export type GroupSignal = 'SIGKILL' | 'SIGSTOP' | 'SIGCONT';
 type ProcessStatus = ProcessState['status'];
 
 const onLinux = process.platform === 'linux';
 const hasGroups = process.platform !== 'win32';
+const table = new ProcessTable();
 
 /** A process that a run started, directly or not. Signals need this handle, because a pid alone may be another process's by now. */
 export class OwnProcess {
@@ -118,16 +119,7 @@ async function processTree(root: number): Promise<readonly number[]> {
 
 /** The living processes of the session and their descendants, each after its parent. */
 function membersOf(leader: number): readonly Stat[] {
-  const all = allPids().flatMap(pid => readStat(pid) ?? []);
-  const own = all.filter(({ session }) => session === leader);
-  const members = new Set(own.filter(({ parent }) => own.every(({ pid }) => pid !== parent)));
-  for (const { pid } of members) for (const stat of all) if (stat.parent === pid) members.add(stat);
-  return [...members].filter(({ state }) => statusOf(state) !== 'dead');
-}
-
-/** Only on Linux. */
-export function allPids(): readonly number[] {
-  return readdirSync('/proc').map(Number).filter(Number.isInteger);
+  return table.membersOf(leader).filter(({ state }) => statusOf(state) !== 'dead');
 }
 
 /**
@@ -148,24 +140,6 @@ async function ps(options: readonly string[]): Promise<string> {
 function statusOf(state: string): ProcessStatus {
   if (state === '' || state.startsWith('Z') || state.startsWith('X')) return 'dead';
   return state.startsWith('T') ? 'paused' : 'running';
-}
-
-interface Stat {
-  readonly pid: number;
-  readonly state: string;
-  readonly parent: number;
-  readonly group: number;
-  readonly session: number;
-  readonly startTime: string;
-}
-
-/** Counts the fields from the last bracket, because the command's name may itself contain brackets and blanks. */
-function readStat(pid: number): Stat | null {
-  const text = orElse(() => readFileSync(`/proc/${pid}/stat`, 'latin1'), null);
-  if (text === null) return null;
-  const fields = text.slice(text.lastIndexOf(')') + 2).split(' ');
-  const [parent = 0, group = 0, session = 0] = fields.slice(1, 4).map(Number);
-  return { pid, state: fields[0] ?? '', parent, group, session, startTime: fields[19] ?? '' };
 }
 
 function exists(target: number): boolean {
