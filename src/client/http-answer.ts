@@ -15,6 +15,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject } from '../base/json-object.ts';
 import { parseWithMarks, withoutMark } from '../base/large-integers.ts';
 import { orElse } from '../base/or-else.ts';
+import { remembered } from '../base/remembered.ts';
 import { hide, hideIn, mapTexts } from '../base/secrets/secrets.ts';
 import type { Completion } from '../history/event.ts';
 import { maximumDepth } from '../history/json/intern.ts';
@@ -53,12 +54,17 @@ export type HttpSource = string | { readonly body: string } | { readonly header:
 
 /** Fills the placeholders in what the outcomes expect. Throws a `DefiniteError` when the operation has no value for one. */
 export function outcomesFor(outcomes: readonly HttpOutcome[], parts: Parts): readonly HttpOutcome[] {
+  if (!outcomes.some(mayHavePlaceholder)) return outcomes;
   return outcomes.map(({ json, body, ...others }) => ({
     ...others,
     ...(json ? { json: filledJson(json, parts) as NonNullable<HttpOutcome['json']> } : {}),
     ...(body === undefined ? {} : { body: filledText(body, parts, escaped) }),
     ...(others.value && { value: sourceFor(others.value, parts) }),
   }));
+}
+
+function mayHavePlaceholder({ json, body, value = '' }: HttpOutcome): boolean {
+  return json !== undefined || body !== undefined || typeof value !== 'string' || value.includes('{');
 }
 
 export function sourceFor(source: HttpSource, parts: Parts): HttpSource {
@@ -101,7 +107,7 @@ export function completionOf(
   const json = jsonOf(answer);
   const matching = outcomes.filter(outcome => matches(outcome, answer, json));
   const matched = (isSuccess(answer.status) ? matching.find(looksAtBody) : undefined) ?? matching[0];
-  const said = inWords(answer);
+  const said = (): string => inWords(answer);
   if (!matched) {
     // A success that should be JSON with a value, and is no JSON, may be a damaged value.
     const wanted = outcomes.find(({ status, value }) => isInJson(value) && matches({ status }, answer, json))?.value;
@@ -115,22 +121,22 @@ export function completionOf(
     return {
       type: 'ok',
       value: empty,
-      ...([404, grpcCode('NOT_FOUND')].includes(answer.status) ? {} : { error: said }),
+      ...([404, grpcCode('NOT_FOUND')].includes(answer.status) ? {} : { error: said() }),
     };
   }
   if (matched.outcome !== 'ok' && isTimeout) {
-    const error = `the outcome after a timeout is unknown, regardless of the configuration: ${said}`;
+    const error = `the outcome after a timeout is unknown, regardless of the configuration: ${said()}`;
     return { type: 'info', error };
   }
   if (matched.outcome === 'wrong-node') {
     const address = matched.value && valueIn(matched.value, answer, json);
-    return askAnotherNode(said, typeof address === 'string' ? address.trim() : undefined);
+    return askAnotherNode(said(), typeof address === 'string' ? address.trim() : undefined);
   }
   const reported = !looksAtBody(matched) && reportsError(json());
   if (matched.outcome === 'refused' && !(reported && isSuccess(answer.status))) {
-    return { type: 'fail', value: 'refused', error: `refused: ${said}` };
+    return { type: 'fail', value: 'refused', error: `refused: ${said()}` };
   }
-  if (matched.outcome !== 'ok') return { type: 'fail', error: said };
+  if (matched.outcome !== 'ok') return { type: 'fail', error: said() };
   const value = matched.value && valueIn(matched.value, answer, json);
   const notKept = (source: HttpSource): boolean => (valueIn(source, answer, json) ?? null) === null;
   const lacking = value === undefined ? (matched.value ?? Object.values(keep).find(notKept)) : undefined;
@@ -197,7 +203,8 @@ function matches(
   if (status.length > 0 && !status.includes(answer.status)) return false;
   if (answer.mayBeLocal && body === undefined) return false;
   if (body !== undefined && !new RegExp(body).test(answer.body)) return false;
-  return Object.entries(json ?? {}).every(([path, wanted]) => {
+  if (json === undefined) return true;
+  return Object.entries(json).every(([path, wanted]) => {
     const document = parsed();
     // An answer that is not JSON proves nothing, not even that a value is missing.
     if (document === undefined) return false;
@@ -257,9 +264,7 @@ function fromBase64(encoded: unknown): unknown {
 /**
  * The schema of the configuration has checked the path. A wrong path in a plan that was edited by hand matches nothing.
  */
-function pathOf(text: string): JsonPath {
-  return parseJsonPath(text) ?? [text];
-}
+const pathOf = remembered((text): JsonPath => parseJsonPath(text) ?? [text]);
 
 /** Parses the body on the first call. Returns undefined when it is not JSON. */
 function jsonOf({ body }: Pick<HttpAnswer, 'body'>): () => unknown {
@@ -293,10 +298,12 @@ export function statusName(status: number): string {
 
 export const longestQuote = 120;
 
-export function inWords({ status, headers: { location }, body }: HttpAnswer): string {
+export function inWords(answer: HttpAnswer): string {
+  const { status, body } = answer;
   // Joining the lines may break a secret, or put one together.
   const text = hide(hide(body).replace(/\s+/g, ' ').trim());
-  const to = isSuccess(status) || location === undefined ? '' : ` to ${hide(location)}`;
+  const location = isSuccess(status) ? undefined : answer.headers.location;
+  const to = location === undefined ? '' : ` to ${hide(location)}`;
   return `status ${statusName(status)}${to}${text === '' ? '' : `, ${text.slice(0, longestQuote)}`}`;
 }
 

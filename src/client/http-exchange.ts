@@ -73,11 +73,11 @@ export function withEffect(error: unknown): unknown {
 }
 
 /** A redirect within the node may be the response to a write that took effect, so a relative one is not followed. */
-function locationOf({ status, headers }: HttpAnswer): URL | null {
+function locationOf(answer: HttpAnswer): URL | null {
+  if (![301, 302, 307, 308].includes(answer.status)) return null;
   // `URL` would make a slash of a backslash, and a secret with one could not be found any more.
-  const location = headers.location?.replaceAll('\\', '%5C');
-  const isFollowed = [301, 302, 307, 308].includes(status) && location !== undefined && URL.canParse(location);
-  return isFollowed ? new URL(location) : null;
+  const location = answer.headers.location?.replaceAll('\\', '%5C');
+  return location !== undefined && URL.canParse(location) ? new URL(location) : null;
 }
 
 /** RFC 9110, 9.2.2. */

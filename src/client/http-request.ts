@@ -6,6 +6,7 @@
  */
 import { isJsonObject, mapValues } from '../base/json-object.ts';
 import { toJson, withoutMark } from '../base/large-integers.ts';
+import { remembered } from '../base/remembered.ts';
 import type { Invocation } from '../history/event.ts';
 import { DefiniteError } from './client.ts';
 import type { HttpRequest } from './http-connection.ts';
@@ -42,9 +43,10 @@ export function requestFor(
 ): HttpRequest {
   const { method, path, body } = declared;
   const isText = typeof body === 'string';
-  const parts = { ...variables, ...ofOperation };
+  const hasVariables = Object.keys(variables).length > 0;
+  const parts = hasVariables ? { ...variables, ...ofOperation } : ofOperation;
   const headers = mapValues({ ...common, ...declared.headers }, text => filledText(text, parts));
-  const inBody = { ...mapValues(variables, encodingOfBody(body, headers)), ...ofOperation };
+  const inBody = hasVariables ? { ...mapValues(variables, encodingOfBody(body, headers)), ...ofOperation } : parts;
   const typed = contentType(headers) !== undefined;
   return {
     method,
@@ -102,12 +104,32 @@ function filledBody(body: string, headers: Texts, parts: Parts): string {
 }
 
 const placeholder = /\{([^{}]+?)(:base64)?\}/g;
-const onlyPlaceholder = new RegExp(`^${placeholder.source}$`);
+
+interface Placeholder {
+  readonly written: string;
+  readonly name: string;
+  readonly base64: string | undefined;
+}
+
+/** Splits a declared text into its placeholders and the text between them. */
+const piecesOf = remembered((text): readonly (string | Placeholder)[] => {
+  const pieces: (string | Placeholder)[] = [];
+  let end = 0;
+  for (const { 0: written, 1: name = '', 2: base64, index } of text.matchAll(placeholder)) {
+    pieces.push(text.slice(end, index), { written, name, base64 });
+    end = index + written.length;
+  }
+  return [...pieces, text.slice(end)].filter(piece => piece !== '');
+});
 
 export function filledText(text: string, parts: Parts, encode = asItIs): string {
-  return text.replace(placeholder, (written, name: string, base64?: string) =>
-    Object.hasOwn(parts, name) ? encode(textOf(part(parts, name, base64))) : written,
-  );
+  let filled = '';
+  for (const piece of piecesOf(text)) {
+    if (typeof piece === 'string') filled += piece;
+    else if (Object.hasOwn(parts, piece.name)) filled += encode(textOf(part(parts, piece.name, piece.base64)));
+    else filled += piece.written;
+  }
+  return filled;
 }
 
 export function filledJson(json: unknown, parts: Parts): unknown {
@@ -116,8 +138,9 @@ export function filledJson(json: unknown, parts: Parts): unknown {
   if (isJsonObject(json))
     return Object.fromEntries(Object.entries(json).map(([key, value]) => [filledText(key, parts), filled(value)]));
   if (typeof json !== 'string') return json;
-  const [, name = '', base64] = onlyPlaceholder.exec(json) ?? [];
-  return Object.hasOwn(parts, name) ? part(parts, name, base64) : filledText(json, parts);
+  const [first, second] = piecesOf(json);
+  const isOnlyPlaceholder = typeof first === 'object' && second === undefined && Object.hasOwn(parts, first.name);
+  return isOnlyPlaceholder ? part(parts, first.name, first.base64) : filledText(json, parts);
 }
 
 function part(parts: Parts, name: string, base64: string | undefined): unknown {

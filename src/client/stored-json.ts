@@ -5,6 +5,7 @@
 import { jsonHindrance } from '../history/json/storable.ts';
 
 export function parsed(text: string): unknown {
+  if (/^(?:0|[1-9]\d{0,14})$/.test(text)) return Number(text);
   try {
     const value: unknown = JSON.parse(text);
     return jsonHindrance(value, '') === null && JSON.stringify(value) === text ? value : text;
@@ -15,6 +16,7 @@ export function parsed(text: string): unknown {
 
 /** The inverse of `parsed`. A string that is not JSON is stored as it is, so that the store sees empty values and control characters. */
 export function storedText(value: unknown): string {
+  if (Number.isFinite(value)) return String(value);
   const isRaw = typeof value === 'string' && !/\p{Surrogate}/u.test(value) && parsed(value) === value;
   return isRaw ? value : JSON.stringify(value);
 }

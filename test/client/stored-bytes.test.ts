@@ -10,8 +10,9 @@ test('any bytes reach the wire and return unchanged', () => {
       const bytes = Buffer.from(array);
       const words = ['gr\u00fc\u00df', textOf(bytes)];
       expect(bytesOf(textOf(bytes))).toEqual(bytes);
-      expect(encodeCommand(words).includes(bytes)).toBe(true);
-      expect(new ReplyParser().push(encodeCommand(words))).toEqual([words]);
+      const sent = Buffer.from(encodeCommand(words));
+      expect(sent.includes(bytes)).toBe(true);
+      expect(new ReplyParser().push(sent)).toEqual([words]);
     }),
     { numRuns: fuzzRuns(500) },
   );

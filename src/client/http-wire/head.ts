@@ -1,5 +1,6 @@
 /** Reads the status line and the headers of an HTTP/1 response (RFC 9112). Ambiguous framing is an error, never a guess. */
 import type { IncomingHttpHeaders } from 'node:http';
+import { remembered } from '../../base/remembered.ts';
 import { ProtocolError } from '../socket-connection.ts';
 import { codingsIn } from './codings.ts';
 
@@ -20,8 +21,10 @@ export function malformed(what: string): ProtocolError {
   return new ProtocolError(`not a valid HTTP response: ${what}`);
 }
 
-/** `text` ends before the empty line. */
-export function parseHead(text: string): Head {
+/** The text ends before the empty line. Most servers send the same few heads for a second, until the date changes. */
+export const parseHead = remembered(headIn);
+
+function headIn(text: string): Head {
   if (!wellFormed.test(text)) throw malformed('a malformed status line or header');
   const found = new Map<string, string>();
   for (const [, written = '', value = ''] of text.matchAll(framingHeaders)) {
@@ -46,8 +49,10 @@ export function parseHead(text: string): Head {
 
 const singleValued = /^(age|content-type|etag|expires|last-modified|location|retry-after|server|authorization)$/;
 
-/** Repeated headers are combined as in `node:http`. */
-export function headersOf({ text }: Head): IncomingHttpHeaders {
+/** Takes the text of a head. Repeated headers are combined as in `node:http`. */
+export const headersOf = remembered(headersIn);
+
+function headersIn(text: string): IncomingHttpHeaders {
   const headers = new Map<string, string[]>();
   for (const [, written = '', value = ''] of text.matchAll(/\r\n([^:]+):[ \t]*([^\r]*?)[ \t]*(?=\r|$)/g)) {
     const name = written.toLowerCase();

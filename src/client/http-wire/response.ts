@@ -138,7 +138,7 @@ function answerOf(head: Head, pieces: readonly Buffer[]): HttpAnswer {
     status: head.status,
     body,
     get headers() {
-      return headersOf(head);
+      return headersOf(head.text);
     },
   };
 }

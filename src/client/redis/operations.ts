@@ -82,8 +82,11 @@ export function keyPosition([name]: readonly string[]): number {
 /** Moves the keys of a command from the usual prefix to the namespace. */
 export function inNamespace(command: readonly string[], namespace: string | undefined): readonly string[] {
   if (namespace === undefined) return command;
-  const isKey = (at: number): boolean => (command[0] === 'DEL' ? at > 0 : at === keyPosition(command));
-  return command.map((word, at) => (isKey(at) ? `${namespace}:${word.slice(prefix.length)}` : word));
+  const first = keyPosition(command);
+  const end = command[0] === 'DEL' ? command.length : Math.min(first + 1, command.length);
+  const moved = [...command];
+  for (let at = first; at < end; at++) moved[at] = `${namespace}:${command[at]?.slice(prefix.length)}`;
+  return moved;
 }
 
 /** Those for servers that have all keys. */

@@ -33,14 +33,21 @@ export class ReplyShapeError extends Error {
   }
 }
 
-/** Encodes a command and its arguments as an array of bulk texts. */
-export function encodeCommand(words: readonly string[]): Buffer {
+/** Encodes a command and its arguments as an array of bulk texts. A string stands for its UTF-8. */
+export function encodeCommand(words: readonly string[]): Buffer | string {
+  if (!words.some(word => word.startsWith(bytesPrefix))) return bulkTexts(words, 'utf8');
   // Latin-1 has one character for each byte.
-  const encoding = words.some(word => word.startsWith(bytesPrefix)) ? 'latin1' : 'utf8';
-  const texts = encoding === 'utf8' ? words : words.map(word => bytesOf(word).toString(encoding));
-  const parts = texts.map(word => `$${Buffer.byteLength(word, encoding)}\r\n${word}\r\n`);
-  return Buffer.from(`*${words.length}\r\n${parts.join('')}`, encoding);
+  const texts = words.map(word => bytesOf(word).toString('latin1'));
+  return Buffer.from(bulkTexts(texts, 'latin1'), 'latin1');
 }
+
+function bulkTexts(words: readonly string[], encoding: BufferEncoding): string {
+  let text = `*${words.length}\r\n`;
+  for (const word of words) text += `$${Buffer.byteLength(word, encoding)}\r\n${word}\r\n`;
+  return text;
+}
+
+const nothing: Buffer = Buffer.alloc(0);
 
 /** A list that is still incomplete. */
 interface OpenList {
@@ -51,7 +58,7 @@ interface OpenList {
 /** Parses the replies of one connection. */
 export class ReplyParser {
   /** Bytes that were received but not parsed: an incomplete line or bulk text. */
-  private rest: Buffer = Buffer.alloc(0);
+  private rest = nothing;
   /** Length of the bulk text that comes next; null when a line comes next. */
   private bulkLength: number | null = null;
   /** Incomplete lists; the innermost is the last. */
@@ -69,16 +76,13 @@ export class ReplyParser {
       position = end;
       if (value !== undefined) this.deliver(value, complete);
     }
-    this.rest = this.rest.subarray(position);
+    this.rest = position === this.rest.length ? nothing : this.rest.subarray(position);
     return complete;
   }
 
   /** The position after the line or bulk text that begins here; null when it is incomplete. */
   private endOfNext(begin: number): number | null {
-    if (this.bulkLength === null) {
-      const lineEnd = this.rest.indexOf('\r\n', begin);
-      return lineEnd < 0 ? null : lineEnd + 2;
-    }
+    if (this.bulkLength === null) return endOfLine(this.rest, begin);
     const end = begin + this.bulkLength + 2;
     return end > this.rest.length ? null : end;
   }
@@ -137,6 +141,13 @@ export class ReplyParser {
     }
     complete.push(delivered);
   }
+}
+
+/** Lines are a few bytes long, so a loop is faster than a native search. */
+function endOfLine(bytes: Buffer, begin: number): number | null {
+  for (let at = begin + 1; at < bytes.length; at++)
+    if (bytes[at] === letter('\n') && bytes[at - 1] === letter('\r')) return at + 1;
+  return null;
 }
 
 function letter(character: string): number {

@@ -83,7 +83,7 @@ describe('commands', () => {
   test('are parsed back to the same words', () => {
     fc.assert(
       fc.property(fc.array(text, { minLength: 1, maxLength: 5 }), words => {
-        expect(new ReplyParser().push(encodeCommand(words))).toEqual([words]);
+        expect(new ReplyParser().push(Buffer.from(encodeCommand(words)))).toEqual([words]);
       }),
     );
   });
