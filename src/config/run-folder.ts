@@ -18,7 +18,7 @@ import { loadRunFile, type RunFile, type RunFileOptions } from './run-file.ts';
 
 /** A built-in system may have the name of a folder, and comes first. */
 export function isRunFolder(target: string): boolean {
-  return !listSystems().some(({ name }) => name === target) && existsSync(target) && statSync(target).isDirectory();
+  return existsSync(target) && statSync(target).isDirectory() && !listSystems().some(({ name }) => name === target);
 }
 
 /** Throws `NO_CONFIGURATION`, or what is wrong with one of the files. */

@@ -14,7 +14,7 @@ export function watchLeadership(leadership: Leadership): (event: HistoryEvent) =
     else if ('process' in event) {
       const asked = pending.get(event.process);
       if (asked === undefined) return;
-      pending.delete(event.process);
+      if (event.type === 'info') pending.delete(event.process);
       const { node, f, key, index } = asked.invocation;
       const calmPeriod = faults.begin === asked.ended ? asked.ended : null;
       const { type: outcome, errorCode } = event;

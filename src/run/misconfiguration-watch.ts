@@ -25,7 +25,7 @@ export class MisconfigurationWatch {
     else if (event.type === 'invoke') this.nodes.set(event.process, event.node);
     else if (this.hasBegun && 'process' in event) {
       const node = this.nodes.get(event.process) ?? 'the store';
-      this.nodes.delete(event.process);
+      if (event.type === 'info') this.nodes.delete(event.process);
       if (event.type === 'ok' || event.errorCode === 'wrong-node') this.rejections.delete(node);
       const found = misconfigurationOf(event);
       if (found?.errorCode === 'login-rejected' && this.hadFault) this.rejections.set(node, found);

@@ -5,7 +5,7 @@
  * A node defers a read if its last response to it is `wrong-node` and that of one other node is a success. Each key may
  * have its own leader. Where nodes served reads side by side outside a fault, none may defer: one that now does has not rejoined.
  */
-import type { NodeName } from '../../base/names.ts';
+import type { Key, NodeName } from '../../base/names.ts';
 import type { OperationErrorCode } from '../../history/error-code.ts';
 import type { Outcome } from '../../history/event.ts';
 import { type Subject, subjectName } from './standings.ts';
@@ -21,32 +21,39 @@ export interface Response extends Subject {
 
 type Node = Response['node'];
 
+/** Who has served the keys of one function in this calm period. */
+interface Service {
+  /** By node: the keys that it has served since it last failed. */
+  readonly served: Map<Node, Set<Key | null>>;
+  readonly lastServer: Map<Key | null, Node>;
+}
+
 export class Leadership {
   private readonly sharedFunctions = new Set<string>();
-  /** By function and node: the subjects that the node has served in this calm period, since it last failed. */
-  private readonly served = new Map<string, Set<string>>();
-  private readonly lastServer = new Map<string, Node>();
+  private readonly services = new Map<string, Service>();
   private readonly finals = new Map<string, Map<Node, Response>>();
   private calmPeriod = 0;
 
   /** Takes operations in the order of their completion. */
   see(response: Response): void {
-    const { node, f, outcome, calmPeriod, isFinal } = response;
+    const { node, f, key, outcome, calmPeriod, isFinal } = response;
     if (this.sharedFunctions.has(f)) return;
-    const subject = subjectName(response);
-    if (isFinal) this.finals.set(subject, (this.finals.get(subject) ?? new Map<Node, Response>()).set(node, response));
+    if (isFinal) {
+      const subject = subjectName(response);
+      this.finals.set(subject, (this.finals.get(subject) ?? new Map<Node, Response>()).set(node, response));
+    }
     if (calmPeriod === null) return;
     if (calmPeriod !== this.calmPeriod) {
       this.calmPeriod = calmPeriod;
-      this.served.clear();
-      this.lastServer.clear();
+      this.services.clear();
     }
-    const streak = `${f} ${node}`;
-    if (outcome !== 'ok') return void this.served.delete(streak);
-    const served = this.served.get(streak) ?? new Set<string>();
-    if (served.has(subject) && this.lastServer.get(subject) !== node) this.sharedFunctions.add(f);
-    this.served.set(streak, served.add(subject));
-    this.lastServer.set(subject, node);
+    const service: Service = this.services.get(f) ?? { served: new Map(), lastServer: new Map() };
+    this.services.set(f, service);
+    if (outcome !== 'ok') return void service.served.delete(node);
+    const served = service.served.get(node) ?? new Set<Key | null>();
+    if (served.has(key) && service.lastServer.get(key) !== node) this.sharedFunctions.add(f);
+    service.served.set(node, served.add(key));
+    service.lastServer.set(key, node);
   }
 
   defers(node: Node, read: Subject): boolean {

@@ -7,12 +7,8 @@ import { monthNames } from '../format.ts';
 const halfDayMs = 43_200_000;
 export const dayMs = 2 * halfDayMs;
 
-const calendar = new Intl.DateTimeFormat('en-US', {
-  timeZone: 'UTC',
-  year: 'numeric',
-  month: '2-digit',
-  day: '2-digit',
-});
+/** Created on first use, because that loads the locale's tables. */
+let calendar: Intl.DateTimeFormat | undefined;
 
 /** `2026-11-20` for a run that began at 03:00 on the 21st; null if the text is not a time. */
 export function nightOf(startedAt: string | null): string | null {
@@ -30,6 +26,7 @@ export function nextDay(date: string): string {
 }
 
 function dateOf(time: number): string {
+  calendar ??= new Intl.DateTimeFormat('en-US', { timeZone: 'UTC', year: 'numeric', month: '2-digit', day: '2-digit' });
   const parts = Object.fromEntries(calendar.formatToParts(time).map(({ type, value }) => [type, value]));
   return `${parts['year']}-${parts['month']}-${parts['day']}`;
 }

@@ -76,7 +76,8 @@ export class Activity {
 
   private complete({ process, type, value }: CompletionEvent): void {
     const invocation = this.pending.get(process);
-    this.pending.delete(process);
+    // Otherwise its next invocation replaces the entry, which is cheaper.
+    if (type === 'info') this.pending.delete(process);
     if (invocation === undefined || invocation.node === null) return;
     this.backlog?.see(invocation, { type, value });
     if (type === 'info') this.earlier.seeLate(invocation);

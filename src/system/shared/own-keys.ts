@@ -53,9 +53,17 @@ export class OwnKeys {
         if (key === null) return await client.invoke(invocation, context);
         const failure = this.needsCheck && !ledger.keys.has(key) && (await this.check(client, key, context));
         if (failure) return failure;
-        const send = async (): Promise<Completion> => await client.invoke(invocation, context);
-        const mayWrite = this.recordsReads || !isHttpRead(f);
-        return await (mayWrite ? this.recorded(key, ledger, send) : send());
+        if (!this.recordsReads && isHttpRead(f)) return await client.invoke(invocation, context);
+        this.beginWrite(key, ledger);
+        let completion: Completion;
+        try {
+          completion = await client.invoke(invocation, context);
+        } catch (error) {
+          this.endWrite(key, ledger, completionOfError(error));
+          throw error;
+        }
+        this.endWrite(key, ledger, completion);
+        return completion;
       },
       ...(client.transcript && { transcript: client.transcript.bind(client) }),
       [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
@@ -83,13 +91,13 @@ export class OwnKeys {
     return { type: 'fail', error };
   }
 
-  private async recorded(key: Key, ledger: KeyLedger, send: () => Promise<Completion>): Promise<Completion> {
+  private beginWrite(key: Key, ledger: KeyLedger): void {
     if (!ledger.keys.has(key) || ledger.rejectedKeys.has(key)) ledger.write({ type: 'key', key });
     this.countWrites(key, 1);
-    const sent = send();
-    const { type } = await sent.catch(completionOfError);
+  }
+
+  private endWrite(key: Key, ledger: KeyLedger, { type }: Completion): void {
     if (type === 'fail' && this.countWrites(key, -1) === 0) ledger.tryWrite({ type: 'rejected', key });
-    return await sent;
   }
 
   private countWrites(key: Key, change: number): number {
