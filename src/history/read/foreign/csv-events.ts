@@ -4,28 +4,31 @@
  */
 import { type ColumnsBuilder, Row } from '../../columns/builder.ts';
 import { absent } from '../../columns/columns.ts';
+import { isTuple } from './independent.ts';
 
 const names = ['index', 'time', 'process', 'type', 'f', 'key', 'value', 'node', 'error'] as const;
 type Name = (typeof names)[number];
 
-const natural = /^(?:0|[1-9]\d{0,14})$/;
 const mostProcess = 999_999_999;
+const mostDigits = 15;
 const mostCached = 4_096;
+const longestCached = 64;
+const zero = 48;
 
 export class CsvEvents {
   readonly row = new Row();
   isIndexed = false;
   isTimed = false;
   private readonly header: readonly string[];
-  /** The position of each column. That of a missing one is beyond the last. */
+  /** The position of each column, or `absent`. */
   private readonly at: Readonly<Record<Name, number>>;
   private readonly columns: ColumnsBuilder;
   private readonly valueOf: (cell: string) => unknown;
-  private readonly ids: Readonly<Record<'f' | 'key' | 'node', Map<string, number>>> = {
-    f: new Map(),
-    key: new Map(),
-    node: new Map(),
-  };
+  private readonly functions: CellIds;
+  private readonly keys: CellIds;
+  private readonly values: CellIds;
+  private readonly nodes: CellIds;
+  private readonly errors: CellIds;
 
   static canRead(header: readonly string[]): boolean {
     return header.includes('value') && header.every(name => names.some(own => own === name));
@@ -36,60 +39,129 @@ export class CsvEvents {
     this.header = header;
     this.columns = columns;
     this.valueOf = valueOf;
-    const positions = names.map(name => [name, header.includes(name) ? header.indexOf(name) : header.length]);
-    this.at = Object.fromEntries(positions) as Record<Name, number>;
+    this.at = Object.fromEntries(names.map(name => [name, header.indexOf(name)])) as Record<Name, number>;
+    this.functions = new CellIds(cell => (isWord(cell) ? columns.functions.id(cell, true) : absent));
+    this.nodes = new CellIds(cell => (isWord(cell) ? columns.nodes.id(cell, true) : absent));
+    this.errors = new CellIds(cell => (isSentence(cell) ? columns.errors.id(cell, true) : absent));
+    this.values = new CellIds(cell => columns.values.id(valueOf(cell), true));
+    this.keys = new CellIds(cell => {
+      const isPlain = isWord(cell) || numberIn(cell) >= 0 || /^"[^"\\\p{Control}]+"$/u.test(cell);
+      return isPlain ? columns.keys.id(valueOf(cell) as string | number, true) : absent;
+    });
   }
 
   /** Fills `row`, or returns false. */
   read(cells: readonly string[]): boolean {
     const { row, at } = this;
-    const type = cells[at.type];
-    if (type !== 'invoke' && type !== 'ok' && type !== 'fail' && type !== 'info') return false;
-    if (cells.length !== this.header.length || cells[at.error]) return false;
+    const type = typeIn(cellAt(cells, at.type));
+    if (type === null || cells.length !== this.header.length) return false;
     row.type = type;
-    row.process = numberIn(cells[at.process]);
-    this.isIndexed = Boolean(cells[at.index]);
-    this.isTimed = Boolean(cells[at.time]);
-    row.index = this.isIndexed ? numberIn(cells[at.index]) : 0;
-    row.time = this.isTimed ? numberIn(cells[at.time]) : 0;
-    if (row.process < 0 || row.process > mostProcess || row.index < 0 || row.time < 0) return false;
-    const key = cells[at.key] ?? '';
-    const node = cells[at.node] ?? '';
-    const cell = cells[at.value] as string;
+    return this.readNumbers(cells) && this.readNames(cells) && this.readValue(cellAt(cells, at.value));
+  }
+
+  private readNumbers(cells: readonly string[]): boolean {
+    const { row, at } = this;
+    const index = cellAt(cells, at.index);
+    const time = cellAt(cells, at.time);
+    this.isIndexed = index !== '';
+    this.isTimed = time !== '';
+    row.process = numberIn(cellAt(cells, at.process));
+    row.index = this.isIndexed ? numberIn(index) : 0;
+    row.time = this.isTimed ? numberIn(time) : 0;
+    return row.process >= 0 && row.process <= mostProcess && row.index >= 0 && row.time >= 0;
+  }
+
+  private readNames(cells: readonly string[]): boolean {
+    const { row, at, columns } = this;
+    const key = cellAt(cells, at.key);
+    const node = cellAt(cells, at.node);
+    const error = cellAt(cells, at.error);
+    row.f = this.functions.idOf(cellAt(cells, at.f));
+    if (row.f === absent) return false;
+    row.key = key === '' ? this.missing(columns.keys) : this.keys.idOf(key);
+    if (key !== '' && row.key === absent) return false;
+    row.node = node === '' ? this.missing(columns.nodes) : this.nodes.idOf(node);
+    if (node !== '' && row.node === absent) return false;
+    row.error = error === '' || row.type === 'invoke' ? absent : this.errors.idOf(error);
+    return error === '' || row.error !== absent;
+  }
+
+  private readValue(cell: string): boolean {
+    const { row, columns } = this;
+    if (row.type === 'info') {
+      // It is no result, but must be well formed.
+      this.valueOf(cell);
+      row.value = absent;
+      return true;
+    }
     const number = numberIn(cell);
-    const value = number >= 0 ? number : this.valueOf(cell);
-    // Without a key, a list may be a pair of a key and a value.
-    if (key === '' && Array.isArray(value)) return false;
-    row.f = this.idOf('f', cells[at.f] ?? '');
-    row.key = key !== '' ? this.idOf('key', key) : this.missing(this.columns.keys);
-    row.node = node !== '' ? this.idOf('node', node) : this.missing(this.columns.nodes);
-    if (row.f === absent || (key !== '' && row.key === absent) || (node !== '' && row.node === absent)) return false;
-    row.value = type === 'info' ? absent : this.columns.values.id(value, true);
-    return true;
+    row.value = number >= 0 ? columns.values.id(number, true) : this.values.idOf(cell);
+    const lacksKey = row.type === 'invoke' && columns.keys.values[row.key] === null;
+    return !(lacksKey && mayShowKey(columns.values.values[row.value]));
   }
 
   /** What an invocation lacks is null. */
   private missing(table: ColumnsBuilder['keys' | 'nodes']): number {
     return this.row.type === 'invoke' ? table.id(null, true) : absent;
   }
+}
 
-  /** Returns `absent` unless the cell is a plain word, or a key that is a natural number. */
-  private idOf(name: 'f' | 'key' | 'node', cell: string): number {
-    const ids = this.ids[name];
-    const known = ids.get(cell);
+/** Remembers the ids of the cells that recur in a column. */
+class CellIds {
+  private readonly ids = new Map<string, number>();
+  private readonly find: (cell: string) => number;
+
+  constructor(find: (cell: string) => number) {
+    this.find = find;
+  }
+
+  idOf(cell: string): number {
+    if (cell.length > longestCached) return this.find(cell);
+    const known = this.ids.get(cell);
     if (known !== undefined) return known;
-    const { functions, keys, nodes } = this.columns;
-    let id: number = absent;
-    if (name === 'key' && natural.test(cell)) id = keys.id(Number(cell), true);
-    else if (/^[a-z_/][\w./:-]*$/i.test(cell) && !/^(?:null|nil|none|true|false|n\/?a|nan)$/i.test(cell))
-      id = { f: functions, key: keys, node: nodes }[name].id(cell, true);
-    if (ids.size === mostCached) ids.clear();
-    ids.set(cell, id);
+    const id = this.find(cell);
+    if (this.ids.size === mostCached) this.ids.clear();
+    this.ids.set(cell, id);
     return id;
   }
 }
 
-/** Returns -1 unless the cell is a natural number. */
-function numberIn(cell = ''): number {
-  return natural.test(cell) ? Number(cell) : -1;
+function cellAt(cells: readonly string[], at: number): string {
+  return at === absent ? '' : (cells[at] ?? '');
+}
+
+/** Returns the constant, which later steps compare faster than a part of the file. */
+function typeIn(cell: string): Row['type'] | null {
+  if (cell === 'invoke') return 'invoke';
+  if (cell === 'ok') return 'ok';
+  if (cell === 'fail') return 'fail';
+  return cell === 'info' ? 'info' : null;
+}
+
+/** Returns -1 unless the cell is a natural number without leading zeros. */
+function numberIn(cell: string): number {
+  const { length } = cell;
+  if (length === 0 || length > mostDigits || (length > 1 && cell.charCodeAt(0) === zero)) return -1;
+  let number = 0;
+  for (let at = 0; at < length; at++) {
+    const digit = cell.charCodeAt(at) - zero;
+    if (digit < 0 || digit > 9) return -1;
+    number = number * 10 + digit;
+  }
+  return number;
+}
+
+const notText = /^(?:null|nil|none|true|false|n\/?a|nan)$/i;
+
+function isWord(cell: string): boolean {
+  return /^[a-z_/][\w./:-]*$/i.test(cell) && !notText.test(cell);
+}
+
+function isSentence(cell: string): boolean {
+  return /^[a-z]/i.test(cell) && cell === cell.trim() && !notText.test(cell);
+}
+
+/** Whether `evidenceOf` may take it for a pair of a key and a value, which contradicts the earlier lines. */
+function mayShowKey(value: unknown): boolean {
+  return isTuple(value) && typeof value[1] === 'object';
 }

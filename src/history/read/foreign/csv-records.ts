@@ -9,12 +9,14 @@ import { compiledFile } from '../../../base/package-files.ts';
 import { Malformed } from '../../malformed.ts';
 import type * as Parser from './csv-parser.ts';
 
+const [carriageReturn, space, quote, tilde] = [13, 32, 34, 126];
+
 export class CsvRecords {
   /** The line on which the last record ends. */
   line = 0;
   private readonly text: string;
   private readonly delimiter: string;
-  private readonly cell: RegExp;
+  private readonly delimiterCode: number;
   private at = 0;
   private rest: Iterator<Parser.Row, undefined> | null = null;
   private linesBeforeRest = 0;
@@ -25,7 +27,7 @@ export class CsvRecords {
   ) {
     this.text = text;
     this.delimiter = delimiter;
-    this.cell = new RegExp(`(?:"([^"]*(?:""[^"]*)*)"|([^"${delimiter}]*))([${delimiter}]|$)`, 'y');
+    this.delimiterCode = delimiter.charCodeAt(0);
     for (; this.line < skippedLines; this.line++) this.at = this.endOfLine() + 1;
   }
 
@@ -34,7 +36,7 @@ export class CsvRecords {
     const { text } = this;
     while (this.rest === null && this.at < text.length) {
       const end = this.endOfLine();
-      const cells = this.cellsOf(text.slice(this.at, text.startsWith('\r\n', end - 1) ? end - 1 : end));
+      const cells = this.cellsOf(end < text.length && text.charCodeAt(end - 1) === carriageReturn ? end - 1 : end);
       if (cells === null) {
         this.linesBeforeRest = this.line;
         this.rest = this.parseRest().values();
@@ -55,18 +57,54 @@ export class CsvRecords {
     return end < 0 ? this.text.length : end;
   }
 
-  /** Null if the line is left to the library. */
-  private cellsOf(line: string): readonly string[] | null {
-    if (!/["\s]/.test(line)) return line.split(this.delimiter);
-    if (line.includes('\r')) return null;
+  /** The cells of the next line, which ends here. Null if it is left to the library. */
+  private cellsOf(end: number): readonly string[] | null {
+    const { text, delimiterCode } = this;
     const cells: string[] = [];
-    this.cell.lastIndex = 0;
-    for (;;) {
-      const found = this.cell.exec(line);
-      if (found === null) return null;
-      cells.push(found[1]?.replaceAll('""', '"') ?? (found[2] as string).trim());
-      if (found[3] === '') return cells;
+    for (let begin = this.at; begin <= end; ) {
+      const isQuoted = begin < end && text.charCodeAt(begin) === quote;
+      const after = isQuoted ? this.addQuoted(cells, begin, end) : this.addPlain(cells, begin, end);
+      if (after < 0 || (after < end && text.charCodeAt(after) !== delimiterCode)) return null;
+      begin = after + 1;
     }
+    return cells;
+  }
+
+  /** Returns where the cell ends, or -1. */
+  private addPlain(cells: string[], begin: number, end: number): number {
+    const { text, delimiterCode } = this;
+    let mayHaveSpace = false;
+    let at = begin;
+    for (; at < end; at++) {
+      const code = text.charCodeAt(at);
+      if (code === delimiterCode) break;
+      if (code === quote || code === carriageReturn) return -1;
+      if (code <= space || code > tilde) mayHaveSpace = true;
+    }
+    const cell = text.slice(begin, at);
+    cells.push(mayHaveSpace ? cell.trim() : cell);
+    return at;
+  }
+
+  /** Returns the offset after the closing quote, or -1. */
+  private addQuoted(cells: string[], begin: number, end: number): number {
+    const { text } = this;
+    let cell = '';
+    let from = begin + 1;
+    for (let at = from; at < end; at++) {
+      const code = text.charCodeAt(at);
+      if (code === carriageReturn) return -1;
+      if (code !== quote) continue;
+      cell += text.slice(from, at);
+      at++;
+      if (at === end || text.charCodeAt(at) !== quote) {
+        cells.push(cell);
+        return at;
+      }
+      // Of two quotes, the second one is text.
+      from = at;
+    }
+    return -1;
   }
 
   private parseRest(): readonly Parser.Row[] {

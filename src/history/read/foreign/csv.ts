@@ -71,7 +71,13 @@ export class CsvRows implements OperationSource {
     const leastCells = names.findLastIndex(Boolean) + 1;
     for (let record = table.next(); record !== null; record = table.next()) {
       this.line = table.line;
-      if (records.isDirect && events?.read(record) && operations.takeRow(events.row, events, this.line)) continue;
+      if (
+        records.isDirect &&
+        operations.takesRows &&
+        events?.read(record) &&
+        operations.takeRow(events.row, events, this.line)
+      )
+        continue;
       // Joined files repeat the header.
       if (isSameRow(names, record)) continue;
       if (record.length < leastCells || record.slice(names.length).some(Boolean)) {
@@ -104,6 +110,7 @@ export class CsvRows implements OperationSource {
   }
 
   private valueOf(cell: string, { name, isRead }: Column): unknown {
+    if (/^(?:["[{(]|#\{)/.test(cell)) return isRead ? this.structureOf(cell) : cell;
     if (/^(?:0|[1-9]\d{0,14})$/.test(cell)) return Number(cell);
     if (/^(?:|null|NULL|nil|None)$/.test(cell)) return null;
     if (/^(?:true|false)$/i.test(cell)) return cell.toLowerCase() === 'true';
@@ -114,7 +121,10 @@ export class CsvRows implements OperationSource {
       const hint = 'export numbers unformatted, leave missing values empty, and write text and lists as JSON';
       throw new Malformed(`the cell ${cell} has several possible meanings`, { key: name, hint, isAmbiguous: true });
     }
-    if (!/^(?:["[{(]|#\{)/.test(cell)) return cell;
+    return cell;
+  }
+
+  private structureOf(cell: string): unknown {
     try {
       return parseJson(cell);
     } catch {

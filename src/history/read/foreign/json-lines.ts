@@ -34,9 +34,9 @@ export class JsonLines implements OperationSource {
 
   next(): RawOperation | null {
     const { lines } = this;
-    const { fields, records } = this.reader;
+    const { fields, records, operations } = this.reader;
     do {
-      if (records.isDirect && fields.isStandard) this.takeRows();
+      if (records.isDirect && operations.takesRows && fields.isStandard) this.takeRows();
       if (!lines.next()) return null;
       // `Lines` reports an empty file.
     } while (lines.text.trim() === '' && (lines.number > 1 || !lines.isUnterminated));

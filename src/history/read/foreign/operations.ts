@@ -52,6 +52,7 @@ export class ForeignOperations {
   /** Whether every index so far is 0, which Go and Rust write for a field that was never set. */
   private isIndexZero = true;
   private readonly lineNumbers = new LineNumbers();
+  private readonly functionsWithZero = new Set<number>();
   private lines = 0;
   private nemesisLines = 0;
   private latest = 0;
@@ -72,6 +73,11 @@ export class ForeignOperations {
     return this.assembly.columns;
   }
 
+  /** False while values are, or may be, pairs of a key and a value. No row should be read then, as that adds to the tables. */
+  get takesRows(): boolean {
+    return this.isIndependent === false;
+  }
+
   /**
    * Adds an operation that was read into a row. Returns false, and changes nothing, when `take` must be used instead.
    */
@@ -80,8 +86,9 @@ export class ForeignOperations {
     { isIndexed, isTimed }: { readonly isIndexed: boolean; readonly isTimed: boolean },
     line: number,
   ): boolean {
-    if (this.isIndependent !== false || isIndexed !== this.isIndexed || isTimed !== this.isTimed) return false;
+    if (!this.takesRows || isIndexed !== this.isIndexed || isTimed !== this.isTimed) return false;
     if (isIndexed && this.isIndexZero) return false;
+    if (this.isFirstZero(row)) return false;
     if (!isIndexed) row.index = this.lines;
     row.time = isTimed ? this.inOrder(row.time, row.index) : this.lines;
     this.lines++;
@@ -153,6 +160,13 @@ export class ForeignOperations {
       notes,
       ...(suspectedFields.length > 0 && { suspectedFields }),
     };
+  }
+
+  /** `Outcomes` must learn whether 0 is written, and sees no rows. */
+  private isFirstZero({ type, f, value }: Row): boolean {
+    if (type !== 'invoke' || this.columns.values.values[value] !== 0 || this.functionsWithZero.has(f)) return false;
+    this.functionsWithZero.add(f);
+    return true;
   }
 
   private get isOrdered(): boolean {

@@ -17,7 +17,7 @@ import { maximumProcess } from '../../record/members.ts';
 import type { Lines } from './lines.ts';
 import { Spellings, unknown } from './spellings.ts';
 
-const [newline, blank, quote, comma, zero, nine] = [10, 32, 34, 44, 48, 57];
+const [newline, carriageReturn, blank, quote, comma, zero, nine] = [10, 13, 32, 34, 44, 48, 57];
 const [openList, backslash, closeList, openMap, closeMap] = [91, 92, 93, 123, 125];
 /** After this many bytes without a string or a nested value, a list is assumed to end at the next bracket. */
 const longList = 64;
@@ -159,8 +159,9 @@ export class FastLines {
 
   private isEnd(): boolean {
     const { bytes, at } = this;
-    this.at = at + 2;
-    return bytes[at] === closeMap && bytes[at + 1] === newline;
+    const last = bytes[at + 1] === carriageReturn ? at + 2 : at + 1;
+    this.at = last + 1;
+    return bytes[at] === closeMap && bytes[last] === newline;
   }
 
   /** Sets the missing members of an invocation to null, and drops the value of an `info`, which is not a result. */

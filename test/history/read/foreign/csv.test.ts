@@ -73,6 +73,14 @@ test('events are the same with and without the shortcut for our own column names
     '"[1,2]"',
     '"[1,null]"',
     '{:a 1}',
+    '0',
+    '"""7"""',
+    '""" a,é"""',
+    '""""""',
+    '"""a\\n"""',
+    '"[1,[2,3]]"',
+    '"[1,2,3]"',
+    '"[1,[[""r"",1,null]]]"',
   );
   const operation = fc.record({
     process: fc.constantFrom('0', '1', '1', 'a'),
@@ -82,7 +90,7 @@ test('events are the same with and without the shortcut for our own column names
     input: cell,
     output: fc.oneof(cell, fc.constant('false')),
     type: fc.constantFrom('ok', 'ok', 'fail', 'info', 'OK'),
-    error: fc.constantFrom('', '', '', 'timeout'),
+    error: fc.oneof(fc.constantFrom('', '', 'timeout', 'not the leader', '"late "', 'N/A'), fc.constant(''), cell),
     repeats: fc.boolean(),
   });
   const optional = fc.subarray(['key', 'node', 'error', 'index', 'time']);
@@ -108,4 +116,18 @@ test('events are the same with and without the shortcut for our own column names
     expect(read({})).toEqual(read({ unused: 'read' }));
   });
   fc.assert(property, { numRuns: fuzzRuns(1_000) });
+});
+
+const formats = {
+  csv: (rows: unknown[][]) => ['process,type,f,value', ...rows.map(row => row.join(','))],
+  jsonl: (rows: unknown[][]) => rows.map(([process, type, f, value]) => JSON.stringify({ process, type, f, value })),
+};
+
+test.each(Object.entries(formats))('the shortcut for %s does not hide that 0 is written', (_, linesOf) => {
+  const rows = [1, 2, 3, 0, 4].flatMap(value => [
+    [0, 'invoke', 'write', value],
+    [0, 'ok', 'write', value],
+  ]);
+  const text = linesOf([...rows, [0, 'invoke', 'read', null], [0, 'not-found', 'read', 0]]).join('\n');
+  expect(readText(text, { header: 'optional' }).header.imported?.doubts).toMatchObject([{ code: 'outcome' }]);
 });

@@ -114,7 +114,7 @@ describe('the fast reader', () => {
       second.replace('}', ',"node":null}'),
       second.replace('}', ', }'),
       `${second} `,
-      `${second}\r`,
+      `${second}\r\r`,
       ` ${second}`,
       closing.replace('999', '1'),
     ];
