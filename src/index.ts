@@ -154,7 +154,8 @@ export type { FaultWindow, History, Operations } from './history/history.ts';
 
 /**
  * Write a client, and a system for it. The outcome matters most: throw a `DefiniteError` only when the operation certainly
- * did not happen. Any other error means that nobody knows.
+ * did not happen. Any other error means that nobody knows. For a store that ordeal starts in Docker, write a `Store`: see
+ * `examples/ordeal-beanstalkd`.
  *
  *     import { DefiniteError, externalSystem } from 'ordeal';
  *
@@ -180,6 +181,7 @@ export type { OperationErrorCode } from './history/error-code.ts';
 export type { Completion, Invocation } from './history/event.ts';
 export type { Cluster } from './runtime/cluster.ts';
 export { type ExternalSystem, externalSystem } from './system/external/external.ts';
+export type { ClientProtocol, Store } from './system/store.ts';
 export type { OpenOptions, OpenSystem, System } from './system/system.ts';
 
 /**
@@ -215,6 +217,22 @@ export type { OpenOptions, OpenSystem, System } from './system/system.ts';
  */
 
 export type { Fault, FaultContext, FaultKind } from './fault/fault.ts';
+export { nodeFault } from './fault/node-fault.ts';
+
+/**
+ * Write a reporter, for `--reporter ./failures.js`.
+ *
+ *     import type { Reporter } from 'ordeal';
+ *
+ *     export const failures: Reporter = {
+ *       name: 'failures',
+ *       report({ runs }, { write }) {
+ *         write(runs.map(({ name, asExpected, title }) => (asExpected ? '' : `${name}: ${title}\n`)).join(''));
+ *       },
+ *     };
+ */
+
+export type { InvocationResult, Reporter } from './report/reporter.ts';
 
 // The names that the types above are made of.
 export { type ExitCode, exitCode } from './base/errors.ts';

@@ -17,7 +17,7 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
   history: { mayImport: ['base'], why: 'a history can be read with nothing else loaded' },
   model: { mayImport: ['base', 'history'], why: 'a model is pure: checkers call it millions of times' },
   generator: {
-    mayImport: ['base', 'history', 'model'],
+    mayImport: ['base', 'history', 'model', 'checker'],
     why: 'a generator is pure: only the plan decides what it asks',
   },
   checker: {

@@ -4,14 +4,15 @@
  * Cold keys and idle time are expensive, so they are rationed by the planned time of the episodes so far.
  */
 import { type DataAndLoad, type LoadPattern, loadPatterns } from '../base/data-kinds.ts';
+import { ofType } from '../base/imports.ts';
 import { Random } from '../base/random.ts';
 import type { RunRequest } from '../config/request.ts';
-import type { KeyAccess } from '../generator/key-access.ts';
+import { faultKind } from '../fault/kinds/catalogue.ts';
+import type { Workload } from '../generator/workload.ts';
 import { mixOf, plansOfMix } from '../run/mix/mix-plan.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
 import { isShared } from '../system/shared/access.ts';
-import type { BuiltInWorkload } from '../workloads/built-in.ts';
-import { workloads } from '../workloads/catalogue.ts';
+import { workloadByName } from '../workloads/catalogue.ts';
 
 interface Subject {
   readonly base: PlannedRun;
@@ -30,6 +31,7 @@ const coldEveryMs = 120_000;
 const [firstIdleMs, idleEveryMs] = [120_000, 1_200_000];
 
 export class DataAndLoadSampler {
+  private readonly base: PlannedRun;
   private readonly limits: Limits;
   private readonly usualRate: number;
   private plannedMs = 0;
@@ -37,6 +39,7 @@ export class DataAndLoadSampler {
   private idleAtMs = firstIdleMs;
 
   constructor(subject: Subject) {
+    this.base = subject.base;
     this.limits = limitsOf(subject);
     this.usualRate = subject.base.plan.rate;
   }
@@ -46,8 +49,9 @@ export class DataAndLoadSampler {
     const { dataKinds, coldKeys, idleMs } = this.limits;
     const random = Random.fromSeed(episode.seed).fork('data and load');
     const plans = plansOfMix(episode);
-    const keyed = plans.filter(plan => accessOf(plan) && plan.valueBytes === undefined);
-    const takers = dataKinds.length > 0 ? keyed.filter(plan => accessOf(plan)?.takesSamples) : [];
+    const workloadOf = (plan: Plan): Workload => workloadByName(plan.workload, this.base.ownWorkloads);
+    const keyed = plans.filter(plan => workloadOf(plan).keyAccess && plan.valueBytes === undefined);
+    const takers = dataKinds.length > 0 ? keyed.filter(plan => workloadOf(plan).keyAccess?.takesSamples) : [];
     const sampled = takers.length > 0 ? random.pick(takers) : undefined;
     const filled = coldKeys > 0 && keyed.length > 0 && this.takesColdKeys(episode) ? keyed[0] : undefined;
     const isIdle = idleMs > 0 && this.takesIdleTime();
@@ -56,7 +60,7 @@ export class DataAndLoadSampler {
       this.plannedMs >= evenMs && this.limits.load.includes('slow-readers') && random.chance(slowStreamShare);
     this.plannedMs += episode.timeLimitMs;
     const loadOf = (plan: Plan): readonly LoadPattern[] => {
-      if (slowsStreams && !patterns.includes('silence') && workloadOf(plan)?.hasStreams) return ['slow-readers'];
+      if (slowsStreams && !patterns.includes('silence') && workloadOf(plan).hasStreams) return ['slow-readers'];
       // Some bugs need size and load together.
       if (filled) return this.limits.load.filter(each => each === 'bursts' && plan === filled);
       // One workload is enough to saturate the store, but silence takes all of them.
@@ -65,7 +69,7 @@ export class DataAndLoadSampler {
     };
     // At the low rate of a mix, slow readers would hardly open a stream or poll it between two pauses.
     const needsRate = (plan: Plan): boolean =>
-      plan.rate > 0 && workloadOf(plan)?.hasStreams === true && loadOf(plan).includes('slow-readers');
+      plan.rate > 0 && workloadOf(plan).hasStreams === true && loadOf(plan).includes('slow-readers');
     return mixOf(
       plans.map(plan => ({
         ...plan,
@@ -80,7 +84,8 @@ export class DataAndLoadSampler {
 
   /** Maintenance lasts long enough to race with writes only on a large table, so such an episode may have its turn early. */
   private takesColdKeys({ schedule }: Plan): boolean {
-    const isMaintained = this.plannedMs >= evenMs && schedule.some(({ kind }) => kind === 'maintenance');
+    const isMaintained =
+      this.plannedMs >= evenMs && schedule.some(({ kind }) => faultKind(kind, this.base.faults).holds === 'tasks');
     if (this.plannedMs + (isMaintained ? coldEveryMs : 0) < this.coldAtMs) return false;
     this.coldAtMs = Math.max(this.coldAtMs, this.plannedMs) + coldEveryMs;
     return true;
@@ -106,11 +111,12 @@ export function withoutDataAndLoad({
 
 type Limits = Required<Omit<DataAndLoad, 'maxValueBytes'>>;
 
-function limitsOf({ base: { plan, system }, request }: Subject): Limits {
+function limitsOf({ base, request }: Subject): Limits {
+  const { plan, system } = base;
   // Other users of a shared store would feel the size and the load.
   const isOwn = !isShared(system);
   const dataKinds = plan.dataKinds ?? (isOwn ? (system.dataKinds ?? []) : []);
-  const isRealStore = isOwn && (dataKinds.length > 0 || (!plan.dataKinds && hasBuiltInClient(plan)));
+  const isRealStore = isOwn && (dataKinds.length > 0 || (!plan.dataKinds && carriesAnyValue(base)));
   // Thresholds are chosen for an even load.
   const patterns = isOwn && !plan.thresholds?.length ? loadPatterns : [];
   const exceedsRate = (pattern: LoadPattern): boolean =>
@@ -123,14 +129,8 @@ function limitsOf({ base: { plan, system }, request }: Subject): Limits {
   };
 }
 
-function hasBuiltInClient({ system }: Plan): boolean {
-  return 'described' in system ? system.described.client.type === 'built-in' : 'settings' in system;
-}
-
-function accessOf(plan: Plan): KeyAccess | undefined {
-  return workloadOf(plan)?.keyAccess;
-}
-
-function workloadOf({ workload }: Plan): BuiltInWorkload | undefined {
-  return workloads.find(({ name }) => name === workload);
+/** Other clients may accept only numbers. A custom store or protocol must declare kinds of data. */
+export function carriesAnyValue({ plan, system, parts }: PlannedRun): boolean {
+  if (ofType('client', parts).length > 0) return Boolean(system.dataKinds?.length);
+  return 'described' in plan.system ? plan.system.described.client.type === 'built-in' : 'settings' in plan.system;
 }

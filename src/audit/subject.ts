@@ -4,6 +4,7 @@
 import { type Claims, strongClaims, type Tuning } from '../base/claims.ts';
 import { conflict } from '../base/errors.ts';
 import { withoutUndefined } from '../base/json-object.ts';
+import { withExtensions } from '../config/extensions/with-extensions.ts';
 import { chooseSystem } from '../config/plan/choose-system.ts';
 import { acceptsLevel } from '../config/plan/mix.ts';
 import { planRun } from '../config/plan/plan-run.ts';
@@ -30,7 +31,8 @@ export interface Subject {
   readonly slower: number;
 }
 
-export async function subjectOf(name: string, request: RunRequest): Promise<Subject> {
+export async function subjectOf(name: string, asked: RunRequest): Promise<Subject> {
+  const request = withWorkloadAsPart(await withExtensions(asked));
   if (request.attach !== undefined)
     throw conflict(
       'an audit destroys data, so it cannot attach to a running project',
@@ -39,11 +41,10 @@ export async function subjectOf(name: string, request: RunRequest): Promise<Subj
   const { consistency, ...rest } = request;
   if (consistency !== undefined) consistencyOf(consistency, storePromises());
   const base = await planRun({ ...(request.workload === undefined ? rest : request), nemesis: [], alongside: [] });
-  const { system, workload, imports } = base.plan;
+  const { system, workload } = base.plan;
   if (workload === ownTestsWorkload)
     throw conflict('test templates cannot be audited', 'repeat them instead: ordeal run --runs 10');
-  const isOwn = imports?.some(({ type }) => type === 'system');
-  const description = isOwn ? null : descriptionOf(system);
+  const description = descriptionOf(system, base.parts);
   const settings = description?.settings.parse(('settings' in system && system.settings) || {}) ?? {};
   const tuning = Object.entries(request.tuning ?? description?.tuning ?? {}).filter(
     ([key]) => request.settings?.[key] === undefined,
@@ -55,10 +56,17 @@ export async function subjectOf(name: string, request: RunRequest): Promise<Subj
     base,
     claims: request.claims ?? description?.claims?.(settings) ?? strongClaims,
     tuning: Object.fromEntries(tuning),
-    slower: request.slower ?? (isOwn ? 1 : (chooseSystem(request).defaults.slower ?? 1)),
+    slower: request.slower ?? chooseSystem(request).defaults.slower ?? 1,
   };
   await checkTuning(subject);
   return subject;
+}
+
+/** Then every plan imports a custom workload, and any of them can have it alongside. */
+function withWorkloadAsPart(request: RunRequest): RunRequest {
+  const { workload, parts = [] } = request;
+  if (typeof workload !== 'object' || workload.module === undefined) return request;
+  return { ...request, parts: [...new Set([workload, ...parts])] };
 }
 
 /** A plan without faults. Options that the user chose for one workload carry over only where they make sense. */
@@ -69,7 +77,8 @@ export async function planFor(
 ): Promise<PlannedRun> {
   const { consistency, topology, claims: _claims, alongside: _alongside, ...rest } = request;
   const isChosen = request.workload !== undefined && name === base.plan.workload;
-  const hasLevel = consistency !== undefined && (isChosen || acceptsLevel(workloadByName(name), consistency));
+  const hasLevel =
+    consistency !== undefined && (isChosen || acceptsLevel(workloadByName(name, base.ownWorkloads), consistency));
   const planned = await planRun({
     ...rest,
     ...(!isChosen && { workload: name }),

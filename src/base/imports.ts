@@ -1,6 +1,6 @@
 /**
- * Objects of the user's own: a workload, a model, a checker, a system or a kind of fault that does not come with
- * ordeal.
+ * Objects of the user's own: a system, a client, a workload, a model, a checker, a kind of fault or a reporter that does not come
+ * with ordeal.
  *
  * A saved plan and a worker thread cannot hold such an object, only its name and the module that exports it.
  */
@@ -18,6 +18,8 @@ export interface Importable {
   readonly name: string;
   /** `import.meta.url` of the exporting module. Required to rerun saved plans and to check histories in a worker thread. */
   readonly module?: string;
+  /** The name by which its package was loaded. Set by ordeal. */
+  readonly package?: string;
 }
 
 /** An object of the user's own, as `plan.json` names it. */
@@ -26,13 +28,27 @@ export interface Import {
   readonly name: string;
   /** Relative to the working directory; null if the object has no `module`. */
   readonly module: string | null;
+  readonly package?: string;
 }
 
-/** The method by which an object of this type is known among the exports of a module. */
-const methods = { workload: 'main', model: 'step', checker: 'check', system: 'open', fault: 'prepare' } as const;
+/** The methods by which an object of each type is known among the exports of a module. One of them is enough. */
+const methods = {
+  system: ['open', 'pod'],
+  client: ['connect'],
+  workload: ['main'],
+  model: ['step'],
+  checker: ['check'],
+  fault: ['prepare'],
+  reporter: ['report'],
+} as const;
 
-export function importOf(type: Import['type'], { name, module }: Importable): Import {
-  return { type, name, module: module === undefined ? null : shownPath(fileURLToPath(module)) };
+export function importOf(type: Import['type'], { name, module, package: from }: Importable): Import {
+  const path = module === undefined ? null : shownPath(fileURLToPath(module));
+  return { type, name, module: path, ...(from !== undefined && { package: from }) };
+}
+
+export function isModulePath(name: string): boolean {
+  return /\.[cm]?[jt]s$/i.test(name);
 }
 
 /** Errors: `CANNOT_IMPORT`. */
@@ -48,13 +64,17 @@ export async function importObject({ type, name, module }: Import): Promise<Impo
 
 /** The object of this type in a module that exports only one. Errors: `CANNOT_IMPORT`. */
 export async function importOnly(type: Import['type'], module: string): Promise<Importable> {
-  const found = await exportsOf(type, module);
+  return onlyOne(type, module, await exportsOf(type, module));
+}
+
+/** `found` are the objects of this type that `source` exports. Errors: `CANNOT_IMPORT`. */
+export function onlyOne<T extends Importable>(type: Import['type'], source: string, found: readonly T[]): T {
   const [only] = found;
   if (only && found.length === 1) return only;
   const names = found.map(({ name }) => name).join(', ');
   throw failure(
-    only ? `${module} exports more than one ${type}: ${names}` : `${module} exports no ${type}`,
-    `a ${type} is an object with a name and a method ${methods[type]}(); give it a module of its own${
+    only ? `${source} exports more than one ${type}: ${names}` : `${source} exports no ${type}`,
+    `a ${type} is an object with a name and a method ${methods[type].join('() or ')}(); give it a module of its own${
       type === 'system' ? ' (a configuration is an object that is exported by default)' : ''
     }`,
   );
@@ -68,23 +88,46 @@ export async function importDefault(module: string): Promise<unknown> {
 
 /** Whether this is an object of the user's own, of whatever type. */
 export function isOwnObject(value: unknown): value is Importable {
-  return (Object.keys(methods) as Import['type'][]).some(type => isImportable(type, value));
+  return typeOf(value) !== undefined;
+}
+
+/** A store is a client too, and counts as a system. */
+export function typeOf(value: unknown): Import['type'] | undefined {
+  return (Object.keys(methods) as Import['type'][]).find(type => isImportable(type, value));
 }
 
 export function isImportable(type: Import['type'], value: unknown): value is Importable {
-  return (
-    isJsonObject(value) &&
-    typeof value[methods[type]] === 'function' &&
-    ('name' in value || oldFaultName(value) !== undefined)
-  );
+  if (!isJsonObject(value) || !('name' in value || oldFaultName(value) !== undefined)) return false;
+  // A client may have a method `prepare`, and anything may have one called `connect`.
+  const hasPorts = Array.isArray(value['ports']);
+  if ((type === 'fault' && hasPorts && 'connect' in value) || (type === 'client' && !hasPorts)) return false;
+  return methods[type].some(method => typeof value[method] === 'function');
+}
+
+/** `T` is the interface of that type. */
+// oxlint-disable-next-line typescript/no-unnecessary-type-parameters -- this layer does not know the interfaces
+export function ofType<T extends Importable>(type: Import['type'], objects: readonly Importable[] = []): readonly T[] {
+  return objects.filter((object): object is T => isImportable(type, object));
 }
 
 async function exportsOf(type: Import['type'], module: string): Promise<readonly Importable[]> {
+  return ofType(type, await importAll(module));
+}
+
+const importedUrls = new Set<string>();
+
+/** The objects of all types that a module exports. Errors: `CANNOT_IMPORT`. */
+export async function importAll(module: string): Promise<readonly Importable[]> {
   const url = pathToFileURL(resolve(module)).href;
-  const found = [...new Set(Object.values(await load(module, url)))].filter(value => isImportable(type, value));
+  const found = [...new Set(Object.values(await load(module, url)))].filter(isOwnObject);
   // Now it is known, whether or not the object says it.
   for (const object of found) if (object.module === undefined) Reflect.set(object, 'module', url);
   return found;
+}
+
+/** Whether this process has run the module already, so that importing it runs nothing. */
+export function isImported(module: string): boolean {
+  return importedUrls.has(pathToFileURL(resolve(module)).href);
 }
 
 let importsUnderWay = 0;
@@ -94,6 +137,7 @@ async function load(module: string, url: string): Promise<object> {
   try {
     installHooks(module);
     const exported = (await import(url)) as { readonly default?: unknown };
+    importedUrls.add(url);
     // An ES module that was compiled to CommonJS has its exports one level down.
     return isJsonObject(exported.default) && exported.default['__esModule'] === true ? exported.default : exported;
   } catch (error) {

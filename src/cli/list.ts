@@ -2,6 +2,7 @@
  * `ordeal list`: what there is to choose from, with a line each, and for a planted bug the command that reveals it.
  */
 import { Argument, Command } from 'commander';
+import { type Importable, ofType } from '../base/imports.ts';
 import { wrap } from '../base/text.ts';
 import { checkers } from '../check-catalogue/catalogue.ts';
 import { consistencies } from '../checker/consistency/levels.ts';
@@ -16,7 +17,9 @@ import { workloads } from '../workloads/catalogue.ts';
 import { models } from '../model/catalogue.ts';
 import { runnableWith } from '../run/carried-out.ts';
 import { listSystems } from '../system/catalogue.ts';
+import { type ClientProtocol, completeProtocol } from '../system/store.ts';
 import { toyBugs } from '../system/toy/bugs.ts';
+import { customParts } from './custom-parts.ts';
 import { reporters } from './run/reporters.ts';
 import { textWidth } from './screen.ts';
 
@@ -25,22 +28,22 @@ interface Entry {
   readonly summary?: string;
 }
 
-const topics: Readonly<Record<string, () => readonly Entry[]>> = {
-  systems: () =>
-    listSystems().map(({ name, summary, expected, rights, settings }) => {
+const topics: Readonly<Record<string, (own: readonly Importable[]) => readonly Entry[]>> = {
+  systems: own =>
+    listSystems(own).map(({ name, summary, expected, rights, settings }) => {
       const lines = expected ? [`keeps:  ${expected.keeps}`, `breaks: ${expected.breaks}`] : [];
       const needs = rights.length > 0 ? [`needs:  extra container privileges: ${rights.join(', ')}`] : [];
       return { name, summary: [summary, ...lines, ...needs, ...settings].join('\n') };
     }),
-  clients: () =>
-    protocols.map(protocol => {
+  clients: own =>
+    [...protocols, ...ofType<ClientProtocol>('client', own).map(completeProtocol)].map(protocol => {
       const { name, summary, settings } = protocol;
-      const runs = runnableWith(protocol.workloads(settings.parse({}))).join(', ');
+      const runs = runnableWith(protocol.workloads(settings.parse({})), ofType('workload', own)).join(', ');
       return { name, summary: [`${summary} (${runs})`, ...settingLines(settings)].join('\n') };
     }),
-  workloads: () => workloads,
+  workloads: own => [...workloads, ...ofType('workload', own)],
   nemeses: listNemeses,
-  faults: () => faultKinds,
+  faults: own => [...faultKinds, ...ofType('fault', own)],
   consistencies: () => [
     ...consistencies,
     ...storePromises().map(({ name, levels }) => ({
@@ -48,14 +51,17 @@ const topics: Readonly<Record<string, () => readonly Entry[]>> = {
       summary: `what this store guarantees with this setting: ${levels.join(' or ')}`,
     })),
   ],
-  checkers: () => checkers,
+  checkers: own => [...checkers, ...ofType('checker', own)],
   thresholds: () =>
     Array.from(metricsOf(), ([name, { metric }]) => ({
       name,
       summary: `${metric.summary} (${metric.unit === 'share' ? `${name} > 0.9` : `${name} < 10s`})`,
     })),
-  reporters: () => Object.entries(reporters).map(([name, { summary }]) => ({ name, summary })),
-  models: () => models,
+  reporters: own => [
+    ...reporters,
+    ...ofType('reporter', own).map(each => ({ ...each, name: each.package ?? each.name })),
+  ],
+  models: own => [...models, ...ofType('model', own)],
   findings: () => violations.map(({ name, title, summary }) => ({ name, summary: `${title}: ${summary}` })),
   bugs: () =>
     toyBugs.map(({ name, summary, violation, shows, workload, nemesis, needs }) => ({
@@ -65,11 +71,15 @@ const topics: Readonly<Record<string, () => readonly Entry[]>> = {
 };
 
 export const subcommand = new Command('list')
-  .description('Lists the built-in systems, workloads, faults and other components.')
+  .description('Lists the systems, workloads, faults and other components.')
   .addArgument(new Argument('[topic]', 'what to list').choices(Object.keys(topics)))
-  .action((topic: string | undefined, _options: object, command: Command) => {
+  .argument(
+    '[source]',
+    'a package, module or configuration whose custom parts are listed too (default: the configuration in this folder)',
+  )
+  .action(async (topic: string | undefined, source: string | undefined, _options: object, command: Command) => {
     if (topic === undefined) return command.outputHelp();
-    process.stdout.write(listing(topics[topic]?.() ?? []));
+    process.stdout.write(listing(topics[topic]?.(await customParts(source)) ?? []));
   });
 
 function listing(entries: readonly Entry[]): string {

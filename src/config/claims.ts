@@ -56,10 +56,10 @@ export function faultNames(own: readonly FaultKind[]): readonly string[] {
 /** Names are checked at planning time, when custom faults and workloads are loaded. */
 export function checkClaims(
   { except }: Claims,
-  own: { readonly faults: readonly FaultKind[]; readonly workload: string },
+  own: { readonly faults: readonly FaultKind[]; readonly workloads: readonly { readonly name: string }[] },
 ): void {
   const faults = faultNames(own.faults).filter(name => name !== 'none');
-  const workloads = [own.workload, ...allWorkloads.map(({ name }) => name)];
+  const workloads = [...own.workloads, ...allWorkloads].map(({ name }) => name);
   for (const exception of except) {
     for (const name of exception.under ?? [])
       if (!faults.includes(name)) throw unknownName({ kind: 'fault', name }, faults);

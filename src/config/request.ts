@@ -4,11 +4,13 @@
 import type { Claims, Tuning } from '../base/claims.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Place } from '../base/errors.ts';
+import type { Importable } from '../base/imports.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { LivenessMode, QuorumMode } from '../history/liveness.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
+import type { Store } from '../system/store.ts';
 import type { System } from '../system/system.ts';
 import type { Described } from './described/described.ts';
 import { withPlace } from './yaml/field.ts';
@@ -19,7 +21,7 @@ export type Settings = Readonly<Record<string, string>>;
 /** The words of the flags of `ordeal run`. Durations are text: `15s`, `500ms`. */
 export interface RunRequest {
   /** A built-in system's name, a custom system, or the path of a module that exports one. @default 'toy' */
-  readonly system?: string | System;
+  readonly system?: string | System | Store;
   /** What a configuration describes, instead of `system`. */
   readonly described?: Described;
   /** The command that starts a node which speaks the Maelstrom protocol, instead of `system`. */
@@ -84,6 +86,8 @@ export interface RunRequest {
   readonly consistency?: string;
   /** The path of a saved `plan.json`, instead of every other choice. */
   readonly plan?: string;
+  /** Custom stores, clients, workloads and checkers that other choices may name, and that an audit uses. A package adds its own. */
+  readonly parts?: readonly Importable[];
   /** Where a choice was written, by its name here or by `settings.<key>`; flags have no place. */
   readonly places?: Readonly<Record<string, Place>>;
 }

@@ -17,6 +17,7 @@ import type { Workload } from '../generator/workload.ts';
 import { livenessModes, quorumModes } from '../history/liveness.ts';
 import { networkKinds } from '../runtime/docker/spec.ts';
 import { topologyNames } from '../system/maelstrom/topology.ts';
+import type { Store } from '../system/store.ts';
 import type { System } from '../system/system.ts';
 import { claims, tuning } from './claims.ts';
 import { type DescribedInput, describedOf, describedSystem } from './described/described.ts';
@@ -83,14 +84,14 @@ function notMap(example: string): typeof text {
 const isFile = /\.(ya?ml(@[\w.-]+)?|[cm]?[jt]s)$/i;
 const isDescribed = (value: unknown): boolean => isJsonObject(value) && !isImportable('system', value);
 // `choicesOf` turns a described system into `described`.
-const anySystem = either(own<System>('system'), [isDescribed, describedSystem]) as Schema<
-  string | System,
-  string | System | DescribedInput
+const anySystem = either(own<System | Store>('system'), [isDescribed, describedSystem]) as Schema<
+  string | System | Store,
+  string | System | Store | DescribedInput
 >;
 
 const keys = {
   system: key('system', anySystem, {
-    help: 'a built-in system (ordeal list systems), a module that exports one, or a custom system defined by image, build, compose, endpoints or kubernetes',
+    help: 'a built-in system (ordeal list systems), a package or module that exports one, or a custom system defined by image, build, compose, endpoints or kubernetes',
     paths: isFile,
   }),
   settings: key('settings', map(scalar), {
@@ -112,18 +113,18 @@ const keys = {
     audit: 'system',
   }),
   workload: key('workload', own<Workload>('workload'), {
-    help: 'a workload (ordeal list workloads), or a module that exports one',
+    help: 'a workload (ordeal list workloads), or a package or module that exports one',
     flag: '-w, --workload <name>',
     run: 'workload',
     paths: isFile,
   }),
   alongside: key('alongside', some(text), {
-    help: 'a further built-in workload that runs at the same time, under the same faults',
+    help: 'a further workload that runs at the same time, under the same faults',
     flag: '--alongside <name>',
     run: 'workload',
   }),
   checker: key('checkers', some(own<Checker>('checker')), {
-    help: 'an additional checker (ordeal list checkers), or a module that exports one',
+    help: 'an additional checker (ordeal list checkers), or a package or module that exports one',
     flag: '-c, --checker <name>',
     run: 'checks',
     paths: isFile,

@@ -3,6 +3,7 @@ import type { Import, Importable } from '../base/imports.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { RunRequest } from './request.ts';
+import { withValidInheritance } from './workload-copies.ts';
 import { type LegacyWorkload, upgradeWorkload } from '../generator/upgrade-workload.ts';
 import { type LegacyFaultKind, upgradeFaultKind } from '../fault/upgrade-fault.ts';
 
@@ -12,7 +13,14 @@ export interface CompatibleRequest extends Omit<RunRequest, 'workload' | 'faults
   readonly faults?: readonly (string | FaultKind | LegacyFaultKind)[];
 }
 
+const upgradedWorkloads = new WeakSet<object>();
+
+/** Its own results, and the parts of a package, are returned as they are. */
 export function upgradeObject(type: Import['type'], object: object): Importable {
+  if ('package' in object || upgradedWorkloads.has(object)) return object as Importable;
   if (type === 'fault') return upgradeFaultKind(object as FaultKind);
-  return type === 'workload' ? upgradeWorkload(object as Workload) : (object as Importable);
+  if (type !== 'workload') return object as Importable;
+  const workload = upgradeWorkload(withValidInheritance(object as Workload));
+  upgradedWorkloads.add(workload);
+  return workload;
 }

@@ -6,6 +6,7 @@ import type { ClientFeature } from '../base/data-kinds.ts';
 import type { Importable } from '../base/imports.ts';
 import type { Key, Nanos, NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
+import type { Checker } from '../checker/checker.ts';
 import type { AnswerKind, Completion, Invocation } from '../history/event.ts';
 import type { TestCommand } from '../history/own-tests/test-command.ts';
 import type { Model } from '../model/model.ts';
@@ -14,6 +15,7 @@ import type { Accounts } from './accounts.ts';
 import type { Backlog, Drain } from './drain.ts';
 import type { Generator } from './generator.ts';
 import type { Inventory } from './inventory.ts';
+import type { KeyAccess } from './key-access.ts';
 import type { Probe } from './probe.ts';
 import type { SelfTest } from './trial.ts';
 
@@ -54,7 +56,7 @@ export interface Workload extends Importable {
   readonly readFunctions?: readonly string[];
   /** What the reads return. It is written into the history, where checkers read it. */
   readonly answers: AnswerKind;
-  /** What a read over HTTP returns that finds nothing. That of the built-in workload counts which the system knows. @default null */
+  /** What a read over HTTP returns that finds nothing. With `operationsOf`, the value of that workload applies. @default null */
   readonly empty?: unknown;
   /**
    * The built-in workload with the same operations. Systems that support it, directly or by its `through`, can run this
@@ -78,6 +80,14 @@ export interface Workload extends Importable {
   readonly modelOnRequest?: Model;
   /** Names of checkers to run in addition to availability and coverage. A run without a checker is rejected. */
   readonly checkers: readonly string[];
+  /** Checkers that come with the workload. `checkers` says which of them run. @default none */
+  readonly ownCheckers?: readonly Checker[];
+  /** Whether the run is vacuous if a kind of operation never succeeds under load and outside faults. @default false */
+  readonly mustSucceed?: boolean;
+  /** Lets a run add cold keys and samples to its data, which its checkers then cover. @default it cannot */
+  readonly keyAccess?: KeyAccess | undefined;
+  /** Whether the store pushes data to its readers, so that it notices slow ones. @default false */
+  readonly hasStreams?: boolean;
   /** Never ends; the run limits the time and the rate. */
   main(options: WorkloadOptions): Generator<Invocation>;
   /** Finds mistakes in the client before the first fault. @default that of `operationsOf`, or none. With `through`, that of the other workload */

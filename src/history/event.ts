@@ -92,6 +92,8 @@ export interface FaultRecord {
   readonly cutUntil?: Nanos;
   /** Missing in histories of other tools. Then the targets may have forgotten anything. */
   readonly forgets?: Forgettable;
+  /** Set if it changes the clocks of its targets. The kind `clock` does so, too, where this is missing. */
+  readonly changesClock?: boolean;
   /** The targets that it left with damaged files. They need not respond from then on. Missing in the `begin` event. */
   readonly damaged?: readonly NodeName[];
   /** Whether the fault was seen to take effect. Missing in the `begin` event. */
@@ -254,4 +256,8 @@ export interface HistoryTrailer {
   readonly events: number;
   /** SHA-256 of all bytes before this line, in hexadecimal. */
   readonly digest: string;
+}
+
+export function changesClock(fault: FaultRecord): boolean {
+  return fault.changesClock ?? fault.kind === 'clock';
 }

@@ -27,7 +27,7 @@ export function endedRun(outcome: CaseOutcome): EndedRun {
     record,
     findings: run?.judgement.diagnosis.findings ?? [],
     seconds,
-    warnings: run ? unlistedAnswers(run.judgement, plan.workload) : [],
+    warnings: run ? unlistedAnswers(run.judgement, run.workload) : [],
   };
 }
 

@@ -59,13 +59,14 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     listsVerified: policy.isExploratory === true,
     expectation: {
       functions: workload.functions,
+      mustSucceed: workload.mustSucceed,
       plannedFaults: plan.schedule.length,
       skippedFaults: found.skipped.map(whySkipped),
       otherRuns: planned.otherRuns,
     },
   };
   const { judged, rejection } = await judgeWhatApplies(request);
-  const notes = [...(found.notes ?? []), ...unlistedAnswers(judged, plan.workload)];
+  const notes = [...(found.notes ?? []), ...unlistedAnswers(judged, workload)];
   const results = [...judged.results, ...messagesOf(found, sumOf(judged.availability.total))];
   const thresholds = policy.thresholds.map(text => parseThreshold(text, planned.checkers));
   const faults = judged.faults.map(window => ({
@@ -151,7 +152,8 @@ export function plannedCheckers(
 ): readonly (string | Checker)[] {
   const { consistency = 'linearizable', isConsistencyChosen } = plan;
   const level = isConsistencyChosen ? consistency : (documentedLevels[consistency] ?? consistency);
-  return [...workload.checkers.map(name => (name === 'linearizable' ? level : name)), ...checkers];
+  const own = (name: string): string | Checker => workload.ownCheckers?.find(each => each.name === name) ?? name;
+  return [...workload.checkers.map(name => (name === 'linearizable' ? level : own(name))), ...checkers];
 }
 
 function faultsLeft({ ledger }: RunDirectory): readonly string[] {

@@ -18,7 +18,6 @@ import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import type { RunScope, TriedFault } from '../verdict/scope.ts';
 import { ordealCommand } from '../report/commands.ts';
 import { describeSystem, type Plan, type PlannedRun } from '../run/plan.ts';
-import { keyAccessOf } from '../workloads/catalogue.ts';
 import { bestCapabilities } from './applicable/capabilities.ts';
 import type { Move } from './applicable/move.ts';
 import { catalogueMoves, whyImpossible, whyUnavailable } from './applicable/moves.ts';
@@ -58,7 +57,7 @@ export function scopeOf(
       workloads: workloads.map(({ name }) => name),
       faults: [...new Map(moves.map(({ kind, family }) => [kind, { kind, family }])).values()],
     },
-    ...(workloads.some(keyAccessOf) && {
+    ...(workloads.some(({ keyAccess }) => keyAccess) && {
       untriedData: [...dataKinds, 'cold-keys'].filter(kind => !triedData.includes(kind)),
     }),
     command: auditCommand(planned),

@@ -5,19 +5,16 @@
 import { enumerate, showCount } from '../base/text.ts';
 import { quotedResponse } from '../client/http-answer.ts';
 import type { ErrorGroup } from '../diagnosis/errors.ts';
-import { unchanged } from '../generator/workload.ts';
-import { workloads } from '../workloads/catalogue.ts';
+import { unchanged, type Workload } from '../generator/workload.ts';
 import type { Judgement } from '../check-runner/judging.ts';
 
 /** A sentence for each gap: the response, and the line that would declare its meaning. */
 export function unlistedAnswers(
   { coverage, diagnosis }: Pick<Judgement, 'coverage' | 'diagnosis'>,
-  workload: string,
+  { through }: Pick<Workload, 'through'>,
 ): readonly string[] {
   // Its operations may be done by requests of other names.
-  const isIndirect = workloads.some(
-    ({ name, through }) => name === workload && (through?.['lin-kv'] ?? unchanged) !== unchanged,
-  );
+  const isIndirect = (through?.['lin-kv'] ?? unchanged) !== unchanged;
   return diagnosis.errors.flatMap(group => {
     const { count, functions } = group;
     const gap = describeGap(group, isIndirect || functions.includes('cas'));

@@ -17,8 +17,8 @@ export function runAgain(planPath: string): string {
 export function runSystem(plan: ReadPlan): string {
   const { system, nodes, network, imports = [], slower, operationTimeoutMs } = plan;
   const { name, command, described, chosen = [], settings = {} } = system;
-  const module = imports.find(({ type }) => type === 'system')?.module;
-  const target = command ? ['--bin', command.map(shellWord).join(' ')] : [module ?? name];
+  const own = imports.find(({ type }) => type === 'system');
+  const target = command ? ['--bin', command.map(shellWord).join(' ')] : [own?.package ?? own?.module ?? name];
   const words = [
     ...(described === undefined ? [...target, '--nodes', String(nodes.length)] : []),
     ...chosen.flatMap(key => ['--set', `${key}=${settings[key]}`]),

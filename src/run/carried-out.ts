@@ -31,9 +31,10 @@ export function askedOperations(workload: Workload, system: Pick<System, 'name' 
   });
 }
 
-/** The workloads that clients know, and then the built-in ones that can be done by these. */
-export function runnableWith(known: readonly string[]): readonly string[] {
-  return [...new Set([...known, ...workloads.filter(each => askedAmong(known, each)).map(({ name }) => name)])];
+/** The workloads that clients know, and then the built-in and `custom` ones that can be done by these. */
+export function runnableWith(known: readonly string[], custom: readonly Workload[] = []): readonly string[] {
+  const possible = [...workloads, ...custom].filter(each => askedAmong(known, each));
+  return [...new Set([...known, ...possible.map(({ name }) => name)])];
 }
 
 function askedAmong(known: readonly string[], workload: Workload): AskedOperations | null {

@@ -11,7 +11,6 @@ import { nanosPerMs, sleep } from '../base/time.ts';
 import { type Inventory, registerInventory } from '../generator/inventory.ts';
 import { batchesOf, coldKey, type Entry, type KeyAccess } from '../generator/key-access.ts';
 import { type Sample, samplesOf } from '../generator/samples.ts';
-import { keyAccessOf } from '../workloads/catalogue.ts';
 import type { PlannedRun } from './plan.ts';
 import { sendAll } from './send-all.ts';
 import { takesClients } from './spares.ts';
@@ -42,7 +41,7 @@ const pauseMs = 100;
 export async function writeColdData(options: Options, firstProcess: ProcessId): Promise<ColdData | null> {
   const { plan, system, signal, wrapUp = signal } = options;
   const { coldKeys = 0 } = plan;
-  const access = keyAccessOf(options.workload);
+  const access = options.workload.keyAccess;
   const dataKinds =
     plan.dataKinds?.filter(kind => access?.takesSamples && (system.dataKinds?.includes(kind) ?? true)) ?? [];
   if (!access || coldKeys + dataKinds.length === 0) return null;

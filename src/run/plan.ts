@@ -8,7 +8,7 @@ import type { EvidenceWishes } from '../base/evidence.ts';
 import type { FormatVersion } from '../base/format-version.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
-import type { Import } from '../base/imports.ts';
+import type { Import, Importable } from '../base/imports.ts';
 import type { NodeName } from '../base/names.ts';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import type { Checker } from '../checker/checker.ts';
@@ -146,6 +146,8 @@ export interface PlannedRun {
   readonly system: System;
   /** Custom workloads, which the other runs of the plan may name. */
   readonly ownWorkloads?: readonly Workload[];
+  /** All custom objects, including those that only other plans of an audit use. */
+  readonly parts?: readonly Importable[];
   /** Kinds of faults of the user's own, which the schedule may name. */
   readonly faults: readonly FaultKind[];
   /** Checkers in addition to the workload's: custom objects, or built-in names. */

@@ -2,7 +2,7 @@
 import { renameSync, writeFileSync } from 'node:fs';
 import { OrdealError } from '../base/errors.ts';
 import { hideIn } from '../base/secrets/secrets.ts';
-import type { HistoryEvent } from '../history/event.ts';
+import { changesClock, type HistoryEvent } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { assertionsFunction } from '../history/own-tests/assertions.ts';
@@ -58,7 +58,7 @@ function requireAll(readings: readonly Operation[]): void {
 }
 
 function requireClocks({ events }: RecordedOperations, { faults }: History): void {
-  const changed = faults.flatMap(({ fault: { kind, targets } }) => (kind === 'clock' ? targets : []));
+  const changed = faults.flatMap(({ fault }) => (changesClock(fault) ? fault.targets : []));
   const affected = changed.find(name => events.some(event => event.node === name));
   if (affected === undefined) return;
   throw new OrdealError(`a fault has changed the clock of ${affected}, so its operations have no order`, {

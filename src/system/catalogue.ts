@@ -1,8 +1,9 @@
 /**
  * Every system that comes with ordeal. A new store that runs in Docker is a folder beside this file and a line in
- * `stores`.
+ * `listed`.
  */
 import { unknownName } from '../base/by-name.ts';
+import { type Importable, ofType } from '../base/imports.ts';
 import { protocols } from '../client/catalogue.ts';
 import { settingLines } from '../client/protocol.ts';
 import { cassandra } from './cassandra/cassandra.ts';
@@ -34,14 +35,15 @@ import { rabbitmq } from './rabbitmq/rabbitmq.ts';
 import { redis } from './redis/redis.ts';
 import { redisCluster } from './redis/redis-cluster.ts';
 import { redisSentinel } from './redis/redis-sentinel.ts';
+import { type ClientProtocol, completeProtocol, completeStore, isStore, type Store } from './store.ts';
 import type { System, SystemChoice, SystemDefaults } from './system.ts';
 import { toyBugs, toyDefault } from './toy/bugs.ts';
 import { toySystem } from './toy/toy.ts';
 import { zooKeeper } from './zookeeper/zookeeper.ts';
 
-type Store = DockerDescription & { readonly expected: Expected };
+type ListedStore = Store & { readonly expected: Expected };
 
-const stores: readonly Store[] = [
+const listed: readonly ListedStore[] = [
   etcd,
   consul,
   zooKeeper,
@@ -67,6 +69,9 @@ const stores: readonly Store[] = [
   services,
 ];
 
+/** The conformance tests have tried the client of each. */
+const stores = listed.map(store => completeStore({ ...store, clientIsKnown: true }));
+
 /** For `ordeal list systems`. */
 export interface SystemSummary {
   readonly name: string;
@@ -79,13 +84,21 @@ export interface SystemSummary {
   readonly settings: readonly string[];
 }
 
-export function listSystems(): readonly SystemSummary[] {
+/** `own` are custom parts. */
+export function listSystems(own: readonly Importable[] = []): readonly SystemSummary[] {
   return [
-    { ...toySystem({ bugs: [] }), expected: null, rights: [], settings: [] },
-    ...stores.map(store => ({
+    ...[toySystem({ bugs: [] }), ...ofType<System>('system', own).filter(system => !isStore(system))].map(system => ({
+      ...system,
+      expected: null,
+      rights: [],
+      settings: [],
+    })),
+    ...[...stores, ...own.filter(isStore).map(completeStore)].map(store => ({
       name: store.name,
       summary: store.summary,
-      expected: { keeps: store.expected.keeps, breaks: failingRun(store.name, store.expected.breaks) },
+      expected: store.expected
+        ? { keeps: store.expected.keeps, breaks: failingRun(store.name, store.expected.breaks) }
+        : null,
       rights: rightsOf(store),
       settings: settingLines(store.settings),
     })),
@@ -110,34 +123,48 @@ function failingRun(name: string, { finds, workload, nemesis, settings = {} }: E
 }
 
 /** Throws `UNKNOWN_SYSTEM`, or what the system has against its options. `stored` is the choice without its secrets. */
-export function systemFor(choice: SystemChoice | DescribedChoice, stored = choice): System {
+export function systemFor(
+  choice: SystemChoice | DescribedChoice,
+  stored = choice,
+  own: readonly Importable[] = [],
+): System {
   if ('command' in choice) {
     const { command } = choice;
     return maelstromSystem({ name: 'bin', summary: command.join(' '), command: () => command, isOneProgram: true });
   }
   // A described system may have any name, also that of a built-in one.
   if (choice.name === 'toy' && !('described' in choice)) return toySystem({ bugs: choice.bugs });
-  const description = descriptionOf(choice);
+  const description = descriptionOf(choice, own);
   if (description) {
     if ('described' in choice && 'described' in stored && choice.described.endpoints)
       return endpointsSystem({ choice, stored, description });
     if ('described' in choice && 'described' in stored && choice.described.kubernetes)
       return kubernetesSystem({ choice, stored, description });
-    const isBuiltIn = !('described' in choice);
-    const known = { clientIsKnown: isBuiltIn, hasNoBacklog: isBuiltIn && !description.hasBacklog };
+    const { clientIsKnown = false, hasBacklog = false } = description;
+    const known = { clientIsKnown, hasNoBacklog: clientIsKnown && !hasBacklog };
     return { ...dockerSystem(description, choice.settings), ...known };
   }
   const names = ['toy', ...stores.map(({ name }) => name)];
   throw unknownName({ kind: 'system', name: choice.name, more: 'your own node: --bin "COMMAND"' }, names);
 }
 
-/** The description of a system in Docker; null for other systems and for unknown names. */
+/**
+ * The description of a system in Docker; null for other systems and for unknown names. The stores and clients among the custom parts
+ * (`own`) are found first. `builtIn` replaces the built-in ones in tests.
+ */
 export function descriptionOf(
   choice: SystemChoice | DescribedChoice,
-  known?: readonly DockerDescription[],
+  own: readonly Importable[] = [],
+  builtIn?: readonly DockerDescription[],
 ): DockerDescription | null {
-  if ('described' in choice) return describedSystem(choice, known ?? protocols);
-  return (known ?? stores).find(({ name }) => name === choice.name) ?? null;
+  if ('described' in choice) {
+    const clients = ofType<ClientProtocol>('client', own).map(completeProtocol);
+    // What a store says of its client holds only for its own nodes.
+    return { ...describedSystem(choice, [...clients, ...(builtIn ?? protocols)]), clientIsKnown: false };
+  }
+  const custom = ofType('system', own).find(({ name }) => name === choice.name);
+  if (custom) return isStore(custom) ? completeStore(custom) : null;
+  return (builtIn ?? stores).find(({ name }) => name === choice.name) ?? null;
 }
 
 /**

@@ -1,7 +1,6 @@
 /** The workloads that come with ordeal, by name. */
 import { byName } from '../base/by-name.ts';
 import type { Checker } from '../checker/checker.ts';
-import type { KeyAccess } from '../generator/key-access.ts';
 import { ownTests } from '../generator/test-commands/own-tests.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { AnswerKind } from '../history/event.ts';
@@ -107,17 +106,8 @@ export function workloadWith(names: readonly string[]): Workload | undefined {
   return clientWorkloads.find(({ functions }) => names.every(name => functions.includes(name)));
 }
 
-/** Throws `UNKNOWN_WORKLOAD`, which names the nearest one. */
-export function workloadByName(name: string): Workload {
+/** The user's workloads (`own`) are found first. Throws `UNKNOWN_WORKLOAD`, which names the nearest one. */
+export function workloadByName(name: string, own: readonly Workload[] = []): Workload {
   if (name === ownTests.name) return ownTests;
-  return byName(workloads, { kind: 'workload', name });
-}
-
-/** Undefined for a custom copy of a built-in workload, whose checkers may not expect other keys or forms of operation. */
-export function builtInOf(workload: Workload): BuiltInWorkload | undefined {
-  return workloads.find(each => each === workload);
-}
-
-export function keyAccessOf(workload: Workload): KeyAccess | undefined {
-  return builtInOf(workload)?.keyAccess;
+  return byName([...own, ...workloads], { kind: 'workload', name });
 }

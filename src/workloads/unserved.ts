@@ -6,20 +6,25 @@ import { countWhile } from '../base/bisect.ts';
 import { addTo } from '../base/group-by.ts';
 import { type History, phaseStart } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
+import type { BuiltInWorkload } from './built-in.ts';
 import { workloads } from './catalogue.ts';
 import { overlapsFault } from './shared/outside-faults.ts';
 
 /** Fewer may all fail by chance. */
 const leastAttempts = 20;
-/** After so many operations, a built-in workload has used every kind. */
+/** After so many operations, a workload has used every kind. */
 const sampleSize = 2000;
 
-/** Each kind with its attempts outside faults. Operations of custom workloads may fail by design, so those have none. */
-export function unservedKinds(history: History): readonly (readonly [kind: string, attempts: readonly Operation[]])[] {
+/** Each kind with its attempts outside faults. The operations of a custom workload may fail by design, unless it says otherwise. */
+export function unservedKinds(
+  history: History,
+  mustSucceed = workloads.some(({ name }) => name === history.header.workload),
+): readonly (readonly [kind: string, attempts: readonly Operation[]])[] {
   const { header, operations, phases, faults } = history;
-  const workload = workloads.find(({ name }) => name === header.workload);
+  const named = (wanted?: string): BuiltInWorkload | undefined => workloads.find(({ name }) => name === wanted);
+  const kindsOf = (named(header.workload) ?? named(header.operationsOf))?.kindsOf;
   const begin = phaseStart(history, 'main')?.index;
-  if (!workload || begin === undefined) return [];
+  if (!mustSucceed || begin === undefined) return [];
   const end = phases.find(({ index }) => index > begin)?.index ?? Infinity;
   const first = countWhile(operations.length, id => operations.get(id).call < begin);
   const served = new Set<string>();
@@ -27,7 +32,7 @@ export function unservedKinds(history: History): readonly (readonly [kind: strin
   for (let id = first; id < operations.length && (id < first + sampleSize || unserved.size > 0); id++) {
     const operation = operations.get(id);
     if (operation.call > end) break;
-    for (const kind of new Set(workload.kindsOf?.(operation) ?? [operation.f])) {
+    for (const kind of new Set(kindsOf?.(operation) ?? [operation.f])) {
       if (operation.outcome === 'ok') served.add(kind);
       if (served.has(kind)) unserved.delete(kind);
       else addTo(unserved, kind, operation);

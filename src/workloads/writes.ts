@@ -14,11 +14,7 @@ export function isWrite({ f, value }: Pick<Invocation, 'f' | 'value'>, readFunct
 
 /** The read functions that a workload declares, or else those that its final reads of `keys` suggest. */
 export function readFunctionsOf(workload: Workload, keys: readonly Key[]): readonly string[] {
-  const { name, functions, readFunctions } = workload;
-  // A copy of a built-in workload inherits its list, and may have other functions.
-  const sources = workloads.filter(each => each.readFunctions === readFunctions);
-  const isInherited = sources.length > 0 && sources.every(each => each.name !== name);
-  return readFunctions && !isInherited ? readFunctions : inferReadFunctions(functions, workload.finalReads(keys));
+  return workload.readFunctions ?? inferReadFunctions(workload.functions, workload.finalReads(keys));
 }
 
 export function readFunctionsIn({ liveness, operations }: History): readonly string[] {

@@ -12,6 +12,7 @@ import { run } from '../../src/run/run.ts';
 import { createRunDirectory } from '../../src/run/run-directory.ts';
 import { judgeRun } from '../../src/orchestrator/judge-run.ts';
 import type { System } from '../../src/system/system.ts';
+import { workloadByName } from '../../src/workloads/catalogue.ts';
 import { isWrite, readFunctionsOf } from '../../src/workloads/writes.ts';
 import { FakeClock } from '../fake-clock.ts';
 import { FakeCluster } from '../fault/fake-cluster.ts';
@@ -21,6 +22,8 @@ import type { Store } from './stores.ts';
 
 interface Options extends RunRequest, Pick<System, 'clientFeatures'> {
   readonly reference?: Reference;
+  /** The built-in workload whose reference store responds. @default the one that runs */
+  readonly referenceOf?: string;
   /** The workload that the store implements, if it is not the one that runs. */
   readonly speaks?: string;
   /** From when to when a node is paused. */
@@ -33,6 +36,8 @@ interface Options extends RunRequest, Pick<System, 'clientFeatures'> {
   readonly neverRecovers?: boolean;
   /** Moves the clock of n1 by so much instead. */
   readonly offsetMs?: number;
+  /** A custom kind that is injected in place of the built-in one. */
+  readonly kind?: string;
   readonly signal?: AbortSignal;
   /** Whether it is decided as an episode of an audit. */
   readonly isExploratory?: boolean;
@@ -44,12 +49,14 @@ const disposable = { [Symbol.asyncDispose]: async () => undefined };
 export async function runStore(store: Store, options: Options) {
   const {
     reference,
+    referenceOf,
     speaks,
     clientFeatures = [],
     damaged,
     unsyncedPages,
     neverRecovers,
     offsetMs,
+    kind = damaged ? 'corrupt-file' : unsyncedPages ? 'torn-write' : offsetMs ? 'clock' : 'pause',
     faultsMs = [[400, 500]],
     signal = new AbortController().signal,
     isExploratory = false,
@@ -57,7 +64,6 @@ export async function runStore(store: Store, options: Options) {
   } = options;
   const planned = await planRun({ bin: 'in-memory', ...defaults, ...request });
   const { workload } = planned;
-  const kind = damaged ? 'corrupt-file' : unsyncedPages ? 'torn-write' : offsetMs ? 'clock' : 'pause';
   const schedule = [
     ...(workload.checkers.includes('restore') ? backupAndRestore : []),
     ...faultsMs.map(([beginMs, endMs]) => ({ beginMs, endMs, kind, target: unsyncedPages ? 'all' : 'n1' })),
@@ -68,7 +74,8 @@ export async function runStore(store: Store, options: Options) {
   }));
   const plan = { ...planned.plan, nodes: planned.plan.nodes.map((_, at) => `n${at + 1}`), schedule };
   const clock = new FakeClock();
-  const backed = withBackups(reference ?? referenceFor(workload, () => clock.now() / nanosPerMs));
+  const original = referenceOf ? workloadByName(referenceOf) : workload;
+  const backed = withBackups(reference ?? referenceFor(original, () => clock.now() / nanosPerMs));
   const respond = store(backed);
   const reads = readFunctionsOf(workload, [0]);
   const moment = { hit: false, phase: 'start' as PhaseName };

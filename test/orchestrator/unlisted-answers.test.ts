@@ -5,6 +5,7 @@ import { warningsText } from '../../src/cli/run/run-text.ts';
 import { completionOf, type HttpOutcome } from '../../src/client/http-answer.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
 import { unlistedAnswers } from '../../src/orchestrator/unlisted-answers.ts';
+import { workloadByName } from '../../src/workloads/catalogue.ts';
 import { Story } from '../checker/story.ts';
 import { anyMessage, mentioning, withSnapshot } from '../messages.ts';
 
@@ -22,7 +23,7 @@ function said(
   }
   for (let count = 0; count < answers.length; count++) story.run('n1', f, { key: 1, input: 1 });
   const history = story.history();
-  return unlistedAnswers({ coverage: coverageOf(history), diagnosis: diagnose(history, []) }, workload);
+  return unlistedAnswers({ coverage: coverageOf(history), diagnosis: diagnose(history, []) }, workloadByName(workload));
 }
 
 test('a cas whose refusal is not listed', () => {

@@ -22,7 +22,7 @@ export function cliPage() {
     '## Reporters',
     table(
       ['Reporter', 'Output', 'Default file'],
-      Object.entries(reporters).map(([name, { summary, usualFile }]) => [code(name), prose(summary), code(usualFile)]),
+      reporters.map(({ name, summary, defaultFile = null }) => [code(name), prose(summary), code(defaultFile)]),
     ),
   ];
 }

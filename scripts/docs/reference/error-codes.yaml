@@ -151,6 +151,7 @@ UNKNOWN_NEMESIS: No such [nemesis](nemeses.md), or its file is unreadable. Paths
 UNKNOWN_NODE: The run, system or Compose project has no node with this name.
 UNKNOWN_PROFILE: The configuration has no profile with this name.
 UNKNOWN_PROJECT: Docker has no containers for this project. See `docker compose ls`.
+PACKAGE_NOT_INSTALLED: The configuration, a flag or a plan names a package that is not installed in this project.
 UNKNOWN_REPORTER: No such [reporter](cli.md#reporters).
 UNKNOWN_SETTING: The system has no such [setting](systems.md).
 UNKNOWN_SYSTEM: No such [built-in system](systems.md). For your own, pass a configuration or `--bin`.

@@ -10,6 +10,7 @@ import { requirePossible } from '../../run/run.ts';
 import { separationOf } from '../../orchestrator/pool/cluster-kind.ts';
 import { isShared } from '../../system/shared/access.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
+import { carriesAnyValue } from '../data-and-load.ts';
 import { recipeFaults } from '../planner/recipes.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
@@ -111,11 +112,11 @@ function whyTooWeak({ workload }: PlannedRun, all: readonly PlannedRun[]): strin
 
 export function choiceOf(planned: PlannedRun, { base, request }: Subject): WorkloadChoice {
   const { workload } = planned;
-  // A plan imports only its own workload.
-  const separation = planned.ownWorkloads ? null : separationOf(planned);
-  const { system } = base.plan;
-  // Other clients may accept only numbers.
-  const takesLists = 'described' in system ? system.described.client.type === 'built-in' : 'settings' in system;
+  // Without its module, the plans of other workloads cannot import a custom one.
+  const isImportable = !planned.ownWorkloads?.some(
+    ({ name, module }) => name === workload.name && module === undefined,
+  );
+  const separation = isImportable ? separationOf(planned) : null;
   return {
     name: workload.name,
     rank: request.workload !== undefined && workload.name === base.plan.workload ? 1 : rankOf(workload),
@@ -124,6 +125,7 @@ export function choiceOf(planned: PlannedRun, { base, request }: Subject): Workl
     needsFault: faultCheckedBy(workload) !== undefined,
     keepsEveryWrite: workload.accounts !== undefined,
     keyCounts: workload.isKeyed ? [null, 2, 30] : [null],
-    valueSizes: workload.audit?.canPadValues && takesLists && !isShared(base.system) ? [null, 1_000, 10_000] : [null],
+    valueSizes:
+      workload.audit?.canPadValues && carriesAnyValue(base) && !isShared(base.system) ? [null, 1_000, 10_000] : [null],
   };
 }

@@ -123,7 +123,7 @@ async function surveyFaults(
     );
   const mayOverlay =
     usual.plan.network === undefined &&
-    descriptionOf(usual.plan.system) !== null &&
+    descriptionOf(usual.plan.system, usual.parts) !== null &&
     gains(bestCapabilities(overlaid)).length > 0;
   const byOverlay = mayOverlay ? await capabilitiesOf(overlaid).then(gains, noneIfRefused) : [];
   const workloadsFor = (move: Move): readonly string[] =>

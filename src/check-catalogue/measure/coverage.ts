@@ -35,6 +35,8 @@ import { countWrites, type WriteCounts } from './writes.ts';
 export interface Expectation {
   /** Operation names of the workload. */
   readonly functions?: readonly string[];
+  /** See `Workload.mustSucceed`. */
+  readonly mustSucceed?: boolean | undefined;
   readonly plannedFaults?: number;
   /** Whether a history without final reads is vacuous. @default false */
   readonly finalReads?: boolean;
@@ -160,10 +162,12 @@ export function coverageOf(history: History, expected: Expectation = {}): Covera
       `no ${name} succeeded, of ${showCount(asked)} that ${asked === 1 ? 'was' : 'were'} attempted`,
       ...frequentError(callsOf(history, name)),
     ]),
-    ...(fallen.length > 0 || neverCommitted ? [] : unservedKinds(history)).flatMap(([kind, attempts]) => [
-      `no ${kind} succeeded under load, in ${countOf(attempts.length, 'attempt')} outside faults`,
-      ...frequentError(attempts),
-    ]),
+    ...(fallen.length > 0 || neverCommitted ? [] : unservedKinds(history, expected.mustSucceed)).flatMap(
+      ([kind, attempts]) => [
+        `no ${kind} succeeded under load, in ${countOf(attempts.length, 'attempt')} outside faults`,
+        ...frequentError(attempts),
+      ],
+    ),
     ...(faults.begun > 0 && faults.withEffect === 0 ? [noneTookEffect(faults)] : []),
   ];
   // Writes alone fit any order, so a history whose reads all failed has tested nothing.

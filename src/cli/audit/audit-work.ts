@@ -29,6 +29,7 @@ import { describeError } from '../failure.ts';
 import { episodeNews } from '../run/episode-news.ts';
 import type { RunFlags } from '../run/run-session.ts';
 import { caseText } from '../run/run-text.ts';
+import { builtInReporter } from '../run/reporters.ts';
 import { caseObligations, type Work, type WorkContext } from '../run/work.ts';
 import { textWidth, usesColour } from '../screen.ts';
 import { type ShownPool, shownPool } from '../shown-pool.ts';
@@ -45,7 +46,7 @@ type Flags = Pick<RunFlags, 'out' | 'bail' | 'regressions'>;
 export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<Work, 'plans'> {
   const audits: Audit[] = [];
   return {
-    reporters: [{ name: 'html', file: auditPage(flags.out) }],
+    reporters: [{ name: 'html', reporter: builtInReporter('html'), file: auditPage(flags.out) }],
     obligations: pending.flatMap(({ subject: { name }, baseline, namedWorkloads, namedFaults }) => [
       ...caseObligations([{ name }]),
       ...requestedObligations({ name, baseline, namedWorkloads, namedFaults }),

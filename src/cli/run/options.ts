@@ -140,7 +140,7 @@ const flags: readonly Flag[] = [
   },
   {
     flag: '--reporter <name[=file]>',
-    help: `also report the result as: ${Object.keys(reporters).join(', ')} (ordeal list reporters)`,
+    help: `also report the result as: ${reporters.map(({ name }) => name).join(', ')} (ordeal list reporters), or by a package or module`,
     run: 'output',
     audit: 'output',
     perShard: true,

@@ -4,7 +4,9 @@
 import { isDeepStrictEqual } from 'node:util';
 import { unknownName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
+import { isModulePath } from '../../base/imports.ts';
 import { enumerate } from '../../base/text.ts';
+import { isPackageName } from '../../config/extensions/packages.ts';
 import { hasOwnTests, loadOwnTests } from '../../config/own-tests.ts';
 import { override, type RunRequest } from '../../config/request.ts';
 import type { RunCase } from '../../config/run-cases.ts';
@@ -64,11 +66,12 @@ function countValues(cases: readonly RunCase[], key: keyof RunRequest): number {
   return values.filter((value, at) => values.findIndex(other => isDeepStrictEqual(value, other)) === at).length;
 }
 
-/** Null when the target is the name of a system, or a module that exports one. */
+/** Null when the target is the name of a system, or a package or module that exports one. */
 async function configurationAt(target: string, options: RunFileOptions): Promise<RunFile | null> {
   if (isRunFolder(target)) return hasOwnTests(target) ? loadOwnTests(target) : loadRunFolder(target, options);
   if (/\.ya?ml$/i.test(target)) return loadRunFile(target, options);
-  if (/\.[cm]?[jt]s$/i.test(target)) return await importRunFile(target, options);
+  if (isPackageName(target)) return null;
+  if (isModulePath(target)) return await importRunFile(target, options);
   if (!target.includes('/')) return null;
   throw new OrdealError('there is no such folder', {
     code: 'CANNOT_READ_CONFIGURATION',

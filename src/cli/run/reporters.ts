@@ -3,7 +3,8 @@
  * standard error.
  */
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
-import { unknownName } from '../../base/by-name.ts';
+import { present } from '../../base/assert.ts';
+import { byName } from '../../base/by-name.ts';
 import { conflict } from '../../base/errors.ts';
 import { reasonOf } from '../../base/host-error.ts';
 import { hide } from '../../base/secrets/secrets.ts';
@@ -12,88 +13,74 @@ import { githubAnnotations } from '../../report/call/github.ts';
 import { junitXml } from '../../report/call/junit.ts';
 import { callMarkdown } from '../../report/call/markdown.ts';
 import { withRecord } from '../../report/call/record.ts';
+import { imported } from '../../config/extensions/with-extensions.ts';
 import { singleFaults } from '../../config/nemesis/single-faults.ts';
 import type { Journal } from '../../journal/schema.ts';
 import { writeIndex } from '../../report/many-runs/many-runs.ts';
 import { requireWritable, writeWhole } from '../../report/page/page.ts';
+import type { Reporter } from '../../report/reporter.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { writeAnnotations } from '../output.ts';
 
-interface ReporterKind {
-  readonly summary: string;
-  /** The file that is written when none is named; null: standard output. */
-  readonly usualFile: string | null;
-  /** Whether it knows by itself where to write, and neither needs a file nor standard output. @default false */
-  readonly hasOwnPlace?: true;
-  readonly write: (call: CallResult, file: string | null, journals: readonly Journal[]) => void;
-}
-
-export const reporters: Readonly<Record<string, ReporterKind>> = {
-  json: {
+export const reporters: readonly Reporter[] = [
+  {
+    name: 'json',
     summary: 'one result for the whole invocation (docs/result.schema.json)',
-    usualFile: null,
-    write: (call, file) => put(file, `${JSON.stringify(published(call), null, file === null ? 0 : 2)}\n`),
+    report: (result, { file, write }) => write(`${JSON.stringify(published(result), null, file === null ? 0 : 2)}\n`),
   },
-  junit: {
+  {
+    name: 'junit',
     summary: 'JUnit XML, one test case per run',
-    usualFile: 'junit.xml',
-    write: (call, file) => put(file, junitXml(call)),
+    defaultFile: 'junit.xml',
+    report: (result, { write }) => write(junitXml(result)),
   },
-  markdown: {
+  {
+    name: 'markdown',
     summary: 'a summary for an issue or a pull request',
-    usualFile: null,
-    write: (call, file) => put(file, callMarkdown(call, summaryOf)),
+    report: (result, { write }) => write(callMarkdown(result, summaryOf)),
   },
-  html: {
+  {
+    name: 'html',
     summary: 'an HTML index of the runs of this invocation',
-    usualFile: 'ordeal.html',
-    write: ({ audits }, file, journals) =>
-      void writeIndex({ offers: singleFaults, audits, journals, isOneInvocation: true, path: file! }),
+    defaultFile: 'ordeal.html',
+    report: (_, { file, writePage }) => writePage(present(file)),
   },
-  record: {
+  {
+    name: 'record',
     summary: 'a Markdown table of how often each case had the expected verdict; preserves rows from other invocations',
-    usualFile: 'record.md',
-    write: (call, file) =>
-      put(file, withRecord(file !== null && existsSync(file) ? readFileSync(file, 'utf8') : '', call)),
+    defaultFile: 'record.md',
+    report: (result, { file, write }) =>
+      write(withRecord(file !== null && existsSync(file) ? readFileSync(file, 'utf8') : '', result)),
   },
-  github: {
+  {
+    name: 'github',
     summary: 'for GitHub Actions: one annotation per finding, and a job summary',
-    usualFile: null,
-    hasOwnPlace: true,
-    write(call) {
+    hasOwnDestination: true,
+    report(result) {
       // The runner reads commands from standard error as well, where they are in nobody's way.
-      writeAnnotations(githubAnnotations(call));
+      writeAnnotations(githubAnnotations(result));
       const file = process.env['GITHUB_STEP_SUMMARY'];
-      if (file) appendFileSync(file, hide(within(callMarkdown(call, summaryOf), mostSummaryBytes)));
+      if (file) appendFileSync(file, hide(within(callMarkdown(result, summaryOf), mostSummaryBytes)));
     },
   },
-};
+];
 
 /** GitHub refuses the whole summary of a step that is longer than 1 MiB. */
 const mostSummaryBytes = 1_000_000;
 
 export interface ChosenReporter {
+  /** As the user wrote it. */
   readonly name: string;
+  readonly reporter: Reporter;
   readonly file: string | null;
 }
 
 /**
- * Reads `junit` and `junit=results.xml`, and finds out before the run whether the files can be written. Throws `UNKNOWN_REPORTER`,
- * `CONFLICTING_FLAGS`, `CANNOT_WRITE_REPORT`.
+ * Reads `junit`, `junit=results.xml`, `./mine.js` and the names of packages, and finds out before the run whether the files can be
+ * written. Throws `UNKNOWN_REPORTER`, `CANNOT_IMPORT`, `PACKAGE_NOT_INSTALLED`, `CONFLICTING_FLAGS`, `CANNOT_WRITE_REPORT`.
  */
-export function chosenReporters(texts: readonly string[]): readonly ChosenReporter[] {
-  const chosen = texts.map((text): ChosenReporter => {
-    const [name = '', ...rest] = text.split('=');
-    const kind = Object.hasOwn(reporters, name) ? reporters[name] : undefined;
-    if (!kind) throw unknownName({ kind: 'reporter', name }, Object.keys(reporters));
-    if (kind.hasOwnPlace && rest.length > 0) {
-      throw conflict(
-        `the reporter ${name} does not write a file`,
-        `--reporter ${name}, and for a file --reporter markdown=FILE`,
-      );
-    }
-    return { name, file: rest.join('=') || kind.usualFile };
-  });
+export async function chosenReporters(texts: readonly string[]): Promise<readonly ChosenReporter[]> {
+  const chosen = await Promise.all(texts.map(chosenReporter));
   const onOutput = chosen.filter(ownsOutput);
   for (const { file } of chosen) if (file !== null) requireWritable(file);
   if (onOutput.length <= 1) return chosen;
@@ -103,15 +90,35 @@ export function chosenReporters(texts: readonly string[]): readonly ChosenReport
   );
 }
 
-/** Whether standard output is its own, so that all other text goes to standard error. */
-export function ownsOutput({ name, file }: ChosenReporter): boolean {
-  return file === null && !reporters[name]?.hasOwnPlace;
+async function chosenReporter(text: string): Promise<ChosenReporter> {
+  const [name = '', ...rest] = text.split('=');
+  const found = await imported<Reporter>('reporter', name);
+  const reporter = typeof found === 'string' ? builtInReporter(name) : found;
+  if (reporter.hasOwnDestination && rest.length > 0) {
+    throw conflict(
+      `the reporter ${name} does not write a file`,
+      `--reporter ${name}, and for a file --reporter markdown=FILE`,
+    );
+  }
+  return { name, reporter, file: rest.join('=') || (reporter.defaultFile ?? null) };
 }
 
-export function reportCall(call: CallResult, chosen: readonly ChosenReporter[], journal: Journal): void {
-  for (const { name, file } of chosen) {
+export function builtInReporter(name: string): Reporter {
+  return byName(reporters, { kind: 'reporter', name });
+}
+
+/** Whether standard output is its own, so that all other text goes to standard error. */
+export function ownsOutput({ reporter, file }: ChosenReporter): boolean {
+  return file === null && !reporter.hasOwnDestination;
+}
+
+/** Each reporter gets a copy of the result, so that none can change what the next one sees. */
+export async function reportCall(call: CallResult, chosen: readonly ChosenReporter[], journal: Journal): Promise<void> {
+  const page = { offers: singleFaults, audits: call.audits, journals: [journal], isOneInvocation: true };
+  const writePage = (path: string): void => void writeIndex({ ...page, path });
+  for (const { name, reporter, file } of chosen) {
     try {
-      reporters[name]?.write(call, file, [journal]);
+      await reporter.report(structuredClone(call), { file, write: text => put(file, text), writePage });
     } catch (error) {
       process.stderr.write(`the reporter ${name} failed (the verdict is unaffected): ${reasonOf(error)}\n`);
     }

@@ -88,14 +88,14 @@ interface SessionFlags extends RunFlags {
 /** What `run` and `audit` share: the journal, interruption, the time budget, shard records, regression plans and reporters. */
 export async function runWork(prepare: () => Promise<PlannedWork>, flags: SessionFlags): Promise<ExitCode> {
   const { target, json, reporter = [], given, resumable, shard } = flags;
-  const asked = chosenReporters(json ? ['json', ...reporter] : reporter);
+  const asked = await chosenReporters(json ? ['json', ...reporter] : reporter);
   const startedAt = wallTime();
-  const prepared = await prepare().catch((thrown: unknown) => {
+  const prepared = await prepare().catch(async (thrown: unknown) => {
     const error = explained(thrown);
     if (!(error instanceof OrdealError)) throw error;
     const rejection = journalOfRejection(error, target ?? 'toy', startedAt);
     // A CI service shows only what a reporter has written.
-    reportCall(journalResult(rejection), asked, rejection);
+    await reportCall(journalResult(rejection), asked, rejection);
     if (resumable && !flags.dryRun && !flags.resumed) saveRejection(rejection, flags.out);
     throw error;
   });
@@ -129,7 +129,7 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
   const { runs, problems = [], scope } = call;
   for (const work of works) work.conclude?.(call, context);
   if (!isSingle) stream.write(warningsText(runs));
-  reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])], journal);
+  await reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])], journal);
   const suite = decideJob([journal]);
   const remarks = [...problems.map(problemInWords), ...((!isSingle && scope) || [])];
   const usual = (remarks.length > 0 ? `\n${remarks.join('\n')}\n` : '') + suiteLine(suite, { colour: usesColour() });

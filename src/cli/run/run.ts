@@ -61,7 +61,7 @@ export const subcommand: Command = withOptions(new Command('run'), 'run')
   )
   .argument(
     '[system]',
-    'a built-in system (ordeal list systems), a configuration (.yaml, or a module that exports one by default), a folder of them, or a module that exports a system (default: ordeal.yaml or ordeal.config.js in this folder, or else toy)',
+    'a built-in system (ordeal list systems), a configuration (.yaml, or a module that exports one by default), a folder of them, or a package or module that exports a system (default: ordeal.yaml or ordeal.config.js in this folder, or else toy)',
   )
   .addHelpText('after', examples)
   .action(async (named: string | undefined, { watch, ...flags }: RunFlags & { readonly watch?: boolean }) => {

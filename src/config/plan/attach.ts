@@ -37,7 +37,7 @@ export async function attachedRequest(request: RunRequest): Promise<RunRequest> 
   if (described?.choice.described.endpoints)
     throw conflict('attach cannot be combined with endpoints', 'omit one of them');
   const choice = described?.choice ?? builtIn(request);
-  const description = descriptionOf(choice);
+  const description = descriptionOf(choice, request.parts);
   if (!description) throw noClient(project);
   const workload = atPlace(request, 'workload', () => chooseWorkload(request, description));
   const { docker } = await connectEngine(systemClock());

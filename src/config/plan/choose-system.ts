@@ -2,11 +2,14 @@
  * Which system a request means, and what is run on it when nothing else was asked for.
  */
 import { conflict, OrdealError } from '../../base/errors.ts';
+import { ofType } from '../../base/imports.ts';
+import type { Workload } from '../../generator/workload.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { Plan } from '../../run/plan.ts';
 import { descriptionOf, systemDefaults, systemFor } from '../../system/catalogue.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
 import { declaredGroups, groupsOf } from '../../system/docker/groups.ts';
+import { completeStore, isStore } from '../../system/store.ts';
 import type { System, SystemDefaults } from '../../system/system.ts';
 import { splitCommand } from '../command.ts';
 import { atPlace, type RunRequest } from '../request.ts';
@@ -24,9 +27,13 @@ export interface ChosenSystem {
 
 /** `stores` replaces the built-in stores in tests. */
 export function chooseSystem(request: RunRequest, stores?: readonly DockerDescription[]): ChosenSystem {
-  if (typeof request.system === 'object') return ownSystem(request.system, request);
-  const system = namedSystem(request, request.system);
-  const description = atPlace(request, 'described', () => descriptionOf(system, stores));
+  const { system: given, parts } = request;
+  if (typeof given === 'object') {
+    if (!isStore(given)) return ownSystem(given, request);
+    return inDocker(completeStore(given), { name: given.name, bugs: [] }, request);
+  }
+  const system = namedSystem(request, given);
+  const description = atPlace(request, 'described', () => descriptionOf(system, parts, stores));
   if (description) return inDocker(description, system, request);
   const [setting] = Object.keys(request.settings ?? {});
   if (setting !== undefined) {
@@ -49,7 +56,7 @@ function inDocker(description: DockerDescription, system: Plan['system'], reques
   const workload =
     typeof request.workload === 'object'
       ? request.workload
-      : allWorkloads.find(({ name }) => name === request.workload);
+      : [...ofType<Workload>('workload', request.parts), ...allWorkloads].find(({ name }) => name === request.workload);
   const { texts, chosen, parsed } = completeSettings(description, request);
   const operations =
     description.workloads(parsed).find(name => name === workload?.name) ?? workload?.operationsOf ?? workload?.name;

@@ -1,5 +1,6 @@
 /** Plans the workloads that run alongside the chosen one. */
 import { refuseOtherData } from '../../checker/consistency/levels.ts';
+import { ofType } from '../../base/imports.ts';
 import { orElse } from '../../base/or-else.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { mixOf } from '../../run/mix/mix-plan.ts';
@@ -17,7 +18,7 @@ export function makeMixPlan(request: RunRequest): Plan {
   const others = [...new Set(alongside)]
     .filter(name => name !== plan.workload)
     .map(name => {
-      const workload = atPlace(request, 'alongside', () => workloadByName(name));
+      const workload = atPlace(request, 'alongside', () => workloadByName(name, ofType('workload', request.parts)));
       const level = consistency !== undefined && acceptsLevel(workload, consistency) && { consistency };
       return makePlan({ ...common, ...level, workload: name, nemesis: plan.nemesis, seed: plan.seed });
     });

@@ -3,11 +3,12 @@
  * of the user's own is taken as it was given, or imported from its module.
  */
 import { OrdealError } from '../../base/errors.ts';
-import { type Import, type Importable, importObject, importOnly } from '../../base/imports.ts';
-import type { Checker } from '../../checker/checker.ts';
+import { type Importable, ofType } from '../../base/imports.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
-import { type CompatibleRequest, upgradeObject } from '../upgrade-objects.ts';
+import { importsToOpen, importsToRun } from '../extensions/plan-imports.ts';
+import { objectsOf, withExtensions } from '../extensions/with-extensions.ts';
+import type { CompatibleRequest } from '../upgrade-objects.ts';
 import { earlierPlans, plansOfMix } from '../../run/mix/mix-plan.ts';
 import { withoutPassword } from '../../run/password.ts';
 import { offerPassword } from '../../run/saved-password.ts';
@@ -19,7 +20,7 @@ import { descriptionOf, systemFor } from '../../system/catalogue.ts';
 import { oldReleaseNotices } from '../../system/docker/old-release.ts';
 import type { System } from '../../system/system.ts';
 import { savedPolicy } from '../policy.ts';
-import { atPlace, type RunRequest } from '../request.ts';
+import { atPlace } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
@@ -28,19 +29,11 @@ import { withCredentials } from './replay-credentials.ts';
 
 /**
  * Plans a run, or rejects with an `OrdealError` for an invalid option. With `toRun` false, the plan is only used to check
- * a recorded run, and its secrets need not be set.
+ * a recorded run: its secrets need not be set, and no code is loaded for it.
  */
 export async function planRun(choices: CompatibleRequest, { toRun = true } = {}): Promise<PlannedRun> {
-  // `imported` upgrades the objects of older releases.
-  const { quarantine, leaveRunning, ...request } = choices as RunRequest;
-  const { system, workload, checkers = [], faults = [] } = request;
-  const asked = await attachedRequest({
-    ...request,
-    ...(system === undefined ? {} : { system: await imported<System>('system', system) }),
-    ...(workload === undefined ? {} : { workload: await imported<Workload>('workload', workload) }),
-    checkers: await Promise.all(checkers.map(choice => imported<Checker>('checker', choice))),
-    faults: await Promise.all(faults.map(choice => imported<FaultKind>('fault', choice))),
-  });
+  const { quarantine, leaveRunning, ...request } = await withExtensions(choices);
+  const asked = await attachedRequest(request);
   const plan = toRun ? await withCredentials(makeMixPlan(asked)) : makeMixPlan(asked);
   const place = request.places?.['described'] ?? request.places?.['system'] ?? request.places?.['bin'];
   if (request.plan === undefined) offerPassword(plan, place?.file);
@@ -48,14 +41,10 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
   if (quarantine !== undefined)
     atPlace(request, 'quarantine', () => loadQuarantine(quarantine, declaredFaults(plan.system)));
   const saved = quarantine === undefined && request.plan !== undefined ? savedPolicy(request.plan) : null;
-  const given = [asked.system, asked.workload, ...(asked.checkers ?? []), ...(asked.faults ?? [])];
-  const own: readonly Importable[] =
-    request.plan === undefined
-      ? given.filter(object => typeof object === 'object')
-      : await Promise.all((plan.imports ?? []).map(async each => upgradeObject(each.type, await importObject(each))));
+  const own = request.plan === undefined ? objectsOf(asked) : await (toRun ? importsToRun : importsToOpen)(plan);
   const find = <T extends Importable>(method: keyof T, name: string): T | undefined =>
     own.find((object): object is T => method in object && object.name === name);
-  const ownCheckers = checkersAmong(own, { mayReplace: false });
+  const ownCheckers = checkersAmong(ofType('checker', own), { mayReplace: false });
   const choice = toRun && 'secrets' in plan.system ? withValues(plan.system, process.env) : plan.system;
   const judged = judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload));
   if (judged.checkers.length === 0 && !plan.checkers?.length) {
@@ -64,19 +53,18 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
       hint: 'add one to its checkers (linearizable uses its model), or pass --checker',
     });
   }
-  const ownWorkloads = own.filter((object): object is Workload => 'main' in object);
-  for (const { workload: name } of [...earlierPlans(plan), plan].flatMap(plansOfMix)) workloadNamed(name, ownWorkloads);
+  const ownWorkloads = ofType<Workload>('workload', own);
+  for (const { workload: name } of [...earlierPlans(plan), plan].flatMap(plansOfMix))
+    workloadByName(name, ownWorkloads);
   return {
     plan,
     workload: judged,
+    ...(own.length > 0 && { parts: own }),
     ...(ownWorkloads.length > 0 && { ownWorkloads }),
     system:
       find<System>('open', plan.system.name) ??
-      atPlace(request, 'system', () => systemFor(choice, withoutPassword(plan).system)),
-    faults: [
-      ...declaredFaults(plan.system).map(commandKind),
-      ...own.filter((object): object is FaultKind => 'prepare' in object),
-    ],
+      atPlace(request, 'system', () => systemFor(choice, withoutPassword(plan).system, own)),
+    faults: [...declaredFaults(plan.system).map(commandKind), ...ofType<FaultKind>('fault', own)],
     checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
     ...(place && { configuration: place.file }),
     ...(leaveRunning && { leaveRunning }),
@@ -89,16 +77,12 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
 /** Another run that the plan lists, or a variant of the plan. */
 export function withPlan(planned: PlannedRun, plan: Plan): PlannedRun {
   if (plan.workload === planned.plan.workload) return { ...planned, plan };
-  return { ...planned, plan, workload: judgedAs(plan, workloadNamed(plan.workload, planned.ownWorkloads)) };
-}
-
-function workloadNamed(name: string, own: readonly Workload[] = []): Workload {
-  return own.find(each => each.name === name) ?? workloadByName(name);
+  return { ...planned, plan, workload: judgedAs(plan, workloadByName(plan.workload, planned.ownWorkloads)) };
 }
 
 function releaseNotices({ system, attach }: Plan, own: readonly Importable[]): readonly string[] {
-  if (attach || 'described' in system || 'command' in system || own.some(object => 'open' in object)) return [];
-  const store = descriptionOf(system);
+  if (attach || 'described' in system || 'command' in system) return [];
+  const store = descriptionOf(system, own);
   return oldReleaseNotices(store?.oldRelease?.(store.settings.parse(system.settings ?? {})));
 }
 
@@ -116,10 +100,4 @@ function secretsNotice({ system }: Plan): readonly string[] {
   return [
     `redacted because they come from the environment: ${names} (public: [NAME] in the configuration shows a value)`,
   ];
-}
-
-/** The object that a module exports, when the choice is the path of a module. */
-export async function imported<T extends Importable>(type: Import['type'], choice: string | T): Promise<string | T> {
-  if (typeof choice === 'string' && !/\.[cm]?[jt]s$/i.test(choice)) return choice;
-  return upgradeObject(type, typeof choice === 'string' ? await importOnly(type, choice) : choice) as T;
 }

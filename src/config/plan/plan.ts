@@ -7,7 +7,7 @@ import { randomBytes } from 'node:crypto';
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { conflict, OrdealError } from '../../base/errors.ts';
 import { formatVersion } from '../../base/format-version.ts';
-import { type Importable, importOf } from '../../base/imports.ts';
+import { type Importable, importOf, ofType } from '../../base/imports.ts';
 import type { NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
 import { checkers as builtInCheckers, checkerByName } from '../../check-catalogue/catalogue.ts';
@@ -48,20 +48,19 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
   const nodes = atPlace(request, 'nodes', () => chooseNodes(request, defaults));
   const groups = atPlace(request, 'described', () => groupsFor?.(nodes));
   const named = request.workload ?? defaults.workload;
-  const workload = atPlace(request, 'workload', () => (typeof named === 'object' ? named : workloadByName(named)));
+  const ownWorkloads = ofType<Workload>('workload', request.parts);
+  const workload = atPlace(request, 'workload', () =>
+    typeof named === 'object' ? named : workloadByName(named, ownWorkloads),
+  );
   const nemesis = request.nemesis?.length === 0 ? ['none'] : (request.nemesis ?? defaults.nemesis);
   const declared = declaredFaults(system);
   const ownKinds = [...declared.map(commandKind), ...(request.faults ?? []).filter(fault => typeof fault === 'object')];
   const { slower = defaults.slower ?? 1, overlap } = request;
-  // Long enough for each declared fault, with quiet time before and after it.
-  const usualMs = Math.max(
-    15_000,
-    declared.reduce((total, { forMs }) => total + 3 * forMs, 0),
-  );
-  const timeLimitMs = duration(request, 'timeLimit', usualMs * slower);
+  const timeLimitMs = duration(request, 'timeLimit', usualTimeLimitMs(declared) * slower);
   const seed = request.seed ?? freshSeed();
   const { claims } = request;
-  if (claims) atPlace(request, 'claims', () => checkClaims(claims, { faults: ownKinds, workload: workload.name }));
+  if (claims)
+    atPlace(request, 'claims', () => checkClaims(claims, { faults: ownKinds, workloads: [workload, ...ownWorkloads] }));
   const plan: Plan = {
     version: formatVersion,
     seed,
@@ -113,6 +112,12 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
   return isElastic(plan) ? { ...plan, isElastic: true } : plan;
 }
 
+/** Long enough for each declared fault, with quiet time before and after it. */
+function usualTimeLimitMs(declared: readonly DescribedFault[]): number {
+  const neededMs = declared.reduce((total, { forMs }) => total + 3 * forMs, 0);
+  return Math.max(15_000, neededMs);
+}
+
 /** Pods take seconds to return, so later faults would miss their turn. */
 function isElastic({ system, schedule: faults }: Plan): boolean {
   const hasPods = 'described' in system && system.described.kubernetes !== undefined;
@@ -130,13 +135,20 @@ export function freshSeed(): string {
 }
 
 /** What does not come with ordeal. A choice that is still text is the name of something that does. */
-function importsOf({ system, workload, checkers = [], faults = [] }: RunRequest): Pick<Plan, 'imports'> {
+function importsOf({ system, workload, checkers = [], faults = [], parts = [] }: RunRequest): Pick<Plan, 'imports'> {
   const known: readonly Importable[] = [...workloads, ...builtInCheckers, ...faultKinds];
   const choices = { system: [system], workload: [workload], checker: checkers, fault: faults };
-  const imports = (['system', 'workload', 'checker', 'fault'] as const).flatMap(type =>
+  const chosen = (['system', 'workload', 'checker', 'fault'] as const).flatMap(type =>
     choices[type].flatMap(choice =>
       typeof choice === 'object' && !known.includes(choice) ? importOf(type, choice) : [],
     ),
+  );
+  // The other runs of a mix, and those of a cluster's past, may name these.
+  const others = (['client', 'workload'] as const).flatMap(type =>
+    ofType(type, parts).map(part => importOf(type, part)),
+  );
+  const imports = [...chosen, ...others].filter(
+    (one, at, all) => at === all.findIndex(({ type, name }) => type === one.type && name === one.name),
   );
   return imports.length === 0 ? {} : { imports };
 }
@@ -166,9 +178,9 @@ function network({ network: chosen, attach }: RunRequest, inDocker: boolean): Pi
   );
 }
 
-function topology({ topology: chosen }: RunRequest, { name }: Workload): Pick<Plan, 'topology'> {
+function topology({ topology: chosen }: RunRequest, { name, operationsOf = name }: Workload): Pick<Plan, 'topology'> {
   if (chosen === undefined) return {};
-  if (name === 'broadcast') return { topology: chosen };
+  if (operationsOf === 'broadcast') return { topology: chosen };
   throw conflict(`the workload ${name} does not use a topology`, 'omit topology, or run broadcast');
 }
 

@@ -67,9 +67,10 @@ const oneRun = z.strictObject({
   imports: z
     .array(
       z.strictObject({
-        type: z.enum(['workload', 'model', 'checker', 'system', 'fault']),
+        type: z.enum(['workload', 'model', 'checker', 'system', 'client', 'fault', 'reporter']),
         name: z.string(),
         module: z.string().nullable(),
+        package: z.string().exactOptional(),
       }),
     )
     .exactOptional(),

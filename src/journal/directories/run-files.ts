@@ -20,7 +20,9 @@ export const planSchema = z.object({
   nodes: z.array(z.string()),
   workload: z.string(),
   consistency: z.string().optional(),
-  imports: z.array(z.object({ type: z.string(), module: z.string().nullable() })).optional(),
+  imports: z
+    .array(z.object({ type: z.string(), module: z.string().nullable(), package: z.string().optional() }))
+    .optional(),
   network: z.string().optional(),
   nemesis: z.array(z.string()),
   schedule: z.array(z.looseObject({ kind: z.string() })),

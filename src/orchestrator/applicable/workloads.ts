@@ -32,8 +32,9 @@ export function candidateWorkloads(planned: PlannedRun, isChosen: boolean): read
     workloads.some(other => other.name === name && writes(other).some(f => own.functions.includes(f)));
   const known =
     isChosen && areWorkloadsGuessed(planned) ? system.workloads.filter(name => !reinterprets(name)) : system.workloads;
-  const names = runnableWith(known);
-  const builtIn = workloads
+  const custom = (planned.ownWorkloads ?? []).filter(({ name }) => name !== own.name);
+  const names = runnableWith(known, custom);
+  const offered = [...workloads, ...custom]
     .toReversed()
     .filter(
       workload =>
@@ -42,7 +43,7 @@ export function candidateWorkloads(planned: PlannedRun, isChosen: boolean): read
         !workload.audit?.unsoundThrough?.includes(askedOperations(workload, system).of) &&
         refusalOf(() => bestCapabilities({ ...planned, workload })) === null,
     );
-  const all = builtIn.some(({ name }) => name === own.name) ? builtIn : [own, ...builtIn];
+  const all = offered.some(({ name }) => name === own.name) ? offered : [own, ...offered];
   return all.toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 

@@ -1,5 +1,6 @@
 /** Rewrites a plan to run from the top of a bundle, and adds what it refers to to the project. Paths inside containers stay. */
 import { basename, dirname, isAbsolute, join, resolve } from 'node:path';
+import type { Import } from '../../base/imports.ts';
 import { mapValues } from '../../base/json-object.ts';
 import { orElse } from '../../base/or-else.ts';
 import { here } from '../../config/plan/load-plan.ts';
@@ -24,12 +25,16 @@ export function relocated(plan: Plan, project: Project): Plan {
     ...('command' in system && {
       system: { ...system, command: project.addCommand(system.command, { folder: cwd, place: '' }) },
     }),
-    ...(imports && {
-      imports: imports.map(each => ({ ...each, module: each.module && project.addProgram(resolve(cwd, each.module)) })),
-    }),
+    ...(imports && { imports: imports.map(each => inImport(each, project)) }),
     nemesis: plan.nemesis.map(inNemesis),
     ...(plan.earlier && { earlier: plan.earlier.map(each => ({ ...each, nemesis: each.nemesis.map(inNemesis) })) }),
   };
+}
+
+/** A package is installed by its name. */
+function inImport(each: Import, project: Project): Import {
+  if (each.package !== undefined || each.module === null) return { ...each, module: null };
+  return { ...each, module: project.addProgram(resolve(project.cwd, each.module)) };
 }
 
 function inSystem({ secrets, described, ...choice }: DescribedChoice, project: Project): DescribedChoice {

@@ -11,10 +11,8 @@ export interface DeclaredProbe {
 
 export function declaredProbe({ workload, system }: Pick<PlannedRun, 'workload' | 'system'>): DeclaredProbe | null {
   const { name, operationsOf = name, probe, functions, checkers } = workload;
-  // A copy of a built-in workload inherits its probe, which need not suit the copy.
-  if (probe && !workloads.some(each => each.probe === probe)) return { probe, isReplicated: true };
-  const original = workloads.find(each => each.name === name && each.probe === probe);
-  const builtIn = original ?? workloads.find(each => each.name === operationsOf && !system.workloads.includes(name));
+  if (probe) return { probe, isReplicated: true };
+  const builtIn = workloads.find(each => each.name === operationsOf && !system.workloads.includes(name));
   if (!builtIn) return null;
   // A workload may use only some of the operations, as `rw-kv` does of `lin-kv`.
   const relatives = workloads.filter(({ model }) => model !== null && model === builtIn.model);

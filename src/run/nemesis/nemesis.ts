@@ -190,7 +190,8 @@ export class RunningNemesis implements AsyncDisposable {
     const noted = (text: string): string => (note === null ? text : `${text} (${note})`);
     const description = noted(fault.description);
     const { targets, groups } = fault;
-    const record = { id, kind: name, targets, description, ...(groups && { groups }), forgets };
+    const changed = { forgets, ...(holds === 'clock' && { changesClock: true }) };
+    const record = { id, kind: name, targets, description, ...(groups && { groups }), ...changed };
     // A node that restarts loses its connections.
     const hasWaitingClients = planned.failoverWithinMs !== undefined && forgets === 'nothing';
     if (hasWaitingClients) await this.connectClients(record);

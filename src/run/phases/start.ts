@@ -45,7 +45,7 @@ async function openSystem(options: RunOptions, random: Random): Promise<OpenSyst
     const open = await system.open({
       nodes: plan.nodes,
       workload: of,
-      empty: workloads.find(({ name }) => name === of)?.empty,
+      empty: [options.workload, ...workloads].find(({ name }) => name === of)?.empty,
       random: random.fork('system'),
       clock,
       directory: options.directory.path,

@@ -12,7 +12,6 @@ import { around } from '../../generator/step.ts';
 import { staggerWithBursts, timeLimit } from '../../generator/timing.ts';
 import { keysOf } from '../../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../../history/event.ts';
-import { builtInOf } from '../../workloads/catalogue.ts';
 import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
 import { declaredProbe } from '../liveness/declared-probe.ts';
 import { SharedFaults } from '../mix/shared-faults.ts';
@@ -106,7 +105,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
     concurrency,
     activeKeys,
     samples: data.cold?.values,
-    clientFeatures: builtInOf(workload) && system.clientFeatures,
+    clientFeatures: system.clientFeatures,
     isFlood: load.isFlood,
   });
   const main = tracked(generator, latest => (generator = latest));
@@ -148,7 +147,7 @@ interface Load {
 }
 
 function loadOf({ plan, workload, system, clock }: StartedRun): Load {
-  const canFlood = builtInOf(workload)?.hasStreams && system.clientFeatures?.includes('back-pressure');
+  const canFlood = workload.hasStreams && system.clientFeatures?.includes('back-pressure');
   // On a busy host, filling the buffers takes seconds.
   const stretch = canFlood && plan.load?.every(each => each === 'slow-readers') ? 2 : 1;
   // The workloads of a mix have the same seed, and so fall silent together.

@@ -58,6 +58,8 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   /** How an operator lets a node leave and join. Left out: `replace-member`, `resize` and `grow` are not available. */
   readonly membership?: Membership<z.output<S>>;
   readonly maintenance?: Maintenance<z.output<S>>;
+  /** See `System.clientIsKnown`. Unless it has a backlog, the final reads then end as soon as the nodes agree. @default false */
+  readonly clientIsKnown?: boolean;
   /** Whether it acknowledges work that it does later, so that its nodes may agree on an old state. @default false */
   readonly hasBacklog?: boolean;
   /** Whether it is tested by what it brings along. Then nobody asks `ready` and `connect`. @default false */

@@ -24,6 +24,7 @@ export const bank: BuiltInWorkload = {
   audit: { needsIsolation: ['snapshot-isolation', 'repeatable-read'], needsConsistency: true },
   functions: ['transfer', 'read'],
   readFunctions: ['read'],
+  mustSucceed: true,
   answers: 'other',
   model: null,
   checkers: ['bank', 'convergence'],

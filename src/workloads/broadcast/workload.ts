@@ -15,6 +15,7 @@ export const broadcast: BuiltInWorkload = {
   functions: ['broadcast', 'read'],
   unconditionalWrite: 'broadcast',
   readFunctions: ['read'],
+  mustSucceed: true,
   answers: 'messages',
   empty: [],
   model: null,

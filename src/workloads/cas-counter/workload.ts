@@ -22,6 +22,7 @@ export const casCounter: BuiltInWorkload = {
   functions: ['increment', 'read'],
   unconditionalWrite: 'increment',
   readFunctions: ['read'],
+  mustSucceed: true,
   answers: 'other',
   empty: 0,
   through: { 'lin-kv': byComparing },

@@ -13,6 +13,7 @@ export const echo: BuiltInWorkload = {
   functions: ['echo'],
   unconditionalWrite: 'echo',
   readFunctions: [],
+  mustSucceed: true,
   answers: 'other',
   model: null,
   checkers: ['echo'],

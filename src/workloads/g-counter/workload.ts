@@ -31,6 +31,7 @@ export const gCounter: BuiltInWorkload = {
   functions: ['add', 'read'],
   unconditionalWrite: 'add',
   readFunctions: ['read'],
+  mustSucceed: true,
   answers: 'other',
   empty: 0,
   model: null,

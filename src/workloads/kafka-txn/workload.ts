@@ -48,6 +48,7 @@ export const kafkaTxn: BuiltInWorkload = {
   audit: { rank: 2, faults: ['kill', 'pause'], needsConsistency: true },
   functions: ['transact', 'poll', 'read'],
   readFunctions: ['poll', 'read'],
+  mustSucceed: true,
   answers: 'other',
   model: null,
   checkers: ['kafka-txn'],

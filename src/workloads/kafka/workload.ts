@@ -30,6 +30,7 @@ export const kafka: BuiltInWorkload = {
   functions: ['send', 'poll', 'commit_offsets', 'list_committed_offsets'],
   unconditionalWrite: 'send',
   readFunctions: ['poll', 'list_committed_offsets'],
+  mustSucceed: true,
   answers: 'logs',
   model: null,
   checkers: ['kafka'],

@@ -15,6 +15,7 @@ import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode, moment } from '../../checker/flaws/words.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
+import { changesClock } from '../../history/event.ts';
 import type { FaultWindow, History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
@@ -59,7 +60,7 @@ function check(history: History, flaws: Found): Conclusion {
   const leases = Array.from(groupBy(operations, ({ key }) => key).values(), leaseOf);
   // Readers number the events of a history that has no times.
   const isTimed = operations.some(({ call, callTime }) => callTime > call + 1);
-  const clockFaults = history.faults.filter(({ fault }) => fault.kind === 'clock');
+  const clockFaults = history.faults.filter(({ fault }) => changesClock(fault));
   for (const each of leases) {
     checkOrigin(each, flaws);
     checkEnd(each, flaws);

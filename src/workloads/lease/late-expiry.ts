@@ -8,6 +8,7 @@ import type { Nanos } from '../../base/names.ts';
 import { formatNanos, nanosPerMs } from '../../base/time.ts';
 import type { Flaws } from '../../checker/flaws/flaws.ts';
 import { atNode } from '../../checker/flaws/words.ts';
+import { changesClock } from '../../history/event.ts';
 import { type FaultWindow, type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { greatestBefore } from '../shared/given-numbers.ts';
@@ -82,6 +83,6 @@ function aloneSince({ grant, extensions }: Lease, read: Operation, faults: reado
   const requests = extensions.filter(({ call }) => call < read.return).map(({ returnTime }) => returnTime);
   const disturbances = faults
     .filter(({ begin, end }) => begin < read.return && end > (grant?.call ?? 0))
-    .map(({ fault, endTime }) => (fault.kind === 'clock' ? Infinity : endTime));
+    .map(({ fault, endTime }) => (changesClock(fault) ? Infinity : endTime));
   return [...requests, ...disturbances].reduce((latest, time) => Math.max(latest, time), 0);
 }

@@ -17,6 +17,7 @@ export const lease: BuiltInWorkload = {
   audit: { rank: 2, needsConsistency: true },
   functions: Object.keys(operationTypes),
   readFunctions: ['read-lease'],
+  mustSucceed: true,
   answers: 'other',
   isKeyed: true,
   model: null,

@@ -48,6 +48,7 @@ export const linKv: BuiltInWorkload = {
   functions: ['read', 'write', 'cas'],
   unconditionalWrite: 'write',
   readFunctions: ['read'],
+  mustSucceed: true,
   answers: 'register',
   isKeyed: true,
   keyAccess: registerAccess,

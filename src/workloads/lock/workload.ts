@@ -30,6 +30,7 @@ export const lock: BuiltInWorkload = {
   audit: { rank: 3, faults: ['pause-clients'], needsConsistency: true, needs: ['create'] },
   functions: ['acquire', 'release'],
   readFunctions: [],
+  mustSucceed: true,
   answers: 'other',
   isKeyed: true,
   through: { 'lin-kv': byParity },

@@ -32,6 +32,7 @@ export const lwwMap: BuiltInWorkload = {
   functions: ['put', 'remove', 'get'],
   unconditionalWrite: 'put',
   readFunctions: ['get'],
+  mustSucceed: true,
   answers: 'other',
   keyAccess: { ...singleKeys({ read: 'get', write: 'put' }), keyOf: number => `k${number}` },
   model: null,

@@ -25,6 +25,7 @@ export const queue: BuiltInWorkload = {
   functions: ['enqueue', 'dequeue'],
   unconditionalWrite: 'enqueue',
   readFunctions: ['dequeue'],
+  mustSucceed: true,
   answers: 'other',
   model: null,
   checkers: ['at-least-once'],

@@ -22,6 +22,7 @@ export const saga: BuiltInWorkload = {
   summary: 'sagas with one step in each of several services; each step is executed once, or all are undone',
   functions: ['start', 'read'],
   readFunctions: ['read'],
+  mustSucceed: true,
   answers: 'other',
   empty: [],
   model: null,

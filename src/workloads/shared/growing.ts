@@ -51,6 +51,7 @@ export const addsToSet = {
   functions: ['add', 'read'],
   unconditionalWrite: 'add',
   readFunctions: ['read'],
+  mustSucceed: true,
   probe: elementProbe('add'),
   answers: 'set',
   empty: [],

@@ -13,6 +13,7 @@ export const uniqueIds: BuiltInWorkload = {
   functions: ['generate'],
   unconditionalWrite: 'generate',
   readFunctions: [],
+  mustSucceed: true,
   answers: 'other',
   model: null,
   checkers: ['unique-ids'],

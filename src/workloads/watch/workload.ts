@@ -13,6 +13,7 @@ export const watch: BuiltInWorkload = {
   audit: { rank: 1, needsConsistency: true },
   functions: Object.keys(operationTypes),
   readFunctions: ['list-entries', 'watch'],
+  mustSucceed: true,
   answers: 'other',
   isKeyed: true,
   hasStreams: true,

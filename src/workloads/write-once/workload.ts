@@ -26,6 +26,7 @@ export const writeOnce: BuiltInWorkload = {
   functions: ['read', 'write'],
   unconditionalWrite: 'write',
   readFunctions: ['read'],
+  mustSucceed: true,
   answers: 'other',
   through: { 'rw-kv': unchanged, 'lin-kv': unchanged, 'lww-map': throughMap },
   isDerived: true,

@@ -16,6 +16,7 @@ export function transactional(writing: Writing, places: number, shape: Shape) {
     functions: ['txn'],
     unconditionalWrite: 'txn',
     readFunctions: [],
+    mustSucceed: true,
     kindsOf: statementKinds,
     probe: transactionProbe(writing),
     keyAccess: batchedKeys(writing),

@@ -1,0 +1,67 @@
+/**
+ * Loads an installed package by its name. Only names that begin with `ordeal-` or have a scope are taken for packages, so that a
+ * mistyped name never runs the code of an unrelated one.
+ */
+import { existsSync } from 'node:fs';
+import { resolve } from 'node:path';
+import { fileURLToPath, pathToFileURL } from 'node:url';
+import { moduleResolve } from 'import-meta-resolve';
+import { boundCopy } from '../../base/bound-copy.ts';
+import { conflict, OrdealError } from '../../base/errors.ts';
+import { type Importable, importAll, isModulePath, typeOf } from '../../base/imports.ts';
+import { faultKinds } from '../../fault/kinds/catalogue.ts';
+import { workloads } from '../../workloads/catalogue.ts';
+import { upgradeObject } from '../upgrade-objects.ts';
+
+export function isPackageName(name: string): boolean {
+  if (isModulePath(name) && (existsSync(name) || !name.includes('/'))) return false;
+  return /^(ordeal-[\w.-]+|@[\w.-]+\/[\w.-]+)(\/[\w./-]+)?$/.test(name) && !/\.ya?ml$/i.test(name);
+}
+
+/** The file that Node would import from the first of these folders that has the package; null if none has. */
+export function entryOf(name: string, folders: readonly string[]): string | null {
+  for (const folder of folders) {
+    try {
+      const parent = pathToFileURL(resolve(folder, 'ordeal.yaml'));
+      return fileURLToPath(moduleResolve(name, parent, new Set(['node', 'import'])));
+    } catch (error) {
+      const { code, url, message } = error as NodeJS.ErrnoException & { readonly url?: string };
+      // With a URL, the package is there, but lacks the file that it names.
+      if (code === 'ERR_MODULE_NOT_FOUND' && url === undefined) continue;
+      throw new OrdealError(`cannot import the package ${name}: ${message}`, { code: 'CANNOT_IMPORT', cause: error });
+    }
+  }
+  return null;
+}
+
+export function notInstalled(name: string, message = `the package ${name} is not installed`): OrdealError {
+  const [withoutPath] = /^(@[^/]+\/)?[^/]+/.exec(name) ?? [name];
+  return new OrdealError(message, { code: 'PACKAGE_NOT_INSTALLED', hint: `npm install --save-dev ${withoutPath}` });
+}
+
+const loaded = new Map<string, readonly Importable[]>();
+
+/** All parts that the package exports. `folders` are searched before the current one. Errors: `PACKAGE_NOT_INSTALLED`, `CANNOT_IMPORT`. */
+export async function importPackage(name: string, folders: readonly string[] = []): Promise<readonly Importable[]> {
+  const entry = entryOf(name, [...folders, '.']);
+  if (entry === null) throw notInstalled(name);
+  return await partsAt(entry, name);
+}
+
+/** Each call returns the same objects. */
+export async function partsAt(entry: string, name: string): Promise<readonly Importable[]> {
+  const exported = await importAll(entry);
+  const key = `${name} ${resolve(entry)}`;
+  const parts = loaded.get(key) ?? exported.map(object => partOf(object, name));
+  loaded.set(key, parts);
+  return parts;
+}
+
+/** The parts of a package take effect without being named, so none may replace a built-in one. */
+function partOf(object: Importable, from: string): Importable {
+  const type = typeOf(object) ?? 'model';
+  const builtIn: readonly Importable[] = type === 'workload' ? workloads : type === 'fault' ? faultKinds : [];
+  if (builtIn.some(({ name }) => name === object.name))
+    throw conflict(`${from} exports a ${type} with the name of the built-in ${object.name}`, 'give it a unique name');
+  return { ...boundCopy(upgradeObject(type, object)), package: from };
+}

@@ -1,0 +1,40 @@
+/** `examples/ordeal-beanstalkd`, installed from its tarball. */
+import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { join, resolve } from 'node:path';
+import { execa } from 'execa';
+import { expect, test } from 'vitest';
+import { Workplace } from '../promises/ordeal.ts';
+import { sampled } from '../sampled.ts';
+
+const repository = resolve(import.meta.dirname, '../..');
+const example = join(repository, 'examples/ordeal-beanstalkd');
+
+test('the example package has fewer than 300 lines', () => {
+  const files = [...readdirSync(example).filter(name => /\.js(on)?$/.test(name)), 'image/Dockerfile'];
+  expect(files.flatMap(name => readFileSync(join(example, name), 'utf8').split('\n')).length).toBeLessThan(300);
+});
+
+test.each(sampled(1, ['audit', 'list', 'plan']))('its store, workload, fault and reporter work: %s', async command => {
+  using workplace = new Workplace();
+  const cwd = join(workplace.out, 'project');
+  mkdirSync(cwd);
+  writeFileSync(join(cwd, 'package.json'), '{"private": true}');
+  const { stdout: tarball } = await execa('npm', ['pack', example, '--offline'], { cwd });
+  await execa('npm', ['install', `./${tarball}`, '--offline', '--legacy-peer-deps', '--no-audit'], { cwd });
+  symlinkSync(join(repository, 'dist'), join(cwd, 'node_modules/ordeal'));
+  const ordeal = line => execa('node_modules/ordeal/ordeal.cjs', line.split(' '), { ...workplace.options, cwd });
+
+  if (command === 'list') {
+    expect((await ordeal('list systems ordeal-beanstalkd')).stdout).toContain('a work queue');
+  } else if (command === 'plan') {
+    expect((await ordeal('run ordeal-beanstalkd -w jobs --dry-run')).stdout).toContain('1 node, workload jobs');
+  } else {
+    const flags = '--fault pause-tube --workload jobs --episodes 2 --json --reporter ordeal-beanstalkd';
+    const { exitCode, stdout, stderr } = await ordeal(`audit ordeal-beanstalkd ${flags}`);
+    expect(exitCode, stderr).toBe(0);
+    const [{ faults, workloads }] = JSON.parse(stdout).audits;
+    expect(faults.find(({ kind }) => kind === 'pause-tube').effective).toBeGreaterThan(0);
+    expect(workloads.find(({ name }) => name === 'jobs').episodes).toBeGreaterThan(0);
+    expect(readFileSync(join(cwd, 'ordeal.tap'), 'utf8')).toMatch(/^ok 1 /m);
+  }
+});
