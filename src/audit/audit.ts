@@ -7,11 +7,14 @@
 import { join } from 'node:path';
 import { present } from '../base/assert.ts';
 import { Random } from '../base/random.ts';
+import { nanosPerMs, systemClock } from '../base/time.ts';
 import { withPlan } from '../config/plan/plan-run.ts';
 import { type FailoverTimes, failoverLimitMs, untilFailover } from '../fault/until-failover.ts';
+import type { HistoryEvent } from '../history/event.ts';
+import { isTrial } from '../journal/execution.ts';
 import { factsOf } from '../journal/journal.ts';
 import type { EntryOf } from '../journal/schema.ts';
-import type { Plan } from '../run/plan.ts';
+import type { Plan, PlannedRun } from '../run/plan.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import { readPoints } from '../runtime/points.ts';
 import { type CaseOutcome, suspectsOf } from '../orchestrator/case.ts';
@@ -19,27 +22,28 @@ import type { Shard } from '../orchestrator/episodes/draw.ts';
 import { type EpisodeSource, type EpisodesOptions, runEpisodes } from '../orchestrator/episodes/episodes.ts';
 import type { JournalWriter } from '../orchestrator/journal/writer.ts';
 import type { FailingPlan } from '../orchestrator/keep-plan.ts';
-import { everyOutcome } from '../orchestrator/mix/outcomes.ts';
 import type { PooledCase } from '../orchestrator/pool/pooled-case.ts';
 import { DataAndLoadSampler } from './data-and-load.ts';
+import { Ending } from './ending.ts';
 import { Feedback } from './feedback.ts';
 import { investigate, type Lead } from './investigate.ts';
 import { Planner } from './planner/planner.ts';
 import type { Episode } from './planner/space.ts';
 import { PointCoverage } from './point-coverage.ts';
-import { type ProbeOptions, probe } from './probe.ts';
 import { recordedBehaviour } from './recorded-behaviour.ts';
 import { planReplay, replayBaseline, setupIn } from './replay.ts';
 import { ShrinkQueue } from './shrink-queue.ts';
 import { planEpisode, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
 
-export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'>, Pick<ProbeOptions, 'onDoubt'> {
+export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'> {
   /** That to which the pool appends. */
   readonly journal: JournalWriter;
   readonly signal: AbortSignal;
-  /** Once it is aborted, no run starts, and those under way heal and make their final reads. */
+  /** See `Ending`. */
   readonly timeIsUp: AbortSignal;
+  /** Whether the survey of the store began in time, so that an episode follows it in any case. @default false */
+  readonly owesEpisode?: boolean;
   readonly leftMs: () => number;
   readonly onOutcome: (outcome: CaseOutcome) => void;
   readonly onShrunk: (plan: FailingPlan, original: Plan) => void;
@@ -53,20 +57,25 @@ export interface Share {
   readonly mostEpisodes: number;
   /** Whether the first failure ends the audit. */
   readonly bails?: boolean;
+  /** @default the first pass keeps its usual order */
+  readonly budgetMs?: number;
 }
 
 export class Audit implements EpisodeSource {
   readonly names: readonly [string];
   readonly ahead = 1;
   readonly planner: Planner;
-  survey: Survey;
+  readonly survey: Survey;
   /** The title of the finding that is being shrunk. */
   shrinking: string | null = null;
   private readonly subject: Subject;
   private readonly share: Share;
   private readonly data: DataAndLoadSampler;
   private readonly points = new PointCoverage();
-  private readonly overtime = new AbortController();
+  private readonly ending = new Ending();
+  private readonly clock = systemClock();
+  /** When each episode under way ended its main phase. */
+  private readonly healedAt = new Map<number | undefined, number>();
   private readonly finished = new Set<number | undefined>();
   private readonly failoverTimes: FailoverTimes[] = [];
   private number: number;
@@ -79,58 +88,60 @@ export class Audit implements EpisodeSource {
     this.data = new DataAndLoadSampler(subject);
     this.number = share.shard.index - share.shard.count;
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
-    // If the first episode can be the last, a storm would be blamed for a bug that needs no fault.
-    // Shards keep their order: the second one already begins without faults.
-    if (share.shard.count === 1 && (share.bails || share.mostEpisodes === 1)) this.planner.beginWithoutFaults();
+    const { budgetMs } = share;
+    const startMs = survey.facts && survey.facts.startMs + (survey.facts.firstAnswerMs ?? 0);
+    if (budgetMs !== undefined) this.planner.orderFor({ budgetMs, startMs });
+    if (this.needsCalmStart()) this.planner.beginWith('no faults');
+    // The survey has been without faults, and may have left time for only one episode.
+    else if (survey.guessed.length > 0) this.planner.beginWith('faults');
   }
 
-  next(): Promise<PooledCase | null> {
-    return this.plan(() => this.planner.next());
-  }
-
-  private async plan(choose: () => Episode | null): Promise<PooledCase | null> {
-    const { subject, survey, share, overtime } = this;
+  async next(): Promise<PooledCase | null> {
+    const { subject, survey, share, ending } = this;
     do this.number += share.shard.count;
     while (this.finished.has(this.number));
     const { number } = this;
-    const episode = number <= share.mostEpisodes && choose();
+    const episode = number <= share.mostEpisodes && this.planner.next();
     if (!episode) {
       this.number -= share.shard.count;
       return null;
     }
     const needsOverlay = episode.moves.some(({ kind }) => survey.overlayKinds.has(kind));
-    const { plan, ...objects } = await planEpisode(subject, this.withFailovers(episode), {
+    const { plan: bare, ...objects } = await planEpisode(subject, episode, {
       seed: `${share.seed}-${number}`,
       ...(needsOverlay && { network: 'overlay' }),
     });
+    const plan = { ...this.data.addTo(bare), episode: number };
+    // The episode before it may yet show that failovers take longer.
+    const decide = (): PlannedRun => ({ ...objects, plan: { ...plan, schedule: this.withFailovers(plan, episode) } });
     return {
-      ...{
-        name: subject.name,
-        planned: { ...objects, plan: { ...this.data.addTo(plan), episode: number } },
-        expect: null,
-        sameHistoryAs: null,
-      },
+      ...{ name: subject.name, planned: decide(), decide, expect: null, sameHistoryAs: null },
       purpose: {
         role: 'episode',
         opening: this.planner.opening,
         ...(episode.stormLength ? { endsWithStorm: true } : {}),
         isOptionalSize: episode.nodes !== survey.space.nodeCounts[0],
       },
-      noRetryAfter: overtime.signal,
-      wrapUp: AbortSignal.any([overtime.signal]),
+      noRetryAfter: ending.wrapUp,
+      wrapUp: AbortSignal.any([ending.wrapUp]),
+      discard: ending.stop,
+      onTurn: () => ending.noteBegun(),
+      onEvent: event => this.watch(plan, event),
       onRecorded: directory => this.learn(episode, directory, plan.nodes),
     };
   }
 
   async run(options: AuditOptions): Promise<void> {
-    const { journal, timeIsUp, leftMs } = options;
-    const feedback = new Feedback(this.planner, options.onNotice);
+    const { journal, timeIsUp, leftMs, owesEpisode = false } = options;
+    const { ending, clock } = this;
+    const doubted = this.survey.guesses.filter(({ isDoubted }) => isDoubted).map(({ workload }) => workload);
+    const feedback = new Feedback(this.planner, doubted, options.onNotice);
     const queue = new ShrinkQueue<Lead>({ leftMs, elapsedMs: () => journal.spentMs() }, (lead, budgetMs) =>
       this.shrink(lead, { ...options, budgetMs }),
     );
     queue.add(await this.catchUp(journal, feedback), { hasBreadth: false });
-    // An audit with a tiny budget still finishes its first episode.
-    timeIsUp.addEventListener('abort', () => (this.finished.size > 0 ? this.overtime.abort() : undefined));
+    if (this.finished.size > 0) ending.noteResult();
+    using _ = ending.watch({ clock, timeIsUp, leftMs, owesEpisode });
     const onOutcome = (outcome: CaseOutcome, episode: PooledCase): void => {
       const planned = withPlan(episode.planned, outcome.plan);
       const path = outcome.directory && journal.pathOf(outcome.directory);
@@ -138,6 +149,7 @@ export class Audit implements EpisodeSource {
         journal.entries.findLast((each): each is EntryOf<'run'> => each.type === 'run' && each.path === path),
       );
       this.finished.add(execution.episode);
+      ending.noteResult(this.closingMsOf(outcome));
       if (outcome.alongside === undefined) this.appendPoints(journal);
       else this.planner.isStarved = outcome.run?.facts.starved !== undefined;
       options.onOutcome(outcome);
@@ -147,45 +159,35 @@ export class Audit implements EpisodeSource {
       queue.add(leads, { hasBreadth: this.planner.stage !== 'singles' });
     };
     try {
-      await this.probeGuesses(feedback, { ...options, onOutcome });
-      await replayBaseline(this.subject, this.survey, { ...options, onOutcome });
-      await runEpisodes(this, { ...options, onOutcome });
+      await replayBaseline(this.subject, this.survey, { ...options, onOutcome, discard: ending.stop });
+      await runEpisodes(this, { ...options, onOutcome, timeIsUp: ending.noMore });
     } finally {
       await queue.finish();
     }
   }
 
-  /** Meanwhile, the workloads that are certain meet their first faults. */
-  private async probeGuesses(
-    feedback: Feedback,
-    options: Omit<AuditOptions, 'onOutcome'> & EpisodesOptions,
-  ): Promise<void> {
-    const { probes, workloads } = this.survey;
-    if (probes.length === 0) return;
-    const [{ journal, pool, timeIsUp }, [name]] = [options, this.names];
-    const certain = workloads.map(each => each.name).filter(each => probes.every(({ plan }) => plan.workload !== each));
-    const first = this.finished.size === 0 && (await this.plan(() => this.planner.firstWith(certain)));
-    const since = journal.entries.length;
-    const [, ...reasons] = await Promise.all([
-      first &&
-        pool
-          .run(first, timeIsUp)
-          .then(outcome => outcome && everyOutcome(outcome).map(own => options.onOutcome(own, first))),
-      ...probes.map(planned => probe(planned, { ...options, name, signal: timeIsUp })),
-    ]);
-    const whyNot = new Map(probes.map(({ plan }, at) => [plan.workload, reasons[at]]));
-    for (const [workload, probed] of whyNot) if (probed?.unavailable !== null) this.planner.avoid({ workload });
-    for (const entry of journal.entries.slice(since))
-      if (entry.type === 'run' && entry.role === 'probe' && entry.result.name === name) feedback.take(entry);
-    const probed = workloads.map(each => ({
-      ...each,
-      unavailable: whyNot.get(each.name)?.unavailable ?? each.unavailable,
-    }));
-    this.survey = { ...this.survey, probes: [], workloads: probed };
-    journal.append({ ...present(factsOf(journal).audits.find(each => each.name === name)), workloads: probed });
+  /** A storm would be blamed for a bug that needs no fault, if it can be the last episode or the survey has seen such a bug. */
+  private needsCalmStart(): boolean {
+    const { shard, bails = false, mostEpisodes } = this.share;
+    const { guessed, guesses } = this.survey;
+    // Shards keep their order: the second one already begins without faults.
+    if (shard.count > 1) return false;
+    return bails || guesses.some(({ isDoubted }) => isDoubted) || (mostEpisodes === 1 && guessed.length === 0);
   }
 
-  /** Takes in the probes, and what ran before the audit was resumed. Returns the findings that still wait to be shrunk. */
+  private watch({ episode, idleMs }: Plan, event: HistoryEvent): void {
+    if (event.type === 'fault' && event.phase === 'end') this.ending.noteFaultEnded();
+    if (event.type === 'phase' && event.name === 'heal' && !idleMs) this.healedAt.set(episode, this.clock.now());
+  }
+
+  /** A failure waits for deadlines, and so says little about the next episode. */
+  private closingMsOf({ plan, isClean }: CaseOutcome): number | undefined {
+    const healedAt = this.healedAt.get(plan.episode);
+    this.healedAt.delete(plan.episode);
+    return healedAt !== undefined && isClean ? (this.clock.now() - healedAt) / nanosPerMs : undefined;
+  }
+
+  /** Takes in what ran before the audit was resumed. Returns the findings that still wait to be shrunk. */
   private async catchUp(journal: JournalWriter, feedback: Feedback): Promise<readonly Lead[]> {
     const { subject } = this;
     const earlier = factsOf(journal).executions.filter(({ result }) => result.name === subject.name);
@@ -195,7 +197,7 @@ export class Audit implements EpisodeSource {
     this.planner.skip(episodes);
     const leads: Lead[] = [];
     for (const execution of done) this.failoverTimes.push(execution);
-    for (const execution of earlier.filter(({ role }) => role !== 'shrink' && role !== 'skipped')) {
+    for (const execution of earlier.filter(each => !isTrial(each) && each.role !== 'skipped')) {
       const found = feedback.take(execution);
       if (!found || journal.entries.some(each => each.type === 'shrunk' && each.path === execution.path)) continue;
       const setup = setupIn(join(execution.directory ?? '', 'plan.json'), subject);
@@ -206,12 +208,12 @@ export class Audit implements EpisodeSource {
   }
 
   /** Shortened faults and storms are meant to end in the middle of a failover. */
-  private withFailovers(episode: Episode): Episode {
+  private withFailovers({ schedule }: Plan, episode: Episode): Plan['schedule'] {
     const { slower, base } = this.subject;
     const limitMs = episode.nodes > 1 && episode.stretch >= slower ? failoverLimitMs(this.failoverTimes, slower) : 0;
-    const { schedule, stormLength = 0 } = episode;
+    const { stormLength = 0 } = episode;
     const waiting = untilFailover(schedule.slice(0, schedule.length - stormLength), limitMs, base.faults);
-    return { ...episode, schedule: [...waiting, ...schedule.slice(waiting.length)] };
+    return [...waiting, ...schedule.slice(waiting.length)];
   }
 
   private learn(episode: Episode, directory: RunDirectory, nodes: readonly string[]): void {

@@ -3,7 +3,6 @@
  */
 import { symptomOf } from '../diagnosis/signature.ts';
 import type { Execution, Sighting } from '../journal/execution.ts';
-import { supportOf } from '../journal/probe.ts';
 import { isConclusive, isRoutine } from '../verdict/verdict.ts';
 import { explains } from '../report/audit/findings.ts';
 import type { Planner } from './planner/planner.ts';
@@ -16,24 +15,20 @@ export class Feedback {
   private readonly workingKinds = new Set<string>();
   private hasLastStarted = false;
   private readonly inconclusiveStorms = new Set<number | undefined>();
-  private readonly doubted = new Set<string>();
+  private readonly doubted: readonly string[];
   private readonly strikes = new Map<string, number>();
   private readonly known: { readonly symptom: string; readonly kinds: string[] }[] = [];
 
-  constructor(planner: Planner, onNotice: (sentence: string) => void) {
+  /** The findings of `doubted` workloads are not shrunk: they may be misunderstandings. */
+  constructor(planner: Planner, doubted: readonly string[], onNotice: (sentence: string) => void) {
     this.planner = planner;
+    this.doubted = doubted;
     this.onNotice = onNotice;
   }
 
   /** Returns a new violation that is worth shrinking. */
   take(execution: Execution): Sighting | undefined {
     const { workload } = execution.result;
-    if (execution.role === 'probe') {
-      if (supportOf(execution) !== 'doubted') return undefined;
-      this.doubted.add(workload);
-      this.planner.noteFinding({ workload, kinds: [] });
-      return undefined;
-    }
     if (execution.alongside === undefined) this.noteTrouble(execution);
     else if (execution.end === 'not-started' && this.hasLastStarted) this.strike({ workload }, execution);
     const news: Sighting[] = [];
@@ -43,7 +38,7 @@ export class Feedback {
       const isKnown = this.known.some(each => each.symptom === seen.symptom && explains(each, seen));
       // A quarantine entry for a fault of the storm must not excuse what the episode's own faults do.
       if (sighting.status === 'quarantined' || !isKnown) this.planner.repeatWithoutStorm(execution);
-      if (isKnown || sighting.status !== 'violated' || this.doubted.has(workload)) continue;
+      if (isKnown || sighting.status !== 'violated' || this.doubted.includes(workload)) continue;
       this.known.push(seen);
       news.push(sighting);
     }

@@ -23,6 +23,8 @@ import { tuned, tuningIn, withoutTuningInName } from './tuning.ts';
 interface ReplayOptions extends Omit<EpisodesOptions, 'onGivenUp'> {
   readonly journal: Journal;
   readonly leftMs: () => number;
+  /** See `PooledCase`. */
+  readonly discard: AbortSignal;
 }
 
 const budgetShare = 1 / 3;
@@ -43,6 +45,7 @@ export async function replayBaseline(subject: Subject, survey: Survey, options: 
       sameHistoryAs: null,
       purpose,
       noRetryAfter: unwanted,
+      discard: options.discard,
     };
     const outcome = await pool.run(each, unwanted);
     for (const own of outcome ? everyOutcome(outcome) : []) onOutcome(own, each);

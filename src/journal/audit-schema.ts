@@ -3,10 +3,12 @@
  */
 import { z } from 'zod';
 import { faultFamilies, guaranteeNames } from '../base/claims.ts';
+import { adviceSchema } from './advice.ts';
 import { findingStatuses } from './execution.ts';
 import { claimsSchema } from '../verdict/schemas.ts';
 import { incidentSchema, leadsSchema } from './leads-schema.ts';
 import { settledSchema } from './obligations/obligation.ts';
+import { surveySchema } from './survey-schema.ts';
 
 const text = z.string();
 const count = z.int().nonnegative();
@@ -26,6 +28,7 @@ const evidence = {
 };
 export const cellStateSchema = z.enum(['held', 'violated', 'not claimed', 'untested']);
 const unavailable = text.nullable().describe('why it could not be tried');
+const noResult = text.exactOptional().describe('why its episodes came to no result');
 export const pointsSchema = z.object({ known: count, tried: count });
 export const rateSchema = z.object({ failed: count, runs: count });
 const points = pointsSchema.exactOptional().describe('the injection points that one shard observed');
@@ -91,7 +94,7 @@ export const auditRecordSchema = z.object({
   episodes: count,
   passed: count.exactOptional().describe('the episodes in which every workload that counts passed'),
   claims: claimsSchema,
-  workloads: z.array(z.object({ name: text, consistency: text.nullable(), episodes: count, unavailable })),
+  workloads: z.array(z.object({ name: text, consistency: text.nullable(), episodes: count, unavailable, noResult })),
   faults: z.array(
     z.object({
       kind: text,
@@ -101,6 +104,7 @@ export const auditRecordSchema = z.object({
       unavailable,
       points,
       error: text.exactOptional().describe('why it never took effect'),
+      noResult,
     }),
   ),
   held: cellCounts,
@@ -110,7 +114,10 @@ export const auditRecordSchema = z.object({
   findings: z.array(findingSchema),
   inconclusive: episodes,
   repeated: episodes.exactOptional().describe('attempts that a later one replaced'),
-  guesses: z.array(text).exactOptional().describe('what to do about each guessed workload that failed its probe'),
+  guesses: z.array(text).exactOptional().describe('what to do about each guessed workload that failed'),
+  advice: z.array(adviceSchema).exactOptional().describe('changes with which more would be tested'),
+  survey: surveySchema.exactOptional().describe('what the store was found to do, if workloads were guessed'),
+  mostNodes: count.exactOptional().describe('the size of its largest cluster'),
   notes: z.array(text),
   obligations: z.array(settledSchema).exactOptional().describe('what the audit had to test, and what became of each'),
   baseline: z

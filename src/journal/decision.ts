@@ -8,8 +8,9 @@ import { groupBy } from '../base/group-by.ts';
 import { countOf } from '../base/text.ts';
 import type { Scoped } from '../verdict/scope.ts';
 import { decideSuite, type SuiteDecision, type SuiteEnding, type SuiteProblem } from '../verdict/suite.ts';
+import { type Advice, adviceFrom } from './advice.ts';
 import { onePerEpisode } from './execution.ts';
-import { factsOf, type PlacedExecution } from './journal.ts';
+import { type Facts, factsOf, type PlacedExecution } from './journal.ts';
 import type { Settled } from './obligations/obligation.ts';
 import { settleObligations } from './obligations/obligations.ts';
 import { gapsInWords, problemOf } from './obligations/words.ts';
@@ -20,6 +21,7 @@ export interface JobDecision extends SuiteDecision<Standing<PlacedExecution>> {
   readonly standings: readonly Standing<PlacedExecution>[];
   readonly obligations: readonly Settled[];
   readonly ending: Required<SuiteEnding>;
+  readonly advice: readonly Advice[];
 }
 
 /** `journals` are in order of time. Of several attempts at a shard all runs count, and the last one says whether it is finished. */
@@ -36,7 +38,18 @@ export function decideJob(journals: readonly Journal[]): JobDecision {
   const shown = hasBailed ? unmet.map(endedByBail) : unmet;
   const problems = [...shown.map(problemOf), ...deadClusters(standings), ...journals.flatMap(unreadableParts)];
   const ending = { interrupted, isIncomplete, problems };
-  return { ...decideSuite(standings, ending), standings, obligations, ending };
+  const advice = adviceOf(facts);
+  return { ...decideSuite(standings, ending), standings, obligations, ending, advice };
+}
+
+function adviceOf(journals: readonly Facts[]): readonly Advice[] {
+  const audits = journals.flatMap(each => each.audits);
+  const executions = journals.flatMap(each => each.executions);
+  const byName = groupBy(executions, ({ result }) => result.name);
+  return [...byName].flatMap(([name, own]) => {
+    const advice = adviceFrom(own, audits.find(each => each.name === name)?.survey);
+    return byName.size === 1 ? advice : advice.map(each => ({ ...each, text: `${name}: ${each.text}` }));
+  });
 }
 
 function isFailure({ exit, excuse }: Standing): boolean {
@@ -80,8 +93,8 @@ function unreadableParts(journal: Journal): readonly SuiteProblem[] {
     .map(({ name, reason }) => ({ name, title: 'Unreadable journal', reason, exit: exitCode.usage }));
 }
 
-/** What a pass must say besides its scope: what is still open, and which episodes it ignored. */
-export function gapsOf({ obligations, standings, counted }: JobDecision): readonly string[] {
+/** What a pass must say besides its scope: what is still open, which episodes it ignored, and how it could test more. */
+export function gapsOf({ obligations, standings, counted, advice }: JobDecision): readonly string[] {
   const counts = new Set(counted);
   const kept = standings.filter(({ excuse }) => excuse === null);
   const ignored = [...groupBy(kept, ({ execution }) => execution.alongside ?? execution.path).values()]
@@ -89,7 +102,8 @@ export function gapsOf({ obligations, standings, counted }: JobDecision): readon
     .map(([first]) => first?.execution.result.reasons[0]);
   const vacuous =
     ignored.length === 0 ? [] : [`${countOf(ignored.length, 'episode')} tested too little to count: ${ignored[0]}`];
-  return [...gapsInWords(obligations), ...vacuous];
+  const unfollowed = advice.filter(({ isFollowed }) => !isFollowed).map(({ text }) => `advice: ${text}`);
+  return [...gapsInWords(obligations), ...vacuous, ...unfollowed];
 }
 
 /** What a run tested. Its system has the workloads that are still open too, though the run may not have known that they apply. */

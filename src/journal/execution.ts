@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { endings } from '../verdict/record.ts';
 import { resultSchema } from './result.ts';
+import type { Guess } from './survey-schema.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
@@ -13,7 +14,7 @@ const flag = z.boolean().optional();
 const guarantee = z.enum(guaranteeNames);
 export const faultNamesSchema = z.object({ kind: text, family: z.enum(faultFamilies) });
 
-/** `replay`: a failing plan of the baseline. `skipped`: stands for runs that never began. */
+/** `replay`: a failing plan of the baseline. `skipped`: stands for runs that never began. `probe`: see `old-probes.ts`. */
 export const roles = ['case', 'regression', 'episode', 'probe', 'replay', 'shrink', 'skipped'] as const;
 
 /** Why a plan is executed. */
@@ -99,9 +100,11 @@ export const executionSchema = purposeSchema.extend({
 export interface Execution extends z.infer<typeof executionSchema> {
   /** Whether the invocation was resumed later. */
   readonly isBeforeResume?: boolean;
+  /** Set if its audit only guessed that its workload applies. */
+  readonly guess?: Guess | undefined;
 }
 
-/** Probes and shrinking runs, which count only if they show something. */
+/** Shrinking runs and old probes, which count only if they show something. */
 export function isTrial({ role }: Purpose): boolean {
   return role === 'probe' || role === 'shrink';
 }

@@ -4,10 +4,12 @@
 import { join } from 'node:path';
 import type { Obligation } from './obligations/obligation.ts';
 import { type EntryOf, entriesOfType, type Journal } from './schema.ts';
+import type { Guess } from './survey-schema.ts';
 
 export interface PlacedExecution extends EntryOf<'run'> {
   readonly directory: string | null;
   readonly isBeforeResume: boolean;
+  readonly guess?: Guess | undefined;
 }
 
 export interface Facts {
@@ -23,6 +25,10 @@ export interface Facts {
 export function factsOf(journal: Journal): Facts {
   const { out, header, entries } = journal;
   const resumedAt = entries.findLastIndex(({ type }) => type === 'resume');
+  // A resumed audit has several entries.
+  const audits = new Map(entriesOfType(journal, 'audit').map(audit => [audit.name, audit]));
+  const guessOf = ({ result }: EntryOf<'run'>): Guess | undefined =>
+    audits.get(result.name)?.guessed?.find(({ workload }) => workload === result.workload);
   return {
     shard: header.shard,
     obligations: entriesOfType(journal, 'obligations').flatMap(({ obligations }) => obligations),
@@ -33,12 +39,12 @@ export function factsOf(journal: Journal): Facts {
               ...entry,
               directory: entry.isRemoved ? null : entry.path && join(out, entry.path),
               isBeforeResume: at < resumedAt,
+              guess: guessOf(entry),
             },
           ]
         : [],
     ),
-    // A resumed audit surveys its system again.
-    audits: [...new Map(entriesOfType(journal, 'audit').map(audit => [audit.name, audit])).values()],
+    audits: [...audits.values()],
     state: stateOf(journal),
   };
 }

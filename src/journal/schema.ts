@@ -7,6 +7,7 @@ import { auditRecordSchema, pointsSchema, rateSchema } from './audit-schema.ts';
 import { traceShape } from './leads-schema.ts';
 import { obligationSchema } from './obligations/obligation.ts';
 import { shardRecordSchema } from './obligations/shard-record.ts';
+import { guessSchema, surveySchema } from './survey-schema.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
@@ -37,6 +38,9 @@ const entries = {
   audit: auditRecordSchema.pick({ name: true, claims: true, workloads: true, faults: true, baseline: true }).extend({
     ...{ type: z.literal('audit'), ...stamp },
     ...{ needsFaults: z.boolean(), namedFaults: texts, namedWorkloads: texts },
+    /** Both are set once the store has been surveyed. */
+    survey: surveySchema.optional(),
+    guessed: z.array(guessSchema).readonly().optional(),
   }),
   points: pointsSchema.extend({ type: z.literal('points'), ...stamp, name: text, kind: text }),
   shrunk: z.object({

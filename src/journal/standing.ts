@@ -7,7 +7,7 @@ import { mostSevere, type SuiteRun } from '../verdict/suite.ts';
 import type { Status } from '../verdict/verdict.ts';
 import { runsOfDeadClusters } from './dead-clusters.ts';
 import { type Execution, isTrial, workloadKey } from './execution.ts';
-import { supportOf } from './probe.ts';
+import { supportOf } from './old-probes.ts';
 
 /** Why an execution does not count. */
 export const excuses = {
@@ -38,19 +38,30 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
     each => each.replaces ?? [],
   );
   const isDoubt = (each: E): boolean => each.role === 'probe' && supportOf(each) === 'doubted';
-  const doubted = keysOf(each => isDoubt(each) && hasFailed(each), workloadKey);
-  const declined = keysOf(each => each.role === 'probe' && supportOf(each) === 'unavailable', workloadKey);
+  const doubted = keysOf(each => each.guess?.isDoubted === true || (isDoubt(each) && hasFailed(each)), workloadKey);
+  const declined = keysOf(
+    each => each.guess?.answer === 'unavailable' || (each.role === 'probe' && supportOf(each) === 'unavailable'),
+    workloadKey,
+  );
   // An operation that has never worked may not be meant to.
   const isUnproven = (each: E): boolean =>
     doubted.has(workloadKey(each)) || (declined.has(workloadKey(each)) && (each.declined ?? []).length > 0);
   const startedSizes = keysOf(each => each.end !== 'not-started' && each.role === 'episode', sizeKey);
+  const startedWorkloads = keysOf(each => each.end !== 'not-started', workloadKey);
+  // Where another workload runs on the same system, it is our guess that is rejected, and not the user's configuration.
+  const isWrongGuess = (each: E): boolean =>
+    each.guess !== undefined &&
+    each.result.exit === exitCode.usage &&
+    !each.failsSelfTest &&
+    !startedWorkloads.has(workloadKey(each)) &&
+    startedSizes.has(sizeKey(each));
   const known = keysOf(each => !isTrial(each) && !isUnproven(each), symptomKeys);
 
   function excuseOf(each: E): Excuse | null {
     const { role, path, result } = each;
     const support = role === 'probe' ? supportOf(each) : null;
     if (support === 'unsupported') return 'unsupported';
-    if (support === 'unanswered' || support === 'unavailable') return 'unanswered';
+    if (support === 'unanswered' || support === 'unavailable' || isWrongGuess(each)) return 'unanswered';
     if (hasFailed(each)) {
       const symptoms = role === 'shrink' ? symptomKeys(each) : [];
       return symptoms.length > 0 && symptoms.every(key => known.has(key)) ? 'trial' : null;

@@ -77,7 +77,7 @@ export async function startStore(planned: PlannedRun, first: Dialect, options: S
   });
   return {
     nodes: plan.nodes.filter(node => takesClients({ open }, node)),
-    clientIsProgram: open.connectInVain !== undefined,
+    clientIsProgram: open.clientIsProgram ?? false,
     speaksAll: open.inNamespace !== undefined || open.forWorkload !== undefined,
     async clientsFor(dialect) {
       if (dialect === first) return open.connect.bind(open);

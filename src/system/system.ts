@@ -44,6 +44,8 @@ export interface System extends Importable {
   readonly states?: readonly AwaitedState[];
   /** Whether an open system may serve several runs, each with keys of its own. @default false */
   readonly isReusable?: boolean;
+  /** Whether an open system has `forWorkload`, and may serve the workloads on keys of one mix although it is not reusable. @default false */
+  readonly takesMixes?: boolean;
   /** Whether an open system has `inNamespace`, so that any of its workloads can share a cluster. @default false */
   readonly hasNamespaces?: boolean;
   /** Whether its clients take the operations of any of its workloads, whichever it was opened for. @default false */

@@ -68,7 +68,7 @@ test.concurrent('a named fault that is unavailable prevents a pass; forgetting a
   });
 });
 
-test.concurrent('a workload that was never probed is open, marks what held, and is named in the pass', {
+test.concurrent('a workload that had no time is open, marks what held, and is named in the pass', {
   timeout,
 }, async () => {
   using place = new Workplace();
@@ -78,7 +78,7 @@ test.concurrent('a workload that was never probed is open, marks what held, and 
     'pause',
     '--for',
     '1s',
-    ...among('rw-kv', 'lin-kv'),
+    ...among('lin-kv', 'rw-register'),
   );
   expect(exit, text).toBe(0);
   const { subject } = report.obligations.find(({ kind, state }) => kind === 'workload' && state === 'open');

@@ -1,8 +1,8 @@
 /**
- * An audit as a gate, on real processes: what its probes see and what its faults fail to do reaches the exit code and `ordeal report`.
+ * An audit as a gate, on real processes: what its survey sees and what its faults fail to do reaches the exit code and `ordeal report`.
  */
 import { once } from 'node:events';
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
 import fc from 'fast-check';
@@ -57,7 +57,7 @@ test.each([
   ['cas-always', 'lin-kv'],
   ['delete-ignored', 'lww-map'],
 ])(
-  'a probe that shows %s is a finding, with its history and what to do about %s',
+  'a survey that shows %s leads to a finding, with its history and what to do about %s',
   async (bug, workload) => {
     using place = new Workplace();
     const { exit, audits, texts } = await audit(place, ...node(bug), ...among('rw-kv', workload));
@@ -69,15 +69,47 @@ test.each([
   180_000,
 );
 
-test('a workload is left out if the program exits on its operations', async () => {
+const usableIn = ({ workloads: all }) => all.flatMap(({ name, unavailable }) => (unavailable ? [] : name)).toSorted();
+
+test('a node gets the workloads that follow from its operations, all in its first episode', async () => {
   using place = new Workplace();
-  const result = await audit(place, ...node('exits-on-cas'), ...among('rw-kv', 'lin-kv'));
-  expect(result).toMatchObject({
-    exit: 0,
-    uncounted: [{ role: 'probe', workload: 'lin-kv' }],
-    audits: [{ findings: [] }],
-  });
+  const { exit, audits, runs, uncounted, texts } = await audit(place, ...node('no-create'));
+  const expected = ['lin-kv', 'lww-map', 'recreate', 'rw-kv', 'write-once'];
+  expect([exit, usableIn(audits[0]), uncounted], texts[0]).toEqual([0, expected, undefined]);
+  expect([audits[0].episodes, runs.map(({ workload }) => workload).toSorted()]).toEqual([1, expected]);
+  expect(audits[0].survey.operations).toContainEqual(expect.objectContaining({ name: 'create', answer: 'rejected' }));
 }, 180_000);
+
+test('a workload is left out, and named in the pass, if the program exits on its operations', async () => {
+  using place = new Workplace();
+  const { exit, audits, scope } = await audit(place, ...node('exits-on-cas'), ...among('rw-kv', 'lin-kv'));
+  expect([exit, usableIn(audits[0]), audits[0].findings]).toEqual([0, ['rw-kv'], []]);
+  expect(scope.join('\n')).toMatch(/never worked: lin-kv/);
+}, 180_000);
+
+test('a store that cannot start ends the audit at its first try, with its log', async () => {
+  using place = new Workplace();
+  writeFileSync(join(place.out, 'broken.sh'), 'echo start >> starts; echo "no such volume" >&2; exit 1');
+  const { exit, runs } = await audit(place, '--bin', 'sh broken.sh', '--nodes', '1');
+  expect([exit, runs]).toMatchObject([
+    64,
+    [{ reasons: expect.arrayContaining([expect.stringContaining('no such volume')]) }],
+  ]);
+  expect(readFileSync(join(place.out, 'starts'), 'utf8')).toBe('start\n');
+}, 180_000);
+
+test.each([
+  ['no-create', 0, 'create is rejected'],
+  ['cas-always', 69, '✗ lin-kv'],
+])(
+  'doctor shows what the survey finds in a store with %s',
+  async (bug, exit, words) => {
+    using place = new Workplace();
+    await serve(place, bug);
+    expect(await place.ordeal('doctor', 'ordeal.yaml')).toMatchObject({ exit, stdout: expect.stringContaining(words) });
+  },
+  180_000,
+);
 
 test('a Redis-like store with only GET and SET, and stale reads, has its durability tested', async () => {
   using place = new Workplace();
@@ -100,13 +132,14 @@ test('a Redis-like store with only GET and SET, and stale reads, has its durabil
   expect(audits[0].cells).toContainEqual(expect.objectContaining({ guarantee: 'durability', state: 'held' }));
 }, 180_000);
 
-test('a wrong response in the self-test of a probe prevents a pass too', async () => {
+test('a wrong response to a custom client prevents a pass too, with the request', async () => {
   using place = new Workplace();
   await serve(place, 'cas-always');
   const result = await audit(place, '--episodes', '1', ...among('rw-kv', 'lin-kv'));
   expect(result, result.texts[0]).toMatchObject({
     exit: 2,
-    runs: [{ workload: 'lin-kv', verdict: 'unknown' }, { verdict: 'pass' }],
+    runs: [{ workload: 'rw-kv', verdict: 'pass' }],
+    problems: [{ title: expect.stringContaining('lin-kv'), reason: expect.stringContaining('"from":103') }],
   });
 }, 180_000);
 
@@ -125,7 +158,7 @@ test('listing only workloads that work never turns a pass into an error', async 
     using place = new Workplace();
     // Workloads such as lock are built from cas, but also need to create a key, which this store cannot.
     await serve(place, 'no-create', { workloads: listed });
-    const result = await audit(place, '--episodes', '2', ...among('rw-kv', 'lin-kv', 'lock', 'cas-counter'));
+    const result = await audit(place, '--episodes', '1');
     expect(result.exit, result.texts[0]).toBe(0);
   });
   await fc.assert(property, { numRuns: 2, examples: [[['lin-kv']]] });

@@ -38,7 +38,7 @@ function serve({ type, key, value, from, to, txn }) {
   if (type === 'read' && key !== undefined) return held === null ? { code: 20 } : { value: held };
   if (type === 'txn') return { txn: txn.map(access) };
   if (type !== 'write' && type !== 'cas') return { code: 10 };
-  if (type === 'cas' && bugs.has('cas-warms-up') && ++casRequests < 60) return { code: 11 };
+  if (type === 'cas' && bugs.has('cas-warms-up') && ++casRequests < 6) return { code: 11 };
   if (type === 'cas' && held !== from && !bugs.has('cas-never-compares')) return { code: held === null ? 20 : 22 };
   put(key, value ?? to);
   return {};

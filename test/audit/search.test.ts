@@ -31,6 +31,7 @@ async function auditWith(bugs, options = {}) {
     faults,
     isInterrupted,
     works,
+    events,
     resumed,
     ...request
   } = options;
@@ -43,9 +44,11 @@ async function auditWith(bugs, options = {}) {
     ...{ baseline, needsFaults: true, namedFaults: faults ?? [], namedWorkloads: workloads },
   });
   const run = async (each, unwanted) => {
-    const { plan } = each.planned;
+    const planned = each.decide?.() ?? each.planned;
+    const { plan } = planned;
     const problems = bugs(plan).map(id => violation(id, plan));
-    return unwanted.aborted ? null : instantRun(journal, each, { problems, tookEffect: works?.(plan) });
+    const happened = { problems, tookEffect: works?.(plan), ...events?.(plan) };
+    return unwanted.aborted ? null : instantRun(journal, { ...each, planned }, happened);
   };
   const interrupt = new AbortController();
   const { signal } = interrupt;
@@ -262,4 +265,39 @@ test('a finding of the baseline is fixed only by replays of its plan, however ma
   // It failed in 3 of 3 runs, which takes 13 clean ones.
   for (const state of ['not reproduced', 'not reproduced', 'fixed'])
     expect(await fateIn(none)).toEqual([0, state, 'held']);
+});
+
+/** For a store that needs this long to replace its leader. */
+const failingOverIn =
+  ms =>
+  ({ schedule }) => {
+    const { kind, failoverWithinMs } = schedule.find(fault => fault.failoverWithinMs) ?? {};
+    if (failoverWithinMs === undefined) return { observed: { failovers: [] } };
+    const isSeen = ms <= failoverWithinMs;
+    return {
+      observed: isSeen ? { failovers: [{ kind, ms }] } : { failovers: [], noFailoverWithinMs: failoverWithinMs },
+    };
+  };
+
+test.each([
+  [2_000, []],
+  [15_000, [{ option: 'slower', isFollowed: true }]],
+  [Infinity, [{ option: 'slower', isFollowed: false }]],
+])('an audit waits for a failover of %d ms if it can, and else says so in its pass', async (ms, advice) => {
+  const audit = await auditWith(none, { events: failingOverIn(ms), mostEpisodes: 8 });
+  expect(audit).toMatchObject({ exit: 0, advice });
+  expect(audit.scope.some(line => line.includes('raise --slower'))).toBe(ms === Infinity);
+});
+
+test('a row whose episodes had no result gives their reason', async () => {
+  const problems = [{ kind: 'untested', code: 'coverage', messages: ['24 dequeues had no response'] }];
+  const events = plan => (count(plan, 'kill') > 0 ? { problems } : {});
+  const { cells } = await auditWith(none, { events, faults: ['kill'], mostEpisodes: 3 });
+  expect(cells['durability crash'].reason).toContain('24 dequeues had no response');
+});
+
+test('one node has no convergence to test, whatever is found', async () => {
+  const { cells } = await auditWith(under(['kill']), { nodes: 1, mostEpisodes: 4 });
+  const reasons = ['crash', 'pause', 'none'].map(family => cells[`convergence ${family}`].reason);
+  expect(new Set(reasons)).toEqual(new Set(['no two replicas were compared']));
 });

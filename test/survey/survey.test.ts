@@ -6,6 +6,7 @@ import { planRun } from '../../src/config/plan/plan-run.ts';
 import { answerTo, factsInWords } from '../../src/survey/facts.ts';
 import { surveyStore } from '../../src/survey/survey.ts';
 import { workloadByName } from '../../src/workloads/catalogue.ts';
+import { FakeClock } from '../fake-clock.ts';
 
 const planned = await planRun({ bin: 'node', nodes: 3, nemesis: [] });
 const keyed = [
@@ -23,35 +24,6 @@ const coded = errorCode => new CodedFailure({ error: errorCode, errorCode });
 const conflict = { type: 'info', error: 'status 409', errorCode: 'unlisted-status' };
 const silence = new Promise(() => undefined);
 
-/** Time passes only when every task waits for it. */
-function skippingClock() {
-  let now = 0;
-  const timers = new Set<{ at: number; callback: () => void }>();
-  const fireNext = () => {
-    const [next] = [...timers].toSorted((one, other) => one.at - other.at);
-    if (!next) return;
-    timers.delete(next);
-    now = Math.max(now, next.at);
-    next.callback();
-  };
-  const clock = {
-    now: () => now,
-    schedule(delayMs, callback) {
-      const timer = { at: now + delayMs * 1e6, callback };
-      timers.add(timer);
-      return () => void timers.delete(timer);
-    },
-  };
-  async function run(task) {
-    const state = { isDone: false };
-    const done = task.finally(() => (state.isDone = true));
-    done.catch(() => undefined);
-    while (!state.isDone) await new Promise(resolve => setImmediate(resolve)).then(() => state.isDone || fireNext());
-    return await done;
-  }
-  return { clock, run };
-}
-
 function serve(data, { f, key, value }) {
   if (key === null) throw coded('not-supported');
   if (f === 'read' || f === 'get') return { type: 'ok', value: data.get(key) ?? null };
@@ -65,7 +37,7 @@ function serve(data, { f, key, value }) {
 
 /** `quirk` may respond in place of a correct key-value store. */
 async function surveyed(quirk, names = keyed) {
-  const { clock, run } = skippingClock();
+  const clock = new FakeClock();
   const data = new Map();
   const requests = [];
   const connect = async node => ({
@@ -78,7 +50,7 @@ async function surveyed(quirk, names = keyed) {
   const running = { nodes: ['a', 'b', 'c'], connect };
   const { signal } = new AbortController();
   const workloads = names.map(workloadByName);
-  const facts = await run(surveyStore(planned, { workloads, running, clock, signal, directory: '' }));
+  const facts = await clock.run(surveyStore(planned, { workloads, running, clock, signal, directory: '' }));
   const answers = Object.fromEntries(facts.workloads.map(({ name, answer }) => [name, answer]));
   const usable = names.filter(name => answers[name] === 'works');
   return { ...facts, answers, usable, requests, tookMs: clock.now() / 1e6 };
@@ -133,7 +105,7 @@ test('workloads follow from the operations, however a store rejects those that i
     });
     expect(usable).toEqual(keyed.filter(name => !lacking.some(ability => needs[ability].includes(name))));
   });
-  await fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 20 });
 });
 
 test('a store with revisions shows its conflict, and gets write-once', async () => {

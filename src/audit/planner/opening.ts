@@ -9,6 +9,8 @@ import { type Episode, fits, type Move, type Setup, type Space, type WorkloadCho
 
 export interface Opening {
   readonly rank: number;
+  /** Whether it consists of a storm, rather than ending with one. */
+  readonly isStorm?: boolean;
   /** Null if the space no longer allows it. */
   episode(context: OpeningContext): Episode | null;
 }

@@ -2,6 +2,7 @@
  * Chooses the episodes of an audit. It is pure: the space, the seed and the feedback decide everything.
  *
  * 1. `singles`: a storm, then each workload and each fault kind once, the cheapest and most revealing first, and the scenarios.
+ *    A short audit begins with one episode of each fault family; see `tour.ts`.
  * 2. `pairs`: swarms that cover untried pairs of workload, fault, cluster size, load and tuning.
  * 3. `focus`: half of the episodes vary one that showed rare behaviour; the others go on covering pairs.
  *
@@ -24,6 +25,7 @@ import { scenariosOf } from './scenarios.ts';
 import { faultSingles, workloadSingles } from './singles.ts';
 import { type Episode, hasOwnFaults, type Move, type Space } from './space.ts';
 import { firstStorm } from './storm.ts';
+import { orderedForTime, withoutClosingStorm } from './tour.ts';
 
 export type Stage = 'singles' | 'pairs' | 'focus';
 
@@ -81,11 +83,21 @@ export class Planner {
     for (const { opening, endsWithStorm } of episodes) if (!endsWithStorm) this.repeatable.delete(opening);
   }
 
-  /** Moves the first opening without faults to the front. */
-  beginWithoutFaults(): void {
+  /** `startMs`: how long a cluster was seen to need until it serves. */
+  orderFor({ budgetMs, startMs = 0 }: { readonly budgetMs: number; readonly startMs?: number | undefined }): void {
+    const context = this.contextWith(this.random.fork('estimate'));
+    const time = { budgetMs, overheadMs: Math.max(overheadMs * this.space.slower, startMs) };
+    this.openings = orderedForTime(this.openings, context, time);
+  }
+
+  /** Moves the first such opening to the front. */
+  beginWith(wanted: 'faults' | 'no faults'): void {
     const context = this.contextWith(this.random.fork('calm'));
-    const calm = this.openings.find(opening => opening.episode(context)?.moves.length === 0);
-    if (calm) this.openings = [calm, ...this.openings.filter(other => other !== calm)];
+    const first = this.openings.find(opening => {
+      const episode = opening.episode(context);
+      return episode !== null && episode.moves.length > 0 === (wanted === 'faults');
+    });
+    if (first) this.openings = [first, ...this.openings.filter(other => other !== first)];
   }
 
   /** Null when nothing is left to try. */
@@ -104,21 +116,6 @@ export class Planner {
     // Only the places of known findings are left.
     if (!episode && this.passesOverFindings && this.findings.size > 0) return this.next();
     return episode && this.mixed(episode, context);
-  }
-
-  /** The first opening with faults that these workloads can have. It takes its turn early. */
-  firstWith(names: readonly string[]): Episode | null {
-    const space = { ...this.space, workloads: this.space.workloads.filter(({ name }) => names.includes(name)) };
-    const context = { ...this.contextWith(this.random.fork('first')), space };
-    for (const opening of this.openings) {
-      const episode = opening.episode(context);
-      if (!episode?.moves.length) continue;
-      this.openings = this.openings.filter(other => other !== opening);
-      this.opening = opening.position;
-      this.drawn++;
-      return this.mixed(episode, context);
-    }
-    return null;
   }
 
   /** About how long one job needs for the rest of the first stage. */
@@ -152,11 +149,7 @@ export class Planner {
   repeatWithoutStorm({ opening: position, endsWithStorm }: Purpose): void {
     const opening = endsWithStorm && this.repeatable.get(position);
     this.repeatable.delete(position);
-    if (opening)
-      this.openings.unshift({
-        ...opening,
-        episode: context => opening.episode({ ...context, suitsStorm: () => false }),
-      });
+    if (opening) this.openings.unshift(withoutClosingStorm(opening));
   }
 
   /** Stops searching where the system cannot run. Every kind still gets its first episode. */

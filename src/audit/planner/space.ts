@@ -36,6 +36,8 @@ export interface WorkloadChoice {
   readonly needsFault?: boolean;
   /** Whether no write replaces another, so that every loss shows. */
   readonly keepsEveryWrite?: boolean;
+  /** Whether it deletes keys. */
+  readonly deletes?: boolean;
   /** Workloads of one group can run at once. @default it needs a cluster to itself */
   readonly group?: string;
   /** Null stands for the workload's default. */

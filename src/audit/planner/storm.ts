@@ -38,6 +38,7 @@ export function withStorm(episode: Episode, context: OpeningContext): Episode {
 export function firstStorm({ nodeCounts: [nodes = 1] }: Space): Opening {
   return {
     rank: 0,
+    isStorm: true,
     episode(context) {
       const { space, random } = context;
       const outages = space.moves.filter(({ crashes }) => !crashes);

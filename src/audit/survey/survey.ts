@@ -1,5 +1,5 @@
 /**
- * Builds the planner's space for a system from the catalogues, and records why the rest does not apply.
+ * Builds the planner's space for a system from the catalogues and from what its store was found to do, and records why the rest does not apply.
  */
 import { unknownName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
@@ -11,6 +11,7 @@ import { isExcepted } from '../../verdict/claims.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';
 import { changesNodes } from '../../run/nemesis/overlap.ts';
 import type { PlannedRun } from '../../run/plan.ts';
+import type { StoreFacts } from '../../survey/facts.ts';
 import { descriptionOf } from '../../system/catalogue.ts';
 import { isShared } from '../../system/shared/access.ts';
 import type { Move, Space } from '../planner/space.ts';
@@ -25,13 +26,13 @@ import {
   whyUnavailable,
 } from '../../orchestrator/applicable/moves.ts';
 import { refusalOf } from '../../orchestrator/applicable/refusal.ts';
-import { choiceOf, surveyWorkloads, type WorkloadSurveyOptions } from './survey-workloads.ts';
+import { choiceOf, surveyWorkloads, type WorkloadSurvey, type WorkloadSurveyOptions } from './survey-workloads.ts';
 import { suits } from '../../orchestrator/applicable/workloads.ts';
 
-export interface Survey extends Pick<AuditRecord, 'workloads' | 'faults'> {
+export interface Survey extends WorkloadSurvey, Pick<AuditRecord, 'faults'> {
   readonly space: Space;
-  /** For the workloads of the space that are only guessed to apply. */
-  readonly probes: readonly PlannedRun[];
+  /** Set once the store has been asked. */
+  readonly facts: StoreFacts | undefined;
   /** The kinds that this host can inject only through the overlay network. */
   readonly overlayKinds: ReadonlySet<string>;
   /** The usable variants that a recorded run reveals. */
@@ -47,7 +48,8 @@ export interface SurveyOptions extends WorkloadSurveyOptions {
 
 export async function survey(subject: Subject, options: SurveyOptions): Promise<Survey> {
   const { request, slower, tuning } = subject;
-  const { usable, workloads, probes } = await surveyWorkloads(subject, options);
+  const chosen = await surveyWorkloads(subject, options);
+  const { usable } = chosen;
   const clusters = await clustersOf(subject, usable[0]);
   const { moves, ...found } = await surveyFaults(subject, { ...options, usable, clusters });
   const isOfNodes = ({ kind }: Pick<Move, 'kind'>): boolean => changesNodes(faultKind(kind, usable[0].faults).holds);
@@ -67,7 +69,7 @@ export async function survey(subject: Subject, options: SurveyOptions): Promise<
       restMs: (one, other) => (isOfNodes(one) && isOfNodes(other) ? 200 : 0),
     },
   };
-  return { space, workloads, probes, ...found };
+  return { ...chosen, ...found, space, facts: options.facts };
 }
 
 /** A plan for each cluster size that the system accepts. */

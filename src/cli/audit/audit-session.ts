@@ -12,15 +12,16 @@ import { expectsPass } from '../../verdict/policy.ts';
 import { Audit } from '../../audit/audit.ts';
 import { type Subject, subjectOf } from '../../audit/subject.ts';
 import { survey } from '../../audit/survey/survey.ts';
-import { listedWorkloads } from '../../audit/survey/survey-workloads.ts';
+import { listedWorkloads } from '../../audit/survey/guesses.ts';
 import { checkShard, onlyShard } from '../../orchestrator/episodes/draw.ts';
 import { requestIn } from '../run/options.ts';
 import { readRequest } from '../run/read-request.ts';
 import { regressionsOf } from '../run/regressions.ts';
 import { type PlannedWork, type RunFlags, runWork } from '../run/run-session.ts';
 import { casesOrOnlyRun, type ShownPlan } from '../run/work.ts';
-import { auditWork, type PendingAudit } from './audit-work.ts';
+import { auditWork } from './audit-work.ts';
 import { baselinesFor } from './baselines.ts';
+import type { PendingAudit } from './begin-audit.ts';
 
 export interface AuditFlags extends Omit<RunFlags, 'workload' | 'claims'> {
   readonly workload?: readonly string[];
@@ -57,7 +58,8 @@ export async function planAudits(target: string | undefined, flags: AuditFlags):
   const seed = flags.resumed?.header.seed ?? file.request.seed ?? freshSeed();
   const subjects = await subjectsOf(file, { seed, areChosen: flags.case !== undefined });
   const baselines = baselinesFor(subjects, { ...flags, seed });
-  const share = { seed, shard, mostEpisodes: flags.episodes ?? Infinity, bails: Boolean(flags.bail) };
+  const budgetMs = flags.for ?? usualBudgetMs;
+  const share = { seed, shard, mostEpisodes: flags.episodes ?? Infinity, bails: Boolean(flags.bail), budgetMs };
   const pending = subjects.map((subject, at): PendingAudit => {
     const chosen = subject.request.workload === undefined ? [] : [subject.base.plan.workload, ...moreWorkloads];
     const namedWorkloads = [...new Set([...chosen, ...(flags.workload ? [] : listedWorkloads(subject.base))])];

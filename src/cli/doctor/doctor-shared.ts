@@ -1,10 +1,11 @@
 /** The parts of `ordeal doctor` that concern stores which ordeal does not start. */
 import { existsSync } from 'node:fs';
-import { conflict, OrdealError } from '../../base/errors.ts';
+import { OrdealError } from '../../base/errors.ts';
 import { Random } from '../../base/random.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { withDeadline } from '../../base/time.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
+import type { RunRequest } from '../../config/request.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { groupsIn } from '../../fault/scope.ts';
 import { asksPrimaries, resolveTarget } from '../../fault/target.ts';
@@ -18,8 +19,8 @@ import {
 import { declaredFaults } from '../../system/endpoints/command-fault.ts';
 import { ledgerPaths, StoreLedger } from '../../system/shared/ledger.ts';
 import type { OpenSystem } from '../../system/system.ts';
-import { readRequest } from '../run/read-request.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
+import { failure } from './doctor-survey.ts';
 import { type Checkup, tryFault } from './doctor-trial.ts';
 
 type Line = Checkup[number];
@@ -42,15 +43,10 @@ export async function leftOnSharedStores(clean: boolean, options: RecoveryOption
   return lines;
 }
 
-/** Connects, injects each fault once, and cleans up. */
-export async function tryRunningStore(configuration: string, options: RecoveryOptions): Promise<Checkup> {
-  const { request } = await readRequest(configuration, { over: {}, profile: undefined, names: [] });
+/** Connects, injects each fault once, and cleans up. Empty for a store that ordeal starts. */
+export async function tryRunningStore(request: RunRequest, options: RecoveryOptions): Promise<Checkup> {
   const { endpoints, kubernetes } = request.described?.choice.described ?? {};
-  if (!endpoints && !kubernetes)
-    throw conflict(
-      `${configuration} has no system.endpoints or system.kubernetes`,
-      'run ordeal doctor without a configuration',
-    );
+  if (!endpoints && !kubernetes) return [];
   const { plan, system, workload, faults } = await planRun(kubernetes ? { ...request, nemesis: [] } : request);
   const lines: Line[] = [];
   const random = Random.fromSeed(plan.seed);
@@ -111,8 +107,4 @@ async function primariesOf(open: OpenSystem, options: RecoveryOptions): Promise<
     ),
   );
   return nodes.filter((_, index) => roles[index]?.leads);
-}
-
-function failure({ message, hint }: OrdealError): Checkup {
-  return [['failed', message], ...(hint ? [['hint', hint] as const] : [])];
 }

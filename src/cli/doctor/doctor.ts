@@ -1,6 +1,6 @@
 /**
  * `ordeal doctor`: tries every kind of fault on a small cluster of child processes and, if there is a Docker Engine, on
- * one of containers. It also finds what killed runs have left behind.
+ * one of containers. It also finds what killed runs have left behind. With a configuration, it examines that store instead.
  */
 import { Command } from 'commander';
 import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
@@ -19,9 +19,11 @@ import { dockerSystem } from '../../system/docker/docker.ts';
 import { doctorSystem } from '../../system/doctor/doctor.ts';
 import type { OpenSystem, System } from '../../system/system.ts';
 import { onInterrupt } from '../interrupt.ts';
+import { readRequest } from '../run/read-request.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { examineEngine } from './doctor-engine.ts';
 import { leftOnSharedStores, tryRunningStore } from './doctor-shared.ts';
+import { surveyConfigured } from './doctor-survey.ts';
 import { type Checkup, type TrialOptions, tryFaults } from './doctor-trial.ts';
 
 export const subcommand = new Command('doctor')
@@ -30,7 +32,7 @@ export const subcommand = new Command('doctor')
   )
   .argument(
     '[config]',
-    'a configuration with system.endpoints or system.kubernetes: connect to that store and inject each of its faults once',
+    'a configuration: find out which nodes of its store serve and which operations work; with system.endpoints or system.kubernetes, also inject each fault once',
   )
   .option('--clean', 'only remove resources left by killed runs')
   .option('--remove <run>', 'only remove a cluster that --leave-running kept')
@@ -69,7 +71,10 @@ async function examine(clean: boolean, configuration: string | undefined): Promi
     process.stdout.write(`${title}\n${checkup.map(([status, text]) => `  ${marks[status]}${text}\n`).join('')}`);
   };
   if (configuration !== undefined && !clean) {
-    report(configuration, await tryRunningStore(configuration, { clock, signal }));
+    const { request } = await readRequest(configuration, { over: {}, profile: undefined, names: [] });
+    const surveyed = await surveyConfigured(request, { clock, signal });
+    const mayInject = !signal.aborted && surveyed.every(([status]) => status !== 'failed');
+    report(configuration, [...surveyed, ...(mayInject ? await tryRunningStore(request, { clock, signal }) : [])]);
     return signal.aborted ? exitCode.interrupted : healthy ? exitCode.pass : exitCode.unavailable;
   }
   const shared = await leftOnSharedStores(clean, { clock, signal });

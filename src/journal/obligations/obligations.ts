@@ -33,6 +33,9 @@ export function settleObligations(journals: readonly Facts[], standings: readonl
       probes: own
         .map(({ execution }) => execution)
         .filter(({ role, end }) => role === 'probe' && end !== 'interrupted'),
+      wrongGuesses: own
+        .filter(({ excuse, execution }) => excuse === 'unanswered' && execution.role !== 'probe')
+        .map(({ execution }) => execution),
       counted,
       episodes: counted.filter(({ role }) => role === 'episode' || role === 'replay'),
       isWhole,

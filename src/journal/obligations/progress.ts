@@ -7,8 +7,10 @@ import type { EntryOf } from '../schema.ts';
 export interface Progress {
   /** What each shard of an audit found to apply. */
   readonly surveys: readonly EntryOf<'audit'>[];
-  /** The probes that ran to their end, in order. */
+  /** In an old journal, the probes that ran to their end, in order. */
   readonly probes: readonly Execution[];
+  /** The episodes that could not start, because their workload was a wrong guess. */
+  readonly wrongGuesses: readonly Execution[];
   /** The executions that count. */
   readonly counted: readonly Execution[];
   /** The episodes and replays among those. */

@@ -12,8 +12,9 @@ export function problemOf(obligation: Settled): SuiteProblem {
   return { name, title: titleOf(obligation), reason: reason + advice, exit };
 }
 
-function titleOf({ kind, subject, cause }: Settled): string {
+function titleOf({ kind, subject, cause, exit }: Settled): string {
   if (kind === 'any-fault') return 'No fault took effect';
+  if (kind === 'workload' && exit === exitCode.unknown) return `The guessed workload ${subject} got a wrong response`;
   if (kind === 'workload') return `The workload ${subject} tested nothing`;
   if (kind !== 'fault') return 'A regression plan is unfinished';
   return cause === 'unavailable' ? `The fault ${subject} is unavailable` : `The fault ${subject} never worked`;

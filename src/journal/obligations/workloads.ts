@@ -1,13 +1,19 @@
 /**
  * A workload is tested once it has come to a result in an episode. Only the store's own word excuses it.
  */
+import { exitCode } from '../../base/errors.ts';
 import { isConclusive } from '../../verdict/verdict.ts';
-import { supportInWords, supportOf } from '../probe.ts';
+import { supportInWords, supportOf } from '../old-probes.ts';
 import { excused, met, neverWorked, noTime, type Obligation, type Settlement } from './obligation.ts';
 import type { Progress } from './progress.ts';
 
 export function settleWorkload({ subject, isNamed }: Obligation, progress: Progress): Settlement {
   const episodes = progress.episodes.filter(({ result }) => result.workload === subject);
+  const guesses = progress.surveys.flatMap(({ guessed = [] }) => guessed.filter(each => each.workload === subject));
+  const wrong = guesses.find(({ answer }) => answer === 'wrong');
+  // No passing episode undoes a wrong response. One with a violation shows it better, and is decided by the claims.
+  if (wrong && episodes.every(({ violations }) => violations.length === 0))
+    return { ...neverWorked(`${wrong.reason}`, { preventsPass: true }), exit: exitCode.unknown };
   if (episodes.some(({ result }) => isConclusive(result.verdict))) return met;
 
   const probe = progress.probes.findLast(({ result }) => result.workload === subject);
@@ -22,6 +28,10 @@ export function settleWorkload({ subject, isNamed }: Obligation, progress: Progr
     const isKnownToStore = support === 'unavailable' && probe.isLongProbe === true;
     return neverWorked(supportInWords(probe), { preventsPass: isNamed || isKnownToStore });
   }
+  const missed = guesses.find(({ answer }) => answer !== 'works' && answer !== 'unsupported');
+  if (missed) return neverWorked(`${missed.reason}`, { preventsPass: missed.answer === 'unavailable' });
+  const unstarted = progress.wrongGuesses.find(({ result }) => result.workload === subject);
+  if (unstarted) return neverWorked(supportInWords(unstarted), { preventsPass: false });
   const surveyed = progress.surveys.flatMap(({ workloads }) => workloads.filter(({ name }) => name === subject));
   const [first] = surveyed;
   if (first?.unavailable && surveyed.every(({ unavailable }) => unavailable !== null))

@@ -31,7 +31,10 @@ const mostErrors = 3;
 export async function runEpisodes(source: EpisodeSource, options: EpisodesOptions): Promise<void> {
   const { pool, timeIsUp, onOutcome, onGivenUp } = options;
   const cases = new Map(
-    source.names.map(name => [name, { stop: new AbortController(), errors: 0, hasStarted: false }]),
+    source.names.map(name => [
+      name,
+      { stop: new AbortController(), giveUp: new AbortController(), errors: 0, hasStarted: false },
+    ]),
   );
   const open = (): readonly string[] => source.names.filter(name => !cases.get(name)?.stop.signal.aborted);
   const stopAll = (): void => cases.forEach(({ stop }) => stop.abort());
@@ -40,14 +43,17 @@ export async function runEpisodes(source: EpisodeSource, options: EpisodesOption
 
   async function run(episode: PooledCase): Promise<void> {
     const state = present(cases.get(episode.name));
-    const outcome = await pool.run(episode, state.stop.signal);
+    const discard = AbortSignal.any([state.giveUp.signal, ...(episode.discard ? [episode.discard] : [])]);
+    const outcome = await pool.run({ ...episode, discard }, state.stop.signal);
     if (outcome === null) return;
     for (const own of everyOutcome(outcome)) onOutcome(own, episode);
     if (episode.purpose?.isOptionalSize) return;
-    state.hasStarted ||= outcome.end !== 'not-started';
+    state.hasStarted ||= everyOutcome(outcome).some(({ end }) => end !== 'not-started');
     state.errors = outcome.error === null ? 0 : state.errors + 1;
     if (state.stop.signal.aborted || state.errors < (state.hasStarted ? mostErrors : 1)) return;
     state.stop.abort();
+    // Its other clusters would only wait for the same deadline.
+    if (!state.hasStarted) state.giveUp.abort();
     onGivenUp(episode.name);
   }
 
@@ -61,10 +67,14 @@ export async function runEpisodes(source: EpisodeSource, options: EpisodesOption
     while (open().length > 0) {
       const episode = await source.next(open());
       if (!episode) return;
-      await new Promise<void>(onTurn => {
+      await new Promise<void>(resolve => {
+        const onTurn = (): void => {
+          episode.onTurn?.();
+          resolve();
+        };
         const done: Promise<unknown> = run({ ...episode, onTurn })
           .catch(onError)
-          .then(onTurn)
+          .then(resolve)
           .then(() => running.delete(done));
         running.add(done);
       });

@@ -12,9 +12,10 @@ import { earlierPlans, isOneRun, mixOf, plansOfMix } from '../../run/mix/mix-pla
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { pointLatest } from '../../run/run-directory.ts';
 import { requirePossible } from '../../run/run.ts';
-import { changesCluster, clusterKind, mustRunAlone } from '../pool/cluster-kind.ts';
+import { changesCluster, mixKind, mustRunAlone } from '../pool/cluster-kind.ts';
 import { WarmCluster } from '../pool/warm-cluster.ts';
 import { type Attempt, type AttemptOptions, attemptRun } from '../session.ts';
+import { onOneCluster } from './one-cluster.ts';
 
 export interface MixOptions extends Omit<AttemptOptions, 'mix' | 'release' | 'beforeCheck' | 'past'> {
   /** Keeps the cluster for further runs. @default it is removed at the end */
@@ -67,7 +68,7 @@ export function mixNotices(planned: PlannedRun): readonly string[] {
 /** The workloads that can run at once. The plan's own is the first of the first group. */
 function groupsIn(planned: PlannedRun): readonly (readonly PlannedRun[])[] {
   if (!planned.plan.alongside) return [[planned]];
-  const groups = groupBy(plansOfMix(planned.plan), plan => clusterKind(withPlan(planned, plan)) ?? plan);
+  const groups = groupBy(plansOfMix(planned.plan), plan => mixKind(withPlan(planned, plan)) ?? plan);
   return Array.from(groups.values(), plans => plansOfMix(mixOf(plans)).map(plan => withPlan(planned, plan)));
 }
 
@@ -84,7 +85,8 @@ async function attemptTogether(
   const { clock = systemClock() } = options;
   const phases = new Barrier();
   const checks = new Barrier();
-  const systems = cluster.systemsFor(runs);
+  const separate = cluster.systemsFor(runs);
+  const systems = runs.length > 1 && !runs[0]?.system.isReusable ? onOneCluster(separate) : separate;
   const told = new Set<string>();
   const onNotice = (sentence: string): void => {
     if (!told.has(sentence)) options.onNotice?.(sentence);

@@ -117,6 +117,7 @@ async function runOnJob(
     onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
     hostDelay: () => ({ ...delaySince(waitBegan, meter), deadlineMs: planned.plan.convergenceDeadlineMs }),
     onEvent(event) {
+      each.onEvent?.(event);
       if (event.type !== 'phase') return;
       if (event.name === 'heal') isCutShort = wrapUp?.aborted ?? false;
       if (event.name !== 'main' && event.name !== 'final-reads') return;

@@ -9,6 +9,7 @@ import { askedOperations } from '../../run/carried-out.ts';
 import { isOneRun } from '../../run/mix/mix-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import type { Capability } from '../../runtime/cluster.ts';
+import { keyOperationsOf } from '../../survey/key-trials.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { faultCheckedBy } from '../applicable/workloads.ts';
 
@@ -18,15 +19,25 @@ export type Separation = { readonly by: 'namespace' } | { readonly by: 'keys'; r
 /** Null if the workload needs a cluster to itself. */
 export function separationOf({ system, workload, plan }: PlannedRun): Separation | null {
   const asked = orElse(() => askedOperations(workload, system), null);
-  if (!asked || !system.isReusable || plan.attach !== undefined || faultCheckedBy(workload)) return null;
-  if (system.hasNamespaces) return { by: 'namespace' };
+  if (!asked || plan.attach !== undefined || faultCheckedBy(workload)) return null;
   const spoken = workloads.find(({ name }) => name === asked.of);
+  if (!system.isReusable) {
+    const hasKeys = spoken && keyOperationsOf(spoken) && (workload.isKeyed ?? (asked.carryOut || workload === spoken));
+    // Thresholds may limit the messages for each operation, which cannot be told apart in a mix.
+    return system.takesMixes && hasKeys && !plan.thresholds?.length ? { by: 'keys', of: 'any' } : null;
+  }
+  if (system.hasNamespaces) return { by: 'namespace' };
   if (!(workload.isKeyed ?? (asked.carryOut && spoken?.isKeyed))) return null;
   return { by: 'keys', of: system.ignoresWorkload ? canonicalJson(spoken?.empty ?? null) : asked.of };
 }
 
 /** Runs with the same text can share a cluster. Null: this one needs a new cluster. */
 export function clusterKind(planned: PlannedRun): string | null {
+  return planned.system.isReusable ? mixKind(planned) : null;
+}
+
+/** The same for the runs of one mix, which may share a cluster that is not kept. */
+export function mixKind(planned: PlannedRun): string | null {
   const { plan, isExploratory } = planned;
   const separation = separationOf(planned);
   const isPlain = !isExploratory && isOneRun(plan);

@@ -82,10 +82,7 @@ export class Pool implements AsyncDisposable {
 
   /** Null when it was `unwanted`, or everything was aborted, before its turn came; or when it was discarded. */
   async run(each: PooledCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
-    const job = await new Promise<WarmCluster | null>(admit => {
-      this.waiting = [...this.waiting, { ...each, kind: clusterKind(each.planned), unwanted, admit }];
-      this.admit();
-    });
+    const job = await this.jobFor(each, unwanted);
     if (job === null) return null;
     each.onTurn?.();
     const shown = { ...each, planned: each.decide?.() ?? each.planned };
@@ -97,12 +94,22 @@ export class Pool implements AsyncDisposable {
       return await this.runWithRetries(shown, { job, discard });
     } finally {
       each.wrapUp?.removeEventListener('abort', onWrapUp);
-      this.running.delete(shown);
-      this.busy.delete(job);
-      this.repeating.delete(job);
-      this.idle = [...this.idle, job];
-      // Whoever gets the outcome may no longer want what waits.
-      this.clock.schedule(0, () => this.admit());
+      this.release(shown, job);
+    }
+  }
+
+  /** Gives a job to a task that is no run. Null when it was `unwanted` before its turn came. */
+  async lend<T>(
+    each: PlannedCase,
+    unwanted: AbortSignal,
+    task: (cluster: WarmCluster, onProgress: (sentence: string) => void) => Promise<T>,
+  ): Promise<T | null> {
+    const job = await this.jobFor(each, unwanted);
+    if (job === null) return null;
+    try {
+      return await task(job, sentence => void this.running.set(each, sentence));
+    } finally {
+      this.release(each, job);
     }
   }
 
@@ -112,6 +119,22 @@ export class Pool implements AsyncDisposable {
     this.meter[Symbol.dispose]();
     this.close(this.idle);
     await Promise.all(this.closing);
+  }
+
+  private jobFor(each: PooledCase, unwanted: AbortSignal): Promise<WarmCluster | null> {
+    return new Promise(admit => {
+      this.waiting = [...this.waiting, { ...each, kind: clusterKind(each.planned), unwanted, admit }];
+      this.admit();
+    });
+  }
+
+  private release(each: PlannedCase, job: WarmCluster): void {
+    this.running.delete(each);
+    this.busy.delete(job);
+    this.repeating.delete(job);
+    this.idle = [...this.idle, job];
+    // Whoever gets the outcome may no longer want what waits.
+    this.clock.schedule(0, () => this.admit());
   }
 
   private async runWithRetries(

@@ -23,6 +23,8 @@ export interface PooledCase extends PlannedCase {
   /** Whether its result must not depend on what ran before. @default false */
   readonly needsNewCluster?: boolean;
   readonly onTurn?: () => void;
+  /** Called with the events of an episode's own workload. */
+  readonly onEvent?: SessionOptions['onEvent'];
   readonly onRecorded?: (directory: RunDirectory, plan: Plan) => void;
   /** Shows the progress of each attempt. Times are those of `clock`. */
   readonly show?: ((planned: PlannedRun, clock: Clock) => Display) | undefined;

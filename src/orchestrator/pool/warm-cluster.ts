@@ -85,6 +85,17 @@ export class WarmCluster implements AsyncDisposable {
     }));
   }
 
+  /** Starts a new cluster for a survey, which gets the first range of keys. Runs that suit it take it over. */
+  async openForQuestions(planned: PlannedRun, options: OpenOptions): Promise<OpenSystem> {
+    await this[Symbol.asyncDispose]();
+    const kind = clusterKind(planned);
+    if (kind === null) return await planned.system.open(options);
+    const started = await this.start(planned, kind, options);
+    this.started = started;
+    started.shares++;
+    return { ...started.open, [Symbol.asyncDispose]: () => copyNewLogs(started, new Map(), options.directory) };
+  }
+
   async [Symbol.asyncDispose](): Promise<void> {
     const { started } = this;
     this.started = null;

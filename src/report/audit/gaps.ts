@@ -85,13 +85,13 @@ function untestedKinds(audit: AuditReport): readonly Gap[] {
     .map(fault => ({ name: fault.kind, reason: whyNoEffect(fault) }));
 }
 
-function whyNoEffect({ unavailable, error, episodes }: AuditReport['faults'][number]): string {
-  return unavailable ?? error ?? (episodes === 0 ? noTime : 'no effect in an episode with a result');
+function whyNoEffect({ unavailable, error, noResult, episodes }: AuditReport['faults'][number]): string {
+  return unavailable ?? noResult ?? error ?? (episodes === 0 ? noTime : 'no effect in an episode with a result');
 }
 
 function untestedWorkloads({ workloads, obligations = [] }: AuditReport): readonly Gap[] {
   const failures = new Map(obligations.filter(({ kind }) => kind === 'workload').map(each => [each.subject, each]));
   return workloads
     .filter(({ episodes, unavailable }) => episodes === 0 && unavailable === null)
-    .map(({ name }) => ({ name, reason: failures.get(name)?.reason ?? noTime }));
+    .map(({ name, noResult }) => ({ name, reason: failures.get(name)?.reason ?? noResult ?? noTime }));
 }

@@ -175,7 +175,7 @@ const nothingVerified: Readonly<Record<Guarantee, string>> = {
 };
 
 function whyUntested(
-  { faults, findings, held, inconclusive }: AuditRecord,
+  { faults, findings, held, inconclusive, mostNodes }: AuditRecord,
   { guarantee, family }: Pick<AuditCell, 'guarantee' | 'family'>,
 ): string {
   const own = faults.filter(fault => fault.family === family);
@@ -183,12 +183,17 @@ function whyUntested(
   if (first?.unavailable && own.every(({ unavailable }) => unavailable !== null)) return first.unavailable;
   // A finding that needs no fault appears under every family.
   const isActive = held.some(cell => cell.family === family);
+  // One node has no replicas to compare, whatever else happened.
+  const obstacle =
+    guarantee === 'convergence' && mostNodes === 1 ? nothingVerified.convergence : 'another finding got in the way';
   if (findings.some(({ families }) => families.includes(family) || (isActive && families.includes('none'))))
-    return 'another finding got in the way';
+    return obstacle;
   if (isActive) return nothingVerified[guarantee];
+  const noResult = own.find(each => each.noResult)?.noResult;
+  if (noResult && own.every(({ effective }) => effective === 0)) return `its episodes had no result: ${noResult}`;
   if (inconclusive.some(({ kinds }) => (first ? own.some(({ kind }) => kinds.includes(kind)) : kinds.length === 0)))
     return 'its episodes were inconclusive';
-  if (own.some(({ effective }) => effective > 0)) return 'another finding got in the way';
+  if (own.some(({ effective }) => effective > 0)) return obstacle;
   const error = own.find(each => each.error)?.error;
   if (error) return `no fault took effect: ${error}`;
   if (own.some(({ episodes }) => episodes > 0)) return 'no fault took effect while operations succeeded';

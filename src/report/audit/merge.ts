@@ -62,6 +62,8 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     findings: foldFindings(findings),
     repeated: shards.flatMap(({ repeated = [] }) => repeated),
     guesses: [...new Set(shards.flatMap(({ guesses = [] }) => guesses))],
+    advice: [...new Map(shards.flatMap(({ advice = [] }) => advice).map(each => [each.option, each])).values()],
+    ...(first.mostNodes !== undefined && { mostNodes: Math.max(...shards.map(({ mostNodes = 0 }) => mostNodes)) }),
     inconclusive: shards.flatMap(({ inconclusive }) => inconclusive),
     notes: [...new Set(shards.flatMap(({ notes }) => notes))],
     obligations: mergeObligations(shards),

@@ -5,8 +5,9 @@ import { present } from '../../base/assert.ts';
 import type { FaultFamily, Guarantee } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
+import { adviceFrom } from '../../journal/advice.ts';
 import { type Execution, isTrial, onePerEpisode } from '../../journal/execution.ts';
-import { guessInWords } from '../../journal/probe.ts';
+import { guessInWords } from '../../journal/survey-schema.ts';
 import { decideJob, type JobDecision } from '../../journal/decision.ts';
 import type { Standing } from '../../journal/standing.ts';
 import { testedFamilies } from '../../journal/verified-cells.ts';
@@ -53,6 +54,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     workloads: audit.workloads.map(each => ({
       ...each,
       episodes: conclusive.filter(({ result }) => result.workload === each.name).length,
+      ...whyNoResult(tests.filter(({ result }) => result.workload === each.name)),
     })),
     faults: audit.faults.map(fault => {
       const planned = onePerEpisode(tests).flatMap(each => each.planned.filter(({ kind }) => kind === fault.kind));
@@ -62,6 +64,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
       return {
         ...{ ...fault, episodes: planned.length, effective },
         ...(error && { error }),
+        ...whyNoResult(tests.filter(each => each.begun.some(one => one.kind === fault.kind && one.effective > 0))),
         ...(seen && { points: { known: seen.known, tried: seen.tried } }),
       };
     }),
@@ -81,6 +84,9 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
       .flatMap(({ execution }) => (isConclusive(execution.result.verdict) ? [] : listed(execution))),
     repeated: excused('replaced').map(listed),
     guesses: [...new Set(guesses.map(({ execution }) => guessInWords(execution.result.workload)))],
+    advice: adviceFrom(tests, audit.survey),
+    ...(audit.survey && { survey: audit.survey }),
+    mostNodes: tests.reduce((most, { nodes }) => Math.max(most, nodes), 0),
     notes: Array.from(
       failedSizes,
       ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`,
@@ -94,6 +100,13 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
 function hasPassed(runs: readonly Execution[], counted: ReadonlySet<Execution>): boolean {
   const own = runs.filter(each => counted.has(each));
   return own.length > 0 && own.every(({ result }) => result.verdict === 'pass');
+}
+
+/** The reason that one of the runs gave, if none of them came to a result. */
+function whyNoResult(runs: readonly Execution[]): { noResult?: string } {
+  const telling = runs.find(({ isCutShort }) => !isCutShort) ?? runs[0];
+  if (!telling || runs.some(({ result }) => isConclusive(result.verdict))) return {};
+  return { noResult: listed(telling).reason };
 }
 
 interface Cell {

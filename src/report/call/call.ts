@@ -38,7 +38,7 @@ export const callSchema = z.strictObject({
       }),
     )
     .exactOptional()
-    .describe('probes, shrinking runs and replaced attempts that did not pass, and do not count'),
+    .describe('shrinking runs, replaced attempts and other runs that did not pass, and do not count'),
   audits: z.array(auditReportSchema).exactOptional().describe('from ordeal audit: one entry per audited system'),
 });
 

@@ -5,7 +5,7 @@ import { hideInOwnWords } from '../../base/secrets/secrets.ts';
 import { sum } from '../../base/sum.ts';
 import type { Purpose } from '../../journal/execution.ts';
 import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
-import { guessInWords } from '../../journal/probe.ts';
+import { guessInWords } from '../../journal/survey-schema.ts';
 import { excuses, type Standing, standingsOf } from '../../journal/standing.ts';
 import { latestAudits } from '../audit/merge.ts';
 import { obstaclesIn, unfinishedJob } from '../audit/obstacles.ts';

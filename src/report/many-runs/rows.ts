@@ -11,7 +11,7 @@ import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
 import { isTrial } from '../../journal/execution.ts';
 import { jobsOf } from '../../journal/jobs.ts';
 import { factsOf, lastActivity, type PlacedExecution } from '../../journal/journal.ts';
-import { guessInWords } from '../../journal/probe.ts';
+import { guessInWords } from '../../journal/survey-schema.ts';
 import type { Journal } from '../../journal/schema.ts';
 import { excuses, type Standing, standingsOf } from '../../journal/standing.ts';
 import type { Scoped } from '../../verdict/scope.ts';

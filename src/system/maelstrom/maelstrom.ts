@@ -58,6 +58,7 @@ export function maelstromSystem(options: MaelstromSystemOptions): System {
     // The protocol is fixed, so an answer that breaks it is the node's doing.
     clientIsKnown: true,
     runsSideBySide: true,
+    takesMixes: options.isOneProgram ?? false,
     states: options.probes ? ['new-primary', 'primary-ahead'] : [],
     atBest: () => stdioCapabilities,
     open: open => openCluster(options, open),

@@ -1,5 +1,6 @@
 /**
- * What the probe of a guessed workload shows.
+ * Before format 4, an audit tried each guessed workload in a run of its own, with the role `probe`. This says what such a run shows, so
+ * that those journals are decided as they were.
  */
 import { exitCode } from '../base/errors.ts';
 import type { Execution } from './execution.ts';
@@ -28,8 +29,4 @@ export function supportInWords({ result, end, unanswered, unsupported = [], decl
   if (unsupported.length > 0) return `the store does not support ${unsupported.join(' or ')}`;
   const cause = declined.length > 0 ? ', since it was temporarily unavailable every time' : '';
   return `no ${unanswered.join(' or ')} succeeded${cause}`;
-}
-
-export function guessInWords(workload: string): string {
-  return `${workload} was only guessed to apply: claim it with --workload ${workload}, or leave it out with --exclude-workload ${workload}; in a configuration, list system.workloads`;
 }

@@ -1,0 +1,81 @@
+/**
+ * How an audit ends on time. At the end of its budget no run starts, and those under way heal and make their final reads. What has not
+ * finished soon after is stopped, and counts only if it has found something.
+ *
+ * The exception is the first episode, without which the audit would say nothing: it lasts until a fault has ended, and is never stopped.
+ */
+import { type Clock, every, nanosPerMs } from '../base/time.ts';
+
+export interface EndingOptions {
+  readonly clock: Clock;
+  readonly timeIsUp: AbortSignal;
+  readonly leftMs: () => number;
+  /** Whether an episode must start even if the time is up, because the survey has used it. */
+  readonly owesEpisode: boolean;
+}
+
+/** Leaves a store its usual ten seconds to converge, and three to remove the clusters and write the reports. */
+const stopAfterMs = 12_000;
+/** A first episode gets this much more, so that it has enough operations for a result. */
+const firstEpisodeMs = 4_000;
+const lookEveryMs = 250;
+
+export class Ending {
+  private readonly noMoreRuns = new AbortController();
+  private readonly wrappingUp = new AbortController();
+  private readonly stopping = new AbortController();
+  /** Once it is aborted, no run starts. */
+  readonly noMore: AbortSignal = this.noMoreRuns.signal;
+  /** Once it is aborted, runs end their main phase. */
+  readonly wrapUp: AbortSignal = this.wrappingUp.signal;
+  readonly stop: AbortSignal = this.stopping.signal;
+  private options: EndingOptions | null = null;
+  private upAt: number | null = null;
+  private hasBegun = false;
+  private hasFaultEnded = false;
+  private hasResult = false;
+  private closingMs = 0;
+
+  /** Until the result is disposed of. */
+  watch(options: EndingOptions): Disposable {
+    const look = (): void => this.look();
+    this.options = options;
+    options.timeIsUp.addEventListener('abort', look);
+    const stopLooking = every(options.clock, lookEveryMs, look);
+    look();
+    return {
+      [Symbol.dispose]() {
+        options.timeIsUp.removeEventListener('abort', look);
+        stopLooking();
+      },
+    };
+  }
+
+  noteBegun(): void {
+    this.hasBegun = true;
+    this.look();
+  }
+
+  noteFaultEnded(): void {
+    this.hasFaultEnded = true;
+  }
+
+  /** `closingMs`: how long the episode took after its main phase, if that is typical. */
+  noteResult(closingMs = this.closingMs): void {
+    this.hasResult = true;
+    this.closingMs = closingMs;
+    this.look();
+  }
+
+  private look(): void {
+    if (this.options === null) return;
+    const { clock, timeIsUp, leftMs, owesEpisode } = this.options;
+    if (timeIsUp.aborted) this.upAt ??= clock.now();
+    const overMs = this.upAt === null ? -leftMs() : (clock.now() - this.upAt) / nanosPerMs;
+    // A store that recovers slowly must begin to do so before the time is up.
+    const isDue = timeIsUp.aborted || overMs + this.closingMs >= stopAfterMs;
+    if (isDue && (this.hasBegun || this.hasResult || !owesEpisode)) this.noMoreRuns.abort();
+    if (this.hasResult ? isDue : this.hasFaultEnded && overMs >= firstEpisodeMs) this.wrappingUp.abort();
+    if (this.hasResult && overMs >= stopAfterMs) this.stopping.abort();
+  }
+}

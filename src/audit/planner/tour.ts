@@ -1,0 +1,56 @@
+/**
+ * Orders the first pass for the time given. The usual order tries the most revealing faults in depth before it turns to others, so a short
+ * audit would never see most families. If they do not all come in the first half of the budget, the first opening of each goes ahead. If
+ * that is still too slow, the openings lose their closing storms, which about double their length.
+ */
+import { sum } from '../../base/sum.ts';
+import { peersOf } from './mixes.ts';
+import type { Opening, OpeningContext } from './opening.ts';
+import type { Episode, Space } from './space.ts';
+
+export interface Time {
+  readonly budgetMs: number;
+  /** What an episode costs besides its main phase. */
+  readonly overheadMs: number;
+}
+
+const tourShare = 0.5;
+/** Overlapping faults wait until no opening of a lower rank is left. */
+const tourRank = 1;
+
+export function orderedForTime<O extends Opening>(openings: readonly O[], context: OpeningContext, time: Time): O[] {
+  const fits = (some: readonly O[]): boolean => {
+    const episodes = some.flatMap(opening => opening.episode(context) ?? []);
+    return sum(episodes.map(({ timeLimitMs }) => timeLimitMs + time.overheadMs)) <= tourShare * time.budgetMs;
+  };
+  const tour = firstOfEachTopic(openings, context);
+  const last = openings.findLastIndex(opening => tour.includes(opening));
+  if (fits(openings.slice(0, last + 1))) return [...openings];
+  const ordered = [
+    ...tour.map(opening => ({ ...opening, rank: Math.min(opening.rank, tourRank) })),
+    ...openings.filter(opening => !tour.includes(opening)),
+  ];
+  return fits(tour) ? ordered : ordered.map(withoutClosingStorm);
+}
+
+export function withoutClosingStorm<O extends Opening>(opening: O): O {
+  if (opening.isStorm) return opening;
+  return { ...opening, episode: context => opening.episode({ ...context, suitsStorm: () => false }) };
+}
+
+function firstOfEachTopic<O extends Opening>(openings: readonly O[], context: OpeningContext): readonly O[] {
+  const seen = new Set<string>();
+  return openings.filter(opening => {
+    const episode = withoutClosingStorm(opening).episode(context);
+    const before = seen.size;
+    for (const topic of episode ? topicsOf(episode, context.space) : []) seen.add(topic);
+    return seen.size > before;
+  });
+}
+
+/** The rows of the matrix that it fills, and whether it deletes keys. Losing a deletion is a bug that no other write shows. */
+function topicsOf({ moves, workload, isAlone }: Episode, space: Space): readonly string[] {
+  const families = moves.length === 0 ? ['none'] : moves.map(({ family }) => family);
+  const workloads = isAlone ? [workload] : [workload, ...peersOf(workload, space)];
+  return workloads.some(({ deletes }) => deletes) ? [...families, 'delete'] : families;
+}

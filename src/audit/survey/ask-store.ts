@@ -1,0 +1,51 @@
+/** Surveys the store of an audit, on a cluster of the pool that the first episode can take over. */
+import { join } from 'node:path';
+import { present } from '../../base/assert.ts';
+import { uniqueFolder } from '../../base/own-folder.ts';
+import { systemClock } from '../../base/time.ts';
+import type { Pool } from '../../orchestrator/pool/pool.ts';
+import { recoverEarlierRuns } from '../../orchestrator/recovery/recovery.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import type { StoreFacts } from '../../survey/facts.ts';
+import { usualWarmUpMs } from '../../survey/patience.ts';
+import { surveyStore } from '../../survey/survey.ts';
+
+export interface AskOptions {
+  /** Of the audit. */
+  readonly name: string;
+  readonly pool: Pick<Pool, 'lend'>;
+  /** Gets a folder with the logs of the nodes, which stays if nothing works. */
+  readonly out: string;
+  readonly signal: AbortSignal;
+  readonly timeIsUp: AbortSignal;
+  readonly leftMs: () => number;
+}
+
+/** `plans` has one for each workload. Null if the time was up before its turn came. */
+export function askStore(plans: readonly PlannedRun[], options: AskOptions): Promise<StoreFacts | null> {
+  const { name, pool, out, signal, timeIsUp, leftMs } = options;
+  const planned = present(plans[0]);
+  const each = { name, planned, expect: null, sameHistoryAs: null };
+  return pool.lend(each, timeIsUp, async (cluster, onProgress) => {
+    onProgress('finding out what applies');
+    const clock = systemClock();
+    await recoverEarlierRuns(planned.system, { clock, signal });
+    const logs = uniqueFolder(join(out, 'survey-'));
+    try {
+      const facts = await surveyStore(planned, {
+        workloads: plans.map(({ workload }) => workload),
+        directory: logs.path,
+        warmUpMs: Math.min(usualWarmUpMs, leftMs()),
+        open: (workload, given) => cluster.openForQuestions({ ...planned, workload }, given),
+        clock,
+        signal,
+        onProgress,
+      });
+      if (facts.firstAnswerMs !== null) logs[Symbol.dispose]();
+      return facts;
+    } catch (error) {
+      if (signal.aborted) logs[Symbol.dispose]();
+      throw error;
+    }
+  });
+}

@@ -1,0 +1,47 @@
+/** Which workloads of an audit are only guessed to apply, and what the survey of the store makes of them. */
+import { present } from '../../base/assert.ts';
+import type { Guess } from '../../journal/survey-schema.ts';
+import { areWorkloadsGuessed, faultCheckedBy } from '../../orchestrator/applicable/workloads.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { answerTo, type StoreFacts } from '../../survey/facts.ts';
+import type { Subject } from '../subject.ts';
+
+/** Those that the user wrote in `system.workloads`. */
+export function listedWorkloads(base: PlannedRun): readonly string[] {
+  const { system } = base.plan;
+  return 'described' in system && !areWorkloadsGuessed(base) ? system.described.workloads : [];
+}
+
+/** A list in the configuration vouches for its own workloads, but not for others that could be built from their operations. */
+export function isGuessed({ workload }: PlannedRun, subject: Subject): boolean {
+  const { base, request } = subject;
+  if (request.workload !== undefined && workload.name === base.plan.workload) return false;
+  // It differs from the base only in its fault and its checker.
+  if (faultCheckedBy(workload) && workload.operationsOf === base.plan.workload) return isGuessed(base, subject);
+  const listed = listedWorkloads(base);
+  return listed.length > 0 ? !listed.includes(workload.name) : areWorkloadsGuessed(base) || mayLackCommands(base);
+}
+
+/** A store that speaks a known protocol, and is configured for get and put, may implement nothing else of it. */
+function mayLackCommands({ plan: { system }, workload }: PlannedRun): boolean {
+  const isUnlisted = 'described' in system && system.described.workloads.length === 0;
+  return isUnlisted && workload.functions.every(f => f === 'read' || f === 'write');
+}
+
+export function guessOf({ workload, system }: PlannedRun, facts: StoreFacts): Guess {
+  const { answer, reason, evidence } = present(facts.workloads.find(({ name }) => name === workload.name));
+  // The Maelstrom protocol says which operations are linearizable. A custom client says nothing of the kind.
+  const needsFreshReads = !system.clientIsKnown && (workload.audit?.needsConsistency ?? workload.model !== null);
+  const isDoubted = answer === 'wrong' || (needsFreshReads && answerTo(facts, 'fresh-read') === 'wrong');
+  const shown = answer === 'wrong' ? `${reason} (${evidence.join('; ')})` : reason;
+  return { workload: workload.name, answer, reason: shown, isDoubted };
+}
+
+/**
+ * Null if it stays in the search. One that was temporarily unavailable may yet work. One that responds wrongly gets a history that
+ * shows it, unless the self-test of its client would end every run first.
+ */
+export function whyLeftOut({ answer, reason }: Guess, { system }: PlannedRun): string | null {
+  if (answer === 'works' || answer === 'unavailable' || (answer === 'wrong' && system.clientIsKnown)) return null;
+  return answer === 'unsupported' || answer === 'wrong' ? reason : `it never worked: ${reason}`;
+}

@@ -1,0 +1,50 @@
+/** `ordeal doctor CONFIG`: what the survey finds out about the store of a configuration, as an audit would. */
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { subjectOf } from '../../audit/subject.ts';
+import { surveyWorkloads } from '../../audit/survey/survey-workloads.ts';
+import { OrdealError } from '../../base/errors.ts';
+import { uniqueFolder } from '../../base/own-folder.ts';
+import { hide } from '../../base/secrets/secrets.ts';
+import type { RunRequest } from '../../config/request.ts';
+import { adviceFrom } from '../../journal/advice.ts';
+import { type RecoveryOptions, recoverEarlierRuns } from '../../orchestrator/recovery/recovery.ts';
+import { factsInWords } from '../../survey/facts.ts';
+import { surveyStore } from '../../survey/survey.ts';
+import type { Checkup } from './doctor-trial.ts';
+
+/** It fails if no workload works, or not the configured one, or if a response is wrong. */
+export async function surveyConfigured(request: RunRequest, options: RecoveryOptions): Promise<Checkup> {
+  const { usable, guessed } = await surveyWorkloads(await subjectOf('', request), {});
+  const [planned] = usable;
+  const asked = guessed.length > 0 ? usable : [planned];
+  const logs = uniqueFolder(join(tmpdir(), 'ordeal-doctor-'));
+  const onProgress = (sentence: string): void => void process.stderr.write(`${hide(sentence)}\n`);
+  let lines: Checkup = [];
+  try {
+    await recoverEarlierRuns(planned.system, options);
+    const workloads = asked.map(({ workload }) => workload);
+    const facts = await surveyStore(planned, { ...options, workloads, directory: logs.path, onProgress });
+    const works = facts.workloads.some(({ answer }) => answer === 'works');
+    const broken = facts.workloads.filter(
+      ({ name, answer }) => answer === 'wrong' || (answer !== 'works' && !guessed.includes(name)),
+    );
+    lines = [
+      ...factsInWords(facts).map(line => ['hint', line] as const),
+      ...adviceFrom([], facts).map(({ text }) => ['skipped', text] as const),
+      ...broken.map(({ name, reason }) => ['failed', `${name}: ${reason}`] as const),
+      works ? ['ok', 'the store serves the client'] : ['failed', 'no workload works'],
+    ];
+  } catch (error) {
+    if (error instanceof OrdealError) lines = failure(error);
+    else if (!options.signal.aborted) throw error;
+  }
+  if (lines.some(([status]) => status === 'failed')) return [...lines, ['hint', `logs: ${logs.path}`]];
+  logs[Symbol.dispose]();
+  return lines;
+}
+
+export function failure({ message, hint }: OrdealError): Checkup {
+  const lines: Checkup = [['failed', hide(message)]];
+  return hint ? [...lines, ['hint', hide(hint)]] : lines;
+}

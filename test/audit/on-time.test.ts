@@ -1,0 +1,90 @@
+/** What an audit does with the time that it is given. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Ending } from '../../src/audit/ending.ts';
+import { Planner } from '../../src/audit/planner/planner.ts';
+import { subjectOf } from '../../src/audit/subject.ts';
+import { survey } from '../../src/audit/survey/survey.ts';
+import { Random } from '../../src/base/random.ts';
+import { signalAfter } from '../../src/base/time.ts';
+import { FakeClock } from '../fake-clock.ts';
+
+const spaceOf = async (request, options = {}) =>
+  (await survey(await subjectOf('', { seed: '1', ...request }), options)).space;
+
+/** The episodes that end in time, if each costs five seconds besides its main phase. */
+function episodesWithin(space, { budgetMs, seed = 1 }) {
+  const planner = new Planner(space, Random.fromSeed(seed));
+  planner.orderFor({ budgetMs });
+  const episodes = [];
+  for (let spentMs = 0; ; ) {
+    const episode = planner.next();
+    spentMs += episode.timeLimitMs + 5_000;
+    if (spentMs > budgetMs) return episodes;
+    episodes.push(episode);
+  }
+}
+
+const keyed = ['lin-kv', 'rw-kv', 'write-once', 'recreate', 'lww-map', 'lock'];
+
+test.each([
+  ['etcd', { system: 'etcd' }],
+  ['redis', { system: 'redis' }],
+  ['nats', { system: 'nats' }],
+  ['the toy store', {}],
+  ['a --bin node', { bin: 'node' }, { workloads: keyed }],
+])('in three minutes, %s sees every fault family, and deletes', async (_, request, options) => {
+  const space = await spaceOf({ ...request, slower: 1 }, options);
+  const property = fc.property(fc.nat(), seed => {
+    const episodes = episodesWithin(space, { budgetMs: 180_000, seed });
+    const families = moves => new Set(moves.map(({ family }) => family));
+    expect(families(episodes.flatMap(({ moves }) => moves))).toEqual(families(space.moves));
+    const deletes = workloads => workloads.some(each => each.deletes);
+    expect(deletes(episodes.flatMap(each => [each.workload, ...each.alongside]))).toBe(deletes(space.workloads));
+  });
+  fc.assert(property, { numRuns: 5 });
+});
+
+test('a long audit keeps the usual order', async () => {
+  const space = await spaceOf({ system: 'etcd' });
+  const usual = new Planner(space, Random.fromSeed(1));
+  const episodes = episodesWithin(space, { budgetMs: 1_800_000 }).slice(0, 20);
+  expect(episodes.map(({ schedule }) => schedule)).toEqual(episodes.map(() => usual.next().schedule));
+});
+
+test('all workloads on keys share the first faults of a --bin node', async () => {
+  const space = await spaceOf({ bin: 'node' }, { workloads: [...keyed, 'g-set'] });
+  const { workload, alongside } = new Planner(space, Random.fromSeed(1)).next();
+  expect(new Set([workload, ...alongside].map(({ name }) => name))).toEqual(new Set(keyed));
+});
+
+/** When each signal is aborted, in seconds. `events` are called at their second. */
+async function endingWith(events, { owesEpisode = false } = {}) {
+  const clock = new FakeClock();
+  const ending = new Ending();
+  using time = signalAfter(clock, 20_000);
+  using _ = ending.watch({ clock, timeIsUp: time.signal, leftMs: () => 20_000 - clock.now() / 1e6, owesEpisode });
+  const times = {};
+  for (const name of ['noMore', 'wrapUp', 'stop'])
+    ending[name].addEventListener('abort', () => (times[name] = clock.now() / 1e9));
+  for (const [second, event] of events) clock.schedule(second * 1_000, () => event(ending));
+  await clock.advance(50_000);
+  return times;
+}
+
+const begins = ending => ending.noteBegun();
+const endsFault = ending => ending.noteFaultEnded();
+const closesIn = seconds => ending => ending.noteResult(seconds * 1_000);
+
+test.each([
+  ['runs are wrapped up on time, and stopped 12 s later', [[10, closesIn(2)]], { noMore: 20, wrapUp: 20, stop: 32 }],
+  ['a store that recovers slowly begins earlier', [[10, closesIn(17)]], { noMore: 15, wrapUp: 15, stop: 32 }],
+  ['a first episode is shortened, and never stopped', [[5, endsFault]], { noMore: 20, wrapUp: 24 }],
+  ['a first episode gets its first fault', [[30, endsFault]], { noMore: 20, wrapUp: 30 }],
+])('%s', async (_, events, times) => {
+  expect(await endingWith([[1, begins], ...events])).toEqual(times);
+});
+
+test('a survey that uses up the time is followed by one episode', async () => {
+  expect(await endingWith([[25, begins]], { owesEpisode: true })).toEqual({ noMore: 25 });
+});
