@@ -1,6 +1,6 @@
 """A replicated store in 50 lines, which speaks the Maelstrom protocol: one JSON object a line on stdin and stdout.
 
-    npx ordeal run --bin "python3 examples/node.py" --workload lin-kv --nodes 3 --nemesis partition-random-halves
+    npx ordeal run --bin "python3 examples/node.py" --workload lin-kv --nodes 3 --fault partition-random-halves
 
 The first node holds the data; the others forward what clients ask. During a partition they cannot answer, but nobody ever
 reads an old value, so the run passes. Set STALE_READS = True to let every node answer reads from a copy of its own, and run it

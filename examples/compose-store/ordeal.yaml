@@ -11,5 +11,5 @@ system:
       write: {request: {method: PUT, path: '/kv/{key}', body: {value: '{value}'}}, ok: 204, fail: [503]}
       cas:   {request: {method: POST, path: '/kv/{key}', body: {from: '{from}', to: '{to}'}}, ok: 204, refused: 409, fail: [503]}
 workload: lin-kv
-nemesis: [partition-random-halves, kill-one]
+fault: [partition-random-halves, kill-one]
 time-limit: 15s

@@ -2,6 +2,5 @@
 system: max-register.ts
 workload: max-register.ts
 checker: max-register.ts
-fault: max-register.ts
-nemesis: restart.yaml
+fault: [max-register.ts, restart.yaml]
 time-limit: 1s

@@ -16,7 +16,7 @@ system:
       protocol: etcd
 settings: {reads: primary}   # a standby can show a commit that a failover discards
 workload: g-set
-nemesis: [isolate-primary-long, kill-one@etcd]
+fault: [isolate-primary-long, kill-one@etcd]
 slower: 2
 rate: 30
 time-limit: 20s

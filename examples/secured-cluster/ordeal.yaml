@@ -9,4 +9,4 @@ system:
     valkey-cli --tls --cacert /tls/cert.pem --cert /tls/cert.pem --key /tls/key.pem
     --cluster create a:6379 b:6379 c:6379 --cluster-yes
 workload: lin-kv
-nemesis: [kill-one, partition-one, pause-one]
+fault: [kill-one, partition-one, pause-one]

@@ -9,7 +9,7 @@ system:
   workloads: [lin-kv]
   primary: client
 workload: lin-kv
-nemesis: partition-primary
+fault: partition-primary
 timeout: 2s
 rate: 40
 time-limit: 12s

@@ -10,6 +10,6 @@ system:
       add: {request: {method: POST, path: /elements, body: {element: '{value}'}}, ok: 204}
       read: {request: GET /elements, ok: {status: 200, value: $.elements}}
 workload: g-set
-nemesis: [kill-one, partition-random-halves]
+fault: [kill-one, partition-random-halves]
 time-limit: 10s
 converge-within: 10s

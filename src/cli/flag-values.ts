@@ -22,14 +22,9 @@ export function wholeNumber(low: number, high: number): (text: string) => number
   };
 }
 
-export const jobsFlag = {
-  flag: '--jobs <count>',
-  help: 'number of parallel runs (default: as many as CPUs and memory allow)',
-  parse: wholeNumber(1, 256),
-};
-
 export function jobsOption(): Option {
-  return new Option(jobsFlag.flag, jobsFlag.help).argParser(jobsFlag.parse);
+  const help = 'number of parallel runs (default: as many as CPUs and memory allow)';
+  return new Option('--jobs <count>', help).argParser(wholeNumber(1, 256));
 }
 
 export function durationMs(text: string): number {

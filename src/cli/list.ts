@@ -3,6 +3,7 @@
  */
 import { Argument, Command } from 'commander';
 import { type Importable, ofType } from '../base/imports.ts';
+import { faultFamilies } from '../base/claims.ts';
 import { wrap } from '../base/text.ts';
 import { checkers } from '../check-catalogue/catalogue.ts';
 import { consistencies } from '../checker/consistency/levels.ts';
@@ -11,6 +12,8 @@ import { storePromises } from '../config/store-promises.ts';
 import { listNemeses } from '../config/nemesis/nemesis.ts';
 import { protocols } from '../client/catalogue.ts';
 import { settingLines } from '../client/protocol.ts';
+import { familyOf } from '../fault/family.ts';
+import type { FaultKind } from '../fault/fault.ts';
 import { faultKinds } from '../fault/kinds/catalogue.ts';
 import { metricsOf } from '../verdict/thresholds.ts';
 import { workloads } from '../workloads/catalogue.ts';
@@ -26,6 +29,8 @@ import { textWidth } from './screen.ts';
 interface Entry {
   readonly name: string;
   readonly summary?: string;
+  /** A column between the name and the summary. */
+  readonly group?: string;
 }
 
 const topics: Readonly<Record<string, (own: readonly Importable[]) => readonly Entry[]>> = {
@@ -43,7 +48,10 @@ const topics: Readonly<Record<string, (own: readonly Importable[]) => readonly E
     }),
   workloads: own => [...workloads, ...ofType('workload', own)],
   nemeses: listNemeses,
-  faults: own => [...faultKinds, ...ofType('fault', own)],
+  faults: own =>
+    [...faultKinds, ...ofType<FaultKind>('fault', own)]
+      .map(kind => ({ name: kind.name, group: familyOf(kind), summary: kind.summary }))
+      .toSorted((one, other) => faultFamilies.indexOf(one.group) - faultFamilies.indexOf(other.group)),
   consistencies: () => [
     ...consistencies,
     ...storePromises().map(({ name, levels }) => ({
@@ -66,9 +74,19 @@ const topics: Readonly<Record<string, (own: readonly Importable[]) => readonly E
   bugs: () =>
     toyBugs.map(({ name, summary, violation, shows, workload, nemesis, needs }) => ({
       name,
-      summary: `${summary}\nshows: ${shows}${needs ? `\nrare:  ${needs}` : ''}\nfound: ${violationTitle(violation)} (${violation})\nwith:  npx ordeal run toy --bug ${name}${needs ? ' --nodes 3 --for 10m --learn' : ''}   (workload ${workload}, nemesis ${nemesis.join(', ')})`,
+      summary: `${summary}\nshows: ${shows}${needs ? `\nrare:  ${needs}` : ''}\nfound: ${violationTitle(violation)} (${violation})\nwith:  npx ordeal run toy --bug ${name}${needs ? ' --nodes 3 --for 10m --learn' : ''}   (workload ${workload}, fault ${nemesis.join(', ')})`,
     })),
 };
+
+const footers: Readonly<Record<string, string>> = {
+  faults: 'The columns are kind, family and effect. --fault takes a kind, a family or a nemesis (ordeal list nemeses).',
+  nemeses: 'A nemesis is a schedule of faults. --fault also takes a kind or a family (ordeal list faults).',
+};
+
+/** The built-in names of a topic. */
+export function namesOf(topic: string): readonly string[] {
+  return topics[topic]?.([]).map(({ name }) => name) ?? [];
+}
 
 export const subcommand = new Command('list')
   .description('Lists the systems, workloads, faults and other components.')
@@ -80,9 +98,16 @@ export const subcommand = new Command('list')
   .action(async (topic: string | undefined, source: string | undefined, _options: object, command: Command) => {
     if (topic === undefined) return command.outputHelp();
     process.stdout.write(listing(topics[topic]?.(await customParts(source)) ?? []));
+    // Standard output is only the list, which scripts read.
+    if (footers[topic]) process.stderr.write(`\n${wrap(footers[topic], textWidth()).join('\n')}\n`);
   });
 
-function listing(entries: readonly Entry[]): string {
+function listing(all: readonly Entry[]): string {
+  const nameWidth = Math.max(...all.map(({ name }) => name.length));
+  const entries = all.map(({ name, group, summary }) => ({
+    name: group === undefined ? name : `${name.padEnd(nameWidth)}  ${group}`,
+    summary,
+  }));
   const width = Math.max(...entries.map(({ name }) => name.length));
   const room = textWidth() - width - 2;
   const indented = (text: string): string =>

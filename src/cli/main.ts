@@ -58,7 +58,7 @@ const overview = (): string => `Usage: ordeal COMMAND [options]
 Jepsen-style testing for distributed stores: injects network and node faults, records every operation, and checks the
 history for consistency violations.
 
-Commands (ordeal COMMAND --help explains every flag):
+Commands (ordeal COMMAND --help explains the flags):
 ${summaries.join('\n')}
 
 Start here:

@@ -33,9 +33,10 @@ export async function runProgram(main: () => Promise<void>): Promise<void> {
 }
 
 export async function runCommand(subcommand: Command, words: readonly string[], name: string): Promise<void> {
+  const help = subcommand.options.some(({ long }) => long === '--help-all') ? '--help-all' : '--help';
   await subcommand
     .name(`ordeal ${name}`)
-    .showHelpAfterError(`(ordeal ${name} --help explains every flag)`)
+    .showHelpAfterError(`(ordeal ${name} ${help} explains every flag)`)
     .exitOverride(({ exitCode: status }) => process.exit(status === 0 ? exitCode.pass : exitCode.usage))
     .parseAsync(words, { from: 'user' });
 }

@@ -11,6 +11,7 @@ import type { CaseExpectation } from '../verdict/policy.ts';
 import { type RunVerdict, runVerdicts } from '../verdict/verdict.ts';
 import { override, type RunRequest } from './request.ts';
 import type { FileContext } from './file-context.ts';
+import { misplacedInvocationKey } from './invocation-keys.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
 import { read } from './schema/read.ts';
 import { block, either, keysOnly, some, text, textOrNumber, word } from './schema/schema.ts';
@@ -45,7 +46,7 @@ const properties = {
   ...runKeySchemas,
 };
 
-export const caseSchema = block(properties, { required: { name: '' } });
+export const caseSchema = block(properties, { required: { name: '' }, misplaced: misplacedInvocationKey });
 
 export interface RunCase {
   readonly name: string;

@@ -5,7 +5,7 @@
  *
  *     system: etcd
  *     workload: lin-kv
- *     nemesis: partition-primary
+ *     fault: partition-primary
  *     time-limit: 20s
  *     profiles:
  *       nightly: {time-limit: 10m}
@@ -26,6 +26,13 @@ import { isJsonObject } from '../base/json-object.ts';
 import { orElse } from '../base/or-else.ts';
 import { inJsonText } from '../client/http-request.ts';
 import { spellingsOf, UserEnvironment } from './environment/user-environment.ts';
+import {
+  type InvocationChoices,
+  type InvocationOption,
+  invocationKeySchemas,
+  invocationOptionsOf,
+  overrideOptions,
+} from './invocation-keys.ts';
 import { override, type RunRequest } from './request.ts';
 import type { FileContext } from './file-context.ts';
 import { type CaseChoices, caseSchema, casesOf, type RunCase } from './run-cases.ts';
@@ -34,15 +41,24 @@ import { type MatrixChoices, matrixOf, matrixSchema } from './run-matrix.ts';
 import { read, type Typed, zodOf } from './schema/read.ts';
 import { block, list, map, nonEmpty, some, text } from './schema/schema.ts';
 import { parseYaml, readText, type YamlDocument } from './yaml/document.ts';
-import { entriesIfAny, entriesOf, type Field, fieldOf, invalidKey, invalidValue, memberOf } from './yaml/field.ts';
+import {
+  entriesIfAny,
+  entriesOf,
+  type Field,
+  fieldOf,
+  invalidKey,
+  invalidValue,
+  type Members,
+  memberOf,
+} from './yaml/field.ts';
 
 /** A whole configuration as a program may write it; see `run-module.ts`. */
-export interface RunConfiguration extends RunChoices {
+export interface RunConfiguration extends RunChoices, InvocationChoices {
   readonly cases?: readonly CaseChoices[];
   /** Lists of option values; each combination adds a case. */
   readonly matrix?: MatrixChoices;
   /** Named sets of overrides, selected with `--profile`. */
-  readonly profiles?: Readonly<Record<string, RunChoices>>;
+  readonly profiles?: Readonly<Record<string, RunChoices & InvocationChoices>>;
   /** Variables of the environment that anybody may see. */
   readonly public?: string | readonly string[];
 }
@@ -52,16 +68,22 @@ const ownKeys = {
     'one run per case, each with its own options and expected verdict',
   ),
   matrix: matrixSchema.describe('lists of option values; each combination adds a case'),
-  profiles: map(block(runKeySchemas)).describe('named sets of overrides, selected with --profile'),
+  profiles: map(block({ ...runKeySchemas, ...invocationKeySchemas })).describe(
+    'named sets of overrides, selected with --profile',
+  ),
   public: some(text).describe('environment variables that are not secret and are not redacted'),
-} satisfies Record<Exclude<keyof RunConfiguration, keyof RunChoices>, Typed>;
+} satisfies Record<Exclude<keyof RunConfiguration, keyof RunChoices | keyof InvocationChoices>, Typed>;
 
-export const runFileSchema: z.ZodType = zodOf(block({ ...ownKeys, ...runKeySchemas }, { anchors: true }));
+export const runFileSchema: z.ZodType = zodOf(
+  block({ ...ownKeys, ...runKeySchemas, ...invocationKeySchemas }, { anchors: true }),
+);
 
 export interface RunFile {
   readonly request: RunRequest;
   /** Null when the file describes a single run. */
   readonly cases: readonly RunCase[] | null;
+  /** The keys that concern the whole invocation. @default none */
+  readonly options?: readonly InvocationOption[];
   /** What the user wrote, before paths and defaults are resolved, as JSON. The shards of one job have it in common. */
   readonly written: readonly unknown[];
 }
@@ -117,7 +139,8 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   if (!runFileSchema.safeParse(top.value).success)
     mapAll([() => read(runFileSchema, top), () => choicesOf(members, context)], task => task());
   const profile = profileOf(top, options.profile, context);
-  const request = override(choicesOf(members, context), profile);
+  const request = override(choicesOf(members, context), profile.request);
+  const invocation = overrideOptions(invocationOptionsOf(members, context), profile.options);
   const [listed, matrix] = [members.get('cases'), members.get('matrix')];
   const ofList = listed ? casesOf(listed, request, context) : [];
   const ofMatrix = matrix ? matrixOf(matrix, request, context) : [];
@@ -130,18 +153,32 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
     );
   }
   const cases = [...ofList, ...ofMatrix];
-  return { request, cases: cases.length > 0 ? cases : null, written: environment.written };
+  return {
+    request,
+    cases: cases.length > 0 ? cases : null,
+    ...(invocation.length > 0 && { options: invocation }),
+    written: environment.written,
+  };
 }
 
 function namesSystem({ request: { system, described, bin } }: RunCase): boolean {
   return (system ?? described ?? bin) !== undefined;
 }
 
+interface Profile {
+  readonly request: RunRequest;
+  readonly options: readonly InvocationOption[];
+}
+
 /** All profiles are read, so that a mistake in the nightly one shows at the gate. */
-function profileOf(top: Field, wanted: string | undefined, context: FileContext): RunRequest {
+function profileOf(top: Field, wanted: string | undefined, context: FileContext): Profile {
   const written = entriesIfAny(memberOf(top, 'profiles'));
-  const profiles = new Map(mapAll(written, ([name, each]) => [name, choicesOf(entriesOf(each), context)] as const));
-  if (wanted === undefined) return {};
+  const profileIn = (members: Members): Profile => ({
+    request: choicesOf(members, context),
+    options: invocationOptionsOf(members, context),
+  });
+  const profiles = new Map(mapAll(written, ([name, each]) => [name, profileIn(entriesOf(each))] as const));
+  if (wanted === undefined) return { request: {}, options: [] };
   const found = profiles.get(wanted);
   if (found) return found;
   if (profiles.size > 0) throw unknownName({ kind: 'profile', name: wanted }, [...profiles.keys()]);

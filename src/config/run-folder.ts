@@ -7,12 +7,14 @@
  */
 import { existsSync, readdirSync, statSync } from 'node:fs';
 import { join, parse } from 'node:path';
+import { isDeepStrictEqual } from 'node:util';
 import { OrdealError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { readLimited } from '../base/read-limited.ts';
 import { inNumericOrder } from '../base/text.ts';
 import { listSystems } from '../system/catalogue.ts';
 import { composeFileIn } from './compose/project.ts';
+import type { InvocationOption } from './invocation-keys.ts';
 import type { RunCase } from './run-cases.ts';
 import { loadRunFile, type RunFile, type RunFileOptions } from './run-file.ts';
 
@@ -32,11 +34,28 @@ export function loadRunFolder(folder: string, options: RunFileOptions): RunFile 
     });
   }
   const loaded = files.map(name => [parse(name).name, loadRunFile(join(folder, name), options)] as const);
+  const shared = sharedOptions(loaded);
   return {
     request: {},
+    ...(shared.length > 0 && { options: shared }),
     cases: loaded.flatMap(([name, file]) => casesIn(file, name)),
     written: loaded.map(([name, { written }]) => [name, written]),
   };
+}
+
+/** One invocation runs all files, so they must agree on what concerns it as a whole. */
+function sharedOptions(loaded: readonly (readonly [name: string, file: RunFile])[]): readonly InvocationOption[] {
+  for (const { key, value, place } of loaded.flatMap(([, { options = [] }]) => options)) {
+    const isSame = (other: InvocationOption): boolean => other.key === key && isDeepStrictEqual(other.value, value);
+    const [dissenter] = loaded.find(([, { options = [] }]) => !options.some(isSame)) ?? [];
+    if (dissenter === undefined) continue;
+    throw new OrdealError(`${key} applies to the whole folder, but ${dissenter} does not have the same value`, {
+      code: 'INVALID_CONFIGURATION',
+      place,
+      hint: `give every file the same ${key}, or remove it and use --${key}`,
+    });
+  }
+  return loaded[0]?.[1].options ?? [];
 }
 
 export function configurationsIn(folder: string): readonly string[] {

@@ -8,7 +8,7 @@ import { resolve } from 'node:path';
 import { z } from 'zod';
 import { dataKinds, loadPatterns, mostColdKeys, mostValueBytes } from '../base/data-kinds.ts';
 import { mapAll, type Place } from '../base/errors.ts';
-import { type Import, type Importable, isImportable } from '../base/imports.ts';
+import { type Import, type Importable, isImportable, isModulePath } from '../base/imports.ts';
 import { isJsonObject } from '../base/json-object.ts';
 import { shownPath } from '../base/shown-path.ts';
 import type { Checker } from '../checker/checker.ts';
@@ -22,6 +22,7 @@ import type { System } from '../system/system.ts';
 import { claims, tuning } from './claims.ts';
 import { type DescribedInput, describedOf, describedSystem } from './described/described.ts';
 import { evidence } from './evidence.ts';
+import { isPackageName } from './extensions/packages.ts';
 import type { FileContext } from './file-context.ts';
 import type { RunRequest } from './request.ts';
 import { read } from './schema/read.ts';
@@ -41,6 +42,8 @@ import {
 } from './schema/schema.ts';
 import { entriesOf, invalidValue, type Members, placeOf } from './yaml/field.ts';
 
+export type CommandName = 'run' | 'audit';
+
 export interface OptionFacts {
   readonly help: string;
   /** As commander takes it: `-s, --seed <text>`. */
@@ -49,6 +52,12 @@ export interface OptionFacts {
   readonly run?: 'system' | 'workload' | 'faults' | 'checks' | 'episodes' | 'output';
   readonly audit?: 'system' | 'budget' | 'search' | 'checks' | 'output';
   readonly auditHelp?: string;
+  /** The commands whose short help shows the flag. */
+  readonly common?: readonly CommandName[];
+  /** Why the key has no effect on a command, which then says so. Every other key has one. */
+  readonly unusedBy?: Readonly<Partial<Record<CommandName, string>>>;
+  /** The key of which this is an older spelling. The help omits it. */
+  readonly spellingOf?: string;
   /** It changes nothing about what is tested, so each shard may have its own value. */
   readonly perShard?: true;
 }
@@ -97,12 +106,14 @@ const keys = {
   settings: key('settings', map(scalar), {
     help: 'settings of the system (ordeal list systems)',
     flag: '--set <key=value>',
+    common: ['run', 'audit'],
     run: 'system',
     audit: 'system',
   }),
   bin: key('bin', text, {
     help: 'a custom node: a command that speaks the Maelstrom protocol on stdin and stdout',
     flag: '--bin <command>',
+    common: ['run', 'audit'],
     run: 'system',
     audit: 'system',
   }),
@@ -115,28 +126,38 @@ const keys = {
   workload: key('workload', own<Workload>('workload'), {
     help: 'a workload (ordeal list workloads), or a package or module that exports one',
     flag: '-w, --workload <name>',
+    common: ['run'],
     run: 'workload',
     paths: isFile,
   }),
   alongside: key('alongside', some(text), {
     help: 'a further workload that runs at the same time, under the same faults',
     flag: '--alongside <name>',
+    unusedBy: { audit: 'an audit combines workloads itself' },
     run: 'workload',
   }),
   checker: key('checkers', some(own<Checker>('checker')), {
     help: 'an additional checker (ordeal list checkers), or a package or module that exports one',
     flag: '-c, --checker <name>',
+    audit: 'checks',
     run: 'checks',
     paths: isFile,
   }),
   fault: key('faults', some(own<FaultKind>('fault')), {
-    help: 'modules that export custom faults for use in a nemesis',
+    help: 'the faults to inject: a kind or family (ordeal list faults), a nemesis (ordeal list nemeses) or its YAML file, all, or none; a package or module adds custom kinds (default: depends on the system; in an audit, all)',
+    flag: '-f, --fault <name>',
+    run: 'faults',
+    audit: 'search',
+    auditHelp: 'try only this fault kind, family (ordeal list faults) or nemesis (ordeal list nemeses) (default: all)',
+    common: ['run', 'audit'],
     paths: isFile,
   }),
   nemesis: key('nemesis', some(notMap('partition-primary, or the path of a custom nemesis file')), {
-    help: 'the faults to inject (ordeal list nemeses), or a custom YAML file',
+    help: 'older spelling of fault; an audit tries these faults besides all others',
     flag: '-n, --nemesis <name>',
     run: 'faults',
+    audit: 'search',
+    spellingOf: 'fault',
     paths: isFile,
   }),
   slower: key('slower', integer(1, 1_000), {
@@ -151,6 +172,7 @@ const keys = {
   nodes: key('nodes', integer(1, 99), {
     help: 'number of nodes (default: depends on the system, mostly 5)',
     flag: '--nodes <count>',
+    common: ['run'],
     run: 'system',
     audit: 'search',
     auditHelp: 'fix the number of nodes (default: varied)',
@@ -158,6 +180,8 @@ const keys = {
   'time-limit': key('timeLimit', text, {
     help: 'duration of the workload (default: 15s)',
     flag: '--time-limit <duration>',
+    common: ['run'],
+    unusedBy: { audit: 'it chooses the length of each episode, within the budget of --for' },
     run: 'workload',
   }),
   rate: key('rate', integer(0, 1_000_000), {
@@ -217,6 +241,7 @@ const keys = {
   latency: key('latency', text, {
     help: 'message latency between nodes: exponential:2ms, uniform:5ms or constant:0ms (default: exponential:2ms)',
     flag: '--latency <distribution>',
+    audit: 'search',
     run: 'faults',
   }),
   'converge-within': key('convergeWithin', text, {
@@ -228,6 +253,7 @@ const keys = {
   liveness: key('liveness', word(livenessModes), {
     help: 'whether the store must accept and show a new write after healing, within three times converge-within (default: required)',
     flag: '--liveness <mode>',
+    audit: 'checks',
     run: 'checks',
   }),
   quorum: key('quorum', word(quorumModes), {
@@ -239,6 +265,7 @@ const keys = {
   thresholds: key('thresholds', some(notMap("['recovery < 15s', 'latency_p99 < 2s']")), {
     help: 'a limit on a measurement, such as "recovery < 10s" (ordeal list thresholds)',
     flag: '-t, --threshold <text>',
+    audit: 'checks',
     run: 'checks',
   }),
   quarantine: key('quarantine', text, {
@@ -263,10 +290,12 @@ const keys = {
   }),
   tuning: key('tuning', tuning, {
     help: 'values that an audit may try for settings, or for environment variables of custom nodes, that must not affect correctness',
+    unusedBy: { run: 'only an audit varies settings' },
   }),
   seed: key('seed', textOrNumber, {
     help: 'repeat the random choices of an earlier run (default: a new seed, which is printed)',
     flag: '-s, --seed <text>',
+    common: ['run', 'audit'],
     run: 'system',
     audit: 'system',
   }),
@@ -279,11 +308,13 @@ const keys = {
   network: key('network', word(networkKinds), {
     help: 'how nodes in Docker reach each other; the overlay can delay, duplicate and reorder packets on any kernel (default: direct)',
     flag: '--network <kind>',
+    audit: 'search',
     run: 'faults',
   }),
   topology: key('topology', word(topologyNames), {
     help: 'the topology sent to nodes in the broadcast workload (default: grid)',
     flag: '--topology <name>',
+    audit: 'search',
     run: 'workload',
   }),
   // Released programs may pass a value of any type.
@@ -324,5 +355,25 @@ export function choicesOf(members: Members, context: FileContext): RunRequest {
       places[`settings.${setting}`] = field.document.placeOfKey(path);
     return [[sets, sets === 'described' ? describedOf(field, context) : located(read(found.schema, field))] as const];
   });
-  return { ...Object.fromEntries(choices.flat()), places };
+  return withFaultNames({ ...Object.fromEntries(choices.flat()), places });
+}
+
+/** Whether the value of `fault` loads custom kinds, rather than selecting faults. */
+export function isFaultSource(choice: string | FaultKind): boolean {
+  return typeof choice !== 'string' || isModulePath(choice) || isPackageName(choice);
+}
+
+/** The key `fault` has both. They are overridden separately, so that a profile or a flag can select a custom kind of the file. */
+function withFaultNames(request: RunRequest): RunRequest {
+  const { faults = [], nemesis = [], places: { faults: place, ...places } = {}, ...others } = request;
+  const sources = faults.filter(isFaultSource);
+  const names = faults.filter((choice): choice is string => !isFaultSource(choice));
+  if (names.length === 0 || place === undefined) return request;
+  return {
+    ...others,
+    ...(sources.length > 0 && { faults: sources }),
+    nemesis: [...new Set([...nemesis, ...names])],
+    limitsAudit: true,
+    places: { ...places, ...(sources.length > 0 && { faults: place }), nemesis: place, limitsAudit: place },
+  };
 }

@@ -3,10 +3,11 @@
  *
  *     matrix:
  *       system: [etcd, consul]
- *       nemesis: [kill-one, [partition-primary, pause-one]]
+ *       fault: [kill-one, [partition-primary, pause-one]]
  */
 import { isJsonObject, mapValues } from '../base/json-object.ts';
 import type { FileContext } from './file-context.ts';
+import { misplacedInvocationKey } from './invocation-keys.ts';
 import { override, type RunRequest } from './request.ts';
 import type { RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
@@ -17,7 +18,10 @@ import { elementsOf, entriesWithValue, type Field, invalidValue } from './yaml/f
 /** A matrix as a program may write it. */
 export type MatrixChoices = { readonly [K in keyof RunChoices]: readonly RunChoices[K][] };
 
-export const matrixSchema = block(mapValues(runKeySchemas, value => nonEmpty(list(value), 'has no value')));
+export const matrixSchema = block(
+  mapValues(runKeySchemas, value => nonEmpty(list(value), 'has no value')),
+  { misplaced: misplacedInvocationKey },
+);
 
 const mostCases = 1_000;
 
@@ -25,7 +29,7 @@ const mostCases = 1_000;
 export function matrixOf(field: Field, common: RunRequest, context: FileContext): readonly RunCase[] {
   read(keysOnly(Object.keys(runKeySchemas)), field);
   const members = entriesWithValue(field);
-  if (members.size === 0) throw invalidValue(field, 'is empty', 'nemesis: [kill-one, pause-one]');
+  if (members.size === 0) throw invalidValue(field, 'is empty', 'fault: [kill-one, pause-one]');
   let combinations: readonly ReadonlyMap<string, Field>[] = [new Map()];
   for (const [key, member] of members) {
     const values = elementsOf(member);

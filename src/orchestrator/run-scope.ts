@@ -95,10 +95,11 @@ function applicableTo(planned: PlannedRun): Applicable {
   return { nodes, workloads, moves };
 }
 
-function auditCommand({ plan, configuration }: PlannedRun): string | null {
+function auditCommand({ plan, configuration, limitsAudit }: PlannedRun): string | null {
   const { system, workload, imports = [] } = plan;
   if (workload === ownTestsWorkload) return null;
-  const audit = (...words: readonly string[]): string => ordealCommand('audit', ...words);
+  const widened = configuration && limitsAudit ? ['--fault', 'all'] : [];
+  const audit = (...words: readonly string[]): string => ordealCommand('audit', ...words, ...widened);
   if ('command' in system)
     return configuration
       ? audit(configuration)

@@ -156,6 +156,8 @@ export interface PlannedRun {
   readonly otherRuns?: OtherRuns;
   /** The configuration file that names the system, if any. */
   readonly configuration?: string;
+  /** Whether that file limits audits to its faults. */
+  readonly limitsAudit?: boolean;
   /** Whether the first cluster that fails outlives this process. @default false */
   readonly leaveRunning?: boolean;
   /** See `Policy`. */

@@ -112,11 +112,11 @@ export function listSystems(own: readonly Importable[] = []): readonly SystemSum
   ];
 }
 
-/** `ordeal run redis --nemesis kill-one --set persistence=snapshot (lost elements)` */
+/** `ordeal run redis --fault kill-one --set persistence=snapshot (lost elements)` */
 function failingRun(name: string, { finds, workload, nemesis, settings = {} }: Expected['breaks']): string {
   const flags = [
     ...(workload === undefined ? [] : ['--workload', workload]),
-    ...['--nemesis', nemesis],
+    ...['--fault', nemesis],
     ...Object.entries(settings).flatMap(([key, value]) => ['--set', `${key}=${value}`]),
   ];
   return `ordeal run ${name} ${flags.join(' ')} (${finds})`;

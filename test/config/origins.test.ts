@@ -38,7 +38,7 @@ profiles:
       'settings.lock': 'unfenced (default of etcd)',
       'settings.image': 'built-in:3.6.18 (default of etcd)',
       workload: `lin-kv (${ofEtcd})`,
-      nemesis: 'kill-one, partition-one (mine.yaml:3:10 (key nemesis))',
+      fault: 'kill-one, partition-one (mine.yaml:3:10 (key nemesis))',
       nodes: `3 (${ofEtcd})`,
       'time-limit': '3s (mine.yaml:6:22 (key profiles.gate.time-limit))',
       rate: '9 (command line)',
@@ -60,7 +60,7 @@ profiles:
     expect(await explained({ system })).toMatchObject({
       system: 'staging (command line)',
       workload: 'g-set (default of staging)',
-      nemesis: 'none (default of staging)',
+      fault: 'none (default of staging)',
     });
   });
 });

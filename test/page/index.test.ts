@@ -300,7 +300,7 @@ test('versions stand side by side, and a click on a gap shows a command that tri
   await page.locator('#gaps summary').click();
   await page.getByLabel('kill, on a follower under g-set was never tested').click();
   expect(await words(page, '#gaps code')).toBe(
-    'npx ordeal run etcd --workload g-set --nemesis kill-by-role --episodes 10',
+    'npx ordeal run etcd --workload g-set --fault kill-by-role --episodes 10',
   );
 });
 

@@ -47,14 +47,23 @@ test('a bundle names no path of the project, and reproduces its failure after th
   await expect.poll(() => readFileSync(join(unpacked, 'opened'), 'utf8')).toBe(join(unpacked, 'report.html'));
 }, 180_000);
 
-test('bash completes commands, flags and choices, and the usual spellings work', async () => {
+test('bash completes commands, flags, choices and names, and the usual spellings work', async () => {
   using workplace = new Workplace();
   const { stdout: script } = await workplace.ordeal('completion', 'bash');
-  const tries = ['bu', 'report --op', 'report --format m', 'run my'].map(
+  const tries = [
+    'bu',
+    'report --op',
+    'report --format m',
+    'run my',
+    'run etc',
+    'audit -w lin',
+    'run toy --fault cras',
+    'run --fault kill-o',
+  ].map(
     line => `COMP_WORDS=(ordeal ${line}); COMP_CWORD=${line.split(' ').length}; _ordeal; echo "[\${COMPREPLY[*]}]"`,
   );
   expect((await execa('bash', ['-c', script + ['', ...tries].join('\n')])).stdout).toBe(
-    '[bundle]\n[--open]\n[markdown]\n[]',
+    '[bundle]\n[--open]\n[markdown]\n[]\n[etcd]\n[lin-kv]\n[crash crash-point]\n[kill-one]',
   );
   expect((await workplace.ordeal('-v')).stdout).toMatch(/^\d+\.\d+/);
   expect((await workplace.ordeal('minimize', '--help')).stdout).toContain('ordeal minimise');

@@ -16,7 +16,7 @@ test('--dry-run shows the faults of each case with their times, and runs nothing
   expect(stdout).toMatch(
     /^kills\n[^]*toy: .*1 fault \(kill-one\), seed 1\n {2}#1 {2}0\.\d\d s to \d\.\d\d s {2}kill, target one\n/,
   );
-  expect(stdout).toMatch(/\ncalm\n[^]*nemesis +none +mine\.yaml:3:\d+ \(key cases\[1\]\.nemesis\)\n/);
+  expect(stdout).toMatch(/\ncalm\n[^]*fault +none +mine\.yaml:3:\d+ \(key cases\[1\]\.nemesis\)\n/);
   expect(existsSync(join(workplace.out, 'runs'))).toBe(false);
 });
 

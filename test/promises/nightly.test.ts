@@ -52,7 +52,7 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
   const { stdout: summary } = await workplace.ordeal('report', '.', '--format', 'markdown');
   expect(summary).toContain('smallest plan: ');
   expect(summary).toMatch(
-    /### Never tested\n[^]*npx ordeal run toy --nodes 1 --timeout \S+ --workload lin-kv --nemesis \S+ --episodes 10/,
+    /### Never tested\n[^]*npx ordeal run toy --nodes 1 --timeout \S+ --workload lin-kv --fault \S+ --episodes 10/,
   );
 
   expect(workplace.processes()).toEqual([]);

@@ -118,7 +118,7 @@ test('a mistake in the file is told with its place', () => {
     ].join('\n'),
   ).toMatchInlineSnapshot(`
     "accepted 0
-    there is no nemesis "kill-eno" (line 3; did you mean "kill-one"? (or give the path of a .yaml file))
+    there is no fault or nemesis "kill-eno" (line 3; did you mean "kill-one"?)
     accepted 1
     reads: "serialisable" is not known (line 2; did you mean "serializable"?)
     etcd has no setting "reeds" (line 2; did you mean "reads"?)

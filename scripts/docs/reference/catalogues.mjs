@@ -32,7 +32,7 @@ export function cataloguePages() {
     'faults.md': faultsPage(),
     'nemeses.md': [
       '# Nemeses',
-      'Select these [fault schedules](../guides/faults.md) with `--nemesis`.',
+      'Select these [fault schedules](../guides/faults.md) with `--fault`.',
       table(
         ['Nemesis', 'Hypothesis'],
         nemesisNames().map(name => [

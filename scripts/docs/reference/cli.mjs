@@ -17,7 +17,7 @@ export function cliPage() {
   return [
     '# CLI',
     commands.map(command => `[${command.name()}](#ordeal-${command.name()})`).join(' · '),
-    'Every command accepts `--help`. See also [exit codes](../concepts/verdicts.md) and [`ordeal test`](../guides/maelstrom.md#maelstrom-command-lines), which takes the flags of Maelstrom.',
+    'Every command accepts `--help`; `run` and `audit` show their other flags with `--help-all`. See also [exit codes](../concepts/verdicts.md) and [`ordeal test`](../guides/maelstrom.md#maelstrom-command-lines), which takes the flags of Maelstrom.',
     ...commands.flatMap(commandSection),
     '## Reporters',
     table(
@@ -30,7 +30,7 @@ export function cliPage() {
 function commandSection(command) {
   const help = command.createHelp();
   const groups = groupBy(
-    command.options.filter(({ hidden }) => !hidden),
+    command.options.filter(({ hidden, long }) => !hidden && long !== '--help-all'),
     option => option.helpGroupHeading ?? '',
   );
   const epilogue = epilogueOf(command);
@@ -57,5 +57,8 @@ function commandSection(command) {
 function epilogueOf(command) {
   let text = '';
   command.configureOutput({ writeOut: part => (text += part) }).outputHelp();
-  return text.replace(command.helpInformation(), '').trim();
+  return text
+    .replace(command.helpInformation(), '')
+    .replace(/^\d+ more flags: .*/m, '')
+    .trim();
 }

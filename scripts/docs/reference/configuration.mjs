@@ -5,7 +5,9 @@ import { code, prose, table, typeOf } from './markdown.mjs';
 const { definitions, properties } = JSON.parse(read('docs/ordeal.schema.json'));
 
 export function configurationPage() {
-  const runKeys = resolved(properties.profiles).additionalProperties.properties;
+  const profileKeys = resolved(properties.profiles).additionalProperties.properties;
+  const caseKeys = properties.cases.items.properties;
+  const runKeys = Object.fromEntries(Object.entries(profileKeys).filter(([key]) => key in caseKeys));
   const [image, compose, endpoints, kubernetes] = ['image', 'compose', 'endpoints', 'kubernetes'].map(kind =>
     keysOf(definitions[`${kind}-system`]),
   );
@@ -20,11 +22,14 @@ export function configurationPage() {
     '## Run keys',
     'Valid at the top level and in cases, profiles and the matrix.',
     keyTable(runKeys),
+    '## Invocation keys',
+    'Valid at the top level and in profiles.',
+    keyTable(profileKeys, runKeys),
     '## Top-level keys',
     'Keys that start with `x-` are ignored and can hold YAML anchors.',
-    keyTable(properties, runKeys),
+    keyTable(properties, profileKeys),
     '## Case keys',
-    keyTable(properties.cases.items.properties, runKeys),
+    keyTable(caseKeys, runKeys),
     '## Custom systems',
     '### One image for all nodes',
     'Keys under `system`. `client` is required.',

@@ -60,7 +60,7 @@ INVALID_COMPOSE: The Compose file is invalid or uses an [unsupported feature](..
 INVALID_CONFIGURATION: A [configuration key](configuration.md) is unknown, missing or has an invalid value.
 INVALID_CURL: A [`curl` example](../guides/configuration.md#http-stores) cannot be parsed, or uses an unset variable, or an option or shell construct that is not supported. The message names it.
 INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
-INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step.
+INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step, or a fault that needs parameters was selected without one.
 INVALID_PROTO: A `.proto` file of a [gRPC client](../guides/http-clients.md#grpc-clients) is unreadable, has a syntax error or uses an undefined type.
 INVALID_QUARANTINE: A [quarantine entry](../guides/regressions.md#quarantine) has a missing or invalid field.
 INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
@@ -98,7 +98,7 @@ NO_CASES: "`--case` needs a configuration with `cases`."
 NO_CLIENT: "`--attach` needs a built-in store name or a configuration with `system.client`."
 NO_COMMON_NETWORK: The attached containers share no Docker network. Host networking is unsupported.
 NO_CONFIGURATION: The directory contains no configuration. Run `ordeal init`.
-NO_FAULTS_ALLOWED: No attached container or selected pod is labelled `ordeal.faults=true`. Add the label, or use `--nemesis none`.
+NO_FAULTS_ALLOWED: No attached container or selected pod is labelled `ordeal.faults=true`. Add the label, or use `--fault none`.
 NO_HISTORY: The case named by `same-history-as` did not run.
 NO_MESSAGES: "`ordeal replay` needs recorded messages, which only Maelstrom nodes have."
 NO_MODEL: A consistency check or `--initial` needs `--model`.
@@ -147,7 +147,7 @@ UNKNOWN_FAULT: No such [fault](faults.md). Load custom faults with the `fault` k
 UNKNOWN_FORMAT: The history format could not be detected, or `--format` names an unsupported one.
 UNKNOWN_LOAD: No such [pattern of load](../guides/audit.md#data-and-load).
 UNKNOWN_MODEL: No such [model](models.md#models).
-UNKNOWN_NEMESIS: No such [nemesis](nemeses.md), or its file is unreadable. Paths must end in `.yaml` or `.yml`.
+UNKNOWN_NEMESIS: No such [fault kind, family](faults.md) or [nemesis](nemeses.md), or its file is unreadable. Paths must end in `.yaml` or `.yml`.
 UNKNOWN_NODE: The run, system or Compose project has no node with this name.
 UNKNOWN_PROFILE: The configuration has no profile with this name.
 UNKNOWN_PROJECT: Docker has no containers for this project. See `docker compose ls`.

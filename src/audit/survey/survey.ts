@@ -1,9 +1,7 @@
 /**
  * Builds the planner's space for a system from the catalogues and from what its store was found to do, and records why the rest does not apply.
  */
-import { unknownName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
-import { faultNames } from '../../config/claims.ts';
 import { familyOf } from '../../fault/family.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { targetSize } from '../../fault/target.ts';
@@ -14,6 +12,7 @@ import type { PlannedRun } from '../../run/plan.ts';
 import type { StoreFacts } from '../../survey/facts.ts';
 import { descriptionOf } from '../../system/catalogue.ts';
 import { isShared } from '../../system/shared/access.ts';
+import { configuredNemeses, planSchedule } from '../fault-selection.ts';
 import type { Move, Space } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
 import { type Available, bestCapabilities } from '../../orchestrator/applicable/capabilities.ts';
@@ -42,6 +41,8 @@ export interface Survey extends WorkloadSurvey, Pick<AuditRecord, 'faults'> {
 export interface SurveyOptions extends WorkloadSurveyOptions {
   /** Fault families or kinds to which the audit is restricted. */
   readonly faults?: readonly string[] | undefined;
+  /** Nemeses whose faults are tried whatever `faults` says. */
+  readonly nemeses?: readonly string[];
   /** Asks the host. @default an ideal host is assumed, and nothing is started */
   readonly capabilitiesOf?: (planned: PlannedRun) => Promise<Available>;
 }
@@ -105,11 +106,13 @@ async function surveyFaults(
     capabilitiesOf = async planned => bestCapabilities(planned) ?? { capabilities: new Set() },
   } = options;
   const [usual] = usable;
-  const names = faultNames(usual.faults);
-  for (const name of only ?? []) if (!names.includes(name)) throw unknownName({ kind: 'fault', name }, names);
-  const all = [...catalogueMoves(usual), ...(await configuredMoves(subject))];
+  const { nemeses = [] } = options;
+  const selected = await movesOfNemeses(subject, nemeses);
+  const configured = configuredNemeses(subject).filter(name => !nemeses.includes(name));
+  const all = [...selected, ...catalogueMoves(usual), ...(await movesOfNemeses(subject, configured))];
   const whyExcluded = (move: Move): string | null => {
-    if (only && !only.includes(move.kind) && !only.includes(move.family)) return 'not selected by --fault';
+    const isSelected = !only || selected.includes(move) || only.includes(move.kind) || only.includes(move.family);
+    if (!isSelected) return 'not selected by --fault';
     return clusters.some(cluster => whyImpossible(move, cluster) === null) ? null : whyImpossible(move, usual);
   };
   const direct = await capabilitiesOf(usual);
@@ -146,7 +149,7 @@ async function surveyFaults(
     const reasons = all.filter(move => move.kind === kind).map(whyNot);
     const unavailable = reasons.includes(null)
       ? null
-      : (reasons[0] ?? 'it needs parameters: use it in the nemesis of the configuration');
+      : (reasons[0] ?? 'it needs parameters: give them in a nemesis file, and add that to fault');
     return { kind, family: familyOf(faultKind(kind, usual.faults)), episodes: 0, effective: 0, unavailable };
   });
   const discover = (directory: string): readonly Move[] => possible(discoveredMoves(directory, usual));
@@ -154,9 +157,9 @@ async function surveyFaults(
 }
 
 /** The faults of a nemesis that the user named. The default nemesis of a system is not used, because it may be a hint. */
-async function configuredMoves(subject: Subject): Promise<readonly Move[]> {
-  const { nemesis = [] } = subject.request;
-  const { plan, faults } = await planFor(subject, subject.base.plan.workload, { nemesis, slower: 1, timeLimit: '5m' });
+async function movesOfNemeses(subject: Subject, nemeses: readonly string[]): Promise<readonly Move[]> {
+  if (nemeses.length === 0) return [];
+  const { plan, faults } = await planSchedule(subject, nemeses, subject.request.places);
   return scheduledMoves(plan.schedule, faults).filter(({ kind }) => faultKind(kind, faults).audit?.after === undefined);
 }
 

@@ -25,7 +25,7 @@ const kinds = {
 } as const;
 
 const nothingReported = 'no test has reported anything; test commands belong in /opt/antithesis/test/v1/TEMPLATE/';
-const advice = 'it may happen in a longer run (--time-limit), in more runs (--runs), or with other faults (--nemesis)';
+const advice = 'it may happen in a longer run (--time-limit), in more runs (--runs), or with other faults (--fault)';
 
 export const properties: Checker = propertiesChecker({ earlier: [], moreToCome: false });
 

@@ -1,21 +1,27 @@
 /**
  * From the flags of `ordeal audit` to its work. Every option is checked before anything starts.
  */
+import { present } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { strongClaims } from '../../base/claims.ts';
 import { conflict, type ExitCode } from '../../base/errors.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { withoutUndefined } from '../../base/json-object.ts';
+import { withExtensions } from '../../config/extensions/with-extensions.ts';
+import { allFaults } from '../../config/nemesis/named-faults.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
+import type { RunRequest } from '../../config/request.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { expectsPass } from '../../verdict/policy.ts';
 import { Audit } from '../../audit/audit.ts';
+import { selectFaults } from '../../audit/fault-selection.ts';
 import { type Subject, subjectOf } from '../../audit/subject.ts';
 import { survey } from '../../audit/survey/survey.ts';
 import { listedWorkloads } from '../../audit/survey/guesses.ts';
 import { checkShard, onlyShard } from '../../orchestrator/episodes/draw.ts';
+import { withConfiguration } from '../run/configured-flags.ts';
 import { requestIn } from '../run/options.ts';
-import { readRequest } from '../run/read-request.ts';
+import { type Asked, readRequest } from '../run/read-request.ts';
 import { regressionsOf } from '../run/regressions.ts';
 import { type PlannedWork, type RunFlags, runWork } from '../run/run-session.ts';
 import { casesOrOnlyRun, type ShownPlan } from '../run/work.ts';
@@ -26,7 +32,6 @@ import type { PendingAudit } from './begin-audit.ts';
 export interface AuditFlags extends Omit<RunFlags, 'workload' | 'claims'> {
   readonly workload?: readonly string[];
   readonly excludeWorkload?: readonly string[];
-  readonly fault?: readonly string[];
   readonly claims?: 'declared' | 'strong';
   readonly baseline?: string;
 }
@@ -34,7 +39,9 @@ export interface AuditFlags extends Omit<RunFlags, 'workload' | 'claims'> {
 const usualBudgetMs = 600_000;
 const shownInDryRun = 20;
 
-export async function auditSession(target: string | undefined, flags: AuditFlags): Promise<ExitCode> {
+export async function auditSession(target: string | undefined, asked: AuditFlags): Promise<ExitCode> {
+  const reading = readAudited(target, asked);
+  const flags = await withConfiguration('audit', asked, reading);
   const { workload: _workload, claims: _claims, bail: _bail, ...shared } = flags;
   const {
     given: _given,
@@ -44,28 +51,41 @@ export async function auditSession(target: string | undefined, flags: AuditFlags
     quiet: _quiet,
     verbose: _verbose,
     ...resumable
-  } = flags;
-  return await runWork(() => planAudits(target, flags), { for: usualBudgetMs, ...shared, target, resumable });
+  } = asked;
+  return await runWork(() => planAudits(target, flags, reading), { for: usualBudgetMs, ...shared, target, resumable });
 }
 
-export async function planAudits(target: string | undefined, flags: AuditFlags): Promise<PlannedWork> {
-  const { shard = onlyShard } = flags;
-  const [workload, ...moreWorkloads] = flags.workload ?? [];
+/** `--fault` selects among the faults of the configuration too, so it does not override them. */
+export async function readAudited(target: string | undefined, flags: AuditFlags): Promise<Asked> {
+  const [workload] = flags.workload ?? [];
   const claims = flags.claims === 'strong' ? strongClaims : undefined;
-  const over = { ...requestIn({ ...flags, workload }), ...withoutUndefined({ claims }) };
-  const file = await readRequest(target, { over, profile: flags.profile, names: flags.case ?? [] });
+  const over = { ...requestIn({ ...flags, workload, fault: undefined }), ...withoutUndefined({ claims }) };
+  return await readRequest(target, { over, profile: flags.profile, names: flags.case ?? [] });
+}
+
+export async function planAudits(
+  target: string | undefined,
+  flags: AuditFlags,
+  reading = readAudited(target, flags),
+): Promise<PlannedWork> {
+  const file = await reading;
+  const { shard = onlyShard } = flags;
+  const moreWorkloads = flags.workload?.slice(1) ?? [];
+  const flagged = await withExtensions(withoutUndefined({ nemesis: flags.fault }));
   checkShard(flags, file.request.seed);
   const seed = flags.resumed?.header.seed ?? file.request.seed ?? freshSeed();
-  const subjects = await subjectsOf(file, { seed, areChosen: flags.case !== undefined });
+  const subjects = await subjectsOf(file, { seed, areChosen: flags.case !== undefined, flagged });
+  const selections = await Promise.all(subjects.map(subject => selectFaults(subject, flagged.nemesis)));
   const baselines = baselinesFor(subjects, { ...flags, seed });
   const budgetMs = flags.for ?? usualBudgetMs;
   const share = { seed, shard, mostEpisodes: flags.episodes ?? Infinity, bails: Boolean(flags.bail), budgetMs };
   const pending = subjects.map((subject, at): PendingAudit => {
     const chosen = subject.request.workload === undefined ? [] : [subject.base.plan.workload, ...moreWorkloads];
     const namedWorkloads = [...new Set([...chosen, ...(flags.workload ? [] : listedWorkloads(subject.base))])];
-    const only = { faults: flags.fault, workloads: flags.workload && chosen, excluded: flags.excludeWorkload };
+    const { named: namedFaults, ...selected } = present(selections[at]);
+    const only = { ...selected, workloads: flags.workload && chosen, excluded: flags.excludeWorkload };
     return {
-      ...{ subject, baseline: baselines[at] ?? null, namedFaults: flags.fault ?? [], namedWorkloads },
+      ...{ subject, baseline: baselines[at] ?? null, namedFaults, namedWorkloads },
       start: async host => new Audit(subject, await survey(subject, { ...only, ...host }), share),
     };
   });
@@ -80,23 +100,38 @@ export async function planAudits(target: string | undefined, flags: AuditFlags):
   return { works: [...first, main], isSingle: false, seed, configuration: file.written };
 }
 
+interface SubjectOptions {
+  readonly seed: string;
+  /** Whether the cases were named. */
+  readonly areChosen: boolean;
+  /** What `--fault` selects, with the custom kinds that it loads. */
+  readonly flagged: RunRequest;
+}
+
 /** Cases that differ only in their faults need one audit. Those that are expected to fail must be named with `--case`. */
-async function subjectsOf(
-  file: RunFile,
-  { seed, areChosen }: { readonly seed: string; readonly areChosen: boolean },
-): Promise<readonly Subject[]> {
+async function subjectsOf(file: RunFile, { seed, areChosen, flagged }: SubjectOptions): Promise<readonly Subject[]> {
   const all = casesOrOnlyRun(file);
   const cases = all.filter(({ expect }) => areChosen || expectsPass(expect));
   if (cases.length === 0) throw conflict('no case is expected to pass', 'choose the one to audit with --case');
   for (const { name } of all.filter(each => !cases.includes(each)))
     process.stderr.write(`skipping ${name}, which is not expected to pass\n`);
-  const subjects = await Promise.all(cases.map(({ name, request }) => subjectOf(name, { ...request, seed })));
+  const subjects = await Promise.all(
+    cases.map(({ name, request }) => {
+      const faults = [...(request.faults ?? []), ...(flagged.faults ?? [])];
+      return subjectOf(name, { ...request, seed, faults });
+    }),
+  );
   const alike = groupBy(subjects, ({ base, request, tuning }) =>
     canonicalJson([base.plan, tuning, request.consistency ?? null, request.quarantine ?? null]),
   );
   return [...alike.values()].flatMap(same => {
     const nemesis = [...new Set(same.flatMap(({ request }) => request.nemesis ?? []))];
-    return same.slice(0, 1).map(subject => ({ ...subject, request: { ...subject.request, nemesis } }));
+    const limitsAudit = same.every(({ request }) => request.limitsAudit);
+    if (limitsAudit && !flagged.nemesis && !nemesis.includes(allFaults))
+      process.stderr.write(
+        `note: the configuration limits the audit to ${nemesis.join(', ')}; --fault all lifts that\n`,
+      );
+    return same.slice(0, 1).map(subject => ({ ...subject, request: { ...subject.request, nemesis, limitsAudit } }));
   });
 }
 

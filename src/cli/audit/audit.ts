@@ -10,7 +10,7 @@ import { configurationHere, subcommand as run } from '../run/run.ts';
 import { type AuditFlags, auditSession } from './audit-session.ts';
 import { resumedAudit } from './resume.ts';
 
-const examples = `
+const examples = (): string => `
 Examples:
   $ ordeal audit                                   the configuration in this folder, for 10 minutes
   $ ordeal audit mariadb --set flush=2 --for 2m    is this setting safe?
@@ -23,12 +23,11 @@ An audit tries each workload and each fault once, then combinations, then variat
 behaviour. A violation of a claim fails it; one outside the claims is reported as observed. See docs/guides/audit.md.
 `;
 
-export const subcommand: Command = withOptions(new Command('audit'), 'audit')
+export const subcommand: Command = withOptions(new Command('audit'), 'audit', { examples })
   .description(
     'Tries every workload and fault that applies to a system, and reports which guarantees hold under which faults.',
   )
   .argument('[system]', present(run.registeredArguments[0]).description)
-  .addHelpText('after', examples)
   .action(async (named: string | undefined, { resume, ...asked }: AuditFlags & { readonly resume?: boolean }) => {
     const { target, flags } = resume
       ? await resumedAudit(asked, commandLine(named, asked))

@@ -53,7 +53,7 @@ export async function proveGate(found: FoundSystem, workload: string, options: O
       ...unable.map(each => `the gate omits ${each.plan.workload}: ${reasonFor(each)}`),
       ...mangled.map(each => {
         const kind = each.plan.dataKinds?.join() ?? '';
-        const command = `npx ordeal run --workload write-once --nemesis none --data-kinds ${kind}`;
+        const command = `npx ordeal run --workload write-once --fault none --data-kinds ${kind}`;
         return `data-kinds omits ${kind} (${reasonFor(each)}); to see whether that is a bug of the store: ${command}`;
       }),
     ],

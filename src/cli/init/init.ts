@@ -199,12 +199,12 @@ export function initialFile(
 # Every night:     ${audit}
 ${found.system}
 workload: ${workload}  # ${doubt}what the clients do (npx ordeal list workloads)
-nemesis: ${inYaml(nemesis)}  # the faults to inject (npx ordeal list nemeses)
+# fault: ${inYaml(nemesis)}  # the default of a run; setting it also limits an audit (npx ordeal list faults)
 ${dataKindsLine(request, gate?.mangled)}
 
-profiles:  # named overrides; any option is allowed here
-  gate: {time-limit: 15s, nemesis: ${faults}${alongside}, quorum: auto}  # ${summary}
-  nightly: {time-limit: 10m, nemesis: ${faults}, quorum: auto}  # the same faults for longer; the audit covers more
+profiles:  # named overrides; any key is allowed here
+  gate: {time-limit: 15s, fault: ${faults}${alongside}, quorum: auto}  # ${summary}
+  nightly: {time-limit: 10m, fault: ${faults}, quorum: auto}  # the same faults for longer; the audit covers more
 `;
   return { ...found, text };
 }
@@ -217,7 +217,7 @@ function gateFaults(
   if (isVolatile)
     return [
       '[partition-random-halves, pause-one]',
-      'if the nodes persist their data, use nemesis: gate, which adds kills',
+      'if the nodes persist their data, use fault: gate, which adds kills',
     ];
   if (hasLeader) return ['gate', 'partitions, and pauses and kills of the leader'];
   return nodes > 1 ? ['gate', 'partitions, pauses and kills'] : ['gate-one-node', 'pauses and kills'];

@@ -46,7 +46,7 @@ const translations: Readonly<Record<string, (value: string, all: Words) => Words
   '--nemesis-interval': () =>
     refuse(
       '--nemesis-interval',
-      'the nemesis sets the fault interval: omit this flag, or write a custom nemesis: --nemesis mine.yaml',
+      'the nemesis sets the fault interval: omit this flag, or write a custom nemesis: --fault mine.yaml',
     ),
   ...Object.fromEntries(
     ['--key-count', '--max-txn-length', '--max-writes-per-key'].map(flag => [
@@ -75,7 +75,7 @@ export function fromMaelstrom(words: Words): Words {
 export function asTest(words: Words): Words {
   const all = splitFlags(words);
   const own = flagsIn(all);
-  const faults = own.includes('-n') || own.includes('--nemesis') ? [] : ['--nemesis', 'none'];
+  const faults = ['-n', '--nemesis', '-f', '--fault'].some(flag => own.includes(flag)) ? [] : ['--nemesis', 'none'];
   if (!own.includes('--bin')) return [...faults, ...words];
   if (Number(valueOf('--rate', all)) === 0)
     refuse('--rate 0', 'a run needs requests; for full speed: ordeal run --rate 0');

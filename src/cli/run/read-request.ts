@@ -41,12 +41,12 @@ export async function readRequest(target: string | undefined, { over, profile, n
       quarantines,
     };
   }
-  const { request, cases, written } = file;
+  const { request, cases } = file;
   if (cases === null && names.length > 0) throw nothingToChoose('case', `${target} has no cases`);
   return {
+    ...file,
     request: override(request, over),
     cases: cases && overridden(chosen(cases, names), over),
-    written,
     quarantines,
   };
 }
@@ -56,8 +56,10 @@ function overridden(cases: readonly RunCase[], over: RunRequest): readonly RunCa
   const changed = cases.map(each => ({ ...each, request: override(each.request, over) }));
   const choices = new Set(cases.flatMap(({ request }) => Object.keys(request) as (keyof RunRequest)[]));
   const lost = [...choices].filter(key => key !== 'places' && countValues(changed, key) < countValues(cases, key));
-  const words = enumerate(lost.map(key => key.replace(/[A-Z]/g, '-$&').toLowerCase()));
-  if (lost.length > 0) process.stderr.write(`note: the flags override options that distinguish some cases: ${words}\n`);
+  const named = lost.filter(key => key !== 'limitsAudit').map(key => (key === 'nemesis' ? 'fault' : key));
+  const words = enumerate(named.map(key => key.replace(/[A-Z]/g, '-$&').toLowerCase()));
+  if (named.length > 0)
+    process.stderr.write(`note: the flags override options that distinguish some cases: ${words}\n`);
   return changed;
 }
 

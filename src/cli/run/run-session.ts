@@ -27,10 +27,11 @@ import { appendObligations } from '../../orchestrator/journal/append.ts';
 import { failureKeeper } from '../../orchestrator/keep-plan.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { usesColour } from '../screen.ts';
+import { withConfiguration } from './configured-flags.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
 import { type JournalFlags, openJournal, saveRejection } from './open-journal.ts';
 import { requestIn } from './options.ts';
-import { readRequest } from './read-request.ts';
+import { type Asked, readRequest } from './read-request.ts';
 import { regressionsOf } from './regressions.ts';
 import { chosenReporters, ownsOutput, reportCall } from './reporters.ts';
 import { roundsOf } from './cases.ts';
@@ -42,6 +43,7 @@ import type { ShownPlan, Work, WorkContext } from './work.ts';
 interface ChoiceFlags
   extends Omit<RunRequest, 'system' | 'described' | 'settings' | 'checkers' | 'faults' | 'thresholds' | 'places'> {
   readonly set?: readonly string[];
+  readonly fault?: readonly string[];
   readonly checker?: readonly string[];
   readonly threshold?: readonly string[];
 }
@@ -58,6 +60,7 @@ interface WorkFlags extends ChoiceFlags, EpisodeFlags {
 export type CommandLine = Omit<WrittenJob, 'configuration'>;
 
 export interface RunFlags extends WorkFlags, JournalFlags {
+  readonly watch?: boolean;
   readonly explain?: boolean;
   readonly bail?: boolean;
   readonly quiet?: boolean;
@@ -72,10 +75,12 @@ export interface RunFlags extends WorkFlags, JournalFlags {
 /** `target`: what stands after `ordeal run`. Rejects with an `OrdealError` when nothing could be run. */
 export async function runSession(
   target: string | undefined,
-  flags: RunFlags,
+  given: RunFlags,
   onOutcome?: (outcome: CaseOutcome) => void,
 ): Promise<ExitCode> {
-  return await runWork(() => planWork(target, flags), { ...flags, target, onOutcome });
+  const reading = readAsked(target, given);
+  const flags = await withConfiguration('run', given, reading);
+  return await runWork(() => planWork(target, flags, reading), { ...flags, target, onOutcome });
 }
 
 interface SessionFlags extends RunFlags {
@@ -196,15 +201,24 @@ export interface PlannedWork extends Pick<WrittenJob, 'configuration'> {
   readonly seed: string | undefined;
 }
 
-export async function planWork(target: string | undefined, flags: WorkFlags): Promise<PlannedWork> {
-  const { profile, case: names = [], runs = 1, regressions, jobs, episodes, for: forMs, shard, learn, plan } = flags;
+export async function readAsked(target: string | undefined, flags: WorkFlags): Promise<Asked> {
+  const { profile, case: names = [], plan } = flags;
+  const over = { ...requestIn(flags), ...withoutUndefined({ plan }) };
+  return await readRequest(target, { over, profile, names });
+}
+
+export async function planWork(
+  target: string | undefined,
+  flags: WorkFlags,
+  reading = readAsked(target, flags),
+): Promise<PlannedWork> {
+  const file = await reading;
+  const { runs = 1, regressions, jobs, episodes, for: forMs, shard, learn } = flags;
   const hasEpisodes = episodes !== undefined || forMs !== undefined;
   const [needless] = [shard && 'shard', learn && 'learn', regressions === undefined && jobs && 'jobs'].filter(Boolean);
   if (!hasEpisodes && needless) {
     throw conflict(`--${needless} applies only to episodes`, 'add --episodes 200, or --for 1h');
   }
-  const over = { ...requestIn(flags), ...withoutUndefined({ plan }) };
-  const file = await readRequest(target, { over, profile, names });
   const main = hasEpisodes ? await episodesOf(file, flags) : await roundsOf(file, runs);
   const { seed } = file.request;
   const first =

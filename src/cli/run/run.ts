@@ -12,19 +12,20 @@ import { watchSession } from './watch.ts';
 
 const examples = (): string => `
 Examples:
-  $ ordeal run
-  $ ordeal run toy --bug lost-write --nemesis partition-primary
-  $ ordeal run --bin "python3 ${shownPath(packageFile('examples/node.py'))}" --workload lin-kv --nodes 3 --time-limit 30s
-  $ ordeal run etcd --set reads=serializable --nemesis partition-primary
-  $ ordeal run my-store.yaml --time-limit 1m       a configuration; flags override it
-  $ ordeal run my-store.yaml --profile nightly     with one of its profiles
+  $ ordeal run                                     the configuration in this folder, or else the toy store
+  $ ordeal run etcd --fault crash                  a fault family, a kind (kill) or a nemesis (kill-one)
+  $ ordeal run my-store.yaml --profile nightly     a configuration; flags override it
+  $ ordeal run --bin "python3 ${shownPath(packageFile('examples/node.py'))}" --workload lin-kv --nodes 3
+`;
+
+const details = (): string => `  $ ordeal run toy --bug lost-write --fault partition-primary
   $ ordeal run my-store.yaml --case bad --runs 5   one of its cases, five times: how often is the bug caught?
   $ ordeal run gate --case my-store                a folder of configurations, or one of them
   $ ordeal run my-store.yaml --attach my-project   a compose project that is already running
   $ ordeal run my-store.yaml --for 2h              as many short runs as fit into two hours, in parallel
   $ ordeal run --plan .ordeal/latest/plan.json     repeat an earlier run
 
-Configuration keys match the flags. A configuration can also describe a custom store:
+Every flag that describes the test is a configuration key too. A configuration can also describe a custom store:
   system:                          a built-in system by name, or yours by image, build or compose
     image: my-store:1.2            (compose: docker-compose.yml, nodes: [a, b, c])
     command: [my-store, --name, '{node}', --peers, '{nodes:{peer}:7000,,}']
@@ -38,12 +39,12 @@ Configuration keys match the flags. A configuration can also describe a custom s
         write: {request: {method: PUT, path: '/kv/{key}', body: {value: '{value}'}}, ok: [200, 204], fail: [503]}
         cas:   {request: {method: POST, path: '/kv/{key}', body: {from: '{from}', to: '{to}'}}, ok: 200, refused: 409}
   workload: lin-kv
-  nemesis: [partition-primary, kill-one]
+  fault: [partition-primary, kill-one]
   time-limit: 30s
   profiles:                        named overrides: --profile nightly
-    nightly: {time-limit: 10m, nemesis: swarm}
+    nightly: {time-limit: 10m, fault: swarm}
   matrix:                          one case per combination
-    nemesis: [kill-one, pause-one]
+    fault: [kill-one, pause-one]
     settings: [{reads: local}, {reads: quorum}]
   cases:                           one run each; the exit code is 0 when all have the expected verdict
     - {name: good, expect: pass}
@@ -55,7 +56,7 @@ history.jsonl, verdict.json and the node logs are in the same directory.
 A seed repeats the random choices (operations, faults, targets), not the timing of the machine.
 `;
 
-export const subcommand: Command = withOptions(new Command('run'), 'run')
+export const subcommand: Command = withOptions(new Command('run'), 'run', { examples, details })
   .description(
     'Starts a system, runs a workload while injecting network and node faults, heals it, and checks the recorded history.',
   )
@@ -63,11 +64,10 @@ export const subcommand: Command = withOptions(new Command('run'), 'run')
     '[system]',
     'a built-in system (ordeal list systems), a configuration (.yaml, or a module that exports one by default), a folder of them, or a package or module that exports a system (default: ordeal.yaml or ordeal.config.js in this folder, or else toy)',
   )
-  .addHelpText('after', examples)
-  .action(async (named: string | undefined, { watch, ...flags }: RunFlags & { readonly watch?: boolean }) => {
+  .action(async (named: string | undefined, flags: RunFlags) => {
     const target = named ?? configurationHere(flags);
     const given = { command: 'run', target, flags: jobFlagsOf(subcommand, flags) };
-    process.exitCode = await (watch ? watchSession : runSession)(target, { ...flags, given });
+    process.exitCode = await (flags.watch ? watchSession : runSession)(target, { ...flags, given });
   });
 
 /** In the order in which they are looked for; `ordeal init` writes the first one. */

@@ -3,25 +3,31 @@
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { basename, join } from 'node:path';
-import { unknownName } from '../../base/by-name.ts';
+import { nearest } from '../../base/by-name.ts';
+import { faultFamilies } from '../../base/claims.ts';
+import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Nemesis } from '../../fault/schedule.ts';
+import type { AvailableFaults } from '../../runtime/cluster.ts';
 import { commandNemesis } from '../../system/endpoints/command-fault.ts';
 import type { DescribedFault } from '../../system/endpoints/stored.ts';
+import { faultNames } from '../claims.ts';
 import { readText } from '../yaml/document.ts';
+import { allFaults, nemesisOfFaults } from './named-faults.ts';
 import { parseNemesis } from './parse.ts';
 
 const folder = packageFile('nemesis');
 
 /**
  * The nemesis of this name, or in the file at this path (`.yaml`, `.yml`), which may name the user's own kinds of
- * faults. `kill-one@etcd` restricts it to a node group. Throws `UNKNOWN_NEMESIS`, `INVALID_NEMESIS`.
+ * faults; or else that of a fault kind or family. `kill-one@etcd` restricts it to a node group. Throws `UNKNOWN_NEMESIS`, `INVALID_NEMESIS`.
  */
 export function nemesisByName(
   nameOrPath: string,
   ownKinds?: readonly FaultKind[],
   declared: readonly DescribedFault[] = [],
+  available?: AvailableFaults,
 ): Nemesis {
   const commands = commandNemesis(nameOrPath, declared);
   if (commands) return commands;
@@ -31,13 +37,37 @@ export function nemesisByName(
     return parseNemesis({ text, file: nameOrPath, name }, ownKinds);
   }
   const [, whole, group] = /^(.+)@([^@/]+)$/.exec(nameOrPath) ?? [];
-  if (whole !== undefined && group !== undefined) return restrictedTo(group, nemesisByName(whole, ownKinds));
-  const names = nemesisNames();
-  if (names.includes(nameOrPath)) return shipped(nameOrPath);
-  throw unknownName({ kind: 'nemesis', name: nameOrPath, more: 'or give the path of a .yaml file' }, [
-    ...declared.map(({ name }) => name),
-    ...names,
-  ]);
+  if (whole !== undefined && group !== undefined)
+    return restrictedTo(group, nemesisByName(whole, ownKinds, [], available));
+  if (nemesisNames().includes(nameOrPath)) return shipped(nameOrPath);
+  const ofFaults = nemesisOfFaults(nameOrPath, { ownKinds, available });
+  if (ofFaults) return ofFaults;
+  throw unknownFault(nameOrPath, { ownKinds, declared }, 'UNKNOWN_NEMESIS');
+}
+
+/** Whether it names a nemesis, with or without a group, rather than only a kind or a family. */
+export function isNemesis(name: string, declared: readonly DescribedFault[] = []): boolean {
+  const whole = /\.ya?ml$/i.test(name) ? name : name.replace(/@[^@/]+$/, '');
+  return /\.ya?ml$/i.test(whole) || commandNemesis(name, declared) !== null || nemesisNames().includes(whole);
+}
+
+interface OwnFaults {
+  readonly ownKinds?: readonly FaultKind[] | undefined;
+  readonly declared?: readonly DescribedFault[];
+}
+
+/** Every name that `--fault` takes. */
+export function selectableFaults({ ownKinds = [], declared = [] }: OwnFaults = {}): readonly string[] {
+  return [...new Set([...declared.map(({ name }) => name), ...faultNames(ownKinds), allFaults, ...nemesisNames()])];
+}
+
+/** `run` and `audit` were released with different codes for this. */
+export function unknownFault(name: string, own: OwnFaults, code: 'UNKNOWN_NEMESIS' | 'UNKNOWN_FAULT'): OrdealError {
+  const meant = nearest(name, selectableFaults(own));
+  const families = faultFamilies.filter(family => family !== 'custom').join(', ');
+  const choices = `name a family (${families}), a kind (ordeal list faults), a nemesis (ordeal list nemeses) or a .yaml file`;
+  const hint = meant === null ? choices : `did you mean "${meant}"?`;
+  return new OrdealError(`there is no fault or nemesis "${name}"`, { code, hint });
 }
 
 /** The nemeses of the package, sorted by name, each with the first sentence of its hypothesis. */

@@ -152,7 +152,7 @@ function chooseNemesis({ nemesis }: RunRequest, count: number): readonly string[
   if (nemesis?.every(name => name === 'none')) return nemesis;
   throw new OrdealError(`no fault is allowed: none of the nodes has the label ${faultsLabel}`, {
     code: 'NO_FAULTS_ALLOWED',
-    hint: `${howToAllow}, or run without faults: --nemesis none`,
+    hint: `${howToAllow}, or run without faults: --fault none`,
   });
 }
 

@@ -24,7 +24,7 @@ export async function requestWithPods(request: RunRequest, written: Described): 
   if (count === 0 && !request.nemesis?.every(name => name === 'none'))
     throw new OrdealError('no fault is allowed on any of the pods', {
       code: 'NO_FAULTS_ALLOWED',
-      hint: `${howToAllow}, or run without faults: --nemesis none`,
+      hint: `${howToAllow}, or run without faults: --fault none`,
     });
   return { ...request, described, nemesis: request.nemesis ?? [count > 1 ? 'partition-random-halves' : 'kill-one'] };
 }

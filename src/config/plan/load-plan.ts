@@ -57,6 +57,7 @@ function flagOf(choice: string): string {
     settings: '--set',
     checkers: '--checker',
     thresholds: '--threshold',
+    nemesis: '--fault',
   };
   return names[choice] ?? `--${choice.replaceAll(/[A-Z]/g, letter => `-${letter.toLowerCase()}`)}`;
 }

@@ -7,12 +7,12 @@ import { mixOf } from '../../run/mix/mix-plan.ts';
 import type { Plan } from '../../run/plan.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
 import { consistencyOf } from '../consistency.ts';
-import { atPlace, type RunRequest } from '../request.ts';
+import { atPlace } from '../request.ts';
 import { storePromises } from '../store-promises.ts';
-import { makePlan } from './plan.ts';
+import { makePlan, type PlanRequest } from './plan.ts';
 
 /** The other workloads get the same options, and the chosen consistency level if it applies to their data. */
-export function makeMixPlan(request: RunRequest): Plan {
+export function makeMixPlan(request: PlanRequest): Plan {
   const plan = makePlan(request);
   const { alongside = [], consistency, topology: _, ...common } = request;
   const others = [...new Set(alongside)]

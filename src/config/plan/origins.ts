@@ -26,7 +26,9 @@ export function originsOf(request: RunRequest, { plan, parts = [] }: PlannedRun)
   const described = request.described && 'described' in plan.system && { ...request.described, choice: plan.system };
   const loaded = { ...request, parts, ...(described ? { described } : own && { system: own }) };
   const usual = defaultsOf(plan, chooseSystem(loaded).defaults);
-  return [...runKeys].flatMap(([choice, { sets }]): readonly Origin[] => {
+  return [...runKeys].flatMap(([key, { sets, spellingOf }]): readonly Origin[] => {
+    const choice = spellingOf ?? key;
+    if (sets === 'faults') return request.faults?.length ? [customFaults(request)] : [];
     if (choice === 'settings') return settingsOf(request, plan);
     const given = sets === 'system' && request.described ? 'described' : sets;
     if (request[given] !== undefined)
@@ -34,6 +36,10 @@ export function originsOf(request: RunRequest, { plan, parts = [] }: PlannedRun)
     const [value, from] = usual[sets] ?? [];
     return value === undefined || from === undefined ? [] : [{ choice, value: String(value), from }];
   });
+}
+
+function customFaults(request: RunRequest): Origin {
+  return { choice: 'custom faults', value: inWords(request.faults), from: placeIn(request, 'faults') };
 }
 
 type Defaults = Readonly<

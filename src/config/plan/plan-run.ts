@@ -15,16 +15,19 @@ import { offerPassword } from '../../run/saved-password.ts';
 import { commandKind, declaredFaults } from '../../system/endpoints/command-fault.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
 import { checkersAmong } from '../../check-runner/own.ts';
+import { askedOperations } from '../../run/carried-out.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { descriptionOf, systemFor } from '../../system/catalogue.ts';
 import { oldReleaseNotices } from '../../system/docker/old-release.ts';
 import type { System } from '../../system/system.ts';
+import { isNemesis } from '../nemesis/nemesis.ts';
 import { savedPolicy } from '../policy.ts';
-import { atPlace } from '../request.ts';
+import { atPlace, type RunRequest } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
 import { makeMixPlan } from './mix.ts';
+import type { PlanRequest } from './plan.ts';
 import { withCredentials } from './replay-credentials.ts';
 
 /**
@@ -34,6 +37,26 @@ import { withCredentials } from './replay-credentials.ts';
 export async function planRun(choices: CompatibleRequest, { toRun = true } = {}): Promise<PlannedRun> {
   const { quarantine, leaveRunning, ...request } = await withExtensions(choices);
   const asked = await attachedRequest(request);
+  const options = { request, quarantine, leaveRunning, toRun, notices: unusedFaultsNotice(choices as RunRequest) };
+  const namesKinds = asked.plan === undefined && asked.nemesis?.some(name => !isNemesis(name));
+  if (!namesKinds) return await planAsked(asked, options);
+  // Which faults a family stands for depends on the system, which only a plan can ask.
+  const { plan, system, workload } = await planAsked({ ...asked, nemesis: [] }, options);
+  const available = system.atBest?.({ ...plan, workload: askedOperations(workload, system).of }) ?? undefined;
+  return await planAsked({ ...asked, available }, options);
+}
+
+interface PlanOptions {
+  /** Before a running cluster was looked up. */
+  readonly request: RunRequest;
+  readonly quarantine: string | undefined;
+  readonly leaveRunning: boolean | undefined;
+  readonly toRun: boolean;
+  readonly notices: readonly string[];
+}
+
+async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<PlannedRun> {
+  const { request, quarantine, leaveRunning, toRun, notices } = options;
   const plan = toRun ? await withCredentials(makeMixPlan(asked)) : makeMixPlan(asked);
   const place = request.places?.['described'] ?? request.places?.['system'] ?? request.places?.['bin'];
   if (request.plan === undefined) offerPassword(plan, place?.file);
@@ -67,11 +90,17 @@ export async function planRun(choices: CompatibleRequest, { toRun = true } = {})
     faults: [...declaredFaults(plan.system).map(commandKind), ...ofType<FaultKind>('fault', own)],
     checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
     ...(place && { configuration: place.file }),
+    ...(request.limitsAudit && { limitsAudit: true }),
     ...(leaveRunning && { leaveRunning }),
     quarantines: quarantine === undefined ? [] : [quarantine],
     ...(saved && { savedQuarantine: saved.quarantine }),
-    notices: [...(asked.described?.notices ?? []), ...secretsNotice(plan), ...releaseNotices(plan, own)],
+    notices: [...notices, ...(asked.described?.notices ?? []), ...secretsNotice(plan), ...releaseNotices(plan, own)],
   };
+}
+
+function unusedFaultsNotice({ faults = [], nemesis }: RunRequest): readonly string[] {
+  if (faults.length === 0 || nemesis !== undefined) return [];
+  return ['the custom faults are loaded, but none is selected: add the name of one to fault'];
 }
 
 /** Another run that the plan lists, or a variant of the plan. */

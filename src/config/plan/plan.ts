@@ -22,7 +22,7 @@ import { commandKind, declaredFaults } from '../../system/endpoints/command-faul
 import type { DescribedFault } from '../../system/endpoints/stored.ts';
 import { workloadByName, workloads } from '../../workloads/catalogue.ts';
 import type { Plan } from '../../run/plan.ts';
-import { withFaultsOn } from '../../runtime/cluster.ts';
+import { type AvailableFaults, withFaultsOn } from '../../runtime/cluster.ts';
 import type { Latency } from '../../runtime/link/link-state.ts';
 import { describedNodes } from '../../system/described/described.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
@@ -38,11 +38,16 @@ import { type ChosenSystem, chooseSystem } from './choose-system.ts';
 import { dataAndLoad } from './data-and-load.ts';
 import { loadPlan } from './load-plan.ts';
 
+export interface PlanRequest extends RunRequest {
+  /** What the system offers on an ideal host. A fault family stands for those of its kinds. @default everything */
+  readonly available?: AvailableFaults | undefined;
+}
+
 /**
  * What the request leaves open is taken from the defaults of the system, then from the general ones. Throws an `OrdealError`
  * for a choice that is not possible. `stores` replaces the built-in stores in tests.
  */
-export function makePlan(request: RunRequest, stores?: readonly DockerDescription[]): Plan {
+export function makePlan(request: PlanRequest, stores?: readonly DockerDescription[]): Plan {
   if (request.plan !== undefined) return restoredPlan(loadPlan(request));
   const { system, defaults, inDocker, promises, groupsFor } = chooseSystem(request, stores);
   const nodes = atPlace(request, 'nodes', () => chooseNodes(request, defaults));
@@ -84,6 +89,7 @@ export function makePlan(request: RunRequest, stores?: readonly DockerDescriptio
         timeLimitMs,
         ownKinds,
         declared,
+        available: request.available,
         slower,
         overlap,
       });
@@ -212,6 +218,7 @@ interface ScheduleOptions extends Omit<ExpandOptions, 'random'> {
   readonly nemesis: readonly string[];
   readonly seed: string;
   readonly declared: readonly DescribedFault[];
+  readonly available: AvailableFaults | undefined;
   readonly slower: number;
   readonly overlap: boolean | undefined;
 }
@@ -223,7 +230,7 @@ function schedule(options: ScheduleOptions): readonly ScheduledFault[] {
   const timeLimitMs = Math.max(2, Math.floor(options.timeLimitMs / slower));
   return options.nemesis
     .flatMap(name => {
-      const nemesis = nemesisByName(name, ownKinds, options.declared);
+      const nemesis = nemesisByName(name, ownKinds, options.declared, options.available);
       const chosen = overlap === undefined ? nemesis : { ...nemesis, overlap };
       return scheduleOf(chosen, { ...options, timeLimitMs, random: random.fork(name) });
     })

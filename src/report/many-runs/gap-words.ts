@@ -32,7 +32,7 @@ export function faultInWords({ kind, role }: TestedFault): string {
 
 /** Ten episodes have about twenty faults, so one that hits any node will most likely also hit the leader. */
 export function gapCommand({ commands, workloads }: Tested, { workload, fault }: Gap): string {
-  return withFlags(commands[workloads.indexOf(workload)]!, { nemesis: fault.nemesis, episodes: 10 });
+  return withFlags(commands[workloads.indexOf(workload)]!, { fault: fault.nemesis, episodes: 10 });
 }
 
 const mostNames = 4;

@@ -234,7 +234,7 @@ test('what never happened is missing only after the last run of a call, and may 
     ]
   `);
   expect(details.at(-1)).toMatchInlineSnapshot(
-    `""c" was never reached and "b" was never true; it may happen in a longer run (--time-limit), in more runs (--runs), or with other faults (--nemesis)"`,
+    `""c" was never reached and "b" was never true; it may happen in a longer run (--time-limit), in more runs (--runs), or with other faults (--fault)"`,
   );
 });
 

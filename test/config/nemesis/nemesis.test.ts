@@ -417,13 +417,10 @@ describe('a nemesis is found', () => {
       complaint(() => nemesisByName('../nemesis/swarm')),
       complaint(() => nemesisByName(missing)).replaceAll(directory, 'DIRECTORY'),
     ];
-    const every = listNemeses()
-      .map(({ name }) => name)
-      .join(', ');
-    expect(found.join('\n').replaceAll(every, 'EVERY NEMESIS')).toMatchInlineSnapshot(`
-      "UNKNOWN_NEMESIS: there is no nemesis "kill-al"; did you mean "kill-all"? (or give the path of a .yaml file)
-      UNKNOWN_NEMESIS: there is no nemesis "earthquake"; one of EVERY NEMESIS (or give the path of a .yaml file)
-      UNKNOWN_NEMESIS: there is no nemesis "../nemesis/swarm"; one of EVERY NEMESIS (or give the path of a .yaml file)
+    expect(found.join('\n')).toMatchInlineSnapshot(`
+      "UNKNOWN_NEMESIS: there is no fault or nemesis "kill-al"; did you mean "kill-all"?
+      UNKNOWN_NEMESIS: there is no fault or nemesis "earthquake"; name a family (none, partition, crash, pause, power-loss, network, clients, disk, data-loss, resources, clock, maintenance), a kind (ordeal list faults), a nemesis (ordeal list nemeses) or a .yaml file
+      UNKNOWN_NEMESIS: there is no fault or nemesis "../nemesis/swarm"; name a family (none, partition, crash, pause, power-loss, network, clients, disk, data-loss, resources, clock, maintenance), a kind (ordeal list faults), a nemesis (ordeal list nemeses) or a .yaml file
       UNKNOWN_NEMESIS: cannot read the nemesis DIRECTORY/none.yaml: there is no such file"
     `);
   });

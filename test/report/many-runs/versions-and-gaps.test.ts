@@ -71,17 +71,17 @@ test('a gap is a workload, a fault that the cluster can have and a role, and the
   ).toMatchInlineSnapshot(`
     [
       "tested in 1 of 12 combinations; none with the workload g-set; none with the faults kill and restart-loop",
-      "leader: npx ordeal run etcd --workload lin-kv --nemesis pause-primary --episodes 10",
-      "leader: npx ordeal run etcd --workload lin-kv --nemesis kill-by-role --episodes 10",
-      "follower: npx ordeal run etcd --workload lin-kv --nemesis kill-by-role --episodes 10",
-      "leader: npx ordeal run etcd --workload lin-kv --nemesis restart-loop --episodes 10",
-      "follower: npx ordeal run etcd --workload lin-kv --nemesis restart-loop --episodes 10",
-      "leader: npx ordeal run etcd --workload g-set --nemesis pause-primary --episodes 10",
-      "follower: npx ordeal run etcd --workload g-set --nemesis pause-one --episodes 10",
-      "leader: npx ordeal run etcd --workload g-set --nemesis kill-by-role --episodes 10",
-      "follower: npx ordeal run etcd --workload g-set --nemesis kill-by-role --episodes 10",
-      "leader: npx ordeal run etcd --workload g-set --nemesis restart-loop --episodes 10",
-      "follower: npx ordeal run etcd --workload g-set --nemesis restart-loop --episodes 10",
+      "leader: npx ordeal run etcd --workload lin-kv --fault pause-primary --episodes 10",
+      "leader: npx ordeal run etcd --workload lin-kv --fault kill-by-role --episodes 10",
+      "follower: npx ordeal run etcd --workload lin-kv --fault kill-by-role --episodes 10",
+      "leader: npx ordeal run etcd --workload lin-kv --fault restart-loop --episodes 10",
+      "follower: npx ordeal run etcd --workload lin-kv --fault restart-loop --episodes 10",
+      "leader: npx ordeal run etcd --workload g-set --fault pause-primary --episodes 10",
+      "follower: npx ordeal run etcd --workload g-set --fault pause-one --episodes 10",
+      "leader: npx ordeal run etcd --workload g-set --fault kill-by-role --episodes 10",
+      "follower: npx ordeal run etcd --workload g-set --fault kill-by-role --episodes 10",
+      "leader: npx ordeal run etcd --workload g-set --fault restart-loop --episodes 10",
+      "follower: npx ordeal run etcd --workload g-set --fault restart-loop --episodes 10",
     ]
   `);
 });

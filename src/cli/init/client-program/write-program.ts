@@ -20,7 +20,7 @@ export function writeProgram(folder: string, { language, port }: ClientProgram):
     ...(missing.length > 0 ? [`wrote: ${missing.join(', ')} (for another language: --force --client ${others})`] : []),
     ...(kept.length > 0 ? [`kept:  ${kept.join(', ')} (delete it to get a new template)`] : []),
     `to do: fill in the calls marked TODO in ${main}; see ${shownPath(packageFile('docs/client-protocol.md'))}`,
-    `test:  ${built}npx ordeal run ${configurationName} --nemesis none --time-limit 5s`,
+    `test:  ${built}npx ordeal run ${configurationName} --fault none --time-limit 5s`,
     `rules: npx ordeal client --endpoint ${port}=127.0.0.1:${port} -- ${command.join(' ')}  # with your store running there`,
   ];
 }

@@ -1,0 +1,64 @@
+/**
+ * What `--fault` and the key `fault` select in an audit. A kind or a family stands for all its variants, and a nemesis for the faults
+ * that it schedules. A name that is both a kind and a nemesis means the kind.
+ */
+import { faultNames } from '../config/claims.ts';
+import { allFaults } from '../config/nemesis/named-faults.ts';
+import { isNemesis, unknownFault } from '../config/nemesis/nemesis.ts';
+import { atPlace, type RunRequest } from '../config/request.ts';
+import { faultKind } from '../fault/kinds/catalogue.ts';
+import type { PlannedRun } from '../run/plan.ts';
+import { declaredFaults } from '../system/endpoints/command-fault.ts';
+import { planFor, type Subject } from './subject.ts';
+
+export interface FaultSelection {
+  /** The kinds and families to which the audit is restricted, besides `nemeses`. Undefined if it is not. */
+  readonly faults: readonly string[] | undefined;
+  readonly nemeses: readonly string[];
+  /** The kinds and families that must be tested for the audit to pass. */
+  readonly named: readonly string[];
+}
+
+/** `flagged` replaces the selection of the configuration. Throws `UNKNOWN_FAULT`. */
+export async function selectFaults(subject: Subject, flagged: readonly string[] | undefined): Promise<FaultSelection> {
+  const { request, base } = subject;
+  const names = flagged ?? (request.limitsAudit ? request.nemesis : undefined) ?? [allFaults];
+  const known = faultNames(base.faults);
+  const declared = declaredFaults(base.plan.system);
+  const faults = names.filter(name => known.includes(name));
+  const nemeses = names.filter(name => name !== allFaults && !known.includes(name));
+  const written: RunRequest = flagged ? {} : request;
+  for (const name of nemeses.filter(each => !isNemesis(each, declared) && !each.includes('@'))) {
+    atPlace(written, 'nemesis', () => {
+      throw unknownFault(name, { ownKinds: base.faults, declared }, 'UNKNOWN_FAULT');
+    });
+  }
+  const { plan } = await planSchedule(subject, nemeses, written.places);
+  const scheduled = [...new Set(plan.schedule.map(({ kind }) => kind))];
+  // Only the catalogue knows how to prepare for these.
+  const dependent = scheduled.filter(kind => faultKind(kind, base.faults).audit?.after !== undefined);
+  return {
+    faults: names.includes(allFaults) ? undefined : [...faults, ...dependent],
+    nemeses,
+    named: [...new Set([...faults, ...scheduled])],
+  };
+}
+
+/** The nemeses of the configuration, which an audit adds to the catalogue even if `--fault` selects among them. */
+export function configuredNemeses({ request, base }: Subject): readonly string[] {
+  const { nemesis = [], limitsAudit } = request;
+  if (!limitsAudit) return nemesis;
+  const known = [allFaults, ...faultNames(base.faults)];
+  return nemesis.filter(name => !known.includes(name));
+}
+
+/** A plan that is long enough for every fault of these nemeses. */
+export function planSchedule(
+  subject: Subject,
+  nemesis: readonly string[],
+  places: RunRequest['places'] = {},
+): Promise<PlannedRun> {
+  const { nemesis: _place, ...others } = subject.request.places ?? {};
+  const over = { nemesis, slower: 1, timeLimit: '5m', places: { ...others, ...places } };
+  return planFor(subject, subject.base.plan.workload, over);
+}
