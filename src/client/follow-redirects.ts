@@ -66,11 +66,16 @@ export function followingRedirects(own: Client, options: Observed): Client {
     await client[Symbol.asyncDispose]();
     throw new DefiniteError('the client was closed');
   }
-  const withPendingError = (): Client | undefined => [...clients.values()].find(client => client.hasPendingError);
+
+  function find(matches: (client: Client) => boolean | undefined): Client | undefined {
+    for (const client of clients.values()) if (matches(client)) return client;
+    return undefined;
+  }
+  const withPendingError = (): Client | undefined => find(client => client.hasPendingError);
 
   return {
     get ended() {
-      return [...clients.values()].some(client => client.ended);
+      return find(client => client.ended) !== undefined;
     },
     get hasPendingError() {
       return withPendingError() !== undefined;

@@ -9,7 +9,7 @@
  *
  * How it can mislead: a read returns what the server that was asked holds. The routes decide which server that is.
  */
-import { present } from '../../base/assert.ts';
+import { AssertionError } from '../../base/assert.ts';
 import { type Client, DefiniteError, LoginRejected, messageOf, withoutEffect, quotaExceeded } from '../client.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import type { Namespaced } from '../namespace.ts';
@@ -37,7 +37,8 @@ export function redisClient(options: RedisClientOptions): Client {
   return {
     // The signal is not used: the runner closes the client at the deadline, and that ends whatever it waits for.
     async invoke(invocation) {
-      const exchange = present(exchanges[workload]?.[invocation.f], `${workload} has no operation "${invocation.f}"`);
+      const exchange = exchanges[workload]?.[invocation.f];
+      if (!exchange) throw new AssertionError(`${workload} has no operation "${invocation.f}"`);
       const completion = perform(exchange, invocation, options);
       return await (invocation.f === 'read' ? withoutEffect(completion) : completion);
     },
