@@ -61,7 +61,7 @@ export async function judgeBlocking(
   if (size > mediumBytes) return null;
   // An attempt that is ended would add too much to such a budget.
   if (timeMs > blockingMs / 2 && timeMs < 10 * blockingMs) return judgeAtOnce(task, checkerByName);
-  using _ = size > tinyBytes ? lateOptimisation() : null;
+  using _ = size > tinyBytes ? lateOptimisation(size) : null;
   // Helper threads would outlive an attempt that is ended. A budget of nearly nothing still decides what `judgeAtOnce` does.
   const alone = { ...task.budget, timeMs: Math.max(timeMs, budget.timeMs), threads: 1 };
   const work = judging({ ...task, budget: alone }, checkerByName);

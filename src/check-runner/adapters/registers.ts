@@ -1,5 +1,5 @@
 /** The linearizable objects of Knossos and Porcupine, and Maelstrom's lin-kv. */
-import { columnsOf } from '../../history/columns/columns.ts';
+import { absent, columnsOf } from '../../history/columns/columns.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -31,7 +31,7 @@ export const keyValueStore: Adapter = {
   recognises: history =>
     usesOnly(history, ...keyValue.functions, 'append', replace) &&
     ['get', 'cas', replace].some(f => uses(history, f)) &&
-    !(uses(history, 'append') && some(history, isOfLog)),
+    !(uses(history, 'append') && isLog(history)),
   adapt(given, { names }) {
     const history = hasBlankResult(given)
       ? rewritten(given, one => (isBlank(one) ? { output: undefined } : {}))
@@ -64,8 +64,16 @@ function isText({ f, outcome, input, output }: Operation): boolean {
   return f === 'put' && typeof input === 'string';
 }
 
-function isOfLog({ f, input, output }: Operation): boolean {
-  return f === 'append' ? typeof input !== 'string' : f === 'get' && Array.isArray(output);
+/** Reads the columns, because it usually looks at every operation. */
+function isLog({ operations }: History): boolean {
+  const { f, input, output, functions, values } = columnsOf(operations);
+  const append = functions.indexOf('append');
+  const get = functions.indexOf('get');
+  for (let id = 0; id < f.length; id++) {
+    if (f[id] === append && typeof values[input[id]!] !== 'string') return true;
+    if (f[id] === get && output[id] !== absent && Array.isArray(values[output[id]!])) return true;
+  }
+  return false;
 }
 
 /** Go records the zero value where there is no result. */

@@ -14,6 +14,7 @@ import type { Lines } from './lines.ts';
 
 const natural = String.raw`0|[1-9]\d{0,14}`;
 const plainText = String.raw`"[ !#-[\]-~]*"`;
+const onlyPlainText = new RegExp(`^${plainText}$`);
 const patterns = {
   index: natural,
   time: natural,
@@ -129,7 +130,7 @@ export class ShapedLines {
 /** Returns `absent` for text that is not JSON. */
 function added<T>(json: string, ids: Map<string, number>, table: Interner<T>): number {
   try {
-    const id = table.id(parseJson(json) as T, true);
+    const id = table.id((onlyPlainText.test(json) ? json.slice(1, -1) : parseJson(json)) as T, true);
     if (ids.size === 4_096) ids.clear();
     ids.set(json, id);
     return id;

@@ -117,3 +117,10 @@ describe('whether values are pairs of a key and a value', () => {
     );
   });
 });
+
+test('JSON Lines with pairs have no other keys than those in the pairs', () => {
+  const lines = ['a', 'b', 'c'].flatMap(key =>
+    ['invoke', 'ok'].map(type => `${JSON.stringify({ process: 0, type, f: 'read', value: [key, null] })}\n`),
+  );
+  expect([...readText(lines.join(''), { header: 'optional' }).operations.byKey().keys()]).toEqual(['a', 'b', 'c']);
+});
