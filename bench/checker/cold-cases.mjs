@@ -1,5 +1,5 @@
 /**
- * The histories of `cold.mjs`, as specs for `histories.mjs`. `flags` are added to `ordeal check`.
+ * The histories of `cold.mjs`, `porcupine.mjs` and `csv.mjs`, as specs for `histories.mjs`. `flags` are added to `ordeal check`.
  */
 
 function history(name, kind, [operations, clients], more = {}) {
@@ -26,6 +26,8 @@ export const compared = [
   history('CAS, 200 keys, timeouts, invalid', 'cas', [100_000, 50], { keys: 200, ...timeouts, ...invalid }),
   history('CAS, 1,000 keys', 'cas', [1_000_000, 30], { keys: 1_000 }),
 ];
+
+export const large = compared.filter(({ operations }) => operations >= 100_000);
 
 export const registers = [1_000, 2_000, 5_000, 10_000].flatMap(operations =>
   [10, 15, 20].flatMap(clients =>

@@ -124,22 +124,30 @@ export function writeHistory(spec, path) {
 }
 
 /** Writes the history as Jepsen would: without a header, and a completion repeats its invocation. */
-export function writeForeignHistory(spec, path) {
+export function writeForeignHistory(spec, path, format = 'jsonl') {
   const file = openSync(path, 'w');
   const calls = new Map();
-  let text = '';
+  let text = format === 'csv' ? 'process,type,f,key,value,time\n' : '';
   for (const event of eventsOf(spec)) {
     const { process, type, time } = event;
     if (type === 'invoke') calls.set(process, event);
     const { f, key, value: argument } = calls.get(process);
     const value = type === 'ok' && 'value' in event ? event.value : argument;
-    text += `${JSON.stringify({ process, type, f, key: key ?? undefined, value, time })}\n`;
+    const record = { process, type, f, key: key ?? undefined, value, time };
+    text += `${format === 'csv' ? Object.values(record).map(cellOf).join(',') : JSON.stringify(record)}\n`;
     if (text.length < 1 << 20) continue;
     writeFileSync(file, text);
     text = '';
   }
   writeFileSync(file, text);
   closeSync(file);
+}
+
+/** Words are written as they are, and other values as JSON. */
+function cellOf(value) {
+  if (value === undefined || value === null) return '';
+  const text = typeof value === 'string' && /^[a-z]\w*$/.test(value) ? value : JSON.stringify(value);
+  return /[",]/.test(text) ? `"${text.replaceAll('"', '""')}"` : text;
 }
 
 function completion({ process, fate, f, to, refused, result }, index) {

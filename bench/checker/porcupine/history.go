@@ -2,27 +2,66 @@ package main
 
 import (
 	"bufio"
-	"compress/gzip"
+	"bytes"
 	"encoding/json"
 	"fmt"
-	"io"
 	"math"
 	"os"
 	"strconv"
-	"strings"
 
 	"github.com/anishathalye/porcupine"
 )
 
-// line is one event of a history: ours, or another tool's in the same words.
-type line struct {
-	Process json.RawMessage `json:"process"`
-	Type    string          `json:"type"`
-	F       string          `json:"f"`
-	Key     json.RawMessage `json:"key"`
-	Value   json.RawMessage `json:"value"`
-	Ordeal  int             `json:"ordeal"`
-	Digest  string          `json:"digest"`
+// record is one line of a history. The header and the closing line of a recorded history have no type.
+type record struct {
+	Process int    `json:"process"`
+	Type    string `json:"type"`
+	F       string `json:"f"`
+	Key     string `json:"key"`
+	Value   value  `json:"value"`
+}
+
+// value is an argument or a result. Numbers are stored plus one, so that 0 stands for null.
+type value struct {
+	number int
+	list   []int
+	text   string
+	isTrue bool
+}
+
+// UnmarshalJSON converts without reflection. The decoder has already validated the text.
+func (v *value) UnmarshalJSON(text []byte) (err error) {
+	switch text[0] {
+	case 'n', 'f':
+	case 't':
+		v.isTrue = true
+	case '"':
+		v.text, err = strconv.Unquote(string(text))
+	case '[':
+		v.list, err = parseList(text[1 : len(text)-1])
+	default:
+		v.number, err = parseNumber(text)
+	}
+	return err
+}
+
+func parseNumber(text []byte) (int, error) {
+	number, err := strconv.Atoi(string(text))
+	return number + 1, err
+}
+
+func parseList(rest []byte) ([]int, error) {
+	list := make([]int, 0, bytes.Count(rest, []byte(","))+1)
+	for len(rest) > 0 {
+		var item []byte
+		item, rest, _ = bytes.Cut(rest, []byte(","))
+		number, err := parseNumber(item)
+		if err != nil {
+			return nil, err
+		}
+		list = append(list, number)
+	}
+	return list, nil
 }
 
 // open is an operation that has been called and has not returned.
@@ -31,95 +70,85 @@ type open struct {
 	call  int64
 }
 
-// loader turns lines into operations. Values become small numbers, so that models compare no texts.
+// loader pairs invocations with their completions.
 type loader struct {
 	object   object
-	values   map[string]int
-	keys     map[string]int
-	clients  map[string]int
-	opens    map[string]open
+	opens    map[int]open
 	finished []porcupine.Operation
 }
 
-// load reads a history. The order of its lines is its time. What certainly did not happen, and reads that nobody saw the
-// answer of, are left out; a crashed operation returns at the end of time.
+// load reads a history. The order of its lines is its time. Failed operations and reads without a response are omitted;
+// a crashed operation returns at the end of time.
 func load(path string, object object) ([]porcupine.Operation, error) {
 	file, err := os.Open(path)
 	if err != nil {
 		return nil, err
 	}
 	defer file.Close()
-	var source io.Reader = bufio.NewReaderSize(file, 1<<20)
-	if strings.HasSuffix(path, ".gz") {
-		if source, err = gzip.NewReader(source); err != nil {
-			return nil, err
+	l := &loader{object: object, opens: map[int]open{}}
+	decoder := json.NewDecoder(bufio.NewReaderSize(file, 1<<20))
+	var event record
+	for at := int64(0); decoder.More(); at++ {
+		event = record{}
+		if err = decoder.Decode(&event); err == nil {
+			err = l.take(&event, at)
 		}
-	}
-	l := &loader{
-		object:  object,
-		values:  map[string]int{"null": 0},
-		keys:    map[string]int{"": 0},
-		clients: map[string]int{},
-		opens:   map[string]open{},
-	}
-	lines := bufio.NewScanner(source)
-	lines.Buffer(make([]byte, 1<<20), 1<<28)
-	for at := int64(0); lines.Scan(); at++ {
-		if err := l.take(lines.Bytes(), at); err != nil {
+		if err != nil {
 			return nil, fmt.Errorf("%s:%d: %w", path, at+1, err)
 		}
 	}
-	if err := lines.Err(); err != nil {
-		return nil, err
-	}
-	for process, operation := range l.opens {
-		l.crash(process, operation)
+	for _, operation := range l.opens {
+		l.crash(operation)
 	}
 	return l.finished, nil
 }
 
-func (l *loader) take(text []byte, at int64) error {
-	var event line
-	if err := json.Unmarshal(text, &event); err != nil {
-		return err
-	}
-	if event.Ordeal != 0 || event.Digest != "" {
+func (l *loader) take(event *record, at int64) error {
+	if event.Type == "" {
 		return nil
 	}
-	process := string(event.Process)
 	if event.Type == "invoke" {
-		if _, ok := l.clients[process]; !ok {
-			l.clients[process] = len(l.clients)
-		}
-		asked, err := l.object.asked(l, event)
-		asked.key, asked.process = number(l.keys, string(event.Key)), l.clients[process]
-		l.opens[process] = open{asked, at}
+		asked, err := inputOf(event)
+		l.opens[event.Process] = open{asked, at}
 		return err
 	}
-	operation, ok := l.opens[process]
+	operation, ok := l.opens[event.Process]
 	if !ok {
-		return fmt.Errorf("process %s completes what it did not call", process)
+		return fmt.Errorf("process %d completes what it did not call", event.Process)
 	}
-	delete(l.opens, process)
+	delete(l.opens, event.Process)
 	switch event.Type {
 	case "ok":
-		answer, err := l.object.answered(l, operation.input, event.Value)
-		l.add(operation, answer, at)
-		return err
+		l.add(operation, l.object.answered(operation.input, event.Value), at)
 	case "fail":
 		// A compare-and-set that was refused says that the value was another one.
-		if operation.input.f == cas && string(event.Value) == `"refused"` {
+		if operation.input.f == cas && event.Value.text == "refused" {
 			l.add(operation, output{ok: false}, at)
 		}
 	case "info":
-		l.crash(process, operation)
+		l.crash(operation)
 	default:
 		return fmt.Errorf("unknown type %q", event.Type)
 	}
 	return nil
 }
 
-func (l *loader) crash(process string, operation open) {
+func inputOf(event *record) (input, error) {
+	f, ok := functions[event.F]
+	if !ok {
+		return input{}, fmt.Errorf("unknown function %q", event.F)
+	}
+	asked := input{f: f, key: event.Key, process: event.Process, value: event.Value.number, text: event.Value.text}
+	if f == cas {
+		if len(event.Value.list) != 2 {
+			return input{}, fmt.Errorf("a cas needs two values")
+		}
+		asked.from, asked.value = event.Value.list[0], event.Value.list[1]
+	}
+	return asked, nil
+}
+
+func (l *loader) crash(operation open) {
 	if operation.input.f != read {
 		l.add(operation, output{unknown: true}, math.MaxInt64)
 	}
@@ -133,28 +162,4 @@ func (l *loader) add(operation open, answer output, at int64) {
 		Output:   answer,
 		Return:   at,
 	})
-}
-
-// value is the number of a value; the same for the same JSON text. null is 0.
-func (l *loader) value(text json.RawMessage) int {
-	if len(text) == 0 {
-		return 0
-	}
-	return number(l.values, string(text))
-}
-
-func number(numbers map[string]int, text string) int {
-	known, ok := numbers[text]
-	if !ok {
-		known = len(numbers)
-		numbers[text] = known
-	}
-	return known
-}
-
-func plainText(text json.RawMessage) (string, error) {
-	if len(text) == 0 {
-		return "", nil
-	}
-	return strconv.Unquote(string(text))
 }

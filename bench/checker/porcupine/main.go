@@ -1,10 +1,11 @@
 // Porcupine on histories of ours: what it says, how long it takes, and how much memory it needs.
 //
-//	porcupine -model NAME [-timeout 60s] [-once] HISTORY...
+//	porcupine -model NAME [-timeout 60s] [-verdict] HISTORY...
 //
 // Prints a JSON object a line for each history: {"phase":"loaded"}, {"phase":"first"} with the verdict and figures of the
-// first check, {"phase":"warm"} with medians of more checks, unless -once or the first took more than 5 s. Reading the
-// file is in none of the figures, but the operations that were read are in the memory.
+// first check, {"phase":"warm"} with medians of more checks, unless the first took more than 5 s. Reading the
+// file is in none of the figures, but the operations that were read are in the memory. With -verdict, it
+// checks once and prints only the verdict, so that the whole process can be timed.
 package main
 
 import (
@@ -39,7 +40,7 @@ var verdicts = map[porcupine.CheckResult]string{
 func main() {
 	model := flag.String("model", "", "name of the model")
 	timeout := flag.Duration("timeout", time.Minute, "of each check")
-	once := flag.Bool("once", false, "check once")
+	onlyVerdict := flag.Bool("verdict", false, "print only the verdict")
 	flag.Parse()
 	object, ok := objects[*model]
 	if !ok {
@@ -50,11 +51,16 @@ func main() {
 		if err != nil {
 			fail(err)
 		}
-		run(bestFor(object, history), history, *timeout, *once)
+		best := bestFor(object, history)
+		if *onlyVerdict {
+			fmt.Println(verdicts[porcupine.CheckOperationsTimeout(best, history, *timeout)])
+		} else {
+			run(best, history, *timeout)
+		}
 	}
 }
 
-func run(model porcupine.Model, history []porcupine.Operation, timeout time.Duration, once bool) {
+func run(model porcupine.Model, history []porcupine.Operation, timeout time.Duration) {
 	debug.FreeOSMemory()
 	forgetPeak()
 	report(map[string]any{"phase": "loaded", "operations": len(history), "memoryMb": memory("VmRSS:")})
@@ -62,7 +68,7 @@ func run(model porcupine.Model, history []porcupine.Operation, timeout time.Dura
 	report(map[string]any{
 		"phase": "first", "verdict": verdict, "ms": wall, "cpuMs": cpu, "peakMb": memory("VmHWM:"),
 	})
-	if once || verdict == "unknown" || wall > ms(warmTooLong) {
+	if verdict == "unknown" || wall > ms(warmTooLong) {
 		return
 	}
 	var walls, cpus []float64

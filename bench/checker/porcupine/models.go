@@ -1,8 +1,6 @@
 package main
 
 import (
-	"encoding/json"
-	"fmt"
 	"hash/maphash"
 
 	"github.com/anishathalye/porcupine"
@@ -29,7 +27,7 @@ var functions = map[string]int{
 
 type input struct {
 	f       int
-	key     int
+	key     string
 	process int
 	value   int
 	from    int
@@ -46,8 +44,7 @@ type output struct {
 // object is a model, and how its operations are read from a history.
 type object struct {
 	model    porcupine.Model
-	asked    func(l *loader, event line) (input, error)
-	answered func(l *loader, asked input, value json.RawMessage) (output, error)
+	answered func(asked input, result value) output
 	isSet    bool
 }
 
@@ -57,41 +54,25 @@ type object struct {
 // A crashed operation is always possible: where it cannot take effect it does nothing, and if it never does, then it comes
 // at the end of time, where nobody looks.
 var objects = map[string]object{
-	"register":     {model: register, asked: askedNumber, answered: answeredNumber},
-	"cas-register": {model: register, asked: askedNumber, answered: answeredNumber},
-	"set":          {model: set, asked: askedNumber, answered: answeredSet, isSet: true},
-	"queue":        {model: queue, asked: askedNumber, answered: answeredNumber},
-	"stack":        {model: stack, asked: askedNumber, answered: answeredNumber},
-	"mutex":        {model: mutex, asked: askedNumber, answered: answeredNumber},
-	"kv":           {model: texts, asked: askedText, answered: answeredText},
+	"register":     {model: register, answered: answeredValue},
+	"cas-register": {model: register, answered: answeredValue},
+	"set":          {model: set, answered: answeredSet, isSet: true},
+	"queue":        {model: queue, answered: answeredValue},
+	"stack":        {model: stack, answered: answeredValue},
+	"mutex":        {model: mutex, answered: answeredValue},
+	"kv":           {model: texts, answered: answeredValue},
 }
 
-func askedNumber(l *loader, event line) (input, error) {
-	f, ok := functions[event.F]
-	if !ok {
-		return input{}, fmt.Errorf("unknown function %q", event.F)
-	}
-	if f != cas {
-		return input{f: f, value: l.value(event.Value)}, nil
-	}
-	var pair [2]json.RawMessage
-	err := json.Unmarshal(event.Value, &pair)
-	return input{f: f, from: l.value(pair[0]), value: l.value(pair[1])}, err
-}
-
-func answeredNumber(l *loader, asked input, value json.RawMessage) (output, error) {
-	if asked.f == read || asked.f == take {
-		return output{ok: true, value: l.value(value)}, nil
-	}
-	return output{ok: true}, nil
+func answeredValue(_ input, result value) output {
+	return output{ok: true, value: result.number, text: result.text}
 }
 
 func byKey(history []porcupine.Operation) [][]porcupine.Operation {
-	return by(history, func(asked input) int { return asked.key })
+	return by(history, func(asked input) string { return asked.key })
 }
 
-func by(history []porcupine.Operation, part func(asked input) int) [][]porcupine.Operation {
-	places := map[int]int{}
+func by[Name comparable](history []porcupine.Operation, part func(asked input) Name) [][]porcupine.Operation {
+	places := map[Name]int{}
 	var parts [][]porcupine.Operation
 	for _, operation := range history {
 		name := part(operation.Input.(input))
@@ -187,26 +168,6 @@ var texts = porcupine.Model{
 	Hash:  hashText,
 }
 
-func askedText(l *loader, event line) (input, error) {
-	f, ok := functions[event.F]
-	if !ok {
-		return input{}, fmt.Errorf("unknown function %q", event.F)
-	}
-	if f == read {
-		return input{f: f}, nil
-	}
-	text, err := plainText(event.Value)
-	return input{f: f, text: text}, err
-}
-
-func answeredText(l *loader, asked input, value json.RawMessage) (output, error) {
-	if asked.f != read {
-		return output{ok: true}, nil
-	}
-	text, err := plainText(value)
-	return output{ok: true, text: text}, err
-}
-
 // The state is a text of bits, one for each element.
 var set = porcupine.Model{
 	Partition: byKey,
@@ -263,20 +224,15 @@ func readsAll(history []porcupine.Operation) bool {
 	return false
 }
 
-func answeredSet(l *loader, asked input, value json.RawMessage) (output, error) {
-	if asked.f != read {
-		return output{ok: true}, nil
+func answeredSet(asked input, result value) output {
+	if asked.f == read && asked.value != 0 {
+		return output{ok: result.isTrue}
 	}
-	if asked.value != 0 {
-		return output{ok: string(value) == "true"}, nil
-	}
-	var elements []json.RawMessage
-	err := json.Unmarshal(value, &elements)
 	bits := ""
-	for _, element := range elements {
-		bits = withBit(bits, l.value(element), true)
+	for _, element := range result.list {
+		bits = withBit(bits, element, true)
 	}
-	return output{ok: true, text: bits}, err
+	return output{ok: true, text: bits}
 }
 
 func hasBit(bits string, number int) bool {
