@@ -13,6 +13,8 @@ export interface Probe {
   rewrite?(client: ProbeClient, fresh: number, earlier: Invocation): Promise<boolean>;
   /** Whether a read removes the write, so that only one node can show it. @default false */
   readonly isConsumed?: boolean;
+  /** Whether it touches nothing but the `key` of each operation. The control of a built-in workload then tries it. @default false */
+  readonly isIsolated?: boolean;
 }
 
 /** Whether this node shows the write. Repeated until it does, or the deadline passes. */

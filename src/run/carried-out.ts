@@ -54,7 +54,7 @@ function testThrough(test: SelfTest | undefined): SelfTest | null {
 }
 
 /** From now on, every client of the system does each operation by means of others. */
-export function carryOutBy(carryOut: CarryOut, open: OpenSystem): void {
+export function carryOutBy(carryOut: CarryOut, open: Pick<OpenSystem, 'connect'>): void {
   const connect = open.connect.bind(open);
   open.connect = async (node, process): Promise<Client> => {
     const client = await connect(node, process);

@@ -9,6 +9,7 @@ import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.t
 import { askedOperations } from './carried-out.ts';
 import type { RunFacts } from './facts.ts';
 import { checkClient } from './phases/check-client.ts';
+import { runControl } from './phases/control.ts';
 import { finalReads } from './phases/final-reads.ts';
 import { heal } from './phases/heal.ts';
 import { checkLiveness } from './phases/liveness.ts';
@@ -28,13 +29,14 @@ export async function run(options: RunOptions): Promise<RunFacts> {
     await using recording = startRecording(options);
     await using started = await start(options, recording);
     const client = await checkClient(started);
-    const data = await loadData(started, client);
+    const control = await runControl(started, client);
+    const data = await loadData(started, control);
     await using faults = await startFaults(started);
     const workload = await runWorkload(started, { data, faults });
     const healed = await heal(started, faults);
     const settled = await settle(started, healed);
     const reads = await finalReads(started, { data, workload, healed, settled });
-    const liveness = await checkLiveness(started, { workload, healed, reads });
+    const liveness = await checkLiveness(started, { control, workload, healed, reads });
     stopped = await stop(started, { faults, healed, phases: [started, data, healed, reads, liveness] });
     started.misconfiguration.signal.throwIfAborted();
   } catch (error) {

@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
+import { OrdealError } from '../../src/base/errors.ts';
 import { nanosPerMs } from '../../src/base/time.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import type { RunRequest } from '../../src/config/request.ts';
@@ -20,7 +21,7 @@ import { backupAndRestore, withBackups } from './backups.ts';
 import { type Reference, referenceFor } from './reference.ts';
 import type { Store } from './stores.ts';
 
-interface Options extends RunRequest, Pick<System, 'clientFeatures'> {
+interface Options extends RunRequest, Pick<System, 'clientFeatures' | 'clientIsKnown'> {
   readonly reference?: Reference;
   /** The built-in workload whose reference store responds. @default the one that runs */
   readonly referenceOf?: string;
@@ -52,6 +53,7 @@ export async function runStore(store: Store, options: Options) {
     referenceOf,
     speaks,
     clientFeatures = [],
+    clientIsKnown = true,
     damaged,
     unsyncedPages,
     neverRecovers,
@@ -94,7 +96,7 @@ export async function runStore(store: Store, options: Options) {
     name: 'in-memory',
     summary: '',
     workloads: [speaks ?? workload.name],
-    clientIsKnown: true,
+    clientIsKnown,
     clientFeatures,
     open: async () => ({
       ...disposable,
@@ -116,15 +118,31 @@ export async function runStore(store: Store, options: Options) {
   const out = mkdtempSync(join(tmpdir(), 'ordeal-stores-'));
   onTestFinished(() => rmSync(out, { recursive: true, force: true }));
   const directory = createRunDirectory(out, plan);
-  const facts = await clock.run(run({ ...planned, plan, system, directory, clock, signal, onEvent }));
+  let error: OrdealError | null = null;
+  // Only what a run reports about its setup; any other error fails the test.
+  const onStopError = (thrown: unknown) => {
+    if (!(thrown instanceof OrdealError)) throw thrown;
+    error = thrown;
+  };
+  const facts = await clock.run(run({ ...planned, plan, system, directory, clock, signal, onEvent, onStopError }));
   const policy = {
     ...defaultPolicy,
     thresholds: plan.thresholds ?? [],
     isExploratory,
     ...(request.claims && { claims: request.claims }),
   };
-  const { judgement, verdict, record } = (await judgeRun({ ...planned, plan, directory, facts, policy }))();
+  const { judgement, verdict, record } = (await judgeRun({ ...planned, plan, directory, facts, policy }))(error);
   const liveness = judgement.results.find(({ checker }) => checker === 'liveness');
   const violations = judgement.diagnosis.findings.map(({ violation }) => violation);
-  return { ...verdict, violations, liveness, judgement, directory, record, facts, paused: paused() };
+  return {
+    ...verdict,
+    violations,
+    liveness,
+    judgement,
+    directory,
+    record,
+    facts,
+    error: error as OrdealError | null,
+    paused: paused(),
+  };
 }

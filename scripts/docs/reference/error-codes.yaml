@@ -33,6 +33,7 @@ CLUSTER_CLOSED: A node was used after teardown began, usually following an inter
 CLUSTER_NOT_FORMED: The nodes started but did not form a cluster in time. See `nodes/` in the run directory.
 COMPOSE_REQUIRED: The project uses override files, `include` or another [feature that needs Docker Compose](../guides/docker.md#compose-support).
 CONFLICTING_FLAGS: The given flags or configuration keys cannot be combined, or one requires another.
+CONTROL_FAILED: The liveness probe or a final read [cannot pass without faults](../concepts/liveness.md#the-control). Compare the printed exchange with your client and nodes.
 CURL_DOES_NOT_WORK: No two of the [`curl` examples](../guides/configuration.md#http-stores) wrote a key and read it back. The message shows the responses.
 DANGEROUS_VOLUME: A mount would give a container control of the host. Mount only the directories that it needs.
 DEPENDS_ON_SPARE: A service depends on a node that starts only when the cluster [grows](../guides/maintenance.md#growth). Remove that dependency.
@@ -130,6 +131,7 @@ RUN_GOES_ON: The run is still active or was killed moments ago. Wait and retry.
 SECRET_TOO_LONG: Secrets exceed 32,000 bytes in total. Mount large ones as files.
 SELF_TEST_FAILED: The configuration that `ordeal init --observe` wrote did not pass a run without faults.
 SETUP_FAILED: A `setup` command failed or its node died. See the printed output and the node's log.
+SETUP_JOB_FAILED: A [setup job](../guides/docker.md#setup-jobs) of the Compose project failed or did not finish. See its log.
 SPLIT_SECRET: A command would split a secret into words, defeating redaction. Write the command as a list.
 STORE_IN_USE: Another run is using the same endpoints or pods, and one of the two has faults.
 STORE_NOT_SET_UP: The self-test found existing data, or nodes that do not see each other's writes.

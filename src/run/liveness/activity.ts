@@ -11,6 +11,7 @@ import type { CompletionEvent, HistoryEvent, InvokeEvent, PhaseName } from '../.
 import { isWrite } from '../../workloads/writes.ts';
 import { EarlierData } from './earlier-data.ts';
 import { Leaders } from './leaders.ts';
+import { Rewrites } from './rewrites.ts';
 import { Successes } from './successes.ts';
 
 export class Activity {
@@ -21,6 +22,7 @@ export class Activity {
   /** The last successful invocation of each function in the main phase. Read-only transactions are left out. */
   readonly lastSuccess = new Map<string, InvokeEvent>();
   readonly successes = new Successes();
+  readonly rewrites = new Rewrites();
   readonly leaders = new Leaders();
   readonly earlier = new EarlierData();
   /** The result of the last successful final read. */
@@ -53,6 +55,7 @@ export class Activity {
     else if (event.type === 'fault') {
       this.activeFaults += event.phase === 'begin' ? 1 : -1;
       this.recent.clear();
+      this.rewrites.seeFault();
     }
   }
 
@@ -89,6 +92,7 @@ export class Activity {
     if (this.phase !== 'main') return;
     if (isWrite(invocation, [])) {
       this.invoked.add(f);
+      this.rewrites.see(invocation, { type, value });
       if (type === 'ok') {
         this.lastSuccess.set(f, invocation);
         this.successes.add(node, invocation);

@@ -1,7 +1,9 @@
 /** Prepares the liveness probe of a run from what its clients have seen: which write, on which nodes, and with what deadlines. */
+import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { messageOf } from '../../client/client.ts';
 import type { Generator } from '../../generator/generator.ts';
+import type { Probe } from '../../generator/probe.ts';
 import type { ProbeOptions } from '../../generator/run-probe.ts';
 import type { Completion, Invocation, InvokeEvent } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
@@ -27,6 +29,7 @@ export interface ProbeContext extends Stage, Pick<PlannedRun, 'system'> {
   readonly agreed: boolean;
   readonly graceMs: GraceMs;
   readonly asker: Asker;
+  readonly control: { readonly hasWritten: boolean };
 }
 
 /** Consumes what the workload left behind, which would hide a new write. */
@@ -52,17 +55,18 @@ export function prepareProbe(context: ProbeContext, promptness: Promptness): Pre
   const onlyReads = !declared && [...activity.invoked].every(f => f !== 'txn' && readFunctions.includes(f));
   const writes = (invocation: Invocation): boolean => onlyReads || isWrite(invocation, readFunctions);
   const last = latestOf([...activity.lastSuccess.values()].filter(writes));
-  if (last === undefined) return null;
+  if (last === undefined && !(declared && context.control.hasWritten)) return null;
 
   const { operationTimeoutMs, concurrency: threads } = plan;
-  const lastWrite = { f: last.f, key: last.key, value: last.value };
-  const probe = declared?.probe ?? defaultProbe({ generator, threads, isWrite: writes, lastWrite, activity, clock });
+  const continuing = ({ f, key, value }: Invocation): Probe =>
+    defaultProbe({ generator, threads, isWrite: writes, lastWrite: { f, key, value }, activity, clock });
+  const probe = declared?.probe ?? continuing(present(last));
   const isShared = declared?.isReplicated === true && !probe.isConsumed && !plan.mayDiverge;
   asker.nextProcess = activity.nextProcess;
   let fresh = activity.greatestNumber;
   const options: ProbeOptions = {
     probe,
-    nodes: startingWith(last.node, plan.nodes),
+    nodes: startingWith(last?.node ?? null, plan.nodes),
     visibility: isShared ? 'every-node' : 'some-node',
     readers: servingNodes(context, isShared),
     // Where the workload also reads, a node that served clients may be a read-only replica.
@@ -77,7 +81,7 @@ export function prepareProbe(context: ProbeContext, promptness: Promptness): Pre
     signal,
   };
   const { sample, nodes } = activity.successes.matching(writes);
-  for (const rewritten of sample) activity.earlier.seeLate(rewritten);
+  for (const rewritten of probe.rewrite ? sample : []) activity.earlier.seeLate(rewritten);
   const intact = new Set([...nodes].filter(node => !damagedIn(context).includes(node)));
   // The operations of a workload without a probe may block by design.
   return { options, earlierWrites: declared ? { sample, nodes: intact } : null };

@@ -6,17 +6,20 @@ import { messageOf } from '../../client/client.ts';
 import { isSatisfied } from '../../generator/run-probe.ts';
 import type { LivenessRecord, QuorumRecord } from '../../history/liveness.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
+import { neverRewrote } from '../control/mistakes.ts';
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
 import { type ProbedStore, probeStore } from '../liveness/probe-store.ts';
 import { Promptness } from '../liveness/promptness.ts';
 import { proveQuorum, quorumGroups } from '../liveness/quorum.ts';
 import { Asker } from '../self-test/asker.ts';
+import type { Control } from './control.ts';
 import type { FinalReads } from './final-reads.ts';
 import type { Healed } from './heal.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 import type { WorkloadResult } from './workload.ts';
 
 interface Inputs {
+  readonly control: Control;
   readonly workload: WorkloadResult | null;
   readonly healed: Healed;
   readonly reads: FinalReads;
@@ -51,6 +54,7 @@ export async function checkLiveness(run: StartedRun, inputs: Inputs): Promise<Ph
     operationTimeoutMs: plan.operationTimeoutMs,
   });
   const probed = await probe(run, inputs, asker);
+  requireRewrites(run, probed);
   const wasInterrupted = signal.aborted;
   // Checking a history blocks the thread, and pausing nodes would disturb the final reads of other workloads.
   const proof = await run.mix.together(probed?.prover ?? null, proveOnce);
@@ -73,13 +77,14 @@ export async function checkLiveness(run: StartedRun, inputs: Inputs): Promise<Ph
 }
 
 /** Null for a test template, and after the abort. */
-async function probe(run: StartedRun, { workload, healed, reads }: Inputs, asker: Asker): Promise<Probed | null> {
+async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Probed | null> {
+  const { control, workload, healed, reads } = inputs;
   if (workload === null || run.signal.aborted) return null;
   const { plan, recorder, clock } = run;
   const { isHealed, graceMs } = healed;
   const { agreed } = reads;
   const readFunctions = readFunctionsOf(run.workload, workload.keys);
-  const context = { ...run, generator: workload.generator, readFunctions, agreed, graceMs, asker };
+  const context = { ...run, generator: workload.generator, readFunctions, agreed, graceMs, asker, control };
   let promptness: Promptness | undefined;
   const probed = await probeStore({
     mode: plan.liveness,
@@ -97,6 +102,13 @@ async function probe(run: StartedRun, { workload, healed, reads }: Inputs, asker
     isStuck: promptness?.isStuck ?? false,
     prover: agreed ? proverOf(run, probed) : null,
   };
+}
+
+/** A store with a known client has no control, so the operations before the first fault stand in for it. */
+function requireRewrites(run: StartedRun, probed: Probed | null): void {
+  const rejected = probed?.record.rejected ?? [];
+  if (rejected.length === 0 || run.signal.aborted || !run.activity.rewrites.haveNeverWorked()) return;
+  run.misconfiguration.end(neverRewrote(run.workload, rejected));
 }
 
 /** Only a store that works with all its nodes is tried with fewer. */

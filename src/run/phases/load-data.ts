@@ -4,29 +4,29 @@ import type { Invocation } from '../../history/event.ts';
 import { askedOperations, carryOutBy } from '../carried-out.ts';
 import { type ColdData, writeColdData } from '../cold-data.ts';
 import { padValues } from '../padded-values.ts';
-import type { CheckedClient } from './check-client.ts';
+import type { Control } from './control.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 
 export interface LoadedData extends PhaseResult {
   readonly cold: ColdData | null;
-  /** Acknowledged in earlier runs on this cluster. They must survive this one too. */
+  /** Acknowledged in the control, or in earlier runs on this cluster. They must survive this run too. */
   readonly earlierWrites: readonly Invocation[];
   readonly nextProcess: ProcessId;
 }
 
-export async function loadData(run: StartedRun, client: CheckedClient): Promise<LoadedData> {
+export async function loadData(run: StartedRun, control: Control): Promise<LoadedData> {
   await run.tests?.first();
   wrapClients(run);
-  const earlier = run.earlierData?.recall(run, client.nextProcess);
-  const cold = await writeColdData(run, client.nextProcess);
+  const earlier = run.earlierData?.recall(run, control.nextProcess);
+  const cold = await writeColdData(run, control.nextProcess);
 
   const notes: string[] = [];
   if (earlier) notes.push(earlier.note);
   if (cold) notes.push(...cold.notes);
   return {
     cold,
-    earlierWrites: earlier?.writes ?? [],
-    nextProcess: cold?.nextProcess ?? client.nextProcess,
+    earlierWrites: [...control.writes, ...(earlier?.writes ?? [])],
+    nextProcess: cold?.nextProcess ?? control.nextProcess,
     facts: cold ? { notes, dataKinds: cold.kinds } : { notes },
   };
 }

@@ -2,6 +2,7 @@
 import { type Probe, wasProcessed } from '../../generator/probe.ts';
 
 export const probe: Probe = {
+  isIsolated: true,
   async write(writer, fresh) {
     await writer.call({ f: 'write', key: fresh, value: fresh });
     // A weakly consistent store may refuse the swap, or keep either value.

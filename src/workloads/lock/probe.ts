@@ -6,6 +6,7 @@ import type { Invocation } from '../../history/event.ts';
 const released = new WeakMap<Invocation, number>();
 
 export const probe: Probe = {
+  isIsolated: true,
   async write(writer, fresh) {
     const token = await writer.call({ f: 'acquire', key: fresh, value: null });
     await writer.call({ f: 'release', key: fresh, value: token });

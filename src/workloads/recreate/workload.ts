@@ -31,7 +31,9 @@ export const recreate: BuiltInWorkload = {
   probe: {
     ...writeOnce.probe,
     async rewrite(writer, fresh, { f, key }) {
-      if (f !== 'read') await writer.call({ f: 'write', key, value: fresh });
+      // The workload writes only keys that do not exist. If this one is gone already, the store may refuse to delete it.
+      await writer.send({ f: 'delete', key, value: null });
+      await writer.call({ f: 'write', key, value: fresh });
       if (f === 'delete') await writer.call({ f, key, value: null });
       return true;
     },

@@ -1,11 +1,17 @@
 /** The liveness probe writes a new key. */
 import { type Probe, wasProcessed } from '../../generator/probe.ts';
 
-export const probe: Probe = {
+/** For workloads that never replace a value, which some stores forbid. */
+export const newKeyProbe: Probe = {
+  isIsolated: true,
   async write(writer, fresh) {
     await writer.call({ f: 'write', key: fresh, value: fresh });
     return async reader => (await reader.call({ f: 'read', key: fresh, value: null })) === fresh;
   },
+};
+
+export const probe: Probe = {
+  ...newKeyProbe,
   async rewrite(writer, fresh, { f, key }) {
     // In `file-register`, a cas creates the file, and is refused because it exists.
     if (f === 'cas') return wasProcessed(await writer.send({ f, key, value: [null, fresh] }));

@@ -8,7 +8,7 @@ import { generate } from '../../generator/values.ts';
 import { type CarryOut, unchanged, type WorkloadOptions } from '../../generator/workload.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { trials } from '../lin-kv/workload.ts';
-import { probe } from '../rw-kv/probe.ts';
+import { newKeyProbe } from '../rw-kv/probe.ts';
 import { readBack } from './checker.ts';
 
 /** Every fifth operation is a read. */
@@ -46,7 +46,7 @@ export const writeOnce: BuiltInWorkload = {
   accounts: registerInventory,
   inventory: registerInventory,
   ownCheckers: [readBack],
-  probe,
+  probe: newKeyProbe,
 };
 
 /** Some keys get a sample, so that those are written during faults too. They become rarer, because large ones would fill the disk. */

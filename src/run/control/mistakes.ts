@@ -1,0 +1,75 @@
+/** The errors of the control: the request that cannot pass without faults, its response, and what to change. */
+import { OrdealError } from '../../base/errors.ts';
+import { hideIn } from '../../base/secrets/secrets.ts';
+import { enumerate } from '../../base/text.ts';
+import type { Workload } from '../../generator/workload.ts';
+import type { ProbeAttempt } from '../../history/liveness.ts';
+import type { Attempt } from '../self-test/asker.ts';
+import { attemptInWords } from '../self-test/mistake.ts';
+
+const code = 'CONTROL_FAILED';
+
+export function cannotWrite({ name }: Workload, rejection: Attempt): OrdealError {
+  const sentence = `no node accepts the write that checks liveness in ${name}, although no fault is active`;
+  return new OrdealError(withLines(sentence, exchangesOf([rejection])), {
+    code,
+    hint: `correct ${rejection.invocation.f} in the client; if the store only needs longer, raise --converge-within`,
+  });
+}
+
+export function cannotRewrite(workload: Workload, rejection: Attempt): OrdealError {
+  return notRewritten(workload, exchangesOf([rejection]));
+}
+
+export function neverRewrote(workload: Workload, rejected: readonly ProbeAttempt[]): OrdealError {
+  return notRewritten(
+    workload,
+    rejected.map(({ node, exchange }) => `${node}: ${exchange}`),
+  );
+}
+
+function notRewritten({ name, functions }: Workload, lines: readonly string[]): OrdealError {
+  const sentence = `${name} writes to keys that exist, but the store rejects that even without faults`;
+  const revision = 'if a write needs the current revision, read it first (docs/guides/http-clients.md#revisions)';
+  return new OrdealError(withLines(sentence, lines), {
+    code,
+    hint:
+      functions.includes('write') || functions.includes('put')
+        ? `if keys are immutable, run the workload write-once; ${revision}`
+        : 'correct that operation in the client',
+  });
+}
+
+export function cannotRead(rejected: readonly Attempt[], served: readonly Attempt[]): OrdealError {
+  const names = namesOf(rejected);
+  const peers = served.length > 0 ? `, while it succeeds on ${namesOf(served)}` : '';
+  const sentence = `the final read fails on ${names} even without faults${peers}`;
+  const client = 'correct the read in the client, which must report a node that serves no reads as wrong-node';
+  return new OrdealError(withLines(sentence, exchangesOf(rejected.slice(0, 2))), {
+    code,
+    hint:
+      served.length > 0
+        ? `remove ${names} from system.nodes if it only supports the store, or put it in a group with clients: false; otherwise ${client}`
+        : client,
+  });
+}
+
+export function neverReplicated(aware: Attempt, unaware: readonly Attempt[]): OrdealError {
+  const sentence = `the nodes do not replicate: what ${aware.node} has never reaches ${namesOf(unaware)}, although no fault is active`;
+  return new OrdealError(withLines(sentence, exchangesOf([aware, ...unaware.slice(0, 1)])), {
+    code: 'STORE_NOT_SET_UP',
+    hint: 'tell each node where the others are; if they only need longer, raise --converge-within',
+  });
+}
+
+function exchangesOf(attempts: readonly Attempt[]): readonly string[] {
+  return hideIn(attempts).flatMap(attemptInWords);
+}
+
+function namesOf(attempts: readonly Attempt[]): string {
+  return enumerate(attempts.map(({ node }) => node));
+}
+
+function withLines(sentence: string, lines: readonly string[]): string {
+  return [sentence, ...lines].join('\n  ');
+}

@@ -1,0 +1,90 @@
+/**
+ * Tries a final read on every node. One that rejects it while its peers serve it is no part of the store, or its responses are
+ * described wrongly. One that stays empty was never joined to the others.
+ */
+import { canonicalJson } from '../../base/canonical-json.ts';
+import type { OrdealError } from '../../base/errors.ts';
+import type { NodeName } from '../../base/names.ts';
+import { nanosPerMs, sleep } from '../../base/time.ts';
+import type { SelfTest } from '../../generator/trial.ts';
+import type { Completion, Invocation } from '../../history/event.ts';
+import { keyAccessOf } from '../../workloads/catalogue.ts';
+import type { Attempt } from '../self-test/asker.ts';
+import { cannotRead, neverReplicated } from './mistakes.ts';
+import { type ControlStage, firstControlKey, isSilent, pauseMs } from './stage.ts';
+
+export interface ReadsTrial {
+  readonly hasPassed: boolean;
+  /** Whether a node showed what the self-test wrote. */
+  readonly hasData: boolean;
+  readonly error: OrdealError | null;
+}
+
+interface Written {
+  /** By the probe. */
+  readonly writes: readonly Invocation[];
+  /** Set if it wrote to the data that the final reads return. */
+  readonly selfTest: SelfTest | null;
+}
+
+/** The self-test gives up long before. */
+const firstUnusedRound = 200;
+/** Responses that waiting is unlikely to change. */
+const misunderstandings: readonly Completion['errorCode'][] = ['unlisted-status', 'unlisted-success', 'not-supported'];
+
+export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: Written): Promise<ReadsTrial> {
+  const { workload, plan, asker, nodes, clock, signal } = stage;
+  const key = writes.at(-1)?.key ?? keyAccessOf(workload)?.keyOf?.(firstControlKey) ?? firstControlKey;
+  // The final reads of other workloads may consume what they read.
+  const [read] = workload.checkers.includes('convergence') && !plan.mayDiverge ? workload.finalReads([key]) : [];
+  if (read === undefined) return { hasPassed: false, hasData: false, error: null };
+
+  const nothing = [null, workload.empty ?? null].map(each => canonicalJson(each));
+  const isEmpty = ({ completion }: Attempt): boolean => nothing.includes(canonicalJson(completion.value ?? null));
+  const latest = new Map<NodeName, Attempt>();
+  const begin = clock.now();
+  let laterWrites = 0;
+  for (let pending = nodes; ; await sleep(clock, pauseMs, signal).catch(() => undefined)) {
+    for (const attempt of await Promise.all(pending.map(node => asker.ask(node, read))))
+      latest.set(attempt.node, attempt);
+    const all = [...latest.values()];
+    const served = all.filter(({ completion }) => completion.type === 'ok');
+    const aware = selfTest ? served.find(each => !isEmpty(each)) : undefined;
+    const unaware = aware ? served.filter(isEmpty) : [];
+    const rejected = rejectionsAmong(all, served.length);
+    const ended = (error: OrdealError | null): ReadsTrial => ({
+      hasPassed: error === null && served.length > 0,
+      hasData: aware !== undefined,
+      error,
+    });
+    pending = [...rejected, ...unaware].map(({ node }) => node);
+    if (pending.length === 0 || signal.aborted) return ended(null);
+
+    const waitedUnits = (clock.now() - begin) / nanosPerMs / plan.convergenceDeadlineMs;
+    // A store that lost one update does replicate, and its checkers report the loss.
+    const [write] = selfTest?.trials(firstUnusedRound + laterWrites) ?? [];
+    if (write && aware && unaware.length > 0 && waitedUnits > laterWrites + 0.1) {
+      laterWrites++;
+      await asker.ask(aware.node, write.invocation);
+    }
+    // At most as long as the final reads would wait.
+    const units = unaware.length === 0 && rejected.every(isMisunderstanding) ? 1 : 3;
+    if (waitedUnits < units) continue;
+    if (rejected.length > 0) return ended(cannotRead(rejected, served));
+    return ended(aware ? neverReplicated(aware, unaware) : null);
+  }
+}
+
+function rejectionsAmong(all: readonly Attempt[], servedCount: number): readonly Attempt[] {
+  // The others may be followers, which serve reads after a failover.
+  if (servedCount === 1) return [];
+  const rejected = all.filter(
+    each => each.completion.type !== 'ok' && each.completion.errorCode !== 'wrong-node' && !isSilent(each),
+  );
+  // Reads worked in the self-test, so an error on all nodes is the store's own.
+  return servedCount === 0 ? rejected.filter(isMisunderstanding) : rejected;
+}
+
+function isMisunderstanding({ completion }: Attempt): boolean {
+  return misunderstandings.includes(completion.errorCode);
+}

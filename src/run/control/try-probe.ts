@@ -1,0 +1,122 @@
+/**
+ * Tries the liveness probe on keys that the workload never uses: a new write, and the same kinds of write on the key
+ * that now exists. The final reads that follow read it back.
+ */
+import type { OrdealError } from '../../base/errors.ts';
+import type { NodeName } from '../../base/names.ts';
+import { nanosPerMs, sleep } from '../../base/time.ts';
+import type { Probe, ProbeClient } from '../../generator/probe.ts';
+import type { Invocation } from '../../history/event.ts';
+import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
+import type { Attempt } from '../self-test/asker.ts';
+import { cannotRewrite, cannotWrite } from './mistakes.ts';
+import { type ControlStage, firstControlKey, isSilent, pauseMs } from './stage.ts';
+
+export interface ProbeTrial {
+  readonly hasPassed: boolean;
+  /** The acknowledged ones, in order. */
+  readonly writes: readonly Invocation[];
+  /** Null also if the store was silent, or stopped working meanwhile. The run then shows what that means. */
+  readonly error: OrdealError | null;
+}
+
+type Task = (client: ProbeClient, fresh: number) => Promise<boolean>;
+
+type Offer =
+  | { readonly isAccepted: true; readonly node: NodeName; readonly writes: readonly Invocation[] }
+  | { readonly isAccepted: false; readonly rejection: Attempt | null };
+
+export async function tryProbe(stage: ControlStage, probe: Probe): Promise<ProbeTrial> {
+  const { workload, nodes, plan } = stage;
+  const unitMs = plan.convergenceDeadlineMs;
+  const prober = new Prober(stage);
+  const ended = (error: OrdealError | null): ProbeTrial => ({ hasPassed: false, writes: prober.writes, error });
+  const write: Task = async (client, fresh) => (await probe.write(client, fresh)) !== false;
+
+  const first = await prober.offer(write, { nodes, deadlineMs: 3 * unitMs });
+  if (!first.isAccepted) return ended(first.rejection && cannotWrite(workload, first.rejection));
+  const writerFirst = [first.node, ...nodes.filter(node => node !== first.node)];
+  for (const earlier of first.writes) {
+    const rewrite: Task = async (client, fresh) => (await probe.rewrite?.(client, fresh, earlier)) ?? true;
+    const again = await prober.offer(rewrite, { nodes: writerFirst, deadlineMs: unitMs });
+    if (again.isAccepted) continue;
+    if (again.rejection === null) return ended(null);
+    const stillWrites = await prober.offer(write, { nodes: writerFirst, deadlineMs: 0 });
+    return ended(stillWrites.isAccepted ? cannotRewrite(workload, again.rejection) : null);
+  }
+  return { hasPassed: true, writes: prober.writes, error: null };
+}
+
+const requestFailed = new Error('a request of the control did not succeed');
+
+/** The probe gets small numbers, as it does at the end of a run. Only its keys are moved out of the workload's way. */
+class Prober {
+  /** The acknowledged ones, with their keys in the store. */
+  readonly writes: Invocation[] = [];
+  private readonly stage: ControlStage;
+  private fresh = 0;
+
+  constructor(stage: ControlStage) {
+    this.stage = stage;
+  }
+
+  /** Gives the task to one node after another, until one completes it. */
+  async offer(
+    task: Task,
+    { nodes, deadlineMs }: { readonly nodes: readonly NodeName[]; readonly deadlineMs: number },
+  ): Promise<Offer> {
+    const { clock, signal } = this.stage;
+    const deadline = clock.now() + deadlineMs * nanosPerMs;
+    for (;;) {
+      const failures: Attempt[] = [];
+      for (const node of nodes) {
+        const { isAccepted, writes, last } = await this.attempt(node, task);
+        if (isAccepted) return { isAccepted, node, writes };
+        if (last) failures.push(last);
+      }
+      // The silent node may be the one that would accept it.
+      if (signal.aborted || failures.some(isSilent)) return { isAccepted: false, rejection: null };
+      const telling = failures.find(({ completion }) => completion.errorCode !== 'wrong-node') ?? failures[0];
+      if (clock.now() >= deadline) return { isAccepted: false, rejection: telling ?? null };
+      // Otherwise each node could get a key of the same shard in every round.
+      this.fresh++;
+      await sleep(clock, pauseMs, signal).catch(() => undefined);
+    }
+  }
+
+  private async attempt(
+    node: NodeName,
+    task: Task,
+  ): Promise<{ readonly isAccepted: boolean; readonly writes: readonly Invocation[]; readonly last: Attempt | null }> {
+    const { asker, workload } = this.stage;
+    const readFunctions = readFunctionsOf(workload, []);
+    const writes: Invocation[] = [];
+    let last: Attempt | null = null;
+    const send: ProbeClient['send'] = async invocation => {
+      last = await asker.ask(node, withControlKey(invocation));
+      if (last.completion.type === 'ok' && isWrite(invocation, readFunctions)) {
+        writes.push(invocation);
+        this.writes.push(last.invocation);
+      }
+      return last.completion;
+    };
+    const call: ProbeClient['call'] = async invocation => {
+      const { type, value } = await send(invocation);
+      if (type !== 'ok') throw requestFailed;
+      return value;
+    };
+    // A probe may also write the next number, and each value should have one writer.
+    this.fresh += 2;
+    const isAccepted = await task({ node, send, call }, this.fresh).catch((error: unknown) => {
+      if (error !== requestFailed) throw error;
+      return false;
+    });
+    return { isAccepted, writes, last };
+  }
+}
+
+function withControlKey(invocation: Invocation): Invocation {
+  const { key } = invocation;
+  if (key === null) return invocation;
+  return { ...invocation, key: typeof key === 'number' ? firstControlKey + key : `control-${key}` };
+}

@@ -1,0 +1,35 @@
+/** Notices a store that creates keys but never changes one, not even before the first fault. */
+import type { Key, NodeName } from '../../base/names.ts';
+import { wasProcessed } from '../../generator/probe.ts';
+import type { Completion, InvokeEvent } from '../../history/event.ts';
+
+const mostKeys = 1_000;
+
+export class Rewrites {
+  /** By key: the node that accepted its first write. Another node may reject every write. */
+  private readonly creators = new Map<Key, NodeName | null>();
+  /** The functions that have changed an existing key. */
+  private readonly accepted = new Set<string>();
+  /** Those that failed to do so before the first fault. */
+  private readonly rejected = new Set<string>();
+  private hadFault = false;
+
+  seeFault(): void {
+    this.hadFault = true;
+  }
+
+  see({ f, key, node }: InvokeEvent, completion: Completion): void {
+    if (key === null) return;
+    if (!this.creators.has(key)) {
+      if (completion.type === 'ok' && this.creators.size < mostKeys) this.creators.set(key, node);
+    } else if (completion.type === 'ok') {
+      this.accepted.add(f);
+    } else if (!this.hadFault && !wasProcessed(completion) && this.creators.get(key) === node) {
+      this.rejected.add(f);
+    }
+  }
+
+  haveNeverWorked(): boolean {
+    return [...this.rejected].some(f => !this.accepted.has(f));
+  }
+}

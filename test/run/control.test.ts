@@ -1,0 +1,144 @@
+/** The control tells a mistake in the setup from a finding, and never hides one. In simulated time. */
+import { describe, expect, test } from 'vitest';
+import type { Completion, Invocation } from '../../src/history/event.ts';
+import { phaseStart } from '../../src/history/history.ts';
+import { readHistory } from '../../src/history/read/read.ts';
+import { workloads } from '../../src/workloads/catalogue.ts';
+import { runStore } from '../broken-stores/run-store.ts';
+import { brokenStores, except, type Store, unavailable, wrongNode } from '../broken-stores/stores.ts';
+
+const custom = { clientIsKnown: false, timeLimit: '600ms' };
+const conflict: Completion = { type: 'fail', error: 'status 409' };
+const forbidden: Completion = { type: 'fail', error: 'status 403', errorCode: 'unlisted-status' };
+const isOfControl = ({ key }: Invocation) => Number(key) >= 1_000_500_000;
+
+/** Rejects a write to a key that has a value. */
+const immutable: Store = ({ create }) => {
+  const state = create();
+  return ({ invocation }) => {
+    const exists =
+      invocation.f === 'write' && (state({ ...invocation, f: 'read', value: null }).value ?? null) !== null;
+    return exists ? conflict : state(invocation);
+  };
+};
+
+describe('a store with immutable keys', () => {
+  test.each(['write-once', 'recreate'].flatMap(workload => [true, false].map(known => [workload, known] as const)))(
+    'passes %s (known client: %s)',
+    async (workload, clientIsKnown) => {
+      const result = await runStore(immutable, { ...custom, workload, clientIsKnown });
+      expect(result).toMatchObject({ exit: 0, liveness: { stats: { status: 'probed' } } });
+    },
+  );
+
+  test.each(['rw-kv', 'lin-kv'])(
+    'gets the request, the response and the cure for %s, before any fault',
+    async workload => {
+      const { exit, error, directory } = await runStore(immutable, { ...custom, workload });
+      expect([exit, error?.code]).toEqual([64, 'CONTROL_FAILED']);
+      expect(error?.message).toMatch(/<- write .*\n.*-> .*409/);
+      expect(error?.hint).toContain('write-once');
+      expect(readHistory(directory.history).faults).toEqual([]);
+    },
+  );
+
+  test('is not accused with a known client either', async () => {
+    const { exit, error, violations } = await runStore(immutable, { workload: 'rw-kv' });
+    expect([exit, error?.code, violations]).toEqual([64, 'CONTROL_FAILED', []]);
+  });
+
+  test('keeps its verdict if liveness is waived', async () => {
+    expect((await runStore(immutable, { ...custom, workload: 'rw-kv', liveness: 'waived' })).exit).toBe(0);
+  });
+});
+
+describe('a node', () => {
+  test.each(['rw-kv', 'write-once', 'lww-map', 'g-set', 'g-counter'])(
+    'that rejects what its peers serve is named before any fault: %s',
+    async workload => {
+      const store = except(({ node }) => (node === 'n1' ? forbidden : undefined));
+      const { exit, error } = await runStore(store, { ...custom, workload });
+      expect([exit, error?.code]).toEqual([64, 'CONTROL_FAILED']);
+      expect(`${error?.message} ${error?.hint}`).toMatch(/n1 -> .*403.*remove n1/s);
+    },
+  );
+
+  test.each(['g-set', 'g-counter', 'broadcast'])(
+    'that was never joined is a mistake in the setup: %s',
+    async workload => {
+      const { exit, error } = await runStore(brokenStores['one empty replica'], { ...custom, workload });
+      expect([exit, error?.code]).toEqual([64, 'STORE_NOT_SET_UP']);
+    },
+  );
+
+  test('that misses only the first update is a finding', async () => {
+    const store: Store = ({ create }) => {
+      const [primary, replica] = [create(), create()];
+      let count = 0;
+      return ({ node, invocation, writes }) => {
+        if (writes && count++ > 0) replica(invocation);
+        return (node === 'n3' && !writes ? replica : primary)(invocation);
+      };
+    };
+    expect(await runStore(store, { ...custom, workload: 'g-set' })).toMatchObject({ exit: 1, error: null });
+  });
+
+  test('may be a follower, or get ready late', async () => {
+    const follower = except(({ node }) => (node === 'n2' ? undefined : wrongNode));
+    const late = except(({ node, nowMs }) => (node === 'n3' && nowMs < 700 ? unavailable : undefined));
+    for (const store of [follower, late])
+      expect((await runStore(store, { ...custom, workload: 'lin-kv' })).exit).toBe(0);
+  });
+});
+
+describe('the control hides nothing', () => {
+  test.each(
+    ['rw-kv', 'write-once', 'lww-map', 'g-set'].flatMap(workload => [
+      [workload, []] as const,
+      [workload, [[300, 400]]] as const,
+    ]),
+  )('a store that takes no write after it fails %s, with the faults %j', async (workload, faultsMs) => {
+    const store = except(({ writes, phase }) => (writes && phase !== 'warmup' ? unavailable : undefined));
+    const { exit, violations } = await runStore(store, { ...custom, workload, faultsMs });
+    expect([exit, violations]).toEqual([1, ['writes-unavailable']]);
+  });
+
+  test('a store that stops overwriting after it fails', async () => {
+    const store: Store = reference => {
+      const respond = immutable(reference);
+      return request => {
+        const response = respond(request);
+        return response === conflict && request.phase === 'warmup' ? { type: 'ok' } : response;
+      };
+    };
+    const { exit, error } = await runStore(store, { ...custom, workload: 'rw-kv', faultsMs: [] });
+    expect([exit, error]).toEqual([1, null]);
+  });
+
+  test.each(['lin-kv', 'write-once'])(
+    'an invented value during it fails %s, even if it ends the run',
+    async workload => {
+      for (const hasStranger of [false, true]) {
+        const store = except(({ node, invocation, writes, phase }) => {
+          if (hasStranger && node === 'n3') return forbidden;
+          return phase === 'warmup' && !writes && isOfControl(invocation) ? { type: 'ok', value: 77 } : undefined;
+        });
+        expect((await runStore(store, { ...custom, workload })).exit).toBe(1);
+      }
+    },
+  );
+});
+
+test.each(workloads.filter(({ selfTest }) => selfTest).map(({ name }) => name))(
+  '%s passes the control without waiting, and ends with no operation that it has not used',
+  async workload => {
+    const used = new Set<string>();
+    const store = except(({ invocation: { f }, phase }) => {
+      if (phase === 'main') used.add(f);
+      return ['final-reads', 'liveness'].includes(phase) && !used.has(f) && f !== 'read' ? unavailable : undefined;
+    });
+    const { exit, directory, reasons } = await runStore(store, { clientIsKnown: false, workload });
+    expect(exit, reasons.join()).toBe(0);
+    expect(phaseStart(readHistory(directory.history), 'main')?.time).toBe(0);
+  },
+);
