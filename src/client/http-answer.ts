@@ -12,7 +12,7 @@
  */
 import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
-import { isJsonObject } from '../base/json-object.ts';
+import { isJsonObject, mapValues } from '../base/json-object.ts';
 import { parseWithMarks, withoutMark } from '../base/large-integers.ts';
 import { orElse } from '../base/or-else.ts';
 import { remembered } from '../base/remembered.ts';
@@ -105,8 +105,7 @@ export function completionOf(
   { empty = null, keep = {} }: Reading = {},
 ): Completion {
   const json = jsonOf(answer);
-  const matching = outcomes.filter(outcome => matches(outcome, answer, json));
-  const matched = (isSuccess(answer.status) ? matching.find(looksAtBody) : undefined) ?? matching[0];
+  const matched = ruleFor(outcomes, answer, json);
   const said = (): string => inWords(answer);
   if (!matched) {
     // A success that should be JSON with a value, and is no JSON, may be a damaged value.
@@ -121,7 +120,7 @@ export function completionOf(
     return {
       type: 'ok',
       value: empty,
-      ...([404, grpcCode('NOT_FOUND')].includes(answer.status) ? {} : { error: said() }),
+      ...(isNotFound(answer.status) ? {} : { error: said() }),
     };
   }
   if (matched.outcome !== 'ok' && isTimeout) {
@@ -137,6 +136,10 @@ export function completionOf(
     return { type: 'fail', value: 'refused', error: `refused: ${said()}` };
   }
   if (matched.outcome !== 'ok') return { type: 'fail', error: said() };
+  // Such a rule expects an error: that there is no revision yet, or that what `prepare` creates exists.
+  const expectsError = f === 'prepare' || (isNotFound(answer.status) && Object.keys(keep).length > 0);
+  if (expectsError && matched.status.includes(answer.status) && !isSuccess(answer.status) && !isTimeout)
+    return { type: 'ok' };
   const value = matched.value && valueIn(matched.value, answer, json);
   const notKept = (source: HttpSource): boolean => (valueIn(source, answer, json) ?? null) === null;
   const lacking = value === undefined ? (matched.value ?? Object.values(keep).find(notKept)) : undefined;
@@ -146,9 +149,20 @@ export function completionOf(
   return value === undefined ? { type: 'ok' } : { type: 'ok', value: asWritten(value) };
 }
 
+/** The declared outcome that decides. */
+export function ruleFor(
+  outcomes: readonly HttpOutcome[],
+  answer: HttpAnswer,
+  json: () => unknown = jsonOf(answer),
+): HttpOutcome | undefined {
+  const matching = outcomes.filter(outcome => matches(outcome, answer, json));
+  return (isSuccess(answer.status) ? matching.find(looksAtBody) : undefined) ?? matching[0];
+}
+
+/** What the response lacks is undefined. */
 export function keptFrom(keep: Readonly<Record<string, HttpSource>>, answer: HttpAnswer): Parts {
   const json = jsonOf(answer);
-  return Object.fromEntries(Object.entries(keep).map(([name, source]) => [name, valueIn(source, answer, json)]));
+  return mapValues(keep, source => valueIn(source, answer, json) ?? undefined);
 }
 
 function doubted(errorCode: keyof typeof doubts, answer: HttpAnswer): Completion {
@@ -290,6 +304,10 @@ function mapElements(value: unknown, change: (element: unknown) => unknown, dept
 
 function isSuccess(status: number): boolean {
   return status === grpcCode('OK') || (status >= 100 && status < 300);
+}
+
+function isNotFound(status: number): boolean {
+  return status === 404 || status === 410 || status === grpcCode('NOT_FOUND');
 }
 
 export function statusName(status: number): string {

@@ -10,6 +10,7 @@ import { remembered } from '../base/remembered.ts';
 import type { Invocation } from '../history/event.ts';
 import { DefiniteError } from './client.ts';
 import type { HttpRequest } from './http-connection.ts';
+import { withoutPlaceholder } from './http-omission.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -30,6 +31,10 @@ export type Parts = Readonly<Record<string, unknown>>;
 
 export const placeholders = ['key', 'value', 'from', 'to'] as const;
 
+function isOfOperation(name: string): boolean {
+  return placeholders.some(each => each === name);
+}
+
 export function partsOf({ key, value }: Invocation): Record<(typeof placeholders)[number], unknown> {
   const [from, to] = Array.isArray(value) && value.length === 2 ? (value as readonly unknown[]) : [];
   return { key: key ?? undefined, value: value ?? undefined, from, to };
@@ -37,10 +42,12 @@ export function partsOf({ key, value }: Invocation): Record<(typeof placeholders
 
 /** Throws a `DefiniteError` when the operation has no value for a placeholder. */
 export function requestFor(
-  declared: DeclaredRequest,
+  written: DeclaredRequest,
   { headers: common, variables = {} }: { readonly headers: Texts; readonly variables?: Texts },
   ofOperation: Parts,
 ): HttpRequest {
+  const absent = Object.keys(ofOperation).filter(name => ofOperation[name] === undefined && !isOfOperation(name));
+  const declared = absent.reduce(withoutPlaceholder, written);
   const { method, path, body } = declared;
   const isText = typeof body === 'string';
   const hasVariables = Object.keys(variables).length > 0;
@@ -93,7 +100,7 @@ function filledBody(body: string, headers: Texts, parts: Parts): string {
     text.replace(placeholder, (written, name: string, base64?: string) => {
       if (!Object.hasOwn(parts, name)) return written;
       const value = part(parts, name, base64);
-      return placeholders.some(each => each === name) ? encode(value) : textOf(value);
+      return isOfOperation(name) ? encode(value) : textOf(value);
     });
   if (syntax === 'raw') return filledText(body, parts);
   if (syntax === 'form') return fill(body, value => encodeURIComponent(textOf(value)));

@@ -25,6 +25,7 @@ import {
   keptFrom,
   longestQuote,
   outcomesFor,
+  ruleFor,
   sourceFor,
 } from './http-answer.ts';
 import { type HttpAnswer, HttpConnection, type HttpOptions, type HttpRequest } from './http-connection.ts';
@@ -50,7 +51,7 @@ export interface HttpClientSpec {
   readonly namespaceHeader?: string;
   /** What the requests take from the environment, by the names of the placeholders: `env.TOKEN`. */
   readonly variables?: Readonly<Record<string, string>>;
-  /** The steps of each operation: `read`, `write`, `cas`, `add`; and those of `create`, which does a `cas` from null. */
+  /** The steps of each operation: `read`, `write`, `cas`, `add`; and those of `create`, which does a `cas` from null, or a `write` of a missing key. */
   readonly functions: Readonly<Record<string, readonly HttpStep[]>>;
 }
 
@@ -97,30 +98,45 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
       },
     });
     const goesOn = completion.type === 'ok' && completion.value === undefined;
-    return { completion, kept: goesOn ? keptFrom(keep, answer) : null };
+    const isMissing = completion.type === 'fail' && ruleFor(outcomes, answer)?.outcome === 'not-found';
+    return { completion, kept: goesOn ? keptFrom(keep, answer) : null, isMissing };
+  }
+
+  async function carryOutAll(steps: readonly HttpStep[], operation: Omit<StepContext, 'onlyReads'>): Promise<Ended> {
+    const { f, signal } = operation;
+    let { parts } = operation;
+    let mayHaveChanged = false;
+    for (const step of steps) {
+      const isLast = step === steps.at(-1);
+      const isUntouched = !mayHaveChanged;
+      const onlyReads = isHttpRead(f) || (step.onlyReads ?? (!isLast && /^(GET|HEAD)$/.test(step.method)));
+      mayHaveChanged ||= !onlyReads;
+      const ending = carryOut(step, { f, parts, onlyReads, signal });
+      const certain = mayHaveChanged ? ending : withoutEffect(ending);
+      const ended = await certain.catch((error: unknown) => {
+        throw isUntouched ? error : withEffect(error);
+      });
+      const { completion, kept } = ended;
+      if (completion.type === 'info' && !mayHaveChanged)
+        return { ...ended, completion: { ...completion, type: 'fail' } };
+      if (isLast || kept === null) return { ...ended, isMissing: ended.isMissing && isUntouched };
+      parts = { ...parts, ...kept };
+    }
+    throw new DefiniteError(`the client declares no request for ${f}`);
   }
 
   return {
     async invoke(invocation, { signal }) {
       const { f } = invocation;
-      let { steps, parts } = declaredFor(invocation, spec);
-      parts = { ...options.parts, ...parts, [namespacePlaceholder]: ownName(options) };
-      let mayHaveChanged = false;
-      for (const step of steps) {
-        const isLast = step === steps.at(-1);
-        const isUntouched = !mayHaveChanged;
-        const onlyReads = isHttpRead(f) || (step.onlyReads ?? (!isLast && /^(GET|HEAD)$/.test(step.method)));
-        mayHaveChanged ||= !onlyReads;
-        const ending = carryOut(step, { f, parts, onlyReads, signal });
-        const certain = mayHaveChanged ? ending : withoutEffect(ending);
-        const { completion, kept } = await certain.catch((error: unknown) => {
-          throw isUntouched ? error : withEffect(error);
-        });
-        if (completion.type === 'info' && !mayHaveChanged) return { ...completion, type: 'fail' };
-        if (isLast || kept === null) return completion;
-        parts = { ...parts, ...kept };
-      }
-      throw new DefiniteError(`the client declares no request for ${f}`);
+      const declared = declaredFor(invocation, spec);
+      const parts = { ...options.parts, ...declared.parts, [namespacePlaceholder]: ownName(options) };
+      const { completion, isMissing } = await carryOutAll(declared.steps, { f, parts, signal });
+      const create = isMissing && (f === 'write' || f === 'put') && spec.functions['create'];
+      if (!create) return completion;
+      const created = (await carryOutAll(create, { f, parts, signal })).completion;
+      // Another client created the key first. Only a cas is refused; a write just fails.
+      const { value: _, ...plain } = created;
+      return created.type === 'fail' ? plain : created;
     },
     transcript: () => last && transcriptOf(last, spec),
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
@@ -150,6 +166,8 @@ interface Ended {
   readonly completion: Completion;
   /** Null when the operation ends here. */
   readonly kept: Parts | null;
+  /** Whether the operation failed because its key does not exist. */
+  readonly isMissing: boolean;
 }
 
 interface Answering {
