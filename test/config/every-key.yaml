@@ -46,6 +46,7 @@
     maintenance: {tasks: {a: a, b: {command: a, log: a}}, thresholds: {a: [b]}, snapshot-transfer: {command: a, log: a}}
 - system:
     compose: [compose.yaml]
+    jobs: [c]
     client: redis
     groups:
       a: {nodes: [a], ports: {a: [1]}, data: {a: /d}, ready: {tcp: 1}, primary: {command: a}}

@@ -20,11 +20,12 @@ import { startedWith } from '../compose/started.ts';
 import { mountText } from '../compose/volumes.ts';
 import type { FileContext } from '../file-context.ts';
 import { read } from '../schema/read.ts';
-import { ignored, integer, keysOnly, nonEmpty, some, text, type Values } from '../schema/schema.ts';
+import { ignored, integer, keysOnly, list, nonEmpty, some, text, type Values } from '../schema/schema.ts';
 import { entriesWithValue, type Field, invalidValue, memberOf, placeOf } from '../yaml/field.ts';
 import { commonKeys } from './client.ts';
 import { traitKeys } from './group-traits.ts';
 import { type GroupKeys, serviceKeys, type WrittenGroup, writtenGroups } from './groups.ts';
+import { withJobs } from './jobs.ts';
 import { containerPath, files, podKeys, withPodKeys } from './pod-keys.ts';
 import { refuseMisspelt } from './placeholders.ts';
 
@@ -50,6 +51,9 @@ export const imageKeys = {
 export const composeKeys = {
   compose: nonEmpty(some(text), 'must name a file').describe(
     'path of a Compose file, or a list of files to merge (docs/guides/docker.md#compose-support)',
+  ),
+  jobs: list(text).describe(
+    'services that set the store up, and must succeed before the test begins (default: found by watching them; docs/guides/docker.md#setup-jobs)',
   ),
   ...commonKeys,
   ...serviceKeys(podKeys),
@@ -106,7 +110,14 @@ export function composeNodes(keys: Values<typeof composeKeys, 'compose'>, owner:
     const group = present(groups.find(({ nodes }) => nodes.includes(name)));
     return withPodKeys(podOf(service, dataOf(group, name)), group.keys, group.field);
   });
-  return { name: keys.name ?? compose.name, groups, containers, notices };
+  const declared = keys.jobs && { names: keys.jobs, field: memberOf(owner, 'jobs') };
+  const support = withJobs(containers.support ?? {}, { services, replicas: compose.replicas, nodes: names, declared });
+  return {
+    name: keys.name ?? compose.name,
+    groups,
+    containers: { ...containers, ...(containers.support && { support }) },
+    notices,
+  };
 }
 
 /** A pod for each service that is a node; all others support them. */

@@ -202,7 +202,9 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
   kubernetes: kubernetes.exactOptional(),
   allowsFull: z.boolean().exactOptional(),
   keepsData: z.boolean().exactOptional(),
-  support: z.record(z.string(), z.strictObject(container)).exactOptional(),
+  support: z
+    .record(z.string(), z.strictObject({ ...container, job: z.enum(['declared', 'possible']).exactOptional() }))
+    .exactOptional(),
   fixedAddresses: z.strictObject({ subnet: z.string(), of: texts }).exactOptional(),
   ipv6: z.boolean().exactOptional(),
   client: z.union([

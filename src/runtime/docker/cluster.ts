@@ -7,6 +7,7 @@
 import type Docker from 'dockerode';
 import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
+import { throwWithNotes } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
 import type {
   Capability,
@@ -33,6 +34,7 @@ import { watchAvailableMemory } from './engine/available-memory.ts';
 import { lossOf } from './engine/engine.ts';
 import { collectEvidence } from './evidence/collect.ts';
 import { leaveRunning } from './evidence/leave-running.ts';
+import { awaitJobs, describeJobs } from './jobs.ts';
 import { launch, type LaunchedCluster } from './launch.ts';
 import { removeRun } from './leftovers.ts';
 import { DirectNetwork } from './network/direct/direct-network.ts';
@@ -284,7 +286,12 @@ export class DockerCluster implements Cluster {
     const first = [...this.launched.parts.support, ...nodes];
     requireIndependent(first, spares);
     await startInOrder(first);
-    await Promise.all(nodes.map(node => node.ready()));
+    const { support, nodes: parts } = this.launched.parts;
+    // Nodes may not get ready until a job has joined them.
+    await Promise.all(nodes.map(node => node.ready())).catch(async (error: unknown) =>
+      throwWithNotes(await describeJobs(support), error),
+    );
+    await awaitJobs(support, { ...options, signal, commands: this.commands, neighbour: parts[0]?.holder.shell });
     // Only now are the addresses of supporting containers known, so that the rules do not take them for clients.
     await this.network.apply([]);
   }

@@ -139,7 +139,15 @@ export interface PodSpec extends ContainerSpec {
 }
 
 /** Containers that the nodes need and that faults never touch, by the name under which the nodes find them. */
-export type SupportSpec = Readonly<Record<string, ContainerSpec>>;
+export type SupportSpec = Readonly<Record<string, SupportContainerSpec>>;
+
+export interface SupportContainerSpec extends ContainerSpec {
+  /**
+   * Whether it sets the store up, so that the run waits for it. One that is only `possible` may turn out to keep running.
+   * @default it is not awaited
+   */
+  readonly job?: 'declared' | 'possible';
+}
 
 /** As in a compose file. */
 export interface HealthCheck {

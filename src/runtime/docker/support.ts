@@ -14,11 +14,11 @@ import { ContainerLog } from './container/container-log.ts';
 import { unless } from './engine/engine.ts';
 import type { Peer } from './network/direct/rules.ts';
 import { connectionTo, peerIn } from './pod/holder.ts';
-import type { DependencyCondition } from './spec.ts';
+import type { DependencyCondition, SupportContainerSpec } from './spec.ts';
 import type { Startable } from './start-order.ts';
 
-export interface SupportOptions
-  extends Pick<ContainerOptions, 'docker' | 'name' | 'image' | 'spec' | 'copies' | 'inOwnGroup'> {
+export interface SupportOptions extends Pick<ContainerOptions, 'docker' | 'name' | 'image' | 'copies' | 'inOwnGroup'> {
+  readonly spec: SupportContainerSpec;
   readonly clock: Clock;
   readonly run: string;
   /** The name of the Docker network. */
@@ -27,15 +27,19 @@ export interface SupportOptions
   readonly address: string;
   readonly signal: AbortSignal;
   readonly readyDeadlineMs?: number | undefined;
+  readonly onProgress?: (sentence: string) => void;
 }
 
-const leastWaitMs = 120_000;
+export const leastWaitMs = 120_000;
 const askEveryMs = 100;
 
 export interface SupportContainer extends Startable {
   readonly container: Docker.Container;
   readonly log: ContainerLog;
   readonly restarts: Restarts;
+  readonly job: SupportContainerSpec['job'];
+  /** Whether its restart policy will start it again if it has failed. */
+  readonly mayRestart: boolean;
   /** Its addresses. Null before it was started, and when it ended at once. */
   peer: Peer | null;
 }
@@ -59,12 +63,17 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
   });
   const log = new ContainerLog(join(options.directory, 'nodes', `${name}.log`));
   let mayRestart = spec.restart !== undefined;
+  let isNamed = false;
   const support: SupportContainer = {
     name,
     dependsOn: spec.dependsOn ?? {},
     container,
     log,
     restarts: new Restarts(name, spec.restart),
+    job: spec.job,
+    get mayRestart() {
+      return mayRestart;
+    },
     peer: null,
     async start() {
       await log.follow(container);
@@ -74,6 +83,8 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
       if (mayRestart) void restartOnFailure(support, options).then(() => (mayRestart = false));
     },
     async reached(condition) {
+      if (condition === 'completed' && !isNamed) options.onProgress?.(`waiting for the setup job ${name}`);
+      isNamed ||= condition === 'completed';
       const checkMs = condition === 'healthy' ? composeWaitsMs(await requireHealthCheck(name, container)) : 0;
       const withinMs = Math.max(leastWaitMs, options.readyDeadlineMs ?? 0, checkMs);
       const state = await repeatUntil(

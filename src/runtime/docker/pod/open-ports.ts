@@ -15,8 +15,13 @@ export async function openPorts(shell: Pick<HolderShell, 'run'>): Promise<string
 
 /** For each TCP port, whether other hosts can reach it. */
 export async function listeners(shell: Pick<HolderShell, 'run'>): Promise<ReadonlyMap<number, boolean>> {
-  // Where IPv6 is off, the second file is missing.
-  const table = await shell.run('cat /proc/net/tcp; cat /proc/net/tcp6 2>/dev/null || true');
+  return listenersIn(await shell.run(printSockets));
+}
+
+/** Where IPv6 is off, the second file is missing. */
+export const printSockets = 'cat /proc/net/tcp; cat /proc/net/tcp6 2>/dev/null || true';
+
+export function listenersIn(table: string): ReadonlyMap<number, boolean> {
   const ports = new Map<number, boolean>();
   for (const [, address = '', port = ''] of table.matchAll(/^\s*\d+: ([\dA-F]+):([\dA-F]{4}) \S+ 0A /gm)) {
     if (address === dockerResolver) continue;
