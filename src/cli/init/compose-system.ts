@@ -29,6 +29,8 @@ export interface FoundProject {
   /** Set if the user asked for a client program. */
   readonly language?: LanguageName | undefined;
   readonly primary?: Rules | null;
+  /** The services that were seen to be setup jobs. Omitted if there is nothing to say about them. */
+  readonly jobs?: readonly string[] | undefined;
   /** Whether a run without faults has passed. */
   readonly isProven?: boolean;
 }
@@ -73,6 +75,7 @@ export function composeSystem(project: FoundProject): FoundSystem {
   const lines = [
     `compose: ${inYaml(files.length > 1 ? files : files[0])}`,
     ...nodeLines({ ...layout, front: ownProtocol ?? front }, project, ownProtocol !== null),
+    ...jobLines(project, support),
     ...(connection.line ? [connection.line + guess(isProven ? null : "from the nodes' settings and defaults")] : []),
   ];
   const more = (words: string, names: readonly string[]): string =>
@@ -90,6 +93,7 @@ export function composeSystem(project: FoundProject): FoundSystem {
       ]
         .flat()
         .join('\nto do: ') || undefined,
+    facts: client.facts,
     isTemplate: client.isTemplate,
     program: client.program,
     ...(client.workloads && { workloads: client.workloads }),
@@ -116,6 +120,12 @@ function nodeLines(
   if (behind.length === 0) return lines;
   const name = behind.some(group => group.name === 'store') ? 'front' : 'store';
   return ['groups:', ...indented([`${name}:`, ...indented(lines), ...behind.map(groupLine)])];
+}
+
+/** Without the line, a run finds the jobs by watching the services. */
+function jobLines({ jobs }: FoundProject, support: readonly string[]): readonly string[] {
+  const names = jobs?.filter(name => support.includes(name));
+  return names ? [`jobs: ${inYaml(names)}  # services that must finish before the test begins`] : [];
 }
 
 function groupLine({ name, members, protocol }: Group): string {

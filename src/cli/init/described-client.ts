@@ -63,22 +63,37 @@ export function describedClient({
 /** Such a store says itself that a read need not show the write yet. */
 const deferredClaims = 'claims: {except: [{guarantees: consistency, reason: writes return 202 Accepted}]}\n';
 
-export function learnedClient({ functions, isDeferred }: Learned, port: number | undefined): FoundSystem {
+export function learnedClient({ functions, isDeferred, overwrite }: Learned, port: number | undefined): FoundSystem {
   const lines = Object.entries(functions).flatMap(([name, rules]) => [
     `      ${name}:`,
     ...Object.entries(rules).map(([key, rule]) => `        ${Array.isArray(rules) ? '-' : `${key}:`} ${inYaml(rule)}`),
   ]);
+  const why = overwrite?.hasRevisions
+    ? 'add rw-kv if reads and updates are linearizable'
+    : 'keys cannot be overwritten';
+  const todo = [
+    isDeferred
+      ? 'the store responds to writes with 202 Accepted, so reads may be stale, but accepted writes must survive; to test consistency too, give a synchronous write'
+      : [],
+    overwrite ? overwriteAdvice(overwrite) : [],
+  ].flat();
   return {
-    system: `  client:
+    system: `${overwrite ? `  workloads: [write-once]  # ${why}\n` : ''}  client:
     port: ${port}
     # From your curl examples. An unlisted response counts as an unknown outcome.
     functions:
 ${lines.join('\n')}
 ${isDeferred ? deferredClaims : ''}`,
-    ...(isDeferred && { workloads: ['write-once'] }),
+    ...((isDeferred || overwrite) && { workloads: ['write-once'] }),
     found: '; using your curl examples',
-    todo: isDeferred
-      ? 'the store responds to writes with 202 Accepted, so reads may be stale, but accepted writes must survive; to test consistency too, give a synchronous write'
-      : undefined,
+    ...(overwrite && { facts: [`a second write to a key is rejected: ${overwrite.rejection}`] }),
+    todo: todo.join('\nto do: ') || undefined,
   };
+}
+
+/** Many stores with revisions settle concurrent updates later, so a revision alone is no reason to expect linearizability. */
+function overwriteAdvice({ hasRevisions }: NonNullable<Learned['overwrite']>): string {
+  return hasRevisions
+    ? 'write sends the current revision, but only write-once runs; if the store is linearizable, add rw-kv to system.workloads, and list the status of a conflict under fail'
+    : 'only write-once runs; if an update needs a revision, see docs/guides/http-clients.md#revisions';
 }

@@ -11,6 +11,8 @@ export interface FoundSystem {
   readonly system: string;
   /** The workloads to try, the most likely first. @default the usual one of the system, then simpler ones */
   readonly workloads?: readonly string[];
+  /** What experiments have shown, in sentences. */
+  readonly facts?: readonly string[] | undefined;
   /** What is left for the user to do before the first run. */
   readonly todo?: string | undefined;
   /** Whether the client's requests are only examples. */

@@ -97,6 +97,7 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
   const canTry = !trial && (project || guessed.workloads);
   const lines = [
     `found: ${found}`,
+    ...(system.facts ?? []).map(fact => `found: ${fact}`),
     `wrote: ${file}${proof ? ` (${resultOf(proof)})` : ''}`,
     text.includes('# guess:') && `to do: check the lines marked "guess"${canTry ? `, or run ${again}` : ''}`,
     ...[todo, ...(gate.todo ?? [])].map(each => each && `to do: ${each}`),

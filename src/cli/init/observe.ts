@@ -13,6 +13,7 @@ import { present } from '../../base/assert.ts';
 import { orElse } from '../../base/or-else.ts';
 import type { Candidate } from './candidates.ts';
 import type { FoundProject } from './compose-system.ts';
+import { JobWatch } from './job-watch.ts';
 import { layoutOf } from './layout.ts';
 import { isSettled, type Sighting, withSighting } from './sighting.ts';
 
@@ -41,6 +42,7 @@ export async function observe(
   await using cluster = await start(project, expected, options);
   const watched = project.candidates.filter(({ name }) => cluster.nodes.some(node => node.name === name));
   const seen = new Map<Candidate, Sighting>();
+  const jobs = new JobWatch(project, expected, { ...options, cluster });
   const begin = clock.now();
   let changed = begin;
   const settled = (each: Candidate): boolean => !seen.has(each) || isSettled(each, present(seen.get(each)));
@@ -60,13 +62,15 @@ export async function observe(
       : watched.every(each => each.isAuxiliary || settled(each))
         ? 'all'
         : 'nodes';
+    // What is sent to a cluster that has not been set up may spoil it.
+    if (await jobs.areBusy(seen, stage !== 'none')) changed = clock.now();
     if (clock.now() > Math.min(changed + quietMs[stage] * nanosPerMs, begin + longestMs * nanosPerMs)) break;
     await sleep(clock, 500, signal);
   }
   const candidates = project.candidates.map(each =>
     withSighting({ ...each, stays: seen.get(each)?.exitCode === null }, seen.get(each)),
   );
-  return await inquire({ ...project, candidates }, cluster);
+  return await inquire({ ...project, candidates, jobs: jobs.found() }, cluster);
 }
 
 /** Every service runs as a node, whose sockets can be listed, except for jobs that others wait for. */

@@ -1,7 +1,8 @@
 /** Finds a `primary` rule by comparing what the nodes respond to a status request. The rule must single out one node. */
 import type { HttpRequest } from '../../client/http-connection.ts';
 import { filledText } from '../../client/http-request.ts';
-import { declared, isSuccess, type Send } from './curl/learn.ts';
+import { isSuccess, type Send } from './curl/lab.ts';
+import { declared } from './curl/learn.ts';
 import { leavesIn, type Rules } from './curl/rules.ts';
 
 export interface AskedNode {

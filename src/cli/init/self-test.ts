@@ -46,7 +46,8 @@ export function shortRun({ system }: FoundSystem, workload: string): string {
 
 export function neverStarted({ failure }: Proof): boolean {
   return (
-    failure instanceof OrdealError && ['NODE_NOT_READY', 'NODE_NOT_STARTED', 'SUPPORT_NOT_READY'].includes(failure.code)
+    failure instanceof OrdealError &&
+    ['NODE_NOT_READY', 'NODE_NOT_STARTED', 'SUPPORT_NOT_READY', 'SETUP_JOB_FAILED'].includes(failure.code)
   );
 }
 

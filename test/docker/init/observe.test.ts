@@ -29,7 +29,13 @@ test('it finds the node, its port, protocol and password, and leaves out a job',
   });
   expect(exit, stderr).toBe(0);
   const client = { system: 'redis', ports: [7001] };
-  expect(system).toEqual({ compose: 'cluster.yml', nodes: ['a'], client, connection: { password: '${STORE_KEY}' } });
+  expect(system).toEqual({
+    compose: 'cluster.yml',
+    nodes: ['a'],
+    jobs: ['b'],
+    client,
+    connection: { password: '${STORE_KEY}' },
+  });
   expect(text + stdout + stderr).not.toMatch(/guess|hunter2/);
 });
 

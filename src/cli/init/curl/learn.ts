@@ -1,26 +1,27 @@
 /**
- * Turns example requests into a client by experiment. A proposal is accepted when two keys hold different values, a second write
- * replaces the first, and keys that were never written return neither.
+ * Turns example requests into a client by experiment. A proposal is accepted when two keys hold different values, keys that were
+ * never written return neither, and a second write either replaces the first or is clearly rejected.
  */
 import { OrdealError } from '../../../base/errors.ts';
 import { mapValues } from '../../../base/json-object.ts';
-import { hide } from '../../../base/secrets/secrets.ts';
-import { type Clock, nanosPerMs, repeatUntil, sleep } from '../../../base/time.ts';
-import { inWords } from '../../../client/http-answer.ts';
+import type { Nanos } from '../../../base/names.ts';
+import { type Clock, nanosPerMs, sleep } from '../../../base/time.ts';
 import type { HttpAnswer, HttpRequest } from '../../../client/http-connection.ts';
-import { filledText } from '../../../client/http-request.ts';
-import { excerpt } from './invalid.ts';
-import { type Rules, rulesFor, type Sample, type Samples } from './rules.ts';
-import { inBase64, type Pair, templatesFor } from './templates.ts';
+import { type Experiment, experiment } from './experiment.ts';
+import { exchangeLine, filled, isSuccess, isTemporary, type Lab, type Send } from './lab.ts';
+import { findRevision } from './revision.ts';
+import { type Rules, rulesFor } from './rules.ts';
+import { type Pair, templatesFor } from './templates.ts';
 
-/** Sends a request to one node. Status 599 stands for no response. */
-export type Send = (request: HttpRequest) => Promise<HttpAnswer>;
+export type { Send };
 
 export interface Learned {
   /** `client.functions` of a configuration. */
   readonly functions: Readonly<Record<string, Rules | readonly Rules[]>>;
   /** Whether the store responds to a write with 202 Accepted. */
   readonly isDeferred: boolean;
+  /** Set if the example cannot replace a value. `rejection` shows the request and the response. */
+  readonly overwrite?: { readonly rejection: string; readonly hasRevisions: boolean };
   /** The examples after the write, except for the read. One of them may name the leader. */
   readonly unused: readonly HttpRequest[];
 }
@@ -31,43 +32,40 @@ export interface LearnOptions {
   readonly signal: AbortSignal;
 }
 
-interface Lab extends LearnOptions {
-  readonly send: Send;
-  /** Returns digits that no request has used yet. */
-  readonly fresh: () => string;
-  /** How long a write may take to become visible. */
-  readonly lagMs: number;
-  readonly isOver: () => boolean;
-}
-
-/** The store may have to elect a leader first. */
-const patienceMs = 45_000;
+/** While a node responds with temporary errors, it may be electing a leader. Otherwise only a lagging read is waited for. */
+const patienceMs = { temporary: 45_000, definite: 15_000 };
 
 /** Throws `CURL_DOES_NOT_WORK`. */
 export async function learnClient(given: readonly HttpRequest[], options: LearnOptions): Promise<Learned> {
   const { nodes, clock, signal } = options;
   const examples = given.filter(({ method }) => method !== 'DELETE');
-  const deadline = clock.now() + patienceMs * nanosPerMs;
+  const after = (ms: number): Nanos => clock.now() + ms * nanosPerMs;
+  const latestDeadline = after(patienceMs.temporary);
+  let deadline = after(patienceMs.definite);
   const isOver = (): boolean => clock.now() > deadline;
   const seen = examples.map((): HttpAnswer[] => []);
+  let obstacle: string | null = null;
+  const onObstacle = (line: string): void => void (obstacle = line);
   let last = 731_904_000;
   const fresh = (): string => String(++last);
   for (let round = 0; !isOver(); round++) {
-    for (const send of nodes) {
-      const lab = { ...options, send, fresh, isOver, lagMs: Math.min(500 * round, 3_000) };
+    for (const node of nodes) {
+      const send: Send = async request => {
+        const answer = await node(request);
+        if (isTemporary(answer)) deadline = Math.min(latestDeadline, after(patienceMs.definite));
+        return answer;
+      };
+      const lab = { clock, signal, send, fresh, isOver, onObstacle, lagMs: Math.min(500 * round, 3_000) };
       const learned = await learnAt(lab, examples, seen);
       if (learned) return learned;
     }
     await sleep(clock, 500, signal);
   }
-  const exchanges = examples.map(({ method, path, body }, at) => {
-    const best = seen[at]?.findLast(isSuccess) ?? seen[at]?.at(-1);
-    const content = body === null ? '' : ` ${excerpt(body)}`;
-    return `\n  ${method} ${hide(path)}${content} -> ${best ? inWords(best) : 'not sent'}`;
-  });
-  throw new OrdealError(`no two examples work as a write and a read of a key${exchanges.join('')}`, {
+  const lines = examples.map((example, at) => exchangeLine(example, seen[at]?.findLast(isSuccess) ?? seen[at]?.at(-1)));
+  if (obstacle !== null) lines.push('with other keys and values:', obstacle);
+  throw new OrdealError(['no two examples work as a write and a read of a key', ...lines].join('\n  '), {
     code: 'CURL_DOES_NOT_WORK',
-    hint: 'give any setup requests first, then a write that can replace a value, then a read of that key; {key} and {value} may mark their places',
+    hint: 'give any setup requests first, then a write that creates a key, then a read of that key; {key} and {value} may mark their places',
   });
 }
 
@@ -84,32 +82,66 @@ async function learnAt(
     seen[at]?.push(answer);
     bodies.push(isSuccess(answer) ? answer.body : '');
   }
-  for (const [at, write] of examples.entries()) {
+  const working = await findPair(lab, examples, bodies);
+  if (working === null) return null;
+
+  const { pair, samples, rejection, write, read } = working;
+  const at = examples.indexOf(write);
+  const rules = rulesFor(samples);
+  const setup = examples.slice(0, at).map((each, position) => [each, seen[position] ?? []] as const);
+  const prepare = await setupSteps(
+    setup.filter(([each]) => each !== read),
+    lab,
+  );
+  const unused = examples.slice(at + 1).filter(each => each !== read);
+  const revision = rejection === null ? null : await findRevision(pair, { lab, samples, examples: unused });
+  const plain = { request: declared(pair.write), ...rules.write };
+  const lookUp = { request: declared(pair.read), 'not-found': rules.read['not-found'], ok: samples.found.status };
+  return {
+    functions: {
+      ...(prepare.length > 0 && { prepare }),
+      read: { request: declared(pair.read), ...rules.read },
+      write: revision
+        ? [
+            { ...lookUp, keep: { revision: revision.source } },
+            { request: declared(revision.write), ...rulesFor({ ...samples, written: [revision.written] }).write },
+          ]
+        : plain,
+      ...(revision && { create: plain }),
+    },
+    isDeferred: samples.written.some(({ status }) => status === 202),
+    ...(rejection !== null && { overwrite: { rejection, hasRevisions: revision !== null } }),
+    unused,
+  };
+}
+
+interface Working extends Experiment {
+  readonly pair: Pair;
+  /** The examples that it was made from. */
+  readonly write: HttpRequest;
+  readonly read: HttpRequest;
+}
+
+/** Prefers a write that can replace a value. */
+async function findPair(
+  lab: Lab,
+  examples: readonly HttpRequest[],
+  bodies: readonly string[],
+): Promise<Working | null> {
+  let createOnly: Working | null = null;
+  for (const write of examples) {
     for (const [other, read] of examples.entries()) {
       for (const pair of read === write ? [] : templatesFor({ write, read }, bodies[other] ?? '')) {
-        const samples = lab.isOver() ? null : await experiment(pair, lab);
-        if (!samples) continue;
-        const rules = rulesFor(samples);
-        const prepare = await setupSteps(
-          examples
-            .slice(0, at)
-            .map((each, position) => [each, seen[position] ?? []] as const)
-            .filter(([each]) => each !== read),
-          lab,
-        );
-        return {
-          functions: {
-            ...(prepare.length > 0 && { prepare }),
-            read: { request: declared(pair.read), ...rules.read },
-            write: { request: declared(pair.write), ...rules.write },
-          },
-          isDeferred: samples.written.some(({ status }) => status === 202),
-          unused: examples.slice(at + 1).filter(each => each !== read),
-        };
+        const result = lab.isOver() ? null : await experiment(pair, lab);
+        if (result === null) continue;
+        const working = { ...result, pair, write, read };
+        if (result.rejection === null) return working;
+        createOnly ??= working;
+        break;
       }
     }
   }
-  return null;
+  return createOnly;
 }
 
 /** Setup may be repeated, so the response to a repetition counts as success too. */
@@ -124,50 +156,6 @@ async function setupSteps(
       steps.push({ request: declared(request), ok: [...new Set(accepted.map(({ status }) => status))] });
   }
   return steps;
-}
-
-async function experiment({ write, read }: Pair, { send, fresh, clock, signal, lagMs }: Lab): Promise<Samples | null> {
-  const first = { key: fresh(), value: fresh() };
-  const [other, second] = [
-    { key: fresh(), value: fresh() },
-    { ...first, value: fresh() },
-  ];
-  const shown = ({ body }: HttpAnswer): string =>
-    [first, other, second]
-      .map(({ value }) => value)
-      .filter(value => body.includes(value) || body.includes(inBase64(value)))
-      .join();
-  const readBack = async (parts: typeof first): Promise<Samples['found'] | null> => {
-    const fits = (answer: HttpAnswer): boolean => isSuccess(answer) && shown(answer) === parts.value;
-    const answer = await repeatUntil(
-      { clock, signal, withinMs: lagMs, everyMs: 100 },
-      () => send(filled(read, { key: parts.key })),
-      fits,
-    );
-    return fits(answer) ? { ...answer, ...parts } : null;
-  };
-  const written: Sample[] = [];
-  for (const parts of [first, other, second]) {
-    const answer = await send(filled(write, parts));
-    if (!isSuccess(answer) || !(await readBack(parts))) return null;
-    written.push({ ...answer, ...parts });
-  }
-  const missing: Sample[] = [];
-  for (const key of [fresh(), fresh(), fresh()]) missing.push({ ...(await send(filled(read, { key }))), key });
-  const found = await readBack(other);
-  const areAlike = missing.every(
-    each => shown(each) === '' && each.status === missing[0]?.status && each.status <= 500,
-  );
-  return found && areAlike ? { written, found, missing } : null;
-}
-
-export function isSuccess({ status }: HttpAnswer): boolean {
-  return status < 300;
-}
-
-function filled(request: HttpRequest, parts: Readonly<Record<string, string>>): HttpRequest {
-  const { path, body } = request;
-  return { ...request, path: filledText(path, parts, encodeURIComponent), body: body && filledText(body, parts) };
 }
 
 /** As a configuration writes it, in whose headers any `$` may begin a variable. */

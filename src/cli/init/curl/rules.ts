@@ -85,6 +85,11 @@ function shapesOf(samples: readonly Sample[]): Rules | readonly Rules[] {
   return first && others.length === 0 ? first : [first ?? [], others].flat();
 }
 
+/** Whether two responses differ only in keys, values and counters. */
+export function areAlike(one: Sample, other: Sample): boolean {
+  return one.status === other.status && tokensOf(one).join('') === tokensOf(other).join('');
+}
+
 /** As regular expressions. Counters and times will change, but the difference between 0 and a positive count often reports an error. */
 function tokensOf({ body, key, value }: Sample): readonly string[] {
   return (body.match(/\w+(?:(?:[.+-]|(?<=\d):)\w+)*|\s+|[^]/g) ?? []).map(token => {
