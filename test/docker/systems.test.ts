@@ -44,6 +44,8 @@ const described = [
   ['compose/image.yaml', []],
   ['../../examples/compose-store/ordeal.yaml', []],
   ['../../examples/grpc-store/ordeal.yaml', ['--time-limit', '6s', '--seed', '1', '--nemesis', 'kill-one']],
+  ['../../examples/couchdb/ordeal.yaml', ['--time-limit', '5s', '--seed', '1', '--nemesis', 'partition-random-halves']],
+  ['late-join/ordeal.yaml', []],
 ] as const;
 
 test.each(sampled(2, described))('the store that %s describes passes under faults', async (file, flags) => {
