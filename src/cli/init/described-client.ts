@@ -86,7 +86,7 @@ ${lines.join('\n')}
 ${isDeferred ? deferredClaims : ''}`,
     ...((isDeferred || overwrite) && { workloads: ['write-once'] }),
     found: '; using your curl examples',
-    ...(overwrite && { facts: [`a second write to a key is rejected: ${overwrite.rejection}`] }),
+    ...(overwrite?.hasRevisions && { facts: [`an update needs the current revision: ${overwrite.rejection}`] }),
     todo: todo.join('\nto do: ') || undefined,
   };
 }

@@ -1,4 +1,4 @@
-/** What a new configuration tests besides its workload, and one run without faults that tries each part of that separately. */
+/** What a new configuration tests besides its workload, and one run without faults that tries the workload and each further part. */
 import type { DataKind } from '../../base/data-kinds.ts';
 import { withPlan } from '../../config/plan/plan-run.ts';
 import { mixOf } from '../../run/mix/mix-plan.ts';
@@ -8,14 +8,19 @@ import { alongsideOf } from './alongside.ts';
 import { guessedKinds } from './data-kinds.ts';
 import type { FoundSystem } from './found-system.ts';
 import type { ObserveOptions } from './observe.ts';
-import { failureOf, plannedFrom, reasonFor, shortRun } from './self-test.ts';
+import { failureOf, plannedFrom, type Proof, reasonFor, shortRun, watchRun } from './self-test.ts';
 
 export interface Gate {
   readonly alongside: readonly string[];
   /** The data kinds that did not come back as they were written. */
   readonly mangled?: readonly DataKind[];
   readonly todo?: readonly string[];
-  readonly failure?: Error | undefined;
+}
+
+export interface ProvenGate {
+  readonly proof: Proof;
+  /** Only if the workload itself has passed. */
+  readonly gate?: Gate;
 }
 
 /** @param workload Default: the usual one of the system. */
@@ -24,29 +29,35 @@ export async function guessGate(found: FoundSystem, workload = found.workloads?.
 }
 
 /** A workload that the store cannot run is left out. One that shows a violation stays. */
-export async function proveGate(found: FoundSystem, workload: string, options: ObserveOptions): Promise<Gate> {
+export async function proveGate(found: FoundSystem, workload: string, options: ObserveOptions): Promise<ProvenGate> {
   const { directory: out, signal, onProgress } = options;
   const planFor = (name: string, more = ''): Promise<PlannedRun> =>
     plannedFrom(`${shortRun(found, name)}rate: 30\n${more}`);
-  const own = await planFor(workload);
+  const own = await plannedFrom(shortRun(found, workload));
   const [names, kinds] = [alongsideOf(own), guessedKinds(own.plan)];
   const parts = await Promise.all([
     ...names.map(name => planFor(name)),
     ...kinds.map(kind => planFor('write-once', `data-kinds: ${kind}\n`)),
   ]);
-  if (parts.length === 0) return { alongside: [] };
-  onProgress(`running the self-test with ${[...names, ...(kinds.length > 0 ? ['each kind of data'] : [])].join(', ')}`);
-  const mix = withPlan(own, mixOf(parts.map(({ plan }) => plan)));
-  const first = await attemptMix(mix, { out, keep: 'failures', signal });
+  const subjects = [workload, ...names, ...(kinds.length > 0 ? ['each kind of data'] : [])];
+  onProgress(`running the self-test with ${subjects.join(', ')}`);
+  const mix = withPlan(own, mixOf([own, ...parts].map(({ plan }) => plan)));
+  const { onEvent, proofOf } = watchRun(own);
+  const first = await attemptMix(mix, { out, keep: 'failures', signal, onProgress, onEvent });
   signal.throwIfAborted();
-  const unclean = [{ ...first, plan: mix.plan }, ...(first.others ?? [])].filter(
-    ({ isClean, retry }) => !isClean && retry !== 'disturbed',
-  );
+  // Data of some kind may have ended a node, which says nothing about the workload.
+  const isDisturbed = parts.length > 0 && !first.isClean && (first.retry === 'disturbed' || first.run?.facts.crashed);
+  const alone = isDisturbed ? await attemptMix(own, { out, keep: 'failures', signal, onProgress, onEvent }) : first;
+  signal.throwIfAborted();
+  const proof = proofOf(alone);
+  if (proof.failure) return { proof };
+
+  const unclean = (first.others ?? []).filter(({ isClean, retry }) => !isClean && retry !== 'disturbed');
   const violated = unclean.find(({ plan, blocking }) => !plan.dataKinds && blocking.length > 0);
   const unable = unclean.filter(({ plan, blocking }) => !plan.dataKinds && blocking.length === 0);
   // A store that loses plain data says nothing about the other kinds.
   const mangled = violated ? [] : unclean.filter(({ plan }) => plan.dataKinds);
-  return {
+  const gate: Gate = {
     alongside: names.filter(name => !unable.some(({ plan }) => plan.workload === name)),
     mangled: mangled.flatMap(({ plan }) => plan.dataKinds ?? []),
     todo: [
@@ -57,6 +68,6 @@ export async function proveGate(found: FoundSystem, workload: string, options: O
         return `data-kinds omits ${kind} (${reasonFor(each)}); to see whether that is a bug of the store: ${command}`;
       }),
     ],
-    failure: violated && failureOf(violated),
   };
+  return { gate, proof: { ...proof, failure: violated ? failureOf(violated) : null } };
 }

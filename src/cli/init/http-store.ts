@@ -11,6 +11,7 @@ import { expanded } from './curl/variables.ts';
 import { layoutOf } from './layout.ts';
 import type { ObserveOptions } from './observe.ts';
 import { findPrimaryRule } from './primary-rule.ts';
+import { maySupport, supportersLast } from './supporters.ts';
 
 /** The port in the examples, which may be a published one, tells which services get the clients. */
 export function withExamples(project: FoundProject, examples: readonly Example[]): FoundProject {
@@ -41,7 +42,8 @@ export async function learnStore(
   options: ObserveOptions,
 ): Promise<FoundProject> {
   const { clock, signal, onProgress } = options;
-  const nodes = layoutOf(project.candidates).front.map(({ name, port = 80, tls }) => {
+  const front = supportersLast(layoutOf(project.candidates).front);
+  const nodes = front.map(({ name, port = 80, tls }) => {
     const send: Send = async request => {
       try {
         await using connection = new HttpConnection({
@@ -61,7 +63,10 @@ export async function learnStore(
   });
   onProgress('trying the curl examples');
   const learned = await learnClient(project.examples ?? [], { ...options, nodes: nodes.map(({ send }) => send) });
-  return { ...project, learned, primary: await findPrimaryRule(nodes, learned.unused) };
+  // A supporting service may be the leader of a cluster of its own.
+  const peers = nodes.filter(({ node }) => !front.some(each => each.name === node && maySupport(each, front)));
+  const ofPeers = peers.length < nodes.length ? await findPrimaryRule(peers, learned.unused) : null;
+  return { ...project, learned, primary: ofPeers ?? (await findPrimaryRule(nodes, learned.unused)) };
 }
 
 export function variablesOf({ environment }: FoundProject): Lookup {

@@ -97,8 +97,9 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
   const canTry = !trial && (project || guessed.workloads);
   const lines = [
     `found: ${found}`,
-    ...(system.facts ?? []).map(fact => `found: ${fact}`),
+    ...(system.facts ?? []).map(fact => `       ${fact}`),
     `wrote: ${file}${proof ? ` (${resultOf(proof)})` : ''}`,
+    proof && 'note:  the file follows from these findings; edit it to overrule one',
     text.includes('# guess:') && `to do: check the lines marked "guess"${canTry ? `, or run ${again}` : ''}`,
     ...[todo, ...(gate.todo ?? [])].map(each => each && `to do: ${each}`),
     project &&

@@ -129,7 +129,7 @@ function coordinates(lower: Family, upper: Family): boolean {
 }
 
 /** By `depends_on`, or by a host name in the settings. */
-function uses(upper: Family, lower: Family): boolean {
+export function uses(upper: Family, lower: Family): boolean {
   const names = lower.flatMap(({ name, service }) => [name, ...(service.container.aliases ?? [])]);
   return upper.some(({ service, text }) => {
     const mentioned = new Set(text.replace(/^image=.*/m, '').match(/[\w.-]+/g));

@@ -11,7 +11,16 @@ export interface AskedNode {
   readonly send: Send;
 }
 
-const usualPaths = ['/status', '/leader', '/cluster', '/stats', '/info', '/health', '/v1/status/leader'];
+const usualPaths = [
+  '/status',
+  '/leader',
+  '/cluster',
+  '/stats',
+  '/info',
+  '/health',
+  '/v1/status/leader',
+  '/v1/sys/leader',
+];
 
 /** `given` are tried before the usual paths. */
 export async function findPrimaryRule(

@@ -1,13 +1,11 @@
-/** Proves a configuration by short runs without faults, on fresh nodes that are started from the very text that is written. */
-import { present } from '../../base/assert.ts';
+/** What a short run without faults shows about a configuration. Its nodes are started from the very text that is written. */
 import { OrdealError } from '../../base/errors.ts';
 import { planRun } from '../../config/plan/plan-run.ts';
 import { parseRunFile } from '../../config/run-file.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { type Attempt, attemptRun } from '../../orchestrator/session.ts';
+import type { Attempt } from '../../orchestrator/session.ts';
 import { configurationName, type FoundSystem } from './found-system.ts';
-import type { ObserveOptions } from './observe.ts';
 
 export interface Proof {
   readonly workload: string;
@@ -17,27 +15,6 @@ export interface Proof {
   readonly hasLeader: boolean;
   /** Why the run did not pass. */
   readonly failure: Error | null;
-}
-
-/** A server that speaks only part of a protocol may still run these. */
-const simpler = ['lin-kv', 'rw-kv'];
-
-/** Tries workloads until the store understands one. A violation is reported, and never avoided by choosing another workload. */
-export async function selfTest(found: FoundSystem, options: ObserveOptions): Promise<Proof> {
-  const { plan } = await plannedFrom(found.system);
-  const names = found.workloads ?? new Set([plan.workload, ...simpler]);
-  let first: Proof | undefined;
-  for (const workload of names) {
-    const planning = plannedFrom(shortRun(found, workload));
-    // The client may not offer the simpler ones.
-    const planned = await (first ? planning.catch(() => null) : planning);
-    if (!planned) continue;
-    const proof = await tryWorkload(planned, options);
-    if (proof.works) return proof;
-    first ??= proof;
-    if (neverStarted(proof)) break;
-  }
-  return present(first);
 }
 
 export function shortRun({ system }: FoundSystem, workload: string): string {
@@ -55,25 +32,29 @@ export function plannedFrom(text: string): Promise<PlannedRun> {
   return planRun(parseRunFile(text, configurationName, { environment: process.env }).request);
 }
 
-async function tryWorkload(planned: PlannedRun, { directory, signal, onProgress }: ObserveOptions): Promise<Proof> {
-  const { workload } = planned.plan;
-  onProgress(`running the self-test with ${workload}`);
+/** `onEvent` must get the events of the run, whose attempt `proofOf` then takes. */
+export function watchRun({ plan, system, workload }: PlannedRun): {
+  readonly onEvent: (event: HistoryEvent) => void;
+  readonly proofOf: (attempt: Attempt) => Proof;
+} {
   const leaders = new Set<string>();
   const pending = new Map<number, string>();
   const succeeded = new Set<string | undefined>();
-  const onEvent = (event: HistoryEvent): void => {
-    if (event.type === 'role') leaders[event.leads ? 'add' : 'delete'](event.node);
-    else if (event.type === 'invoke') pending.set(event.process, event.f);
-    else if (event.type === 'ok') succeeded.add(pending.get(event.process));
+  return {
+    onEvent(event) {
+      if (event.type === 'role') leaders[event.leads ? 'add' : 'delete'](event.node);
+      else if (event.type === 'invoke') pending.set(event.process, event.f);
+      else if (event.type === 'ok') succeeded.add(pending.get(event.process));
+    },
+    proofOf(attempt) {
+      // Only a client for containers is self-tested. A program that is given the wrong workload may respond with anything.
+      const isUnderstood =
+        !system.clientIsKnown && !attempt.error && succeeded.size >= Math.min(2, workload.functions.length);
+      const proof = { workload: plan.workload, works: attempt.isClean || isUnderstood, hasLeader: leaders.size === 1 };
+      if (attempt.isClean || attempt.error) return { ...proof, failure: attempt.error };
+      return { ...proof, failure: failureOf(attempt, isUnderstood ? staleAdvice : '') };
+    },
   };
-  const attempt = await attemptRun(planned, { out: directory, keep: 'failures', signal, onProgress, onEvent });
-  signal.throwIfAborted();
-  // Only a client for containers is self-tested. A program that is given the wrong workload may respond with anything.
-  const isUnderstood =
-    !planned.system.clientIsKnown && !attempt.error && succeeded.size >= Math.min(2, planned.workload.functions.length);
-  const proof = { workload, works: attempt.isClean || isUnderstood, hasLeader: leaders.size === 1 };
-  if (attempt.isClean || attempt.error) return { ...proof, failure: attempt.error };
-  return { ...proof, failure: failureOf(attempt, isUnderstood ? staleAdvice : '') };
 }
 
 const staleAdvice =

@@ -13,10 +13,12 @@ import { composeSystem, type FoundProject } from './compose-system.ts';
 import { examplesIn } from './curl/examples.ts';
 import type { Example } from './curl/request.ts';
 import type { FoundSystem } from './found-system.ts';
-import { type Gate, proveGate } from './gate.ts';
+import { type Gate, type ProvenGate, proveGate } from './gate.ts';
 import { learnStore, variablesOf, withExamples } from './http-store.ts';
 import { type ObserveOptions, observe } from './observe.ts';
-import { neverStarted, type Proof, selfTest } from './self-test.ts';
+import { neverStarted, type Proof } from './self-test.ts';
+import { supportersAmong, supportersLast } from './supporters.ts';
+import { factLines, type Surveyed, surveySystem } from './survey-system.ts';
 
 /** Asks only in a terminal, and only if there is an engine. */
 export async function mayObserve({ files }: FoundProject): Promise<boolean> {
@@ -68,7 +70,10 @@ export interface Trial {
 }
 
 export function tryProgram(found: FoundSystem): Promise<Trial> {
-  return inTemporaryFolder(async options => ({ found, proof: await selfTest(found, options) }));
+  return inTemporaryFolder(async options => {
+    const surveyed = await surveySystem(found, options);
+    return { ...(await prove(found, surveyed, options)), found: { ...found, facts: factLines(surveyed) } };
+  });
 }
 
 export function tryProject(guessed: FoundProject): Promise<Trial> {
@@ -80,17 +85,33 @@ export function tryProject(guessed: FoundProject): Promise<Trial> {
     });
     const found = composeSystem(project);
     if (found.isTemplate) return { found, proof: null };
-    const proof = await selfTest(found, options);
-    const trial = (proof.works ? null : await withoutData(project, proof, options)) ?? proven(project, proof);
-    if (!trial.proof || trial.proof.failure) return trial;
-    const gate = await proveGate(trial.found, trial.proof.workload, options);
-    return { ...trial, gate, proof: { ...trial.proof, failure: gate.failure ?? null } };
+    const trial = await surveyAndProve(project, options);
+    return (await withoutData(project, trial.proof, options)) ?? trial;
   });
 }
 
-function proven(project: FoundProject, proof: Proof): Trial {
+async function surveyAndProve(
+  observed: FoundProject,
+  options: ObserveOptions,
+): Promise<Trial & { readonly proof: Proof }> {
+  const { candidates } = observed;
+  const surveyed = await surveySystem(composeSystem({ ...observed, candidates: supportersLast(candidates) }), options);
+  const supporters = supportersAmong(candidates, surveyed.facts?.nodes ?? []);
+  const project = { ...observed, candidates: candidates.filter(each => !supporters.includes(each)) };
+  const { proof, gate } = await prove(composeSystem(project), surveyed, options);
   const isRefuted = proof.works && !proof.hasLeader;
-  return { found: composeSystem({ ...project, isProven: proof.works, ...(isRefuted && { primary: null }) }), proof };
+  const found = composeSystem({ ...project, isProven: proof.works, ...(isRefuted && { primary: null }) });
+  const omitted = supporters.map(
+    ({ name }) => `${name} only supports the store, so it gets neither requests nor faults; if not, add it to nodes`,
+  );
+  const facts = [...(found.facts ?? []), ...factLines(surveyed), ...omitted];
+  return { found: { ...found, facts }, proof, ...(gate && { gate }) };
+}
+
+async function prove(found: FoundSystem, surveyed: Surveyed, options: ObserveOptions): Promise<ProvenGate> {
+  const { workload, failure } = surveyed;
+  if (failure) return { proof: { workload, works: false, hasLeader: false, failure } };
+  return await proveGate(found, workload, options);
 }
 
 /** Nodes that ran on their own volumes may not start on the small, empty disk that `data` gives them. */
@@ -98,11 +119,11 @@ async function withoutData(project: FoundProject, failed: Proof, options: Observ
   if (!neverStarted(failed) || !project.candidates.some(({ data, stays }) => stays && data.length > 0)) return null;
   options.onProgress('trying again without data');
   const plain = { ...project, candidates: project.candidates.map(each => ({ ...each, data: [] })) };
-  const proof = await selfTest(composeSystem(plain), options);
-  if (!proof.works) return null;
-  const { found } = proven(plain, proof);
+  const trial = await surveyAndProve(plain, options);
+  if (!trial.proof.works) return null;
+  const { found } = trial;
   const why = `data is not set, because the nodes do not start on an empty disk of 256 MiB: ${failed.failure?.message}`;
-  return { found: { ...found, todo: [found.todo ?? [], why].flat().join('\nto do: ') }, proof };
+  return { ...trial, found: { ...found, todo: [found.todo ?? [], why].flat().join('\nto do: ') } };
 }
 
 /** The logs are kept if anything fails. */

@@ -45,8 +45,7 @@ export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: W
   const begin = clock.now();
   let laterWrites = 0;
   for (let pending = nodes; ; await sleep(clock, pauseMs, signal).catch(() => undefined)) {
-    for (const attempt of await Promise.all(pending.map(node => asker.ask(node, read))))
-      latest.set(attempt.node, attempt);
+    for (const node of pending) latest.set(node, await asker.ask(node, read));
     const all = [...latest.values()];
     const served = all.filter(({ completion }) => completion.type === 'ok');
     const aware = selfTest ? served.find(each => !isEmpty(each)) : undefined;

@@ -50,7 +50,8 @@ export async function runControl(run: StartedRun, { nextProcess }: CheckedClient
   const sharedTest = selfTest?.isRecorded ? selfTest : null;
   await using asker = askerFor(run, probe.isIsolated === true || sharedTest !== null);
   asker.nextProcess = nextProcess;
-  const stage: ControlStage = { ...run, asker, nodes: plan.nodes.filter(node => takesClients(run, node)) };
+  const nodes = plan.nodes.filter(node => takesClients(run, node));
+  const stage: ControlStage = { ...run, clock: asker.patienceClock, asker, nodes };
   const end = (error: OrdealError): void => {
     if (!signal.aborted) run.misconfiguration.end(error);
   };
@@ -78,6 +79,7 @@ function askerFor(run: StartedRun, isRecorded: boolean): Asker {
   if (carryOut) carryOutBy(carryOut, clients);
   return new Asker({
     connect: clients.connect,
+    clientIsProgram: open.clientIsProgram,
     recorder: isRecorded ? recorder : null,
     operationTimeoutMs: plan.operationTimeoutMs,
     clock,

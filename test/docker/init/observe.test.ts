@@ -45,7 +45,7 @@ test('a node that crashes fails the self-test instead of being left out', async 
   expect(stderr).toContain('NODE_NOT_READY');
 });
 
-test('two curl lines give a client, a data folder, a primary rule, and a gate without the data that the store alters', async () => {
+test('two curl lines give the nodes, a client, a data folder, a primary rule, and a gate without the data that the store alters', async () => {
   const member = (name: string, port: number) => ({
     build: packageFile('examples/compose-store'),
     command: [
@@ -56,10 +56,19 @@ test('two curl lines give a client, a data folder, a primary rule, and a gate wi
     environment: { MEMBER: name, PRIMARY: 'a' },
     ports: [`${port}:8080`],
     volumes: ['/data'],
+    depends_on: ['keys'],
   });
+  // The same program on the same port, but a store of its own.
+  const keys = {
+    ...member('a', 9000),
+    volumes: [],
+    tmpfs: ['/data'],
+    depends_on: [],
+    environment: { MEMBER: 'k', PRIMARY: 'k' },
+  };
   const lines = `curl -X PUT localhost:9001/kv/colour -d '{"value": "red"}'\ncurl localhost:9001/kv/colour`;
   const { exit, stdout, stderr, system, text } = await observed(
-    { a: member('a', 9001), b: member('b', 9002) },
+    { keys, a: member('a', 9001), b: member('b', 9002) },
     '--curl',
     lines,
   );
