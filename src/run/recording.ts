@@ -25,7 +25,7 @@ export interface Recording {
 export function startRecording(options: RunOptions): Recording & AsyncDisposable {
   const hits = new Hits();
   const touched = new Touched();
-  const activity = new Activity(options.workload.backlog?.());
+  const activity = new Activity(options.workload.backlog?.(), options.workload.readFunctions);
   const misconfiguration = new MisconfigurationWatch();
   const leadership = new Leadership();
   const seeLeadership = watchLeadership(leadership);

@@ -99,7 +99,7 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
     `found: ${found}`,
     ...(system.facts ?? []).map(fact => `       ${fact}`),
     `wrote: ${file}${proof ? ` (${resultOf(proof)})` : ''}`,
-    proof && 'note:  the file follows from these findings; edit it to overrule one',
+    system.facts?.length && 'note:  the file follows from these findings; edit it to overrule one',
     text.includes('# guess:') && `to do: check the lines marked "guess"${canTry ? `, or run ${again}` : ''}`,
     ...[todo, ...(gate.todo ?? [])].map(each => each && `to do: ${each}`),
     project &&

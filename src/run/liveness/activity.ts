@@ -22,7 +22,7 @@ export class Activity {
   /** The last successful invocation of each function in the main phase. Read-only transactions are left out. */
   readonly lastSuccess = new Map<string, InvokeEvent>();
   readonly successes = new Successes();
-  readonly rewrites = new Rewrites();
+  readonly rewrites: Rewrites;
   readonly leaders = new Leaders();
   readonly earlier = new EarlierData();
   /** The result of the last successful final read. */
@@ -43,7 +43,8 @@ export class Activity {
   /** Since the last fault, by node: the functions that succeeded, and whether they have failed since. */
   private readonly recent = new Map<NodeName, Map<string, boolean>>();
 
-  constructor(backlog?: Backlog) {
+  constructor(backlog?: Backlog, readFunctions: readonly string[] = []) {
+    this.rewrites = new Rewrites(readFunctions);
     this.backlog = backlog;
   }
 

@@ -12,14 +12,19 @@ export class Rewrites {
   private readonly accepted = new Set<string>();
   /** Those that failed to do so before the first fault. */
   private readonly rejected = new Set<string>();
+  private readonly readFunctions: readonly string[];
   private hadFault = false;
+
+  constructor(readFunctions: readonly string[]) {
+    this.readFunctions = readFunctions;
+  }
 
   seeFault(): void {
     this.hadFault = true;
   }
 
   see({ f, key, node }: InvokeEvent, completion: Completion): void {
-    if (key === null) return;
+    if (key === null || this.readFunctions.includes(f)) return;
     if (!this.creators.has(key)) {
       if (completion.type === 'ok' && this.creators.size < mostKeys) this.creators.set(key, node);
     } else if (completion.type === 'ok') {
