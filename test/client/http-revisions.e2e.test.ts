@@ -12,10 +12,12 @@ import { requestFor } from '../../src/client/http-request.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import { FakeClock } from '../fake-clock.ts';
 
+type Document = Readonly<Record<string, Readonly<Record<string, unknown>>>>;
+
 interface Style {
   /** What a read adds to the document, and to the headers. */
   show(revision: number): readonly [fields: object, headers?: Record<string, string>];
-  given(request: { json: any; query: URLSearchParams; headers: Readonly<Record<string, unknown>> }): unknown;
+  given(request: { json: Document; query: URLSearchParams; headers: Readonly<Record<string, unknown>> }): unknown;
   readonly wanted?: (revision: number) => unknown;
   readonly example?: string;
 }

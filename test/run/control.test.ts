@@ -5,7 +5,7 @@ import { phaseStart } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read/read.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
 import { runStore } from '../broken-stores/run-store.ts';
-import { brokenStores, except, type Store, unavailable, wrongNode } from '../broken-stores/stores.ts';
+import { brokenStores, except, healthy, type Store, unavailable, wrongNode } from '../broken-stores/stores.ts';
 
 const custom = { clientIsKnown: false, timeLimit: '600ms' };
 const conflict: Completion = { type: 'fail', error: 'status 409' };
@@ -105,14 +105,11 @@ describe('the control hides nothing', () => {
 
   test('a store that stops overwriting after it fails', async () => {
     const store: Store = reference => {
-      const respond = immutable(reference);
-      return request => {
-        const response = respond(request);
-        return response === conflict && request.phase === 'warmup' ? { type: 'ok' } : response;
-      };
+      const [early, late] = [healthy(reference), immutable(reference)];
+      return request => (Number(request.invocation.key) >= 1e9 || request.phase === 'warmup' ? early : late)(request);
     };
-    const { exit, error } = await runStore(store, { ...custom, workload: 'rw-kv', faultsMs: [] });
-    expect([exit, error]).toEqual([1, null]);
+    const { violations, error } = await runStore(store, { ...custom, workload: 'rw-kv', faultsMs: [] });
+    expect([violations, error]).toEqual([['writes-unavailable'], null]);
   });
 
   test.each(['lin-kv', 'write-once'])(

@@ -34,6 +34,11 @@ export class Rewrites {
     }
   }
 
+  haveWorked(): boolean {
+    return this.accepted.size > 0;
+  }
+
+  /** Whether some function was tried on an existing key before the first fault, and never succeeded on one. */
   haveNeverWorked(): boolean {
     return [...this.rejected].some(f => !this.accepted.has(f));
   }

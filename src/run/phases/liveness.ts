@@ -5,6 +5,7 @@
 import { messageOf } from '../../client/client.ts';
 import { isSatisfied } from '../../generator/run-probe.ts';
 import type { LivenessRecord, QuorumRecord } from '../../history/liveness.ts';
+import type { Cluster } from '../../runtime/cluster.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
 import { neverRewrote } from '../control/mistakes.ts';
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
@@ -54,7 +55,7 @@ export async function checkLiveness(run: StartedRun, inputs: Inputs): Promise<Ph
     operationTimeoutMs: plan.operationTimeoutMs,
   });
   const probed = await probe(run, inputs, asker);
-  requireRewrites(run, probed);
+  if (!inputs.control.hasWritten) requireRewrites(run, probed);
   const wasInterrupted = signal.aborted;
   // Checking a history blocks the thread, and pausing nodes would disturb the final reads of other workloads.
   const proof = await run.mix.together(probed?.prover ?? null, proveOnce);
@@ -104,11 +105,19 @@ async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Pro
   };
 }
 
+/** Clusters on which an earlier run changed an existing key. */
+const rewritable = new WeakSet<Cluster>();
+
 /** A store with a known client has no control, so the operations before the first fault stand in for it. */
-function requireRewrites(run: StartedRun, probed: Probed | null): void {
+function requireRewrites(
+  { workload, open, activity, misconfiguration, signal }: StartedRun,
+  probed: Probed | null,
+): void {
+  const { rewrites } = activity;
   const rejected = probed?.record.rejected ?? [];
-  if (rejected.length === 0 || run.signal.aborted || !run.activity.rewrites.haveNeverWorked()) return;
-  run.misconfiguration.end(neverRewrote(run.workload, rejected));
+  if (rejected.length === 0 && rewrites.haveWorked()) rewritable.add(open.cluster);
+  if (rejected.length === 0 || signal.aborted || rewritable.has(open.cluster)) return;
+  if (rewrites.haveNeverWorked()) misconfiguration.end(neverRewrote(workload, rejected));
 }
 
 /** Only a store that works with all its nodes is tried with fewer. */

@@ -37,7 +37,7 @@ const mostParts = 6;
 
 export async function findRevision(pair: Pair, { lab, samples, examples }: Context): Promise<Revision | null> {
   const all = partsIn(samples.found).filter(
-    ({ value }) => ![samples.found.key, samples.found.value].includes(`${value}`),
+    ({ value }) => ![samples.found.key, samples.found.value].includes(String(value)),
   );
   const isNamedSo = ({ name }: Part): boolean => revisionWord.test(name);
   // Headers such as Date are no candidates, but a field with any name may be one.
