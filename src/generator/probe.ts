@@ -13,7 +13,7 @@ export interface Probe {
   rewrite?(client: ProbeClient, fresh: number, earlier: Invocation): Promise<boolean>;
   /** Whether a read removes the write, so that only one node can show it. @default false */
   readonly isConsumed?: boolean;
-  /** Whether it touches nothing but the `key` of each operation. The control of a built-in workload then tries it. @default false */
+  /** Whether it touches nothing but the `key` of each operation. It is then tried before the faults too, as part of the history. @default false */
   readonly isIsolated?: boolean;
 }
 

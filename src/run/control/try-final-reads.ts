@@ -8,7 +8,6 @@ import type { NodeName } from '../../base/names.ts';
 import { nanosPerMs, sleep } from '../../base/time.ts';
 import type { SelfTest } from '../../generator/trial.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { keyAccessOf } from '../../workloads/catalogue.ts';
 import type { Attempt } from '../self-test/asker.ts';
 import { cannotRead, neverReplicated } from './mistakes.ts';
 import { type ControlStage, firstControlKey, isSilent, pauseMs } from './stage.ts';
@@ -34,7 +33,7 @@ const misunderstandings: readonly Completion['errorCode'][] = ['unlisted-status'
 
 export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: Written): Promise<ReadsTrial> {
   const { workload, plan, asker, nodes, clock, signal } = stage;
-  const key = writes.at(-1)?.key ?? keyAccessOf(workload)?.keyOf?.(firstControlKey) ?? firstControlKey;
+  const key = writes.at(-1)?.key ?? workload.keyAccess?.keyOf?.(firstControlKey) ?? firstControlKey;
   // The final reads of other workloads may consume what they read.
   const [read] = workload.checkers.includes('convergence') && !plan.mayDiverge ? workload.finalReads([key]) : [];
   if (read === undefined) return { hasPassed: false, hasData: false, error: null };

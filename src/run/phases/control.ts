@@ -8,12 +8,10 @@ import type { OrdealError } from '../../base/errors.ts';
 import type { ProcessId } from '../../base/names.ts';
 import type { Invocation } from '../../history/event.ts';
 import type { Cluster } from '../../runtime/cluster.ts';
-import { builtInOf } from '../../workloads/catalogue.ts';
 import { askedOperations, carryOutBy } from '../carried-out.ts';
 import { type ProbeTrial, tryProbe } from '../control/try-probe.ts';
 import { tryFinalReads } from '../control/try-final-reads.ts';
 import type { ControlStage } from '../control/stage.ts';
-import { declaredProbe } from '../liveness/declared-probe.ts';
 import { Asker } from '../self-test/asker.ts';
 import { takesClients } from '../spares.ts';
 import type { CheckedClient } from './check-client.ts';
@@ -38,14 +36,14 @@ const passedOn = new WeakMap<Cluster, Passed>();
 
 export async function runControl(run: StartedRun, { nextProcess }: CheckedClient): Promise<Control> {
   const { plan, system, workload, open, signal } = run;
-  const declared = declaredProbe(run);
-  // The checkers of a custom workload may not expect operations that its generator did not make.
-  if (system.clientIsKnown === true || run.tests || signal.aborted || declared === null || !builtInOf(workload))
+  const { probe } = workload;
+  // The operations of other workloads may fail by design, and their checkers may expect only those of the generator.
+  const canTry = probe !== undefined && (probe.isIsolated === true || workload.mustSucceed === true);
+  if (system.clientIsKnown === true || run.tests || signal.aborted || !canTry)
     return { hasWritten: false, writes: [], nextProcess };
 
   const passed = passedOn.get(open.cluster) ?? { probes: new Set(), finalReads: false };
   passedOn.set(open.cluster, passed);
-  const { probe } = declared;
   const { selfTest } = askedOperations(workload, system);
   const sharedTest = selfTest?.isRecorded ? selfTest : null;
   await using asker = askerFor(run, probe.isIsolated === true || sharedTest !== null);
