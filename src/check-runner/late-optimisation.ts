@@ -8,8 +8,8 @@ const flags = {
   late: '--interrupt-budget=400000 --max-inlined-bytecode-size-cumulative=0 --no-turbo-loop-peeling',
 };
 
-/** About 50,000 operations. With more, waiting costs more than it saves. */
-const longBytes = 8 * 1024 * 1024;
+/** About 25,000 operations as JSON Lines, or 70,000 as CSV. With more, waiting costs more than it saves. */
+const longBytes = 4 * 1024 * 1024;
 
 /** The flags are restored, because V8 rejects cached code that was made under other flags. */
 export function lateOptimisation(historyBytes: number): Disposable | null {
