@@ -90,7 +90,7 @@ export class Audit implements EpisodeSource {
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
     const { budgetMs } = share;
     const startMs = survey.facts && survey.facts.startMs + (survey.facts.firstAnswerMs ?? 0);
-    if (budgetMs !== undefined) this.planner.orderFor({ budgetMs, startMs });
+    if (budgetMs !== undefined) this.planner.orderFor({ budgetMs, extraMs: startMs });
     if (this.needsCalmStart()) this.planner.beginWith('no faults');
     // The survey has been without faults, and may have left time for only one episode.
     else if (survey.guessed.length > 0) this.planner.beginWith('faults');
@@ -152,6 +152,7 @@ export class Audit implements EpisodeSource {
       ending.noteResult(this.closingMsOf(outcome));
       if (outcome.alongside === undefined) this.appendPoints(journal);
       else this.planner.isStarved = outcome.run?.facts.starved !== undefined;
+      if (outcome.alongside === undefined) this.reorder(outcome, leftMs());
       options.onOutcome(outcome);
       this.failoverTimes.push(execution);
       const found = feedback.take(execution);
@@ -173,6 +174,13 @@ export class Audit implements EpisodeSource {
     // Shards keep their order: the second one already begins without faults.
     if (shard.count > 1) return false;
     return bails || guesses.some(({ isDoubted }) => isDoubted) || (mostEpisodes === 1 && guessed.length === 0);
+  }
+
+  private reorder({ plan, seconds, isClean }: CaseOutcome, leftMs: number): void {
+    if (this.share.budgetMs === undefined || this.planner.stage !== 'singles') return;
+    // A failure waits for deadlines, and idle time is rare.
+    const extraMs = isClean && !plan.idleMs ? 1000 * seconds - plan.timeLimitMs : undefined;
+    this.planner.orderFor({ budgetMs: leftMs, extraMs });
   }
 
   private watch({ episode, idleMs }: Plan, event: HistoryEvent): void {

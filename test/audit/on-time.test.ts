@@ -45,6 +45,19 @@ test.each([
   fc.assert(property, { numRuns: 5 });
 });
 
+test('episodes that turn out to be slow move the remaining families to the front', async () => {
+  const planner = new Planner(await spaceOf({ system: 'etcd' }), Random.fromSeed(1));
+  planner.orderFor({ budgetMs: 1_800_000 });
+  const seen = new Set(planner.next().moves.map(({ family }) => family));
+  planner.orderFor({ budgetMs: 1_700_000, extraMs: 200_000 });
+  const next = [planner.next(), planner.next(), planner.next()];
+  const news = next.map(({ moves }) => moves.length === 0 || moves.some(({ family }) => !seen.has(family)));
+  expect([news, next.map(({ stormLength }) => stormLength)]).toEqual([
+    [true, true, true],
+    [0, 0, 0],
+  ]);
+});
+
 test('a long audit keeps the usual order', async () => {
   const space = await spaceOf({ system: 'etcd' });
   const usual = new Planner(space, Random.fromSeed(1));

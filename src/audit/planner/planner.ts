@@ -25,7 +25,7 @@ import { scenariosOf } from './scenarios.ts';
 import { faultSingles, workloadSingles } from './singles.ts';
 import { type Episode, hasOwnFaults, type Move, type Space } from './space.ts';
 import { firstStorm } from './storm.ts';
-import { orderedForTime, withoutClosingStorm } from './tour.ts';
+import { orderedForTime, topicsOf, withoutClosingStorm } from './tour.ts';
 
 export type Stage = 'singles' | 'pairs' | 'focus';
 
@@ -60,6 +60,7 @@ export class Planner {
   private readonly overlaps = new Overlaps();
   private readonly avoided: Region[] = [];
   private readonly findings = new Map<string, Region>();
+  private readonly topics = new Set<string>();
   private passesOverFindings = false;
   private readonly failingAnyway = new Set<string | undefined>();
   private last: Episode | null = null;
@@ -83,10 +84,10 @@ export class Planner {
     for (const { opening, endsWithStorm } of episodes) if (!endsWithStorm) this.repeatable.delete(opening);
   }
 
-  /** `startMs`: how long a cluster was seen to need until it serves. */
-  orderFor({ budgetMs, startMs = 0 }: { readonly budgetMs: number; readonly startMs?: number | undefined }): void {
+  /** `extraMs`: how long an episode was seen to take besides its main phase. */
+  orderFor({ budgetMs, extraMs = 0 }: { readonly budgetMs: number; readonly extraMs?: number | undefined }): void {
     const context = this.contextWith(this.random.fork('estimate'));
-    const time = { budgetMs, overheadMs: Math.max(overheadMs * this.space.slower, startMs) };
+    const time = { seen: this.topics, budgetMs, overheadMs: Math.max(overheadMs * this.space.slower, extraMs) };
     this.openings = orderedForTime(this.openings, context, time);
   }
 
@@ -183,6 +184,7 @@ export class Planner {
     const options = { space, random: random.fork('mix'), isFirstPass: this.opening !== undefined, allows };
     this.last = { ...episode, alongside: alongside(episode, options), rateAlongside: this.isStarved ? 1.25 : 2 };
     this.coverage.add(this.last);
+    for (const topic of topicsOf(episode, space)) this.topics.add(topic);
     return this.last;
   }
 

@@ -64,7 +64,7 @@ export function faultSingles(space: Space): readonly Opening[] {
 
 /** `turn` rotates the workloads among the fault kinds. */
 function faultSingle(kinds: readonly (readonly Move[])[], turn: number): Opening {
-  const { rank, isExclusive, needsFreshCluster } = present(kinds[0]?.[0]);
+  const { rank, family, isExclusive, needsFreshCluster } = present(kinds[0]?.[0]);
   return {
     rank,
     episode(context) {
@@ -83,7 +83,11 @@ function faultSingle(kinds: readonly (readonly Move[])[], turn: number): Opening
         if (!workload) continue;
         // Other settings cost nothing where a cluster must start anyway.
         const tuning = needsFreshCluster ? randomTuning(space, random.fork('tuning')) : {};
-        const setup = { ...(rank === 1 ? revealingSetup : usualSetup)(space, workload), nodes, tuning };
+        const revealing = revealingSetup(space, workload);
+        const usual = usualSetup(space, workload);
+        // On slow links, the usual number of clients would mostly wait.
+        const minor = family === 'network' ? { ...usual, load: revealing.load } : usual;
+        const setup = { ...(rank === 1 ? revealing : minor), nodes, tuning };
         const possible = kindsIn(kinds.flat().filter(move => fits(move, setup)));
         const moves = inTurns(possible, isExclusive || kinds.length > 1 ? 1 : 4 - rank);
         return withStorm(layOut(setup, moves, { space, random, atOnce: 1, keepsAll: kinds.length > 1 }), context);

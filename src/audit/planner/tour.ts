@@ -1,7 +1,8 @@
 /**
  * Orders the first pass for the time given. The usual order tries the most revealing faults in depth before it turns to others, so a short
  * audit would never see most families. If they do not all come in the first half of the budget, the first opening of each goes ahead. If
- * that is still too slow, the openings lose their closing storms, which about double their length.
+ * that is still too slow, the openings lose their closing storms, which about double their length. The order is revised after each
+ * episode, when it is known what one costs.
  */
 import { sum } from '../../base/sum.ts';
 import { peersOf } from './mixes.ts';
@@ -9,6 +10,9 @@ import type { Opening, OpeningContext } from './opening.ts';
 import type { Episode, Space } from './space.ts';
 
 export interface Time {
+  /** The topics of the episodes so far. */
+  readonly seen: ReadonlySet<string>;
+  /** What is left of it. */
   readonly budgetMs: number;
   /** What an episode costs besides its main phase. */
   readonly overheadMs: number;
@@ -23,7 +27,7 @@ export function orderedForTime<O extends Opening>(openings: readonly O[], contex
     const episodes = some.flatMap(opening => opening.episode(context) ?? []);
     return sum(episodes.map(({ timeLimitMs }) => timeLimitMs + time.overheadMs)) <= tourShare * time.budgetMs;
   };
-  const tour = firstOfEachTopic(openings, context);
+  const tour = firstOfEachTopic(openings, context, new Set(time.seen));
   const last = openings.findLastIndex(opening => tour.includes(opening));
   if (fits(openings.slice(0, last + 1))) return [...openings];
   const ordered = [
@@ -38,8 +42,11 @@ export function withoutClosingStorm<O extends Opening>(opening: O): O {
   return { ...opening, episode: context => opening.episode({ ...context, suitsStorm: () => false }) };
 }
 
-function firstOfEachTopic<O extends Opening>(openings: readonly O[], context: OpeningContext): readonly O[] {
-  const seen = new Set<string>();
+function firstOfEachTopic<O extends Opening>(
+  openings: readonly O[],
+  context: OpeningContext,
+  seen: Set<string>,
+): readonly O[] {
   return openings.filter(opening => {
     const episode = withoutClosingStorm(opening).episode(context);
     const before = seen.size;
@@ -48,9 +55,14 @@ function firstOfEachTopic<O extends Opening>(openings: readonly O[], context: Op
   });
 }
 
-/** The rows of the matrix that it fills, and whether it deletes keys. Losing a deletion is a bug that no other write shows. */
-function topicsOf({ moves, workload, isAlone }: Episode, space: Space): readonly string[] {
-  const families = moves.length === 0 ? ['none'] : moves.map(({ family }) => family);
+/**
+ * The rows of the matrix that it fills, and two situations whose bugs nothing else shows: a deletion, which can be lost although every
+ * write is kept, and the crash of a node that has no replica to repair it.
+ */
+export function topicsOf({ moves, workload, isAlone, nodes }: Episode, space: Space): readonly string[] {
+  const topics: string[] = moves.length === 0 ? ['none'] : moves.map(({ family }) => family);
   const workloads = isAlone ? [workload] : [workload, ...peersOf(workload, space)];
-  return workloads.some(({ deletes }) => deletes) ? [...families, 'delete'] : families;
+  if (workloads.some(({ deletes }) => deletes)) topics.push('delete');
+  if (nodes === 1 && moves.some(({ crashes }) => crashes)) topics.push('lone crash');
+  return topics;
 }
