@@ -16,7 +16,7 @@ import type { History } from '../history/history.ts';
 import { anomalyCase } from './anomaly-case.ts';
 import { type ErrorGroup, errorGroups } from './errors.ts';
 import type { Case, Finding, FoundCase, Refusal } from './finding.ts';
-import { earliestFirst, withIncident } from './incident.ts';
+import { convincingAge, earliestFirst, withIncident } from './incident.ts';
 import { lostWrites } from './missed-writes.ts';
 import { phantomCases } from './phantoms.ts';
 import { valueCases } from './registers/registers.ts';
@@ -72,7 +72,10 @@ export function findingsOf(
   found: readonly CheckedCase[],
 ): readonly Finding[] {
   const listed = found.filter(({ isSymptom }) => !isSymptom);
+  const listedKeys = new Set(listed.map(({ key }) => key));
+  const unlisted = found.filter(({ key }) => key !== null && !listedKeys.has(key));
   return violations.flatMap(({ name: violation, title: usual }) => {
+    const symptomKeys = new Set(unlisted.filter(each => each.violation === violation).map(({ key }) => key)).size;
     const own = listed.filter(each => each.violation === violation);
     const doubtfulFirst = [...own.filter(({ doubt }) => doubt), ...own.filter(({ doubt }) => !doubt)];
     const bySignature = groupBy(violation === 'stale-read' ? doubtfulFirst : own, each => signatureOf(history, each));
@@ -83,6 +86,7 @@ export function findingsOf(
         signature,
         title: violation === 'stale-read' ? (doubt ? staleOrLost.title : title) : shownAs,
         ...casesOf(history, cases, subject === undefined ? counted(refusals, violation) : 0),
+        ...(symptomKeys > 0 && subject === undefined && { symptomKeys }),
       };
     });
   });
@@ -130,9 +134,13 @@ function counted(results: readonly Refusal[], violation: Violation): number | nu
   return Math.max(0, ...counts);
 }
 
-/** Cases that leave no doubt come first, because the first case gives the finding its title. */
+/** Cases that leave no doubt come first, because the first case gives the finding its title. Then come convincing ones. */
 function firstOfEachKey(history: History, cases: readonly CheckedCase[]): readonly CheckedCase[] {
-  const byDoubt = groupBy(cases, ({ isLate, shownAs }) => (isLate ? 0 : 2) + Number(shownAs !== undefined));
+  const least = convincingAge(cases.reduce((most, { age = 0 }) => Math.max(most, age), 0));
+  const byDoubt = groupBy(
+    cases,
+    ({ isLate, shownAs, age = least }) => (isLate ? 0 : 4) + (shownAs === undefined ? 0 : 2) + Number(age < least),
+  );
   const inOrder = [...byDoubt]
     .toSorted(([one], [other]) => one - other)
     .flatMap(([, same]) => earliestFirst(history, same));

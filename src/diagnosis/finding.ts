@@ -23,6 +23,8 @@ export interface Finding {
    * an example. @default the keys are counted
    */
   readonly counts?: 'cases' | 'nothing';
+  /** How many other keys are wrong only in ways that it explains. They have no case. */
+  readonly symptomKeys?: number;
   /** The quarantine entry for this finding, if any. */
   readonly quarantine?: Quarantine;
   /** Where the same finding has a quarantine, when it has none here. */
@@ -100,6 +102,8 @@ export interface FoundCase extends Case {
    * end. `unresolved`: something is, or an update relied on the old value.
    */
   readonly doubt?: 'overwritten' | 'unresolved' | undefined;
+  /** For a stale read: how long its value had been out of date. */
+  readonly age?: Nanos | undefined;
   /** Whether it is a consequence of another case, and not listed. */
   readonly isSymptom?: boolean;
   /** What to remove from the history if the case is excused as this violation. */

@@ -3,6 +3,8 @@
  *
  * How it can mislead: it bounds what the clients saw. The store's state may have been wrong earlier.
  */
+import type { Nanos } from '../base/names.ts';
+import { nanosPerMs } from '../base/time.ts';
 import { type History, hasTimes, phaseStart } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import type { Case, Finding, Incident } from './finding.ts';
@@ -88,6 +90,11 @@ export function earliestFirst<C extends Case>(history: History, cases: readonly 
     .filter(({ from, item }) => earliest && from <= earliest.to && item.faults[0] === earliest.item.faults[0])
     .toSorted((one, other) => one.to - one.from - (other.to - other.from));
   return [...(tightest ? [tightest] : []), ...dated.filter(each => each !== tightest)].map(({ item }) => item);
+}
+
+/** A read that is stale by microseconds looks like an error of measurement. It is no example if far older ones exist. */
+export function convincingAge(oldest: Nanos): Nanos {
+  return Math.min(oldest / 10, 50 * nanosPerMs);
 }
 
 export function withIncident(history: History, found: Case): Case {

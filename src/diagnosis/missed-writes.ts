@@ -267,7 +267,7 @@ function lostCase(
     violation: 'lost-write',
     key,
     sentences: [
-      `${node(write)} acknowledged ${f === 'w' ? 'write' : f} ${showValue(value)} (#${write.id})${onKey(key)} ${at(write)}${duringFault(causes, 'promised')}.`,
+      `${node(write)} acknowledged ${f === 'w' ? 'write' : f} ${showValue(value)} (#${write.id})${onKey(key)} ${at(write)}${duringFault(causes, 'promised', write)}.`,
       ...(causes.during === 'promised' ? [] : faultAfter(causes, write, 'Then')),
       proof,
       ...rivalLeaders(history, causes, broken),

@@ -3,6 +3,7 @@
  */
 import type { NodeName } from '../base/names.ts';
 import { countOf, cut, enumerate, showValue } from '../base/text.ts';
+import { nanosPerSecond } from '../base/time.ts';
 import { moment, onKey, showKey } from '../checker/flaws/words.ts';
 import { nameFault } from '../history/event.ts';
 import type { History } from '../history/history.ts';
@@ -29,9 +30,22 @@ export function acknowledgedBy(operation: Operation, { isBefore = false } = {}):
   return `${node(operation)} ${isBefore ? 'had already ' : ''}${verb} ${what}${onKey(key)} ${at(operation)}`;
 }
 
-/** `, during fault #2 (partition n1 n2 | n3 n4 n5)`; nothing when no fault was active at that moment. */
-export function duringFault({ faults: [window], during }: Causes, when: 'promised' | 'broken', start = ','): string {
-  return window && during === when ? `${start} during ${nameFault(window.fault)}` : '';
+/** `, during fault #2 (partition n1 n2 | n3 n4 n5)`, to follow the time of a response; nothing when no fault was active then. */
+export function duringFault(
+  { faults: [window], during }: Causes,
+  when: 'promised' | 'broken',
+  operation: Operation,
+): string {
+  if (!window || during !== when) return '';
+  const { fault, begin, end, beginTime } = window;
+  const name = nameFault(fault);
+  if (operation.outcome !== 'info' && operation.return > end)
+    return operation.call > begin ? `, sent during ${name}` : `, sent before ${name}`;
+  // A fault is recorded before it stops a node, and until that node is ready again. A dead node did not respond.
+  const mayBeDown = (fault.forgets ?? 'nothing') !== 'nothing' && fault.targets.includes(operation.node ?? '');
+  if (mayBeDown && operation.returnTime >= (fault.releasedAt ?? Infinity)) return `, as ${name} was ending`;
+  if (mayBeDown && operation.returnTime - beginTime < nanosPerSecond) return `, just as ${name} began`;
+  return `, during ${name}`;
 }
 
 /** `Then came fault #1 (kill n1), at 1.616 s.` for the likeliest cause among those that began after an operation. */
@@ -80,10 +94,11 @@ export function hiddenDifference(operations: readonly Operation[]): readonly str
 }
 
 /** `Stale reads (7 keys)` */
-export function inOneLine({ title, cases, leftOut, counts }: Finding): string {
+export function inOneLine({ title, cases, leftOut, counts, symptomKeys }: Finding): string {
   const [{ key }] = cases;
   const count = cases.length + leftOut;
   if (counts === 'nothing') return title;
   if (key === null || counts === 'cases') return count === 1 ? title : `${title} (${countOf(count, 'case')})`;
-  return `${title} (${count === 1 ? `key ${showKey(key)}` : countOf(count, 'key')})`;
+  const symptoms = symptomKeys === undefined ? '' : `, and probably ${countOf(symptomKeys, 'more key')}`;
+  return `${title} (${count === 1 ? `key ${showKey(key)}` : countOf(count, 'key')}${symptoms})`;
 }

@@ -69,3 +69,19 @@ test('an aborted run still gets its summary', async () => {
 test('--quiet prints no progress', async () => {
   expect(await linesOf({ faults: 3, quiet: true })).toEqual([]);
 });
+
+test('a refused compare-and-set is not counted as failed', async () => {
+  const clock = new FakeClock();
+  const lines = [];
+  const stream = { isTTY: false, write: text => lines.push(text) };
+  const plan = { system: { name: 'toy' }, workload: 'lin-kv', timeLimitMs: 60_000 };
+  const { onEvent, close } = progressFor({ plan, clock, stream, quiet: false, verbose: false });
+  onEvent({ type: 'phase', name: 'main', time: 0 });
+  for (const value of ['refused', 'refused', undefined]) {
+    onEvent({ type: 'invoke', f: 'cas', process: 0 });
+    onEvent({ type: 'fail', f: 'cas', process: 0, value });
+  }
+  await clock.until(30_001);
+  close();
+  expect(lines.join()).toContain('3 operations: 0 ok, 2 refused, 1 failed, 0 unknown, 0 pending');
+});

@@ -145,7 +145,9 @@ function count(tally: Tally, event: HistoryEvent): void {
     case 'ok':
     case 'fail':
     case 'info':
-      if (!tally.asking.has(event.process)) tally.ended[event.type]++;
+      if (tally.asking.has(event.process)) break;
+      // A refused compare-and-set is a response, and counts as available.
+      tally.ended[event.type === 'fail' && event.value === 'refused' ? 'refused' : event.type]++;
       break;
     case 'phase':
       tally.phase = event.name;
@@ -162,14 +164,15 @@ function count(tally: Tally, event: HistoryEvent): void {
 }
 
 function operationsLine(tally: Tally, { workload }: Plan): string {
-  const { ok, fail, info } = tally.ended;
+  const { ok, refused, fail, info } = tally.ended;
   const hasOwnTests = workload === ownTestsWorkload;
   // Many systems have no test commands, and a row of zeros would look like a standstill.
   if (hasOwnTests && tally.invoked === 0) {
     return tally.mainBegan === null ? 'the tests have not started' : 'the system is running its own tests';
   }
   if (tally.phase === 'start') return 'the nodes are not ready yet';
-  return `${tally.invoked} ${hasOwnTests ? 'test commands' : 'operations'}: ${ok} ok, ${fail} failed, ${info} unknown, ${tally.invoked - ok - fail - info} pending`;
+  const served = refused === 0 ? `${ok} ok` : `${ok} ok, ${refused} refused`;
+  return `${tally.invoked} ${hasOwnTests ? 'test commands' : 'operations'}: ${served}, ${fail} failed, ${info} unknown, ${tally.invoked - ok - refused - fail - info} pending`;
 }
 
 type Tally = ReturnType<typeof emptyTally>;
@@ -179,7 +182,7 @@ function emptyTally() {
     phase: 'start',
     mainBegan: null as number | null,
     invoked: 0,
-    ended: { ok: 0, fail: 0, info: 0 },
+    ended: { ok: 0, refused: 0, fail: 0, info: 0 },
     active: new Map<number, FaultRecord>(),
     faults: 0,
     /** Processes by which we ask for the assertions of tests. They are no clients. */

@@ -47,6 +47,7 @@ export function runText({ plan, directory, judgement, verdict, facts, reportErro
     closing: [
       ...remarksOn(facts),
       ...missedBug(plan, verdict, judgement),
+      ...(verdict.cause === undefined ? [] : [`signature: ${verdict.cause}`]),
       `report: ${reportError === null ? shownPath(directory.report) : `could not be written: ${reportError}`}`,
       `files:  ${shownPath(directory.path)}/`,
       `rerun:  ${runAgain(shownPath(findingPlan(directory, null)))}`,
@@ -70,8 +71,10 @@ export function mixNotes(outcomes: readonly CaseOutcome[]): string {
 }
 
 /** `✗ bad: pass, expected fail (lost-element), 12.3 s` */
-export function outcomeLine({ name, got, end, asExpected, expect, anomaly, seconds }: CaseOutcome): string {
-  const found = anomaly === null ? '' : ` (${anomaly})`;
+export function outcomeLine(outcome: CaseOutcome): string {
+  const { name, got, end, asExpected, expect, seconds } = outcome;
+  const signature = signatureIn(outcome);
+  const found = signature === undefined ? '' : ` (${signature})`;
   const compared =
     expect === null || end === 'interrupted'
       ? ''
@@ -81,14 +84,19 @@ export function outcomeLine({ name, got, end, asExpected, expect, anomaly, secon
   return `${mark(asExpected)} ${name}: ${got}${found}${compared}, ${seconds.toFixed(1)} s`;
 }
 
+/** Of the violation that explains the verdict. A quarantine needs it as it is. */
+function signatureIn({ anomaly, blocking, waived }: CaseOutcome): string | undefined {
+  return [...blocking, ...waived].find(({ id }) => id === anomaly)?.signature;
+}
+
 export function casesTable(outcomes: readonly CaseOutcome[]): string {
-  const rows = outcomes.map(({ name, expect, got, asExpected, anomaly, seconds, directory }) => [
-    `${mark(asExpected)} ${name}`,
-    expect === null ? '-' : expectationInWords(expect),
-    got,
-    anomaly ?? '-',
-    seconds.toFixed(1),
-    directory === null ? '-' : shownPath(directory),
+  const rows = outcomes.map(outcome => [
+    `${mark(outcome.asExpected)} ${outcome.name}`,
+    outcome.expect === null ? '-' : expectationInWords(outcome.expect),
+    outcome.got,
+    signatureIn(outcome) ?? '-',
+    outcome.seconds.toFixed(1),
+    outcome.directory === null ? '-' : shownPath(outcome.directory),
   ]);
   return inColumns([['  case', 'expected', 'got', 'anomaly', 'seconds', 'run directory'], ...rows]);
 }

@@ -3,7 +3,7 @@
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
-import type { Key } from '../../base/names.ts';
+import type { Key, Nanos } from '../../base/names.ts';
 import { nanosPerSecond } from '../../base/time.ts';
 import type { RefutedKeys } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
@@ -13,6 +13,7 @@ import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
 import { causesOf } from '../causes.ts';
 import type { FoundCase } from '../finding.ts';
+import { convincingAge } from '../incident.ts';
 import { sidesIn } from '../sides.ts';
 import { endsStale } from '../stale-or-lost.ts';
 import { stepsOn } from '../steps.ts';
@@ -91,7 +92,9 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
     .slice(0, mostWeighed);
   const mayBeLost = longest.every(isDoubtful);
   const earliest = [...candidates.toSorted(byTime).slice(0, mostWeighed), ...longest.toSorted(byTime)];
-  const clue = present(earliest.find(each => isDoubtful(each) === mayBeLost));
+  const alike = earliest.filter(each => isDoubtful(each) === mayBeLost);
+  const least = convincingAge(Math.max(...alike.map(each => ageOf(each) ?? 0)));
+  const clue = present(alike.find(each => (ageOf(each) ?? least) >= least) ?? alike[0]);
   const causes = causesOf(history, { promised: beginningOf(clue, versions), broken: clue.operation });
   const closing = [...rivalLeaders(history, causes, clue.operation), ...(mayBeLost ? [notFoundLater()] : [])];
   const { operations, sentences, expected, actual } = storyOf({ clue, versions, settled, causes, sides });
@@ -101,6 +104,7 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
     violation: clue.violation,
     shownAs: mayBeLost ? staleOrLost.title : isCas ? foundByCas : undefined,
     key: clue.operation.key,
+    age: ageOf(clue),
     isLate: clue.violation === 'stale-read' && !mayBeLost,
     doubt: mayBeLost
       ? endsStale(history, stepsOn(history, { ...clue, key: clue.operation.key }))
@@ -127,6 +131,10 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
 function beginningOf(clue: Clue, versions: Versions): Operation {
   const first = clue.violation === 'stale-read' ? (clue.newer?.acknowledged ?? clue.newer?.seen) : null;
   return first ?? promisedIn(clue, versions).promise;
+}
+
+function ageOf(clue: Clue): Nanos | undefined {
+  return clue.violation === 'stale-read' ? Math.max(0, secondsBetween(clue) * nanosPerSecond) : undefined;
 }
 
 function secondsBetween({ operation, newer, rival }: Clue): number {

@@ -4,6 +4,7 @@
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import { formatNanos } from '../../base/time.ts';
 import { showKey } from '../../checker/flaws/words.ts';
+import { nameFault } from '../../history/event.ts';
 import type { Operation } from '../../history/operation.ts';
 import { describeValueOperation } from '../../model/register.ts';
 import { sameValue } from '../../model/value.ts';
@@ -65,7 +66,7 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
         : `The only replica returned ${old} ${at(clue.operation)}, ${older}.`;
     return {
       sentences: [
-        `${acknowledgedBy(promise)}${duringFault(causes, 'promised')}.`,
+        `${acknowledgedBy(promise)}${duringFault(causes, 'promised', promise)}.`,
         ...minority,
         ...(causes.during === 'promised' ? [] : faultAfter(causes, promise, 'Then')),
         ...orderOf(clue),
@@ -94,7 +95,7 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
       : `Then ${old} was back: ${describeValueOperation(clue.operation)} on ${node(clue.operation)} ${at(clue.operation)}`;
     return {
       sentences: [
-        `${acknowledgedBy(promise)}${duringFault(causes, 'promised')}.`,
+        `${acknowledgedBy(promise)}${duringFault(causes, 'promised', promise)}.`,
         ...(causes.during === 'promised' ? [] : faultAfter(causes, promise, 'Next')),
         `${back}.`,
         `${old} was written only once${write ? ` (#${write.id})` : ''}, so that write may have taken effect twice.`,
@@ -123,7 +124,7 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     const without = newer ? [withoutIt(operation, { shown, had: showValue(version.value) })] : [];
     return {
       sentences: [
-        `${node(seen)} returned ${shown}${onKey(seen)} ${at(seen)}${duringFault(causes, 'promised')}.`,
+        `${node(seen)} returned ${shown}${onKey(seen)} ${at(seen)}${duringFault(causes, 'promised', seen)}.`,
         ...(write ? [`Its ${write.f} (#${write.id}) ${why}.`] : []),
         ...without,
       ],
@@ -142,11 +143,12 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     const { operation, rival = operation, version } = clue;
     const taken = showValue(version.value);
     const both = [rival, operation].map(one => `${describeValueOperation(one)} (#${one.id} on ${node(one)})`);
+    const cause = causes.during === 'promised' ? causes.faults[0] : undefined;
     // Of an unknown outcome, a later answer has shown the effect.
     const isAnswered = rival.outcome === 'ok' && operation.outcome === 'ok';
     return {
       sentences: [
-        `${enumerate(both)} both ${isAnswered ? 'succeeded' : 'took effect'}${onKey(operation)}${duringFault(causes, 'promised')}.`,
+        `${enumerate(both)} both ${isAnswered ? 'succeeded' : 'took effect'}${onKey(operation)}${cause ? `, during ${nameFault(cause.fault)}` : ''}.`,
         `Nothing wrote ${taken} again, so they cannot both have taken effect: one of the two updates is lost.`,
       ],
       expected: { value: 'a refusal', source: `${taken} was gone` },
@@ -163,15 +165,16 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     const old = showValue(version.value);
     const first = newer?.acknowledged ?? promise;
     const age = operation.callTime - first.returnTime;
+    const cause = causes.during === 'promised' ? causes.faults[0] : undefined;
+    const verb = cause && first.return > cause.end ? 'its replacement was pending' : 'it was replaced';
+    const replaced = cause ? `: ${verb} during ${nameFault(cause.fault)}` : '';
     const since = first === promise ? '' : `, since ${describeValueOperation(first)} (#${first.id}) ${at(first)}`;
     return {
       sentences: [
-        `${node(operation)} returned ${old}${onKey(operation)} ${at(operation)}${duringFault(causes, 'broken')}.`,
+        `${node(operation)} returned ${old}${onKey(operation)} ${at(operation)}${duringFault(causes, 'broken', operation)}.`,
         `${acknowledgedBy(promise, { isBefore: true })}.`,
         ...(age > 0 && !at(operation).includes('event')
-          ? [
-              `When the ${operation.f} began, ${old} had been out of date for ${formatNanos(age)}${since}${duringFault(causes, 'promised', ': it was replaced')}.`,
-            ]
+          ? [`When the ${operation.f} began, ${old} had been out of date for ${formatNanos(age)}${since}${replaced}.`]
           : []),
         ...(causes.during === null ? faultAfter(causes, first, 'In between') : []),
         ...orderOf(clue),

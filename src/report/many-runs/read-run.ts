@@ -122,7 +122,7 @@ type Results = ReadVerdict['results'];
 function measuresOf(results: Results, operations: number): Measured['measures'] {
   const hasConverged = results.some(({ checker, validity }) => checker === 'convergence' && validity === 'valid');
   return {
-    operations: stat(results, 'availability', 'operations') ?? operations,
+    operations,
     okPerSecond: stat(results, 'availability', 'ok/s'),
     p99Ms: stat(results, 'availability', 'p99Ms'),
     recoveryMs: stat(results, 'availability', 'recoveryMs'),

@@ -28,14 +28,16 @@ function resultChip(result: CheckResult): HTMLElement {
   );
 }
 
-function measured({ results, staleness, availability }: ReportData): readonly string[] {
+function measured({ results, staleness, availability, operationCount: all }: ReportData): readonly string[] {
   const { ok, refused, fail, info } = availability.total;
   const operationCount = ok + refused + fail + info;
+  // Final reads and cold keys are not measured.
+  const which = operationCount === all ? 'operations' : 'workload operations';
   const { stale = 0, age = null } = staleness ?? {};
   return [
     ...(stale > 0 && age ? [`${countOf(stale, 'stale read')}, up to ${showDuration(age.max)} old`] : []),
     ...(results.some(({ isMeasure }) => isMeasure)
-      ? [`availability: ${showPercent(availability.answered)} of ${showCount(operationCount)} operations`]
+      ? [`availability: ${showPercent(availability.answered)} of ${showCount(operationCount)} ${which}`]
       : []),
   ];
 }

@@ -50,6 +50,7 @@ export function finding(context: Context): HTMLElement {
     width = place.clientWidth;
     const hadFocus = place.querySelector('.others :focus') !== null;
     fill(place, ...contentOf(context, width));
+    fitPicture(place);
     showWrongAnswer(place, '.finding-picture .wrong');
     const current = place.querySelector<HTMLElement>('.others [aria-current="true"]');
     current?.closest('details')?.setAttribute('open', '');
@@ -67,6 +68,19 @@ function complaint(text: string): readonly HTMLElement[] {
   const [first, ...lines] = text.split('\n').map(line => showForeign(line, 1000));
   const block = lines.length === 0 ? [] : [element('pre', { class: 'log-lines' }, lines.join('\n'))];
   return [element('p', { class: 'complaint' }, first ?? ''), ...block];
+}
+
+/** Smaller text cannot be read. */
+const leastScale = 0.6;
+
+/** On a narrow screen the picture shrinks, so that the operations that prove the violation are seen together. */
+function fitPicture(place: HTMLElement): void {
+  const picture = place.querySelector('.finding-picture');
+  const [width, height] = ['width', 'height'].map(name => Number(picture?.getAttribute(name)));
+  if (!picture || !width || !height || width <= place.clientWidth) return;
+  const scale = Math.max(leastScale, place.clientWidth / width);
+  picture.setAttribute('width', String(Math.floor(width * scale)));
+  picture.setAttribute('height', String(Math.floor(height * scale)));
 }
 
 /** A picture that is wider than the window is scrolled to what went wrong. */
@@ -94,9 +108,12 @@ function contentOf(context: Context, width: number): readonly (HTMLElement | nul
 }
 
 /** The names of the nodes stay in place while the rest scrolls. */
-function scrolling(picture: SVGElement): HTMLElement {
+function scrolling(picture: SVGSVGElement): HTMLElement {
   const frame = element('div', { class: 'scroll' }, picture);
-  frame.addEventListener('scroll', () => frame.style.setProperty('--scrolled', `${frame.scrollLeft}px`));
+  frame.addEventListener('scroll', () => {
+    const scale = picture.width.baseVal.value / picture.viewBox.baseVal.width;
+    frame.style.setProperty('--scrolled', `${frame.scrollLeft / scale}px`);
+  });
   return frame;
 }
 
