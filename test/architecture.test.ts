@@ -108,7 +108,7 @@ const machine: Readonly<Record<string, readonly string[]>> = {
   'node:dgram': ['runtime'],
   'node:net': ['history', 'runtime', 'client', 'system'],
   'node:http': ['runtime', 'client', 'system'],
-  'node:worker_threads': ['checker', 'runtime', 'check-runner'],
+  'node:worker_threads': ['checker', 'runtime', 'check-runner', 'report'],
   'node:fs': [
     'base',
     'history',

@@ -161,7 +161,7 @@ async function reportMany(
   });
   const { summary } = index;
   const screen = { colour: usesColour(), width: textWidth(), verbose: flags.verbose === true, page: null };
-  const text = summary ? summaryText(summary, screen) : indexText(index, screen);
+  const text = summary ? summaryText(summary, { ...screen, scope: index.scope }) : indexText(index, screen);
   const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
   if (flags.open) await show(path);

@@ -91,12 +91,14 @@ test('a killed audit has a page and does not pass, and --resume continues it', a
   await expect
     .poll(() => existsSync(join(out, 'runs')) && readdirSync(join(out, 'runs')).length > 1, { timeout: 90_000 })
     .toBe(true);
+  const page = () => readFileSync(join(out, 'audit.html'), 'utf8');
+  await expect.poll(page, { timeout: 60_000, interval: 20 }).toContain('1 episode in');
   child.kill('SIGSTOP');
   const early = await place.ordeal('audit', '--resume');
   child.kill('SIGKILL');
   await child;
   expect(early.exit).toBe(69);
-  expect(readFileSync(join(out, 'audit.html'), 'utf8')).toMatch(/<title>unknown[^]*1 episode in/);
+  expect(page()).toMatch(/<title>unknown[^]*1 episode in/);
   const report = await place.ordeal('report', '--exit-code', '--format', 'text');
   expect([report.exit === 0, report.stdout]).toEqual([false, expect.stringContaining('--resume')]);
   expect((await place.ordeal('audit', '--resume', '--fault', 'pause')).exit).toBe(64);

@@ -101,7 +101,7 @@ test('the report of an audit counts the workloads that ran alongside, as its out
   const audit = await workplace.ordeal('audit', 'redis', ...flags);
   const report = await workplace.ordeal('report', '.', '--format', 'text');
   for (const { stdout, stderr } of [audit, report]) {
-    const tested = /^ *tested: (.*) without faults/m.exec(stdout)?.[1]?.split(/, | and /);
+    const tested = /^ *tested: (.*?),? without faults/im.exec(stdout)?.[1]?.split(/, | and /);
     expect(tested?.toSorted(), stdout + stderr).toEqual(['g-set', 'lin-kv', 'rw-kv']);
   }
 });

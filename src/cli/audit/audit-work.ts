@@ -7,9 +7,9 @@ import { countOf } from '../../base/text.ts';
 import { decideJob } from '../../journal/decision.ts';
 import { auditPage } from '../../journal/directories/audit-files.ts';
 import { hasFailure } from '../../verdict/suite.ts';
-import type { AuditReport } from '../../report/audit/schema.ts';
 import { summaryText } from '../../report/audit/terminal.ts';
 import { requestedObligations } from '../../journal/obligations/obligations.ts';
+import { type AuditProgress, saveRecords, updatePage } from '../../report/live/live-page.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import { makeOutput } from '../../run/run-directory.ts';
 import type { Audit } from '../../audit/audit.ts';
@@ -28,7 +28,7 @@ import {
   usable,
   withSurvey,
 } from './begin-audit.ts';
-import { LiveResults, saveRecords } from './live-results.ts';
+import { LiveResults } from './live-results.ts';
 
 type Flags = Pick<RunFlags, 'out' | 'bail' | 'regressions'>;
 
@@ -45,15 +45,15 @@ export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<
       await using shown = shownPool({ ...context, status: () => ['finding out what applies'] });
       context.onShown(shown.notice);
       // The page of the previous audit must not pass for this one.
-      new LiveResults(context, shown).save();
+      for (const notice of updatePage(context.journal).notices) shown.notice(notice);
       for (const each of pending)
         if (!context.signal.aborted) audits.push(...(await prepareAudit(each, { ...context, shown })));
     },
     run: context => runAudits(audits, { ...context, flags }),
     conclude: (_, { journal }) => void saveRecords(journal, sentence => process.stderr.write(`${sentence}\n`)),
-    closingText({ summary }, { verbose }) {
+    closingText({ summary, scope }, { verbose }) {
       const page = shownPath(auditPage(flags.out));
-      return summaryText(present(summary), { colour: usesColour(), width: textWidth(), verbose, page });
+      return summaryText(present(summary), { colour: usesColour(), width: textWidth(), verbose, page, scope });
     },
   };
 }
@@ -104,7 +104,11 @@ async function runAudits(
       },
     });
   };
-  await Promise.all(prepared.map(run));
+  try {
+    await Promise.all(prepared.map(run));
+  } finally {
+    await live.close();
+  }
 }
 
 const stages = {
@@ -113,7 +117,10 @@ const stages = {
   focus: 'following up unusual behaviour',
 } as const;
 
-function statusOf({ name, episodes, workloads, faults, findings }: AuditReport, { planner, shrinking }: Audit): string {
+function statusOf(
+  { name, episodes, workloads, faults, findings }: AuditProgress,
+  { planner, shrinking }: Audit,
+): string {
   const tried = (all: Choices): string => `${all.filter(each => each.episodes > 0).length}/${usable(all)}`;
   const counts = `${countOf(episodes, 'episode')}, ${tried(workloads)} workloads, ${tried(faults)} faults, ${countOf(findings.length, 'finding')}`;
   return `${name}: ${counts} (${shrinking === null ? stages[planner.stage] : `shrinking: ${shrinking}`})`;

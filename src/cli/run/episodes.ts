@@ -4,12 +4,11 @@
 import { searchesFor } from '../../audit/learning/learning.ts';
 import { conflict } from '../../base/errors.ts';
 import { enumerate } from '../../base/text.ts';
-import { systemClock } from '../../base/time.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { ownTestsWorkload } from '../../history/own-tests/test-command.ts';
 import { expectsPass } from '../../verdict/policy.ts';
-import { runsIn } from '../../report/call/from-journal.ts';
+import { episodesSoFar, runsIn } from '../../report/call/from-journal.ts';
 import {
   checkShard,
   type Drawing,
@@ -72,7 +71,7 @@ async function plansOfCases(file: RunFile, seed: string): Promise<readonly Requi
 
 async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<void> {
   const { out, stream, quiet, timeIsUp, journal } = context;
-  const runs = throttled(() => runsIn(journal, 'episode'));
+  const runs = episodesSoFar(journal);
   if (!quiet) process.stderr.write(`${openingLine(drawing, flags.for)}\n`);
   const status = (): readonly string[] => statusLines(runs(), drawing, context.leftMs());
   const shown = shownPool({ ...context, status });
@@ -88,15 +87,4 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
   }
   const all = runsIn(journal, 'episode');
   stream.write(closingText(all, { drawing, out, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
-}
-
-/** The journal of a long night takes time to read, during which the clients wait. This keeps that to 1 % of the time. */
-function throttled<T>(compute: () => T): () => T {
-  const clock = systemClock();
-  let last = { value: compute(), dueAt: 0 };
-  return () => {
-    const began = clock.now();
-    if (began >= last.dueAt) last = { value: compute(), dueAt: began + 100 * (clock.now() - began) };
-    return last.value;
-  };
 }

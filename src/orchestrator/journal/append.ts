@@ -5,8 +5,9 @@ import { entryOf } from '../../journal/entry.ts';
 import type { Execution, Purpose } from '../../journal/execution.ts';
 import { factsOf } from '../../journal/journal.ts';
 import { type Obligation, obligationKey } from '../../journal/obligations/obligation.ts';
-import { type EntryOf, entriesOfType, type Unstamped } from '../../journal/schema.ts';
+import { type EntryOf, type Unstamped } from '../../journal/schema.ts';
 import { traceFields } from '../../report/leads/leads.ts';
+import { tellingRuns } from '../../report/leads/telling-runs.ts';
 import { endedRun, notStarted } from '../ended-run.ts';
 import type { CaseOutcome } from '../case.ts';
 import type { JournalWriter } from './writer.ts';
@@ -33,7 +34,7 @@ export function appendRun(journal: JournalWriter, outcome: CaseOutcome, circumst
     ...(alongside && { alongside: journal.pathOf(alongside) }),
     ...entryOf({ ...endedRun(outcome), isCutShort }),
   };
-  journal.append({ ...entry, ...(run?.trace && traceFields(entry, run.trace, entriesOfType(journal, 'run'))) });
+  journal.append({ ...entry, ...(run?.trace && traceFields(entry, run.trace, tellingRuns(journal))) });
 }
 
 /** Stands for runs that never began. Without an error, the reason is that no time was left. */

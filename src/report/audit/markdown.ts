@@ -61,7 +61,7 @@ function findingLines(finding: ReportedFinding): readonly string[] {
     `**${markdownLine(findingInWords(finding))}**; ${markdownLine(reproductionInWords(finding))}`,
     '',
     ...(finding.sentences?.length ? [markdownLine(finding.sentences.join(' '), 2_000), ''] : []),
-    ...appearancesInWords(finding).flatMap(line => [`- ${markdownLine(line)}`, '']),
+    ...appearancesInWords(finding).flatMap(line => [`- ${markdownLine(line, 500)}`, '']),
     markdownBlock(commandsOf(finding).join('\n')),
     '',
     ...(leads.length === 0 ? [] : [markdownBlock(leads.join('\n')), '']),

@@ -34,6 +34,8 @@ export interface SummaryOptions extends Screen {
   readonly verbose: boolean;
   /** The path of the HTML report, if one was written. */
   readonly page: string | null;
+  /** What a pass tested and what it did not, in full. */
+  readonly scope?: readonly string[] | undefined;
 }
 
 /** With these limits, the headline fits on a screen of 24 rows. */
@@ -47,7 +49,11 @@ export function summaryText(summary: AuditSummary, options: SummaryOptions): str
     ...(options.verbose ? detailLines(audit, options) : briefLines(audit, headline, options)),
     '',
   ]);
-  return ['', ...audits, ...headlineLines(headline, options), '', verdictLine(summary, options), ''].join('\n');
+  const lines = options.verbose ? (options.scope ?? []).flatMap(line => paragraph(line, options)) : [];
+  const scope = lines.length === 0 ? [] : ['Scope', ...lines, ''];
+  return ['', ...audits, ...scope, ...headlineLines(headline, options), '', verdictLine(summary, options), ''].join(
+    '\n',
+  );
 }
 
 /** `FAIL 1 finding, 3 of 6 episodes passed (exit code 1)` */

@@ -60,15 +60,19 @@ function faultsOfFinding({
   return needs.length === 0 ? seen : `${underFaults(needs)} and ${seen}`;
 }
 
-/** A line for each signature. Faults are not listed where it needs none. */
+/** Its signatures, in one line if they showed under the same faults. Faults are not listed where it needs none. */
 export function appearancesInWords(finding: AuditFinding): readonly string[] {
   const appearances = appearancesOf(finding).filter(each => !isRepetition(each, finding));
-  return Array.from(
+  const signatures = Array.from(
     groupBy(appearances, ({ signature }) => signature),
-    ([signature, own]) => {
-      const places = [...new Set(own.map(faultsOfFinding))];
-      return `${signature}${own[0]?.title ? ` (${own[0].title})` : ''}: ${enumerate(places, 8)}`;
-    },
+    ([signature, own]) => ({
+      name: own[0]?.title === undefined ? signature : `${signature} (${own[0].title})`,
+      places: enumerate([...new Set(own.map(faultsOfFinding))], 8),
+    }),
+  );
+  return Array.from(
+    groupBy(signatures, ({ places }) => places),
+    ([places, own]) => `${own.map(({ name }) => name).join(', ')}: ${places}`,
   );
 }
 

@@ -1,6 +1,7 @@
 /**
  * The result of an invocation, from which all its reporters are made, as a function of its journal.
  */
+import { join } from 'node:path';
 import { hideInOwnWords } from '../../base/secrets/secrets.ts';
 import { sum } from '../../base/sum.ts';
 import type { Purpose } from '../../journal/execution.ts';
@@ -55,4 +56,21 @@ export function runsIn(journal: Journal, role: Purpose['role']): readonly CallRu
   return standingsOf(own)
     .filter(({ excuse }) => excuse === null)
     .map(listedRun);
+}
+
+/** For the display of progress: each call reads only the entries that are new, because the clients wait meanwhile. */
+export function episodesSoFar(journal: Journal): () => readonly CallRun[] {
+  const runs = new Map<string | CallRun, CallRun>();
+  let position = 0;
+  return () => {
+    const added = { ...journal, entries: journal.entries.slice(position) };
+    position = journal.entries.length;
+    for (const run of runsIn(added, 'episode')) runs.set(run.directory ?? run, run);
+    for (const { replaces } of entriesOfType(added, 'run')) {
+      const replaced = replaces === undefined ? '' : join(journal.out, replaces);
+      // No retry sets a violation aside.
+      if (runs.get(replaced)?.verdict !== 'fail') runs.delete(replaced);
+    }
+    return [...runs.values()];
+  };
 }

@@ -1,0 +1,16 @@
+/**
+ * The thread of `PageThread`. It keeps a copy of the journal, and responds to each `update`.
+ */
+import { parentPort, workerData } from 'node:worker_threads';
+import type { Entry, Journal } from '../../journal/schema.ts';
+import type { RunDetails } from '../many-runs/read-run.ts';
+import { updatePage } from './live-page.ts';
+
+const entries: Entry[] = [];
+const journal: Journal = { ...(workerData as Omit<Journal, 'entries'>), entries };
+const known = new Map<string, RunDetails>();
+
+parentPort?.on('message', (message: readonly Entry[] | 'update') => {
+  if (message === 'update') parentPort?.postMessage(updatePage(journal, known), []);
+  else entries.push(...message);
+});
