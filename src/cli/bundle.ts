@@ -7,20 +7,17 @@ import { OrdealError } from '../base/errors.ts';
 import { exitOf, reasonOf } from '../base/host-error.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { shellWord } from '../base/text.ts';
-import { latestAudits } from '../report/audit/merge.ts';
-import { factsOf } from '../journal/journal.ts';
-import { auditRecordsOf } from '../report/audit/record.ts';
 import { type RunDirectory, runDirectory } from '../run/run-directory.ts';
 import { writeArchive } from '../orchestrator/bundle/archive.ts';
 import { fillBundle } from '../orchestrator/bundle/bundle.ts';
 import { collect, somePath } from './flag-values.ts';
 import { followLatest } from './follow-latest.ts';
-import { lastInvocation } from './report-sources.ts';
+import { lastResult } from './last-result.ts';
 import { temporaryFolder } from './temporary-folder.ts';
 
 const examples = `
 Examples:
-  $ ordeal bundle                                    the last run, or the most severe finding of the last audit
+  $ ordeal bundle                                    the most severe finding of the last invocation
   $ ordeal bundle .ordeal/runs/20261121-*-7 --data --out lost-write.tar.gz
 
 The archive has README.md to paste into an issue, the report, plans, history, logs, configuration, and the project files
@@ -36,14 +33,14 @@ interface BundleFlags {
 
 export const subcommand = new Command('bundle')
   .description('Packs a run into one archive for a bug report, from which it can be reproduced on another machine.')
-  .argument('[run]', 'a run directory (default: a failed run of the last invocation in .ordeal)')
+  .argument('[run]', 'a run directory (default: the most severe finding of the last invocation in .ordeal)')
   .option('-o, --out <file>', 'the .tar.gz file to write (default: ordeal-RUN.tar.gz)', somePath)
   .option('--data', "add the nodes' data folders and binary files, which cannot be redacted")
   .option('--include <path>', 'add a file or folder that the plan needs; repeatable', collect)
   .option('--no-project', 'omit build contexts, mounted files and programs')
   .addHelpText('after', examples)
   .action(async (path: string | undefined, flags: BundleFlags) => {
-    const run = recordedRun(followLatest(path ?? (await lastFailure())));
+    const run = recordedRun(path === undefined ? await lastResult() : followLatest(path));
     const {
       out: file = `ordeal-${basename(run.path)}.tar.gz`,
       data: withData = false,
@@ -66,20 +63,6 @@ export const subcommand = new Command('bundle')
       throw error instanceof Error && 'syscall' in error ? cannotWrite(file, error) : error;
     }
   });
-
-async function lastFailure(): Promise<string> {
-  const last = await lastInvocation('.ordeal');
-  if (!last) return '.ordeal/latest';
-  const [worst] = latestAudits(last.flatMap(auditRecordsOf)).flatMap(({ findings }) => findings);
-  if (worst) return `.ordeal/runs/${worst.run}`;
-  const runs = last
-    .flatMap(journal => factsOf(journal).executions)
-    .filter(({ directory }) => directory && existsSync(directory));
-  const failed =
-    runs.find(({ violations }) => violations.some(({ status }) => status === 'violated')) ??
-    runs.find(({ result, end }) => !result.asExpected && end === 'complete');
-  return failed?.directory ?? '.ordeal/latest';
-}
 
 function recordedRun(path: string): RunDirectory {
   const { plan, history, verdict } = runDirectory(path);

@@ -11,6 +11,6 @@ const longestTarget = 4096;
 export function followLatest(path: string): string {
   const stats = basename(path) === 'latest' ? orElse(() => statSync(path), null) : null;
   if (!stats?.isFile() || stats.size > longestTarget) return path;
-  const name = /^runs[/\\](\w[^/\\\n]*)$/.exec(readFileSync(path, 'utf8').trim())?.[1];
-  return name === undefined ? path : join(dirname(path), 'runs', name);
+  const [, folder, name] = /^(runs|trials)[/\\](\w[^/\\\n]*)$/.exec(readFileSync(path, 'utf8').trim()) ?? [];
+  return folder === undefined || name === undefined ? path : join(dirname(path), folder, name);
 }

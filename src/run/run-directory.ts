@@ -6,7 +6,7 @@
  */
 import { existsSync, mkdirSync, renameSync, rmSync, statfsSync, symlinkSync, writeFileSync } from 'node:fs';
 import { arch, cpus, platform, release, totalmem } from 'node:os';
-import { basename, join } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { formatVersion } from '../base/format-version.ts';
 import { exitOf, explained, hostLimit, reasonOf } from '../base/host-error.ts';
@@ -137,7 +137,7 @@ function hostFacts(): Readonly<Record<string, string | number>> {
  * atomic, so runs that begin at the same time do not disturb each other.
  */
 export function pointLatest(root: string, directory: string): void {
-  const target = join('runs', basename(directory));
+  const target = join(basename(dirname(directory)), basename(directory));
   const link = join(root, `.latest-${basename(target)}`);
   try {
     symlinkSync(target, link, 'dir');

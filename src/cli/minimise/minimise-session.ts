@@ -34,6 +34,7 @@ import { shrunkPlan } from '../../orchestrator/minimise/shrunk-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { followLatest } from '../follow-latest.ts';
 import { onInterrupt } from '../interrupt.ts';
+import { lastResult } from '../last-result.ts';
 import { type ReadingFlags, readingOf } from '../reading.ts';
 import { planLine, scheduleTable } from '../run/run-text.ts';
 import { shownPool } from '../shown-pool.ts';
@@ -54,9 +55,10 @@ export interface MinimiseFlags extends ReadingFlags {
 
 type Limits = Pick<MinimiseOptions, 'signal' | 'budget'>;
 
-export async function minimiseSession(path: string, flags: MinimiseFlags): Promise<ExitCode> {
-  const target = followLatest(path);
-  const isRun = statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? target === '.ordeal/latest';
+export async function minimiseSession(path: string | undefined, flags: MinimiseFlags): Promise<ExitCode> {
+  const target = path === undefined ? await lastResult() : followLatest(path);
+  const isRun =
+    statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? (path === undefined || target === '.ordeal/latest');
   const unfit = (
     isRun ? (['model', 'consistency', 'checker'] as const) : (['regressions', 'jobs', 'runs'] as const)
   ).find(flag => flag in flags);
@@ -94,7 +96,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     throw new OrdealError('this is not a run directory', {
       code: 'NOT_A_RUN',
       place: { file: path },
-      hint: 'runs are in .ordeal/runs, and .ordeal/latest is the last one; npx ordeal report .ordeal lists those that failed',
+      hint: 'runs are in .ordeal/runs, and .ordeal/latest is the last result; npx ordeal report .ordeal lists those that failed',
     });
   }
   // An episode that has passed keeps no history.

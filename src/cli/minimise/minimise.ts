@@ -8,7 +8,7 @@ import type { MinimiseFlags } from './minimise-session.ts';
 
 const examples = `
 Examples:
-  $ ordeal minimise                                  the last run
+  $ ordeal minimise                                  the most severe finding of the last invocation
   $ ordeal minimise .ordeal/runs/20261121-*-7 --budget 30m --regressions test/regressions
   $ ordeal minimise history.edn --model cas-register   a history file: nothing is run
 
@@ -19,7 +19,10 @@ minimal-plan.json. The exit code is 0 when they were written. Ctrl-C saves the b
 
 export const subcommand = new Command('minimise')
   .description('Shrinks a failed run to a small plan with a known failure rate, and a minimal history.')
-  .argument('[run]', 'a run directory, or a history from any tool', '.ordeal/latest')
+  .argument(
+    '[run]',
+    'a run directory, or a history from any tool (default: the most severe finding of the last invocation in .ordeal)',
+  )
   .addOption(
     new Option('--budget <duration>', 'time limit; runs that have started still finish')
       .argParser(durationMs)
@@ -44,7 +47,7 @@ export const subcommand = new Command('minimise')
   .addOption(ignoreFieldOption())
   .addOption(orderOption())
   .addHelpText('after', examples)
-  .action(async (target: string, flags: MinimiseFlags) => {
+  .action(async (target: string | undefined, flags: MinimiseFlags) => {
     const { minimiseSession } = await import('./minimise-session.ts');
     process.exitCode = await minimiseSession(target, flags);
   });

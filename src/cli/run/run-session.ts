@@ -26,6 +26,7 @@ import { beginShard } from '../../orchestrator/episodes/shard-record.ts';
 import { appendObligations } from '../../orchestrator/journal/append.ts';
 import { failureKeeper } from '../../orchestrator/keep-plan.ts';
 import { onInterrupt } from '../interrupt.ts';
+import { pointLatestAtWorst } from '../last-result.ts';
 import { usesColour } from '../screen.ts';
 import { withConfiguration } from './configured-flags.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
@@ -132,6 +133,7 @@ export async function runWork(prepare: () => Promise<PlannedWork>, flags: Sessio
 
   const call = journalResult(journal);
   const { runs, problems = [], scope } = call;
+  if (!header.isSingle) pointLatestAtWorst(journal, call.audits);
   for (const work of works) work.conclude?.(call, context);
   if (!isSingle) stream.write(warningsText(runs));
   await reportCall(call, [...asked, ...works.flatMap(work => work.reporters ?? [])], journal);

@@ -51,7 +51,7 @@ Every flag that describes the test is a configuration key too. A configuration c
     - {name: bad, settings: {reads: local}, expect: {verdict: fail, anomaly: not-linearizable}}
     - {name: weaker, same-history-as: bad, consistency: sequential, expect: pass}
 
-Each run has its own directory; .ordeal/latest is the last one. Open report.html first. plan.json,
+Each run has its own directory; .ordeal/latest is the worst one. Open report.html first. plan.json,
 history.jsonl, verdict.json and the node logs are in the same directory.
 A seed repeats the random choices (operations, faults, targets), not the timing of the machine.
 `;

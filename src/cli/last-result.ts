@@ -1,0 +1,25 @@
+/**
+ * The last result: the run with the worst finding of the last invocation, or else its newest run.
+ */
+import { dirname, join } from 'node:path';
+import { orElse } from '../base/or-else.ts';
+import { shownPath } from '../base/shown-path.ts';
+import type { Journal } from '../journal/schema.ts';
+import type { AuditReport } from '../report/audit/schema.ts';
+import { worstRun } from '../report/worst-run.ts';
+import { pointLatest } from '../run/run-directory.ts';
+import { followLatest } from './follow-latest.ts';
+import { lastInvocation } from './report-sources.ts';
+
+/** It asks the journal, because an invocation that was killed has left `latest` at its newest run. */
+export async function lastResult(out = '.ordeal'): Promise<string> {
+  const journals = await lastInvocation(out);
+  const worst = journals && worstRun(journals);
+  return worst ? shownPath(worst) : followLatest(join(out, 'latest'));
+}
+
+/** For the end of an invocation. A link that cannot be made changes no verdict. */
+export function pointLatestAtWorst(journal: Journal, audits: readonly AuditReport[] = []): void {
+  const worst = worstRun([journal], audits);
+  if (worst !== null) orElse(() => pointLatest(dirname(dirname(worst)), worst), undefined);
+}

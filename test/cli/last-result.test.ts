@@ -1,0 +1,35 @@
+/**
+ * `latest`, and the default of `minimise` and `bundle`, are the worst finding of the last invocation.
+ */
+import { realpathSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { lastResult, pointLatestAtWorst } from '../../src/cli/last-result.ts';
+import { severityOf } from '../../src/diagnosis/signature.ts';
+import { headlineOf } from '../../src/report/audit/headline.ts';
+import { journalResult } from '../../src/report/call/from-journal.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { anyEpisodes, auditOf } from '../report/instant-episodes.ts';
+
+test('they name one run, which has the most severe violation, even if the invocation did not end', async () => {
+  const inputs = [anyEpisodes, fc.constantFrom('audit', 'run'), fc.boolean()];
+  const property = fc.asyncProperty(...inputs, async (episodes, command, hasEnded) => {
+    using place = new Workplace();
+    const journal = await auditOf(place.out, episodes, { command, hasEnded });
+    const { runs, audits, summary } = journalResult(journal);
+    const chosen = await lastResult(place.out);
+    const severities = runs.flatMap(({ cause }) => (cause === undefined ? [] : severityOf(cause)));
+    if (severities.length === 0) {
+      expect(chosen).toBe(join(place.out, 'latest'));
+      return;
+    }
+    const run = runs.find(({ directory }) => realpathSync(directory) === realpathSync(chosen));
+    expect(severityOf(run.cause)).toBe(Math.min(...severities));
+    if (summary) expect(headlineOf(summary).next.command).toContain(chosen);
+    pointLatestAtWorst(journal, audits);
+    expect(realpathSync(join(place.out, 'latest'))).toBe(realpathSync(chosen));
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(200, 20) });
+});
