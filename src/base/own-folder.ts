@@ -1,9 +1,9 @@
 /**
- * Folders that this process created, which are the only ones that it deletes recursively. A path is no proof: it may come from a
- * stored file, and the folder may have been replaced since.
+ * The only folders that are deleted recursively: those that this process created, and those whose content shows that an earlier one
+ * did. A path is no proof: it may come from a stored file, and the folder may have been replaced since.
  */
-import { lstatSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from 'node:fs';
-import { join, resolve } from 'node:path';
+import { lstatSync, mkdirSync, mkdtempSync, readdirSync, realpathSync, rmSync } from 'node:fs';
+import { dirname, join, resolve } from 'node:path';
 import { orElse } from './or-else.ts';
 
 /** Disposing of it deletes the folder. Nothing is deleted once the path names something else. */
@@ -33,6 +33,35 @@ export function ownFolderAt(path: string): OwnFolder | undefined {
 
 export function removeIfOwn(path: string): void {
   ownFolderAt(path)?.[Symbol.dispose]();
+}
+
+export interface FormerFolder {
+  readonly bytes: number;
+  /** Deletes nothing once the path names something else. */
+  remove(): void;
+}
+
+/** Null unless `isOwn` confirms it, no link leads to it, and nothing is mounted on or in it. */
+export function formerFolder(path: string, isOwn: () => boolean): FormerFolder | null {
+  const absolute = resolve(path);
+  const identity = identityOf(absolute);
+  if (realpathSync(absolute) !== absolute || !lstatSync(absolute).isDirectory() || !isOwn()) return null;
+  const bytes = sizeOn(lstatSync(dirname(absolute)).dev, absolute);
+  if (Number.isNaN(bytes)) return null;
+  return {
+    bytes,
+    remove() {
+      if (orElse(() => identityOf(absolute), '') === identity) rmSync(absolute, { recursive: true });
+    },
+  };
+}
+
+/** NaN if a folder is on another device. Links are not followed. */
+function sizeOn(device: number, path: string): number {
+  const stats = lstatSync(path);
+  if (!stats.isDirectory()) return stats.size;
+  if (stats.dev !== device) return Number.NaN;
+  return readdirSync(path).reduce((total, name) => total + sizeOn(device, join(path, name)), 0);
 }
 
 function register(path: string): OwnFolder {

@@ -32,6 +32,7 @@ const commands: Readonly<Record<string, CommandEntry>> = {
     load: () => import('./minimise/minimise.ts'),
   },
   bundle: { summary: 'pack a failed run into one archive for a bug report', load: () => import('./bundle.ts') },
+  prune: { summary: 'delete old runs, except those that a baseline needs', load: () => import('./prune.ts') },
   replay: { summary: 'replay the recorded messages of one node, for debugging', load: () => import('./replay.ts') },
   convert: { summary: 'write a recorded history in another format', load: () => import('./convert.ts') },
   client: { summary: 'test a client program against the client protocol', load: () => import('./client.ts') },

@@ -110,7 +110,7 @@ NO_READY_SIGNAL: No container of the test template called `setup_complete` in ti
 NO_RUNS: The directories given to `ordeal report` contain no runs.
 NO_SUBNET: Docker could not allocate the run's network. Another run may be using the same fixed subnet, or all private ranges are in use.
 NO_SUCH_BEGINNING: The model or checker does not accept this initial value. Change or omit `--initial`.
-NO_SUCH_DIRECTORY: A path given to `ordeal report` is missing or is not a directory.
+NO_SUCH_DIRECTORY: A path given to `ordeal report` or `ordeal prune` is missing or is not a directory.
 NO_SUCH_NODE: A simulated episode refers to a node outside its cluster.
 NO_SUCH_PEER: A simulated node sent a message to a name that is not one of its peers.
 ONE_REPORT: "`ordeal check --report` accepts only one history."

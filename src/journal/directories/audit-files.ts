@@ -20,12 +20,14 @@ export function auditFile(out: string, { name, seed, shard, startedAt }: AuditRe
   return join(out, `audit-${startedAt.replace(/\D/g, '')}-${digest}.json`);
 }
 
+export function isAuditFile(name: string): boolean {
+  return /^audit-\d+-\w+\.json$/.test(name);
+}
+
 /** Takes records, or directories to search for them. */
 export function readAudits(paths: readonly string[], onProblem: (problem: string) => void): readonly StoredAudit[] {
   const files = paths.flatMap(path =>
-    statSync(path, { throwIfNoEntry: false })?.isFile()
-      ? [path]
-      : findRecords([path], name => /^audit-\d+-\w+\.json$/.test(name)),
+    statSync(path, { throwIfNoEntry: false })?.isFile() ? [path] : findRecords([path], isAuditFile),
   );
   return files.flatMap(file => {
     const { value, problem } = readJsonFile(file, auditRecordSchema);

@@ -15,7 +15,7 @@ import { readJsonFile, startInName } from './read-files.ts';
 import { readOutcome } from './read-outcome.ts';
 import { recoveredEntry } from './run-entries.ts';
 
-const policyWithOrigin = z.object({ origin: originSchema });
+export const policyWithOrigin = z.object({ origin: originSchema });
 
 /** For each of the journals of one output directory, the runs that name it as theirs although it lacks them. */
 export function missingStarts(

@@ -120,7 +120,7 @@ export class JournalWriter implements StoredJournal {
   }
 }
 
-function ownerFile(file: string): string {
+export function ownerFile(file: string): string {
   return `${file}.owner`;
 }
 

@@ -151,9 +151,10 @@ export function ledgerPaths(): readonly string[] {
   return names.filter(name => name.endsWith('.jsonl')).map(name => join(ledgerFolder(), name));
 }
 
-export function ledgersOf(storeId: string): readonly StoreLedger[] {
+/** @param storeId omitted for those of all stores */
+export function ledgersOf(storeId?: string): readonly StoreLedger[] {
   const readable = ledgerPaths().flatMap(path => orElse(() => [new StoreLedger(path)], []));
-  return readable.filter(({ header }) => header.storeId === storeId);
+  return readable.filter(({ header }) => storeId === undefined || header.storeId === storeId);
 }
 
 function ledgerFolder(): string {
