@@ -51,6 +51,8 @@ const overrides = {
       hooks.onRun({ ...decision.verdict, end: decision.end, kinds: [] });
       return decision;
     }`,
+  'report/live/live-page.ts': `
+    export const updatePage = () => ({ audits: [], notices: [] });`,
   'cli/audit/live-results.ts': `
     export class LiveResults { records = []; }
     for (const method of Object.getOwnPropertyNames(real.LiveResults.prototype)) LiveResults.prototype[method] ??= () => {};`,

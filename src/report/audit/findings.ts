@@ -132,10 +132,14 @@ export function mergeFindings<F extends AuditFinding>(findings: readonly F[]): F
   const alike = byStatus.flatMap(own => groupFindings(own, each => ({ ...each, system: '', isAudit: true })));
   const merged = alike.map((same): F => {
     const appearances = mergeAppearances(same.flatMap(appearancesOf));
+    // The example should have the faults under which the finding usually shows.
+    const byFaults = groupBy(same, ({ kinds }) => kinds.join());
+    const frequency = ({ kinds }: F): number => byFaults.get(kinds.join())?.length ?? 0;
     const [example] = same.toSorted(
       (one, other) =>
         Number(one.isGuess ?? 0) - Number(other.isGuess ?? 0) ||
         bySimplicity(one, other) ||
+        frequency(other) - frequency(one) ||
         openingLength(one) - openingLength(other),
     );
     const { accompanies, ...fields } = present(example);
