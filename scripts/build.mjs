@@ -195,8 +195,10 @@ async function bundleLauncher() {
 async function bundleCheckScript() {
   const setup = ({ onResolve }) => {
     onResolve({ filter: /\/store-promises\.ts$/ }, () => ({ path: './store-promises.js', external: true }));
-    // Never imported: the launcher does not use the script for `--report`.
-    onResolve({ filter: /^\.\/page\.ts$/ }, ({ kind }) => (kind === 'dynamic-import' ? { external: true } : undefined));
+    // Never imported: the launcher does not use the script for `--report` or a custom checker.
+    onResolve({ filter: /^\.\/page\.ts$|\/with-extensions\.ts$/ }, ({ kind }) =>
+      kind === 'dynamic-import' ? { external: true } : undefined,
+    );
   };
   const { outputFiles } = await build({
     entryPoints: ['src/cli/check/main.ts'],

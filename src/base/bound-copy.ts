@@ -12,3 +12,9 @@ export function boundCopy<T extends object>(object: T): T {
   }
   return copy as T;
 }
+
+/** Whether spreading it would lose its methods. */
+export function isInstance(object: object): boolean {
+  const prototype = Reflect.getPrototypeOf(object);
+  return prototype !== null && prototype !== Object.prototype;
+}

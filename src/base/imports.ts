@@ -8,6 +8,7 @@ import { existsSync, readFileSync, realpathSync } from 'node:fs';
 import nodeModule from 'node:module';
 import { dirname, join, resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
+import { boundCopy, isInstance } from './bound-copy.ts';
 import { OrdealError } from './errors.ts';
 import { isJsonObject, parseJsonObject } from './json-object.ts';
 import { resolveSync } from './module-hooks.ts';
@@ -42,6 +43,40 @@ const methods = {
   reporter: ['report'],
 } as const;
 
+/** The other members without which an object fails in the middle of a run, if it has the method. */
+const companions: Readonly<Record<string, readonly string[]>> = {
+  pod: ['ports', 'workloads', 'ready', 'connect'],
+  connect: ['workloads', 'ready'],
+  main: ['checkers', 'finalReads'],
+};
+
+/** JavaScript checks no types. Errors: `CANNOT_IMPORT`. */
+export function requireMembers(type: Import['type'], object: Importable, source: string): void {
+  const method = methods[type].find(each => each in object) ?? '';
+  const missing = companions[method]?.filter(member => Reflect.get(object, member) === undefined) ?? [];
+  if (missing.length === 0) return;
+  throw failure(
+    `the ${type} "${object.name}" of ${source} lacks ${missing.join(', ')}`,
+    'docs/guides/extending.md lists the required members',
+  );
+}
+
+const originals = new WeakMap<object, Importable>();
+
+/** A copy that says where the object was loaded from. */
+export function withSource(object: Importable, source: Omit<Importable, 'name'>): Importable {
+  // Unbound methods still show which workload they are inherited from.
+  const keepsThis = isInstance(object) || Object.isExtensible(object);
+  const copy = { ...(keepsThis ? boundCopy(object) : object), ...source };
+  originals.set(copy, originalOf(object));
+  return copy;
+}
+
+/** The object of which `withSource` made this one, or else itself. */
+export function originalOf(object: Importable): Importable {
+  return originals.get(object) ?? object;
+}
+
 export function importOf(type: Import['type'], { name, module, package: from }: Importable): Import {
   const path = module === undefined ? null : shownPath(fileURLToPath(module));
   return { type, name, module: path, ...(from !== undefined && { package: from }) };
@@ -57,14 +92,17 @@ export async function importObject({ type, name, module }: Import): Promise<Impo
     const hint = `add module: import.meta.url to the ${type}, and regenerate the plan`;
     throw failure(`cannot determine which module exports the ${type} "${name}"`, hint);
   }
-  const found = (await exportsOf(type, module)).find(object => (object.name ?? oldFaultName(object)) === name);
+  const found = ofType(type, await importNested(module)).find(object => (object.name ?? oldFaultName(object)) === name);
   if (found) return found;
   throw failure(`${module} exports no ${type} "${name}"`, 'export it from there, or correct "imports" in the plan');
 }
 
 /** The object of this type in a module that exports only one. Errors: `CANNOT_IMPORT`. */
 export async function importOnly(type: Import['type'], module: string): Promise<Importable> {
-  return onlyOne(type, module, await exportsOf(type, module));
+  const exported = ofType(type, await importAll(module));
+  const only = onlyOne(type, module, exported.length > 0 ? exported : ofType(type, await importNested(module)));
+  requireMembers(type, only, module);
+  return only;
 }
 
 /** `found` are the objects of this type that `source` exports. Errors: `CANNOT_IMPORT`. */
@@ -110,19 +148,34 @@ export function ofType<T extends Importable>(type: Import['type'], objects: read
   return objects.filter((object): object is T => isImportable(type, object));
 }
 
-async function exportsOf(type: Import['type'], module: string): Promise<readonly Importable[]> {
-  return ofType(type, await importAll(module));
-}
-
 const importedUrls = new Set<string>();
 
 /** The objects of all types that a module exports. Errors: `CANNOT_IMPORT`. */
 export async function importAll(module: string): Promise<readonly Importable[]> {
   const url = pathToFileURL(resolve(module)).href;
-  const found = [...new Set(Object.values(await load(module, url)))].filter(isOwnObject);
-  // Now it is known, whether or not the object says it.
-  for (const object of found) if (object.module === undefined) Reflect.set(object, 'module', url);
-  return found;
+  return objectsAmong(Object.values(await load(module, url)), url);
+}
+
+/** Also the members of the default export, which is where CommonJS has the exports that Node cannot detect. */
+export async function importNested(module: string): Promise<readonly Importable[]> {
+  const url = pathToFileURL(resolve(module)).href;
+  const exported = (await load(module, url)) as { readonly default?: unknown };
+  const nested = isJsonObject(exported.default) && !isOwnObject(exported.default) ? exported.default : {};
+  return objectsAmong([...Object.values(exported), ...Object.values(nested)], url);
+}
+
+function objectsAmong(values: readonly unknown[], url: string): readonly Importable[] {
+  return [...new Set(values)].filter(isOwnObject).map(object => withModule(object, url));
+}
+
+const copiesOfFrozen = new WeakMap<object, Importable>();
+
+/** Now the module is known, whether or not the object says it. */
+function withModule(object: Importable, url: string): Importable {
+  if (object.module !== undefined || Reflect.set(object, 'module', url)) return object;
+  const copy = copiesOfFrozen.get(object) ?? withSource(object, { module: url });
+  copiesOfFrozen.set(object, copy);
+  return copy;
 }
 
 /** Whether this process has run the module already, so that importing it runs nothing. */

@@ -11,7 +11,9 @@ const enableCompileCache = (): void =>
   (process.getBuiltinModule('node:module') as { readonly enableCompileCache?: () => void }).enableCompileCache?.();
 
 const [command, ...words] = process.argv.slice(2);
-if (command === 'check' && !words.some(word => word.startsWith('--report'))) {
+/** `--report`, or what may be the module or package of a custom checker. */
+const needsModules = /^--report|\.[cm]?[jt]s$|^(--checker=|-\w*c)?(@|ordeal-)/i;
+if (command === 'check' && !words.some(word => needsModules.test(word))) {
   // The flags and the model decide which functions run.
   const usage = words.filter((word, at) => word.startsWith('-') || /^(-m|--model)$/.test(words[at - 1] ?? ''));
   runCached(new URL('chunks/check-script.js', import.meta.url), usage.map(word => word.split('=')[0]).join(' '));

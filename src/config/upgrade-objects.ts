@@ -1,4 +1,5 @@
 /** Custom objects that a request or a plan names may have been written for 0.1.0. */
+import { boundCopy, isInstance } from '../base/bound-copy.ts';
 import type { Import, Importable } from '../base/imports.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
@@ -18,9 +19,14 @@ const upgradedWorkloads = new WeakSet<object>();
 /** Its own results, and the parts of a package, are returned as they are. */
 export function upgradeObject(type: Import['type'], object: object): Importable {
   if ('package' in object || upgradedWorkloads.has(object)) return object as Importable;
-  if (type === 'fault') return upgradeFaultKind(object as FaultKind);
+  if (type === 'fault') return spreadable(upgradeFaultKind(object as FaultKind));
   if (type !== 'workload') return object as Importable;
-  const workload = upgradeWorkload(withValidInheritance(object as Workload));
+  const workload = spreadable(upgradeWorkload(withValidInheritance(object as Workload)));
   upgradedWorkloads.add(workload);
   return workload;
+}
+
+/** Workloads and faults are spread to add defaults and to make variants. */
+function spreadable<T extends object>(object: T): T {
+  return isInstance(object) ? boundCopy(object) : object;
 }

@@ -129,6 +129,6 @@ export interface WorkloadAuditTraits {
   readonly needsIsolation?: readonly string[];
 }
 
-export function keysOf({ keysOf: own }: Pick<Workload, 'keysOf'>, invocation: Invocation): readonly Key[] {
-  return own?.(invocation) ?? (invocation.key === null ? [] : [invocation.key]);
+export function keysOf(workload: Pick<Workload, 'keysOf'>, invocation: Invocation): readonly Key[] {
+  return workload.keysOf?.(invocation) ?? (invocation.key === null ? [] : [invocation.key]);
 }

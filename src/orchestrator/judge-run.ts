@@ -153,7 +153,8 @@ export function plannedCheckers(
   const { consistency = 'linearizable', isConsistencyChosen } = plan;
   const level = isConsistencyChosen ? consistency : (documentedLevels[consistency] ?? consistency);
   const own = (name: string): string | Checker => workload.ownCheckers?.find(each => each.name === name) ?? name;
-  return [...workload.checkers.map(name => (name === 'linearizable' ? level : own(name))), ...checkers];
+  const ofWorkload = workload.checkers.map(name => (name === 'linearizable' ? level : own(name)));
+  return [...ofWorkload, ...checkers.filter(checker => typeof checker === 'string' || !ofWorkload.includes(checker))];
 }
 
 function faultsLeft({ ledger }: RunDirectory): readonly string[] {

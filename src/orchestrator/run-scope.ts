@@ -115,5 +115,6 @@ function auditCommand({ plan, configuration, limitsAudit }: PlannedRun): string 
   if (configuration) return audit(configuration, ...flags);
   if ('described' in system) return audit(...flags);
   const own = imports.find(({ type }) => type === 'system');
-  return own?.module === null ? null : audit(own?.module ?? system.name, ...flags);
+  const target = own ? (own.package ?? own.module) : system.name;
+  return target === null ? null : audit(target, ...flags);
 }

@@ -132,8 +132,6 @@ export function systemFor(
     const { command } = choice;
     return maelstromSystem({ name: 'bin', summary: command.join(' '), command: () => command, isOneProgram: true });
   }
-  // A described system may have any name, also that of a built-in one.
-  if (choice.name === 'toy' && !('described' in choice)) return toySystem({ bugs: choice.bugs });
   const description = descriptionOf(choice, own);
   if (description) {
     if ('described' in choice && 'described' in stored && choice.described.endpoints)
@@ -144,6 +142,8 @@ export function systemFor(
     const known = { clientIsKnown, hasNoBacklog: clientIsKnown && !hasBacklog };
     return { ...dockerSystem(description, choice.settings), ...known };
   }
+  // Only now, because a custom store may have any name.
+  if (choice.name === 'toy') return toySystem({ bugs: choice.bugs });
   const names = ['toy', ...stores.map(({ name }) => name)];
   throw unknownName({ kind: 'system', name: choice.name, more: 'your own node: --bin "COMMAND"' }, names);
 }

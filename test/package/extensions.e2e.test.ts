@@ -80,6 +80,8 @@ test('opening a run or its history loads no code, even if the run was killed', a
   await ordeal('report .ordeal/latest');
   expect(readFileSync(path('.ordeal/latest/verdict.json'), 'utf8')).toContain('opening a run loads no code');
   expect(existsSync(path('loaded'))).toBe(false);
+  const named = await ordeal('check .ordeal/latest/history.jsonl --checker ordeal-mine --json');
+  expect(JSON.parse(named.stdout).results, named.all).toContainEqual(expect.objectContaining({ checker: 'anything' }));
 });
 
 test('list shows the parts of the package that the configuration names', async () => {

@@ -43,7 +43,7 @@ export async function surveyWorkloads(
 ): Promise<WorkloadSurvey> {
   const { base, request } = subject;
   const names = only ?? candidateWorkloads(base, request.workload !== undefined).map(({ name }) => name);
-  for (const name of excluded) if (!names.includes(name)) workloadByName(name);
+  for (const name of excluded) if (!names.includes(name)) workloadByName(name, base.ownWorkloads);
   const plans = await Promise.all([...new Set(names)].map(name => planFor(subject, name)));
   plans.forEach(requirePossible);
   const isChosen = ({ plan }: PlannedRun): boolean =>

@@ -7,7 +7,7 @@ import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { noticeSignals } from '../../base/time.ts';
 import { decisiveIn } from '../../checker/anomalies.ts';
-import { type Budget, defaultBudget } from '../../checker/checker.ts';
+import { type Budget, type Checker, defaultBudget } from '../../checker/checker.ts';
 import { recordOf } from '../../verdict/problems.ts';
 import { abortedBy } from '../../verdict/record.ts';
 import { decideRun } from '../../verdict/run.ts';
@@ -69,12 +69,13 @@ export async function checkSession(
   const initial = flags.initial === undefined ? undefined : initialOf(flags.initial);
   // Loaded only for a page: it needs much that a verdict does not.
   const page = flags.report === undefined ? null : (await import('./page.ts')).preparePage(flags.report, files);
+  const checker = await loadCheckers(flags.checker);
   using interrupt = onInterrupt(() => process.stderr.write('interrupted\n'));
   const checkFile = async (name: string): Promise<SuiteRun> => {
     // A pipe can be read only once, so these two need a copy of it.
     using copy = (page || flags.bail) && isPipe(name) ? temporaryFolder('check') : null;
     const file = copy ? join(copy.path, 'history') : (recording?.keptIn ?? name);
-    const { bail = false, model, consistency, checker } = flags;
+    const { bail = false, model, consistency } = flags;
     const checkers = checker.length === 0 ? {} : { checkers: checker };
     const request = { file, reading, budget, bail, initial, model, consistency, ...rulesOf(flags), ...checkers };
     const options = { signal: interrupt.signal, mayBlock: true, wholeBytes: page ? Infinity : wholeBytes, onNotice };
@@ -113,6 +114,14 @@ export async function checkSession(
   if (!flags.json && !recording && (files.length > 1 || interrupt.signal.aborted))
     process.stdout.write(suiteLine(suite, { colour: usesColour(), noun: 'file' }));
   return suite;
+}
+
+/** Only a flag names code to load, never a history. */
+async function loadCheckers(names: readonly string[]): Promise<readonly (string | Checker)[]> {
+  if (!names.some(name => /\.[cm]?[jt]s$|^(@|ordeal-)/i.test(name))) return names;
+  const { withExtensions } = await import('../../config/extensions/with-extensions.ts');
+  const { checkers = [] } = await withExtensions({ checkers: names });
+  return checkers;
 }
 
 /** About 400,000 operations. */

@@ -49,7 +49,12 @@ export const subcommand = new Command('check')
     '--initial <json>',
     'initial value of the model (of each key, if there are several): 0, [1,2] for a set, {"x":1} for transactions',
   )
-  .option('-c, --checker <name>', 'run this checker (ordeal list checkers); repeatable', collect, [])
+  .option(
+    '-c, --checker <name>',
+    'run this checker (ordeal list checkers), or that of a module or package; repeatable',
+    collect,
+    [],
+  )
   .option('--budget <duration>', 'time budget per search; if it runs out, the verdict is unknown', '60s')
   .option('--json', 'print the verdict and findings as JSON, one line per history')
   .option('--report <file>', 'write an HTML report: timeline, counterexample, operations')

@@ -6,10 +6,11 @@ import { existsSync } from 'node:fs';
 import { resolve } from 'node:path';
 import { fileURLToPath, pathToFileURL } from 'node:url';
 import { moduleResolve } from 'import-meta-resolve';
-import { boundCopy } from '../../base/bound-copy.ts';
 import { conflict, OrdealError } from '../../base/errors.ts';
-import { type Importable, importAll, isModulePath, typeOf } from '../../base/imports.ts';
+import { type Importable, importNested, isModulePath, requireMembers, typeOf, withSource } from '../../base/imports.ts';
+import { protocols } from '../../client/catalogue.ts';
 import { faultKinds } from '../../fault/kinds/catalogue.ts';
+import { descriptionOf } from '../../system/catalogue.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { upgradeObject } from '../upgrade-objects.ts';
 
@@ -23,7 +24,7 @@ export function entryOf(name: string, folders: readonly string[]): string | null
   for (const folder of folders) {
     try {
       const parent = pathToFileURL(resolve(folder, 'ordeal.yaml'));
-      return fileURLToPath(moduleResolve(name, parent, new Set(['node', 'import'])));
+      return fileURLToPath(resolveEntry(name, parent));
     } catch (error) {
       const { code, url, message } = error as NodeJS.ErrnoException & { readonly url?: string };
       // With a URL, the package is there, but lacks the file that it names.
@@ -32,6 +33,16 @@ export function entryOf(name: string, folders: readonly string[]): string | null
     }
   }
   return null;
+}
+
+/** A CommonJS package may export its entry only to `require`. */
+function resolveEntry(name: string, parent: URL): URL {
+  try {
+    return moduleResolve(name, parent, new Set(['node', 'import']));
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code !== 'ERR_PACKAGE_PATH_NOT_EXPORTED') throw error;
+    return moduleResolve(name, parent, new Set(['node', 'require']));
+  }
 }
 
 export function notInstalled(name: string, message = `the package ${name} is not installed`): OrdealError {
@@ -50,7 +61,7 @@ export async function importPackage(name: string, folders: readonly string[] = [
 
 /** Each call returns the same objects. */
 export async function partsAt(entry: string, name: string): Promise<readonly Importable[]> {
-  const exported = await importAll(entry);
+  const exported = await importNested(entry);
   const key = `${name} ${resolve(entry)}`;
   const parts = loaded.get(key) ?? exported.map(object => partOf(object, name));
   loaded.set(key, parts);
@@ -63,5 +74,15 @@ function partOf(object: Importable, from: string): Importable {
   const builtIn: readonly Importable[] = type === 'workload' ? workloads : type === 'fault' ? faultKinds : [];
   if (builtIn.some(({ name }) => name === object.name))
     throw conflict(`${from} exports a ${type} with the name of the built-in ${object.name}`, 'give it a unique name');
-  return { ...boundCopy(upgradeObject(type, object)), package: from };
+  requireMembers(type, object, from);
+  return withSource(upgradeObject(type, object), { package: from });
+}
+
+/** Such a store or client is used only where its package is named as the system or the client. */
+export function hidesBuiltInStore(part: Importable): boolean {
+  const { name } = part;
+  const type = typeOf(part);
+  if (type !== 'system' && type !== 'client') return false;
+  const isClient = protocols.some(protocol => protocol.name === name || protocol.alike?.includes(name));
+  return isClient || name === 'toy' || descriptionOf({ name, bugs: [] }) !== null;
 }

@@ -5,6 +5,7 @@
 import { existsSync } from 'node:fs';
 import { OrdealError } from '../../base/errors.ts';
 import { type Import, type Importable, importObject, isImported, ofType } from '../../base/imports.ts';
+import { orElse } from '../../base/or-else.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
@@ -20,7 +21,7 @@ export function importsToRun({ imports = [] }: Plan): Promise<readonly Importabl
 
 export function importsToOpen(plan: Plan): Promise<readonly Importable[]> {
   const isLoaded = (each: Import): boolean => {
-    const file = fileOf(each);
+    const file = orElse(() => fileOf(each), null);
     return file !== null && isImported(file);
   };
   return Promise.all(

@@ -10,9 +10,10 @@ import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
 import type { Store } from '../../system/store.ts';
 import type { System } from '../../system/system.ts';
+import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { RunRequest } from '../request.ts';
 import { type CompatibleRequest, upgradeObject } from '../upgrade-objects.ts';
-import { importPackage, isPackageName } from './packages.ts';
+import { hidesBuiltInStore, importPackage, isPackageName } from './packages.ts';
 
 /** Replaces paths and package names by objects. Calling it again changes nothing. Errors: `PACKAGE_NOT_INSTALLED`, `CANNOT_IMPORT`. */
 export async function withExtensions(given: CompatibleRequest): Promise<RunRequest> {
@@ -31,7 +32,7 @@ export async function withExtensions(given: CompatibleRequest): Promise<RunReque
   return {
     ...request,
     ...(system && { system }),
-    ...(described && { described }),
+    ...(described && { described: withWorkload(described, workload, parts) }),
     ...(workload && { workload }),
     checkers: checkers.map(byName),
     ...(request.nemesis && { nemesis }),
@@ -113,12 +114,25 @@ class Loader {
     const parts = await importPackage(name, place ? [dirname(place.file)] : []).catch((error: unknown) => {
       throw error instanceof OrdealError && place ? error.with({ place }) : error;
     });
-    for (const part of parts) this.parts.add(part);
+    for (const part of parts) if (!hidesBuiltInStore(part)) this.parts.add(part);
     return ofType<T>(type, parts);
   }
 }
 
 type Described = NonNullable<RunRequest['described']>;
+
+/** A client program gets any operation as it is, so it is asked for a custom workload that borrows no others. */
+function withWorkload(described: Described, chosen: RunRequest['workload'], parts: readonly Importable[]): Described {
+  const { choice } = described;
+  const { client, workloads } = choice.described;
+  const workload =
+    typeof chosen === 'object' ? chosen : ofType<Workload>('workload', parts).find(({ name }) => name === chosen);
+  if (client.type !== 'command' || !workload || workloads.includes(workload.name)) return described;
+  if (workload.operationsOf ?? workload.through) return described;
+  if (allWorkloads.some(({ name }) => name === workload.name)) return described;
+  const extended = { ...choice.described, workloads: [...workloads, workload.name] };
+  return { ...described, choice: { ...choice, described: extended } };
+}
 
 /** From here on, the description names a custom client as it would a built-in one. */
 async function withClient(described: Described, loader: Loader): Promise<Described> {

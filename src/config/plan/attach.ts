@@ -5,6 +5,7 @@
  * Such a cluster may hold data. So only workloads can be run that look at nothing but their own keys.
  */
 import { conflict, OrdealError } from '../../base/errors.ts';
+import { ofType } from '../../base/imports.ts';
 import { systemClock } from '../../base/time.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { faultsLabel } from '../../runtime/docker/ownership.ts';
@@ -96,7 +97,7 @@ function noClient(project: string): OrdealError {
   });
 }
 
-function chooseWorkload({ workload }: RunRequest, description: DockerDescription): string | Workload {
+function chooseWorkload({ workload, parts }: RunRequest, description: DockerDescription): string | Workload {
   const keyed = workloads.filter(({ isKeyed }) => isKeyed).map(({ name }) => name);
   const hint = `only ${keyed.join(' and ')} leave existing keys untouched`;
   const refusal = (message: string): OrdealError => new OrdealError(message, { code: 'NEEDS_EMPTY_STORE', hint });
@@ -105,7 +106,8 @@ function chooseWorkload({ workload }: RunRequest, description: DockerDescription
     if (possible !== undefined) return possible;
     throw refusal('this client supports no workload that is safe on a cluster with existing data');
   }
-  const { name, isKeyed } = typeof workload === 'string' ? workloadByName(workload) : workload;
+  const { name, isKeyed } =
+    typeof workload === 'string' ? workloadByName(workload, ofType('workload', parts)) : workload;
   if (isKeyed) return workload;
   throw refusal(`${name} needs an empty store, but a running cluster may hold data`);
 }

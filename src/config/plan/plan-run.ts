@@ -8,6 +8,7 @@ import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { importsToOpen, importsToRun } from '../extensions/plan-imports.ts';
 import { objectsOf, withExtensions } from '../extensions/with-extensions.ts';
+import { withLoadedCheckers } from '../extensions/workload-checkers.ts';
 import type { CompatibleRequest } from '../upgrade-objects.ts';
 import { earlierPlans, plansOfMix } from '../../run/mix/mix-plan.ts';
 import { withoutPassword } from '../../run/password.ts';
@@ -69,14 +70,17 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
     own.find((object): object is T => method in object && object.name === name);
   const ownCheckers = checkersAmong(ofType('checker', own), { mayReplace: false });
   const choice = toRun && 'secrets' in plan.system ? withValues(plan.system, process.env) : plan.system;
-  const judged = judgedAs(plan, find<Workload>('main', plan.workload) ?? workloadByName(plan.workload));
+  const ownWorkloads = ofType<Workload>('workload', own).map(each => withLoadedCheckers(each, ownCheckers));
+  const judged = judgedAs(
+    plan,
+    ownWorkloads.find(({ name }) => name === plan.workload) ?? workloadByName(plan.workload),
+  );
   if (judged.checkers.length === 0 && !plan.checkers?.length) {
     throw new OrdealError(`no checker applies to the workload ${plan.workload}`, {
       code: 'NOTHING_TO_JUDGE',
       hint: 'add one to its checkers (linearizable uses its model), or pass --checker',
     });
   }
-  const ownWorkloads = ofType<Workload>('workload', own);
   for (const { workload: name } of [...earlierPlans(plan), plan].flatMap(plansOfMix))
     workloadByName(name, ownWorkloads);
   return {

@@ -153,7 +153,11 @@ function importsOf({ system, workload, checkers = [], faults = [], parts = [] }:
   const others = (['client', 'workload'] as const).flatMap(type =>
     ofType(type, parts).map(part => importOf(type, part)),
   );
-  const imports = [...chosen, ...others].filter(
+  const ownWorkloads = ofType<Workload>('workload', typeof workload === 'object' ? [workload, ...parts] : parts);
+  const needed = ofType('checker', parts)
+    .filter(({ name }) => ownWorkloads.some(each => each.checkers.includes(name)))
+    .map(checker => importOf('checker', checker));
+  const imports = [...chosen, ...others, ...needed].filter(
     (one, at, all) => at === all.findIndex(({ type, name }) => type === one.type && name === one.name),
   );
   return imports.length === 0 ? {} : { imports };

@@ -20,9 +20,9 @@ import { type DescribedClient, type DescribedSystem, podsOf, portsOf } from './s
 
 type Settings = Readonly<Record<string, unknown>>;
 
-type Talking = Omit<DockerDescription, 'name' | 'pod' | 'support'>;
+type ClientTransport = Omit<DockerDescription, 'name' | 'pod' | 'support'>;
 
-export function talkingTo(described: DescribedSystem, protocols: readonly Protocol[]): Talking {
+export function transportOf(described: DescribedSystem, protocols: readonly Protocol[]): ClientTransport {
   const { client } = described;
   assert(client.type !== 'own-tests', 'the system has a client');
   const usual =
@@ -72,7 +72,7 @@ function protocolClient(
   { system, ports, directory }: Extract<DescribedClient, { readonly type: 'built-in' }>,
   described: DescribedSystem,
   protocols: readonly Protocol[],
-): Talking {
+): ClientTransport {
   const protocol = protocolNamed(system, protocols);
   const translated = (port: number): number =>
     ports.includes(port) ? port : (ports[protocol.ports.indexOf(port)] ?? port);
@@ -109,7 +109,7 @@ function protocolNamed(name: string, protocols: readonly Protocol[]): Protocol {
 
 type OwnClient = Exclude<DescribedClient, { readonly type: 'built-in' | 'own-tests' }>;
 
-function ownClient(client: OwnClient, described: DescribedSystem): Talking {
+function ownClient(client: OwnClient, described: DescribedSystem): ClientTransport {
   const { ready, workloads } = described;
   const http = client.type === 'http' ? client.http : undefined;
   return {

@@ -19,7 +19,7 @@ import { groupDescription } from './groups.ts';
 import { fillPod } from './placeholders.ts';
 import type { DescribedGroup } from './traits.ts';
 import { type DescribedChoice, type DescribedSystem, podsOf, portsOf } from './stored.ts';
-import { talkingTo, withOwnQueries, withoutClients } from './client-transport.ts';
+import { transportOf, withOwnQueries, withoutClients } from './client-transport.ts';
 
 export type { DescribedChoice, DescribedClient, DescribedSystem, StoredSecret } from './stored.ts';
 
@@ -36,11 +36,11 @@ export function describedSystem(
     assert(described.pods.form === 'each', 'services with tests of their own differ');
     return { ...ownTestsDescription(described.pods.pods, { name, support }), networkWishes };
   }
-  const talking = talkingTo(described, protocols);
+  const transport = transportOf(described, protocols);
   return {
-    ...talking,
+    ...transport,
     name,
-    ports: [...new Set([...podsOf(described).flatMap(({ ports }) => ports), ...talking.ports])],
+    ports: [...new Set([...podsOf(described).flatMap(({ ports }) => ports), ...transport.ports])],
     pod: context => podFor(described, context),
     groups: nodes => describedGroups(described, nodes, protocols),
     isCustom: true,
@@ -66,7 +66,7 @@ function describedGroups(
   return groups.map(group => {
     const own = { ...described, ...group };
     const queries = group.clients
-      ? talkingTo(own, protocols)
+      ? transportOf(own, protocols)
       : withOwnQueries(withoutClients(own, protocols), group, []);
     return groupDescription(group, { groups, declaredPorts, queries });
   });
