@@ -13,6 +13,8 @@ export interface LayoutOptions {
   readonly keepsAll?: boolean;
   /** Whether a fault follows before the cluster has recovered from the last. */
   readonly hasNoRests?: boolean;
+  /** The share of faults that follow the last one almost at once, in a single lane. @default 0 */
+  readonly suddenShare?: number | undefined;
   /** The faults follow those of this episode. */
   readonly continues?: Episode;
 }
@@ -24,17 +26,20 @@ const withoutFaultsMs = 2_500;
 const patienceMs = 4_000;
 /** Lets a fault that another one builds on finish, and clients write in between. */
 const preparationMs = 3_500;
+/** Several scales, since nothing tells how soon a store has tidied up after a fault. */
+const suddenGapsMs = [25, 50, 100, 200, 400];
 /** No fault begins later, so that long faults and long rests do not make an episode endless. */
 const latestBeginMs = 7_000;
 
 export function layOut(setup: Setup, wanted: readonly Move[], options: LayoutOptions): Episode {
-  const { space, atOnce, random, keepsAll, hasNoRests, continues } = options;
+  const { space, atOnce, random, keepsAll, hasNoRests, suddenShare = 0, continues } = options;
   const { slower, spacing } = space;
   const marginMs = Math.min(5_000, 1_000 * slower);
-  const gapMs = (): number =>
-    hasNoRests
-      ? random.integer(300, 1_500)
-      : slower * (atOnce === 1 ? random.integer(700, 1_300) : random.integer(100, 900));
+  const gapMs = (): number => {
+    if (suddenShare > 0 && random.chance(suddenShare)) return random.pick(suddenGapsMs);
+    if (hasNoRests) return random.integer(300, 1_500);
+    return slower * (atOnce === 1 ? random.integer(700, 1_300) : random.integer(100, 900));
+  };
   const offsetMs = continues ? continues.timeLimitMs - marginMs : 0;
   const lanes = Array.from({ length: atOnce }, (_, lane) => offsetMs + marginMs + (lane === 0 ? 0 : gapMs()));
   const moves = [...(continues?.moves ?? [])];
@@ -51,7 +56,8 @@ export function layOut(setup: Setup, wanted: readonly Move[], options: LayoutOpt
   for (const move of alike.flatMap(each => (each.after ? [each.after, each] : [each]))) {
     const freeMs = Math.min(...lanes);
     const rested = schedule.map(earlier => {
-      const restMs = move.after ? preparationMs * slower : spacing.restMs(earlier, move);
+      const usualMs = suddenShare > 0 ? 0 : spacing.restMs(earlier, move);
+      const restMs = move.after ? preparationMs * slower : usualMs;
       return restMs > 0 ? earlier.endMs + restMs : earlier.beginMs;
     });
     const beginMs = Math.max(freeMs, ...rested);

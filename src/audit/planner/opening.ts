@@ -30,6 +30,8 @@ export interface Scenario {
   readonly workload?: string;
   readonly setup?: Partial<Setup>;
   readonly hasNoRests?: boolean;
+  /** See `LayoutOptions`. */
+  readonly suddenShare?: number;
   /** @default by its turn */
   readonly rank?: number;
 }

@@ -26,13 +26,17 @@ export function recipeFaults(workload: string): readonly string[] {
   return recipes.flatMap(({ pair }) => (pair?.workload === workload ? pair.fault : []));
 }
 
-/** No replica repairs what a single node loses in a crash. The window is narrow, so brief crashes are repeated. */
+/**
+ * No replica repairs what a single node loses in a crash. The window is narrow, so brief crashes are repeated. Some follow a restart
+ * closely, because what recovery leaves on disk is tested only by a crash before the next checkpoint.
+ */
 function loneNode({ nodeCounts, moves, loads }: Space): readonly Scenario[] {
   if (nodeCounts.indexOf(1) < 1) return [];
   const crashes = moves.filter(move => move.crashes && move.rank < 3 && canMix(move) && move.nodeCounts?.includes(1));
   const brief = inTurns(kindsIn(crashes), 1).filter(({ forMs }) => forMs.high <= 1_500);
   return chunksOf(brief, 2).map(some => ({
-    moves: Array.from({ length: 5 }, () => some).flat(),
+    moves: Array.from({ length: 8 }, () => some).flat(),
+    suddenShare: 0.4,
     setup: { nodes: 1, load: loads[1] ?? 'usual', stretch: 1 },
   }));
 }

@@ -107,7 +107,7 @@ function prolonged(move: Move, { stretches, slower }: Space): Move {
 }
 
 function openingOf(scenario: Scenario, turn: number): Opening {
-  const { moves, workload: name, setup: changes, hasNoRests = false, rank = turn < 3 ? 2 : 3 } = scenario;
+  const { moves, workload: name, setup: changes, hasNoRests = false, suddenShare, rank = turn < 3 ? 2 : 3 } = scenario;
   return {
     rank,
     episode({ space, random, allows }) {
@@ -118,7 +118,7 @@ function openingOf(scenario: Scenario, turn: number): Opening {
       if (!workload) return null;
       const setup = { ...revealingSetup(space, workload), ...changes };
       const possible = moves.filter(move => fits(move, setup));
-      const episode = layOut(setup, possible, { space, random, atOnce: 1, keepsAll: true, hasNoRests });
+      const episode = layOut(setup, possible, { space, random, atOnce: 1, keepsAll: true, hasNoRests, suddenShare });
       return possible.length > 0 && allows(episode) ? episode : null;
     },
   };
