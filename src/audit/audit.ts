@@ -134,8 +134,7 @@ export class Audit implements EpisodeSource {
   async run(options: AuditOptions): Promise<void> {
     const { journal, timeIsUp, leftMs, owesEpisode = false } = options;
     const { ending, clock } = this;
-    const doubted = this.survey.guesses.filter(({ isDoubted }) => isDoubted).map(({ workload }) => workload);
-    const feedback = new Feedback(this.planner, doubted, options.onNotice);
+    const feedback = new Feedback(this.planner, this.survey.guesses, options.onNotice);
     const queue = new ShrinkQueue<Lead>({ leftMs, elapsedMs: () => journal.spentMs() }, (lead, budgetMs) =>
       this.shrink(lead, { ...options, budgetMs }),
     );

@@ -1,8 +1,10 @@
 /**
  * Steers the planner by the entries of the journal, so a resumed audit knows what the first one knew.
  */
+import { exitCode } from '../base/errors.ts';
 import { symptomOf } from '../diagnosis/signature.ts';
 import type { Execution, Sighting } from '../journal/execution.ts';
+import type { Guess } from '../journal/survey-schema.ts';
 import { isConclusive, isRoutine } from '../verdict/verdict.ts';
 import { explains } from '../report/audit/findings.ts';
 import type { Planner } from './planner/planner.ts';
@@ -15,21 +17,26 @@ export class Feedback {
   private readonly workingKinds = new Set<string>();
   private hasLastStarted = false;
   private readonly inconclusiveStorms = new Set<number | undefined>();
-  private readonly doubted: readonly string[];
+  private readonly guesses: readonly Guess[];
+  private readonly workingWorkloads = new Set<string>();
   private readonly strikes = new Map<string, number>();
   private readonly known: { readonly symptom: string; readonly kinds: string[] }[] = [];
 
-  /** The findings of `doubted` workloads are not shrunk: they may be misunderstandings. */
-  constructor(planner: Planner, doubted: readonly string[], onNotice: (sentence: string) => void) {
+  constructor(planner: Planner, guesses: readonly Guess[], onNotice: (sentence: string) => void) {
     this.planner = planner;
-    this.doubted = doubted;
+    this.guesses = guesses;
     this.onNotice = onNotice;
   }
 
   /** Returns a new violation that is worth shrinking. */
   take(execution: Execution): Sighting | undefined {
     const { workload } = execution.result;
-    if (execution.alongside === undefined) this.noteTrouble(execution);
+    const guess = this.guesses.find(each => each.workload === workload);
+    if (isConclusive(execution.result.verdict)) this.workingWorkloads.add(workload);
+    // Its self-test or its control would reject it again.
+    const isWrongGuess = guess && execution.result.exit === exitCode.usage && !this.workingWorkloads.has(workload);
+    if (isWrongGuess && !execution.isOptionalSize) this.planner.avoid({ workload });
+    else if (execution.alongside === undefined) this.noteTrouble(execution);
     else if (execution.end === 'not-started' && this.hasLastStarted) this.strike({ workload }, execution);
     const news: Sighting[] = [];
     for (const sighting of execution.violations.filter(({ status }) => status !== 'observed')) {
@@ -38,7 +45,8 @@ export class Feedback {
       const isKnown = this.known.some(each => each.symptom === seen.symptom && explains(each, seen));
       // A quarantine entry for a fault of the storm must not excuse what the episode's own faults do.
       if (sighting.status === 'quarantined' || !isKnown) this.planner.repeatWithoutStorm(execution);
-      if (isKnown || sighting.status !== 'violated' || this.doubted.includes(workload)) continue;
+      // What a doubted workload finds may be a misunderstanding.
+      if (isKnown || sighting.status !== 'violated' || guess?.isDoubted) continue;
       this.known.push(seen);
       news.push(sighting);
     }

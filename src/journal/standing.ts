@@ -4,7 +4,7 @@
 import { exitCode } from '../base/errors.ts';
 import { symptomOf } from '../diagnosis/signature.ts';
 import { mostSevere, type SuiteRun } from '../verdict/suite.ts';
-import type { Status } from '../verdict/verdict.ts';
+import { isConclusive, type Status } from '../verdict/verdict.ts';
 import { runsOfDeadClusters } from './dead-clusters.ts';
 import { type Execution, isTrial, workloadKey } from './execution.ts';
 import { supportOf } from './old-probes.ts';
@@ -47,14 +47,15 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
   const isUnproven = (each: E): boolean =>
     doubted.has(workloadKey(each)) || (declined.has(workloadKey(each)) && (each.declined ?? []).length > 0);
   const startedSizes = keysOf(each => each.end !== 'not-started' && each.role === 'episode', sizeKey);
-  const startedWorkloads = keysOf(each => each.end !== 'not-started', workloadKey);
+  const workingWorkloads = keysOf(each => isConclusive(each.result.verdict), workloadKey);
+  const workingSizes = keysOf(each => isConclusive(each.result.verdict), sizeKey);
   // Where another workload runs on the same system, it is our guess that is rejected, and not the user's configuration.
   const isWrongGuess = (each: E): boolean =>
     each.guess !== undefined &&
     each.result.exit === exitCode.usage &&
     !each.failsSelfTest &&
-    !startedWorkloads.has(workloadKey(each)) &&
-    startedSizes.has(sizeKey(each));
+    !workingWorkloads.has(workloadKey(each)) &&
+    workingSizes.has(sizeKey(each));
   const known = keysOf(each => !isTrial(each) && !isUnproven(each), symptomKeys);
 
   function excuseOf(each: E): Excuse | null {

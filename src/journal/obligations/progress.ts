@@ -9,7 +9,7 @@ export interface Progress {
   readonly surveys: readonly EntryOf<'audit'>[];
   /** In an old journal, the probes that ran to their end, in order. */
   readonly probes: readonly Execution[];
-  /** The episodes that could not start, because their workload was a wrong guess. */
+  /** The episodes that ended as a mistake in the setup, because their workload was a wrong guess. */
   readonly wrongGuesses: readonly Execution[];
   /** The executions that count. */
   readonly counted: readonly Execution[];

@@ -30,8 +30,8 @@ export function settleWorkload({ subject, isNamed }: Obligation, progress: Progr
   }
   const missed = guesses.find(({ answer }) => answer !== 'works' && answer !== 'unsupported');
   if (missed) return neverWorked(`${missed.reason}`, { preventsPass: missed.answer === 'unavailable' });
-  const unstarted = progress.wrongGuesses.find(({ result }) => result.workload === subject);
-  if (unstarted) return neverWorked(supportInWords(unstarted), { preventsPass: false });
+  const rejected = progress.wrongGuesses.find(({ result }) => result.workload === subject)?.result;
+  if (rejected) return neverWorked(rejected.reasons[0]?.split('\n')[0] ?? rejected.title, { preventsPass: false });
   const surveyed = progress.surveys.flatMap(({ workloads }) => workloads.filter(({ name }) => name === subject));
   const [first] = surveyed;
   if (first?.unavailable && surveyed.every(({ unavailable }) => unavailable !== null))

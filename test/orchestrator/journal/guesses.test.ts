@@ -60,8 +60,9 @@ test.each([
 
 const rejected = failedStart(new OrdealError('create never returns ok', { code: 'CLIENT_DOES_NOT_WORK' }));
 
-test('a guess whose runs cannot start never turns a pass into an error, and is named in the pass', async () => {
-  const orders = fc.shuffledSubarray([passing, [guess, episode, rejected], [guess, episode, rejected]], {
+test('a guess that its self-test or its control rejects never turns a pass into an error, and is named in the pass', async () => {
+  const inControl = { ...rejected, end: 'aborted' };
+  const orders = fc.shuffledSubarray([passing, [guess, episode, rejected], [guess, episode, inControl]], {
     minLength: 3,
   });
   const property = fc.asyncProperty(orders, async runs => {
