@@ -33,6 +33,7 @@ test.each([
   ['get and put', foundWith({ port: 80, functions: { read, write } }), 'rw-kv', ['write-once']],
   ['stale reads', foundWith({ port: 80, functions: { read, write } }), 'write-once', []],
   ['a part of a protocol', foundWith('redis'), 'rw-kv', ['write-once']],
+  ['a node of its own', { found: '', system: 'bin: node\n' }, 'lin-kv', ['write-once']],
   ['no shared cluster', { found: '', system: 'system: toy\n' }, 'lin-kv', []],
 ])('the gate asks no more of a store with %s', async (_, found, workload, alongside) => {
   expect(await guessGate(found, workload)).toEqual({ alongside });

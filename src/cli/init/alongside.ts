@@ -14,8 +14,12 @@ export function alongsideOf(planned: PlannedRun): readonly string[] {
   if (!separation) return [];
   const sharesCluster = (workload: Workload): boolean =>
     canonicalJson(separationOf({ ...planned, workload })) === canonicalJson(separation);
-  // A store that is tested with get and put may have nothing else.
-  const isUnderstood = (workload: Workload): boolean => onlyGetsAndPuts(workload) || !onlyGetsAndPuts(own);
+  const isUnderstood = (workload: Workload): boolean => {
+    // A program may exit on an operation that it does not know.
+    if ('command' in plan.system) return workload.functions.every(f => own.functions.includes(f));
+    // A store that is tested with get and put may have nothing else.
+    return onlyGetsAndPuts(workload) || !onlyGetsAndPuts(own);
+  };
   const isLinearizable = own.checkers.includes('linearizable') && plan.consistency === undefined;
   const isSound = (workload: Workload): boolean => {
     if (workload.audit?.needsIsolation) return false;
