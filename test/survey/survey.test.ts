@@ -49,7 +49,7 @@ async function surveyed(quirk, names = keyed) {
   });
   const running = { nodes: ['a', 'b', 'c'], connect };
   const { signal } = new AbortController();
-  const workloads = names.map(workloadByName);
+  const workloads = names.map(name => workloadByName(name));
   const facts = await clock.run(surveyStore(planned, { workloads, running, clock, signal, directory: '' }));
   const answers = Object.fromEntries(facts.workloads.map(({ name, answer }) => [name, answer]));
   const usable = names.filter(name => answers[name] === 'works');
