@@ -21,10 +21,10 @@ test('--dry-run shows the faults of each case with their times, and runs nothing
 });
 
 test.each([
-  [['--nemesis', 'none'], ['nemesis']],
+  [['--nemesis', 'none'], ['fault']],
   [
     ['--time-limit', '2s', '--nemesis', 'none'],
-    ['nemesis', 'time-limit'],
+    ['fault', 'time-limit'],
   ],
   [['--rate', '5'], null],
 ])('flags that replace what a matrix varies are told of: %j', async (flags, choices) => {
