@@ -45,10 +45,28 @@ export function dialectsOf(system: System, workloads: readonly Workload[]): read
     const user = present(users[0]);
     const spoken = builtIn.find(({ name }) => name === of) ?? user;
     const keys = keyOperationsOf(spoken);
-    const able = keys ? abilityQuestions(keys) : new Map<Ability, Question>();
-    const own = users.map(workload => workloadQuestion(workload, system, able));
-    return { user, spoken, keys, questions: [...able.values(), ...own] };
+    const questions = keys ? keyQuestions(keys, users, system) : plainQuestions(spoken, users, system);
+    return { user, spoken, keys, questions };
   });
+}
+
+function keyQuestions(keys: KeyOperations, users: readonly Workload[], system: System): readonly Question[] {
+  const able = abilityQuestions(keys);
+  const own = users.map(workload => {
+    const needed: readonly Ability[] = ['write', 'missing-key', ...(workload.audit?.needs ?? [])];
+    const needs = needed.flatMap(ability => able.get(ability) ?? []);
+    return workloadQuestion(workload, system, { needs, hasKeys: true });
+  });
+  return [...able.values(), ...own];
+}
+
+/** Workloads that borrow the operations of the dialect share its answer, unless that is "works". */
+function plainQuestions(spoken: Workload, users: readonly Workload[], system: System): readonly Question[] {
+  const ask = (workload: Workload, needs: readonly Question[]): Question =>
+    workloadQuestion(workload, system, { needs, hasKeys: false });
+  const lenders = users.filter(({ name }) => name === spoken.name).map(workload => ask(workload, []));
+  const borrowers = users.filter(({ name }) => name !== spoken.name).map(workload => ask(workload, lenders));
+  return [...lenders, ...borrowers];
 }
 
 function abilityQuestions(keys: KeyOperations): ReadonlyMap<Ability, Question> {
@@ -67,16 +85,19 @@ function abilityQuestions(keys: KeyOperations): ReadonlyMap<Ability, Question> {
   return questions;
 }
 
-function workloadQuestion(workload: Workload, system: System, able: ReadonlyMap<Ability, Question>): Question {
+function workloadQuestion(
+  workload: Workload,
+  system: System,
+  { needs, hasKeys }: Pick<Question, 'needs'> & { readonly hasKeys: boolean },
+): Question {
   const { selfTest, carryOut } = askedOperations(workload, system);
   const probe = declaredProbe({ workload, system })?.probe;
-  const needed: readonly Ability[] = ['write', 'missing-key', ...(workload.audit?.needs ?? [])];
   return {
     about: { workload: workload.name },
-    needs: needed.flatMap(ability => able.get(ability) ?? []),
+    needs,
     async ask(round) {
       // In a dialect of keys, each round has a range of its own.
-      await expectAll(selfTest?.trials(able.size > 0 ? 0 : round.number) ?? [], round);
+      await expectAll(selfTest?.trials(hasKeys ? 0 : round.number) ?? [], round);
       if (probe) await expectLiveness(probe, carryOut, round);
     },
   };

@@ -152,6 +152,13 @@ test.each([
   expect(facts.nodes).toMatchObject(['a', 'b', 'c'].map(name => ({ name, role: name === odd ? role : 'serves' })));
 });
 
+test('a store that ignores an operation costs one wait, however many workloads use it', async () => {
+  const ignoring = ({ f }) => (f === 'txn' ? silence : undefined);
+  const one = await surveyed(ignoring, ['rw-kv', 'list-append']);
+  const many = await surveyed(ignoring, ['rw-kv', 'lost-update', 'list-append', 'write-skew', 'rw-register']);
+  expect([many.usable, many.answers['lost-update'], many.tookMs]).toEqual([['rw-kv'], 'unanswered', one.tookMs]);
+});
+
 test('a counter is not taken for a broken set', async () => {
   let sum = 0;
   const counter = ({ f, value }) => ({ type: 'ok', ...(f === 'add' ? void (sum += value) : { value: sum }) });
