@@ -1,19 +1,9 @@
 // Which system calls are intercepted, and which file each one changes.
 #include "wrapper.h"
+#include "filter.h"
 #include <ctype.h>
-#include <linux/audit.h>
-#include <linux/filter.h>
-#include <stddef.h>
 #include <sys/prctl.h>
 #include <sys/uio.h>
-
-#if defined(__x86_64__)
-#define ARCHITECTURE AUDIT_ARCH_X86_64
-#elif defined(__aarch64__)
-#define ARCHITECTURE AUDIT_ARCH_AARCH64
-#else
-#error "crash points need x86-64 or arm64"
-#endif
 
 // How a call names its file: by a descriptor in the first or third argument, a path, a folder and a path, or an address.
 enum form { FD, THIRD_FD, PATH, PATH_AT, MAPPING };
@@ -30,9 +20,6 @@ static const struct known { int number; const char *name; enum form form; } know
 #endif
 };
 
-#define LOAD(field) BPF_STMT(BPF_LD | BPF_W | BPF_ABS, offsetof(struct seccomp_data, field))
-#define SKIP(test, value, if_true, if_false) BPF_JUMP(BPF_JMP | test | BPF_K, value, if_true, if_false)
-#define ALLOW BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_ALLOW)
 #define NOTIFY BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF)
 #define OPEN_RULE(number, flags, modes) SKIP(BPF_JEQ, number, 0, 4), LOAD(flags), SKIP(BPF_JSET, modes, 0, 1), NOTIFY, ALLOW
 
@@ -78,7 +65,7 @@ ssize_t read_memory(pid_t thread, __u64 address, void *into, size_t bytes) {
   return length;
 }
 
-static bool path_of_mapping(pid_t thread, __u64 address, char *path) {
+bool path_of_mapping(pid_t thread, __u64 address, char *path) {
   char line[PATH_MAX];
   sprintf(line, "/proc/%d/maps", thread);
   FILE *maps = fopen(line, "r");
@@ -100,23 +87,28 @@ static bool resolve_folder(const char *given, char *path) {
   return found;
 }
 
-// The first or second path of the call. Links are resolved except in the last component, as rename and unlink do.
-static bool path_argument(const struct seccomp_notif *request, enum form form, int which, char *path) {
-  const __u64 *arguments = request->data.args;
+// The path that a thread has at this address. Links are resolved except in the last component, as rename and unlink do.
+bool path_at(pid_t thread, int folder, __u64 address, char *path) {
   char given[PATH_MAX] = "", joined[PATH_MAX + 64], parent[PATH_MAX];
-  int folder = form == PATH ? AT_FDCWD : (int)arguments[2 * which];
-  if (read_memory(request->pid, arguments[form == PATH ? which : 2 * which + 1], given, PATH_MAX - 1) <= 0) return false;
+  if (read_memory(thread, address, given, PATH_MAX - 1) <= 0) return false;
   for (size_t end = strlen(given); end > 1 && given[end - 1] == '/';) given[--end] = 0;
-  if (given[0] == '/') sprintf(joined, "/proc/%d/root%s", request->pid, given);
-  else if (folder == AT_FDCWD) sprintf(joined, "/proc/%d/cwd/%s", request->pid, given);
-  else sprintf(joined, "/proc/%d/fd/%d/%s", request->pid, folder, given);
+  if (given[0] == '/') sprintf(joined, "/proc/%d/root%s", thread, given);
+  else if (folder == AT_FDCWD) sprintf(joined, "/proc/%d/cwd/%s", thread, given);
+  else sprintf(joined, "/proc/%d/fd/%d/%s", thread, folder, given);
   char *last = strrchr(joined, '/');
   *last = 0;
   return resolve_folder(joined, parent) && snprintf(path, PATH_MAX, "%s/%s", parent[1] ? parent : "", last + 1) < PATH_MAX;
 }
 
+// The first or second path of the call.
+static bool path_argument(const struct seccomp_notif *request, enum form form, int which, char *path) {
+  const __u64 *arguments = request->data.args;
+  if (form == PATH) return path_at(request->pid, AT_FDCWD, arguments[which], path);
+  return path_at(request->pid, arguments[2 * which], arguments[2 * which + 1], path);
+}
+
 // NULL for a path outside the data folder.
-static const char *relative_to(const char *data, const char *path) {
+const char *relative_to(const char *data, const char *path) {
   size_t length = strlen(data);
   if (strncmp(path, data, length)) return NULL;
   return path[length] == '/' ? path + length + 1 : path[length] ? NULL : ".";
@@ -162,6 +154,13 @@ static void pattern_of(const char *path, char *pattern) {
     path += length;
   }
   *pattern = 0;
+}
+
+// `pattern` has room for NAME_BYTES.
+void pattern_of_path(const char *inside, bool is_folder, char *pattern) {
+  char name[NAME_BYTES];
+  copy_name(name, inside, is_folder);
+  pattern_of(name, pattern);
 }
 
 struct file { char path[PATH_MAX], name[NAME_BYTES], pattern[NAME_BYTES]; bool is_folder; unsigned long removals; };

@@ -31,11 +31,41 @@ void start_thread(void *(*run)(void *), void *argument) {
   pthread_detach(thread);
 }
 
+// SIGSTOP cannot be caught, so the harness sends SIGTSTP in its place.
+void forward_signal(pid_t program, int received) {
+  if (received > 0 && received != SIGCHLD) kill(program, received == SIGTSTP ? SIGSTOP : received);
+}
+
+int exit_code_of(int status) {
+  return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+}
+
 static void use_up_low_pids(void) {
   for (pid_t pid = 0; pid < PROGRAM_PID - 1; waitpid(pid, NULL, 0)) {
     if ((pid = fork()) == 0) _exit(0);
     if (pid < 0) fail("fork");
   }
+}
+
+static void prepare_child(bool drops_ptrace, const sigset_t *mask) {
+  setsid();
+  sigprocmask(SIG_SETMASK, mask, NULL);
+  if (drops_ptrace) prctl(PR_CAPBSET_DROP, CAP_SYS_PTRACE, 0, 0, 0);
+}
+
+// The child waits until it is traced, because its filter makes calls fail without a tracer.
+static _Noreturn void run_recorded(char **command, bool drops_ptrace, const sigset_t *mask) {
+  int go[2];
+  if (pipe2(go, O_CLOEXEC)) fail("pipe");
+  use_up_low_pids();
+  pid_t pid = fork();
+  if (pid < 0) fail("fork");
+  if (pid > 0) trace(pid, go[1]);
+  prepare_child(drops_ptrace, mask);
+  bool is_traced;
+  if (read(go[0], &is_traced, 1) != 1 || (is_traced && install_trace_filter())) fail("cannot record");
+  execvp(command[0], command);
+  fail(command[0]);
 }
 
 // The child shares our descriptors until its exec, which is how the listener gets here. It cannot print, because nothing
@@ -48,9 +78,7 @@ static pid_t start_program(char **command, bool drops_ptrace, const sigset_t *ma
   pid_t pid = syscall(SYS_clone, CLONE_FILES | CLONE_VFORK | SIGCHLD, 0, 0, 0, 0);
   if (pid < 0) fail("clone");
   if (pid == 0) {
-    setsid();
-    sigprocmask(SIG_SETMASK, mask, NULL);
-    if (drops_ptrace) prctl(PR_CAPBSET_DROP, CAP_SYS_PTRACE, 0, 0, 0);
+    prepare_child(drops_ptrace, mask);
     shared->listener = install_filter();
     if (shared->listener >= 0) execvp(command[0], command);
     shared->error = errno;
@@ -86,15 +114,16 @@ int main(int count, char **arguments) {
   sigset_t all, original;
   sigfillset(&all);
   sigprocmask(SIG_SETMASK, &all, &original);
-  pid_t program = start_program(arguments + 4, !strcmp(arguments[3], "drop-ptrace"), &original);
+  bool drops_ptrace = !strcmp(arguments[3], "drop-ptrace");
+  if (starts_recording(data, control)) run_recorded(arguments + 4, drops_ptrace, &original);
+  pid_t program = start_program(arguments + 4, drops_ptrace, &original);
   keep_listener_open();
   start_thread(run_supervisor, NULL);
   for (;;) {
     int status, received = sigwaitinfo(&all, NULL);
-    // SIGSTOP cannot be caught, so the harness sends SIGTSTP in its place.
-    if (received > 0 && received != SIGCHLD) kill(program, received == SIGTSTP ? SIGSTOP : received);
+    forward_signal(program, received);
     for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (ended == program) end_container(WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status));
+      if (ended == program) end_container(exit_code_of(status));
     }
   }
 }

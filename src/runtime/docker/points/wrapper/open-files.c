@@ -31,3 +31,12 @@ bool path_of_descriptor(pid_t thread, int fd, char *path) {
   *link = (struct link){own < 0 ? 0 : thread, fd, own};
   return own >= 0 && read_link(link, path);
 }
+
+// A number from a file in /proc, or -1.
+long field_of(const char *path, const char *label) {
+  char text[512] = "";
+  int fd = open(path, O_RDONLY);
+  const char *found = read(fd, text, sizeof text - 1) > 0 ? strstr(text, label) : NULL;
+  close(fd);
+  return found ? strtol(found + strlen(label), NULL, 0) : -1;
+}

@@ -16,15 +16,6 @@ static long kept_bytes;
 static struct writer owed[1024];
 static size_t owed_count;
 
-// A number from a file in /proc, or -1.
-static long field_of(const char *path, const char *label) {
-  char text[512] = "";
-  int fd = open(path, O_RDONLY);
-  const char *found = read(fd, text, sizeof text - 1) > 0 ? strstr(text, label) : NULL;
-  close(fd);
-  return found ? strtol(found + strlen(label), NULL, 0) : -1;
-}
-
 // Returns a descriptor of our own for the caller's file, or -1.
 static int reopen(pid_t thread, int fd, int flags, struct writer *writer) {
   char path[64];

@@ -1,5 +1,5 @@
 // ordeal-wrapper runs a container's entry point under a seccomp filter. The kernel suspends every call that may change a
-// file and asks the wrapper what to do with it.
+// file and asks the wrapper what to do with it. A wrapper that records traces these calls instead; see recording.h.
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -38,11 +38,17 @@ struct call {
 _Noreturn void fail(const char *what);
 _Noreturn void end_container(int code);
 void start_thread(void *(*run)(void *), void *argument);
+void forward_signal(pid_t program, int received);
+int exit_code_of(int status);
 
 // calls.c
 int install_filter(void);
 bool describe(const struct seccomp_notif *request, const char *data, struct call *call);
 ssize_t read_memory(pid_t thread, __u64 address, void *into, size_t bytes);
+bool path_at(pid_t thread, int folder, __u64 address, char *path);
+bool path_of_mapping(pid_t thread, __u64 address, char *path);
+const char *relative_to(const char *data, const char *path);
+void pattern_of_path(const char *inside, bool is_folder, char *pattern);
 bool is_open_call(const struct seccomp_notif *request);
 bool opens_data_file(const struct seccomp_notif *request, const char *data, char *path);
 
@@ -59,6 +65,14 @@ void record_unreadable(void);
 
 // open-files.c
 bool path_of_descriptor(pid_t thread, int fd, char *path);
+long field_of(const char *path, const char *label);
+
+// tracer.c
+bool starts_recording(const char *data, int control);
+_Noreturn void trace(pid_t program, int go);
+
+// watched.c
+int install_trace_filter(void);
 
 // traps.c
 _Noreturn void supervise(int listener, const char *data, int control);

@@ -1,0 +1,29 @@
+// Logs the whole data folder as it really is. The first snapshot is where a replay begins, and the last one is what it must give.
+#include "recording.h"
+#include <ftw.h>
+
+static void log_content(const struct subject *subject) {
+  int fd = open(subject->path, O_RDONLY | O_CLOEXEC);
+  if (fd < 0) return log_gap("unreadable", subject->path);
+  log_file(RESIZED, 0, subject);
+  for (off_t from, to = 0; (from = lseek(fd, to, SEEK_DATA)) >= 0 && (to = lseek(fd, from, SEEK_HOLE)) > from;) {
+    log_bytes(subject, fd, from, to - from);
+  }
+  close(fd);
+}
+
+static int log_entry(const char *path, const struct stat *status, int kind, struct FTW *place) {
+  struct subject subject = {path, *status};
+  if (kind == FTW_DNR || kind == FTW_NS) log_gap("unreadable", path);
+  else if (place->level == 0) log_file(ATTRIBUTES, 0, &subject);
+  else log_name(kind != FTW_D && status->st_nlink > 1 ? LINKED : CREATED, &subject);
+  if (kind == FTW_F && S_ISREG(status->st_mode)) log_content(&subject);
+  return 0;
+}
+
+void log_snapshot(void) {
+  stamp_log();
+  log_mark(SNAPSHOT, 0, "");
+  if (nftw(data_folder, log_entry, 16, FTW_PHYS)) log_gap("unreadable", data_folder);
+  log_mark(SNAPSHOT_END, 0, "");
+}

@@ -1,0 +1,109 @@
+// Which system calls a recording watches, and which file each is about.
+#include "recording.h"
+#include "filter.h"
+#include <sys/mman.h>
+#include <sys/prctl.h>
+
+#define NONE {-1, -1}
+#define FD(at) {at, -1}
+#define PATH(at) {-1, at}
+#define PATH_AT(at) {at, at + 1}
+// The headers of the build image are older than this call.
+#define SYS_FCHMODAT2 452
+
+static const struct watched watched[] = {
+  {SYS_write, WRITE, FD(0), NONE}, {SYS_writev, WRITE, FD(0), NONE}, {SYS_pwrite64, WRITE, FD(0), NONE},
+  {SYS_pwritev, WRITE, FD(0), NONE}, {SYS_pwritev2, WRITE, FD(0), NONE}, {SYS_sendfile, WRITE, FD(0), NONE},
+  {SYS_copy_file_range, WRITE, FD(2), NONE}, {SYS_splice, WRITE, FD(2), NONE},
+  {SYS_ftruncate, RESIZE, FD(0), NONE}, {SYS_fallocate, RESIZE, FD(0), NONE}, {SYS_truncate, RESIZE, PATH(0), NONE},
+  {SYS_fsync, FULL_SYNC, FD(0), NONE}, {SYS_fdatasync, DATA_SYNC, FD(0), NONE},
+  {SYS_syncfs, SYNC_ALL, NONE, NONE}, {SYS_sync, SYNC_ALL, NONE, NONE},
+  {SYS_mmap, MAP, FD(4), NONE}, {SYS_msync, SYNC_MAPPING, NONE, NONE},
+  {SYS_openat, OPEN, PATH_AT(0), NONE}, {SYS_openat2, OPEN, PATH_AT(0), NONE},
+  {SYS_mkdirat, CREATE, PATH_AT(0), NONE}, {SYS_mknodat, CREATE, PATH_AT(0), NONE}, {SYS_symlinkat, CREATE, PATH_AT(1), NONE},
+  {SYS_linkat, LINK, PATH_AT(2), NONE}, {SYS_unlinkat, REMOVE, PATH_AT(0), NONE},
+  {SYS_renameat, RENAME, PATH_AT(0), PATH_AT(2)}, {SYS_renameat2, RENAME, PATH_AT(0), PATH_AT(2)},
+  {SYS_fchmod, CHANGE_ATTRIBUTES, FD(0), NONE}, {SYS_fchmodat, CHANGE_ATTRIBUTES, PATH_AT(0), NONE},
+  {SYS_FCHMODAT2, CHANGE_ATTRIBUTES, PATH_AT(0), NONE},
+  {SYS_fchown, CHANGE_ATTRIBUTES, FD(0), NONE}, {SYS_fchownat, CHANGE_ATTRIBUTES, PATH_AT(0), NONE},
+  {SYS_fsetxattr, EXTEND_ATTRIBUTES, FD(0), NONE}, {SYS_setxattr, EXTEND_ATTRIBUTES, PATH(0), NONE},
+  {SYS_lsetxattr, EXTEND_ATTRIBUTES, PATH(0), NONE},
+  {SYS_io_submit, ASYNCHRONOUS, NONE, NONE}, {SYS_io_uring_setup, ASYNCHRONOUS, NONE, NONE},
+#ifdef SYS_open
+  {SYS_open, OPEN, PATH(0), NONE}, {SYS_creat, OPEN, PATH(0), NONE},
+  {SYS_mkdir, CREATE, PATH(0), NONE}, {SYS_mknod, CREATE, PATH(0), NONE}, {SYS_symlink, CREATE, PATH(1), NONE},
+  {SYS_link, LINK, PATH(1), NONE}, {SYS_unlink, REMOVE, PATH(0), NONE}, {SYS_rmdir, REMOVE, PATH(0), NONE},
+  {SYS_rename, RENAME, PATH(0), PATH(1)},
+  {SYS_chmod, CHANGE_ATTRIBUTES, PATH(0), NONE}, {SYS_chown, CHANGE_ATTRIBUTES, PATH(0), NONE},
+  {SYS_lchown, CHANGE_ATTRIBUTES, PATH(0), NONE},
+#endif
+};
+
+#define TRACE BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE)
+#define TRACE_IF_SET(number, argument, bits) SKIP(BPF_JEQ, number, 0, 4), LOAD(argument), SKIP(BPF_JSET, bits, 0, 1), TRACE, ALLOW
+
+// Returns 0, or -1 with errno.
+int install_trace_filter(void) {
+  struct sock_filter head[] = {
+    LOAD(arch), SKIP(BPF_JEQ, ARCHITECTURE, 1, 0), ALLOW,
+    LOAD(nr),
+    TRACE_IF_SET(SYS_mmap, args[3], MAP_SHARED),
+    TRACE_IF_SET(SYS_msync, args[2], MS_SYNC),
+    TRACE_IF_SET(SYS_openat, args[2], O_CREAT | O_TRUNC),
+#ifdef SYS_open
+    TRACE_IF_SET(SYS_open, args[1], O_CREAT | O_TRUNC),
+#endif
+  };
+  struct sock_filter code[COUNT(head) + COUNT(watched) + 2] = {[COUNT(head) + COUNT(watched)] = ALLOW, TRACE};
+  memcpy(code, head, sizeof head);
+  for (size_t at = 0; at < COUNT(watched); at++) {
+    code[COUNT(head) + at] = (struct sock_filter)SKIP(BPF_JEQ, watched[at].number, COUNT(watched) - at, 0);
+  }
+  prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0);
+  return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, 0, &(struct sock_fprog){COUNT(code), code});
+}
+
+// NULL for a call that a filter of the program itself has stopped.
+const struct watched *watched_call(int number) {
+  for (size_t at = 0; at < COUNT(watched); at++) if (watched[at].number == number) return &watched[at];
+  return NULL;
+}
+
+bool is_sync(const struct stopped *call) {
+  enum watch watch = watched_call(call->number)->watch;
+  return watch == FULL_SYNC || watch == DATA_SYNC || watch == SYNC_ALL || watch == SYNC_MAPPING;
+}
+
+bool path_of_call(const struct stopped *call, struct place place, char *path) {
+  enum watch watch = watched_call(call->number)->watch;
+  if (watch == SYNC_MAPPING) return path_of_mapping(call->thread, call->arguments[0], path);
+  int fd = place.fd < 0 ? AT_FDCWD : (int)call->arguments[place.fd];
+  if (place.path < 0) return fd >= 0 && path_of_descriptor(call->thread, fd, path);
+  if (!path_at(call->thread, fd, call->arguments[place.path], path)) return false;
+  char resolved[PATH_MAX];
+  bool follows_links = watch == OPEN || watch == RESIZE || watch == CHANGE_ATTRIBUTES;
+  if (follows_links && realpath(path, resolved)) strcpy(path, resolved);
+  return true;
+}
+
+// Whether the call must wait for its turn, and be observed.
+bool concerns_log(const struct stopped *call) {
+  const struct watched *kind = watched_call(call->number);
+  if (!kind) return false;
+  if (kind->watch == SYNC_ALL || kind->watch == ASYNCHRONOUS) return true;
+  if (kind->watch == MAP && !(call->arguments[2] & PROT_WRITE)) return false;
+  char path[PATH_MAX];
+  errno = 0;
+  if (!path_of_call(call, kind->file, path)) {
+    if (errno == EACCES && kind->file.path < 0) log_gap("hidden", "");
+    return false;
+  }
+  struct subject subject = {.path = path};
+  if (!relative_to(data_folder, path)) {
+    if (!is_sync(call) || stat(path, &subject.status) || !S_ISREG(subject.status.st_mode)) return false;
+    log_file(SYNCED_OUTSIDE, 0, &subject);
+    return false;
+  }
+  // A call on a pipe may wait for another call.
+  return lstat(path, &subject.status) || !(S_ISFIFO(subject.status.st_mode) || S_ISSOCK(subject.status.st_mode));
+}
