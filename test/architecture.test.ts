@@ -241,6 +241,7 @@ describe('the architecture', () => {
       'cli/record.ts': 'an empty file',
       'report/page/page.ts': 'made from the files of a run, in which they are hidden',
       'run/correct-level.ts': 'rewrites a history that is already redacted',
+      'run/crash-states/saved.ts': 'the data of nodes, which is kept and bundled only where their data folders are',
       'run/saved-password.ts': 'a password, in a file that only the user can read',
       'runtime/docker/engine/go-program.ts': 'the Dockerfile of a program, which has its name and nothing else',
       'runtime/log-limit.ts': 'moves text within a log',

@@ -55,6 +55,8 @@ export interface Share {
   readonly shard: Shard;
   /** Of all shards together. */
   readonly mostEpisodes: number;
+  /** Those of `--fault`. */
+  readonly namedFaults?: readonly string[] | undefined;
   /** Whether the first failure ends the audit. */
   readonly bails?: boolean;
   /** @default the first pass keeps its usual order */
@@ -68,8 +70,8 @@ export class Audit implements EpisodeSource {
   readonly survey: Survey;
   /** The title of the finding that is being shrunk. */
   shrinking: string | null = null;
-  private readonly subject: Subject;
-  private readonly share: Share;
+  readonly subject: Subject;
+  readonly share: Share;
   private readonly data: DataAndLoadSampler;
   private readonly points = new PointCoverage();
   private readonly ending = new Ending();

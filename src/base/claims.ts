@@ -42,6 +42,8 @@ export interface FaultNames {
 
 export interface Claims {
   readonly except: readonly ClaimException[];
+  /** Whether the store also recovers from the crash states that only POSIX allows. @default false */
+  readonly posix?: boolean;
 }
 
 export interface ClaimException {

@@ -39,6 +39,11 @@ export function wallTime(): string {
   return new Date().toISOString();
 }
 
+/** The `wallTime` of so long ago. */
+export function wallTimeBefore(agoMs: number): string {
+  return new Date(Date.now() - agoMs).toISOString();
+}
+
 /** Calls back after the delay if something still keeps the process alive. The timer itself does not. */
 export function ifStillRunning(delayMs: number, callback: () => void): void {
   setTimeout(callback, delayMs).unref();

@@ -5,7 +5,7 @@ import { unknownName } from '../base/by-name.ts';
 import { type Claims, faultFamilies, guaranteeNames, strongClaims } from '../base/claims.ts';
 import { isJsonObject } from '../base/json-object.ts';
 import type { FaultKind } from '../fault/fault.ts';
-import { faultKinds } from '../fault/kinds/catalogue.ts';
+import { auditedKinds } from '../fault/kinds/catalogue.ts';
 import { allWorkloads } from '../workloads/catalogue.ts';
 import {
   before,
@@ -44,13 +44,19 @@ const strong = before(
 
 export const claims = either(strong, [
   isJsonObject,
-  block({ except: list(claimException) }, { required: { except: '' } }),
+  block(
+    {
+      except: list(claimException),
+      posix: boolean.describe('also fail on crash states that only POSIX allows (docs/guides/crash-states.md)'),
+    },
+    { required: { except: '' } },
+  ),
 ]);
 export const tuning = map(nonEmpty(some(textOrNumber)));
 
 /** Fault families and kinds. */
 export function faultNames(own: readonly FaultKind[]): readonly string[] {
-  return [...new Set([...faultFamilies, ...[...own, ...faultKinds].map(({ name }) => name)])];
+  return [...new Set([...faultFamilies, ...[...own, ...auditedKinds].map(({ name }) => name)])];
 }
 
 /** Names are checked at planning time, when custom faults and workloads are loaded. */

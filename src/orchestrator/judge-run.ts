@@ -19,6 +19,7 @@ import { waivedSignatures, withQuarantine } from '../verdict/quarantine.ts';
 import { abortedBy } from '../verdict/record.ts';
 import { decideRun, type Decision } from '../verdict/run.ts';
 import { parseThreshold } from '../verdict/thresholds.ts';
+import { crashState } from '../fault/kinds/crash-state.ts';
 import { whySkipped } from '../history/skipped-fault.ts';
 import { judge, type JudgeRequest } from '../check-runner/judge.ts';
 import { openFaults } from '../run/nemesis/ledger.ts';
@@ -73,7 +74,9 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     ...window,
     fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
   }));
-  const scope = scopeOf(planned, faults, found.dataKinds);
+  // A crash state is tried only after its recording has passed, so the faults of that explain nothing.
+  const suspected = found.crashState ? faults.filter(({ fault }) => fault.kind === crashState.name) : faults;
+  const scope = scopeOf(planned, suspected, found.dataKinds);
   const observations = observationsOf(planned, judged, found.skipped);
   const faultsBefore = await earlyViolations(
     { plan, workload, request, judged: { ...judged, faults }, scope },

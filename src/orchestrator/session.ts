@@ -23,6 +23,7 @@ import { EvidenceKeeper } from './evidence/evidence.ts';
 import { type DecidedRun, judgeRun } from './judge-run.ts';
 import { savePast } from './pool/past.ts';
 import { recoverEarlierRuns } from './recovery/recovery.ts';
+import { saveCrashState } from './save-crash-state.ts';
 import { watchAnswers } from './watch-answers.ts';
 import { writeReport } from './write-report.ts';
 import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
@@ -115,7 +116,17 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     writePolicy(directory, policy, options.origin);
     options.onDirectory?.(directory);
     await recoverEarlierRuns(planned.system, { ...options, clock, signal });
-    recorded = await record({ ...planned, ...options, system: evidence.system, policy, clock, signal, directory });
+    const { crashTrial = {} } = planned;
+    recorded = await record({
+      ...planned,
+      ...options,
+      crashTrial,
+      system: evidence.system,
+      policy,
+      clock,
+      signal,
+      directory,
+    });
     await options.beforeCheck?.();
     options.onProgress?.('checking the history');
     const ended = { ...planned, directory, policy, facts: recorded.facts };
@@ -126,12 +137,15 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     const { decision, error, ...judged } = decide(recorded.error ?? late ?? null);
     const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error);
     if (!decision.isClean) savePast(directory, judged.judgement, options.past?.() ?? []);
+    if (!decision.isClean) saveCrashState(crashTrial, { ...options, plan: planned.plan, directory });
     options.onProgress?.('writing the report');
     const trace = traceOf({ ...ended, ...judged, decision }, options);
     const reportError = writeReport(directory, judged, options.keep === 'failures' && decision.isClean);
     await noticeSignals();
     const seconds = (clock.now() - begin) / nanosPerSecond;
-    const finished = { ...planned, ...judged, directory, seconds, reportError, trace };
+    // An outcome may be kept for long, and a recording is large.
+    const { crashTrial: _trial, ...lasting } = planned;
+    const finished = { ...lasting, ...judged, directory, seconds, reportError, trace };
     return { ...decision, run: finished, record: judged.record, directory: directory.path, error, recheck };
   } catch (thrown) {
     const cause = signal.aborted ? interruption(thrown) : directory ? causeOfEnd(thrown, directory) : thrown;

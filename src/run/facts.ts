@@ -4,6 +4,7 @@ import type { SkippedFault } from '../history/skipped-fault.ts';
 import type { Crossings } from '../runtime/maintenance.ts';
 import type { Traffic } from '../system/system.ts';
 import type { Hit } from './hits.ts';
+import type { ExplainedState } from './crash-states/explanation.ts';
 
 /** What is known of a run besides its history. Part of `verdict.json`. */
 export interface RunFacts {
@@ -36,6 +37,10 @@ export interface RunFacts {
   readonly crossings?: Crossings;
   /** The kinds of data that the store accepted, and `cold-keys` if it got most of them. */
   readonly dataKinds?: readonly string[];
+  /** The crash state from which the nodes were started. */
+  readonly crashState?: ExplainedState;
+  /** Why no crash state was tried, although the plan has one. */
+  readonly notCovered?: string;
   /** Notes to show with the verdict, if any. */
   readonly notes?: readonly string[];
   /** By consistency level of the plan, the one that is checked instead, because the server turned out to be another product. */

@@ -21,6 +21,7 @@ import type { Latency } from '../runtime/link/link-state.ts';
 import type { DescribedChoice } from '../system/described/described.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System, SystemChoice } from '../system/system.ts';
+import type { CrashTrial, SavedState } from './crash-states/trial.ts';
 
 export interface Plan extends DataAndLoad {
   readonly version: FormatVersion;
@@ -87,6 +88,8 @@ export interface Plan extends DataAndLoad {
   readonly earlier?: readonly EarlierPlan[];
   /** What to copy from the nodes if the run fails. @default their data folders */
   readonly evidence?: EvidenceWishes;
+  /** For a plan with the fault `crash-state`. @default it records, and chooses a state */
+  readonly savedState?: SavedState;
   /** The episode number, from 1. Omitted for other runs. */
   readonly episode?: number;
   /** What this plan is known to find. It changes nothing about the run. */
@@ -154,6 +157,8 @@ export interface PlannedRun {
   readonly checkers: readonly (string | Checker)[];
   /** What other runs of the same call have shown, for tests that the system brings along. */
   readonly otherRuns?: OtherRuns;
+  /** For a plan with the fault `crash-state`. */
+  readonly crashTrial?: CrashTrial;
   /** The configuration file that names the system, if any. */
   readonly configuration?: string;
   /** Whether that file limits audits to its faults. */

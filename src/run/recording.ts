@@ -54,7 +54,7 @@ export function startRecording(options: RunOptions): Recording & AsyncDisposable
   };
 }
 
-function headerOf({ plan, workload, system }: RunOptions): HistoryHeader {
+function headerOf({ plan, workload, system, startedAt }: RunOptions): HistoryHeader {
   const operationsOf = system.workloads.includes(workload.name) ? undefined : workload.operationsOf;
   return {
     ordeal: formatVersion,
@@ -66,6 +66,6 @@ function headerOf({ plan, workload, system }: RunOptions): HistoryHeader {
     ...(plan.consistency !== undefined && { consistency: plan.consistency }),
     seed: plan.seed,
     nodes: plan.nodes,
-    startedAt: wallTime(),
+    startedAt: startedAt ?? wallTime(),
   };
 }

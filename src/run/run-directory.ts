@@ -85,6 +85,8 @@ export function runDirectory(path: string) {
     ledger: join(path, 'ledger.jsonl'),
     /** The crash points that were observed and tried. */
     points: join(path, 'points.json'),
+    /** The folder with the recording of a crash state that failed. */
+    crashState: join(path, 'crash-state'),
     /** The folder with a log for each node: `n1.log`. */
     logs: join(path, 'nodes'),
     /** What the nodes were started from; see `RuntimeEnvironment`. */

@@ -9,6 +9,8 @@ import type { RunDirectory } from './run-directory.ts';
 export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   readonly directory: RunDirectory;
   readonly clock: Clock;
+  /** For a history that begins with a copy of another: the wall time at its zero. @default now */
+  readonly startedAt?: string;
   /** Aborted by the user: the clients stop, everything is healed, and what was recorded is kept. */
   readonly signal: AbortSignal;
   /** Aborted when the verdict is certain: as `signal`, but the run does not count as interrupted. */

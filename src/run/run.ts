@@ -6,7 +6,9 @@
  */
 import { requireStates } from '../fault/awaited-state.ts';
 import { capabilitiesFor, requireCapabilities } from '../fault/kinds/catalogue.ts';
+import { crashAimOf } from '../fault/kinds/crash-state.ts';
 import { askedOperations } from './carried-out.ts';
+import { runCrashState } from './crash-states/run-state.ts';
 import type { RunFacts } from './facts.ts';
 import { checkClient } from './phases/check-client.ts';
 import { runControl } from './phases/control.ts';
@@ -24,6 +26,7 @@ import type { RunOptions } from './run-options.ts';
 
 /** Rejects with an `OrdealError` when the system does not start. What goes wrong later is in the facts. */
 export async function run(options: RunOptions): Promise<RunFacts> {
+  if (crashAimOf(options)) return await runCrashState(options);
   let stopped: Stopped | undefined;
   try {
     await using recording = startRecording(options);

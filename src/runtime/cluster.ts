@@ -6,6 +6,7 @@
 import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { CommandControl } from './command-result.ts';
+import type { CrashStateControl } from './crash-states.ts';
 import type { Hold } from './holds.ts';
 import type { MaintenanceControl } from './maintenance.ts';
 import type { SpareControl } from './spares.ts';
@@ -372,6 +373,8 @@ export interface Cluster extends AsyncDisposable {
   readonly power?: PowerControl;
   /** Present with the capability `points`. */
   readonly points?: PointControl;
+  /** Present with the capability `points`, if the cluster was opened to be recorded. */
+  readonly crashStates?: CrashStateControl;
   /** Present with the capability `upgrade`. */
   readonly versions?: VersionControl;
   /** Present with the capability `members`, which also brings `disks`. */

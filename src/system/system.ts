@@ -93,6 +93,10 @@ export interface OpenOptions {
   readonly needs?: ReadonlySet<Capability>;
   /** Nodes without which the cluster is founded, in groups that have the capability `spares`. @default none */
   readonly spares?: readonly NodeName[];
+  /** Whether the file calls of the nodes are recorded, for crash states. @default false */
+  readonly isRecorded?: boolean;
+  /** The subnet of an earlier cluster in Docker, whose addresses this one must have. @default a free one */
+  readonly subnet?: string | undefined;
   /** Called when it is known what faults can do here, if possible before the nodes start. May throw, which ends the start. */
   readonly onCapabilities?: (available: AvailableFaults) => void;
   /** Called with a sentence about what takes long: an image is built, a node is waited for. */

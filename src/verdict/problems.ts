@@ -40,6 +40,7 @@ export function recordOf(
       ...notReady.map((message): Problem => ({ kind: 'undecided', code: 'not-ready', messages: [message] })),
       ...doubts.map((message): Problem => ({ kind: 'undecided', code: 'unexplained', messages: [message] })),
       ...results.flatMap(result => inconclusive(result, checked)),
+      ...notCovered(facts),
       ...incomplete(checked),
       ...doubted(checked),
       ...unchecked(results, thresholds),
@@ -160,6 +161,11 @@ function doubted({ header }: Checked): readonly Problem[] {
     code: 'assumption',
     messages: [message],
   }));
+}
+
+function notCovered({ notCovered: reason }: Partial<RunFacts>): readonly Problem[] {
+  if (reason === undefined) return [];
+  return [{ kind: 'untested', code: 'not-covered', title: 'Crash states do not cover this store', messages: [reason] }];
 }
 
 /** The missing part of a history may hold a violation. */

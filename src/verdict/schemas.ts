@@ -24,6 +24,7 @@ const violation = {
 export const exitSchema = z.literal(Object.values(exitCode));
 
 export const claimsSchema: z.ZodType<Claims> = z.object({
+  posix: z.boolean().exactOptional(),
   except: z.array(
     z.object({
       guarantees: z.array(z.enum(guaranteeNames)),

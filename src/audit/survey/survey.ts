@@ -4,6 +4,7 @@
 import { OrdealError } from '../../base/errors.ts';
 import { familyOf } from '../../fault/family.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
+import { crashState } from '../../fault/kinds/crash-state.ts';
 import { targetSize } from '../../fault/target.ts';
 import { isExcepted } from '../../verdict/claims.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';
@@ -153,7 +154,9 @@ async function surveyFaults(
     return { kind, family: familyOf(faultKind(kind, usual.faults)), episodes: 0, effective: 0, unavailable };
   });
   const discover = (directory: string): readonly Move[] => possible(discoveredMoves(directory, usual));
-  return { moves: possible(all), faults, discover, overlayKinds: new Set(byOverlay.map(({ kind }) => kind)) };
+  // Crash states are a stage of their own.
+  const moves = possible(all).filter(({ kind }) => kind !== crashState.name);
+  return { moves, faults, discover, overlayKinds: new Set(byOverlay.map(({ kind }) => kind)) };
 }
 
 /** The faults of a nemesis that the user named. The default nemesis of a system is not used, because it may be a hint. */

@@ -78,7 +78,14 @@ export async function planAudits(
   const selections = await Promise.all(subjects.map(subject => selectFaults(subject, flagged.nemesis)));
   const baselines = baselinesFor(subjects, { ...flags, seed });
   const budgetMs = flags.for ?? usualBudgetMs;
-  const share = { seed, shard, mostEpisodes: flags.episodes ?? Infinity, bails: Boolean(flags.bail), budgetMs };
+  const share = {
+    seed,
+    shard,
+    mostEpisodes: flags.episodes ?? Infinity,
+    bails: Boolean(flags.bail),
+    budgetMs,
+    namedFaults: flags.fault,
+  };
   const pending = subjects.map((subject, at): PendingAudit => {
     const chosen = subject.request.workload === undefined ? [] : [subject.base.plan.workload, ...moreWorkloads];
     const namedWorkloads = [...new Set([...chosen, ...(flags.workload ? [] : listedWorkloads(subject.base))])];

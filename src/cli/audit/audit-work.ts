@@ -13,6 +13,7 @@ import { type AuditProgress, saveRecords, updatePage } from '../../report/live/l
 import { showHours } from '../../report/many-runs/show.ts';
 import { makeOutput } from '../../run/run-directory.ts';
 import type { Audit } from '../../audit/audit.ts';
+import { auditWithCrashStates } from '../../audit/crash-states/budget.ts';
 import { keepShrunk } from '../../orchestrator/keep-plan.ts';
 import { episodeNews } from '../run/episode-news.ts';
 import type { RunFlags } from '../run/run-session.ts';
@@ -88,7 +89,7 @@ async function runAudits(
     const audit = await withSurvey(each, { ...context, shown, timeIsUp, leftMs });
     if (!audit) return;
     audits.push(audit);
-    await audit.run({
+    await auditWithCrashStates(audit, {
       ...{ ...news, journal, signal, leftMs, pool: shown.pool, onNotice: shown.notice },
       timeIsUp,
       owesEpisode: audit !== each.audit,

@@ -1,7 +1,7 @@
 /**
  * Reads a saved `plan.json`. It holds every choice, so nothing else may be chosen beside it.
  */
-import { sep } from 'node:path';
+import { dirname, resolve, sep } from 'node:path';
 import { conflict, OrdealError } from '../../base/errors.ts';
 import { firstIssueOnly } from '../../base/limits.ts';
 import { readJsonText } from '../../base/read-limited.ts';
@@ -28,7 +28,7 @@ export function loadPlan(request: RunRequest): Plan {
   const json = readJson(file);
   if (isJsonObject(json)) rejectNewerFormat(json['version'], { what: 'the plan', file });
   const parsed = planSchema.safeParse(upgradePlan(json), firstIssueOnly);
-  if (parsed.success) return parsed.data;
+  if (parsed.success) return withFolderFound(parsed.data, file);
   const issue = parsed.error.issues[0];
   throw new OrdealError(`this is not a plan: ${issue?.message ?? 'unknown format'}`, {
     code: 'MALFORMED_PLAN',
@@ -37,11 +37,18 @@ export function loadPlan(request: RunRequest): Plan {
   });
 }
 
+/** A saved crash state lies beside its plan, wherever the two are moved. */
+function withFolderFound(plan: Plan, file: string): Plan {
+  const { savedState } = plan;
+  if (!savedState) return plan;
+  return { ...plan, savedState: { ...savedState, folder: resolve(dirname(file), savedState.folder) } };
+}
+
 /** Stands for the current folder at the beginning of a path. */
 export const here = '{cwd}';
 
-/** A plan that also works in another checkout of the project: its paths below the current folder do not name that folder. */
-export function portable(plan: Plan): Plan {
+/** A plan that also works in another checkout of the project: its paths below the current folder do not name that folder, and it needs no saved crash state. */
+export function portable({ savedState: _state, ...plan }: Plan): Plan {
   return JSON.parse(JSON.stringify(plan), replacing({ from: process.cwd(), to: here })) as Plan;
 }
 

@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { dataKinds, loadPatterns, mostColdKeys, mostValueBytes } from '../../base/data-kinds.ts';
 import { formatVersions } from '../../base/format-version.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
+import { crashModels, tearShapes } from '../../fault/kinds/crash-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
 import { livenessModes, quorumModes } from '../../history/liveness.ts';
 import { claimsSchema } from '../../verdict/schemas.ts';
@@ -125,6 +126,18 @@ const oneRun = z.strictObject({
       files: names.exactOptional(),
       commands: z.record(z.string().regex(commandName), z.union([z.string(), z.array(z.string())])).exactOptional(),
       maxBytes: z.int().positive().exactOptional(),
+    })
+    .exactOptional(),
+  savedState: z
+    .strictObject({
+      folder: z.string().min(1),
+      state: z.strictObject({
+        model: z.enum(crashModels),
+        node: z.string(),
+        cut: z.int().nonnegative(),
+        change: z.int().nonnegative().exactOptional(),
+        shape: z.enum(tearShapes).exactOptional(),
+      }),
     })
     .exactOptional(),
   episode: z.int().positive().exactOptional(),

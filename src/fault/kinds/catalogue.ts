@@ -15,6 +15,7 @@ import { clock } from './clock.ts';
 import { corruptFile } from './corrupt-file.ts';
 import { cpu } from './cpu.ts';
 import { crashPoint } from './crash-point.ts';
+import { crashState } from './crash-state.ts';
 import { cutClients } from './cut-clients.ts';
 import { diskFull } from './disk-full.ts';
 import { diskStall } from './disk-stall.ts';
@@ -81,6 +82,9 @@ export const faultKinds: readonly FaultKind[] = [
   rollingRestart,
 ];
 
+/** With the one that no nemesis injects. */
+export const auditedKinds: readonly FaultKind[] = [...faultKinds, crashState];
+
 const defaults = {
   schema: z.strictObject({}) as z.ZodObject,
   defaultTarget: () => 'one',
@@ -92,7 +96,7 @@ const defaults = {
 
 export type CompleteFaultKind = FaultKind & Required<Pick<FaultKind, keyof typeof defaults>>;
 
-const completed = new Map(faultKinds.map(kind => [kind.name, { ...defaults, ...kind }]));
+const completed = new Map(auditedKinds.map(kind => [kind.name, { ...defaults, ...kind }]));
 
 /** Kinds of the user (`own`) are found first. Throws `UNKNOWN_FAULT`. */
 export function faultKind(name: string, own: readonly FaultKind[] = []): CompleteFaultKind {

@@ -12,7 +12,7 @@ import {
   type Parameters,
   type ScheduledFault,
 } from '../../fault/fault.ts';
-import { faultKind, faultKinds, requireCapabilities } from '../../fault/kinds/catalogue.ts';
+import { faultKind, auditedKinds, requireCapabilities } from '../../fault/kinds/catalogue.ts';
 import { scheduleOf } from '../../fault/schedule.ts';
 import { asksPrimaries } from '../../fault/target.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -21,7 +21,7 @@ import type { Move } from './move.ts';
 import { refusalOf } from './refusal.ts';
 
 export function kindNames(own: readonly FaultKind[]): readonly string[] {
-  return [...new Set([...own, ...faultKinds].map(({ name }) => name))];
+  return [...new Set([...own, ...auditedKinds].map(({ name }) => name))];
 }
 
 /** A kind with required parameters and no variants has none. */

@@ -55,9 +55,9 @@ export function copyRun({ from, to, index, withData, scrub }: RunCopy): boolean 
     kept,
     omitted: index?.omitted.map(scrub) ?? [],
   });
-  const data = places('data');
-  if (withData && existsSync(data.source)) cpSync(data.source, data.target, { recursive: true });
-  return existsSync(data.source) || all.some(({ isRedacted }) => !isRedacted);
+  const data = ['data', basename(from.crashState)].map(places).filter(({ source }) => existsSync(source));
+  for (const { source, target } of withData ? data : []) cpSync(source, target, { recursive: true });
+  return data.length > 0 || all.some(({ isRedacted }) => !isRedacted);
 }
 
 function inJson(change: (text: string) => string): (json: string) => string {

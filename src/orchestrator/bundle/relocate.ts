@@ -27,6 +27,7 @@ export function relocated(plan: Plan, project: Project): Plan {
     }),
     ...(imports && { imports: imports.map(each => inImport(each, project)) }),
     nemesis: plan.nemesis.map(inNemesis),
+    ...(plan.savedState && { savedState: { ...plan.savedState, folder: basename(plan.savedState.folder) } }),
     ...(plan.earlier && { earlier: plan.earlier.map(each => ({ ...each, nemesis: each.nemesis.map(inNemesis) })) }),
   };
 }

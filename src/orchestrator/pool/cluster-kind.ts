@@ -4,6 +4,7 @@ import { orElse } from '../../base/or-else.ts';
 import { namesOf } from '../../fault/family.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import { capabilitiesFor, faultKind } from '../../fault/kinds/catalogue.ts';
+import { crashAimOf } from '../../fault/kinds/crash-state.ts';
 import { isExcepted } from '../../verdict/claims.ts';
 import { askedOperations } from '../../run/carried-out.ts';
 import { isOneRun } from '../../run/mix/mix-plan.ts';
@@ -39,14 +40,15 @@ export function clusterKind(planned: PlannedRun): string | null {
 /** The same for the runs of one mix, which may share a cluster that is not kept. */
 export function mixKind(planned: PlannedRun): string | null {
   const { plan, isExploratory } = planned;
-  const separation = separationOf(planned);
+  const separation = crashAimOf(planned) ? null : separationOf(planned);
   const isPlain = !isExploratory && isOneRun(plan);
   if (!separation || (isPlain && (mustRunAlone(planned) || changesCluster(planned)))) return null;
   return canonicalJson([separation, plan.system, plan.nodes, plan.network ?? null, plan.latency]);
 }
 
 export function mustRunAlone({ plan, system }: PlannedRun): boolean {
-  return plan.attach !== undefined || system.runsSideBySide !== true;
+  // A saved crash state has fixed addresses.
+  return plan.attach !== undefined || plan.savedState !== undefined || system.runsSideBySide !== true;
 }
 
 /** What a cluster must have been started with to serve the run. */

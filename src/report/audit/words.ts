@@ -124,7 +124,11 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
     {
       title: 'Injection points',
       lines: faults.flatMap(({ kind, points }) =>
-        points ? [`${kind}: ${points.tried} of ${countOf(points.known, 'known point')} tried`] : [],
+        points
+          ? [
+              `${kind}: ${points.tried} of ${countOf(points.known, kind === 'crash-state' ? 'known state' : 'known point')} tried`,
+            ]
+          : [],
       ),
     },
     { title: 'Untested', lines: [...gapsInWords(audit), ...notes] },

@@ -9,6 +9,7 @@ import { problems } from '../problems.ts';
 import { drawingOf, inAll, valuesOf } from '../terminal/finding-text.ts';
 import { markOf } from '../verdicts.ts';
 import { markdownBlock, markdownLine } from './escape.ts';
+import { crashStateSummary } from '../terminal/crash-state.ts';
 
 interface Summary extends Omit<ReportData, 'markdown'> {
   readonly operationOf: (id: number) => Operation;
@@ -27,6 +28,7 @@ export function markdownSummary(summary: Summary): string {
     ...describe(summary),
     ...problems(summary).flatMap(describeProblem),
     ...results.map(result => `- ${markOf(result).emoji} **${result.checker}**: ${markdownLine(result.summary)}`),
+    ...(run?.facts.crashState ? [`- ${markdownLine(crashStateSummary(run.facts.crashState))}`] : []),
     ...(run?.facts.notes ?? []).map(note => `- Note: ${markdownLine(note)}`),
     '',
     'Rerun:',

@@ -5,11 +5,13 @@ import type { Verdict } from '../../verdict/verdict.ts';
 import type { Judgement } from '../../check-runner/judging.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunFacts } from '../../run/facts.ts';
+import { crashStateLines } from './crash-state.ts';
 
-export function remarksOn({ endedEarly, interrupted, notes = [] }: RunFacts): readonly string[] {
+export function remarksOn({ endedEarly, interrupted, notes = [], crashState }: RunFacts): readonly string[] {
   return [
     ...(interrupted ? ['interrupted: only the partial history was checked, and convergence was not'] : []),
     ...(endedEarly === undefined ? [] : [`ended early: ${endedEarly}`]),
+    ...(crashState ? crashStateLines(crashState) : []),
     ...notes.map(note => `note: ${note}`),
   ];
 }

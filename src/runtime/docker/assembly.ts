@@ -65,6 +65,8 @@ export interface AssemblyOptions extends NetworkWishes {
 export interface Parts {
   /** This machine's address in the network of the containers. */
   readonly gateway: string;
+  /** Omitted for containers that were there before the run. */
+  readonly subnet?: string;
   /** The nodes that faults may hit. */
   readonly nodes: readonly PodParts[];
   /** Containers that were there before the run and that no fault may hit, by name. Some may be nodes. */
@@ -133,7 +135,15 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     ),
     ...support.map(({ name, container }) => ({ node: name, container })),
   ]);
-  return { gateway, nodes, support, images: used, direct, ...(noWrapper && { without: { points: noWrapper } }) };
+  return {
+    gateway,
+    subnet: network.subnet.cidr,
+    nodes,
+    support,
+    images: used,
+    direct,
+    ...(noWrapper && { without: { points: noWrapper } }),
+  };
 }
 
 /** Reserves an address for ordeal itself. No service can have this name. */

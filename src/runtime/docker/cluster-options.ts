@@ -21,6 +21,8 @@ export interface ClusterOptions<Started> extends NetworkWishes, ForAssembly {
   readonly network?: NetworkKind | undefined;
   /** What the faults of the run need: some of it is there only if it was prepared. @default nothing */
   readonly needs?: ReadonlySet<Capability>;
+  /** Whether wrapped nodes are recorded from their first start. @default false */
+  readonly isRecorded?: boolean;
   /** Faults that are not offered for this store, each with the reason. */
   readonly without?: Readonly<Partial<Record<Capability, string>>>;
   /** How parts of the data are moved from node to node. Left out when the store cannot do that. */

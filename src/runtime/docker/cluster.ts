@@ -50,6 +50,7 @@ import { Pod } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
 import { stallControl } from './pod/real-disk.ts';
 import { DockerPoints } from './points/points.ts';
+import { DockerRecorder } from './points/recorder.ts';
 import type { Endpoint } from './spec.ts';
 import { requireIndependent, startInOrder } from './start-order.ts';
 import { damageControl, markInstalled } from './storage/damage.ts';
@@ -73,6 +74,7 @@ export class DockerCluster implements Cluster {
   readonly power;
   readonly versions;
   readonly points?: DockerPoints;
+  readonly crashStates?: DockerRecorder;
   readonly membership?: MemberControl;
   readonly spares?: SpareControl;
   readonly clocks;
@@ -105,6 +107,7 @@ export class DockerCluster implements Cluster {
       options.onCapabilities?.(cluster);
       await cluster.network.apply([]);
       await options.onCreated?.(cluster);
+      await cluster.crashStates?.begin();
       await cluster.startAll(options, signal);
       signal.throwIfAborted();
       const [first] = launched.parts.nodes;
@@ -148,6 +151,9 @@ export class DockerCluster implements Cluster {
     const find = (name: NodeName): Pod => this.pod(name);
     const wrapped = [...this.pods.values()].filter(pod => pod.parts.isWrapped);
     if (wrapped.length > 0) this.points = new DockerPoints(wrapped, supervisor, clock);
+    const recorded = { pods: wrapped, supervisor, clock, running: () => this.running() };
+    if (this.points && options.isRecorded)
+      this.crashStates = new DockerRecorder({ ...recorded, subnet: present(parts.subnet) });
     // A wrapped node starts through its points, which observe its recovery.
     const start = (name: NodeName): Promise<void> =>
       (find(name).parts.isWrapped ? present(this.points) : supervisor.processes).start(name);

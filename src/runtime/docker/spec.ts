@@ -165,6 +165,8 @@ export interface HealthCheck {
 export interface NetworkWishes {
   /** @default the run has a subnet of its own */
   readonly fixedAddresses?: FixedAddresses | undefined;
+  /** The subnet of an earlier cluster, whose addresses this one must have: `10.213.7.0/24`. @default a free one */
+  readonly subnet?: string | undefined;
   /** @default false, as in Docker: with IPv6, `hostname -i` prints two addresses */
   readonly ipv6?: boolean | undefined;
 }

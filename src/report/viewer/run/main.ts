@@ -10,6 +10,7 @@ import { viewLink } from '../parts/state.ts';
 import { hatchPattern } from './chart/hatch.ts';
 import { convergence } from './convergence/convergence.ts';
 import { counterexample } from './counterexample/counterexample.ts';
+import { crashState } from './crash-state/crash-state.ts';
 import { detail } from './detail/detail.ts';
 import { errors } from './errors/errors.ts';
 import { faults } from './faults/faults.ts';
@@ -34,6 +35,7 @@ import { throughput } from './throughput/throughput.ts';
 import { timeline } from './timeline/timeline.ts';
 
 const panels: readonly CreatePanel[] = [
+  crashState,
   neighbours,
   counterexample,
   properties,

@@ -20,8 +20,9 @@ const attempts = 8;
 export async function createRunNetwork(
   docker: Docker,
   run: string,
-  { fixedAddresses: fixed, ipv6 = false }: NetworkWishes,
+  { fixedAddresses, subnet: earlier, ipv6 = false }: NetworkWishes,
 ): Promise<RunNetwork> {
+  const fixed = fixedAddresses ?? (earlier === undefined ? undefined : { subnet: earlier, of: {} });
   const name = `ordeal-${run}`;
   const random = Random.fromSeed(run);
   const networks = await docker.listNetworks();
@@ -51,7 +52,7 @@ export async function createRunNetwork(
   throw new OrdealError(`the Docker Engine refuses to create a network for this run: ${refusal}`, {
     code: 'NO_SUBNET',
     hint: fixed
-      ? `the compose file has addresses in ${fixed.subnet}; wait for other runs of it, or remove the network that uses them`
+      ? `the ${fixedAddresses ? 'compose file' : 'saved crash state'} has addresses in ${fixed.subnet}; wait for other runs of it, or remove the network that uses them`
       : 'docker network prune removes unused networks',
     exit: exitCode.unavailable,
   });

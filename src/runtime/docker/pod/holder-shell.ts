@@ -70,20 +70,28 @@ export class HolderShell implements Disposable {
   }
 
   /** Resolves with what the script printed on both streams. Rejects with it when the exit code is not 0. */
-  async run(script: string, deadlineMs = 10_000): Promise<string> {
+  async run(script: string, deadlineMs = 10_000, input?: Buffer): Promise<string> {
     const { output, code } = await withDeadline(
       { clock: this.clock, deadlineMs, what: `a command in the holder of ${this.name}` },
-      () => this.send(script),
+      () => this.send(script, input),
     );
     if (code !== 0) throw new Error(`in the holder of ${this.name}: ${output.trim() || `exit code ${code}`}`);
     return output;
   }
 
-  private send(script: string): Promise<Result> {
+  private send(script: string, input: Buffer | undefined): Promise<Result> {
     if (this.ended) return Promise.reject(this.ended);
     return new Promise((resolve, reject) => {
       this.waiting.push({ lines: [], resolve, reject });
-      this.stream.write(`{\n${script}\n} 2>&1 </dev/null\necho "${this.marker} $?"\n`);
+      const mark = `echo "${this.marker} $?"`;
+      if (input) {
+        // The input follows the command in the same stream. What the script leaves unread must never reach the shell.
+        const drained = `{ (\n${script}\n) 2>&1; code=$?; cat >/dev/null; exit $code; }`;
+        this.stream.write(`head -c ${input.length} | ${drained}; ${mark}\n`);
+        this.stream.write(input);
+      } else {
+        this.stream.write(`{\n${script}\n} 2>&1 </dev/null\n${mark}\n`);
+      }
     });
   }
 

@@ -100,8 +100,8 @@ function holderConfig(options: HolderOptions): Docker.ContainerCreateOptions {
     HostConfig: {
       NetworkMode: network,
       CapDrop: ['ALL'],
-      // Beside the rules: to empty the data folder of a store that runs as another user.
-      CapAdd: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER'],
+      // Beside the rules: to empty and refill the data folder of a store that runs as another user.
+      CapAdd: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER', 'CHOWN'],
       PidsLimit: mostProcesses,
       // What fills the disk of the node counts as memory of the holder.
       Memory: ownBytes + (spec.data?.sizeBytes ?? defaultDataBytes),

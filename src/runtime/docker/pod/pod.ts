@@ -56,6 +56,8 @@ export class Pod implements NodeDriver, Disposable {
   readonly readiness: Readiness;
   /** Asked after an unexpected death: whether an injected kill or I/O error explains it. */
   wasTrapped: (() => Promise<boolean>) | null = null;
+  /** Set while the node is recorded: asks its wrapper to end between two file calls. */
+  killSignal: string | null = null;
   /** The store's container of each version. */
   readonly versions: readonly OwnContainer[];
   /** The one that runs, or is started next. Only `choose` changes it. */
@@ -115,6 +117,10 @@ export class Pod implements NodeDriver, Disposable {
   }
 
   async kill(): Promise<void> {
+    if (this.killSignal !== null && !this.frozen) {
+      await this.signal(this.killSignal);
+      if (await this.diesWithin(deathMs)) return;
+    }
     await this.signal('SIGKILL');
     if (!(await this.diesWithin(deathMs))) throw new Error(`still running ${deathMs / 1000} s after SIGKILL`);
   }
@@ -158,7 +164,7 @@ export class Pod implements NodeDriver, Disposable {
     return { status: paused ? 'paused' : 'running', pid: state.Pid };
   }
 
-  private async signal(signal: string): Promise<void> {
+  async signal(signal: string): Promise<void> {
     // 409: the container is dead already.
     await unless([409], this.container.kill({ signal }));
   }

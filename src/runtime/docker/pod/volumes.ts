@@ -34,7 +34,8 @@ interface Run {
 }
 
 const clockBytes = 64 * 1024;
-const journalBytes = 256 * 1024 * 1024;
+/** A recording has up to 128 MiB of calls, and then a copy of the data folder. */
+const journalBytes = 512 * 1024 * 1024;
 
 /**
  * The volumes are usually in memory, and live as long as the holder: like a disk that is never switched off, and that can be

@@ -1,0 +1,60 @@
+/** The plans of an audit's crash states. */
+import { present } from '../../base/assert.ts';
+import { type ClaimException, guaranteeNames } from '../../base/claims.ts';
+import { withoutUndefined } from '../../base/json-object.ts';
+import { type CrashAim, crashState } from '../../fault/kinds/crash-state.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import type { WorkloadChoice } from '../planner/space.ts';
+import { planFor, type Subject } from '../subject.ts';
+
+/** For a store that fails over within a second. */
+const recordingMs = 6_000;
+const mostWorkloads = 3;
+
+const onlyPosix: ClaimException = {
+  guarantees: guaranteeNames,
+  under: [crashState.name],
+  reason: 'common Linux file systems do not leave this state; claims.posix makes it fail',
+};
+
+/** The workloads that take turns in the recordings, those that show every lost write first. */
+export async function recordedWorkloads(
+  subject: Subject,
+  choices: readonly WorkloadChoice[],
+): Promise<readonly WorkloadChoice[]> {
+  const planned = await Promise.all(choices.map(({ name }) => planFor(subject, name)));
+  const suitable = choices.filter((choice, at) => !choice.needsFault && readsDataBack(present(planned[at])));
+  const score = ({ rank, keepsEveryWrite }: WorkloadChoice): number => rank - (keepsEveryWrite ? 0.5 : 0);
+  return (suitable.length > 0 ? suitable : choices.filter(({ needsFault }) => !needsFault))
+    .toSorted((one, other) => score(one) - score(other))
+    .slice(0, mostWorkloads);
+}
+
+/** Streams, locks and queues also live in sessions, which a copied history does not have. */
+function readsDataBack({ workload }: PlannedRun): boolean {
+  const isLasting = workload.accounts !== undefined || workload.inventory !== undefined || workload.isKeyed === true;
+  return isLasting && !workload.hasStreams && !workload.probe?.isConsumed && !workload.audit?.faults;
+}
+
+/** The run that records, and tries the end of its recording as a control. */
+export async function planRecording(subject: Subject, workload: WorkloadChoice, seed: string): Promise<PlannedRun> {
+  const planned = await planFor(subject, workload.name, { seed });
+  // Only a write that spans pages can be torn.
+  const valueBytes = workload.valueSizes.find(size => size !== null);
+  const plan = {
+    ...planned.plan,
+    ...withoutUndefined({ valueBytes }),
+    timeLimitMs: recordingMs * subject.slower,
+    quorum: subject.request.quorum === 'required' ? ('required' as const) : ('off' as const),
+  };
+  return aimed({ ...planned, plan }, { model: 'kill' });
+}
+
+export function aimed(planned: PlannedRun, aim: CrashAim): PlannedRun {
+  const { timeLimitMs, claims = { except: [] } } = planned.plan;
+  const parameters = withoutUndefined(aim);
+  const fault = { id: 1, kind: crashState.name, target: 'all', beginMs: 0, endMs: timeLimitMs, parameters };
+  const isWarning = aim.model === 'posix' && !claims.posix;
+  const except = isWarning ? [...claims.except, onlyPosix] : claims.except;
+  return { ...planned, plan: { ...planned.plan, schedule: [fault], claims: { ...claims, except } } };
+}

@@ -1,0 +1,117 @@
+/**
+ * The order in which the states of a recording are tried: one of each group before a second of any, and among the groups, rare calls
+ * and directory changes first. Equal states are skipped.
+ */
+import { present } from '../../base/assert.ts';
+import { countEach, groupBy } from '../../base/group-by.ts';
+import type { Random } from '../../base/random.ts';
+import type { CrashModel } from '../../fault/kinds/crash-state.ts';
+import { countBefore, labelOf } from './calls.ts';
+import type { CrashState } from './models.ts';
+import { type CrashRecording, digestOf } from './recording.ts';
+import { type Candidate, statesOf } from './states.ts';
+
+/** How often each group was tried, over all recordings. `Infinity` retires a group. */
+export type GroupTries = Map<string, number>;
+
+/** The share of the first tries that each model gets. */
+const weights: Readonly<Record<CrashModel, number>> = {
+  directory: 4,
+  'unsynced-data': 2,
+  kill: 1,
+  'torn-write': 1,
+  posix: 0.5,
+};
+
+export class Chooser {
+  /** How many distinct states there are, as far as is known. */
+  known: number;
+  private readonly recording: CrashRecording;
+  private readonly tries: GroupTries;
+  /** In the order of their first tries. */
+  private readonly groups: ReadonlyMap<string, Candidate[]>;
+  private readonly digests = new Set<string>();
+
+  constructor(recording: CrashRecording, random: Random, tries: GroupTries) {
+    const all = random.shuffle(statesOf(recording));
+    this.known = all.length;
+    this.recording = recording;
+    this.tries = tries;
+    const groups = groupBy(all, ({ group }) => group);
+    this.groups = new Map(ranked(groups, recording).map(group => [group, [...present(groups.get(group))]]));
+  }
+
+  /** Null when all have been tried. */
+  next(): Candidate | null {
+    for (let group = this.leastTried(); group !== null; group = this.leastTried()) {
+      const candidate = present(this.groups.get(group)?.pop());
+      if (this.isNew(candidate.state)) {
+        this.tries.set(group, (this.tries.get(group) ?? 0) + 1);
+        return candidate;
+      }
+      this.known--;
+    }
+    return null;
+  }
+
+  /** False if it was asked about an equal state before. */
+  isNew(state: CrashState): boolean {
+    const digest = digestOf(this.recording, state);
+    const isNew = !this.digests.has(digest);
+    this.digests.add(digest);
+    return isNew;
+  }
+
+  private leastTried(): string | null {
+    let best: string | null = null;
+    let fewest = Infinity;
+    for (const [group, left] of this.groups) {
+      const tries = this.tries.get(group) ?? 0;
+      if (left.length === 0 || tries >= fewest) continue;
+      best = group;
+      fewest = tries;
+    }
+    return best;
+  }
+}
+
+/** A state of the group. Failing that, one about the same call, because a fix may have added syncs. Null if there is neither. */
+export function aimAt(recording: CrashRecording, group: string, random: Random): CrashState | null {
+  const all = random.shuffle(statesOf(recording));
+  const withoutPhase = (text: string): string => text.replace(/ \([^()]*\)$/, '');
+  const withoutSyncs = (text: string): string => withoutPhase(text).replace(/, syncs since: \w+$/, '');
+  for (const keyOf of [String, withoutPhase, withoutSyncs]) {
+    const found = all.find(each => keyOf(each.group) === keyOf(group));
+    if (found) return found.state;
+  }
+  return null;
+}
+
+/** Within a model, the groups of one call take turns with those of others, so that no call uses up a short budget. */
+function ranked(groups: ReadonlyMap<string, readonly Candidate[]>, recording: CrashRecording): readonly string[] {
+  const frequency = countEach(
+    [...recording.logs.values()].flatMap(({ calls }) => calls.slice(countBefore(calls, recording.from)).map(labelOf)),
+  );
+  const examples = Array.from(groups.values(), ([first]) => present(first));
+  const places = [...groupBy(examples, ({ state }) => state.model)].flatMap(([model, own]) => {
+    const scored = [...groupBy(own, ({ subjects }) => subjects.join()).values()].flatMap(alike =>
+      alike
+        .toSorted((one, other) => distanceOf(other) - distanceOf(one))
+        .map((each, turn) => ({ group: each.group, score: (turn + 1) * commonness(each, frequency) })),
+    );
+    const inOrder = scored.toSorted((one, other) => one.score - other.score);
+    return inOrder.map(({ group }, at) => ({ group, place: (at + 1) / weights[model] }));
+  });
+  return places.toSorted((one, other) => one.place - other.place).map(({ group }) => group);
+}
+
+/** The more has become durable since a lost change, the more can depend on it. */
+function distanceOf({ state: { cut, change = cut } }: Candidate): number {
+  return cut - change;
+}
+
+/** Renames publish files, so they count as rarer than they are. */
+function commonness({ subjects }: Candidate, frequency: ReadonlyMap<string, number>): number {
+  const each = subjects.map(label => Math.sqrt(frequency.get(label) ?? 1) * (label.startsWith('rename ') ? 1 : 3));
+  return Math.min(...each);
+}

@@ -1,0 +1,114 @@
+/** Rebuilds a data folder from the calls before a cut, without those that a crash has lost. */
+import { present } from '../../base/assert.ts';
+import { addTo } from '../../base/group-by.ts';
+import { type Content, type FolderEntry, type FolderImage, pageBytes } from '../../runtime/crash-states.ts';
+import { type CallLog, changesName, type FileId, type NameCall, rootFile, type WriteCall } from './calls.ts';
+
+/** What a crash takes from one node. Calls are given by their positions in its log. */
+export interface Loss {
+  readonly calls: ReadonlySet<number>;
+  readonly tear?: Tear;
+}
+
+/** Writes to one file of which some pages survive. */
+export interface Tear {
+  readonly calls: ReadonlySet<number>;
+  readonly keptPages: ReadonlySet<number>;
+  /** Whether the file has grown by the lost pages too, which then read as zeros. */
+  readonly keepsSize: boolean;
+}
+
+export const noLoss: Loss = { calls: new Set() };
+
+/** A name in the folder, and the surviving calls that make up the content of its file. */
+export interface Placed {
+  readonly path: string;
+  readonly file: FileId;
+  readonly changes: readonly number[];
+}
+
+/** `cut` is the number of calls that have run. */
+export function folderAt(log: CallLog, cut: number, loss: Loss): FolderImage {
+  const firstPaths = new Map<FileId, string>();
+  return layoutAt(log, cut, loss).map(({ path, file, changes }): FolderEntry => {
+    const { kind, target, attributes: all } = present(log.files[file]);
+    const { mode, user, group } = all.findLast(({ from }) => from <= cut) ?? present(all[0]);
+    const entry = { path, attributes: { mode, user, group } };
+    const firstPath = firstPaths.get(file);
+    if (firstPath !== undefined) return { ...entry, kind: 'hard-link', target: firstPath };
+    firstPaths.set(file, path);
+    if (kind === 'file') return { ...entry, kind, content: contentOf(log, changes, loss.tear) };
+    return kind === 'folder' ? { ...entry, kind } : { ...entry, kind, target };
+  });
+}
+
+/** In the order of an image, and of the names within each folder. It copies no bytes, so it is cheap to compare. */
+export function layoutAt({ calls, files }: CallLog, cut: number, loss: Loss): readonly Placed[] {
+  const folders = new Map<FileId, Map<string, FileId>>();
+  const changes = new Map<FileId, number[]>();
+  for (let index = 0; index < cut; index++) {
+    const call = present(calls[index]);
+    if (loss.calls.has(index) || call.type === 'sync') continue;
+    if (changesName(call)) changeName(folders, call);
+    else addTo(changes, call.file, index);
+  }
+  const placed: Placed[] = [];
+  const place = (path: string, file: FileId): void => {
+    placed.push({ path, file, changes: changes.get(file) ?? [] });
+    const entries = files[file]?.kind === 'folder' ? folders.get(file) : undefined;
+    folders.delete(file);
+    for (const name of [...(entries?.keys() ?? [])].toSorted())
+      place(path === '' ? name : `${path}/${name}`, present(entries?.get(name)));
+  };
+  place('', rootFile);
+  return placed;
+}
+
+function changeName(folders: Map<FileId, Map<string, FileId>>, call: NameCall): void {
+  if (call.type === 'remove' || call.type === 'rename') folders.get(call.at.folder)?.delete(call.at.name);
+  if (call.type === 'remove') return;
+  const { folder, name } = call.type === 'rename' ? call.to : call.at;
+  folders.set(folder, (folders.get(folder) ?? new Map<string, FileId>()).set(name, call.file));
+}
+
+export function contentOf({ calls }: CallLog, changes: readonly number[], tear?: Tear): Content {
+  const pages = new Map<number, Buffer>();
+  let size = 0;
+  for (const index of changes) {
+    const call = present(calls[index]);
+    if (call.type === 'resize') {
+      if (call.size < size) truncate(pages, call.size);
+      size = call.size;
+    }
+    if (call.type !== 'write') continue;
+    const end = call.offset + call.length;
+    const isTorn = tear?.calls.has(index) === true;
+    for (const number of pagesOf(call)) {
+      const isKept = !isTorn || tear.keptPages.has(number);
+      if (isKept) writePage(pages, number, call);
+      if (isKept || tear.keepsSize) size = Math.max(size, Math.min(end, (number + 1) * pageBytes));
+    }
+  }
+  return { size, pages };
+}
+
+/** The numbers of the pages that a write touches. */
+export function pagesOf({ offset, length }: WriteCall): readonly number[] {
+  const first = Math.floor(offset / pageBytes);
+  return Array.from({ length: Math.ceil((offset + length) / pageBytes) - first }, (_, at) => first + at);
+}
+
+function writePage(pages: Map<number, Buffer>, number: number, { offset, length, bytes }: WriteCall): void {
+  const start = number * pageBytes;
+  const from = Math.max(offset, start);
+  const to = Math.min(offset + length, start + pageBytes);
+  if (bytes === null) return void pages.get(number)?.fill(0, from - start, to - start);
+  const page = pages.get(number) ?? Buffer.alloc(pageBytes);
+  bytes.copy(page, from - start, from - offset, to - offset);
+  pages.set(number, page);
+}
+
+function truncate(pages: Map<number, Buffer>, size: number): void {
+  for (const number of pages.keys()) if (number * pageBytes >= size) pages.delete(number);
+  pages.get(Math.floor(size / pageBytes))?.fill(0, size % pageBytes);
+}

@@ -1,0 +1,59 @@
+/** Records a cluster: runs the first phases of a run with a history of their own, and collects the logs of the nodes. */
+import { join } from 'node:path';
+import { uniqueFolder } from '../../base/own-folder.ts';
+import { enumerate } from '../../base/text.ts';
+import type { HistoryEvent } from '../../history/event.ts';
+import { checkClient } from '../phases/check-client.ts';
+import { runControl } from '../phases/control.ts';
+import { type Healed, heal } from '../phases/heal.ts';
+import { loadData } from '../phases/load-data.ts';
+import type { StartedRun } from '../phases/phase.ts';
+import { start } from '../phases/start.ts';
+import { runWorkload, startFaults } from '../phases/workload.ts';
+import { startRecording } from '../recording.ts';
+import { runDirectory } from '../run-directory.ts';
+import type { RunOptions } from '../run-options.ts';
+import { type CrashRecording, provenRecording } from './recording.ts';
+import { recordingFaults } from './recording-faults.ts';
+
+/** A run that gave no recording. What it saw is still checked. */
+export interface Unrecorded {
+  readonly reason: string;
+  readonly events: readonly HistoryEvent[];
+  readonly healed: Healed;
+}
+
+export async function record(options: RunOptions): Promise<CrashRecording | Unrecorded> {
+  const { mix: _mix, onLines: _onLines, ...shared } = options;
+  const events: HistoryEvent[] = [];
+  using folder = uniqueFolder(join(options.directory.path, 'recording-'));
+  const own = { ...shared, directory: runDirectory(folder.path), onEvent: (event: HistoryEvent) => events.push(event) };
+  await using recording = startRecording(own);
+  await using started = await start(own, recording);
+  options.onProgress?.('recording file calls');
+  const control = started.open.cluster.crashStates;
+  const before = await control?.offsetTo(own.clock);
+  const healed = await work(started);
+  const unrecorded = (reason: string): Unrecorded => ({ reason, events, healed });
+  if (!control || !before) return unrecorded('its nodes do not run under the wrapper');
+  if (started.signal.aborted || !healed.isHealed) return unrecorded('the recording did not reach its end');
+  const others = await control.unrecorded();
+  if (others.length > 0) return unrecorded(`${enumerate(others)} may hold state, but not in a data folder`);
+
+  const after = await control.offsetTo(own.clock);
+  // The clock of another machine may have drifted in between.
+  const offset = { least: Math.min(before.least, after.least), most: Math.max(before.most, after.most) };
+  const proven = provenRecording({ subnet: control.subnet, events: [...events], offset }, await control.finish());
+  return typeof proven === 'string' ? unrecorded(proven) : proven;
+}
+
+async function work(started: StartedRun): Promise<Healed> {
+  const plan = { ...started.plan, schedule: recordingFaults(started.plan, started.open.cluster), isElastic: true };
+  const run = { ...started, plan };
+  const data = await loadData(run, await runControl(run, await checkClient(run)));
+  await using faults = await startFaults(run);
+  await runWorkload(run, { data, faults });
+  const healed = await heal(run, faults);
+  run.misconfiguration.signal.throwIfAborted();
+  return healed;
+}

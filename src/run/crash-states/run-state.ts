@@ -1,0 +1,182 @@
+/**
+ * The run of a crash state. In place of the workload, it copies a recorded history up to the crash, and starts the nodes from the
+ * folders that the crash would have left. The phases from there on are those of any run.
+ *
+ * Without a complete recording, no state is restored. The run then checks the recorded history, on the cluster as it is.
+ */
+import { present } from '../../base/assert.ts';
+import type { Nanos } from '../../base/names.ts';
+import { type Clock, nanosPerMs, wallTimeBefore } from '../../base/time.ts';
+import { crashState } from '../../fault/kinds/crash-state.ts';
+import { tornWrite } from '../../fault/kinds/torn-write.ts';
+import { powerLoss } from '../../fault/kinds/power-loss.ts';
+import type { FaultRecord, HistoryEvent } from '../../history/event.ts';
+import type { OpenSystem, System } from '../../system/system.ts';
+import type { RunFacts } from '../facts.ts';
+import { SharedFaults } from '../mix/shared-faults.ts';
+import { finalReads } from '../phases/final-reads.ts';
+import { type Healed, heal } from '../phases/heal.ts';
+import { checkLiveness } from '../phases/liveness.ts';
+import { loadData } from '../phases/load-data.ts';
+import type { PhaseResult, StartedRun } from '../phases/phase.ts';
+import { settle } from '../phases/settle.ts';
+import { start } from '../phases/start.ts';
+import { amendHistory, stop, type Stopped } from '../phases/stop.ts';
+import type { RunningFaults } from '../phases/workload.ts';
+import { startRecording } from '../recording.ts';
+import type { RunOptions } from '../run-options.ts';
+import { explain } from './explanation.ts';
+import { copyPrefix, type Prefix } from './history-prefix.ts';
+import { givenState, type Prepared, recordedState } from './prepare.ts';
+import type { Unrecorded } from './record.ts';
+import { historyEndOf } from './recording.ts';
+import { finishRecovery, type Restart, restartFrom } from './restart.ts';
+import { workloadAfter } from './workload-result.ts';
+
+export async function runCrashState({ earlierData: _earlier, ...given }: RunOptions): Promise<RunFacts> {
+  const ending: { stopped?: Stopped } = {};
+  try {
+    const known = givenState(given);
+    await using cluster = oneCluster(given, known?.recording.subnet);
+    const options = { ...given, system: cluster.system };
+    const prepared = known ?? (await recordedState(options, cluster.opened));
+    if ('state' in prepared && given.crashTrial) {
+      given.crashTrial.recording = prepared.recording;
+      given.crashTrial.state = prepared.state;
+    }
+    await check(options, prepared, stopped => (ending.stopped = stopped));
+  } catch (error) {
+    if (!ending.stopped || !given.onStopError) throw error;
+    given.onStopError(error);
+  }
+  return amendHistory(given.directory.history, present(ending.stopped));
+}
+
+/** `onStopped` gets the result before the nodes are stopped, which may fail. */
+async function check(
+  options: RunOptions,
+  prepared: Prepared | Unrecorded,
+  onStopped: (stopped: Stopped) => void,
+): Promise<void> {
+  const prefix = prefixOf(prepared);
+  const endedAt = Math.round(Math.min(prefix.latest, prefix.events.at(-1)?.time ?? 0));
+  const clock = continuing(options.clock, endedAt);
+  let copiedTime: Nanos | null = 0;
+  const events: HistoryEvent[] = [];
+  await using recording = startRecording({
+    ...options,
+    clock: { ...clock, now: () => copiedTime ?? clock.now() },
+    startedAt: wallTimeBefore(endedAt / nanosPerMs),
+    onEvent(event) {
+      if (copiedTime !== null) events.push(event);
+      options.onEvent?.(event);
+    },
+  });
+  await using started = await start({ ...options, clock }, recording);
+  // The recording has had the control, the cold data and the faults.
+  const run = { ...started, plan: { ...started.plan, schedule: [], coldKeys: 0, dataKinds: [] } };
+  copyPrefix(prefix, run.recorder, time => (copiedTime = time));
+  const fault = faultOf(started, prepared);
+  const { tookEffect: _effect, evidence: _evidence, ...begun } = fault;
+  run.recorder.fault('begin', begun);
+  copiedTime = null;
+
+  const workload = workloadAfter(run, events);
+  const control = { hasWritten: false, writes: [], nextProcess: workload.nextProcess };
+  const data = await loadData(run, control);
+  const restart = 'state' in prepared ? restartOf(run, prepared) : null;
+  const notReady = restart && (await restartFrom(restart));
+  run.recorder.fault('end', fault);
+  await using faults = watchRoles(run);
+  const healed = withTrouble(await heal(run, faults), 'healed' in prepared ? prepared.healed : null, notReady);
+  const settled = await settle(run, healed);
+  if (restart?.recordsRecovery && !settled.isSkipped && !run.signal.aborted) {
+    const recovery = await finishRecovery(restart);
+    if (recovery) present(run.crashTrial).recovery = recovery;
+  }
+  const reads = await finalReads(run, { data, workload, healed, settled });
+  const liveness = await checkLiveness(run, { control, workload, healed, reads });
+  const phases = [started, healed, reads, liveness, factsOf(prepared)];
+  onStopped(await stop(run, { faults, healed, phases }));
+  run.misconfiguration.signal.throwIfAborted();
+}
+
+/** The recording and the state share one cluster, which is started for the first of them. */
+function oneCluster(
+  { system, directory }: RunOptions,
+  subnet: string | undefined,
+): AsyncDisposable & { readonly system: System; readonly opened: () => OpenSystem } {
+  let open: OpenSystem | undefined;
+  return {
+    system: {
+      ...system,
+      async open(options) {
+        // Built-in stores keep a shorter log for a snapshot transfer.
+        const needs = new Set([...(options.needs ?? []), 'snapshot-transfer' as const]);
+        open ??= await system.open({ ...options, directory: directory.path, needs, isRecorded: true, subnet });
+        if (options.signal.aborted) await open[Symbol.asyncDispose]();
+        return { ...open, [Symbol.asyncDispose]: async () => undefined };
+      },
+    },
+    opened: () => present(open),
+    [Symbol.asyncDispose]: async () => await open?.[Symbol.asyncDispose](),
+  };
+}
+
+function prefixOf(prepared: Prepared | Unrecorded): Prefix {
+  if ('reason' in prepared) return { events: prepared.events, earliest: Infinity, latest: Infinity };
+  const { events, offset } = prepared.recording;
+  const end = historyEndOf(prepared.recording, prepared.state);
+  return { events, earliest: end + offset.least, latest: end + offset.most };
+}
+
+/** A clock that goes on from this time. */
+function continuing(clock: Clock, from: Nanos): Clock {
+  const shift = from - clock.now();
+  return { now: () => clock.now() + shift, schedule: (delayMs, callback) => clock.schedule(delayMs, callback) };
+}
+
+function faultOf({ plan }: StartedRun, prepared: Prepared | Unrecorded): FaultRecord {
+  const { id, parameters } = present(plan.schedule.find(({ kind }) => kind === crashState.name));
+  const fault = { id, kind: crashState.name };
+  if ('reason' in prepared) {
+    const evidence = `not covered: ${prepared.reason}`;
+    return { ...fault, targets: [], description: 'of all nodes', forgets: 'nothing', tookEffect: false, evidence };
+  }
+  const { recording, state } = prepared;
+  const isPowerLoss = state.model !== 'kill' && parameters['model'] === 'kill';
+  const alsoInjected = state.model === 'torn-write' ? tornWrite.name : isPowerLoss ? powerLoss.name : null;
+  return {
+    ...fault,
+    targets: [...recording.logs.keys()],
+    description: `of all nodes, model ${state.model}`,
+    forgets: 'memory',
+    tookEffect: true,
+    evidence: explain(recording, state).description,
+    ...(alsoInjected && { alsoInjected }),
+  };
+}
+
+function restartOf({ open, signal, crashTrial }: StartedRun, { recording, state }: Prepared): Restart {
+  const control = present(open.cluster.crashStates, 'the nodes run under the wrapper');
+  return { control, recording, state, signal, recordsRecovery: crashTrial?.recordsRecovery === true };
+}
+
+/** The later phases need to know who leads. A nemesis without faults comes with that. */
+function watchRoles(run: StartedRun): RunningFaults {
+  const shared = new SharedFaults([run]);
+  let left: Promise<void> | undefined;
+  const { nemesis, roles, allow } = shared;
+  return { nemesis, roles, allow, [Symbol.asyncDispose]: () => (left ??= shared.leave(run)) };
+}
+
+/** Adds what the recording could not heal, and the nodes that did not start from the state. */
+function withTrouble(own: Healed, recorded: Healed | null, notReady: string | null): Healed {
+  if (recorded) return { ...recorded, graceMs: own.graceMs, facts: { ...recorded.facts, skipped: [] } };
+  return notReady === null ? own : { ...own, isHealed: false, facts: { ...own.facts, notReady: [notReady] } };
+}
+
+function factsOf(prepared: Prepared | Unrecorded): PhaseResult {
+  if ('reason' in prepared) return { facts: { notCovered: prepared.reason } };
+  return { facts: { crashState: explain(prepared.recording, prepared.state), notes: prepared.notes } };
+}

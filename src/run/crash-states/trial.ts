@@ -1,0 +1,20 @@
+/** What the run of a crash state is given in memory, and what it leaves there for its caller. */
+import type { CrashState } from './models.ts';
+import type { CrashRecording } from './recording.ts';
+
+export interface CrashTrial {
+  /** If the caller gives none, the run records. It stays unset if the store is not covered. */
+  recording?: CrashRecording;
+  /** If the caller gives none, the run chooses one by its plan. */
+  state?: CrashState;
+  /** Whether the recovery from the state is recorded too. */
+  readonly recordsRecovery?: boolean;
+  recovery?: CrashRecording;
+}
+
+/** Makes a plan repeat one state exactly, for as long as the folder exists. */
+export interface SavedState {
+  /** In a file, relative to that file. */
+  readonly folder: string;
+  readonly state: CrashState;
+}

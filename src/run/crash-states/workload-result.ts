@@ -1,0 +1,35 @@
+/** What the later phases must know about the clients' operations, taken from a copied history. */
+import { present } from '../../base/assert.ts';
+import type { Key, ProcessId } from '../../base/names.ts';
+import { keysForFinalReads } from '../../generator/keys.ts';
+import { keysOf } from '../../generator/workload.ts';
+import type { HistoryEvent, InvokeEvent } from '../../history/event.ts';
+import type { StartedRun } from '../phases/phase.ts';
+import type { WorkloadResult } from '../phases/workload.ts';
+
+export function workloadAfter(run: StartedRun, events: readonly HistoryEvent[]): WorkloadResult {
+  const { plan, workload, system } = run;
+  const keys = new Set<Key>();
+  const pending = new Map<ProcessId, InvokeEvent>();
+  const accounts = system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
+  const inventory = workload.inventory?.();
+  const main = events.findIndex(event => event.type === 'phase' && event.name === 'main');
+  for (const event of events.slice(main)) {
+    if (event.type === 'invoke') {
+      for (const key of keysOf(workload, event)) keys.add(key);
+      pending.set(event.process, event);
+    } else if ('process' in event) {
+      const invocation = present(pending.get(event.process));
+      accounts?.take(invocation, event.type, event.value);
+      inventory?.take(invocation, event.type);
+    }
+  }
+  const { nodes, concurrency, activeKeys } = plan;
+  return {
+    keys: keysForFinalReads(inventory?.keys() ?? [...keys]),
+    accounts,
+    inventory,
+    nextProcess: run.activity.nextProcess,
+    generator: workload.main({ random: run.random.fork('after the crash'), nodes, concurrency, activeKeys }),
+  };
+}

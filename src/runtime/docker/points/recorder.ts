@@ -1,0 +1,124 @@
+/** Steers the wrappers of a cluster that is recorded for crash states. `wrapper/tracer.c` is the other side. */
+import { readFileSync } from 'node:fs';
+import { present } from '../../../base/assert.ts';
+import type { Nanos, NodeName } from '../../../base/names.ts';
+import { orElse } from '../../../base/or-else.ts';
+import { type Clock, hostTimeMicros, repeatUntil } from '../../../base/time.ts';
+import type { ClockOffset, CrashStateControl, FolderImage } from '../../crash-states.ts';
+import type { Supervisor } from '../../nodes/supervisor.ts';
+import type { HolderShell } from '../pod/holder-shell.ts';
+import type { Pod } from '../pod/pod.ts';
+import { restoreFolder } from '../storage/restore-folder.ts';
+import { perl } from '../storage/scripts.ts';
+import { controlFolder } from './channel.ts';
+
+export interface RecorderOptions {
+  /** Those that run under the wrapper. */
+  readonly pods: readonly Pod[];
+  readonly supervisor: Supervisor;
+  readonly clock: Clock;
+  readonly subnet: string;
+  readonly running: () => Promise<readonly NodeName[]>;
+}
+
+const finishSignal = '63';
+const killSignal = '64';
+
+const order = `${controlFolder}/record`;
+const log = `${controlFolder}/calls`;
+const finishing = { withinMs: 60_000, everyMs: 30 };
+const chunkBytes = 6 * 1024 * 1024;
+const chunkMs = 60_000;
+const bootId = '/proc/sys/kernel/random/boot_id';
+
+export class DockerRecorder implements CrashStateControl {
+  readonly subnet: string;
+  private readonly options: RecorderOptions;
+
+  constructor(options: RecorderOptions) {
+    this.options = options;
+    this.subnet = options.subnet;
+  }
+
+  /** Call before the nodes start. */
+  async begin(): Promise<void> {
+    await Promise.all(this.options.pods.map(pod => orderRecording(pod, true)));
+  }
+
+  async unrecorded(): Promise<readonly NodeName[]> {
+    const { pods, running } = this.options;
+    const others = (await running()).filter(name => pods.every(pod => pod.name !== name));
+    const beside = pods.flatMap(({ name, parts }) => Object.keys(parts.spec.beside ?? {}).map(own => `${name}-${own}`));
+    return [...others, ...beside];
+  }
+
+  async offsetTo(clock: Clock): Promise<ClockOffset> {
+    const { shell } = present(this.options.pods[0]).parts.holder;
+    const hostBefore = hostTime();
+    const before = clock.now();
+    const [engine, boot] = (await shell.run(`${engineTime} && cat ${bootId}`)).split('\n');
+    const after = clock.now();
+    const time = Number(engine);
+    const hasOurClock =
+      boot === orElse(() => readFileSync(bootId, 'utf8').trim(), null) && hostBefore <= time && time <= hostTime();
+    if (!hasOurClock) return { least: before - time, most: after - time };
+    const earlier = clock.now();
+    const host = hostTime();
+    return { least: earlier - host - nanosPerMicro, most: clock.now() - host };
+  }
+
+  async finish(): Promise<ReadonlyMap<NodeName, Buffer>> {
+    const logs = this.options.pods.map(async pod => [pod.name, await this.finishNode(pod)] as const);
+    return new Map(await Promise.all(logs));
+  }
+
+  async restore(name: NodeName, image: FolderImage, { records }: { readonly records: boolean }): Promise<void> {
+    const pod = present(this.options.pods.find(each => each.name === name));
+    const node = this.options.supervisor.node(name);
+    pod.killSignal = null;
+    await node.kill();
+    await node.whileDead('only the data of a dead node may be replaced', () => restoreFolder(pod, image));
+    await orderRecording(pod, records);
+  }
+
+  start(name: NodeName, signal: AbortSignal): Promise<void> {
+    return this.options.supervisor.node(name).start(signal);
+  }
+
+  /** Empty if the wrapper does not close its log. */
+  private async finishNode(pod: Pod): Promise<Buffer> {
+    const { shell } = pod.parts.holder;
+    const size = async (): Promise<number> => Number(await shell.run(`stat -c %s ${log} 2>/dev/null || true`));
+    // A wrapper that started after its log was closed would pass the signal on to the store.
+    if ((await size()) === 0) await pod.signal(finishSignal);
+    const bytes = await repeatUntil({ clock: this.options.clock, ...finishing }, size, Boolean);
+    pod.killSignal = null;
+    return await download(shell, bytes);
+  }
+}
+
+async function orderRecording(pod: Pod, records: boolean): Promise<void> {
+  await pod.parts.holder.shell.run(`rm -f ${order} ${log} ${log}.part${records ? ` && touch ${order}` : ''}`);
+  pod.killSignal = records ? killSignal : null;
+}
+
+async function download(shell: HolderShell, size: number): Promise<Buffer> {
+  const bytes = Buffer.alloc(size);
+  for (let at = 0; at < size; at += chunkBytes) {
+    const chunk = `dd if=${log} bs=${chunkBytes} skip=${at / chunkBytes} count=1 status=none`;
+    bytes.write(await shell.run(`${chunk} | base64 -w0`, chunkMs), at, 'base64');
+  }
+  return bytes;
+}
+
+const nanosPerMicro = 1000;
+
+function hostTime(): Nanos {
+  return hostTimeMicros() * nanosPerMicro;
+}
+
+/** Prints `CLOCK_MONOTONIC`. The core of Perl has it only as a system call, whose number differs on x86-64 and arm64. */
+const engineTime = `${perl(String.raw`
+my $time = "\0" x 16;
+syscall($ARGV[0] eq "x86_64" ? 228 : 113, 1, $time) == 0 or die "clock: $!\n";
+printf "%d%09d\n", unpack("q2", $time);`)} "$HOSTTYPE"`;

@@ -1,0 +1,189 @@
+/** The models take only what a crash may take, and the states show the classic mistakes. */
+import fc from 'fast-check';
+import { describe, expect, test } from 'vitest';
+import { Random } from '../../../src/base/random.ts';
+import { crashModels } from '../../../src/fault/kinds/crash-state.ts';
+import { aimAt, Chooser } from '../../../src/run/crash-states/chooser.ts';
+import { explain } from '../../../src/run/crash-states/explanation.ts';
+import { folderAt } from '../../../src/run/crash-states/folder.ts';
+import { digestOf, instantOf, nodeStates } from '../../../src/run/crash-states/recording.ts';
+import { candidateFor, milderStates, statesOf } from '../../../src/run/crash-states/states.ts';
+import { fuzzRuns } from '../../fuzz-runs.ts';
+import { anySteps, diskAfter, LoggedDisk, recordingOf, viewOf } from './logged-disk.ts';
+
+const numRuns = fuzzRuns(500);
+const random = Random.fromSeed('states');
+
+function viewIn(recording, state) {
+  const [{ log, cut, loss }] = nodeStates(recording, state);
+  return viewOf(folderAt(log, cut, loss));
+}
+
+describe('every state', () => {
+  test('keeps the writes of a synced file, and the entries of a synced folder', () => {
+    const property = fc.property(anySteps, steps => {
+      const recording = recordingOf([diskAfter(steps)]);
+      for (const { state } of statesOf(recording)) {
+        const [{ log, cut, loss }] = nodeStates(recording, state);
+        for (const index of [...loss.calls, ...(loss.tear?.calls ?? [])]) {
+          const { file, at, to } = log.calls[index];
+          const savers = at ? [at.folder, to?.folder] : [file];
+          const later = log.calls.slice(index, cut);
+          expect(later.filter(call => call.type === 'sync' && savers.includes(call.file))).toEqual([]);
+        }
+      }
+    });
+    fc.assert(property, { numRuns });
+  });
+
+  test('keeps only changes of names that can be made without the lost ones', () => {
+    const property = fc.property(anySteps, steps => {
+      const recording = recordingOf([diskAfter(steps)]);
+      for (const { state } of statesOf(recording)) {
+        const [{ log, cut, loss }] = nodeStates(recording, state);
+        const entries = new Map();
+        const exists = folder => folder === 0 || [...entries.values()].includes(folder);
+        const keyOf = ({ folder, name }) => `${folder}/${name}`;
+        for (const call of log.calls.filter((each, index) => each.at && index < cut && !loss.calls.has(index))) {
+          const adds = call.type === 'create' || call.type === 'link';
+          const isPossible =
+            exists(call.at.folder) &&
+            entries.get(keyOf(call.at)) === (adds ? undefined : call.file) &&
+            (!call.to || (exists(call.to.folder) && entries.get(keyOf(call.to)) === call.replaced)) &&
+            (call.type !== 'remove' || ![...entries.keys()].some(key => key.startsWith(`${call.file}/`)));
+          expect(isPossible).toBe(true);
+          entries.delete(keyOf(call.at));
+          if (call.type !== 'remove') entries.set(keyOf(call.to ?? call.at), call.file);
+        }
+      }
+    });
+    fc.assert(property, { numRuns });
+  });
+
+  test('is the real folder right after a sync of everything, and keeps what was installed', () => {
+    const property = fc.property(anySteps, fc.boolean(), (steps, isInstalled) => {
+      const disk = diskAfter(steps);
+      if (!isInstalled) disk.syncEverything();
+      const [view, cut, from] = [disk.view(), disk.views.length - 1, disk.time + 1];
+      const recording = recordingOf([disk.create('last')], isInstalled ? { from } : {});
+      const states = [
+        ...statesOf(recording).map(({ state }) => state),
+        { model: 'directory', node: 'n1', cut, change: 0 },
+      ];
+      for (const state of states.filter(each => each.cut === cut)) expect(viewIn(recording, state)).toEqual(view);
+    });
+    fc.assert(property, { numRuns });
+  });
+
+  test('cuts the other nodes at the same instant, and can be explained', () => {
+    const property = fc.property(anySteps, anySteps, (one, other) => {
+      const recording = recordingOf([diskAfter(one), diskAfter(other)]);
+      for (const { state, group } of statesOf(recording)) {
+        const instant = instantOf(recording, state);
+        for (const { log, cut } of nodeStates(recording, state))
+          expect(cut).toBe(log.calls.filter(({ time }) => time < instant).length);
+        expect(explain(recording, state)).toMatchObject({ model: state.model, group });
+      }
+    });
+    fc.assert(property, { numRuns: fuzzRuns(100) });
+  });
+});
+
+describe('a file that is replaced, and a log that is emptied afterwards', () => {
+  const [old, entry, next] = [Buffer.alloc(9000, 1), Buffer.from('entry'), Buffer.alloc(9000, 2)];
+  const written = disk => disk.create('new').write('new', 0, next);
+  const renamed = disk => written(disk).sync('new').rename('new', 'data');
+  const overwritten = disk => disk.write('data', 0, next).sync('data', true);
+  const emptied = disk => disk.resize('log', 0).sync('log');
+
+  /** The mildest model with a state that has neither the old data nor the new, and that state. */
+  function mildestFailure(replace) {
+    const disk = new LoggedDisk().create('data').write('data', 0, old).create('log').write('log', 0, entry);
+    const from = disk.time + 1;
+    const recording = recordingOf([replace(disk)], { from });
+    const fails = state => {
+      const { data, log } = viewIn(recording, state);
+      return data !== next.toString('latin1') && !(data === old.toString('latin1') && log === 'entry');
+    };
+    const failing = statesOf(recording).flatMap(({ state }) => (fails(state) ? state : []));
+    const model = crashModels.find(each => failing.some(state => state.model === each));
+    return { model, recording, fails, failing };
+  }
+
+  test.each([
+    [undefined, 'is correct', disk => emptied(written(disk).sync('new').rename('new', 'data').sync('.'))],
+    ['kill', 'empties the log first', disk => written(emptied(disk)).sync('new').rename('new', 'data').sync('.')],
+    ['kill', 'writes in place', disk => emptied(disk.resize('data', 0).write('data', 0, next).sync('data'))],
+    [
+      'unsynced-data',
+      'renames before its sync',
+      disk => emptied(written(disk).rename('new', 'data').sync('data').sync('.')),
+    ],
+    ['torn-write', 'overwrites several pages', disk => emptied(disk.write('data', 0, next).sync('data'))],
+    ['directory', 'syncs no directory', disk => emptied(written(disk).sync('new').rename('new', 'data'))],
+    [
+      'posix',
+      'syncs the renamed file instead',
+      disk => emptied(written(disk).sync('new').rename('new', 'data').sync('data')),
+    ],
+    [
+      'directory',
+      'only overwrites pages after the rename, with fdatasync',
+      disk => overwritten(renamed(disk)).write('log', 0, Buffer.alloc(5)).sync('log', true),
+    ],
+    ['posix', 'also commits the journal after that', disk => emptied(overwritten(renamed(disk)))],
+  ])('needs the model %s if it %s', (model, _, replace) => {
+    expect(mildestFailure(replace).model).toBe(model);
+  });
+
+  test('a failure under a harsh model leads to the milder one, and to the sync that is missing', () => {
+    const early = mildestFailure(disk => emptied(written(disk).resize('log', 5).rename('new', 'data').sync('log')));
+    const harsh = early.failing.find(({ model }) => model === 'directory');
+    expect(milderStates(early.recording, harsh).find(early.fails)).toMatchObject({ model: 'unsynced-data' });
+
+    const { recording, failing } = mildestFailure(disk => emptied(written(disk).sync('new').rename('new', 'data')));
+    const { files, remedy } = explain(recording, failing[0]);
+    expect(files[0].calls.at(-1)).toMatchObject({ text: 'rename new to data', fate: 'lost' });
+    expect(remedy).toContain('directory');
+  });
+});
+
+describe('choosing', () => {
+  test('tries every distinct state once, and one of each group before a second of any', () => {
+    const property = fc.property(anySteps, steps => {
+      const recording = recordingOf([diskAfter(steps)], { acknowledged: [100, 200, 300] });
+      const chooser = new Chooser(recording, random.fork('order'), new Map());
+      const tried = [];
+      for (let next = chooser.next(); next; next = chooser.next()) tried.push(next);
+      const digests = tried.map(({ state }) => digestOf(recording, state));
+      const all = new Set(statesOf(recording).map(({ state }) => digestOf(recording, state)));
+      expect(digests.toSorted()).toEqual([...all].toSorted());
+      expect(chooser.known).toBe(all.size);
+      const turns = tried.map(({ group }, at) => tried.slice(0, at).filter(each => each.group === group).length);
+      expect(turns).toEqual(turns.toSorted((one, other) => one - other));
+    });
+    fc.assert(property, { numRuns: fuzzRuns(200) });
+  });
+
+  const busy = name => {
+    const disk = new LoggedDisk().create('log').sync('.');
+    for (let turn = 0; turn < 40; turn++) {
+      disk.write('log', turn, Buffer.from('x')).sync('log', true);
+      if (turn === 20) disk.create(`${name}.new`).sync(`${name}.new`).rename(`${name}.new`, name);
+    }
+    return recordingOf([disk]);
+  };
+
+  test('begins with a rare rename, and leaves out a retired group', () => {
+    const { group, subjects } = new Chooser(busy('1'), random.fork('first'), new Map()).next();
+    expect(subjects).toEqual(['rename #.new to #']);
+    expect(new Chooser(busy('1'), random.fork('first'), new Map([[group, Infinity]])).next().group).not.toBe(group);
+  });
+
+  test('finds the same group in another recording, unless its call is gone', () => {
+    const { group } = new Chooser(busy('1'), random.fork('first'), new Map()).next();
+    const other = busy('2');
+    expect(candidateFor(other, aimAt(other, group, random.fork('aim'))).group).toBe(group);
+    expect(aimAt(busy('named'), group, random.fork('aim'))).toBeNull();
+  });
+});
