@@ -7,7 +7,7 @@
  * coverage   variants of that store that only get a warning, or cannot be recorded
  * healthy    SQLite, PostgreSQL and Redis, 500 states each
  * etcd       3.5.34, 3.5.35 and the default version. Its rows also give the rate on three nodes
- * audit      whole audits of etcd 3.5.34 and 3.5.35, with crash states in their last quarter
+ * audit      audits of etcd 3.5.34 and 3.5.35 under crashes and partitions, with crash states in their last quarter
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
@@ -42,7 +42,7 @@ const groups = {
     stores: [variant('sqlite-wal-full'), builtIn('postgres'), builtIn('redis')],
   },
   etcd: { time: '3m', flags: onlyStates, stores: [etcd('3.5.34'), etcd('3.5.35'), builtIn('etcd')] },
-  audit: { time: '10m', flags: [], stores: [etcd('3.5.34'), etcd('3.5.35')] },
+  audit: { time: '10m', flags: ['--fault', 'crash', '--fault', 'partition', ...onlyStates], stores: [etcd('3.5.34'), etcd('3.5.35')] },
 };
 
 function builtIn(name) {
@@ -101,7 +101,7 @@ function measure({ name, words }, { time, flags }, seed) {
 
 const group = groups[positionals[0]];
 if (!group) throw new Error(`name one of ${Object.keys(groups).join(', ')}`);
-console.log(`results: ${out}`);
+console.log(`results: ${String(out)}`);
 for (const store of group.stores.filter(({ name }) => name === (values.only ?? name)))
   for (let seed = 1; seed <= Number(values.seeds ?? 1); seed++)
     console.log(JSON.stringify(measure(store, group, seed)));

@@ -6,8 +6,6 @@ import type { Audit, AuditOptions } from '../audit.ts';
 import { type StageOptions, tryCrashStates } from './crash-states.ts';
 
 const usualShare = 1 / 4;
-/** Less is hardly enough for a recording. */
-const leastMs = 30_000;
 
 export async function auditWithCrashStates(
   audit: Audit,
@@ -18,9 +16,8 @@ export async function auditWithCrashStates(
   const kinds = audit.survey.faults.filter(({ unavailable }) => unavailable === null).map(({ kind }) => kind);
   const isNamed = share.namedFaults?.includes(crashState.name) ?? false;
   const reservedMs = usualShare * (leftMs() + journal.spentMs());
-  // An audit that is limited by episodes gets nothing else, unless it asks.
-  const isAffordable = reservedMs >= leastMs && share.mostEpisodes === Infinity;
-  if (!kinds.includes(crashState.name) || !(isNamed || isAffordable)) return await audit.run(options);
+  // Only on request, because the models have not been compared with real power losses.
+  if (!kinds.includes(crashState.name) || !isNamed) return await audit.run(options);
 
   const episodesLeftMs = (): number => Math.max(0, leftMs() - reservedMs);
   if (kinds.length > 1 && episodesLeftMs() > 0) {
