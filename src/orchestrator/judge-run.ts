@@ -13,6 +13,7 @@ import { sumOf } from '../check-catalogue/measure/availability.ts';
 import { planRun } from '../config/plan/plan-run.ts';
 import { policyOf, savedPolicy } from '../config/policy.ts';
 import type { Judgement } from '../check-runner/judging.ts';
+import { isOwn } from '../check-runner/own.ts';
 import type { Policy } from '../verdict/policy.ts';
 import { overdueProblems, recordOf } from '../verdict/problems.ts';
 import { waivedSignatures, withQuarantine } from '../verdict/quarantine.ts';
@@ -155,7 +156,9 @@ export function plannedCheckers(
 ): readonly (string | Checker)[] {
   const { consistency = 'linearizable', isConsistencyChosen } = plan;
   const level = isConsistencyChosen ? consistency : (documentedLevels[consistency] ?? consistency);
-  const own = (name: string): string | Checker => workload.ownCheckers?.find(each => each.name === name) ?? name;
+  // A checker of the catalogue is passed by its name, as everywhere else.
+  const custom = (workload.ownCheckers ?? []).filter(isOwn);
+  const own = (name: string): string | Checker => custom.find(each => each.name === name) ?? name;
   const ofWorkload = workload.checkers.map(name => (name === 'linearizable' ? level : own(name)));
   return [...ofWorkload, ...checkers.filter(checker => typeof checker === 'string' || !ofWorkload.includes(checker))];
 }
