@@ -42,7 +42,11 @@ const groups = {
     stores: [variant('sqlite-wal-full'), builtIn('postgres'), builtIn('redis')],
   },
   etcd: { time: '3m', flags: onlyStates, stores: [etcd('3.5.34'), etcd('3.5.35'), builtIn('etcd')] },
-  audit: { time: '10m', flags: ['--fault', 'crash', '--fault', 'partition', ...onlyStates], stores: [etcd('3.5.34'), etcd('3.5.35')] },
+  audit: {
+    time: '10m',
+    flags: ['--fault', 'crash', '--fault', 'partition', ...onlyStates],
+    stores: [etcd('3.5.34'), etcd('3.5.35')],
+  },
 };
 
 function builtIn(name) {

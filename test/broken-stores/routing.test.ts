@@ -97,7 +97,7 @@ test.each<[string, string, (request: Request) => Completion | false]>([
     last = request.phase;
     return reject(request) || undefined;
   });
-  await expect(runStore(store, options)).rejects.toMatchObject({ code, exit: 64 });
+  expect(await runStore(store, options)).toMatchObject({ exit: 64, error: { code, exit: 64 } });
   expect(last).toBe(phase);
 });
 
