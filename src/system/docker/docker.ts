@@ -140,10 +140,11 @@ async function open(description: DockerDescription, settings: Settings, options:
   const { cluster, groups, logins, contextOf, notes, libraryNotes } = started;
   const prepared = { notes };
   const unprepared = preparation(description, signal => ofMembers(cluster, contextOf(cluster, signal)), prepared);
-  const missing = async (signal: AbortSignal, absent: readonly NodeName[] = []): Promise<string | null> => {
+  const missingBesides = async (absent: readonly NodeName[], signal: AbortSignal): Promise<string | null> => {
     const asked = ofMembers(cluster, { ...contextOf(cluster, signal), absent });
     return (await description.formed?.(asked)) ?? (await groups.formed(cluster, asked));
   };
+  const missing = (signal: AbortSignal): Promise<string | null> => missingBesides([], signal);
   let tests: RunningTests | null = null;
   try {
     if (attach === undefined) await groups.setUp(cluster, options);
@@ -188,7 +189,7 @@ async function open(description: DockerDescription, settings: Settings, options:
       connectInVain: process => connect(present(nodes[0]), process, { ...context, endpoint: () => nowhere }),
     }),
     ...((description.formed || groups.tellsFormed) && {
-      settled: (signal, absent) => missingNow(stop => missing(stop, absent), { clock, signal }),
+      settled: (signal, absent) => missingNow(stop => missingBesides(absent, stop), { clock, signal }),
     }),
     ...groups.roles(cluster, context, connect),
     services: () => cluster.running(),
