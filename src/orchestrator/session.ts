@@ -2,8 +2,6 @@
  * One run from its plan to its verdict: drive the system, judge what was recorded, and leave the verdict and the report
  * in the run directory.
  */
-import { AssertionError } from '../base/assert.ts';
-import { exitCode, OrdealError } from '../base/errors.ts';
 import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/time.ts';
 import { policyOf } from '../config/policy.ts';
 import type { HistoryEvent } from '../history/event.ts';
@@ -14,17 +12,17 @@ import type { RunRecord } from '../verdict/record.ts';
 import type { Decision } from '../verdict/run.ts';
 import { readTrace, type Trace } from '../report/leads/trace.ts';
 import type { EarlierPlan, Plan, PlannedRun } from '../run/plan.ts';
-import type { HostDelay, RunFacts } from '../run/facts.ts';
+import type { HostDelay } from '../run/facts.ts';
 import type { RunOptions } from '../run/run-options.ts';
 import { run } from '../run/run.ts';
-import { causeOfEnd, createRunDirectory, fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import { causeOfEnd, createRunDirectory, type RunDirectory } from '../run/run-directory.ts';
 import { isWrongResponse } from '../run/self-test/mistake.ts';
 import { EvidenceKeeper } from './evidence/evidence.ts';
 import { type DecidedRun, judgeRun } from './judge-run.ts';
 import { savePast } from './pool/past.ts';
 import { recoverEarlierRuns } from './recovery/recovery.ts';
 import { saveCrashState } from './save-crash-state.ts';
-import { watchAnswers } from './watch-answers.ts';
+import { asError, interruption, type Recorded, supervise } from './supervision.ts';
 import { writeReport } from './write-report.ts';
 import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
 
@@ -117,7 +115,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     options.onDirectory?.(directory);
     await recoverEarlierRuns(planned.system, { ...options, clock, signal });
     const { crashTrial = {} } = planned;
-    recorded = await record({
+    const supervision = supervise({
       ...planned,
       ...options,
       crashTrial,
@@ -127,6 +125,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
       signal,
       directory,
     });
+    recorded = await supervision.recorded(run(supervision.options));
     await options.beforeCheck?.();
     options.onProgress?.('checking the history');
     const ended = { ...planned, directory, policy, facts: recorded.facts };
@@ -171,51 +170,4 @@ function traceOf(
   return isExploratory
     ? readTrace(directory, judgement, { hasViolations, withLogs: hasViolations || isLatest })
     : undefined;
-}
-
-function asError(thrown: unknown): Error {
-  return thrown instanceof Error ? thrown : new Error(String(thrown), { cause: thrown });
-}
-
-/** Whatever fails while everything is being stopped fails because of that, except for a broken invariant of ours. */
-function interruption(cause: unknown): unknown {
-  if (cause instanceof AssertionError) return cause;
-  return new OrdealError('interrupted before the run could finish', {
-    code: 'INTERRUPTED',
-    exit: exitCode.interrupted,
-    cause,
-  });
-}
-
-interface Recorded {
-  readonly facts: RunFacts | null;
-  readonly error: Error | null;
-}
-
-/** Rejects only before the clients have started. With `bail`, the first impossible response ends the run. */
-async function record(
-  options: PlannedRun & AttemptOptions & RunOptions & { readonly policy: Policy },
-): Promise<Recorded> {
-  const { directory, policy } = options;
-  let hasStarted = false;
-  let facts: RunFacts | null = null;
-  let error: Error | null = null;
-  const onStopError = (thrown: unknown): void => void (error = asError(causeOfEnd(thrown, directory)));
-  const onEvent = (event: HistoryEvent): void => {
-    hasStarted ||= event.type === 'phase' && event.name === 'main';
-    options.onEvent?.(event);
-  };
-  try {
-    const enough = new AbortController();
-    await using watch = policy.bail ? watchAnswers({ ...options, enough }) : null;
-    facts = await run({ ...options, onEvent, onStopError, enough: enough.signal, onLines: watch?.add.bind(watch) });
-    const starved = options.starvation?.();
-    if (starved) facts = { ...facts, starved, hostDelay: options.hostDelay?.() };
-    if (facts.crashed !== null) error ??= fullDisk(directory);
-    options.onRecorded?.(directory);
-  } catch (thrown) {
-    if (!hasStarted) throw thrown;
-    onStopError(options.signal.aborted ? interruption(thrown) : thrown);
-  }
-  return { facts, error };
 }

@@ -17,12 +17,12 @@ import { decideSuite } from '../../src/verdict/suite.ts';
 import type { RunVerdict } from '../../src/verdict/verdict.ts';
 import type { PlannedRun } from '../../src/run/plan.ts';
 import type { CaseOutcome, PlannedCase } from '../../src/orchestrator/case.ts';
-import { runCases } from '../../src/orchestrator/cases.ts';
 import { checkersFor } from '../../src/orchestrator/judge-run.ts';
 import { anyMessage, withSnapshot } from '../messages.ts';
 import { problems } from '../verdict/combinations.ts';
 import { Pool } from '../../src/orchestrator/pool/pool.ts';
 import { MemoryStore } from './memory-store.ts';
+import { runCases } from './run-cases.ts';
 
 const out = mkdtempSync(join(tmpdir(), 'ordeal-cases-'));
 afterAll(() => rmSync(out, { recursive: true, force: true }));
@@ -47,7 +47,7 @@ async function reallyRun(text: string, runs: PlannedRun[] = []): Promise<readonl
     runs.push(planned);
     return { close: () => undefined };
   };
-  return await runCases([await planCases(text)], { pool, signal: never, show, onOutcome: () => undefined });
+  return await runCases([await planCases(text)], { pool, signal: never, show });
 }
 
 describe('cases of the toy store', () => {
@@ -119,7 +119,6 @@ async function madeUp(
   const outcomes = await runCases(Array<typeof round>(rounds).fill(round), {
     pool: { run },
     signal: controller.signal,
-    onOutcome: () => undefined,
   });
   const lines = outcomes.flatMap(outcome => plain(outcomeLine(outcome)));
   return { outcomes, lines, exit: decideSuite(outcomes).exit, count };
@@ -188,7 +187,7 @@ describe('the outcome of cases', () => {
       let count = 0;
       const store = new MemoryStore({ open: options => fates[order[count++]](options) });
       await using pool = new Pool({ out, signal: never, retries: 2 });
-      const outcomes = await runCases([[await store.planned()]], { pool, signal: never, onOutcome: () => undefined });
+      const outcomes = await runCases([[await store.planned()]], { pool, signal: never });
       return [decideSuite(outcomes).exit, count];
     };
     expect(await tried('unavailable', 'error', 'pass')).toEqual([0, 3]);

@@ -10,7 +10,6 @@ import { planRun } from '../../src/config/plan/plan-run.ts';
 import { readRun } from '../../src/report/run-report/run-report.ts';
 import { readOutcome } from '../../src/journal/directories/read-outcome.ts';
 import { createRunDirectory, runDirectory } from '../../src/run/run-directory.ts';
-import { runCases } from '../../src/orchestrator/cases.ts';
 import { judgeKilledRun } from '../../src/orchestrator/judge-run.ts';
 import { runAndJudge } from '../../src/orchestrator/run-and-judge.ts';
 import { attemptRun } from '../../src/orchestrator/session.ts';
@@ -19,6 +18,7 @@ import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore } from './memory-store.ts';
 import { Pool } from '../../src/orchestrator/pool/pool.ts';
 import { rowOf } from '../report/many-runs/stored-runs.ts';
+import { runCases } from './run-cases.ts';
 
 const { signal } = new AbortController();
 
@@ -64,7 +64,6 @@ test('a history is not replaced by a retry when another case finds a violation i
   const outcomes = await runCases([[weak, { ...strict, name: 'strict', sameHistoryAs: weak.name }]], {
     pool,
     signal,
-    onOutcome() {},
   });
   expect(outcomes.map(({ exit }) => exit)).toEqual([69, 1]);
 });

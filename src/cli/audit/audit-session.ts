@@ -4,7 +4,7 @@
 import { present } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { strongClaims } from '../../base/claims.ts';
-import { conflict, type ExitCode } from '../../base/errors.ts';
+import { conflict, type ExitCode, exitCode } from '../../base/errors.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { withoutUndefined } from '../../base/json-object.ts';
 import { withExtensions } from '../../config/extensions/with-extensions.ts';
@@ -23,7 +23,10 @@ import { withConfiguration } from '../run/configured-flags.ts';
 import { requestIn } from '../run/options.ts';
 import { type Asked, readRequest } from '../run/read-request.ts';
 import { regressionsOf } from '../run/regressions.ts';
-import { type PlannedWork, type RunFlags, runWork } from '../run/run-session.ts';
+import { announcePlans } from '../run/announce-plans.ts';
+import type { RunFlags } from '../run/run-session.ts';
+import { Session } from '../run/session.ts';
+import type { PlannedWork } from '../run/work.ts';
 import { casesOrOnlyRun, type ShownPlan } from '../run/work.ts';
 import { auditWork } from './audit-work.ts';
 import { baselinesFor } from './baselines.ts';
@@ -52,7 +55,13 @@ export async function auditSession(target: string | undefined, asked: AuditFlags
     verbose: _verbose,
     ...resumable
   } = asked;
-  return await runWork(() => planAudits(target, flags, reading), { for: usualBudgetMs, ...shared, target, resumable });
+  const request = { for: usualBudgetMs, ...shared, target, resumable };
+  const planned = await announcePlans(() => planAudits(target, flags, reading), request);
+  if (flags.dryRun) return exitCode.pass;
+  using session = await Session.open(planned, request);
+  const context = await session.startBudget();
+  for (const work of planned.works) await work.run(context);
+  return await session.finish();
 }
 
 /** `--fault` selects among the faults of the configuration too, so it does not override them. */

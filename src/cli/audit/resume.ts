@@ -7,7 +7,7 @@ import { enumerate } from '../../base/text.ts';
 import { entriesOfType } from '../../journal/schema.ts';
 import { journalFiles, readJournal, type StoredJournal } from '../../journal/file.ts';
 import { writerState } from '../../orchestrator/journal/writer.ts';
-import type { CommandLine } from '../run/run-session.ts';
+import type { CommandLine } from '../run/session-flags.ts';
 import type { AuditFlags } from './audit-session.ts';
 
 export interface Resumed {

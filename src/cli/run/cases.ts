@@ -10,7 +10,8 @@ import { ordealCommand } from '../../report/commands.ts';
 import { isOneRun } from '../../run/mix/mix-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome, PlannedCase } from '../../orchestrator/case.ts';
-import { runCases } from '../../orchestrator/cases.ts';
+import { turnsOf } from '../../orchestrator/cases.ts';
+import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
 import { Pool } from '../../orchestrator/pool/pool.ts';
 import { printError } from '../failure.ts';
 import { textWidth } from '../screen.ts';
@@ -34,16 +35,20 @@ export async function roundsOf(file: RunFile, runs: number): Promise<Work> {
     async run(context) {
       const { signal, stream, onOutcome } = context;
       await using pool = new Pool({ ...context, jobs: 1, onNotice: sentence => process.stderr.write(`${sentence}\n`) });
-      const outcomes = await runCases(rounds, {
-        pool,
-        signal,
-        show: (planned, clock) => showProgress(planned, clock, context),
-        onOutcome(outcome) {
-          const text = isSingle ? outcome.run && runText(outcome.run) : caseText(outcome);
-          stream.write((text ?? '') + onOutcome(outcome));
-          if (isSingle && outcome.error) printError(outcome.error);
-        },
-      });
+      const show = (planned: PlannedRun, clock: Clock): Progress => showProgress(planned, clock, context);
+      const outcomes: CaseOutcome[] = [];
+      for (const { each, record } of turnsOf(rounds)) {
+        // A case that cannot be run has an outcome too, and does not stop the others. An abort does.
+        const outcome = await pool.run({ ...each, show }, signal);
+        if (outcome === null) break;
+        record(outcome);
+        for (const own of everyOutcome(outcome)) {
+          outcomes.push(own);
+          const text = isSingle ? own.run && runText(own.run) : caseText(own);
+          stream.write((text ?? '') + onOutcome(own));
+          if (isSingle && own.error) printError(own.error);
+        }
+      }
       if (!isSingle) stream.write((isOnePlan ? mixNotes(outcomes) : '') + closingText(outcomes, rounds, context));
     },
   };

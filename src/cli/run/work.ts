@@ -8,6 +8,7 @@ import type { RunFile } from '../../config/run-file.ts';
 import type { Obligation } from '../../journal/obligations/obligation.ts';
 import type { CallResult } from '../../report/call/call.ts';
 import type { CaseOutcome, PlannedCase } from '../../orchestrator/case.ts';
+import type { WrittenJob } from '../../orchestrator/episodes/shard-identity.ts';
 import { mixNotices } from '../../orchestrator/mix/mix.ts';
 import type { PoolOptions } from '../../orchestrator/pool/pool.ts';
 import type { RunRequest } from '../../config/request.ts';
@@ -30,6 +31,14 @@ export interface Work {
   closingText?(call: CallResult, context: WorkContext): string;
   /** In addition to those that the user chose. */
   readonly reporters?: readonly ChosenReporter[];
+}
+
+export interface PlannedWork extends Pick<WrittenJob, 'configuration'> {
+  readonly works: readonly Work[];
+  /** Whether the call is one run. */
+  readonly isSingle: boolean;
+  /** Shards always have one. */
+  readonly seed: string | undefined;
 }
 
 export interface ShownPlan extends PlannedCase {

@@ -1,5 +1,5 @@
 /**
- * One attempt at a case: runs it, gives each of its runs a name, and appends them to the journal.
+ * What surrounds one attempt at a case: before it, its options; after it, a name and a journal entry for each of its runs.
  */
 import { basename } from 'node:path';
 import { removeIfOwn } from '../../base/own-folder.ts';
@@ -9,12 +9,11 @@ import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome, PlannedCase } from '../case.ts';
 import { appendRun } from '../journal/append.ts';
 import type { JournalWriter } from '../journal/writer.ts';
-import { attemptMix, type MixAttempt, type MixOptions } from '../mix/mix.ts';
+import type { MixAttempt, MixOptions } from '../mix/mix.ts';
 import { everyOutcome, isSameRun } from '../mix/outcomes.ts';
 import { addToCasesFile } from './cases-file.ts';
 import { delaySince, type LoadMeter, loadSince, starvationIn } from './machine-load.ts';
-import type { PooledCase } from './pooled-case.ts';
-import { judgeAgain } from './recheck.ts';
+import type { Display, PooledCase } from './pooled-case.ts';
 import type { WarmCluster } from './warm-cluster.ts';
 
 /** The runs of the case that an attempt has. A retry of a mix has only some. */
@@ -35,26 +34,38 @@ export interface Place extends Required<Pick<MixOptions, 'out' | 'bail' | 'signa
   readonly running: Map<PlannedCase, string | null>;
 }
 
-interface Ran extends MixAttempt {
-  /** Whether `wrapUp` ended its main phase. */
-  readonly isCutShort?: boolean;
-  /** Whether it has no history, and the host was overloaded. */
-  readonly wasStarved?: boolean;
+export interface BegunAttempt extends Pick<Setting, 'options'> {
+  /** Ends the display of progress. */
+  readonly close: () => void;
+  /** `next` is null if the attempt was discarded before it found anything. */
+  readonly end: (result: MixAttempt) => { readonly next: CaseOutcome | null; readonly wasStarved: boolean };
 }
 
-/** `next` is null if the attempt was discarded before it found anything. */
-export async function attemptCase(
-  each: PooledCase,
-  round: Round,
-  place: Place,
-): Promise<{ readonly next: CaseOutcome | null; readonly wasStarved: boolean }> {
+/** What differs between a plain run and one that shares the machine with others. */
+interface Setting {
+  readonly options: MixOptions;
+  readonly display?: Display | undefined;
+  /** Whether `wrapUp` ended the main phase. */
+  readonly isCutShort?: () => boolean;
+}
+
+export async function beginAttempt(each: PooledCase, round: Round, place: Place): Promise<BegunAttempt> {
   const begin = place.clock.now();
-  const { isCutShort = false, wasStarved = false, ...attempt } = await execute(each, round, place);
-  const outcome = named(attempt, { each, round, seconds: (place.clock.now() - begin) / nanosPerSecond });
-  const all = everyOutcome(outcome);
-  for (const own of all) enter(own, { each, round, place, isCutShort });
-  const isDiscarded = isStopped(outcome, place) && all.every(({ blocking }) => blocking.length === 0);
-  return { next: isDiscarded ? null : outcome, wasStarved };
+  const { options, display, isCutShort } = await settingOf(each, round, place);
+  return {
+    options,
+    close: () => display?.close(),
+    end(result) {
+      const wasStarved = result.run === null && Boolean(options.starvation?.());
+      const outcome = named(result, { each, round, seconds: (place.clock.now() - begin) / nanosPerSecond });
+      const all = everyOutcome(outcome);
+      for (const own of all) enter(own, { each, round, place, isCutShort: isCutShort?.() ?? false });
+      const isDiscarded = isStopped(outcome, place) && all.every(({ blocking }) => blocking.length === 0);
+      if (isDiscarded) return { next: null, wasStarved };
+      if (outcome.directory !== null) for (const earlier of round.replaces) addToCasesFile(earlier, 'retried');
+      return { next: outcome, wasStarved };
+    },
+  };
 }
 
 function purposeOf({ purpose }: PooledCase): Purpose {
@@ -66,8 +77,7 @@ function expectationOf(each: PooledCase, { planned }: Round): PlannedCase['expec
   return isSameRun(planned.plan, each.planned.plan) ? each.expect : null;
 }
 
-function execute(each: PooledCase, round: Round, place: Place): Promise<Ran> {
-  if (each.sameHistoryAs !== null) return judgeAgain(each, each.original);
+async function settingOf(each: PooledCase, round: Round, place: Place): Promise<Setting> {
   const { out, bail, signal, onNotice, journal } = place;
   const purpose = purposeOf(each);
   const start = { ...purpose, name: each.name };
@@ -81,36 +91,29 @@ function execute(each: PooledCase, round: Round, place: Place): Promise<Ran> {
     origin: journal && { ...start, journal: basename(journal.file) },
     onPath: path => journal?.append({ type: 'start', ...start, path: journal.pathOf(path) }),
   };
-  return purpose.role === 'case' ? runPlain(each, round, options) : runOnJob(each, round, { options, place });
-}
-
-async function runPlain({ show }: PooledCase, { planned }: Round, options: MixOptions): Promise<Ran> {
+  if (each.sameHistoryAs !== null) return { options };
+  if (purpose.role !== 'case') return await onJob(each, round, { options, place });
   // The time in a history begins with its run.
   const clock = systemClock();
-  const display = show?.(planned, clock);
-  try {
-    return await attemptMix(planned, { ...options, ...display, clock });
-  } finally {
-    display?.close();
-  }
+  const display = each.show?.(round.planned, clock);
+  return { options: { ...options, ...display, clock }, display };
 }
 
-async function runOnJob(
+async function onJob(
   each: PooledCase,
   { planned, wrapUp }: Round,
   { options, place }: { readonly options: MixOptions; readonly place: Place },
-): Promise<Ran> {
+): Promise<Setting> {
   const { job, meter, running } = place;
   const before = meter.sample();
-  const starvation = (): string | null => starvationIn(loadSince(before, meter));
   let waitBegan = before;
   let isCutShort = false;
   running.set(each, 'starting');
   if (each.needsNewCluster || planned.plan.earlier) await job.remove(place.onNotice);
-  const attempt = await attemptMix(planned, {
+  const pooled: MixOptions = {
     ...options,
     wrapUp,
-    starvation,
+    starvation: () => starvationIn(loadSince(before, meter)),
     cluster: job,
     keep: 'failures',
     onRecorded: directory => each.onRecorded?.(directory, planned.plan),
@@ -124,8 +127,8 @@ async function runOnJob(
       running.set(each, null);
       waitBegan = meter.sample();
     },
-  });
-  return { ...attempt, isCutShort, wasStarved: attempt.run === null && starvation() !== null };
+  };
+  return { options: pooled, isCutShort: () => isCutShort };
 }
 
 function named(

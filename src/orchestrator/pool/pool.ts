@@ -10,14 +10,16 @@ import { type Clock, every, systemClock } from '../../base/time.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome, PlannedCase } from '../case.ts';
 import type { JournalWriter } from '../journal/writer.ts';
+import { attemptMix } from '../mix/mix.ts';
 import { withRetries } from '../mix/outcomes.ts';
 import type { SessionOptions } from '../session.ts';
-import { attemptCase, type Round } from './attempt.ts';
+import { beginAttempt, type Place, type Round } from './attempt.ts';
 import { addToCasesFile } from './cases-file.ts';
 import { clusterKind, mustRunAlone } from './cluster-kind.ts';
 import { adjustEveryMs, jobLimit } from './job-limit.ts';
 import { type LoadMeter, loadMeter } from './machine-load.ts';
 import type { PooledCase } from './pooled-case.ts';
+import { judgeAgain } from './recheck.ts';
 import { Retries, type Retry } from './retries.ts';
 import { WarmCluster } from './warm-cluster.ts';
 
@@ -81,21 +83,32 @@ export class Pool implements AsyncDisposable {
   }
 
   /** Null when it was `unwanted`, or everything was aborted, before its turn came; or when it was discarded. */
-  async run(each: PooledCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
-    const job = await this.jobFor(each, unwanted);
+  async run(asked: PooledCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
+    const job = await this.jobFor(asked, unwanted);
     if (job === null) return null;
-    each.onTurn?.();
-    const shown = { ...each, planned: each.decide?.() ?? each.planned };
-    const tooLate = new AbortController();
-    const onWrapUp = (): void => (this.running.get(shown) === null ? undefined : tooLate.abort());
-    each.wrapUp?.addEventListener('abort', onWrapUp);
-    const discard = AbortSignal.any([tooLate.signal, ...(each.discard ? [each.discard] : [])]);
-    try {
-      return await this.runWithRetries(shown, { job, discard });
-    } finally {
-      each.wrapUp?.removeEventListener('abort', onWrapUp);
-      this.release(shown, job);
+    asked.onTurn?.();
+    const each = { ...asked, planned: asked.decide?.() ?? asked.planned };
+    using place = this.placeFor(each, job);
+    const retries = new Retries(each, this.options.retries ?? 0);
+    let outcome: CaseOutcome | null = null;
+    let round: Round = { planned: each.planned, replaces: [], wrapUp: each.wrapUp };
+    for (;;) {
+      const attempt = await beginAttempt(each, round, place);
+      const result =
+        each.sameHistoryAs === null
+          ? await attemptMix(round.planned, attempt.options).finally(attempt.close)
+          : await judgeAgain(each, each.original);
+      const { next, wasStarved } = attempt.end(result);
+      if (next === null) break;
+      outcome = outcome ? withRetries(outcome, { retried: round.replaces, next }) : next;
+      const retry: Retry | null = place.signal.aborted ? null : await retries.take(outcome, { wasStarved });
+      if (!retry) break;
+      this.noteRetry(each, retry, job);
+      round = retry;
     }
+    const isPlain = each.purpose?.role === 'case';
+    if (isPlain && outcome?.run && outcome.expect) addToCasesFile(outcome);
+    return outcome;
   }
 
   /** Gives a job to a task that is no run. Null when it was `unwanted` before its turn came. */
@@ -137,35 +150,32 @@ export class Pool implements AsyncDisposable {
     this.clock.schedule(0, () => this.admit());
   }
 
-  private async runWithRetries(
-    each: PooledCase,
-    { job, discard }: { readonly job: WarmCluster; readonly discard: AbortSignal },
-  ): Promise<CaseOutcome | null> {
-    const { out, journal, bail = false, retries = 0, onNotice = () => undefined } = this.options;
-    const signal = AbortSignal.any([this.options.signal, discard]);
+  /** Disposing of it frees the job. */
+  private placeFor(each: PooledCase, job: WarmCluster): Place & Disposable {
+    const { out, journal, bail = false, onNotice = () => undefined } = this.options;
     const { clock, meter, running } = this;
-    const place = { out, journal, bail, onNotice, signal, discard, job, clock, meter, running };
-    const allowance = new Retries(each, retries);
-    let outcome: CaseOutcome | null = null;
-    let round: Round = { planned: each.planned, replaces: [], wrapUp: each.wrapUp };
-    for (;;) {
-      const { next, wasStarved } = await attemptCase(each, round, place);
-      if (next === null) break;
-      if (next.directory !== null) for (const earlier of round.replaces) addToCasesFile(earlier, 'retried');
-      outcome = outcome ? withRetries(outcome, { retried: round.replaces, next }) : next;
-      const retry: Retry | null = signal.aborted ? null : await allowance.take(outcome, { wasStarved });
-      if (!retry) break;
-      round = retry;
-      if (retry.cause === 'harness') {
-        onNotice(`retrying ${each.name} after an error: ${retry.replaces[0]?.verdict.reasons[0]}`);
-      } else {
-        this.repeated++;
-        this.repeating.add(job);
-      }
+    const tooLate = new AbortController();
+    const onWrapUp = (): void => {
+      const hasBegun = running.get(each) === null;
+      if (!hasBegun) tooLate.abort();
+    };
+    each.wrapUp?.addEventListener('abort', onWrapUp);
+    const discard = each.discard ? AbortSignal.any([tooLate.signal, each.discard]) : tooLate.signal;
+    const signal = AbortSignal.any([this.options.signal, discard]);
+    const leave = (): void => {
+      each.wrapUp?.removeEventListener('abort', onWrapUp);
+      this.release(each, job);
+    };
+    return { out, journal, bail, onNotice, signal, discard, job, clock, meter, running, [Symbol.dispose]: leave };
+  }
+
+  private noteRetry({ name }: PooledCase, { cause, replaces }: Retry, job: WarmCluster): void {
+    if (cause === 'harness') {
+      this.options.onNotice?.(`retrying ${name} after an error: ${replaces[0]?.verdict.reasons[0]}`);
+    } else {
+      this.repeated++;
+      this.repeating.add(job);
     }
-    const isPlain = each.purpose?.role === 'case';
-    if (isPlain && outcome?.run && outcome.expect) addToCasesFile(outcome);
-    return outcome;
   }
 
   private admit(): void {

@@ -189,7 +189,7 @@ async function open(description: DockerDescription, settings: Settings, options:
       connectInVain: process => connect(present(nodes[0]), process, { ...context, endpoint: () => nowhere }),
     }),
     ...((description.formed || groups.tellsFormed) && {
-      settled: (signal, absent) => missingNow(stop => missingBesides(absent, stop), { clock, signal }),
+      settled: (signal, absent = []) => missingNow(stop => missingBesides(absent, stop), { clock, signal }),
     }),
     ...groups.roles(cluster, context, connect),
     services: () => cluster.running(),

@@ -1,0 +1,160 @@
+/**
+ * What `ordeal run` and `ordeal audit` share while their work runs: the journal, interruption, the time budget, shard records,
+ * regression plans and the final report. The command itself runs the work, between `startBudget` and `finish`.
+ */
+import { basename } from 'node:path';
+import { present } from '../../base/assert.ts';
+import type { ExitCode } from '../../base/errors.ts';
+import { nanosPerMs, signalAfter, systemClock } from '../../base/time.ts';
+import { decideJob } from '../../journal/decision.ts';
+import type { ShardRecord } from '../../journal/obligations/shard-record.ts';
+import { problemInWords } from '../../verdict/suite.ts';
+import { journalResult } from '../../report/call/from-journal.ts';
+import { shownDirectories } from '../../report/many-runs/rows.ts';
+import { suiteLine } from '../../report/terminal/terminal.ts';
+import { onlyShard } from '../../orchestrator/episodes/draw.ts';
+import { shardIdentity } from '../../orchestrator/episodes/shard-identity.ts';
+import { beginShard } from '../../orchestrator/episodes/shard-record.ts';
+import { appendObligations } from '../../orchestrator/journal/append.ts';
+import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
+import { failureKeeper } from '../../orchestrator/keep-plan.ts';
+import { type Interrupt, onInterrupt } from '../interrupt.ts';
+import { pointLatestAtWorst } from '../last-result.ts';
+import { usesColour } from '../screen.ts';
+import type { AnnouncedWork } from './announce-plans.ts';
+import { openJournal } from './open-journal.ts';
+import { reportCall } from './reporters.ts';
+import { warningsText } from './run-text.ts';
+import type { CommandLine, SessionRequest } from './session-flags.ts';
+import { skipUnstarted } from './unstarted.ts';
+import type { PlannedWork, WorkContext } from './work.ts';
+
+interface Opened {
+  readonly journal: JournalWriter;
+  readonly endShard: ReturnType<typeof beginShard> | undefined;
+}
+
+export class Session implements Disposable {
+  private readonly planned: AnnouncedWork;
+  private readonly opened: Opened;
+  /** Its `timeIsUp` knows nothing of the budget. */
+  private readonly untimed: WorkContext;
+  private readonly interrupt: Interrupt;
+  private readonly clock = systemClock();
+  private budget: Disposable | undefined;
+  private showNotice: ((sentence: string) => void) | undefined;
+
+  static async open(planned: AnnouncedWork, request: SessionRequest): Promise<Session> {
+    const { works, seed, startedAt } = planned;
+    const { target, given, resumable, shard } = request;
+    const identity = (shard ?? resumable) && identityOf(planned, present(given));
+    const header = {
+      startedAt,
+      command: given?.command ?? 'run',
+      isSingle: isOnlyRun(planned),
+      seed,
+      shard: shard ?? onlyShard,
+      selection: identity?.selection,
+      ...(resumable && { target, flags: resumable }),
+    };
+    const journal = await openJournal(header, request);
+    const obligations = works.flatMap(work => work.obligations);
+    appendObligations(journal, obligations);
+    const endShard = shard && beginShard(journal, { seed: present(seed), ...present(identity), ...shard });
+    return new Session(planned, request, { journal, endShard });
+  }
+
+  private constructor(planned: AnnouncedWork, request: SessionRequest, opened: Opened) {
+    const { out, jobs, regressions, bail = false, quiet = false, verbose = false, retryErrors = 0 } = request;
+    const { journal } = opened;
+    const keepFailure = regressions === undefined ? null : failureKeeper(regressions);
+    this.planned = planned;
+    this.opened = opened;
+    this.interrupt = onInterrupt(() =>
+      this.showNotice?.('interrupted: undoing faults and checking the partial history'),
+    );
+    this.untimed = {
+      out,
+      journal,
+      jobs,
+      bail,
+      quiet,
+      verbose,
+      retries: retryErrors,
+      stream: planned.stream,
+      signal: this.interrupt.signal,
+      timeIsUp: this.interrupt.signal,
+      leftMs: () => (request.for === undefined ? undefined : request.for - journal.spentMs()),
+      onShown: notice => {
+        this.showNotice = notice;
+      },
+      onOutcome(outcome) {
+        request.onOutcome?.(outcome);
+        return keepFailure?.(outcome) ?? '';
+      },
+    };
+  }
+
+  /** Prepares each work, and then lets the time of `--for` count. */
+  async startBudget(): Promise<WorkContext> {
+    const { untimed } = this;
+    for (const work of this.planned.works) await work.prepare?.(untimed);
+    const budgetMs = untimed.leftMs();
+    untimed.journal.startBudget();
+    if (budgetMs !== undefined && budgetMs <= 0) return { ...untimed, timeIsUp: AbortSignal.abort() };
+    const budget = signalAfter(this.clock, budgetMs);
+    this.budget = budget;
+    return { ...untimed, timeIsUp: AbortSignal.any([budget.signal, untimed.signal]) };
+  }
+
+  /** Ends the journal, calls the reporters and prints the result. */
+  async finish(): Promise<ExitCode> {
+    this.endJournal();
+    const { works, isSingle, reporters, stream } = this.planned;
+    const { journal } = this.opened;
+    const call = journalResult(journal);
+    const { runs, problems = [], scope = [] } = call;
+    if (!isOnlyRun(this.planned)) pointLatestAtWorst(journal, call.audits);
+    for (const work of works) work.conclude?.(call, this.untimed);
+    if (!isSingle) stream.write(warningsText(runs));
+    await reportCall(call, [...reporters, ...works.flatMap(work => work.reporters ?? [])], journal);
+    const suite = decideJob([journal]);
+    const remarks = [...problems.map(problemInWords), ...(isSingle ? [] : scope)];
+    const usual = (remarks.length > 0 ? `\n${remarks.join('\n')}\n` : '') + suiteLine(suite, { colour: usesColour() });
+    stream.write(works.at(-1)?.closingText?.(call, this.untimed) ?? usual);
+    return suite.exit;
+  }
+
+  [Symbol.dispose](): void {
+    this.budget?.[Symbol.dispose]();
+    this.interrupt[Symbol.dispose]();
+  }
+
+  private endJournal(): void {
+    const { journal, endShard } = this.opened;
+    const interrupted = this.interrupt.signal.aborted;
+    if (!interrupted) {
+      const withoutTurn = skipUnstarted(this.planned.works, journal);
+      endShard?.({ withoutTurn, runs: shownDirectories(journal).map(path => basename(path)) });
+    }
+    journal.append({ type: 'end', interrupted, seconds: Math.round(this.clock.now() / nanosPerMs) / 1000 });
+  }
+}
+
+/** Whether the command is one run, with no regression plans before it. */
+function isOnlyRun({ isSingle, works }: PlannedWork): boolean {
+  return isSingle && works.length === 1;
+}
+
+export function identityOf(
+  { works, configuration }: PlannedWork,
+  given: CommandLine,
+): Pick<ShardRecord, 'cases' | 'selection' | 'variant'> {
+  // Regression plans come first, and differ between shards.
+  const { plans } = present(works.at(-1));
+  const identity = shardIdentity(
+    { ...given, configuration },
+    plans.map(({ planned }) => planned.plan),
+  );
+  return { cases: [...new Set(plans.map(({ name }) => name))].toSorted(), ...identity };
+}

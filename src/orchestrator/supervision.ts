@@ -1,0 +1,80 @@
+/**
+ * Supervises a run while it records. Once its clients have started, an error ends the run but keeps its history for the checkers.
+ * With `bail`, the first impossible response ends the run.
+ */
+import { AssertionError } from '../base/assert.ts';
+import { exitCode, OrdealError } from '../base/errors.ts';
+import type { HistoryEvent } from '../history/event.ts';
+import type { Policy } from '../verdict/policy.ts';
+import type { HostDelay, RunFacts } from '../run/facts.ts';
+import type { PlannedRun } from '../run/plan.ts';
+import { causeOfEnd, fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import type { RunOptions } from '../run/run-options.ts';
+import { watchAnswers } from './watch-answers.ts';
+
+export interface Recorded {
+  readonly facts: RunFacts | null;
+  readonly error: Error | null;
+}
+
+export interface Supervision {
+  /** For `run`. */
+  readonly options: RunOptions;
+  /** Awaits the run. Rejects only if it failed before its clients started. */
+  readonly recorded: (running: Promise<RunFacts>) => Promise<Recorded>;
+}
+
+/** The callbacks are described in `AttemptOptions`. */
+interface SupervisionOptions extends PlannedRun, RunOptions {
+  readonly policy: Policy;
+  readonly starvation?: () => string | null;
+  readonly hostDelay?: () => HostDelay;
+  readonly onRecorded?: (directory: RunDirectory) => void;
+}
+
+export function supervise(options: SupervisionOptions): Supervision {
+  const { directory, policy } = options;
+  let hasStarted = false;
+  let error: Error | null = null;
+  const onStopError = (thrown: unknown): void => {
+    error = asError(causeOfEnd(thrown, directory));
+  };
+  const onEvent = (event: HistoryEvent): void => {
+    hasStarted ||= event.type === 'phase' && event.name === 'main';
+    options.onEvent?.(event);
+  };
+  const enough = new AbortController();
+  const watch = policy.bail ? watchAnswers({ ...options, enough }) : null;
+  return {
+    options: { ...options, onEvent, onStopError, enough: enough.signal, onLines: watch?.add.bind(watch) },
+    async recorded(running) {
+      let facts: RunFacts | null = null;
+      try {
+        await using _watch = watch;
+        facts = await running;
+        const starved = options.starvation?.();
+        if (starved) facts = { ...facts, starved, hostDelay: options.hostDelay?.() };
+        if (facts.crashed !== null) error ??= fullDisk(directory);
+        options.onRecorded?.(directory);
+      } catch (thrown) {
+        if (!hasStarted) throw thrown;
+        onStopError(options.signal.aborted ? interruption(thrown) : thrown);
+      }
+      return { facts, error };
+    },
+  };
+}
+
+export function asError(thrown: unknown): Error {
+  return thrown instanceof Error ? thrown : new Error(String(thrown), { cause: thrown });
+}
+
+/** Whatever fails while everything is being stopped fails because of that, except for a broken invariant of ours. */
+export function interruption(cause: unknown): unknown {
+  if (cause instanceof AssertionError) return cause;
+  return new OrdealError('interrupted before the run could finish', {
+    code: 'INTERRUPTED',
+    exit: exitCode.interrupted,
+    cause,
+  });
+}

@@ -1,0 +1,19 @@
+import type { CaseOutcome, PlannedCase } from '../../src/orchestrator/case.ts';
+import { turnsOf } from '../../src/orchestrator/cases.ts';
+import type { Pool } from '../../src/orchestrator/pool/pool.ts';
+import type { PooledCase } from '../../src/orchestrator/pool/pooled-case.ts';
+
+/** Gives each case to the pool, as `ordeal run` does, and returns the outcomes of those that began. */
+export async function runCases(
+  rounds: readonly (readonly PlannedCase[])[],
+  { pool, signal, show }: Pick<PooledCase, 'show'> & { pool: Pick<Pool, 'run'>; signal: AbortSignal },
+) {
+  const outcomes: CaseOutcome[] = [];
+  for (const { each, record } of turnsOf(rounds)) {
+    const outcome = await pool.run({ ...each, show }, signal);
+    if (outcome === null) break;
+    record(outcome);
+    outcomes.push(outcome);
+  }
+  return outcomes;
+}
