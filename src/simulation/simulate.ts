@@ -4,6 +4,9 @@
  *     const history = await simulate(episode, machine => new Register(machine));
  *
  * The same episode gives the same history every time, in some milliseconds, however long it lasts for the nodes.
+ *
+ * It shares the final reads and the liveness probe with real runs. Those must therefore wait only on the clock that they are given,
+ * never on the event loop.
  */
 import { OrdealError, withHintInMessage } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';

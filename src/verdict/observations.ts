@@ -1,5 +1,7 @@
 /**
  * What a run observed besides its problems. It is saved with the verdict, so a run that its journal lacks can be entered later.
+ *
+ * A new rule about an invocation stores its facts here, and decides in `journal`.
  */
 import type { FaultFamily, Guarantee } from '../base/claims.ts';
 

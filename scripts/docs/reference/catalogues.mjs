@@ -10,6 +10,9 @@ import { metricsOf } from '../../../build/verdict/thresholds.js';
 import { models } from '../../../build/model/catalogue.js';
 import { simulatedFaults } from '../../../build/simulation/episode.js';
 import { workloads } from '../../../build/workloads/catalogue.js';
+import { kinds as kafkaTxnKinds } from '../../../build/workloads/kafka-txn/checker.js';
+import { kinds as leaseKinds } from '../../../build/workloads/lease/checker.js';
+import { kinds as watchKinds } from '../../../build/workloads/watch/kinds.js';
 import { code, codes, prose, summaries, table, typeOf } from './markdown.mjs';
 
 export function cataloguePages() {
@@ -62,8 +65,21 @@ export function cataloguePages() {
           .flatMap(each => (each.name === 'stale-read' ? [staleOrLost, each] : [each]))
           .map(({ name, title, summary }) => [code(name), title, prose(summary)]),
       ),
+      ...anomalySection('watch', watchKinds),
+      ...anomalySection('lease', leaseKinds),
+      ...anomalySection('kafka-txn', kafkaTxnKinds),
     ],
   };
+}
+
+function anomalySection(workload, kinds) {
+  return [
+    `## Anomalies of ${workload}`,
+    table(
+      ['Anomaly', 'Description', 'Finding'],
+      Object.entries(kinds).map(([name, { noun, title, violation }]) => [code(name), title ?? noun, code(violation)]),
+    ),
+  ];
 }
 
 function modelsPage() {

@@ -54,12 +54,17 @@ function sectionOf(name) {
 }
 
 function storeSection({ name, summary, expected }) {
+  const description = descriptionOf({ name, bugs: [] });
+  const tasks = Object.keys(description.maintenance?.tasks ?? description.tasks ?? {});
+  const tuning = Object.keys(description.tuning ?? {});
   return [
     `## ${name}`,
     `${prose(summary)}. See [setup and expected results](${sectionOf(name)}).`,
     `**Guarantees:** ${prose(expected.keeps)}`,
     `**Fails with:** ${expected.breaks.replace(/.*(?= \()/, '`npx $&`')}`,
-    ...capabilities(descriptionOf({ name, bugs: [] })),
+    tasks.length > 0 && `**Maintenance tasks:** ${codes(tasks)}`,
+    tuning.length > 0 && `**Varied in audits:** ${codes(tuning)}`,
+    ...capabilities(description),
   ];
 }
 

@@ -1,4 +1,9 @@
-/** What every phase after the start is given, and what it contributes to the facts of the run. */
+/**
+ * What every phase after the start is given, and what it contributes to the facts of the run.
+ *
+ * To add a phase, call it in `run()`, and pass its result to `stop` if it has facts to store. A phase that calls `mix.together` must do
+ * so even when it skips its work, because the other runs of a mix wait there.
+ */
 import type { Random } from '../../base/random.ts';
 import type { Crossings } from '../../runtime/maintenance.ts';
 import type { OpenSystem } from '../../system/system.ts';

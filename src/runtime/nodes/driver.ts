@@ -3,6 +3,8 @@
  * the node, waits for readiness, and decides whether an exit is a crash.
  *
  * `launch`, `kill`, `terminate`, `pause` and `resume` never overlap. The others may be called at any time.
+ *
+ * A new runtime must pass `test/contract/cluster.ts`.
  */
 import type { Nanos, NodeName } from '../../base/names.ts';
 import type { ProcessState } from '../cluster.ts';

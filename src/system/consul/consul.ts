@@ -1,5 +1,7 @@
 /**
  * Consul: servers with a key-value store that is replicated by Raft. docs/stores/coordination.md#consul says what passes and what fails.
+ *
+ * The built-in version is 1.7 because Debian 12 has no Consul, and conda-forge no later one.
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';

@@ -3,6 +3,9 @@
  *
  * Each node is the plain server with its arguments and without a shell, so any image with `etcd` on its path will do.
  * Its elections are quick (300 ms), so that a fault of a few seconds is long for it.
+ *
+ * Failover takes 0.5 s. A full disk makes a member exit with code 1. A member that joins from a snapshot may serve no clients for five
+ * seconds, until it has retried announcing itself (`publish error` in its log).
  */
 import { z } from 'zod';
 import { parseJsonObject } from '../../base/json-object.ts';

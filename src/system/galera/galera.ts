@@ -1,6 +1,11 @@
 /**
  * Galera: three nodes of MariaDB 10.11, which all accept writes and agree on their order at COMMIT. docs/stores/databases.md#galera says what passes and what
  * fails.
+ *
+ * Error 1213 at COMMIT is definite only if the node is still `wsrep_ready` just afterwards. A node that reported its disconnection late
+ * could cause a wrong `fail`.
+ *
+ * Sources of the expected results: the MariaDB manual (`wsrep_sync_wait`), and Jepsen's report on MariaDB Galera Cluster 12.1.2.
  */
 import { z } from 'zod';
 import { mysqlProtocol, nodesMissing } from '../../client/mysql/mysql.ts';

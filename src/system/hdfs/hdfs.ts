@@ -1,6 +1,9 @@
 /**
  * HDFS 3.5: the first node is the NameNode, which knows the names of the files, and the others are DataNodes, which have their
  * contents. docs/stores/files.md#hdfs says what passes and what fails.
+ *
+ * Wiping the NameNode loses every file. A rename is visible before it is logged, so a crash of the NameNode can lose an unacknowledged
+ * value that was already read. Both follow from the design, and are untested.
  */
 import { z } from 'zod';
 import { present } from '../../base/assert.ts';

@@ -1,6 +1,10 @@
 /**
  * Kafka 3.9 in KRaft mode: every node is a broker. Unless a container of its own does it, they also elect the controller, which
  * chooses the leaders of partitions. docs/stores/messaging.md#kafka says what passes and what fails.
+ *
+ * Combined controllers are the harder test: an isolated leader is replaced, so there are briefly two. They cannot be replaced, because
+ * the voter set is fixed and a wiped controller must not vote. Upgrades leave `metadata.version` at 3.9, which permits rollback. Kafka
+ * 4 is not the default because it rejects the small log segments of the conformance tests.
  */
 import { z } from 'zod';
 import type { NodeName } from '../../base/names.ts';

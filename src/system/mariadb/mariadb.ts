@@ -1,5 +1,8 @@
 /**
  * MariaDB 10.11 as a single server. docs/stores/databases.md#mariadb says what passes and what fails.
+ *
+ * Sources of the expected results: the MariaDB manual (`innodb_snapshot_isolation`, `innodb_flush_log_at_trx_commit`),
+ * `trx_t::commit_state` in InnoDB, and Jepsen's report on MySQL 8.0.34.
  */
 import { z } from 'zod';
 import { mysqlProtocol } from '../../client/mysql/mysql.ts';

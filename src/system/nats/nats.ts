@@ -1,6 +1,8 @@
 /**
  * NATS with JetStream: streams that are replicated by Raft, each with a leader of its own. docs/stores/messaging.md#nats says what is expected to pass
  * and to fail.
+ *
+ * 2.10.27 sometimes fails to form a cluster ("no suitable peers for placement").
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';

@@ -4,6 +4,8 @@
  *
  * Every command has a folder of its own for its reports, because some SDKs empty the file when a process starts and do not use our
  * library.
+ *
+ * The results of a workload that runs by itself are collected after the last fault.
  */
 import { posix } from 'node:path';
 import { exitCode, OrdealError } from '../../base/errors.ts';

@@ -4,6 +4,9 @@
  *
  * The coordinator is the first node, and counts as the one that leads: faults with the target `primaries` hit it. Every client talks to it,
  * whichever node the client belongs to.
+ *
+ * No isolation level aligns snapshots across servers. Transactions are strictly serializable because they hold their locks until
+ * commit, and take them in a fixed order to avoid deadlocks.
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';

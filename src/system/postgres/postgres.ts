@@ -3,6 +3,9 @@
  * fails.
  *
  * Nobody promotes the standby: it shows what reads from a copy are like.
+ *
+ * Sources of the expected results: the PostgreSQL manual ("Transaction Isolation", "Asynchronous Commit"), Hermitage, and Jepsen's
+ * report on Amazon RDS for PostgreSQL 17.4.
  */
 import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';

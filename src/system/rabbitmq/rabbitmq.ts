@@ -3,6 +3,9 @@
  *
  * What happens to the nodes in a partition (`partitions`) is decided apart from what happens to the queue. docs/stores/messaging.md#rabbitmq says what
  * passes and what fails.
+ *
+ * Version 4 is not the default because it lacks mirrored queues. Those can hang for minutes after a partition, so the nemesis
+ * `partition-then-restart` ends by restarting all nodes. 3.10 can upgrade only to 3.11, which needs an image.
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';

@@ -3,6 +3,9 @@
  * as it remembers them.
  *
  * What is tested is whether it does: after SIGKILL it comes back with what it had written to disk.
+ *
+ * On a full disk, `aof-always` exits with code 1, and `aof-everysec` accepts one write and then returns `MISCONF`. With a log, Redis
+ * ignores its dump, so `restore-as=dump.rdb` loses everything.
  */
 import { z } from 'zod';
 import { redisProtocol } from '../../client/redis/redis.ts';

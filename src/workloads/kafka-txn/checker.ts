@@ -17,7 +17,7 @@ import { operationTypes, requestOf } from './operations.ts';
 import { judgeOffsets, logsOf, type OrderKind, skippedMessages } from './order.ts';
 import { silentPolls } from './polls.ts';
 
-const kinds = {
+export const kinds = {
   'lost-transaction': { noun: 'lost transaction', violation: 'lost-write' },
   'torn-transaction': { noun: 'torn transaction', violation: 'torn-transaction' },
   'aborted-read': { noun: 'aborted read', violation: 'dirty-read' },

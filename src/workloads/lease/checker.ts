@@ -4,6 +4,8 @@
  *
  * Unlike other checkers, this one needs times. It measures from before a request to after a response on the recorder's monotonic
  * clock, so a slow host can hide an early expiry but cannot invent one.
+ *
+ * It allows 1% clock drift. A lease that overlaps a `clock` fault may expire early.
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import { groupBy } from '../../base/group-by.ts';
@@ -24,7 +26,7 @@ import { type Lease, leaseOf, promiseAt } from './lease.ts';
 import { isId, operationTypes } from './operations.ts';
 import { checkRefusals } from './refusals.ts';
 
-const kinds = {
+export const kinds = {
   'early-expiry': { noun: 'prematurely ended lease', violation: 'lost-write', title: 'A lease expired early' },
   'lease-returned': {
     noun: 'resurrected lease',

@@ -4,6 +4,9 @@
  *
  * A monitor assumes the model's initial state. Its verdicts are exact. The order of a `valid` history is replayed, and
  * the culprits of an `invalid` one are confirmed by a search.
+ *
+ * Each monitor opens with its proof. Those of registers, sets, queues and locks take O(n), and those of logs, counters, bags, stacks
+ * and priority queues O(n log n). Sets and logs add the size of their distinct reads.
  */
 import type { Subhistory } from '../../parts/subhistory.ts';
 

@@ -1,5 +1,8 @@
 /**
  * The page of one run. Its panels are in the order in which a reader asks: what is the verdict, why, when, what else.
+ *
+ * A panel is a directory with its styles and a function from report and state to an element. Panels never import each other, and
+ * modules touch the DOM only when called, so most can be tested without a browser.
  */
 import { assertionsFunction } from '../../../history/own-tests/assertions.ts';
 import { decodeReport } from '../../page/decode.ts';
