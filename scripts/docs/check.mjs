@@ -1,8 +1,13 @@
-/** Checks that the reference is current, links resolve and examples work: `npm run docs:check`, after a build. */
+/**
+ * Checks that the reference is current, links resolve, examples and commands work, and the manual is within its word limit:
+ * `npm run docs:check`, after a build.
+ */
 import { spawnSync } from 'node:child_process';
-import { existsSync, readdirSync } from 'node:fs';
+import { existsSync, readdirSync, rmSync } from 'node:fs';
 import { exampleProblems } from './examples.mjs';
 import { filesIn, read } from './files.mjs';
+import { commandProblems, createProject } from './installed.mjs';
+import { lengthProblems, manualWords } from './manual.mjs';
 import { anchorOf } from './reference/markdown.mjs';
 import { referencePages } from './reference/reference.mjs';
 
@@ -11,15 +16,21 @@ const pages = [
   ...['docs', 'examples'].flatMap(directory => filesIn(directory, /\.md$/)),
 ];
 const written = pages.filter(path => !path.startsWith('docs/reference/'));
+/** TypeDoc makes the links within these from the declarations, and parsing them takes longer than all other pages. */
+const declarations = ['docs/reference/api/ordeal.md', 'docs/reference/file-formats.md'];
+const project = createProject();
 const stale = await stalePages();
 const problems = [
   ...stale.map(path => `${path} is stale; run npm run docs`),
-  ...brokenLinks(pages.filter(path => !stale.includes(path))),
+  ...brokenLinks(pages.filter(path => !stale.includes(path) && !declarations.includes(path))),
   ...brokenMentions(),
-  ...exampleProblems(written),
+  ...exampleProblems(written, project),
+  ...commandProblems(project),
+  ...lengthProblems(),
 ];
+rmSync(project, { recursive: true });
 for (const problem of problems) console.error(problem);
-console.log(`Checked ${pages.length} pages: ${problems.length} problems.`);
+console.log(`Checked ${pages.length} pages: ${problems.length} problems. The manual has ${manualWords()} words.`);
 if (problems.length > 0) process.exitCode = 1;
 
 async function stalePages() {

@@ -3,15 +3,14 @@
  * commands must use existing flags. The package tests compile and run the TypeScript examples.
  */
 import { execFileSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
-import { tmpdir } from 'node:os';
-import { join, resolve } from 'node:path';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { parse, stringify } from 'yaml';
 import { nemesisByName } from '../../build/config/nemesis/nemesis.js';
 import { makePlan } from '../../build/config/plan/plan.js';
 import { loadQuarantine } from '../../build/config/quarantine.js';
 import { loadRunFile } from '../../build/config/run-file.js';
-import { read } from './files.mjs';
+import { codeBlocks } from './manual.mjs';
 import { commands } from './reference/cli.mjs';
 
 const checks = { yaml: checkYaml, js: checkScript, json: checkJsonLines, sh: checkCommands };
@@ -19,22 +18,18 @@ const environment = { PASSWORD: 'example-password' };
 const proto = `syntax = "proto3"; message Item { string key = 1; int64 value = 2; }
 service KV { rpc Get(Item) returns (Item); rpc Put(Item) returns (Item); }`;
 
-export function exampleProblems(pages) {
-  const directory = mkdtempSync(join(tmpdir(), 'ordeal-docs-'));
-  mkdirSync(join(directory, 'node_modules'));
-  symlinkSync(resolve('dist'), join(directory, 'node_modules/ordeal'));
+/** `project` has the package installed. */
+export function exampleProblems(pages, project) {
+  const directory = join(project, 'snippets');
+  mkdirSync(directory);
   const problems = [];
-  for (const page of pages) {
-    const text = read(page);
-    for (const { 1: language, 2: code, index } of text.matchAll(/^```(\w*)\n(.*?)^```/gms)) {
-      try {
-        checks[language]?.(code, directory);
-      } catch (error) {
-        problems.push(`${page}:${text.slice(0, index).split('\n').length}: ${error.message}`);
-      }
+  for (const { language, code, place } of pages.flatMap(codeBlocks)) {
+    try {
+      checks[language]?.(code, directory);
+    } catch (error) {
+      problems.push(`${place}: ${error.message}`);
     }
   }
-  rmSync(directory, { recursive: true });
   return problems;
 }
 

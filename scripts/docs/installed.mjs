@@ -1,0 +1,70 @@
+/**
+ * Tries the commands of the guides in a project that has only the package and the tutorial's store.
+ *
+ * `run` and `audit` are executed with `--dry-run`, unless they need an earlier result or something that the user has started.
+ * No command may name a file that only a clone has.
+ */
+import { spawnSync } from 'node:child_process';
+import { cpSync, existsSync, mkdtempSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
+import { join } from 'node:path';
+import { fileURLToPath } from 'node:url';
+import { splitCommand } from '../../build/config/command.js';
+import { read } from './files.mjs';
+import { codeBlocks, userPages } from './manual.mjs';
+
+const needsMore = new Set(['--plan', '--resume', '--baseline', '--attach', './config']);
+
+/** A copy and not a link, through which Node would find the modules of the clone. */
+export function createProject() {
+  const project = mkdtempSync(join(tmpdir(), 'ordeal-docs-'));
+  const installed = join(project, 'node_modules/ordeal');
+  cpSync('dist', installed, { recursive: true });
+  cpSync(join(installed, 'examples/tutorial'), project, { recursive: true });
+  const configuration = codeBlocks('docs/getting-started/2-describe.md').find(({ language }) => language === 'yaml');
+  writeFileSync(join(project, 'ordeal.yaml'), configuration.code);
+  for (const { code } of userPages.flatMap(codeBlocks)) {
+    const name = /^# ([\w-]+\.yaml)\n/.exec(code)?.[1];
+    if (name) writeFileSync(join(project, name), code);
+  }
+  return project;
+}
+
+export function commandProblems(project) {
+  const lines = userPages
+    .flatMap(codeBlocks)
+    .filter(({ language }) => language === 'sh')
+    .flatMap(({ code, place }) => code.split('\n').map(line => ({ line: line.replace(/\s+# .*/, ''), place })));
+  for (const { line } of lines.filter(each => each.line.startsWith('cp ')))
+    spawnSync(line, { cwd: project, shell: true });
+  const missing = lines.flatMap(({ line, place }) =>
+    missingPaths(line, project).map(path => `${place}: an installed project has no ${path}`),
+  );
+  return [...missing, ...dryRun(lines.flatMap(plannable), project)];
+}
+
+function missingPaths(line, project) {
+  const paths = line.match(/(?<=[\s"'=])[\w-]+\/[\w./-]+/g) ?? [];
+  return paths
+    .filter(path => path.startsWith('node_modules/ordeal/') || existsSync(path))
+    .filter(path => !existsSync(join(project, path)));
+}
+
+function plannable({ line, place }) {
+  const [, name, rest] = /(?:npx |\.bin\/)ordeal (run|audit)\b(.*)/.exec(line) ?? [];
+  if (!name) return [];
+  // A dry run has no result to report, and rejects `--reporter`.
+  const words = splitCommand(`${rest.replaceAll(/ --reporter \S+/g, '')} --dry-run`);
+  if (words.some(word => needsMore.has(word))) return [];
+  if (words.some(word => /\.m?ts$/.test(word)) && !process.features.typescript) return [];
+  const isShortened = name === 'audit' && !words.includes('--shard');
+  return [{ place, name, words: isShortened ? [...words, '--episodes', '1'] : words }];
+}
+
+function dryRun(commands, project) {
+  const script = fileURLToPath(new URL('dry-run.mjs', import.meta.url));
+  const result = join(project, 'problems.json');
+  const options = { cwd: project, encoding: 'utf8' };
+  const { stderr } = spawnSync(process.execPath, [script, JSON.stringify(commands), result], options);
+  return existsSync(result) ? JSON.parse(read(result)) : [`a command of the guides ended the process:\n${stderr}`];
+}

@@ -1,0 +1,33 @@
+/** The pages of the manual, and its word limit. */
+import { filesIn, read } from './files.mjs';
+
+const wordLimit = 40_000;
+
+export const manualPages = [
+  'README.md',
+  'CONTRIBUTING.md',
+  ...filesIn('docs', /\.md$/).filter(path => !path.startsWith('docs/reference/')),
+];
+
+/** The pages for those who have installed the package. The others are read in a clone. */
+export const userPages = manualPages.filter(path => /^docs\/(?!contributing\/|evidence\/)/.test(path));
+
+/** Counts as `wc -w` does. */
+export function manualWords() {
+  return manualPages.flatMap(page => read(page).match(/\S+/g) ?? []).length;
+}
+
+export function lengthProblems() {
+  const words = manualWords();
+  return words > wordLimit ? [`the manual has ${words} words; the limit is ${wordLimit}`] : [];
+}
+
+/** The fenced code blocks of a page, each with its place for a message. */
+export function codeBlocks(page) {
+  const text = read(page);
+  return Array.from(text.matchAll(/^```(\w*)\n(.*?)^```/gms), ({ 1: language, 2: code, index }) => ({
+    language,
+    code,
+    place: `${page}:${text.slice(0, index).split('\n').length}`,
+  }));
+}
