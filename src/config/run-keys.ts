@@ -13,6 +13,7 @@ import { isJsonObject } from '../base/json-object.ts';
 import { shownPath } from '../base/shown-path.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
+import type { LegacyWorkload } from '../generator/upgrade-workload.ts';
 import type { Workload } from '../generator/workload.ts';
 import { livenessModes, quorumModes } from '../history/liveness.ts';
 import { networkKinds } from '../runtime/docker/spec.ts';
@@ -92,6 +93,8 @@ function notMap(example: string): typeof text {
 
 const isFile = /\.(ya?ml(@[\w.-]+)?|[cm]?[jt]s)$/i;
 const isDescribed = (value: unknown): boolean => isJsonObject(value) && !isImportable('system', value);
+// A workload that names its model is upgraded when it is planned.
+const anyWorkload = own<Workload>('workload') as Schema<string | Workload, string | Workload | LegacyWorkload>;
 // `choicesOf` turns a described system into `described`.
 const anySystem = either(own<System | Store>('system'), [isDescribed, describedSystem]) as Schema<
   string | System | Store,
@@ -123,7 +126,7 @@ const keys = {
     run: 'system',
     audit: 'system',
   }),
-  workload: key('workload', own<Workload>('workload'), {
+  workload: key('workload', anyWorkload, {
     help: 'a workload (ordeal list workloads), or a package or module that exports one',
     flag: '-w, --workload <name>',
     common: ['run'],

@@ -7,17 +7,29 @@ import type { Importable } from '../base/imports.ts';
 import type { Protocol } from '../client/protocol.ts';
 import type { DockerDescription } from './docker/description.ts';
 
-/** How to talk to a store. It needs `name`, `summary`, `ports`, `workloads`, `ready` and `connect`. By default it has no settings. */
-export interface ClientProtocol<S extends z.ZodObject = z.ZodObject>
+/** A Zod object of strings. Only these members are named, so that a schema from your own copy of Zod fits. */
+export interface SettingsSchema {
+  readonly shape: object;
+  parse(given: unknown): object;
+}
+
+/** The same schema as a type of ordeal's copy of Zod. */
+type OwnSchema<S extends SettingsSchema> = z.ZodObject & { readonly _zod: { readonly output: ReturnType<S['parse']> } };
+
+/** How to talk to a store. It needs `name`, `summary`, `ports`, `workloads`, `ready` and `connect`. */
+export interface ClientProtocol<S extends SettingsSchema = z.ZodObject>
   extends Importable,
-    Omit<Protocol<S>, 'settings'>,
-    Partial<Pick<Protocol<S>, 'settings'>> {}
+    Omit<Protocol<OwnSchema<S>>, 'settings'> {
+  /** Every setting is text, has a default, and says with `.describe()` what it means. @default none */
+  readonly settings?: S;
+}
 
 /** A client and a `pod`, which makes a node in Docker. By default, three nodes run its first workload, and one of them is paused. */
-export interface Store<S extends z.ZodObject = z.ZodObject>
+export interface Store<S extends SettingsSchema = z.ZodObject>
   extends Importable,
-    Omit<DockerDescription<S>, 'settings' | 'defaults'>,
-    Partial<Pick<DockerDescription<S>, 'settings' | 'defaults'>> {}
+    Omit<DockerDescription<OwnSchema<S>>, 'settings' | 'defaults'>,
+    Partial<Pick<DockerDescription<OwnSchema<S>>, 'defaults'>>,
+    Pick<ClientProtocol<S>, 'settings'> {}
 
 const noSettings = z.object({});
 

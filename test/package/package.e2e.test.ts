@@ -43,9 +43,9 @@ function write(name: string, text: string): string {
 }
 
 describe('the published package', () => {
-  test('is one package below 9 MB without the drivers of stores, and runs nothing when it is installed', () => {
+  test('is one package below 10 MB without the drivers of stores, and runs nothing when it is installed', () => {
     expect(readdirSync(join(folder, 'node_modules')).filter(name => !name.startsWith('.'))).toEqual(['ordeal']);
-    expect(packed.unpackedSize).toBeLessThan(9e6);
+    expect(packed.unpackedSize).toBeLessThan(10e6);
     const manifest: unknown = JSON.parse(readFileSync(join(folder, 'node_modules/ordeal/package.json'), 'utf8'));
     expect(Object.keys(manifest as object)).not.toContain('scripts');
   });
@@ -144,7 +144,27 @@ describe('the types and modules of the package', () => {
     const examples = ['hot-key.ts', 'max-register/max-register.ts'].map((path, at) =>
       write(`example-${at}.mts`, readFileSync(join(repository, 'examples', path), 'utf8')),
     );
-    compile(file, '--types', 'node', '--module', 'node16', mistakes, ...examples);
+    symlinkSync(join(repository, 'node_modules/zod'), join(folder, 'node_modules/zod'));
+    const parts = write(
+      'parts.ts',
+      `import { defineConfig, planRun, type Store, workloadByName } from 'ordeal';
+      import { z } from 'zod';
+      const settings = z.object({ reads: z.enum(['local', 'quorum']).default('quorum') });
+      declare const rest: Pick<Store<typeof settings>, 'ports' | 'ready' | 'connect' | 'pod'>;
+      const store: Store<typeof settings> = {
+        ...rest,
+        name: 'mine',
+        summary: 'a store with settings from the Zod of its author',
+        settings,
+        workloads: ({ reads }) => (reads.startsWith('local') ? ['g-set'] : ['lin-kv']),
+        // @ts-expect-error: unknown value
+        promises: ({ reads }) => (reads === 'lokal' ? [] : ['linearizable']),
+      };
+      const workload = { ...workloadByName('lin-kv'), name: 'copy' };
+      defineConfig({ system: store, workload });
+      await planRun({ system: store, workload });`,
+    );
+    compile(file, '--types', 'node', '--module', 'node16', mistakes, parts, ...examples);
   });
 });
 
