@@ -328,7 +328,7 @@ describe('a workload', () => {
   });
 
   test('builds its checkers on the shared floor', () => {
-    expect(linesWith(/\bcreateFlaws\b/).filter(line => inFolder.test(line))).toEqual([]);
+    expect(linesWith(/\bcreateAnomalies\b/).filter(line => inFolder.test(line))).toEqual([]);
   });
 });
 

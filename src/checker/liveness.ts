@@ -8,7 +8,7 @@ import { formatNanos } from '../base/time.ts';
 import type { History } from '../history/history.ts';
 import { type LivenessRecord, type ProbeAttempt, unmetChecks } from '../history/liveness.ts';
 import type { Checker, CheckResult } from './checker.ts';
-import { createFlaws, type Flaw } from './flaws/flaws.ts';
+import { collectAnomalies, type AnomalyDetails } from './anomalies/anomalies.ts';
 import { inMs } from './answer-times.ts';
 import { showError } from './frequent-error.ts';
 import { checkQuorum } from './quorum.ts';
@@ -69,12 +69,12 @@ function checkProbe(probe: LivenessRecord): CheckResult {
   const accepted = writes.find(({ result }) => result === 'ok');
   if (accepted && visibility !== 'none' && checks.length === 0) return noData('missing');
   if (hung.length === 0 && (accepted ? rejected : writes).some(each => each.isOverQuota)) return noData('over-quota');
-  const flaws = createFlaws(checker, kinds);
+  const anomalies = collectAnomalies(checker, kinds);
   const problems: string[] = [];
   const report = (kind: keyof typeof kinds, what: string, attempts: readonly ProbeAttempt[]): void => {
     const problem = `${what} within ${formatNanos(longest(attempts))}`;
     problems.push(problem);
-    flaws.add(kind, () => explain(problem, attempts));
+    anomalies.add(kind, () => explain(problem, attempts));
   };
   const { stale, silent } = unmetChecks(probe);
   if (!accepted) report('writes-unavailable', 'no node accepted a write', writes);
@@ -87,7 +87,7 @@ function checkProbe(probe: LivenessRecord): CheckResult {
   if (quorum?.evidence) {
     const { attempts } = quorum.evidence;
     problems.push(quorum.summary);
-    flaws.add('replica-not-recovered', () =>
+    anomalies.add('replica-not-recovered', () =>
       explain(quorum.summary, attempts, 'survive the loss of a minority, set quorum to off'),
     );
   }
@@ -104,7 +104,7 @@ function checkProbe(probe: LivenessRecord): CheckResult {
   };
   if (quorum?.status === 'unclear' && problems.length === 0)
     return { checker, validity: 'unknown', reason: 'unclear', detail: quorum.summary, summary: quorum.summary, stats };
-  return { ...flaws.result({ stats, summary, missing: null }), summary };
+  return { ...anomalies.result({ stats, summary, missing: null }), summary };
 }
 
 function describeSuccess({ visibility, checks }: LivenessRecord, accepted: ProbeAttempt): string {
@@ -114,7 +114,11 @@ function describeSuccess({ visibility, checks }: LivenessRecord, accepted: Probe
   return `${accepted.node} accepted a new write after healing, and ${showing} of ${countOf(checks.length, 'node')} showed it`;
 }
 
-function explain(problem: string, attempts: readonly ProbeAttempt[], waiver = 'recover, set liveness to waived'): Flaw {
+function explain(
+  problem: string,
+  attempts: readonly ProbeAttempt[],
+  waiver = 'recover, set liveness to waived',
+): AnomalyDetails {
   const lines = [
     `After all faults were healed, ${problem}:`,
     ...attempts.map(({ node, count, exchange }) => `- ${node}, tried ${times(count)}: ${showError(exchange, 300)}`),

@@ -10,7 +10,7 @@ import { present } from '../base/assert.ts';
 import { groupBy } from '../base/group-by.ts';
 import type { Key } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
-import { shareName } from '../checker/flaws/flaws.ts';
+import { shareName } from '../checker/anomalies/anomalies.ts';
 import { staleOrLost, type Violation, violations } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import { anomalyCase } from './anomaly-case.ts';
@@ -118,7 +118,7 @@ function unexplainedKeys(result: Refusal, cases: readonly CheckedCase[]): number
 }
 
 /**
- * Checkers explain only the first few flaws of a kind, and count all. What two checkers have seen is counted once.
+ * Checkers explain only the first few anomalies of a kind, and count all. What two checkers have seen is counted once.
  * Null if the only checker that reports it ends at its first example.
  */
 function counted(results: readonly Refusal[], violation: Violation): number | null {

@@ -7,7 +7,7 @@
 import { groupBy } from '../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../base/text.ts';
 import { lastAnswers } from '../checker/convergence/final-reads.ts';
-import { atNode, finalReads, onKey } from '../checker/flaws/words.ts';
+import { atNode, finalReads, onKey } from '../checker/anomalies/words.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { sameValue, valueKey } from '../model/value.ts';

@@ -4,7 +4,7 @@
  */
 import { showValue } from '../base/text.ts';
 import type { Anomaly, RefutedKeys } from '../checker/checker.ts';
-import { showKey } from '../checker/flaws/words.ts';
+import { showKey } from '../checker/anomalies/words.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { valueKey } from '../model/value.ts';

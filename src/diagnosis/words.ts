@@ -4,7 +4,7 @@
 import type { NodeName } from '../base/names.ts';
 import { countOf, cut, enumerate, showValue } from '../base/text.ts';
 import { nanosPerSecond } from '../base/time.ts';
-import { moment, onKey, showKey } from '../checker/flaws/words.ts';
+import { moment, onKey, showKey } from '../checker/anomalies/words.ts';
 import { nameFault } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';

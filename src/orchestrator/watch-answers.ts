@@ -5,7 +5,7 @@
  * to be linearizable after all, the run reports a bug of ours.
  */
 import type { Clock } from '../base/time.ts';
-import { showKey } from '../checker/flaws/words.ts';
+import { showKey } from '../checker/anomalies/words.ts';
 import { LiveCheck } from '../checker/linearizable/live/live.ts';
 import { models } from '../model/catalogue.ts';
 import type { Policy } from '../verdict/policy.ts';

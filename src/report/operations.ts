@@ -4,7 +4,7 @@
  * A report of a hundred thousand reads of long lists must not be as long as all these lists, so long values are cut.
  */
 import { showCount } from '../base/text.ts';
-import { showKey } from '../checker/flaws/words.ts';
+import { showKey } from '../checker/anomalies/words.ts';
 import { columnsOf } from '../history/columns/columns.ts';
 import { type History, hasTimes } from '../history/history.ts';
 import { eventSpan, type ReportOperations } from './data.ts';

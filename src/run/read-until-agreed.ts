@@ -17,12 +17,12 @@ import { nanosPerMs, sleep } from '../base/time.ts';
 import type { Leadership } from '../checker/convergence/leadership.ts';
 import {
   type Copies,
-  createStandings,
+  createLastAnswers,
   haveAgreed,
-  type Standings,
+  type LastAnswers,
   unansweredReads,
   type Wanted,
-} from '../checker/convergence/standings.ts';
+} from '../checker/convergence/last-answers.ts';
 import type { Accounts } from '../generator/accounts.ts';
 import type { Generator } from '../generator/generator.ts';
 import { until } from '../generator/limits.ts';
@@ -100,10 +100,10 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
     defers: (node, read) => options.leadership?.defers(node, read) ?? false,
   };
   const longestRoundMs = limits.maxFailures * plan.operationTimeoutMs + limits.pauseMs;
-  const standings = createStandings(options.workload.answers);
+  const lastAnswers = createLastAnswers(options.workload.answers);
   const stall = new StallWatch(plan.convergenceDeadlineMs);
   let { firstProcess } = options;
-  let missing = unansweredReads(standings, wanted);
+  let missing = unansweredReads(lastAnswers, wanted);
   let waitedMs = 0;
   let isStarved = false;
   let lookedAt = clock.now();
@@ -113,22 +113,30 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
     const inOrder = [...reads.slice(first), ...reads.slice(0, first)];
     const unfinished = new Set<NodeName>();
     const isLate = () => clock.now() - lookedAt >= plan.convergenceDeadlineMs * forTheSilent * nanosPerMs;
-    const asked = await askEveryNode(options, { reads: inOrder, standings, unfinished, isLate, limits, firstProcess });
+    const asked = await askEveryNode(options, {
+      reads: inOrder,
+      lastAnswers,
+      unfinished,
+      isLate,
+      limits,
+      firstProcess,
+    });
     firstProcess = asked.nextProcess;
     const copies = await options.recordCopies?.();
-    if (copies) standings.take({ time: clock.now(), copies });
+    if (copies) lastAnswers.take({ time: clock.now(), copies });
     const excused = await options.excusedNodes?.(waitedMs >= plan.convergenceDeadlineMs);
     if (excused) wanted = { ...wanted, nodes: wanted.nodes.filter(node => !excused.includes(node)) };
-    if (unfinished.size === 0 && haveAgreed(standings, wanted) && isAccountedFor(standings, options)) return 'agreed';
+    if (unfinished.size === 0 && haveAgreed(lastAnswers, wanted) && isAccountedFor(lastAnswers, options))
+      return 'agreed';
     if (unfinished.size > 0 && isLate()) break;
     if (clock.now() >= limits.endsAt) break;
     const missingBefore = missing;
-    missing = unansweredReads(standings, wanted);
+    missing = unansweredReads(lastAnswers, wanted);
     const isEarly = (options.graceMs?.() ?? 0) > 0 && (missing > 0 || !plan.mayDiverge);
     const roundMs = isEarly ? 0 : Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
     waitedMs = missing < missingBefore ? 0 : waitedMs + roundMs;
     lookedAt = clock.now();
-    stall.see(standings, {
+    stall.see(lastAnswers, {
       durationMs: roundMs,
       slowestMs: missing + unfinished.size > 0 ? Infinity : asked.slowestMs,
     });
@@ -141,7 +149,7 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
   return 'gave-up';
 }
 
-function isAccountedFor({ subjects }: Standings, { accounts }: FinalReadsOptions): boolean {
+function isAccountedFor({ subjects }: LastAnswers, { accounts }: FinalReadsOptions): boolean {
   return [...subjects.values()].every(
     ({ f, key, said }) =>
       f === 'replica' || [...said.values()].every(({ value }) => accounts?.areShownBy(value, key) ?? true),
@@ -150,7 +158,7 @@ function isAccountedFor({ subjects }: Standings, { accounts }: FinalReadsOptions
 
 interface Round {
   readonly reads: readonly Invocation[];
-  readonly standings: Standings;
+  readonly lastAnswers: LastAnswers;
   /** Filled with the nodes whose last answer is only a part. */
   readonly unfinished: Set<NodeName>;
   /** Whether it is too late to ask for further parts. */
@@ -165,7 +173,7 @@ async function askEveryNode(
   round: Round,
 ): Promise<{ readonly nextProcess: number; readonly slowestMs: number }> {
   const { plan, workload, signal } = options;
-  const { standings, unfinished, isLate, limits, firstProcess } = round;
+  const { lastAnswers, unfinished, isLate, limits, firstProcess } = round;
   const reads = round.reads.map(read => ({ read, partsLeft: limits.maxParts }));
   const asked = new Map<ProcessId, InvokeEvent>();
   const readOn: ReadOn = (read, answer) => workload.readOn?.(read, answer) ?? null;
@@ -184,7 +192,7 @@ async function askEveryNode(
       if (event.type !== 'invoke')
         slowestMs = Math.max(slowestMs, isSilent(event) ? Infinity : (event.time - time) / nanosPerMs);
       if (event.type !== 'ok' || node === null) return;
-      standings.take({ time: event.time, node, f, key, input, value: event.value ?? null, operation: null });
+      lastAnswers.take({ time: event.time, node, f, key, input, value: event.value ?? null, operation: null });
       const read = { f, key, value: input };
       options.accounts?.take(read, 'ok', event.value);
       if (readOn(read, event.value) === null) unfinished.delete(node);

@@ -5,7 +5,7 @@
  * is catching up changes its responses. So only rounds of final reads count in which all replicas respond promptly and repeat the
  * same disagreement. Any change starts the count again.
  */
-import type { Standings } from '../checker/convergence/standings.ts';
+import type { LastAnswers } from '../checker/convergence/last-answers.ts';
 
 /** The slowest response that still shows a replica with time to spare. */
 export const promptMs = 250;
@@ -37,7 +37,7 @@ export class StallWatch {
     return this.rounds >= leastRounds && this.stalledMs >= stalledAfter * this.deadlineMs;
   }
 
-  see({ subjects }: Standings, { durationMs, slowestMs }: WatchedRound): void {
+  see({ subjects }: LastAnswers, { durationMs, slowestMs }: WatchedRound): void {
     const before = this.disagreement;
     this.disagreement = [...subjects]
       .filter(([, { isSplit }]) => isSplit)

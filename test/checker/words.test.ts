@@ -1,6 +1,6 @@
 import { describe, expect, test } from 'vitest';
-import { createFlaws } from '../../src/checker/flaws/flaws.ts';
-import { showKey, showRequest } from '../../src/checker/flaws/words.ts';
+import { collectAnomalies } from '../../src/checker/anomalies/anomalies.ts';
+import { showKey, showRequest } from '../../src/checker/anomalies/words.ts';
 import { forgettingSpans, stretchOf } from '../../src/workloads/shared/forgetting.ts';
 import { Story } from './story.ts';
 
@@ -13,18 +13,18 @@ test('a request is written with its key and its argument; only a plain key stand
   expect([...history.operations].map(showRequest)).toEqual(['cas x [1,2]', 'read']);
 });
 
-describe('flaws', () => {
+describe('anomalies', () => {
   test('come with the most serious kind first, explained five times and always counted', () => {
-    const flaws = createFlaws('tea', {
+    const anomalies = collectAnomalies('tea', {
       spilt: { noun: 'spilt cup', violation: 'lost-write' },
       cold: { noun: 'cold cup', violation: 'wrong-answer' },
     });
     let explained = 0;
     for (let count = 0; count < 7; count++) {
-      flaws.add('cold', () => ({ explanation: `${++explained}`, operations: [] }));
+      anomalies.add('cold', () => ({ explanation: `${++explained}`, operations: [] }));
     }
-    flaws.add('spilt', () => ({ key: 'mine', explanation: 'oh', operations: [3], variant: 'saucer' }));
-    const result = flaws.result({ stats: { cups: 9 }, summary: 'all fine', missing: 'no tea' });
+    anomalies.add('spilt', () => ({ key: 'mine', explanation: 'oh', operations: [3], variant: 'saucer' }));
+    const result = anomalies.result({ stats: { cups: 9 }, summary: 'all fine', missing: 'no tea' });
     expect(result).toMatchObject({
       checker: 'tea',
       validity: 'invalid',

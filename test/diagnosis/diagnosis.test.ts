@@ -5,7 +5,7 @@ import { describe, expect, test } from 'vitest';
 import { type Checker, defaultBudget } from '../../src/checker/checker.ts';
 import { consistent } from '../../src/check-catalogue/consistent.ts';
 import { convergence } from '../../src/check-catalogue/convergence/convergence.ts';
-import { createFlaws } from '../../src/checker/flaws/flaws.ts';
+import { collectAnomalies } from '../../src/checker/anomalies/anomalies.ts';
 import { casCounter } from '../../src/workloads/cas-counter/checker.ts';
 import { set } from '../../src/workloads/g-set/checker.ts';
 import { diagnose } from '../../src/diagnosis/diagnosis.ts';
@@ -205,9 +205,9 @@ test('an operation that failed is not counted as one without an answer', () => {
 
 test('keys are counted only if all of them are known', () => {
   const said = (keys: readonly number[]): readonly string[] => {
-    const flaws = createFlaws('logs', { swapped: { noun: 'swap', violation: 'wrong-order' } });
-    for (const key of keys) flaws.add('swapped', () => ({ key, explanation: '', operations: [] }));
-    return diagnose(history(''), [flaws.result({ stats: {}, summary: '' })]).findings.map(inOneLine);
+    const anomalies = collectAnomalies('logs', { swapped: { noun: 'swap', violation: 'wrong-order' } });
+    for (const key of keys) anomalies.add('swapped', () => ({ key, explanation: '', operations: [] }));
+    return diagnose(history(''), [anomalies.result({ stats: {}, summary: '' })]).findings.map(inOneLine);
   };
   expect([said([0, 0, 1]), said([0, 0, 0, 0, 0, 1, 2])]).toMatchInlineSnapshot(`
     [

@@ -25,7 +25,7 @@ import {
   whyImpossible,
   whyUnavailable,
 } from '../../orchestrator/applicable/moves.ts';
-import { refusalOf } from '../../orchestrator/applicable/refusal.ts';
+import { rejectionOf } from '../../orchestrator/applicable/rejection.ts';
 import { choiceOf, surveyWorkloads, type WorkloadSurvey, type WorkloadSurveyOptions } from './survey-workloads.ts';
 import { suits } from '../../orchestrator/applicable/workloads.ts';
 
@@ -83,7 +83,7 @@ async function clustersOf(subject: Subject, usual: PlannedRun): Promise<readonly
   const others = await Promise.all(
     counts.map(nodes => planFor(subject, usual.plan.workload, { nodes }).catch(noneIfRefused)),
   );
-  return [usual, ...others.flat().filter(planned => refusalOf(() => bestCapabilities(planned)) === null)];
+  return [usual, ...others.flat().filter(planned => rejectionOf(() => bestCapabilities(planned)) === null)];
 }
 
 function noneIfRefused(error: unknown): [] {

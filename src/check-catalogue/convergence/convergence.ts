@@ -25,22 +25,22 @@ import type { AnswerKind } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Checker, CheckResult } from '../../checker/checker.ts';
-import { createFlaws, type Flaw } from '../../checker/flaws/flaws.ts';
-import { atNode, moment, showKey } from '../../checker/flaws/words.ts';
+import { collectAnomalies, type AnomalyDetails } from '../../checker/anomalies/anomalies.ts';
+import { atNode, moment, showKey } from '../../checker/anomalies/words.ts';
 import { lackingElements } from '../../checker/convergence/compare-answers.ts';
 import { finalOperations, finalStatements, lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { confirmedFollowers, leadershipIn } from '../../checker/convergence/followers.ts';
 import type { Verified } from '../../checker/verified/verified.ts';
 import { findSilence, type Silence, type Unreadable } from './silence.ts';
 import {
-  createStandings,
+  createLastAnswers,
   type Side,
   type ReplicaValues,
-  type Standings,
+  type LastAnswers,
   type Subject,
   sidesOf,
   subjectName,
-} from '../../checker/convergence/standings.ts';
+} from '../../checker/convergence/last-answers.ts';
 
 const kinds = {
   'not-converged': { noun: 'disagreement', violation: 'not-converged' },
@@ -65,16 +65,16 @@ export const convergence: Checker = {
 };
 
 function check(history: History): CheckResult {
-  const flaws = createFlaws('convergence', kinds);
+  const anomalies = collectAnomalies('convergence', kinds);
   const leadership = leadershipIn(history);
   const followers = confirmedFollowers(history, leadership);
   const kind = answersOf(history);
-  const standings = createStandings(kind);
+  const lastAnswers = createLastAnswers(kind);
   const statements = finalStatements(history);
-  for (const statement of statements) standings.take(statement);
-  const differing = [...standings.subjects.values()].filter(({ isSplit }) => isSplit);
+  for (const statement of statements) lastAnswers.take(statement);
+  const differing = [...lastAnswers.subjects.values()].filter(({ isSplit }) => isSplit);
   const damaged = damagedNodes(history);
-  const absent = damaged.filter(node => ![...standings.subjects.values()].some(({ said }) => said.has(node)));
+  const absent = damaged.filter(node => ![...lastAnswers.subjects.values()].some(({ said }) => said.has(node)));
   const nodes = history.header.nodes.filter(node => !followers.includes(node) && !absent.includes(node));
   const asked = finalOperations(history).filter(
     ({ node, outcome, errorCode }) =>
@@ -82,19 +82,19 @@ function check(history: History): CheckResult {
       !followers.includes(node) &&
       (!damaged.includes(node) || outcome === 'ok' || hidesResult(errorCode)),
   );
-  const { silent, unreadable, untested } = findSilence(history, asked, { ...standings, leadership });
+  const { silent, unreadable, untested } = findSilence(history, asked, { ...lastAnswers, leadership });
   const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
   if (!isCutShort) {
-    if (differing.length > 0) flaws.add('not-converged', () => disagreement(differing, nodes, kind));
-    for (const silence of silent) flaws.add('never-answered', () => silenceInWords(silence));
-    for (const key of unreadable) flaws.add('unreadable', () => unreadableInWords(key));
+    if (differing.length > 0) anomalies.add('not-converged', () => disagreement(differing, nodes, kind));
+    for (const silence of silent) anomalies.add('never-answered', () => silenceInWords(silence));
+    for (const key of unreadable) anomalies.add('unreadable', () => unreadableInWords(key));
   }
   const last = statements.at(-1);
   const copies = last && 'copies' in last ? last.copies.size : 0;
-  const { when, notes, afterMs } = timeOfAgreement(history, asked, standings);
+  const { when, notes, afterMs } = timeOfAgreement(history, asked, lastAnswers);
   const compared = Math.max(copies, mostServers(history));
   const isPartial = compared > 0 && compared < history.header.nodes.length - absent.length;
-  const result = flaws.result({
+  const result = anomalies.result({
     stats: {
       subjects: new Set(asked.map(subjectName)).size,
       nodes: nodes.length,
@@ -177,22 +177,26 @@ function notAsked(nodes: readonly NodeName[], asked: readonly Operation[], copie
 const shownSubjects = 5;
 
 /** Says what differs where, the shortest answers first, and cites one read of each side of the first. */
-function disagreement(differing: readonly ReplicaValues[], nodes: readonly NodeName[], kind: AnswerKind): Flaw {
+function disagreement(
+  differing: readonly ReplicaValues[],
+  nodes: readonly NodeName[],
+  kind: AnswerKind,
+): AnomalyDetails {
   const read = new Set(differing.filter(each => !isCopy(each)).map(({ key }) => key?.toString()));
   // The own copy of a key that was read says the same again.
   const distinct = differing.filter(each => !isCopy(each) || each.key === null || !read.has(each.key.toString()));
   const shown = distinct
-    .map(standing => ({ standing, sides: sidesOf(standing, nodes).map(side => withoutAccess(standing, side)) }))
+    .map(values => ({ values, sides: sidesOf(values, nodes).map(side => withoutAccess(values, side)) }))
     .map(each => ({ ...each, size: JSON.stringify(each.sides.map(({ value }) => value)).length }))
     // Own copies come last, because no operation shows them.
-    .toSorted((one, other) => Number(isCopy(one.standing)) - Number(isCopy(other.standing)) || one.size - other.size)
+    .toSorted((one, other) => Number(isCopy(one.values)) - Number(isCopy(other.values)) || one.size - other.size)
     .slice(0, shownSubjects);
   const more = distinct.length - shown.length;
   return {
     key: differing.length === 1 ? (differing[0]?.key ?? null) : null,
     explanation: [
       'The final states of the replicas differ:',
-      ...shown.map(({ standing, sides }) => `- ${subjectWords(standing)}: ${sidesInWords(sides, kind)}`),
+      ...shown.map(({ values, sides }) => `- ${subjectWords(values)}: ${sidesInWords(sides, kind)}`),
       ...(more > 0 ? [`- and ${more} more`] : []),
     ].join('\n'),
     operations: present(shown[0])
@@ -234,7 +238,7 @@ function sidesInWords(sides: readonly Side[], kind: AnswerKind): string {
     .join('; ');
 }
 
-function silenceInWords({ node, before, reads }: Silence): Flaw {
+function silenceInWords({ node, before, reads }: Silence): AnomalyDetails {
   const latest = [...new Map(reads.map(read => [subjectName(read), read])).values()];
   const answered = `It had responded to ${subjectWords(before)} (#${before.id}) at ${moment(before.returnTime, before.return)}.`;
   return {
@@ -245,8 +249,8 @@ function silenceInWords({ node, before, reads }: Silence): Flaw {
   };
 }
 
-/** Only the sentence names the key: flaws with a `key` are counted only as far as they are explained. */
-function unreadableInWords({ reads, proof }: Unreadable): Flaw {
+/** Only the sentence names the key: anomalies with a `key` are counted only as far as they are explained. */
+function unreadableInWords({ reads, proof }: Unreadable): AnomalyDetails {
   const firstOfEach = new Map(reads.toReversed().map(read => [read.node, read])).values();
   const first = present(reads[0]);
   return {
@@ -266,7 +270,7 @@ function lastTime(reads: readonly Operation[]): string {
 function timeOfAgreement(
   history: History,
   asked: readonly Operation[],
-  { subjects }: Standings,
+  { subjects }: LastAnswers,
 ): { readonly when: string; readonly notes: readonly string[]; readonly afterMs: Readonly<Record<string, number>> } {
   const healed = phaseStart(history, 'heal');
   if (healed === null) return { when: '', notes: ['the history has no heal phase'], afterMs: {} };

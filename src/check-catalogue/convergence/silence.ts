@@ -21,7 +21,7 @@ import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { frequentError } from '../../checker/frequent-error.ts';
 import type { Leadership } from '../../checker/convergence/leadership.ts';
-import { type Standings, subjectName } from '../../checker/convergence/standings.ts';
+import { type LastAnswers, subjectName } from '../../checker/convergence/last-answers.ts';
 
 export interface Silence {
   readonly node: NodeName;
@@ -50,7 +50,7 @@ export interface Silences {
 export function findSilence(
   history: History,
   asked: readonly Operation[],
-  { subjects, leadership }: Pick<Standings, 'subjects'> & { readonly leadership: Leadership },
+  { subjects, leadership }: Pick<LastAnswers, 'subjects'> & { readonly leadership: Leadership },
 ): Silences {
   const unanswered = asked.filter(
     read => !subjects.get(subjectName(read))?.said.has(read.node ?? '') && !leadership.defers(read.node, read),

@@ -10,7 +10,7 @@ import { countOf, times } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import type { RecordedStatement } from '../../history/recorded-transaction.ts';
 import type { Checker, CheckResult } from '../checker.ts';
-import { createFlaws, type Flaw } from '../flaws/flaws.ts';
+import { collectAnomalies, type AnomalyDetails } from '../anomalies/anomalies.ts';
 import { type LostUpdate, lostUpdates } from './lost-updates.ts';
 import { possibleLostUpdates } from './possible-lost-updates.ts';
 import { concurrentWriters, type Unit, unitsOf } from './units.ts';
@@ -33,25 +33,25 @@ export const application: Checker = {
 };
 
 function check(history: History): CheckResult {
-  const flaws = createFlaws('application', kinds);
+  const anomalies = collectAnomalies('application', kinds);
   const units = unitsOf(history);
   const versions = versionsOf(units);
   const placeOf = placesIn(units);
   const lost = groupBy(lostUpdates(units, versions), ({ read, write, lost: other }) =>
     [read, write, other].map(({ statement }) => placeOf(statement)).join(),
   );
-  for (const cases of lost.values()) flaws.add('lost-update', () => explainLost(cases, placeOf));
+  for (const cases of lost.values()) anomalies.add('lost-update', () => explainLost(cases, placeOf));
   const skews = [...writeSkews(units, versions)];
   const certain = skews.filter(missed => missed.every(({ isCertain }) => isCertain));
   for (const cases of groupBy(certain, skew => wordsOf(skew, placeOf).toSorted().join()).values()) {
-    flaws.add('write-skew', () => explainSkew(cases, placeOf));
+    anomalies.add('write-skew', () => explainSkew(cases, placeOf));
   }
   const statements = history.application?.flatMap(transaction => transaction.statements) ?? [];
   const unseen = statements.filter(({ isSeen }) => !isSeen).length;
   const isConcurrent = concurrentWriters(units).next().done !== true;
   const seen = `${unseen} of ${countOf(statements.length, 'statement')} not seen`;
   const doubt = skews.find(skew => !certain.includes(skew));
-  const result = flaws.result({
+  const result = anomalies.result({
     stats: { transactions: history.operations.length, statements: statements.length, unseen },
     summary: `${countOf(history.operations.length, 'transaction')} without a lost update or write skew (${seen})`,
     missing: statements.length === 0 ? 'no statement on a table was recorded' : isConcurrent ? null : oneAtATime,
@@ -67,7 +67,7 @@ function check(history: History): CheckResult {
   return { ...result, validity: 'unknown', reason: 'unclear', detail, summary: detail };
 }
 
-function explainLost(cases: readonly LostUpdate[], placeOf: PlaceOf): Flaw {
+function explainLost(cases: readonly LostUpdate[], placeOf: PlaceOf): AnomalyDetails {
   const [{ row, columns, read, write, lost }] = cases as readonly [LostUpdate];
   const [readAt, writeAt, lostAt] = [read, write, lost].map(({ statement }) => placeOf(statement));
   return {
@@ -81,7 +81,7 @@ function explainLost(cases: readonly LostUpdate[], placeOf: PlaceOf): Flaw {
   };
 }
 
-function explainSkew(cases: readonly WriteSkew[], placeOf: PlaceOf): Flaw {
+function explainSkew(cases: readonly WriteSkew[], placeOf: PlaceOf): AnomalyDetails {
   const [skew] = cases as readonly [WriteSkew];
   return {
     key: skew[0].what,

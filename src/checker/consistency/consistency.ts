@@ -14,7 +14,7 @@ import type { Model } from '../../model/model.ts';
 import type { Announce, Budget, CheckResult, Stats } from '../checker.ts';
 import { type Counterexample, counterexample, type Refuted, type Rules } from '../counterexample/counterexample.ts';
 import { orderFault } from '../counterexample/replay.ts';
-import { onKey } from '../flaws/words.ts';
+import { onKey } from '../anomalies/words.ts';
 import { knownOf } from '../linearizable/known-models.ts';
 import { asMeant } from '../parts/as-meant.ts';
 import { type Part, partsOf } from '../parts/parts.ts';

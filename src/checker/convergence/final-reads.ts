@@ -9,7 +9,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { PhaseName } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { type Answer, type Copies, subjectName } from './standings.ts';
+import { type Answer, type Copies, subjectName } from './last-answers.ts';
 
 /** In order of invocation; empty when the phase was never reached. A drain that follows is not part of it. */
 export function finalOperations(history: History): readonly Operation[] {

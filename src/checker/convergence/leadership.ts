@@ -8,7 +8,7 @@
 import type { Key, NodeName } from '../../base/names.ts';
 import type { OperationErrorCode } from '../../history/error-code.ts';
 import type { Outcome } from '../../history/event.ts';
-import { type Subject, subjectName } from './standings.ts';
+import { type Subject, subjectName } from './last-answers.ts';
 
 export interface Response extends Subject {
   readonly node: NodeName | null;

@@ -10,10 +10,10 @@ import { etcdFunctions } from '../../history/etcd.ts';
 import type { History } from '../../history/history.ts';
 import type { Budget, Checker, CheckResult } from '../checker.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
-import { type Call, evidenceOf, type Flaw, violationOf } from './evidence.ts';
-import { compactionFlaws, revisionFlaws, versionFlaws } from './order.ts';
+import { type Call, evidenceOf, type AnomalyDetails, violationOf } from './evidence.ts';
+import { compactionAnomalies, revisionAnomalies, versionAnomalies } from './order.ts';
 import { Replay } from './replay.ts';
-import { deliveryFlaws, type WatchCall, watchedBy } from './watches.ts';
+import { deliveryAnomalies, type WatchCall, watchedBy } from './watches.ts';
 
 const checker = 'etcd-robustness';
 
@@ -47,23 +47,29 @@ function check({ operations, header }: History, budget: Budget): CheckResult {
     detail,
     summary: detail,
   });
-  const invalid = (flaw: Flaw): CheckResult => ({
+  const invalid = (anomaly: AnomalyDetails): CheckResult => ({
     ...common,
     validity: 'invalid',
     summary: 'the responses fit no sequence of revisions',
-    anomalies: [{ ...flaw, key: null, signature: `${checker}:${flaw.kind}`, violation: violationOf[flaw.kind] }],
+    anomalies: [
+      { ...anomaly, key: null, signature: `${checker}:${anomaly.kind}`, violation: violationOf[anomaly.kind] },
+    ],
   });
   const doubts = header.imported?.doubts ?? [];
   if (doubts.some(({ code }) => code === 'field'))
     return unknown('unclear', 'an unknown field may change the meaning of a request');
-  for (const [flaw] of [revisionFlaws(evidence), versionFlaws(evidence), ...watchCalls.map(deliveryFlaws)])
-    if (flaw) return invalid(flaw);
+  for (const [anomaly] of [
+    revisionAnomalies(evidence),
+    versionAnomalies(evidence),
+    ...watchCalls.map(deliveryAnomalies),
+  ])
+    if (anomaly) return invalid(anomaly);
   if (doubts.length > 0)
     return unknown('unclear', 'the revisions are in order; checking their contents needs the whole report');
   if (last === 1) return unknown('no-data', 'no write succeeded');
   const clock = systemClock();
   const deadline = clock.now() + budget.timeMs * nanosPerMs;
-  const [found = new Replay(evidence, watches).run(last, () => clock.now() >= deadline)] = compactionFlaws(calls);
+  const [found = new Replay(evidence, watches).run(last, () => clock.now() >= deadline)] = compactionAnomalies(calls);
   if (found === 'timeout') return unknown('timeout', 'too many writes have an unknown outcome; raise --budget');
   if (found === 'valid') {
     const summary = `${countOf(calls.length, 'request')} and ${countOf(watches.length, 'watch stream')} agree on ${countOf(last, 'revision')}`;

@@ -7,7 +7,7 @@ import type { Violation } from '../violations.ts';
 
 export type Call = Operation<EtcdRequest, EtcdResponse>;
 
-export interface Flaw {
+export interface AnomalyDetails {
   readonly kind: keyof typeof violationOf;
   readonly explanation: string;
   readonly operations: readonly number[];

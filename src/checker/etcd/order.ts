@@ -1,8 +1,8 @@
 /** The rules that need only the revisions, versions and times of responses. */
 import { etcdFunctions } from '../../history/etcd.ts';
-import { type Call, type Evidence, type Flaw, hasWritten, revisionOf } from './evidence.ts';
+import { type Call, type Evidence, type AnomalyDetails, hasWritten, revisionOf } from './evidence.ts';
 
-export function* revisionFlaws({ answered, writers, firstToReach }: Evidence): Generator<Flaw> {
+export function* revisionAnomalies({ answered, writers, firstToReach }: Evidence): Generator<AnomalyDetails> {
   for (const [revision, [one, other]] of writers) {
     if (!one || !other) continue;
     const explanation = `Both #${one.id} and #${other.id} wrote revision ${revision}.`;
@@ -23,7 +23,7 @@ export function* revisionFlaws({ answered, writers, firstToReach }: Evidence): G
 }
 
 /** Early reports have no versions, and later ones omit a version of 0, which no key has. */
-export function* versionFlaws({ answered }: Evidence): Generator<Flaw> {
+export function* versionAnomalies({ answered }: Evidence): Generator<AnomalyDetails> {
   const versionsOf = ({ output }: Call): readonly number[] =>
     (output?.results ?? []).flatMap(({ rows = [] }) => rows.map(row => row[3]));
   if (!answered.some(call => versionsOf(call).some(version => version > 0))) return;
@@ -32,7 +32,7 @@ export function* versionFlaws({ answered }: Evidence): Generator<Flaw> {
 }
 
 /** The compacted revision itself can still be read, but not compacted again. */
-export function* compactionFlaws(calls: readonly Call[]): Generator<Flaw> {
+export function* compactionAnomalies(calls: readonly Call[]): Generator<AnomalyDetails> {
   const compactions = calls.filter(
     ({ f, outcome, output }) => f === etcdFunctions.compact && outcome !== 'fail' && !output?.compacted,
   );
@@ -49,6 +49,6 @@ export function* compactionFlaws(calls: readonly Call[]): Generator<Flaw> {
   }
 }
 
-function wrong(explanation: string, ...calls: readonly Call[]): Flaw {
+function wrong(explanation: string, ...calls: readonly Call[]): AnomalyDetails {
   return { kind: 'wrong-response', explanation, operations: calls.map(({ id }) => id) };
 }

@@ -8,9 +8,9 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { showValue } from '../../base/text.ts';
 import type { EtcdResponse, EtcdRow } from '../../history/etcd.ts';
-import type { Call, Evidence, Flaw } from './evidence.ts';
+import type { Call, Evidence, AnomalyDetails } from './evidence.ts';
 import { type Change, type Effect, isSameRow, Store } from './store.ts';
-import { eventFlaw, type Watched } from './watches.ts';
+import { eventAnomaly, type Watched } from './watches.ts';
 
 interface Choice {
   readonly writer: Call;
@@ -37,19 +37,19 @@ export class Replay {
     this.revocations = groupBy(calls.filter(isRevocation), ({ input }) => input.lease);
   }
 
-  /** Returns the flaw at the highest revision that any attempt reached. */
-  run(last: number, isOver: () => boolean): Flaw | 'valid' | 'timeout' {
+  /** Returns the anomaly at the highest revision that any attempt reached. */
+  run(last: number, isOver: () => boolean): AnomalyDetails | 'valid' | 'timeout' {
     const { path, store, used } = this;
-    const atStart = this.observerFlaw(1);
+    const atStart = this.observerAnomaly(1);
     if (atStart) return atStart;
-    let deepest = { revision: 0, flaw: this.unexplained(2) };
+    let deepest = { revision: 0, anomaly: this.unexplained(2) };
     let untried = this.candidates(2);
     for (let revision = 2; revision <= last; revision = path.length + 2) {
       const writer = untried.shift();
       if (!writer) {
-        if (revision > deepest.revision) deepest = { revision, flaw: this.unexplained(revision) };
+        if (revision > deepest.revision) deepest = { revision, anomaly: this.unexplained(revision) };
         const previous = path.pop();
-        if (!previous) return deepest.flaw;
+        if (!previous) return deepest.anomaly;
         store.undo(previous.changes);
         used.delete(previous.writer);
         untried = previous.untried;
@@ -60,15 +60,15 @@ export class Replay {
       const effect = store.execute(writer.input, revision);
       const { changes } = effect;
       const isPossible = isClaimed || this.mayHaveMade(revision, changes);
-      const flaw = isPossible ? this.flawAt(revision, writer, effect) : null;
-      if (isPossible && !flaw) {
+      const anomaly = isPossible ? this.anomalyAt(revision, writer, effect) : null;
+      if (isPossible && !anomaly) {
         path.push({ writer, changes, untried });
         used.add(writer);
         untried = this.candidates(revision + 1);
         continue;
       }
       store.undo(changes);
-      if (flaw && revision > deepest.revision) deepest = { revision, flaw: citing(flaw, writer, isClaimed) };
+      if (anomaly && revision > deepest.revision) deepest = { revision, anomaly: citing(anomaly, writer, isClaimed) };
     }
     return 'valid';
   }
@@ -89,15 +89,15 @@ export class Replay {
     return changes.length > 0 && (this.evidence.rows.get(revision) ?? []).every(isMade);
   }
 
-  private flawAt(revision: number, writer: Call, { response, changes }: Effect): Flaw | null {
-    let flaw = writer.outcome === 'ok' ? responseFlaw(writer, response, revision) : null;
-    for (const { lease } of changes) if (lease !== undefined) flaw ??= this.leaseFlaw(lease, revision, writer);
-    for (const watch of this.watches) flaw ??= eventFlaw(watch, revision, changes);
-    return flaw ?? this.observerFlaw(revision);
+  private anomalyAt(revision: number, writer: Call, { response, changes }: Effect): AnomalyDetails | null {
+    let anomaly = writer.outcome === 'ok' ? responseAnomaly(writer, response, revision) : null;
+    for (const { lease } of changes) if (lease !== undefined) anomaly ??= this.leaseAnomaly(lease, revision, writer);
+    for (const watch of this.watches) anomaly ??= eventAnomaly(watch, revision, changes);
+    return anomaly ?? this.observerAnomaly(revision);
   }
 
   /** A lease can exist only if it was granted more often than revoked. */
-  private leaseFlaw(lease: string, revision: number, writer: Call): Flaw | null {
+  private leaseAnomaly(lease: string, revision: number, writer: Call): AnomalyDetails | null {
     const deadline = this.evidence.firstToReach(revision)?.return ?? Infinity;
     const grants = (this.evidence.grants.get(lease) ?? []).filter(
       ({ call, output }) => call < deadline && (output?.revision ?? 0) < revision,
@@ -112,19 +112,19 @@ export class Replay {
       : wrong(writer, `used the lease ${lease} in revision ${revision}, but no client had been granted it`);
   }
 
-  private observerFlaw(revision: number): Flaw | null {
+  private observerAnomaly(revision: number): AnomalyDetails | null {
     for (const call of this.evidence.observers.get(revision) ?? []) {
       const { response, changes } = this.store.execute(call.input, revision + 1);
       this.store.undo(changes);
-      const flaw = responseFlaw(call, response, revision);
-      if (flaw) return flaw;
+      const anomaly = responseAnomaly(call, response, revision);
+      if (anomaly) return anomaly;
       if (changes[0])
         return wrong(call, `revoked a lease at revision ${revision}, but ${changes[0].key} was not deleted`);
     }
     return null;
   }
 
-  private unexplained(revision: number): Flaw {
+  private unexplained(revision: number): AnomalyDetails {
     const { id } = this.evidence.firstToReach(revision) ?? this.watches.find(({ to }) => to >= revision) ?? { id: 0 };
     const explanation = `#${id} saw revision ${revision} or a later one, but no recorded request can have made revision ${revision}.`;
     return { kind: 'unexplained-revision', explanation, operations: [id] };
@@ -135,12 +135,12 @@ function isRevocation({ input }: Call): boolean {
   return input.lease !== undefined;
 }
 
-function citing({ kind, explanation, operations }: Flaw, { id }: Call, isClaimed: boolean): Flaw {
+function citing({ kind, explanation, operations }: AnomalyDetails, { id }: Call, isClaimed: boolean): AnomalyDetails {
   const assumption = isClaimed ? '' : ` This assumes that #${id} made that revision; no other request fits either.`;
   return { kind, explanation: explanation + assumption, operations: [...new Set([id, ...operations])] };
 }
 
-function responseFlaw(call: Call, expected: EtcdResponse, revision: number): Flaw | null {
+function responseAnomaly(call: Call, expected: EtcdResponse, revision: number): AnomalyDetails | null {
   const difference = differenceOf(call.output ?? {}, expected);
   return difference === null ? null : wrong(call, `returned, at revision ${revision}, ${difference}`);
 }
@@ -165,6 +165,6 @@ function showRow(row: EtcdRow | undefined): string {
     : 'nothing';
 }
 
-function wrong({ id }: Call, what: string): Flaw {
+function wrong({ id }: Call, what: string): AnomalyDetails {
   return { kind: 'wrong-response', explanation: `#${id} ${what}.`, operations: [id] };
 }

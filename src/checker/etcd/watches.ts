@@ -3,7 +3,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { enumerate, showValue } from '../../base/text.ts';
 import type { EtcdDelivery, EtcdEvent, EtcdWatch } from '../../history/etcd.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Flaw } from './evidence.ts';
+import type { AnomalyDetails } from './evidence.ts';
 import { type Change, isSameRow } from './store.ts';
 
 export type WatchCall = Operation<EtcdWatch, readonly EtcdDelivery[]>;
@@ -24,8 +24,8 @@ export function watchedBy({ id, input, output = [] }: WatchCall): Watched {
 }
 
 /** Each batch holds whole revisions that are later than everything before it. */
-export function* deliveryFlaws({ id, input, output = [] }: WatchCall): Generator<Flaw> {
-  const flaw = (what: string): Flaw => ({
+export function* deliveryAnomalies({ id, input, output = [] }: WatchCall): Generator<AnomalyDetails> {
+  const anomaly = (what: string): AnomalyDetails => ({
     kind: 'unordered-events',
     explanation: `The watch #${id} ${what}.`,
     operations: [id],
@@ -33,11 +33,11 @@ export function* deliveryFlaws({ id, input, output = [] }: WatchCall): Generator
   let [reached, lastEvent] = [1, 1];
   for (const batch of output) {
     if (typeof batch === 'number' && batch < lastEvent)
-      yield flaw(`reported progress up to revision ${batch} after an event of revision ${lastEvent}`);
+      yield anomaly(`reported progress up to revision ${batch} after an event of revision ${lastEvent}`);
     for (const { revision } of typeof batch === 'number' ? [] : batch) {
-      if (revision < input.from) yield flaw(`began at revision ${input.from}, but delivered revision ${revision}`);
+      if (revision < input.from) yield anomaly(`began at revision ${input.from}, but delivered revision ${revision}`);
       if (revision <= reached || revision < lastEvent)
-        yield flaw(
+        yield anomaly(
           `delivered an event of revision ${revision} after it had reached revision ${Math.max(reached, lastEvent)}`,
         );
       lastEvent = revision;
@@ -46,7 +46,7 @@ export function* deliveryFlaws({ id, input, output = [] }: WatchCall): Generator
   }
 }
 
-export function eventFlaw(watch: Watched, revision: number, changes: readonly Change[]): Flaw | null {
+export function eventAnomaly(watch: Watched, revision: number, changes: readonly Change[]): AnomalyDetails | null {
   if (revision < watch.from || revision > watch.to) return null;
   const expected = changes.filter(({ key }) => (watch.isPrefix ? key.startsWith(watch.key) : key === watch.key));
   const delivered = watch.events.get(revision) ?? [];

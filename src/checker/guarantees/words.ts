@@ -7,7 +7,7 @@ import { showValue } from '../../base/text.ts';
 import type { Operation } from '../../history/operation.ts';
 import { leftBy, neededBy } from '../../model/register.ts';
 import type { Explained } from '../counterexample/defect/defect.ts';
-import { onKey, showKey } from '../flaws/words.ts';
+import { onKey, showKey } from '../anomalies/words.ts';
 import type { Accesses } from './accesses.ts';
 import type { Link } from './constraints.ts';
 import { noList } from './data.ts';

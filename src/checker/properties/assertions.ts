@@ -23,8 +23,8 @@ export function assertionProperties(history: History): readonly FoundProperty[] 
     const operations = failedIn.get(identityOf(report));
     const property = { id: `assertion ${id}`, kind: kindOf(report), name: `"${message}"` };
     if (operations) {
-      const flaw = { title: message, subject: message, explanation: explained(report), operations };
-      return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-assertion', flaw } };
+      const anomaly = { title: message, subject: message, explanation: explained(report), operations };
+      return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-assertion', anomaly } };
     }
     const lacks = missing(report);
     return { property: { ...property, ...(lacks === null ? { state: 'holds' } : { state: 'missing', lacks }) } };

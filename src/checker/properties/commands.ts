@@ -26,13 +26,13 @@ export function commandProperties(history: History): readonly FoundProperty[] {
         return { property: { ...property, ...(hasSucceeded ? { state: 'holds' } : { state: 'missing', lacks }) } };
       }
       const explanation = `${name} failed in ${first.node}, ${countOf(failed.length, 'time')} of ${runs.length}: ${first.error}`;
-      const flaw = {
+      const anomaly = {
         title: `${name} failed`,
         subject: `${name} failed`,
         explanation,
         operations: failed.slice(0, 5).map(({ id }) => id),
       };
-      return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-command', flaw } };
+      return { property: { ...property, state: 'fails' }, failure: { kind: 'failed-command', anomaly } };
     },
   );
 }

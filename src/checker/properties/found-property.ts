@@ -1,11 +1,11 @@
 /** A property, and what refutes it. */
 import type { Property } from '../checker.ts';
-import type { Flaw } from '../flaws/flaws.ts';
+import type { AnomalyDetails } from '../anomalies/anomalies.ts';
 
 export interface FoundProperty {
   readonly property: Property;
   readonly failure?: {
     readonly kind: 'failed-assertion' | 'failed-command';
-    readonly flaw: Flaw;
+    readonly anomaly: AnomalyDetails;
   };
 }

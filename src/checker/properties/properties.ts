@@ -8,7 +8,7 @@
 import { enumerate } from '../../base/text.ts';
 import type { History } from '../../history/history.ts';
 import type { Checker, CheckResult, Property } from '../checker.ts';
-import { createFlaws } from '../flaws/flaws.ts';
+import { collectAnomalies } from '../anomalies/anomalies.ts';
 import { assertionProperties, uncollected, withoutCatalog } from './assertions.ts';
 import { commandProperties } from './commands.ts';
 
@@ -39,10 +39,10 @@ export function propertiesChecker(others: OtherRuns): Checker {
 }
 
 function check(history: History, { earlier, moreToCome }: OtherRuns): CheckResult {
-  const flaws = createFlaws('properties', kinds);
+  const anomalies = collectAnomalies('properties', kinds);
   const here = [...assertionProperties(history), ...commandProperties(history)];
   for (const { failure, property } of here) {
-    if (failure) flaws.add(failure.kind, () => ({ ...failure.flaw, variant: property.name }));
+    if (failure) anomalies.add(failure.kind, () => ({ ...failure.anomaly, variant: property.name }));
   }
   const all = withEarlier(
     here.map(({ property }) => property),
@@ -62,16 +62,16 @@ function check(history: History, { earlier, moreToCome }: OtherRuns): CheckResul
   const stats = { properties: all.length, missing: missing.length, uncataloged: uncataloged.length };
   const unread = uncollected(history);
   if (unread.length > 0) {
-    const result = flaws.result({
+    const result = anomalies.result({
       stats,
       summary,
       missing: `the assertions of ${enumerate(unread)} could not be collected`,
     });
     return { ...(result.validity === 'unknown' ? { ...result, reason: 'unclear' } : result), properties: all };
   }
-  if (all.length === 0) return flaws.result({ stats, summary, missing: nothingReported });
+  if (all.length === 0) return anomalies.result({ stats, summary, missing: nothingReported });
   const isLast = missing.length > 0 && !moreToCome;
-  const result = flaws.result({
+  const result = anomalies.result({
     stats,
     summary,
     missing: isLast ? `${enumerate(missing, missing.length)}; ${advice}` : null,

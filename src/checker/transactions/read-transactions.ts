@@ -12,7 +12,7 @@ import type { Operation } from '../../history/operation.ts';
 import type { Statement } from '../../history/select.ts';
 import { type Holding, isNothing, transactionFault, writing } from '../../model/transactional.ts';
 import { sameValue } from '../../model/value.ts';
-import { showKey } from '../flaws/words.ts';
+import { showKey } from '../anomalies/words.ts';
 import { UnsupportedOperation } from '../unsupported.ts';
 import { fail, info, ok, open, ownNumbers, read, type Transactions, unknown, write } from './columns.ts';
 import { reduceSelects } from './selects/reduce.ts';

@@ -95,7 +95,7 @@ function preferring<T>(all: readonly T[], test: (each: T) => boolean): readonly 
 
 function canRun({ service }: Candidate, all: Family): boolean {
   return (
-    service.refusal === null && all.every(other => !service.container.dependsOn?.[other.name] || canRun(other, all))
+    service.rejection === null && all.every(other => !service.container.dependsOn?.[other.name] || canRun(other, all))
   );
 }
 

@@ -41,7 +41,7 @@ import { type DeclaredFiles, grantedFiles } from './granted-files.ts';
 import { healthCheckOf } from './healthcheck.ts';
 import { type DeclaredNetworks, namesOf, refuseUndeclared } from './networks.ts';
 import { portsOf, publishedPortsOf } from './ports.ts';
-import { invalidImage, refusalOf } from './refusal.ts';
+import { invalidImage, rejectionOf } from './rejection.ts';
 import { type Dependencies, dependenciesOf } from './relations.ts';
 import { restartPolicyOf } from './restart.ts';
 import { type Mount, mountsOf, tmpfsOf, type VolumeContext } from './volumes.ts';
@@ -70,7 +70,7 @@ export interface Service {
   /** Services that it waits for if they are started, but does not need. */
   readonly wishes: Dependencies;
   /** Why ordeal cannot run it. That matters only where a node needs it. */
-  readonly refusal: OrdealError | null;
+  readonly rejection: OrdealError | null;
   /** What is wrong with the name of its image. That matters wherever it is started. */
   readonly imageError: OrdealError | null;
   /** Docker Compose starts it only when somebody asks for it, or another service needs it. */
@@ -173,7 +173,7 @@ export function serviceOf(field: Field, context: ServiceContext): Service {
     ports,
     healthy: healthCheck ? healthCheckOf(healthCheck) : null,
     wishes,
-    refusal: refusalOf(present, all, context.networks),
+    rejection: rejectionOf(present, all, context.networks),
     imageError: container.image.build ? null : invalidImage(present.get('image')),
     onDemand: profiles !== undefined && oneOrMore(profiles).length > 0,
     hasReplicas: replicasOf(field) > 0,

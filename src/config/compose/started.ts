@@ -46,7 +46,7 @@ function neededBy(nodes: readonly string[], services: Services): ReadonlySet<str
   const add = (name: string): void => {
     const service = services.get(name);
     if (!service || needed.has(name)) return;
-    if (service.refusal) throw service.refusal;
+    if (service.rejection) throw service.rejection;
     needed.add(name);
     for (const other of needsOf(service, services)) add(other);
   };
@@ -62,7 +62,7 @@ function needsOf({ container }: Service, services: Services): readonly string[] 
 }
 
 function whyLeft(service: Service, left: ReadonlyMap<string, string>, services: Services): string | null {
-  if (service.refusal) return service.refusal.message;
+  if (service.rejection) return service.rejection.message;
   if (!service.hasReplicas) return 'no replicas';
   if (service.onDemand) return 'only on demand';
   const missing = needsOf(service, services).find(other => left.has(other));

@@ -14,7 +14,7 @@ import type { DescribedSystem } from '../../system/described/described.ts';
 import { misspeltPlaceholder } from '../../system/described/placeholders.ts';
 import { type Compose, imageName, loadCompose } from '../compose/compose.ts';
 import { containerKeys } from '../compose/container-keys.ts';
-import { allCapabilities, invalidImage } from '../compose/refusal.ts';
+import { allCapabilities, invalidImage } from '../compose/rejection.ts';
 import { containerOf, type Service } from '../compose/service.ts';
 import { startedWith } from '../compose/started.ts';
 import { mountText } from '../compose/volumes.ts';
@@ -67,8 +67,8 @@ export function imageNodes(keys: Values<typeof imageKeys>, owner: Field, context
   const members = entriesWithValue(owner);
   const { directory, environment } = context;
   const image = members.has('build') ? undefined : members.get('image');
-  const refusal = allCapabilities(members.get('cap_add')) ?? invalidImage(image);
-  if (refusal) throw refusal;
+  const rejection = allCapabilities(members.get('cap_add')) ?? invalidImage(image);
+  if (rejection) throw rejection;
   const folder = typeof keys.build === 'string' ? basename(resolve(directory, keys.build)) : 'system';
   const name = keys.name ?? keys.image ?? folder;
   const { container, mounts, ports } = containerOf(members, owner, {

@@ -2,7 +2,7 @@
 import { posix } from 'node:path';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { findFaketime, type PodSpec } from '../../runtime/docker/spec.ts';
-import { invalidImage } from '../compose/refusal.ts';
+import { invalidImage } from '../compose/rejection.ts';
 import { block, boolean, converted, either, map, scalar, text, type Values, where, word } from '../schema/schema.ts';
 import { type Field, invalidKey, invalidValue, memberOf } from '../yaml/field.ts';
 
@@ -59,7 +59,7 @@ export function bytesOf(field: Field<string>): number {
 }
 
 function imageOf(field: Field<string>): PodSpec['image'] {
-  const refusal = invalidImage(field);
-  if (refusal) throw refusal;
+  const rejection = invalidImage(field);
+  if (rejection) throw rejection;
   return { name: field.value };
 }

@@ -18,7 +18,7 @@ import { sidesIn } from '../sides.ts';
 import { endsStale } from '../stale-or-lost.ts';
 import { stepsOn } from '../steps.ts';
 import { notFoundLater, rivalLeaders } from '../words.ts';
-import { type Clue, type ClueContext, cluesIn, isNewerFoundLater } from './clues.ts';
+import { type ValueAnomaly, type KeyContext, anomaliesIn, isNewerFoundLater } from './value-anomalies.ts';
 import { responsesBehind } from './responses.ts';
 import { promisedIn, storyOf } from './story.ts';
 import { type Versions, versionsOf } from './versions.ts';
@@ -45,9 +45,9 @@ export function valueCases(history: History, { keys, initial = null }: RefutedKe
         initial,
       );
       const last = settled.get(key) ?? [];
-      const clues = cluesIn(versions, { settled: last, sides });
-      return [...groupBy(clues, ({ violation }) => violation).values()].map(group =>
-        caseOf(history, { clues: group, versions, settled: last, sides }),
+      const anomalies = anomaliesIn(versions, { settled: last, sides });
+      return [...groupBy(anomalies, ({ violation }) => violation).values()].map(group =>
+        caseOf(history, { anomalies: group, versions, settled: last, sides }),
       );
     });
 }
@@ -66,27 +66,28 @@ function settledReads(history: History): ReadonlyMap<Key | null, readonly Operat
   );
 }
 
-interface KeyClues extends ClueContext {
+interface KeyAnomalies extends KeyContext {
   /** Of one violation; not empty. */
-  readonly clues: readonly Clue[];
+  readonly anomalies: readonly ValueAnomaly[];
   readonly versions: Versions;
 }
 
-/** Of the earliest clues, and of those that lasted longest, so many are looked at more closely. */
+/** Of the earliest anomalies, and of those that lasted longest, so many are looked at more closely. */
 const mostWeighed = 50;
 
 const foundByCas = 'A compare-and-set saw a value that was never written';
 
 /**
- * Takes the earliest clue that leaves no more doubt than those with the longest time between promise and answer.
+ * Takes the earliest anomaly that leaves no more doubt than those with the longest time between promise and answer.
  * But a stale read with which the key ends may be a loss, which no read that was only late must hide.
  */
-function caseOf(history: History, { clues, versions, settled, sides }: KeyClues): FoundCase {
+function caseOf(history: History, { anomalies, versions, settled, sides }: KeyAnomalies): FoundCase {
   const last = versions.sightings.at(-1)?.operation;
-  const ending = clues.filter(({ violation, operation }) => violation === 'stale-read' && operation === last);
-  const candidates = ending.length > 0 ? ending : clues;
-  const isDoubtful = (each: Clue): boolean => each.violation === 'stale-read' && !isNewerFoundLater(each, versions);
-  const byTime = (one: Clue, other: Clue): number => one.operation.return - other.operation.return;
+  const ending = anomalies.filter(({ violation, operation }) => violation === 'stale-read' && operation === last);
+  const candidates = ending.length > 0 ? ending : anomalies;
+  const isDoubtful = (each: ValueAnomaly): boolean =>
+    each.violation === 'stale-read' && !isNewerFoundLater(each, versions);
+  const byTime = (one: ValueAnomaly, other: ValueAnomaly): number => one.operation.return - other.operation.return;
   const longest = candidates
     .toSorted((one, other) => secondsBetween(other) - secondsBetween(one))
     .slice(0, mostWeighed);
@@ -94,25 +95,25 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
   const earliest = [...candidates.toSorted(byTime).slice(0, mostWeighed), ...longest.toSorted(byTime)];
   const alike = earliest.filter(each => isDoubtful(each) === mayBeLost);
   const least = convincingAge(Math.max(...alike.map(each => ageOf(each) ?? 0)));
-  const clue = present(alike.find(each => (ageOf(each) ?? least) >= least) ?? alike[0]);
-  const causes = causesOf(history, { promised: beginningOf(clue, versions), broken: clue.operation });
-  const closing = [...rivalLeaders(history, causes, clue.operation), ...(mayBeLost ? [notFoundLater()] : [])];
-  const { operations, sentences, expected, actual } = storyOf({ clue, versions, settled, causes, sides });
+  const anomaly = present(alike.find(each => (ageOf(each) ?? least) >= least) ?? alike[0]);
+  const causes = causesOf(history, { promised: beginningOf(anomaly, versions), broken: anomaly.operation });
+  const closing = [...rivalLeaders(history, causes, anomaly.operation), ...(mayBeLost ? [notFoundLater()] : [])];
+  const { operations, sentences, expected, actual } = storyOf({ anomaly, versions, settled, causes, sides });
   const remarks = { lost: 'acknowledged, then lost', wrong: expected && `expected ${expected.value}`, before: null };
-  const isCas = clue.violation === 'phantom' && clue.operation.f === 'cas';
+  const isCas = anomaly.violation === 'phantom' && anomaly.operation.f === 'cas';
   return {
-    violation: clue.violation,
+    violation: anomaly.violation,
     shownAs: mayBeLost ? staleOrLost.title : isCas ? foundByCas : undefined,
-    key: clue.operation.key,
-    age: ageOf(clue),
-    isLate: clue.violation === 'stale-read' && !mayBeLost,
+    key: anomaly.operation.key,
+    age: ageOf(anomaly),
+    isLate: anomaly.violation === 'stale-read' && !mayBeLost,
     doubt: mayBeLost
-      ? endsStale(history, stepsOn(history, { ...clue, key: clue.operation.key }))
+      ? endsStale(history, stepsOn(history, { ...anomaly, key: anomaly.operation.key }))
         ? 'unresolved'
         : 'overwritten'
       : undefined,
     removals: violation =>
-      (mayBeLost ? clues.filter(each => !isNewerFoundLater(each, versions)) : clues).flatMap(each =>
+      (mayBeLost ? anomalies.filter(each => !isNewerFoundLater(each, versions)) : anomalies).flatMap(each =>
         responsesBehind(
           history,
           { ...each, violation: violation === 'lost-write' ? violation : each.violation },
@@ -128,16 +129,16 @@ function caseOf(history: History, { clues, versions, settled, sides }: KeyClues)
 }
 
 /** A read became stale when the first newer value was there; anything else goes wrong with what was promised last. */
-function beginningOf(clue: Clue, versions: Versions): Operation {
-  const first = clue.violation === 'stale-read' ? (clue.newer?.acknowledged ?? clue.newer?.seen) : null;
-  return first ?? promisedIn(clue, versions).promise;
+function beginningOf(anomaly: ValueAnomaly, versions: Versions): Operation {
+  const first = anomaly.violation === 'stale-read' ? (anomaly.newer?.acknowledged ?? anomaly.newer?.seen) : null;
+  return first ?? promisedIn(anomaly, versions).promise;
 }
 
-function ageOf(clue: Clue): Nanos | undefined {
-  return clue.violation === 'stale-read' ? Math.max(0, secondsBetween(clue) * nanosPerSecond) : undefined;
+function ageOf(anomaly: ValueAnomaly): Nanos | undefined {
+  return anomaly.violation === 'stale-read' ? Math.max(0, secondsBetween(anomaly) * nanosPerSecond) : undefined;
 }
 
-function secondsBetween({ operation, newer, rival }: Clue): number {
+function secondsBetween({ operation, newer, rival }: ValueAnomaly): number {
   const since = newer?.acknowledged ?? newer?.seen ?? rival ?? operation;
   return (operation.callTime - since.returnTime) / nanosPerSecond;
 }

@@ -1,23 +1,23 @@
-/** The responses that a clue shows to be wrong: those that a quarantine removes. */
+/** The responses that an anomaly shows to be wrong: those that a quarantine removes. */
 import type { History } from '../../history/history.ts';
 import { isRefusedCas, neededBy } from '../../model/register.ts';
 import { sameValue } from '../../model/value.ts';
-import type { Clue } from './clues.ts';
+import type { ValueAnomaly } from './value-anomalies.ts';
 import type { Version, Versions } from './versions.ts';
 
-export function responsesBehind(history: History, clue: Clue, versions: Versions): readonly number[] {
-  const { violation, operation, version, newer, rival } = clue;
-  if (violation === 'lost-write' || violation === 'old-value') return undoneResponses(history, clue, versions);
+export function responsesBehind(history: History, anomaly: ValueAnomaly, versions: Versions): readonly number[] {
+  const { violation, operation, version, newer, rival } = anomaly;
+  if (violation === 'lost-write' || violation === 'old-value') return undoneResponses(history, anomaly, versions);
   if (violation === 'wrong-refusal') return [(version.failed ?? operation).id];
   if (violation === 'dirty-read' || violation === 'phantom') return sightingsOf(newer ?? version, versions);
-  if (violation === 'lost-update' && clue.race) return [clue.race.take.operation.id];
+  if (violation === 'lost-update' && anomaly.race) return [anomaly.race.take.operation.id];
   return rival?.f === 'cas' ? [rival.id, operation.id] : [operation.id];
 }
 
 /** The key went back to an older value: the responses that vouch for the values in between. */
 function undoneResponses(
   { operations }: History,
-  { operation, version, newer }: Clue,
+  { operation, version, newer }: ValueAnomaly,
   versions: Versions,
 ): readonly number[] {
   const isUndone = (other: Version): boolean =>

@@ -1,9 +1,9 @@
 /**
- * A clue in words: what was promised, what happened instead, and what shows it; with the operations that a picture needs.
+ * An anomaly in words: what was promised, what happened instead, and what shows it; with the operations that a picture needs.
  */
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import { formatNanos } from '../../base/time.ts';
-import { showKey } from '../../checker/flaws/words.ts';
+import { showKey } from '../../checker/anomalies/words.ts';
 import { nameFault } from '../../history/event.ts';
 import type { Operation } from '../../history/operation.ts';
 import { describeValueOperation } from '../../model/register.ts';
@@ -11,7 +11,7 @@ import { sameValue } from '../../model/value.ts';
 import type { Causes } from '../causes.ts';
 import type { Case, CitedOperation } from '../finding.ts';
 import { acknowledgedBy, at, duringFault, faultAfter, node } from '../words.ts';
-import type { Clue, ClueContext, ValueViolation } from './clues.ts';
+import type { ValueAnomaly, KeyContext, ValueViolation } from './value-anomalies.ts';
 import type { Version, Versions } from './versions.ts';
 
 export interface Story extends Pick<Case, 'sentences' | 'expected' | 'actual'> {
@@ -20,26 +20,29 @@ export interface Story extends Pick<Case, 'sentences' | 'expected' | 'actual'> {
 
 type Part = Omit<CitedOperation, 'remark'>;
 
-interface Told extends ClueContext {
-  readonly clue: Clue;
+interface Told extends KeyContext {
+  readonly anomaly: ValueAnomaly;
   readonly versions: Versions;
   readonly causes: Causes;
 }
 
 export function storyOf(told: Told): Story {
-  return stories[told.clue.violation](told);
+  return stories[told.anomaly.violation](told);
 }
 
 /** What was promised, and the operation that promised it, as far as the history shows one. */
-export function promisedIn(clue: Clue, versions: Versions): { readonly value: string; readonly promise: Operation } {
-  const newest = newestOf(clue, versions);
-  if (!newest) return { value: '', promise: clue.rival ?? clue.version.failed ?? clue.operation };
-  const known = [newest.acknowledged, newest.seen].find(one => one && one.return < clue.operation.call);
-  return { value: showValue(newest.value), promise: known ?? newest.acknowledged ?? clue.operation };
+export function promisedIn(
+  anomaly: ValueAnomaly,
+  versions: Versions,
+): { readonly value: string; readonly promise: Operation } {
+  const newest = newestOf(anomaly, versions);
+  if (!newest) return { value: '', promise: anomaly.rival ?? anomaly.version.failed ?? anomaly.operation };
+  const known = [newest.acknowledged, newest.seen].find(one => one && one.return < anomaly.operation.call);
+  return { value: showValue(newest.value), promise: known ?? newest.acknowledged ?? anomaly.operation };
 }
 
 /** The newest value that should have been there: the one that was written last before the answer was asked for. A loss names none that is read later. */
-function newestOf({ operation, newer, violation }: Clue, { all }: Versions): Version | null {
+function newestOf({ operation, newer, violation }: ValueAnomaly, { all }: Versions): Version | null {
   if (!newer?.acknowledged) return newer;
   return all.reduce((newest, each) => {
     const end = each.acknowledged?.return ?? Infinity;
@@ -50,26 +53,26 @@ function newestOf({ operation, newer, violation }: Clue, { all }: Versions): Ver
 
 const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
   'lost-write'(told: Told): Story {
-    const { clue, versions, settled, causes, sides } = told;
-    const { promise, value } = promisedIn(clue, versions);
-    const old = showValue(clue.version.value);
-    const { isSettled } = clue;
+    const { anomaly, versions, settled, causes, sides } = told;
+    const { promise, value } = promisedIn(anomaly, versions);
+    const old = showValue(anomaly.version.value);
+    const { isSettled } = anomaly;
     const isMinority = causes.during === 'promised' && sides.isCutOff(promise);
     const minority = isMinority ? ['The majority of the nodes was on the other side.'] : [];
-    const older = clue.version.writer
+    const older = anomaly.version.writer
       ? 'an older value that no operation wrote again'
       : 'as if nothing had ever been written';
     const ending = isSettled
       ? `In the end, ${replicas(settled)} ${settled.length === 1 ? 'returns' : 'return'} ${old}, ${older}.`
-      : clue.operation.f === 'cas'
-        ? `Yet ${node(clue.operation)} had the older value ${old}: ${describeValueOperation(clue.operation)} succeeded ${at(clue.operation)}.`
-        : `The only replica returned ${old} ${at(clue.operation)}, ${older}.`;
+      : anomaly.operation.f === 'cas'
+        ? `Yet ${node(anomaly.operation)} had the older value ${old}: ${describeValueOperation(anomaly.operation)} succeeded ${at(anomaly.operation)}.`
+        : `The only replica returned ${old} ${at(anomaly.operation)}, ${older}.`;
     return {
       sentences: [
         `${acknowledgedBy(promise)}${duringFault(causes, 'promised', promise)}.`,
         ...minority,
         ...(causes.during === 'promised' ? [] : faultAfter(causes, promise, 'Then')),
-        ...orderOf(clue),
+        ...orderOf(anomaly),
         ending,
       ],
       expected: { value, source: sourceOf(promise) },
@@ -77,22 +80,22 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
         value: old,
         source: isSettled
           ? replicas(settled)
-          : `${describeValueOperation(clue.operation)} #${clue.operation.id} on ${node(clue.operation)}`,
+          : `${describeValueOperation(anomaly.operation)} #${anomaly.operation.id} on ${node(anomaly.operation)}`,
       },
       operations: cited([
-        ...source(clue.version),
+        ...source(anomaly.version),
         ['lost', promise],
-        ...(isSettled ? settled : [clue.operation]).map(read => ['wrong', read] as const),
+        ...(isSettled ? settled : [anomaly.operation]).map(read => ['wrong', read] as const),
       ]),
     };
   },
-  'old-value'({ clue, versions, settled, causes }: Told): Story {
-    const { promise, value } = promisedIn(clue, versions);
-    const old = showValue(clue.version.value);
-    const write = clue.version.acknowledged;
-    const back = clue.isSettled
+  'old-value'({ anomaly, versions, settled, causes }: Told): Story {
+    const { promise, value } = promisedIn(anomaly, versions);
+    const old = showValue(anomaly.version.value);
+    const write = anomaly.version.acknowledged;
+    const back = anomaly.isSettled
       ? `In the end, ${replicas(settled)} ${settled.length === 1 ? 'returns' : 'return'} ${old}`
-      : `Then ${old} was back: ${describeValueOperation(clue.operation)} on ${node(clue.operation)} ${at(clue.operation)}`;
+      : `Then ${old} was back: ${describeValueOperation(anomaly.operation)} on ${node(anomaly.operation)} ${at(anomaly.operation)}`;
     return {
       sentences: [
         `${acknowledgedBy(promise)}${duringFault(causes, 'promised', promise)}.`,
@@ -101,17 +104,17 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
         `${old} was written only once${write ? ` (#${write.id})` : ''}, so that write may have taken effect twice.`,
       ],
       expected: { value, source: sourceOf(promise) },
-      actual: { value: old, source: clue.isSettled ? replicas(settled) : null },
+      actual: { value: old, source: anomaly.isSettled ? replicas(settled) : null },
       operations: cited([
-        ...source(clue.version),
-        ...(clue.version.seen ? [['before', clue.version.seen] as const] : []),
+        ...source(anomaly.version),
+        ...(anomaly.version.seen ? [['before', anomaly.version.seen] as const] : []),
         ['before', promise],
-        ...(clue.isSettled ? settled : [clue.operation]).map(read => ['wrong', read] as const),
+        ...(anomaly.isSettled ? settled : [anomaly.operation]).map(read => ['wrong', read] as const),
       ]),
     };
   },
-  'dirty-read'({ clue, causes }: Told): Story {
-    const { version, newer, operation } = clue;
+  'dirty-read'({ anomaly, causes }: Told): Story {
+    const { version, newer, operation } = anomaly;
     const dirty = newer ?? version;
     const seen = dirty.seen ?? operation;
     const write = dirty.writer ?? dirty.failed;
@@ -138,9 +141,9 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
     };
   },
   'lost-update'(told: Told): Story {
-    const { clue, causes } = told;
-    if (clue.race) return stories['lost-write'](told);
-    const { operation, rival = operation, version } = clue;
+    const { anomaly, causes } = told;
+    if (anomaly.race) return stories['lost-write'](told);
+    const { operation, rival = operation, version } = anomaly;
     const taken = showValue(version.value);
     const both = [rival, operation].map(one => `${describeValueOperation(one)} (#${one.id} on ${node(one)})`);
     const cause = causes.during === 'promised' ? causes.faults[0] : undefined;
@@ -159,9 +162,9 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
       operations: cited([...source(version), ['before', rival], ['wrong', operation]]),
     };
   },
-  'stale-read'({ clue, versions, causes }: Told): Story {
-    const { operation, newer, version } = clue;
-    const { promise, value } = promisedIn(clue, versions);
+  'stale-read'({ anomaly, versions, causes }: Told): Story {
+    const { operation, newer, version } = anomaly;
+    const { promise, value } = promisedIn(anomaly, versions);
     const old = showValue(version.value);
     const first = newer?.acknowledged ?? promise;
     const age = operation.callTime - first.returnTime;
@@ -177,7 +180,7 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
           ? [`When the ${operation.f} began, ${old} had been out of date for ${formatNanos(age)}${since}${replaced}.`]
           : []),
         ...(causes.during === null ? faultAfter(causes, first, 'In between') : []),
-        ...orderOf(clue),
+        ...orderOf(anomaly),
       ],
       expected: { value, source: sourceOf(promise) },
       actual: { value: old, source: `#${operation.id} on ${node(operation)}` },
@@ -189,8 +192,8 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
       ]),
     };
   },
-  phantom({ clue, versions }: Told): Story {
-    const { operation, version } = clue;
+  phantom({ anomaly, versions }: Told): Story {
+    const { operation, version } = anomaly;
     const shown = showValue(version.value);
     const later = versions.all.find(({ value }) => sameValue(value, version.value))?.writes[0];
     return {
@@ -207,8 +210,8 @@ const stories: Readonly<Record<ValueViolation, (told: Told) => Story>> = {
       operations: cited([['wrong', operation], ...(later ? [['before', later] as const] : [])]),
     };
   },
-  'wrong-refusal'({ clue }: Told): Story {
-    const { operation, version } = clue;
+  'wrong-refusal'({ anomaly }: Told): Story {
+    const { operation, version } = anomaly;
     const failed = version.failed ?? operation;
     return {
       sentences: [
@@ -232,7 +235,7 @@ function withoutIt(operation: Operation, { shown, had }: { readonly shown: strin
 }
 
 /** Why the newer value is newer, where the operations overlapped. */
-function orderOf({ race, version }: Clue): readonly string[] {
+function orderOf({ race, version }: ValueAnomaly): readonly string[] {
   if (!race) return [];
   const { operation, version: before } = race.take;
   const found = `${describeValueOperation(operation)} (#${operation.id}) still found ${showValue(before.value)}`;

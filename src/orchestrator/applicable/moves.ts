@@ -18,7 +18,7 @@ import { asksPrimaries } from '../../fault/target.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import type { Available } from './capabilities.ts';
 import type { Move } from './move.ts';
-import { refusalOf } from './refusal.ts';
+import { rejectionOf } from './rejection.ts';
 
 export function kindNames(own: readonly FaultKind[]): readonly string[] {
   return [...new Set([...own, ...auditedKinds].map(({ name }) => name))];
@@ -100,7 +100,7 @@ export function whyUnavailable(
     .needs(aim.parameters)
     .find(need => !available.capabilities.has(need));
   if (lacking !== undefined) return available.missing?.get(lacking) ?? 'not supported for this kind of system';
-  return refusalOf(() => requireCapabilities([{ id: 1, beginMs: 0, endMs: 1, kind, ...aim }], available, faults));
+  return rejectionOf(() => requireCapabilities([{ id: 1, beginMs: 0, endMs: 1, kind, ...aim }], available, faults));
 }
 
 /** Why the cluster of the plan is too small for it; null if it is not. */
@@ -111,5 +111,5 @@ export function whyImpossible({ kind, aim, forMs }: Move, { plan, faults }: Plan
   const steps = [{ ...aim, kind, forMs, parameters: Object.fromEntries(ranges) }];
   const nodes = plan.groups?.flatMap(group => (group.faults ? group.nodes : [])) ?? plan.nodes;
   const options = { nodes, groups: plan.groups, random: Random.fromSeed(0), timeLimitMs: 2, ownKinds: faults };
-  return refusalOf(() => scheduleOf({ name: kind, hypothesis: '', body: { type: 'steps', steps } }, options));
+  return rejectionOf(() => scheduleOf({ name: kind, hypothesis: '', body: { type: 'steps', steps } }, options));
 }

@@ -14,7 +14,7 @@ import type { PlannedRun } from '../../run/plan.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { bestCapabilities } from './capabilities.ts';
 import type { Move } from './move.ts';
-import { refusalOf } from './refusal.ts';
+import { rejectionOf } from './rejection.ts';
 
 /** Those that are certain, given that the workload of the plan works. */
 export function supportedWorkloads(planned: PlannedRun): readonly Workload[] {
@@ -41,7 +41,7 @@ export function candidateWorkloads(planned: PlannedRun, isChosen: boolean): read
         names.includes(workload.name) &&
         !lacksItsFault(workload, planned) &&
         !workload.audit?.unsoundThrough?.includes(askedOperations(workload, system).of) &&
-        refusalOf(() => bestCapabilities({ ...planned, workload })) === null,
+        rejectionOf(() => bestCapabilities({ ...planned, workload })) === null,
     );
   const all = offered.some(({ name }) => name === own.name) ? offered : [own, ...offered];
   return all.toSorted((one, other) => rankOf(one) - rankOf(other));

@@ -1,6 +1,6 @@
 /** Final reads: every node is read until the replicas agree. A test template runs its last command. */
 import type { NodeName } from '../../base/names.ts';
-import type { Copies } from '../../checker/convergence/standings.ts';
+import type { Copies } from '../../checker/convergence/last-answers.ts';
 import { damagedIn, stoppedByDamage } from '../damaged.ts';
 import { deadlines } from '../nemesis/heal.ts';
 import { readBack } from '../read-back.ts';

@@ -7,8 +7,8 @@
 import { present } from '../../base/assert.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, showRequest } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, showRequest } from '../../checker/anomalies/words.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { observeSet } from '../g-set/observations.ts';
@@ -33,7 +33,7 @@ interface Position {
   readonly previous: Operation | null;
 }
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const { elements, reads } = observeSet(history);
   const first = new Map<Operation, Position>();
   const reported = new Set<Operation>();
@@ -45,11 +45,11 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
       if (addition === null || attempts > 1) continue;
       const position = { read, addition, previous };
       if (!first.has(addition)) first.set(addition, position);
-      const flaw =
+      const anomaly =
         !reported.has(addition) && (overtaken(position, latest) ?? moved(present(first.get(addition)), position));
-      if (flaw) {
+      if (anomaly) {
         reported.add(addition);
-        flaws.add('reordered-element', () => flaw);
+        anomalies.add('reordered-element', () => anomaly);
       }
       previous = addition;
       if (latest === null || addition.call > latest.call) latest = addition;
@@ -62,7 +62,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   };
 }
 
-function overtaken({ read, addition }: Position, ahead: Operation | null): Flaw | null {
+function overtaken({ read, addition }: Position, ahead: Operation | null): AnomalyDetails | null {
   if (ahead === null || ahead.call < addition.return) return null;
   return {
     explanation:
@@ -72,7 +72,7 @@ function overtaken({ read, addition }: Position, ahead: Operation | null): Flaw 
   };
 }
 
-function moved(before: Position, after: Position): Flaw | null {
+function moved(before: Position, after: Position): AnomalyDetails | null {
   if (before.previous === after.previous) return null;
   const where = ({ read, previous }: Position): string =>
     `${previous ? `right after ${showValue(previous.input)}` : 'first'} in the list of ${atNode(read)}`;

@@ -7,8 +7,8 @@
 import { present } from '../../base/assert.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode, leftOut, showKey } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode, leftOut, showKey } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Balances, effectOn, type Transfer } from './operations.ts';
 import { Reachable } from './reachable.ts';
@@ -29,10 +29,10 @@ export interface Ledger {
 
 const citedTransfers = 20;
 
-type Undecided = Pick<Flaws<never>, 'undecided'>;
+type Undecided = Pick<Anomalies<never>, 'undecided'>;
 
 /** The reads that no selection of the transfers begun by then explains. */
-export function underivable(ledger: Ledger, snapshots: readonly Snapshot[], flaws: Undecided): readonly Snapshot[] {
+export function underivable(ledger: Ledger, snapshots: readonly Snapshot[], anomalies: Undecided): readonly Snapshot[] {
   const reachable = new Reachable(reversals(ledger), ledger.applied);
   let begun = 0;
   let canPass = true;
@@ -46,7 +46,7 @@ export function underivable(ledger: Ledger, snapshots: readonly Snapshot[], flaw
       // Searches that do not succeed are slow, and one of them settles that there is no pass.
       if (!canPass) return false;
       const found = reachable.has(changes);
-      if (found === null) flaws.undecided(tooScattered(snapshot));
+      if (found === null) anomalies.undecided(tooScattered(snapshot));
       canPass = found === true;
       return found === false;
     });
@@ -56,7 +56,7 @@ function tooScattered({ read }: Snapshot): string {
   return `could not decide whether the transfers explain read #${read.id}; use fewer accounts or smaller amounts`;
 }
 
-export function inventedBalances(ledger: Ledger, { read }: Snapshot): Flaw {
+export function inventedBalances(ledger: Ledger, { read }: Snapshot): AnomalyDetails {
   const begun = ledger.transfers.filter(({ operation }) => operation.call < read.return);
   const from = ledger.opening ? `the balances of ${atNode(ledger.opening.read)}` : 'empty accounts';
   const explanation =
@@ -66,7 +66,11 @@ export function inventedBalances(ledger: Ledger, { read }: Snapshot): Flaw {
 }
 
 /** Explains why reads that agree cannot be up to date; null if they can. */
-export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[], flaws: Undecided): Flaw | null {
+export function unaccounted(
+  ledger: Ledger,
+  snapshots: readonly Snapshot[],
+  anomalies: Undecided,
+): AnomalyDetails | null {
   const snapshot = present(snapshots[0]);
   const reads = snapshots.map(({ read }) => read);
   const [call, end] = [Math.max(...reads.map(read => read.call)), Math.max(...reads.map(read => read.return))];
@@ -95,7 +99,7 @@ export function unaccounted(ledger: Ledger, snapshots: readonly Snapshot[], flaw
     return citing(ledger, own(begun), { explanation, operations });
   }
   const found = reachable.has(differences);
-  if (found === null) flaws.undecided(tooScattered(snapshot));
+  if (found === null) anomalies.undecided(tooScattered(snapshot));
   if (found !== false) return null;
   const explanation =
     `${say} the balances are ${showValue(snapshot.read.output)}. No selection of the ${countOf(open.length, 'transfer')} ` +
@@ -116,7 +120,11 @@ function changesIn({ opening }: Ledger, { balances }: Snapshot): Balances {
   return new Map(known.map(([account, balance]) => [account, balance - (opening?.balances.get(account) ?? 0)]));
 }
 
-function citing({ opening }: Ledger, transfers: readonly Transfer[], { explanation, operations }: Flaw): Flaw {
+function citing(
+  { opening }: Ledger,
+  transfers: readonly Transfer[],
+  { explanation, operations }: AnomalyDetails,
+): AnomalyDetails {
   const cited = transfers.length > citedTransfers ? [] : transfers.map(({ operation }) => operation.id);
   return {
     explanation: `${explanation}${leftOut(transfers.length - cited.length)}`,

@@ -9,7 +9,7 @@ import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
 import { withoutFollowers } from '../../checker/convergence/followers.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { totalsReadBack } from '../../checker/verified/read-back.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import { rollbacksIn } from '../../history/backups.ts';
@@ -47,17 +47,17 @@ export const bank: Checker = workloadChecker({
   verified,
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const beginsEmpty = hasEmptyStart(history);
-  const statements = statementsIn(history, flaws);
-  if (history.bank) checkRules(statements, history.bank, flaws);
+  const statements = statementsIn(history, anomalies);
+  if (history.bank) checkRules(statements, history.bank, anomalies);
   const attempts = [...history.operations].filter(({ f, outcome }) => f === 'transfer' && outcome !== 'fail');
   const transfers = parseTransfers(attempts);
   const used = new Set(transfers?.flatMap(({ from, to }) => [from, to]));
   const isClosed = beginsEmpty && !statements.some(({ read }) => omitsAccount(read, used));
   const right = isClosed ? null : firstRight(statements, history);
   const finals = lastAnswers(history, ({ f }) => f === 'read');
-  const sound = checkTotals({ statements, right, isFinal: read => finals.some(({ id }) => id === read.id) }, flaws);
+  const sound = checkTotals({ statements, right, isFinal: read => finals.some(({ id }) => id === read.id) }, anomalies);
   const snapshots = sound.flatMap(read => {
     const balances = balancesOf(read, used);
     return balances ? [{ read, balances }] : [];
@@ -68,7 +68,11 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const last = finals.length > 0 ? finals : [...unmarkedFinalRound(history, 'read'), ...sound.slice(-1)];
   const isRestored = rollbacksIn(history).length > 0;
   const lagging = ledger
-    ? checkBalances(ledger, { snapshots, last: isRestored ? [] : last, provesLoss: allAgree(history, finals) }, flaws)
+    ? checkBalances(
+        ledger,
+        { snapshots, last: isRestored ? [] : last, provesLoss: allAgree(history, finals) },
+        anomalies,
+      )
     : [];
 
   const [reads, changed] = [statements.length, attempts.filter(({ outcome }) => outcome === 'ok').length];
@@ -105,21 +109,21 @@ interface Reads {
 function checkBalances(
   ledger: Ledger,
   { snapshots, last, provesLoss }: Reads,
-  flaws: Flaws<'impossible-balance'>,
+  anomalies: Anomalies<'impossible-balance'>,
 ): readonly Operation[] {
   const ends = snapshots.filter(({ read }) => last.some(({ id }) => id === read.id));
   // First, because earlier reads give hints for the last ones.
-  const invented = underivable(ledger, snapshots, flaws);
-  const loss = provesLoss && ends.length > 0 ? unaccounted(ledger, ends, flaws) : null;
+  const invented = underivable(ledger, snapshots, anomalies);
+  const loss = provesLoss && ends.length > 0 ? unaccounted(ledger, ends, anomalies) : null;
   // Any other balances may as well come from a transfer that was carried out twice.
   if (loss && last.every(({ output }) => isEmpty(output)))
-    flaws.add('impossible-balance', () => ({ ...loss, variant: 'forgotten' }), 'lost-write');
-  else if (loss) flaws.add('impossible-balance', () => loss);
+    anomalies.add('impossible-balance', () => ({ ...loss, variant: 'forgotten' }), 'lost-write');
+  else if (loss) anomalies.add('impossible-balance', () => loss);
   for (const snapshot of invented) {
     if (!loss || !ends.includes(snapshot))
-      flaws.add('impossible-balance', () => inventedBalances(ledger, snapshot), undefined, snapshot.read.return);
+      anomalies.add('impossible-balance', () => inventedBalances(ledger, snapshot), undefined, snapshot.read.return);
   }
-  return provesLoss ? [] : ends.filter(end => unaccounted(ledger, [end], flaws)).map(({ read }) => read);
+  return provesLoss ? [] : ends.filter(end => unaccounted(ledger, [end], anomalies)).map(({ read }) => read);
 }
 
 function allAgree(history: History, finals: readonly Operation[]): boolean {

@@ -4,7 +4,7 @@ import { addTo } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { addsExactly } from '../../base/sum.ts';
 import { showValue } from '../../base/text.ts';
-import { showKey } from '../../checker/flaws/words.ts';
+import { showKey } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';

@@ -6,8 +6,8 @@ import { groupBy } from '../../base/group-by.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf, showValue } from '../../base/text.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode, showKey } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode, showKey } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
@@ -21,7 +21,7 @@ export interface Statement {
 }
 
 /** The reads that return a balance for each account. Throws `UNSUPPORTED_OPERATION`. */
-export function statementsIn(history: History, flaws: Flaws<'malformed-answer'>): readonly Statement[] {
+export function statementsIn(history: History, anomalies: Anomalies<'malformed-answer'>): readonly Statement[] {
   const statements: Statement[] = [];
   for (const read of history.operations) {
     if (read.f !== 'read' || read.outcome !== 'ok') continue;
@@ -29,8 +29,8 @@ export function statementsIn(history: History, flaws: Flaws<'malformed-answer'>)
     if (balances === null && isForeign(history.header) && !lacksBalance(read.output)) throw unreadable(read);
     if (balances === null) continue;
     const statement = { read, accounts: balances.length, total: sum(balances) };
-    const flaw = otherAccounts(statement, statements[0] ?? null);
-    if (flaw) flaws.add('malformed-answer', () => flaw);
+    const anomaly = otherAccounts(statement, statements[0] ?? null);
+    if (anomaly) anomalies.add('malformed-answer', () => anomaly);
     else statements.push(statement);
   }
   return statements;
@@ -44,14 +44,16 @@ function lacksBalance(output: unknown): boolean {
 export function checkRules(
   statements: readonly Statement[],
   { total, allowNegative }: NonNullable<History['bank']>,
-  flaws: Flaws<'wrong-total' | 'negative-balance'>,
+  anomalies: Anomalies<'wrong-total' | 'negative-balance'>,
 ): void {
   const isAlwaysWrong = total !== undefined && statements.every(one => one.total !== total);
   for (const { read, total: found } of statements) {
     if (isAlwaysWrong)
-      flaws.add('wrong-total', () => withBalances(read, `. They add up to ${found} instead of ${total}.`));
+      anomalies.add('wrong-total', () => withBalances(read, `. They add up to ${found} instead of ${total}.`));
     if (!allowNegative && balancesIn(read.output)?.some(balance => balance < 0))
-      flaws.add('negative-balance', () => withBalances(read, '. If accounts may be overdrawn, pass --allow-negative.'));
+      anomalies.add('negative-balance', () =>
+        withBalances(read, '. If accounts may be overdrawn, pass --allow-negative.'),
+      );
   }
 }
 
@@ -63,15 +65,18 @@ interface Totals {
 }
 
 /** Returns the reads with the correct total. */
-export function checkTotals({ statements, right, isFinal }: Totals, flaws: Flaws<'wrong-total'>): readonly Operation[] {
+export function checkTotals(
+  { statements, right, isFinal }: Totals,
+  anomalies: Anomalies<'wrong-total'>,
+): readonly Operation[] {
   const isWrong = ({ total }: Statement): boolean => total !== (right?.total ?? 0);
   const last = statements.at(-1);
   const endsRight = last && !isWrong(last) && !statements.some(one => isFinal(one.read) && isWrong(one));
   for (const wrong of statements.filter(isWrong)) {
     // Before the first read with the right total, the total may really have been another one.
     const isTorn = endsRight && last.read.call >= wrong.read.return && wrong.read.id >= (right?.read.id ?? 0);
-    if (isTorn) flaws.add('wrong-total', () => torn(wrongTotal(wrong, right), last), 'read-skew');
-    else flaws.add('wrong-total', () => wrongTotal(wrong, right));
+    if (isTorn) anomalies.add('wrong-total', () => torn(wrongTotal(wrong, right), last), 'read-skew');
+    else anomalies.add('wrong-total', () => wrongTotal(wrong, right));
   }
   return statements.filter(one => !isWrong(one)).map(({ read }) => read);
 }
@@ -93,7 +98,7 @@ function unreadable({ id, output, return: event }: Operation): UnsupportedOperat
 }
 
 /** A read returns the accounts that it names. Where it names none, accounts may come and go, unless a total of 0 would hide that all went. */
-function otherAccounts({ read, accounts }: Statement, first: Statement | null): Flaw | null {
+function otherAccounts({ read, accounts }: Statement, first: Statement | null): AnomalyDetails | null {
   if (Array.isArray(read.input)) {
     const asked = read.input.length;
     const { output } = read;
@@ -107,7 +112,7 @@ function otherAccounts({ read, accounts }: Statement, first: Statement | null): 
   return withBalances(read, `, although ${atNode(first.read)} had found ${countOf(first.accounts, 'account')}.`, first);
 }
 
-function wrongTotal({ read, total }: Statement, right: Statement | null): Flaw {
+function wrongTotal({ read, total }: Statement, right: Statement | null): AnomalyDetails {
   const rule =
     right === null
       ? 'every transfer leaves the total at 0'
@@ -116,7 +121,7 @@ function wrongTotal({ read, total }: Statement, right: Statement | null): Flaw {
 }
 
 /** `mended`: the last read, in which the total is right. */
-function torn(wrong: Flaw, mended: Statement): Flaw {
+function torn(wrong: AnomalyDetails, mended: Statement): AnomalyDetails {
   return {
     explanation: `${wrong.explanation} In the end the total is right: see ${atNode(mended.read)}.`,
     operations: [...wrong.operations, mended.read.id],
@@ -124,7 +129,7 @@ function torn(wrong: Flaw, mended: Statement): Flaw {
   };
 }
 
-function withBalances(read: Operation, end: string, other: Statement | null = null): Flaw {
+function withBalances(read: Operation, end: string, other: Statement | null = null): AnomalyDetails {
   const explanation = `${atNode(read)} returned the balances ${showValue(read.output)}${end}`;
   return { explanation, operations: other === null ? [read.id] : [other.read.id, read.id] };
 }

@@ -11,9 +11,9 @@ import { countWhile } from '../../base/bisect.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
-import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
+import { wrongAnswer } from '../../checker/anomalies/answers.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, finalReads } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { totalsReadBack } from '../../checker/verified/read-back.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
@@ -43,7 +43,7 @@ export const casCounter: Checker = workloadChecker({
   verified,
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const operations = [...history.operations];
   const answered = operations.filter(({ f, outcome }) => outcome === 'ok' && f in operationTypes);
   const counts = answered.filter(givesCount);
@@ -54,13 +54,13 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const inRange: Given[] = [];
   for (const operation of counts) {
     const most = countWhile(attempts.length, index => (attempts[index]?.call ?? 0) < operation.return);
-    if (numberOf(operation) > most) flaws.add('excess-number', () => excess(operation, most));
+    if (numberOf(operation) > most) anomalies.add('excess-number', () => excess(operation, most));
     else inRange.push(operation);
   }
-  findSkipped(inRange, attempts, flaws);
+  findSkipped(inRange, attempts, anomalies);
   const ends = lastAnswers(history, ({ f }) => f === 'read');
   const gone = new Set(areOfAll(ends, history) ? goneInTheEnd(increments, ends) : []);
-  for (const increment of gone) flaws.add('lost-increment', () => lost(increment, ends), 'lost-write');
+  for (const increment of gone) anomalies.add('lost-increment', () => lost(increment, ends), 'lost-write');
   const tooSmall = new Map(Array.from(notGreater(increments), ([before, increment]) => [increment, before]));
   // Only a read shows the number that an increment of unknown outcome has taken.
   const greatest = greatestGiven([...increments, ...reads]);
@@ -73,7 +73,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   // One lost update is always reported, so that a quarantine of lost writes cannot hide it.
   for (const { before, increment } of unreported.length > 0 ? unreported : overtaken.slice(0, 1)) {
     const explain = before.f === 'increment' && numberOf(before) === numberOf(increment) ? twice : older;
-    flaws.add('lost-increment', () => explain(before, increment));
+    anomalies.add('lost-increment', () => explain(before, increment));
   }
   const greatestInRange = greatestGiven(inRange);
   const finals = phaseStart(history, 'final-reads')?.index ?? Infinity;
@@ -83,7 +83,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     // An invented number is the weaker evidence.
     const before = [greatestInRange(read.call), greatest(read.call)].find(one => one && numberOf(one) > numberOf(read));
     if (!before) continue;
-    flaws.add('old-number', () => older(before, read));
+    anomalies.add('old-number', () => older(before, read));
   }
   const { stuck, note } = standstillOf(history, asked, { noun: 'increment' });
   return {
@@ -119,7 +119,7 @@ function goneInTheEnd(increments: readonly Given[], ends: readonly Operation[]):
     .toSorted((one, other) => Number(other.output) - Number(one.output));
 }
 
-function lost(increment: Given, ends: readonly Operation[]): Flaw {
+function lost(increment: Given, ends: readonly Operation[]): AnomalyDetails {
   const most = Math.max(...ends.map(({ output }) => Number(output)));
   const explanation =
     `${acknowledged(increment)} with the number ${increment.output}, ` +
@@ -127,19 +127,19 @@ function lost(increment: Given, ends: readonly Operation[]): Flaw {
   return { explanation, operations: [increment.id, ...ends.map(({ id }) => id)] };
 }
 
-function excess(operation: Given, most: number): Flaw {
+function excess(operation: Given, most: number): AnomalyDetails {
   const why = `the counter begins at 0, and only ${countOf(most, 'increment')} can have taken effect by then`;
   return wrongAnswer(operation, `responded to ${operation.f} with ${operation.output}, although ${why}`);
 }
 
-function twice(first: Given, second: Given): Flaw {
+function twice(first: Given, second: Given): AnomalyDetails {
   const explanation =
     `Two increments returned ${first.output}: by ${atNode(first)} and by ${atNode(second)}. ` +
     'The counter has grown by one, and not by two.';
   return { explanation, operations: [first.id, second.id] };
 }
 
-function older(before: Given, operation: Given): Flaw {
+function older(before: Given, operation: Given): AnomalyDetails {
   const explanation =
     `${atNode(operation)} responded to ${operation.f} with ${operation.output}, ` +
     `although ${before.f === 'read' ? 'a read' : 'an increment'} had returned ${before.output} before that request: by ${atNode(before)}.`;

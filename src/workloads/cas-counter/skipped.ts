@@ -3,8 +3,8 @@
  */
 import { countBelow } from '../../base/bisect.ts';
 import { countOf } from '../../base/text.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode, leftOut } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode, leftOut } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Given } from '../shared/given-numbers.ts';
 import { givesCount } from './operations.ts';
@@ -15,7 +15,7 @@ const citedIncrements = 20;
 export function findSkipped(
   responses: readonly Given[],
   attempts: readonly Operation[],
-  flaws: Flaws<'skipped-number'>,
+  anomalies: Anomalies<'skipped-number'>,
 ): void {
   const taken = [...new Set(attempts.filter(givesCount).map(({ output }) => Number(output)))].toSorted(
     (left, right) => left - right,
@@ -26,7 +26,7 @@ export function findSkipped(
   if (!response) return;
   const begun = attempts.filter(({ id, call }) => call < response.return && id !== response.id);
   const cited = begun.slice(-citedIncrements);
-  flaws.add('skipped-number', () => ({
+  anomalies.add('skipped-number', () => ({
     explanation:
       `${atNode(response)} responded to ${response.f} with ${response.output}. That leaves ${countOf(gaps(response), 'number')} that no increment ` +
       `returned, but ${countOf(countBelow(unknownCalls, response.return), 'increment')} of unknown outcome had begun.${leftOut(begun.length - cited.length)}`,

@@ -4,8 +4,8 @@
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
+import { wrongAnswer } from '../../checker/anomalies/answers.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
 import type { History } from '../../history/history.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { operationTypes } from './operations.ts';
@@ -20,14 +20,14 @@ export const echo: Checker = workloadChecker({
   check,
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   let answers = 0;
   for (const operation of history.operations) {
     if (operation.f !== 'echo' || operation.outcome !== 'ok') continue;
     answers++;
     const { input, output } = operation;
     if (canonicalJson(input ?? null) === canonicalJson(output ?? null)) continue;
-    flaws.add('wrong-echo', () =>
+    anomalies.add('wrong-echo', () =>
       wrongAnswer(operation, `was sent ${showValue(input)} to echo and returned ${showValue(output)}`),
     );
   }

@@ -2,7 +2,7 @@
 import { countWhile } from '../../base/bisect.ts';
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import { wrongAnswer } from '../../checker/flaws/answers.ts';
+import { wrongAnswer } from '../../checker/anomalies/answers.ts';
 import { requireExactSums } from '../../checker/parts/as-meant.ts';
 import type { Operation } from '../../history/operation.ts';
 import { counter } from '../../model/counter.ts';
@@ -16,7 +16,7 @@ export const counterBounds: Checker = workloadChecker({
   summary: 'every read lies between the acknowledged and the attempted additions, as in Jepsen',
   kinds: { 'read-out-of-bounds': { noun: 'impossible read', violation: 'wrong-count' } },
   operations: operationTypes,
-  check(history, flaws) {
+  check(history, anomalies) {
     requireExactSums(counter, history);
     const all = [...history.operations];
     const additions = all.filter(({ f, outcome }) => f === 'add' && outcome !== 'fail').map(additionOf);
@@ -30,7 +30,7 @@ export const counterBounds: Checker = workloadChecker({
       // Sums of fractions depend on their order.
       if (typeof output !== 'number' || (output > least - 1e-6 && output < most + 1e-6)) continue;
       const did = `responded to a read with ${output}, but the additions allow only ${least} to ${most}`;
-      flaws.add('read-out-of-bounds', () => wrongAnswer(read, did, read.key));
+      anomalies.add('read-out-of-bounds', () => wrongAnswer(read, did, read.key));
     }
     return {
       stats: { additions: acknowledged.length, reads: reads.length },

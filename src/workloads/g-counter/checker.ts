@@ -13,8 +13,8 @@ import { present } from '../../base/assert.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode, finalReads, leftOut } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode, finalReads, leftOut } from '../../checker/anomalies/words.ts';
 import { requireExactSums } from '../../checker/parts/as-meant.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { totalsReadBack } from '../../checker/verified/read-back.ts';
@@ -49,7 +49,7 @@ const citedAdditions = 20;
 /** An addition that may have happened: `ok` or `info`. */
 type Addition = Operation<number>;
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   requireExactSums(model, history);
   const additions: Addition[] = [];
   const reads: Operation<unknown, number>[] = [];
@@ -58,14 +58,15 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     if (operation.f !== 'read' || operation.outcome !== 'ok') continue;
     if (isNumberRead(operation)) reads.push(operation);
   }
-  findImpossibleReads(additions, reads, flaws);
+  findImpossibleReads(additions, reads, anomalies);
   const finals = finalAnswers(history, ['read'], isNumberRead).filter(isNumberRead);
   const totalsFor = finalJudge(additions);
   const lagging = unmarkedFinalRound(history, 'read').filter(read => !totalsFor(read).has(Number(read.output)));
   for (const group of impossibleTotals(finals, totalsFor)) {
-    flaws.add('impossible-total', () => impossible(group));
+    anomalies.add('impossible-total', () => impossible(group));
   }
-  for (const read of finals) if (totalsFor(read).has(read.output ?? 0) === null) flaws.undecided(tooScattered(read));
+  for (const read of finals)
+    if (totalsFor(read).has(read.output ?? 0) === null) anomalies.undecided(tooScattered(read));
   const acknowledged = additions.filter(({ outcome }) => outcome === 'ok').length;
   const unproven =
     finals.length > 0
@@ -106,7 +107,7 @@ function isNumberRead(operation: Operation): operation is Operation<unknown, num
 function findImpossibleReads(
   additions: readonly Addition[],
   reads: readonly Operation<unknown, number>[],
-  flaws: Flaws<'impossible-read'>,
+  anomalies: Anomalies<'impossible-read'>,
 ): void {
   const sums = new RunningSums();
   const proven = new Set<number>();
@@ -116,8 +117,8 @@ function findImpossibleReads(
     const total = read.output ?? 0;
     const found = proven.has(total) || sums.has(total);
     if (found) proven.add(total);
-    else if (found === null) flaws.undecided(tooScattered(read));
-    else flaws.add('impossible-read', () => beyond(read, additions.slice(0, begun), sums), undefined, read.return);
+    else if (found === null) anomalies.undecided(tooScattered(read));
+    else anomalies.add('impossible-read', () => beyond(read, additions.slice(0, begun), sums), undefined, read.return);
   }
 }
 
@@ -125,7 +126,7 @@ function tooScattered({ id }: Operation): string {
   return `could not decide whether the additions explain read #${id}; add small whole numbers`;
 }
 
-function beyond(read: Operation<unknown, number>, asked: readonly Addition[], limits: RunningSums): Flaw {
+function beyond(read: Operation<unknown, number>, asked: readonly Addition[], limits: RunningSums): AnomalyDetails {
   const value = read.output ?? 0;
   const words = `the ${countOf(asked.length, 'addition')} that had begun by then`;
   const possible =
@@ -179,7 +180,7 @@ interface Group {
   readonly reads: Operation[];
 }
 
-/** Replicas that have converged to the same wrong total are one flaw. */
+/** Replicas that have converged to the same wrong total are one anomaly. */
 function impossibleTotals(
   finals: readonly Operation<unknown, number>[],
   judge: (read: Operation) => Possible,
@@ -196,7 +197,7 @@ function impossibleTotals(
   return groups;
 }
 
-function impossible({ value, possible: { certain, open, base, sums }, reads }: Group): Flaw {
+function impossible({ value, possible: { certain, open, base, sums }, reads }: Group): AnomalyDetails {
   const rest =
     open.length === 0
       ? 'and no other can have happened'

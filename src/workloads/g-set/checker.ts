@@ -15,9 +15,9 @@
 import { present } from '../../base/assert.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import { addPhantom } from '../../checker/flaws/answers.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, finalReads } from '../../checker/flaws/words.ts';
+import { addPhantom } from '../../checker/anomalies/answers.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, finalReads } from '../../checker/anomalies/words.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import type { Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
@@ -49,16 +49,16 @@ export const set: Checker = workloadChecker({
   verified: elementsReadBack,
 });
 
-type SetFlaws = Flaws<keyof typeof setKinds>;
+type SetAnomalies = Anomalies<keyof typeof setKinds>;
 
-function check(history: History, flaws: Flaws<keyof typeof setKinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof setKinds>): Conclusion {
   const seen = observeSet(history);
-  findWrongAnswers(seen, flaws);
-  if (seen.areMessages) findVanished(history, seen, flaws);
+  findWrongAnswers(seen, anomalies);
+  if (seen.areMessages) findVanished(history, seen, anomalies);
 
   const finals = finalSetReads(history, seen);
   const promised = seen.elements.filter(element => element.acknowledged !== null).length;
-  if (finals.length > 0) findLost(history, seen, finals, flaws);
+  if (finals.length > 0) findLost(history, seen, finals, anomalies);
   // In `append`, a store or a client that cannot compare lists turns down every addition from some length on.
   const isAppend = (history.header.operationsOf ?? history.header.workload) === 'append';
   const additions = isAppend ? [...history.operations].filter(({ f }) => f === 'add') : [];
@@ -83,9 +83,9 @@ function laggingReads(history: History, { reads, elements }: SetObservations): r
 export const noFinalRead = 'no final read succeeded, so lost elements cannot be found';
 
 /** Finds what is wrong with an answer whatever the store has lost. */
-export function findWrongAnswers(seen: SetObservations, flaws: SetFlaws): void {
-  findPhantoms(seen, flaws);
-  findDuplicates(seen, flaws);
+export function findWrongAnswers(seen: SetObservations, anomalies: SetAnomalies): void {
+  findPhantoms(seen, anomalies);
+  findDuplicates(seen, anomalies);
 }
 
 /** The last answer of each node to the final reads. */
@@ -96,7 +96,7 @@ export function finalSetReads(history: History, seen: SetObservations): readonly
 }
 
 /** Reports each element once, with the first read that returned it. */
-function findPhantoms(seen: SetObservations, flaws: SetFlaws): void {
+function findPhantoms(seen: SetObservations, anomalies: SetAnomalies): void {
   const reported = new Set<number>();
   for (const { operation, elements } of seen.reads) {
     for (const id of elements) {
@@ -106,13 +106,13 @@ function findPhantoms(seen: SetObservations, flaws: SetFlaws): void {
       reported.add(id);
       const { value, addition, failed } = element;
       const did = `responded to a read with ${showValue(value)} among the elements`;
-      addPhantom(flaws, 'phantom-element', { read: operation, did, written: 'added', write: addition, failed });
+      addPhantom(anomalies, 'phantom-element', { read: operation, did, written: 'added', write: addition, failed });
     }
   }
 }
 
 /** Reports each element once. A message that was sent twice may be returned twice; a set has an element once. */
-function findDuplicates(seen: SetObservations, flaws: SetFlaws): void {
+function findDuplicates(seen: SetObservations, anomalies: SetAnomalies): void {
   const reported = new Set<number>();
   const counted = new Int32Array(seen.elements.length);
   for (const { operation, elements } of seen.reads) {
@@ -124,7 +124,7 @@ function findDuplicates(seen: SetObservations, flaws: SetFlaws): void {
       if (times <= 1 || element === undefined || reported.has(id)) continue;
       if (seen.areMessages && times <= element.attempts) continue;
       reported.add(id);
-      flaws.add('duplicated-element', () => ({
+      anomalies.add('duplicated-element', () => ({
         explanation: `${atNode(operation)} responded to a read with a list that holds ${showValue(element.value)} ${times} times.`,
         operations: [operation.id, ...(element.addition === null ? [] : [element.addition.id])],
       }));
@@ -133,7 +133,7 @@ function findDuplicates(seen: SetObservations, flaws: SetFlaws): void {
 }
 
 /** Finds elements that were acknowledged or read, and are missing in the end. */
-function findLost(history: History, seen: SetObservations, finals: readonly SetRead[], flaws: SetFlaws): void {
+function findLost(history: History, seen: SetObservations, finals: readonly SetRead[], anomalies: SetAnomalies): void {
   const held = finals.map(({ elements }) => new Set(elements));
   const sightings = lastingSightings(history, seen);
   for (const [id, element] of seen.elements.entries()) {
@@ -143,9 +143,9 @@ function findLost(history: History, seen: SetObservations, finals: readonly SetR
     if (missing.length === 0) continue;
     const holders = finals.filter((_, index) => held[index]?.has(id));
     const loss = { element, missing, holders };
-    if (element.acknowledged !== null) flaws.add(kindOfLoss(loss), () => lost(loss));
+    if (element.acknowledged !== null) anomalies.add(kindOfLoss(loss), () => lost(loss));
     else if (missing.length === finals.length) {
-      flaws.add('vanished-element', () => vanished(element, since, missing));
+      anomalies.add('vanished-element', () => vanished(element, since, missing));
     }
   }
 }
@@ -173,7 +173,7 @@ function lastingSightings(history: History, seen: SetObservations): readonly (Op
   return sightings;
 }
 
-export function lost({ element, missing, holders }: Loss): Flaw {
+export function lost({ element, missing, holders }: Loss): AnomalyDetails {
   const addition = present(element.acknowledged);
   const lacks = `the ${finalReads(missing.map(read => read.operation))} ${missing.length === 1 ? 'lacks' : 'lack'}`;
   const others = enumerate(holders.map(read => atNode(read.operation)));
@@ -185,7 +185,7 @@ export function lost({ element, missing, holders }: Loss): Flaw {
   };
 }
 
-function vanished(element: SetElement, sighting: Operation, missing: readonly SetRead[]): Flaw {
+function vanished(element: SetElement, sighting: Operation, missing: readonly SetRead[]): AnomalyDetails {
   const addition = element.addition === null ? [] : [element.addition.id];
   const where = enumerate(missing.map(read => atNode(read.operation)));
   return {

@@ -10,15 +10,15 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { showValue } from '../../base/text.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { forgettingSpans, stretchOf } from '../shared/forgetting.ts';
 import type { SetObservations, SetRead } from './observations.ts';
 
 /** Reports each element once for each node. */
-export function findVanished(history: History, seen: SetObservations, flaws: Flaws<'vanished-element'>): void {
+export function findVanished(history: History, seen: SetObservations, anomalies: Anomalies<'vanished-element'>): void {
   for (const [node, reads] of groupBy(seen.reads, read => read.operation.node)) {
     if (node === null) continue;
     const spans = forgettingSpans(history, { node, heldIn: 'memory' });
@@ -32,7 +32,7 @@ export function findVanished(history: History, seen: SetObservations, flaws: Fla
         const element = seen.elements[id];
         if (element === undefined || reported.has(id)) continue;
         reported.add(id);
-        flaws.add('vanished-element', () => ({
+        anomalies.add('vanished-element', () => ({
           explanation:
             `${atNode(before)} responded to a read with ${showValue(element.value)} among the elements; ` +
             `its later response (#${after.id}) lacks it. Nothing is ever removed, and ${node} cannot have forgotten it.`,

@@ -5,8 +5,8 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { enumerate } from '../../base/text.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Message, type Observations, showMessage, type Transaction } from './observations.ts';
 
@@ -21,7 +21,7 @@ interface Reads {
 export function judgeAtomicity(
   { committed, views }: Observations,
   { finals, skipped }: Reads,
-  flaws: Flaws<AtomicityKind>,
+  anomalies: Anomalies<AtomicityKind>,
 ): readonly Message[] {
   const viewsOf = groupBy(views, ({ operation }) => operation.id);
   const has = (read: Operation, message: Message): boolean =>
@@ -42,17 +42,18 @@ export function judgeAtomicity(
       const holder = lacking ? asked.find(read => has(read, message)) : message.reader;
       const without = lacking ?? skipper;
       if (without && holder)
-        flaws.add(lacking ? 'unreplicated-message' : 'skipped-message', () => missed(message, { without, holder }));
+        anomalies.add(lacking ? 'unreplicated-message' : 'skipped-message', () => missed(message, { without, holder }));
       else if (without) gone.set(message, without);
       else if (!holder) unread.push(message);
     }
     const kept = messages.find(message => !gone.has(message) && message.reader);
-    if (gone.size > 0) flaws.add(kept ? 'torn-transaction' : 'lost-transaction', () => loss(transaction, gone, kept));
+    if (gone.size > 0)
+      anomalies.add(kept ? 'torn-transaction' : 'lost-transaction', () => loss(transaction, gone, kept));
   }
   return unread;
 }
 
-function missed(message: Message, { without, holder }: Record<'without' | 'holder', Operation>): Flaw {
+function missed(message: Message, { without, holder }: Record<'without' | 'holder', Operation>): AnomalyDetails {
   return {
     key: message.log,
     explanation: `${atNode(without)} missed ${showMessage(message)} at offset ${[...message.offsets.keys()][0]}, although #${message.sender.id} committed it and ${atNode(holder)} read it.`,
@@ -60,7 +61,11 @@ function missed(message: Message, { without, holder }: Record<'without' | 'holde
   };
 }
 
-function loss({ operation, messages }: Transaction, gone: ReadonlyMap<Message, Operation>, kept?: Message): Flaw {
+function loss(
+  { operation, messages }: Transaction,
+  gone: ReadonlyMap<Message, Operation>,
+  kept?: Message,
+): AnomalyDetails {
   const shown = kept ?? messages.find(({ reader }) => reader);
   const proof = shown?.reader ? `, and ${atNode(shown.reader)} read its ${showMessage(shown)}` : '';
   const outcome = operation.outcome === 'ok' ? 'committed' : 'has an unknown outcome';

@@ -3,7 +3,7 @@
  * consuming a marker that was acknowledged.
  */
 import { countOf } from '../../base/text.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Progress } from './consumption.ts';
@@ -21,11 +21,11 @@ export function drainingIn(history: History): (operation: Operation) => boolean 
   return ({ call }) => call > begin;
 }
 
-/** Returns the number of committed messages that the group has not reached, unless that is a flaw. */
+/** Returns the number of committed messages that the group has not reached, unless that is an anomaly. */
 export function judgeBacklog(
   history: History,
   { transactions, logs, positions }: Group,
-  flaws: Flaws<BacklogKind>,
+  anomalies: Anomalies<BacklogKind>,
 ): number {
   const isDraining = drainingIn(history);
   const consumers = transactions.map(({ operation }) => operation).filter(one => requestOf(one).consume);
@@ -44,7 +44,7 @@ export function judgeBacklog(
       continue;
     }
     const error = last.error === undefined ? '' : ` The last attempt ended with: ${last.error}.`;
-    flaws.add('stalled-group', () => ({
+    anomalies.add('stalled-group', () => ({
       key,
       explanation:
         `After healing, the group did not consume ${countOf(backlog.length, 'committed message')} in ${countOf(attempts.length, 'attempt')}, ` +

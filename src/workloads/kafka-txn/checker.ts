@@ -1,7 +1,7 @@
 /** Kafka transactions are atomic and durable, are read only once committed, and let a consumer group process each message once. */
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Flaws, Kind } from '../../checker/flaws/flaws.ts';
+import type { Anomalies, Kind } from '../../checker/anomalies/anomalies.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
@@ -48,17 +48,17 @@ export const checker: Checker = workloadChecker({
   verified,
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
-  const observed = observe(history, flaws);
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
+  const observed = observe(history, anomalies);
   const { transactions, committed } = observed;
   const logs = logsOf(observed);
   const finals = finalAnswers(history, ['read', 'poll'], read => read.f === 'read' && isAnswered(read));
-  judgeOffsets(observed, logs, flaws);
-  judgeCycles(observed, flaws);
+  judgeOffsets(observed, logs, anomalies);
+  judgeCycles(observed, anomalies);
   const isDraining = drainingIn(history);
   const isEarly = ({ operation }: { readonly operation: Operation }): boolean => !isDraining(operation);
   // The markers of the drain follow the final reads.
-  const unread = judgeAtomicity(observed, { finals, skipped: skippedMessages(observed, logs) }, flaws).filter(
+  const unread = judgeAtomicity(observed, { finals, skipped: skippedMessages(observed, logs) }, anomalies).filter(
     ({ sender }) => !isDraining(sender),
   ).length;
   const isCommitted = new Set(committed);
@@ -66,8 +66,8 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     .filter(one => finals.length === 0 || one.messages.length === 0 || isCommitted.has(one))
     .map(({ operation }) => operation)
     .filter(one => one.outcome !== 'fail' && !isAnswered(one) && requestOf(one).consume);
-  const { consumed, positions } = judgeGroup(observed, { logs, uncertain }, flaws);
-  const backlog = judgeBacklog(history, { transactions, logs, positions }, flaws);
+  const { consumed, positions } = judgeGroup(observed, { logs, uncertain }, anomalies);
+  const backlog = judgeBacklog(history, { transactions, logs, positions }, anomalies);
   const aborted = transactions.filter(({ operation }) => operation.outcome === 'fail').length;
   const written = committed
     .filter(isEarly)

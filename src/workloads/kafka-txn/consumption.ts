@@ -5,7 +5,7 @@
  * Kafka does not order transactions across partitions, so write cycles (G0) are allowed.
  */
 import { groupBy } from '../../base/group-by.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { cycleIn } from '../../checker/transactions/graph/cyclic-part.ts';
 import { Edges, reason } from '../../checker/transactions/graph/edges.ts';
 import { graphOf } from '../../checker/transactions/graph/graph.ts';
@@ -26,7 +26,7 @@ export interface Progress {
 export function judgeGroup(
   { views }: Observations,
   { logs, uncertain }: { readonly logs: Logs; readonly uncertain: readonly Operation[] },
-  flaws: Flaws<ConsumptionKind>,
+  anomalies: Anomalies<ConsumptionKind>,
 ): Progress {
   const positions = new Map<string, number>();
   const consumers = new Map<Message, Operation>();
@@ -38,7 +38,7 @@ export function judgeGroup(
       const [first] = gap;
       if (first && (uncertain[explained]?.call ?? Infinity) < operation.return) explained++;
       else if (first) {
-        flaws.add('never-consumed', () => ({
+        anomalies.add('never-consumed', () => ({
           key,
           explanation: `The group resumed at offset ${from} in #${operation.id}, but no committed transaction consumed ${showMessage(first.message)} at offset ${first.offset}.`,
           operations: [first.message.sender.id, operation.id],
@@ -49,7 +49,7 @@ export function judgeGroup(
         const other = consumers.get(message);
         consumers.set(message, operation);
         if (!other) continue;
-        flaws.add('consumed-twice', () => ({
+        anomalies.add('consumed-twice', () => ({
           key,
           explanation: `Transactions #${other.id} and #${operation.id} both consumed ${showMessage(message)} and committed the group's offset.`,
           operations: [other.id, operation.id],
@@ -61,9 +61,9 @@ export function judgeGroup(
   return { consumed: consumers.size, positions };
 }
 
-export function judgeCycles({ views, transactions }: Observations, flaws: Flaws<ConsumptionKind>): void {
+export function judgeCycles({ views, transactions }: Observations, anomalies: Anomalies<ConsumptionKind>): void {
   const report = (ids: readonly number[]): void =>
-    flaws.add('circular-reads', () => ({
+    anomalies.add('circular-reads', () => ({
       explanation: `A message was read before its transaction committed: ${ids.map((id, at) => `#${id} read from #${ids.at(at - 1)}`).join(', and ')}.`,
       operations: ids,
     }));

@@ -1,9 +1,9 @@
 /** Matches what was read with what was sent, and reports responses that contradict the sends or each other. */
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { showValue } from '../../base/text.ts';
-import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import { wrongAnswer } from '../../checker/anomalies/answers.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -50,7 +50,7 @@ export const showMessage = ({ log, value }: Pick<Message, 'log' | 'value'>): str
 export const isAnswered = (operation: Operation): boolean =>
   operation.outcome === 'ok' && !operationTypes[operation.f]?.malformed?.(operation);
 
-export function observe(history: History, flaws: Flaws<ReadKind>): Observations {
+export function observe(history: History, anomalies: Anomalies<ReadKind>): Observations {
   const operations = [...history.operations];
   const transactions = operations.filter(({ f }) => f === 'transact').map(transactionOf);
   const sent = new Map<string, Message>();
@@ -67,7 +67,7 @@ export function observe(history: History, flaws: Flaws<ReadKind>): Observations 
   const views = operations
     .filter(isAnswered)
     .flatMap(batchesOf)
-    .map(batch => viewOf(batch, sent, flaws));
+    .map(batch => viewOf(batch, sent, anomalies));
   const committed = transactions.filter(
     ({ operation: { outcome }, messages }) =>
       outcome === 'ok' || (outcome === 'info' && messages.some(({ reader }) => reader)),
@@ -104,23 +104,29 @@ function batchesOf(operation: Operation): readonly ReadBatch[] {
   return [...split(consumed ?? {}, null), ...polls.flatMap(({ logs, from }) => split(logs, from))];
 }
 
-function viewOf({ batch, ...view }: ReadBatch, sent: ReadonlyMap<string, Message>, flaws: Flaws<ReadKind>): View {
+function viewOf(
+  { batch, ...view }: ReadBatch,
+  sent: ReadonlyMap<string, Message>,
+  anomalies: Anomalies<ReadKind>,
+): View {
   const { operation, log, from } = view;
   const messages = new Set<Message>();
   let to = from - 1;
   for (const [offset, value] of batch) {
     const read = (): string => `read ${showMessage({ log, value })} at offset ${offset}`;
     if (offset <= to)
-      flaws.add('nonmonotonic-poll', () => wrongAnswer(operation, `${read()} when its position was ${to + 1}`, log));
+      anomalies.add('nonmonotonic-poll', () =>
+        wrongAnswer(operation, `${read()} when its position was ${to + 1}`, log),
+      );
     to = Math.max(to, offset);
     const message = sent.get(canonicalJson([log, value]));
     if (!message || message.sender.call > operation.return) {
-      flaws.add('phantom-message', () => wrongAnswer(operation, `${read()}, which had not been sent`, log));
+      anomalies.add('phantom-message', () => wrongAnswer(operation, `${read()}, which had not been sent`, log));
       continue;
     }
     const { sender, reader, offsets } = message;
     if (sender.outcome === 'fail' && !reader) {
-      flaws.add('aborted-read', () => ({
+      anomalies.add('aborted-read', () => ({
         key: log,
         explanation: `${atNode(operation)} ${read()}, but its transaction #${sender.id} did not commit${sender.error ? ` (${sender.error})` : ''}.`,
         operations: [sender.id, operation.id],

@@ -1,7 +1,7 @@
 /** Each message has one offset and each offset one message; producers keep their order; no read passes over a committed message. */
 import { groupBy } from '../../base/group-by.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Message, type Observations, showMessage } from './observations.ts';
 
@@ -40,9 +40,9 @@ export function entriesBetween(log: readonly Entry[], { from, to }: Record<'from
   return log.slice(countBelow(from), countBelow(to + 1));
 }
 
-export function judgeOffsets({ committed }: Observations, logs: Logs, flaws: Flaws<OrderKind>): void {
+export function judgeOffsets({ committed }: Observations, logs: Logs, anomalies: Anomalies<OrderKind>): void {
   const conflict = (kind: OrderKind, problem: string, pair: readonly [Entry, Entry]): void =>
-    flaws.add(kind, () => ({
+    anomalies.add(kind, () => ({
       key: pair[0].message.log,
       explanation: `${problem}: ${pair.map(showEntry).join(', and ')}.`,
       operations: [...new Set(pair.map(({ witness }) => witness.id))],

@@ -20,7 +20,7 @@
  */
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Flaws, Kind } from '../../checker/flaws/flaws.ts';
+import type { Anomalies, Kind } from '../../checker/anomalies/anomalies.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
@@ -63,17 +63,17 @@ export const kafka: Checker = workloadChecker({
   verified,
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   requireMember(history, { checker: 'kafka', functions: ['send'], member: 'key', meaning: 'the log' });
   const { logs, polls } = observeLogs(history);
   for (const log of logs) {
-    judgeOffsets(log, flaws);
-    judgeOrder(log, flaws);
-    judgePhantoms(log, flaws);
-    judgeSkips(log, flaws);
+    judgeOffsets(log, anomalies);
+    judgeOrder(log, anomalies);
+    judgePhantoms(log, anomalies);
+    judgeSkips(log, anomalies);
   }
-  const open = judgeUnseen(history, logs, flaws);
-  const commits = judgeCommits(history, flaws);
+  const open = judgeUnseen(history, logs, anomalies);
+  const commits = judgeCommits(history, anomalies);
   const sends = logs.reduce((total, log) => total + log.acknowledged.length, 0);
   return {
     stats: { logs: logs.length, sends, polls, commits },

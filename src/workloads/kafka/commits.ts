@@ -11,9 +11,9 @@
  */
 import { countBelow, countWhile } from '../../base/bisect.ts';
 import type { Key } from '../../base/names.ts';
-import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import { wrongAnswer } from '../../checker/anomalies/answers.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, showKey } from '../../checker/anomalies/words.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isCommitted, offsetsAsked } from './operations.ts';
@@ -40,7 +40,7 @@ interface LogCommits {
 }
 
 /** Returns the number of acknowledged commits. */
-export function judgeCommits(history: History, flaws: Flaws<CommitKind>): number {
+export function judgeCommits(history: History, anomalies: Anomalies<CommitKind>): number {
   const logs = new Map<string, LogCommits>();
   let count = 0;
   for (const operation of history.operations) {
@@ -53,7 +53,7 @@ export function judgeCommits(history: History, flaws: Flaws<CommitKind>): number
     const answer = list.output;
     if (!isCommitted(answer)) continue;
     for (const [key, listed] of listedOffsets(list, answer))
-      judge({ list, key, listed, commits: logs.get(key) }, flaws);
+      judge({ list, key, listed, commits: logs.get(key) }, anomalies);
   }
   return count;
 }
@@ -91,14 +91,14 @@ interface Listed {
   readonly commits: LogCommits | undefined;
 }
 
-function judge(asked: Listed, flaws: Flaws<CommitKind>): void {
+function judge(asked: Listed, anomalies: Anomalies<CommitKind>): void {
   const { list, listed, commits } = asked;
   const greatest = commits?.greatest[countBelow(commits.calls, list.return) - 1] ?? -1;
   const hadBegun = (offset: number): boolean => (commits?.firstCall.get(offset) ?? Infinity) < list.return;
   const lost = commits === undefined ? null : lostCommit(commits, { list, listed: listed ?? Number.NEGATIVE_INFINITY });
-  if (lost !== null) flaws.add('lost-commit', () => lostFlaw(asked, lost));
+  if (lost !== null) anomalies.add('lost-commit', () => lostAnomaly(asked, lost));
   else if (listed !== null && listed > 0 && !hadBegun(listed) && !hadBegun(listed - 1))
-    flaws.add('phantom-commit', () => phantom(asked, greatest));
+    anomalies.add('phantom-commit', () => phantom(asked, greatest));
 }
 
 /**
@@ -122,13 +122,13 @@ function lostCommit(commits: LogCommits, asked: { readonly list: Operation; read
   return isExcused ? null : lost;
 }
 
-function phantom({ list, key, listed }: Listed, greatest: number): Flaw {
+function phantom({ list, key, listed }: Listed, greatest: number): AnomalyDetails {
   const asked = greatest < 0 ? 'no commit had been requested' : `the greatest offset requested by then is ${greatest}`;
   const why = (listed ?? 0) < greatest ? 'no client had tried to commit that offset' : asked;
   return wrongAnswer(list, `lists ${listed} as the committed offset of the log ${showKey(key)}, but ${why}`, key);
 }
 
-function lostFlaw({ list, key, listed }: Listed, lost: Commit): Flaw {
+function lostAnomaly({ list, key, listed }: Listed, lost: Commit): AnomalyDetails {
   const says = listed === null ? 'does not list the log' : `lists ${listed}`;
   return {
     key,

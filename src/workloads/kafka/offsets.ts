@@ -7,25 +7,25 @@
  */
 import { addTo } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, showKey } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { AcknowledgedSend, Log } from './observations.ts';
 
 export type OffsetKind = 'inconsistent-offset' | 'duplicate-message' | 'nonmonotonic-send';
 
-export function judgeOffsets(log: Log, flaws: Flaws<OffsetKind>): void {
+export function judgeOffsets(log: Log, anomalies: Anomalies<OffsetKind>): void {
   const placed = placesOf(log);
   for (const [offset, polled] of disputedOffsets(log)) {
     const loss = replaced(log, offset, polled, placed);
-    flaws.add('inconsistent-offset', () => loss ?? inconsistent(log, offset), loss ? 'lost-write' : undefined);
+    anomalies.add('inconsistent-offset', () => loss ?? inconsistent(log, offset), loss ? 'lost-write' : undefined);
   }
   for (const [message, places] of placed) {
     const sends = log.sends.get(message) ?? [];
     if (places.length <= sends.length) continue;
-    flaws.add('duplicate-message', () => duplicate(log, places, sends, log.messages[message]));
+    anomalies.add('duplicate-message', () => duplicate(log, places, sends, log.messages[message]));
   }
-  for (const pair of backwardSends(log)) flaws.add('nonmonotonic-send', () => backward(log, pair));
+  for (const pair of backwardSends(log)) anomalies.add('nonmonotonic-send', () => backward(log, pair));
 }
 
 interface Polled {
@@ -44,7 +44,12 @@ function disputedOffsets({ offsets, known, polls }: Log): ReadonlyMap<number, re
 }
 
 /** Null unless a message is lost. The last polls are that of each node, and all that had not returned when the very last began. */
-function replaced(log: Log, offset: number, polled: readonly Polled[], placed: Map<number, Place[]>): Flaw | null {
+function replaced(
+  log: Log,
+  offset: number,
+  polled: readonly Polled[],
+  placed: Map<number, Place[]>,
+): AnomalyDetails | null {
   const last = polled.at(-1);
   // A phantom says nothing about the contents of a log.
   if (!last || !log.sends.has(last.message)) return null;
@@ -64,7 +69,7 @@ function replaced(log: Log, offset: number, polled: readonly Polled[], placed: M
   return null;
 }
 
-function inconsistent(log: Log, offset: number): Flaw {
+function inconsistent(log: Log, offset: number): AnomalyDetails {
   const holders = [...(log.known.get(offset) ?? [])];
   const words = holders.map(([message, operation]) => `${showValue(log.messages[message])} by ${atNode(operation)}`);
   const shown = holders.slice(0, 2);
@@ -95,7 +100,7 @@ function placesOf(log: Log): Map<number, Place[]> {
   return places;
 }
 
-function duplicate(log: Log, places: readonly Place[], sends: readonly Operation[], value: unknown): Flaw {
+function duplicate(log: Log, places: readonly Place[], sends: readonly Operation[], value: unknown): AnomalyDetails {
   const words = places.map(({ offset, operation }) => `${offset} by ${atNode(operation)}`);
   const shown = places.slice(0, sends.length + 1);
   return {
@@ -117,7 +122,7 @@ function* backwardSends(log: Log): Generator<readonly [AcknowledgedSend, Acknowl
   }
 }
 
-function backward(log: Log, [before, after]: readonly [AcknowledgedSend, AcknowledgedSend]): Flaw {
+function backward(log: Log, [before, after]: readonly [AcknowledgedSend, AcknowledgedSend]): AnomalyDetails {
   return {
     key: log.key,
     explanation:

@@ -1,7 +1,7 @@
 /** `send m -> offset`, `poll {log: from} -> {log: [[offset, m], ...]}`, `commit_offsets {log: offset}`, `list_committed_offsets [log] -> {log: offset}`. */
 import { isJsonObject } from '../../base/json-object.ts';
 import { showValue } from '../../base/text.ts';
-import { showRequest } from '../../checker/flaws/words.ts';
+import { showRequest } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { OperationTypes } from '../shared/operation-types.ts';

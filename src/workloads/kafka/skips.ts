@@ -11,8 +11,8 @@
 import { present } from '../../base/assert.ts';
 import { countBelow } from '../../base/bisect.ts';
 import { showValue } from '../../base/text.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, showKey } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { AcknowledgedSend, Log, LogPoll } from './observations.ts';
 import { withSend } from './offsets.ts';
@@ -20,7 +20,7 @@ import { withSend } from './offsets.ts';
 export type SkipKind = 'lost-write' | 'skipped-message';
 
 /** Reports each offset once: as `lost-write` when the message was acknowledged and no poll ever returned it. */
-export function judgeSkips(log: Log, flaws: Flaws<SkipKind>): void {
+export function judgeSkips(log: Log, anomalies: Anomalies<SkipKind>): void {
   const returned = new Map<number, Operation>();
   for (const { operation, entries } of log.polls) {
     for (const { message } of entries) if (!returned.has(message)) returned.set(message, operation);
@@ -29,8 +29,8 @@ export function judgeSkips(log: Log, flaws: Flaws<SkipKind>): void {
   for (const skip of firstSkips(log).values()) {
     const send = acknowledgedAt.get(skip.offset);
     if (send !== undefined && !returned.has(send.message)) {
-      flaws.add('lost-write', () => lostWrite(log, skip, send));
-    } else flaws.add('skipped-message', () => skipped(log, skip, returned));
+      anomalies.add('lost-write', () => lostWrite(log, skip, send));
+    } else anomalies.add('skipped-message', () => skipped(log, skip, returned));
   }
 }
 
@@ -73,7 +73,7 @@ function firstUnsettled(following: Int32Array, from: number): number {
   return at;
 }
 
-function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): Flaw {
+function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): AnomalyDetails {
   return {
     key: log.key,
     explanation:
@@ -84,7 +84,7 @@ function lostWrite(log: Log, skip: Skip, send: AcknowledgedSend): Flaw {
 }
 
 /** `returned`: the first poll that returned each message. */
-function skipped(log: Log, skip: Skip, returned: ReadonlyMap<number, Operation>): Flaw {
+function skipped(log: Log, skip: Skip, returned: ReadonlyMap<number, Operation>): AnomalyDetails {
   const holders = [...(log.known.get(skip.offset) ?? [])];
   const [message, operation] = present(holders.find(([held]) => returned.has(held)) ?? holders[0]);
   const poll = returned.get(message) ?? operation;

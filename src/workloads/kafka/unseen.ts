@@ -12,8 +12,8 @@ import { present } from '../../base/assert.ts';
 import { countWhile } from '../../base/bisect.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, showKey } from '../../checker/anomalies/words.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { finalsBegin, isUnmarked, withAdvice } from '../shared/ending.ts';
@@ -34,7 +34,7 @@ interface Replica {
 }
 
 /** Returns what could not be judged, in words; null when everything could. */
-export function judgeUnseen(history: History, logs: readonly Log[], flaws: Flaws<UnseenKind>): string | null {
+export function judgeUnseen(history: History, logs: readonly Log[], anomalies: Anomalies<UnseenKind>): string | null {
   const begin = finalsBegin(history, f => f === 'send');
   const finalPolls = (log: Log) => log.polls.filter(({ operation }) => operation.call > begin);
   const all = logs.flatMap(finalPolls);
@@ -62,10 +62,10 @@ export function judgeUnseen(history: History, logs: readonly Log[], flaws: Flaws
         const isShown = isMarked ? holders === replicas.length : holders > 0 || last.length === 0;
         if (isAcknowledged && !isShown && stored.operation.return <= begin) open++;
       } else if (isAcknowledged && empty.length === last.length) {
-        flaws.add('unseen-message', () => missingMessage(log, stored, empty), undefined, shownAt);
+        anomalies.add('unseen-message', () => missingMessage(log, stored, empty), undefined, shownAt);
       } else if (isMarked) {
         const others = last.filter(poll => !empty.includes(poll));
-        flaws.add(
+        anomalies.add(
           others.length === 0 ? 'vanished-message' : 'unreplicated-message',
           () => missingMessage(log, stored, empty, others),
           undefined,
@@ -148,7 +148,7 @@ function missingMessage(
   { operation: proof, message, offset }: Stored,
   empty: readonly LogPoll[],
   others: readonly LogPoll[] = [],
-): Flaw {
+): AnomalyDetails {
   const returned = (poll: Operation): string => `${atNode(poll)} had returned ${showValue(log.messages[message])}`;
   const earlier =
     proof.f === 'send' && log.polls.find(({ entries }) => entries.some(entry => entry.message === message));

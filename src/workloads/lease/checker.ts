@@ -12,9 +12,9 @@ import { groupBy } from '../../base/group-by.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import { formatNanos, nanosPerMs } from '../../base/time.ts';
 import type { Checker } from '../../checker/checker.ts';
-import { addPhantom } from '../../checker/flaws/answers.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode, moment } from '../../checker/flaws/words.ts';
+import { addPhantom } from '../../checker/anomalies/answers.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode, moment } from '../../checker/anomalies/words.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import { changesClock } from '../../history/event.ts';
@@ -46,7 +46,7 @@ export const kinds = {
   },
   'never-expired': { noun: 'unexpired lease', violation: 'write-not-visible', title: 'A lease did not expire' },
 } as const;
-type Found = Flaws<keyof typeof kinds>;
+type Found = Anomalies<keyof typeof kinds>;
 
 export const lease: Checker = workloadChecker({
   name: 'lease',
@@ -57,18 +57,18 @@ export const lease: Checker = workloadChecker({
   verified,
 });
 
-function check(history: History, flaws: Found): Conclusion {
+function check(history: History, anomalies: Found): Conclusion {
   const operations = [...history.operations];
   const leases = Array.from(groupBy(operations, ({ key }) => key).values(), leaseOf);
   // Readers number the events of a history that has no times.
   const isTimed = operations.some(({ call, callTime }) => callTime > call + 1);
   const clockFaults = history.faults.filter(({ fault }) => changesClock(fault));
   for (const each of leases) {
-    checkOrigin(each, flaws);
-    checkEnd(each, flaws);
-    if (isTimed) checkExpiry(each, clockFaults, flaws);
+    checkOrigin(each, anomalies);
+    checkEnd(each, anomalies);
+    if (isTimed) checkExpiry(each, clockFaults, anomalies);
   }
-  if (isTimed) checkRefusals(leases, history.faults, flaws);
+  if (isTimed) checkRefusals(leases, history.faults, anomalies);
   const count = (holds: (each: Lease) => unknown): number => leases.filter(holds).length;
   const stats = {
     leases: count(({ granted }) => granted),
@@ -77,7 +77,7 @@ function check(history: History, flaws: Found): Conclusion {
     expired: count(({ revocations, end }) => end && revocations.length === 0),
   };
   const untimed = isTimed ? null : 'the history has no times, so early expiry cannot be found';
-  const isEndless = checkEndless(leases, history, flaws);
+  const isEndless = checkEndless(leases, history, anomalies);
   return {
     stats,
     summary: `${countOf(stats.leases, 'lease')} (${stats.renewed} renewed, ${stats.revoked} revoked, ${stats.expired} expired); none ended early or came back`,
@@ -86,14 +86,14 @@ function check(history: History, flaws: Found): Conclusion {
   };
 }
 
-function checkOrigin({ grant, granted, hits }: Lease, flaws: Found): void {
+function checkOrigin({ grant, granted, hits }: Lease, anomalies: Found): void {
   const id = granted?.id ?? hits[0]?.output;
   for (const read of hits) {
     const source = read.output === id ? grant : undefined;
     const [write, failed] = source?.outcome === 'fail' ? [null, source] : [source, null];
     if (write && write.call < read.return) continue;
     const did = `returned the lease ${showValue(read.output)}`;
-    addPhantom(flaws, 'phantom-lease', {
+    addPhantom(anomalies, 'phantom-lease', {
       read,
       did,
       ...(read.key !== null && { key: read.key }),
@@ -104,10 +104,10 @@ function checkOrigin({ grant, granted, hits }: Lease, flaws: Found): void {
   }
 }
 
-function checkEnd({ end, hits, renewals, granted }: Lease, flaws: Found): void {
+function checkEnd({ end, hits, renewals, granted }: Lease, anomalies: Found): void {
   if (!end) return;
   const report = (kind: keyof typeof kinds, later: Operation, did: string): void =>
-    flaws.add(kind, () => ({
+    anomalies.add(kind, () => ({
       key: end.key,
       explanation:
         `${atNode(end)} ${end.f === 'revoke-lease' ? 'revoked the lease' : 'reported the lease gone'} by ${moment(end.returnTime, end.return)}, ` +
@@ -121,7 +121,7 @@ function checkEnd({ end, hits, renewals, granted }: Lease, flaws: Found): void {
   if (renewal) report('ended-lease-renewed', renewal, 'renewed it');
 }
 
-function checkExpiry(each: Lease, clockFaults: readonly FaultWindow[], flaws: Found): void {
+function checkExpiry(each: Lease, clockFaults: readonly FaultWindow[], anomalies: Found): void {
   const {
     grant,
     granted,
@@ -133,7 +133,7 @@ function checkExpiry(each: Lease, clockFaults: readonly FaultWindow[], flaws: Fo
   if (clockFaults.some(({ begin, end }) => begin < miss.return && end > grant.call)) return;
   const promise = promiseAt(miss.returnTime, each);
   if (!promise) return;
-  flaws.add('early-expiry', () => ({
+  anomalies.add('early-expiry', () => ({
     key: miss.key,
     explanation:
       `${atNode(promise)} ${promise === grant ? 'granted' : 'renewed'} the lease for ${formatDurationMs(granted.ttlMs)} at ${formatNanos(promise.callTime)}. ` +

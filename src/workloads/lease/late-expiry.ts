@@ -6,8 +6,8 @@ import { formatDurationMs } from '../../base/duration.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { Nanos } from '../../base/names.ts';
 import { formatNanos, nanosPerMs } from '../../base/time.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import { changesClock } from '../../history/event.ts';
 import { type FaultWindow, type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -20,7 +20,11 @@ const overdueMs = 5_000;
 export const longestLifeMs = (ttlMs: number): number => 2 * ttlMs + overdueMs;
 
 /** Returns whether it found a lease that never expired. */
-export function checkEndless(leases: readonly Lease[], history: History, flaws: Flaws<'never-expired'>): boolean {
+export function checkEndless(
+  leases: readonly Lease[],
+  history: History,
+  anomalies: Anomalies<'never-expired'>,
+): boolean {
   let isFound = false;
   // An interrupted drain leaves no record of the probe.
   const drainBegin = (history.liveness && phaseStart(history, 'liveness')?.index) ?? Infinity;
@@ -33,7 +37,7 @@ export function checkEndless(leases: readonly Lease[], history: History, flaws: 
     const first = hits.find(({ callTime }) => callTime > since);
     if (!first || last.callTime - first.returnTime < longestLifeMs(granted.ttlMs) * nanosPerMs) continue;
     isFound = true;
-    flaws.add('never-expired', () => ({
+    anomalies.add('never-expired', () => ({
       key: last.key,
       explanation:
         `${atNode(grant)} granted the lease for ${formatDurationMs(granted.ttlMs)}, but ${atNode(last)} still had its key after ` +

@@ -1,8 +1,8 @@
 /** A refusal says that the lease has ended. It is wrong if the lease was within its TTL, and a later read still finds its key. */
 import { groupBy } from '../../base/group-by.ts';
 import { nanosPerSecond } from '../../base/time.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { FaultWindow } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Attempt, unexcused } from '../shared/outside-faults.ts';
@@ -19,14 +19,14 @@ const applyNanos = nanosPerSecond;
 export function checkRefusals(
   leases: readonly Lease[],
   faults: readonly FaultWindow[],
-  flaws: Flaws<'live-lease-refused'>,
+  anomalies: Anomalies<'live-lease-refused'>,
 ): void {
   const requests = leases.flatMap(requestsWhileLive);
   const revocations = requests.filter(({ operation }) => operation.f === 'revoke-lease');
   const renewals = requests.filter(({ operation }) => operation.f === 'renew-lease');
   const byNode = [...groupBy(renewals, ({ operation }) => operation.node).values()];
   for (const { operation, grant, hit } of [...revocations, ...byNode.flatMap(own => unexcused(own, faults))]) {
-    flaws.add('live-lease-refused', () => ({
+    anomalies.add('live-lease-refused', () => ({
       key: operation.key,
       explanation: `${atNode(operation)} refused ${operation.f} as if the lease had ended. Its TTL had not passed, and ${atNode(hit)} still had its key afterwards.`,
       operations: [grant.id, operation.id, hit.id],

@@ -15,8 +15,8 @@
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, showValue, times } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode, moment } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode, moment } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { everyResponse } from '../../checker/verified/verified.ts';
 import { isForeign } from '../../history/event.ts';
@@ -44,15 +44,15 @@ export const lock: Checker = workloadChecker({
   verified: history => [everyResponse('consistency', history)],
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const holds = [...groupBy([...history.operations], ({ key }) => key).values()].map(operations =>
-    holdsIn(operations, history.header, flaws),
+    holdsIn(operations, history.header, anomalies),
   );
   if (isForeign(history.header)) requireTokens(holds.flat());
   for (const ofLock of holds) {
-    const overlapping = judgeHolders(ofLock, flaws);
-    if (overlapping === 0) judgeOrder(ofLock, flaws);
-    judgeTokens(ofLock, flaws);
+    const overlapping = judgeHolders(ofLock, anomalies);
+    if (overlapping === 0) judgeOrder(ofLock, anomalies);
+    judgeTokens(ofLock, anomalies);
   }
   const acquired = holds.flat().length;
   const released = holds.flat().filter(({ release }) => release !== null).length;
@@ -87,10 +87,10 @@ function requireTokens(holds: readonly Hold[]): void {
   });
 }
 
-type Found = Flaws<keyof typeof kinds>;
+type Found = Anomalies<keyof typeof kinds>;
 
 /** Returns how many it has found. */
-function judgeHolders(holds: readonly Hold[], flaws: Found): number {
+function judgeHolders(holds: readonly Hold[], anomalies: Found): number {
   let found = 0;
   const longest = greatestBefore(
     holds.filter(({ end }) => end !== null),
@@ -102,7 +102,7 @@ function judgeHolders(holds: readonly Hold[], flaws: Found): number {
     if (!before?.end || before.end.call < acquire.return) continue;
     const { end: last, acquire: begin } = before;
     found++;
-    flaws.add('two-holders', () => ({
+    anomalies.add('two-holders', () => ({
       key: acquire.key,
       explanation:
         `${giver(acquire)} gave the lock to process ${acquire.process} by ${moment(acquire.returnTime, acquire.return)}, while process ` +
@@ -114,7 +114,7 @@ function judgeHolders(holds: readonly Hold[], flaws: Found): number {
 }
 
 /** Of two acquires at the same time, that with the smaller token was first. */
-function judgeOrder(holds: readonly Hold[], flaws: Found): void {
+function judgeOrder(holds: readonly Hold[], anomalies: Found): void {
   const granted = holds.filter(({ acquire }) => isGiven(acquire));
   const longest = greatestBefore(
     granted.filter(({ end }) => end !== null),
@@ -124,7 +124,7 @@ function judgeOrder(holds: readonly Hold[], flaws: Found): void {
     const { acquire: first, end } = longest(numberOf(acquire)) ?? {};
     // A smaller token that was asked for afterwards is an old token.
     if (!first || !end || end.call < acquire.return || acquire.return < first.call) continue;
-    flaws.add('early-token', () => ({
+    anomalies.add('early-token', () => ({
       key: acquire.key,
       explanation:
         `${giver(acquire)} gave the lock with the token ${showValue(acquire.output)} by ${moment(acquire.returnTime, acquire.return)}. ` +
@@ -142,7 +142,7 @@ function ended({ id, f, call, callTime }: Operation): string {
   return `${f === 'renew' ? 'renewed it' : 'released it only'} after ${moment(callTime, call)} (#${id})`;
 }
 
-function judgeTokens(holds: readonly Hold[], flaws: Found): void {
+function judgeTokens(holds: readonly Hold[], anomalies: Found): void {
   const acquires = holds.map(({ acquire }) => acquire);
   const granted = acquires.filter(isGiven);
   for (const [before, acquire] of notGreater(granted)) {
@@ -151,6 +151,6 @@ function judgeTokens(holds: readonly Hold[], flaws: Found): void {
         ? `The token ${acquire.output} was given twice: by ${giver(before)} and by ${giver(acquire)}.`
         : `${giver(acquire)} gave the lock with the token ${acquire.output}, which is not greater than ${before.output}, ` +
           `the token that ${giver(before)} gave before.`;
-    flaws.add('old-token', () => ({ key: acquire.key, explanation, operations: [before.id, acquire.id] }));
+    anomalies.add('old-token', () => ({ key: acquire.key, explanation, operations: [before.id, acquire.id] }));
   }
 }

@@ -4,8 +4,8 @@
  * A release may be repeated. The repetition confirms the grant again, so it must not succeed once another client has had the lock.
  */
 import type { ProcessId } from '../../base/names.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged } from '../../checker/anomalies/words.ts';
 import { type HistoryHeader, isForeign } from '../../history/event.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Token, tokenOf } from '../../model/fenced-mutex.ts';
@@ -23,7 +23,7 @@ export interface Hold {
 export function holdsIn(
   operations: readonly Operation[],
   header: HistoryHeader,
-  flaws: Flaws<'not-held'>,
+  anomalies: Anomalies<'not-held'>,
 ): readonly Hold[] {
   const holds: Hold[] = [];
   const byProcess = new Map<ProcessId, Hold>();
@@ -41,7 +41,7 @@ export function holdsIn(
       holds.push(hold);
       byProcess.set(operation.process, hold);
       byToken.set(tokenOf(operation.output), hold);
-    } else if (operation.f === 'release' || operation.f === 'renew') confirm(holdOf(operation), operation, flaws);
+    } else if (operation.f === 'release' || operation.f === 'renew') confirm(holdOf(operation), operation, anomalies);
   }
   return holds;
 }
@@ -69,9 +69,9 @@ function passesTokens(operations: readonly Operation[]): boolean {
   return lead > 0 || areAllCurrent;
 }
 
-function confirm(hold: Hold | undefined, operation: Operation, flaws: Flaws<'not-held'>): void {
+function confirm(hold: Hold | undefined, operation: Operation, anomalies: Anomalies<'not-held'>): void {
   const report = (why: string, ...cited: readonly Operation[]): void =>
-    flaws.add('not-held', () => ({
+    anomalies.add('not-held', () => ({
       key: operation.key,
       explanation: `${acknowledged(operation)}, but ${why}.`,
       operations: [...cited, operation].map(({ id }) => id),

@@ -30,9 +30,9 @@ import type { NodeName } from '../../base/names.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
-import { addPhantom } from '../../checker/flaws/answers.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, showKey, showRequest } from '../../checker/flaws/words.ts';
+import { addPhantom } from '../../checker/anomalies/answers.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, showKey, showRequest } from '../../checker/anomalies/words.ts';
 import { keyedDataReadBack } from '../../checker/verified/keyed-data.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
@@ -63,9 +63,9 @@ export const overwritten: Checker = workloadChecker({
   verified: keyedDataReadBack,
 });
 
-type OverwrittenFlaws = Flaws<keyof typeof kinds>;
+type OverwrittenAnomalies = Anomalies<keyof typeof kinds>;
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const shape = { checker: 'overwritten', functions: ['put', 'remove', 'get'] };
   requireMember(history, { ...shape, member: 'key', meaning: 'the entry of the map' });
   requireMember(history, { ...shape, member: 'node', meaning: 'the replica that was queried' });
@@ -82,13 +82,13 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     const register = observeRegister(key, operations, table);
     answers += operations.filter(({ f, outcome }) => f === 'get' && outcome === 'ok').length;
     changes += operations.filter(({ f, outcome }) => f !== 'get' && outcome === 'ok').length;
-    findPhantoms(register, flaws);
+    findPhantoms(register, anomalies);
     const bans = bansOf(register, forgotten);
     overwrites += bans.length;
-    const reported = findReturns(register, bans, flaws);
+    const reported = findReturns(register, bans, anomalies);
     const rest = operations.filter(operation => !reported.has(operation));
     const conflict = findConflict(rest, forgotten);
-    if (conflict.length > 0) flaws.add('lost-value', () => ({ key, ...lostValue(conflict, rest) }));
+    if (conflict.length > 0) anomalies.add('lost-value', () => ({ key, ...lostValue(conflict, rest) }));
     else {
       const finals = rest.filter(({ id }) => finalIds.has(id));
       const blockers = finals.length === 0 ? [] : findConflict(rest, forgotten, finals).map(({ blocker }) => blocker);
@@ -113,7 +113,7 @@ function forgettingOf(history: History): ForgettingOf {
 }
 
 /** Reports each value once. */
-function findPhantoms({ key, puts, failed, gets }: Register, flaws: OverwrittenFlaws): void {
+function findPhantoms({ key, puts, failed, gets }: Register, anomalies: OverwrittenAnomalies): void {
   const reported = new Set<number>();
   for (const { operation, value } of gets) {
     const put = puts.get(value)?.[0] ?? null;
@@ -121,12 +121,16 @@ function findPhantoms({ key, puts, failed, gets }: Register, flaws: OverwrittenF
     reported.add(value);
     const did = `responded to get ${showKey(key)} with ${showValue(operation.output)}`;
     const writes = { key, written: 'put', write: put, failed: failed.get(value) };
-    addPhantom(flaws, 'phantom-value', { read: operation, did, ...writes });
+    addPhantom(anomalies, 'phantom-value', { read: operation, did, ...writes });
   }
 }
 
 /** Reports each ban at most once, with the first get that breaks it. Returns all gets that break one. */
-function findReturns(register: Register, bans: readonly Ban[], flaws: OverwrittenFlaws): ReadonlySet<Operation> {
+function findReturns(
+  register: Register,
+  bans: readonly Ban[],
+  anomalies: OverwrittenAnomalies,
+): ReadonlySet<Operation> {
   const offending = new Set<Operation>();
   const gets = groupBy(register.gets, ({ operation, value }) => `${value} ${operation.node}`);
   for (const ban of bans) {
@@ -141,7 +145,7 @@ function findReturns(register: Register, bans: readonly Ban[], flaws: Overwritte
     const removal = register.removes.find(
       ({ call, return: end, node }) => call < again.return && end > (node === ban.node ? newer.call : from),
     );
-    flaws.add(removal ? 'resurrected' : 'dropped-newer-write', () =>
+    anomalies.add(removal ? 'resurrected' : 'dropped-newer-write', () =>
       returned(register, { ...ban, newer }, { again, removal: removal ?? null }),
     );
   }
@@ -150,7 +154,7 @@ function findReturns(register: Register, bans: readonly Ban[], flaws: Overwritte
 
 const explainedSteps = 6;
 
-function lostValue(conflict: readonly Obstacle[], operations: readonly Operation[]): Flaw {
+function lostValue(conflict: readonly Obstacle[], operations: readonly Operation[]): AnomalyDetails {
   const cited = conflict.flatMap(({ write, known, blocker }) => [write, known, blocker]);
   const values = new Set(cited.filter(({ f }) => f === 'put').map(({ input }) => valueKey(input)));
   const puts = operations.filter(({ f, input }) => f === 'put' && values.has(valueKey(input)));
@@ -176,7 +180,7 @@ interface Return {
   readonly removal: Operation | null;
 }
 
-function returned(register: Register, { node, value, known, newer }: Ban, { again, removal }: Return): Flaw {
+function returned(register: Register, { node, value, known, newer }: Ban, { again, removal }: Return): AnomalyDetails {
   const key = showKey(register.key);
   const shown = showValue(again.output);
   const knew =

@@ -16,8 +16,8 @@
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { confirmedFollowers } from '../../checker/convergence/followers.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode } from '../../checker/anomalies/words.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import type { Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
@@ -42,15 +42,15 @@ export const atLeastOnce: Checker = workloadChecker({
   verified,
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const { messages, unanswered } = observeQueue(history);
-  for (const message of messages) findPhantom(message, flaws);
+  for (const message of messages) findPhantom(message, anomalies);
 
   const { last, missing } = draining(history);
   const promised = messages.flatMap(acknowledgements);
   const absent = missing === null ? messages.flatMap(message => absentSince(message, last)) : [];
   const lost = unanswered.some(({ f }) => f === 'drain') ? [] : absent.slice(unanswered.length);
-  for (const loss of lost) flaws.add('lost-message', () => lostMessage(loss, last));
+  for (const loss of lost) anomalies.add('lost-message', () => lostMessage(loss, last));
 
   const again = messages.filter(({ attempts, deliveries }) => deliveries.length > Math.max(1, attempts.length)).length;
   const open = `${countOf(absent.length, 'acknowledged message')} went undelivered, but ${countOf(unanswered.length, 'dequeue')} without a response may have taken messages`;
@@ -98,7 +98,7 @@ function absentSince(message: Message, last: readonly Operation[]): readonly Los
     });
 }
 
-function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): Flaw {
+function lostMessage({ message, enqueue }: Loss, last: readonly Operation[]): AnomalyDetails {
   const { value, deliveries } = message;
   const enqueues = deliveries.length === 0 ? [enqueue] : acknowledgements(message);
   const loss =

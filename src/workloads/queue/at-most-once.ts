@@ -7,8 +7,8 @@
  */
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { History } from '../../history/history.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { findPhantom, type Message, observeQueue, phantomKind } from './observations.ts';
@@ -24,12 +24,12 @@ export const atMostOnce: Checker = workloadChecker({
   check,
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const delivered = observeQueue(history).messages.filter(({ deliveries }) => deliveries.length > 0);
   for (const message of delivered) {
-    findPhantom(message, flaws);
+    findPhantom(message, anomalies);
     const duplicate = duplicateOf(message);
-    if (duplicate !== null) flaws.add('duplicate-message', () => duplicate);
+    if (duplicate !== null) anomalies.add('duplicate-message', () => duplicate);
   }
   return {
     stats: { delivered: delivered.length },
@@ -39,7 +39,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
 }
 
 /** The n-th delivery needs n attempts that began before it ended. A first one without any is a phantom. */
-function duplicateOf({ value, attempts, deliveries }: Message): Flaw | null {
+function duplicateOf({ value, attempts, deliveries }: Message): AnomalyDetails | null {
   const inOrder = deliveries.toSorted((left, right) => left.return - right.return);
   const surplus = inOrder.findLast((one, index) => index > 0 && (attempts[index]?.call ?? Infinity) > one.return);
   if (surplus === undefined) return null;

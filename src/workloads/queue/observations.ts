@@ -4,8 +4,8 @@
  * A `dequeue` returns one message, or null. A `drain`, as Jepsen has it, returns the list of all that were left.
  */
 import { showValue } from '../../base/text.ts';
-import { addPhantom } from '../../checker/flaws/answers.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
+import { addPhantom } from '../../checker/anomalies/answers.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
@@ -65,11 +65,11 @@ function takenBy({ id, f, output = null, return: event }: Operation): readonly u
 export const phantomKind = { 'phantom-message': { noun: 'phantom message', violation: 'phantom' } } as const;
 
 /** Reports a message that came out although nobody had put it in, which no kind of delivery allows; with the first such answer. */
-export function findPhantom(message: Message, flaws: Flaws<keyof typeof phantomKind>): void {
+export function findPhantom(message: Message, anomalies: Anomalies<keyof typeof phantomKind>): void {
   const { value, attempts, failed, deliveries } = message;
   const [write] = attempts;
   const early = deliveries.find(delivery => write === undefined || write.call > delivery.return);
   if (early === undefined) return;
   const did = `responded to a ${early.f} with ${showValue(value)}`;
-  addPhantom(flaws, 'phantom-message', { read: early, did, written: 'enqueued', write, failed });
+  addPhantom(anomalies, 'phantom-message', { read: early, did, written: 'enqueued', write, failed });
 }

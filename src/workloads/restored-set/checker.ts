@@ -12,8 +12,8 @@
  */
 import { countOf, enumerate, showCount, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, showRequest } from '../../checker/flaws/words.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, showRequest } from '../../checker/anomalies/words.ts';
 import type { Verified } from '../../checker/verified/verified.ts';
 import { backupsAndRestores, restoreKind, type Rollback, rollbacksIn } from '../../history/backups.ts';
 import { nameFault } from '../../history/event.ts';
@@ -58,9 +58,9 @@ interface Judged extends Rollback {
   readonly newest: Operation | undefined;
 }
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const seen = observeSet(history);
-  findWrongAnswers(seen, flaws);
+  findWrongAnswers(seen, anomalies);
   const finals = finalSetReads(history, seen);
   const failed = backupsAndRestores(history).filter(({ fault }) => fault.tookEffect !== true);
   const added = failed.some(({ fault }) => fault.kind === restoreKind) ? [] : addedOnce(seen, finals);
@@ -70,10 +70,10 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     const discarding = rollbacks.find(rollback => discards(rollback, each.addition));
     if (discarding) {
       stats.discarded++;
-      if (each.holders.length > 0) flaws.add('surviving-element', () => survived(each, discarding));
+      if (each.holders.length > 0) anomalies.add('surviving-element', () => survived(each, discarding));
     } else if (rollbacks.every(rollback => keeps(rollback, each.addition))) {
       stats.kept++;
-      if (each.missing.length > 0) flaws.add(kindOfLoss(each), () => notKept(each, rollbacks));
+      if (each.missing.length > 0) anomalies.add(kindOfLoss(each), () => notKept(each, rollbacks));
     }
   }
   const [missing = null] = [
@@ -115,7 +115,7 @@ function keeps({ backup, restore: { end }, newest }: Judged, addition: Operation
   return addition.return < (newest?.call ?? backup.begin) || end < addition.call;
 }
 
-function survived({ element, addition, holders }: Added, rollback: Rollback): Flaw {
+function survived({ element, addition, holders }: Added, rollback: Rollback): AnomalyDetails {
   return {
     explanation:
       `${acknowledged(addition)}, after ${nameFault(rollback.backup.fault)} was complete.\n` +
@@ -125,17 +125,17 @@ function survived({ element, addition, holders }: Added, rollback: Rollback): Fl
   };
 }
 
-function notKept(added: Added, rollbacks: readonly Judged[]): Flaw {
-  const { explanation, operations, ...flaw } = lost(added);
+function notKept(added: Added, rollbacks: readonly Judged[]): AnomalyDetails {
+  const { explanation, operations, ...anomaly } = lost(added);
   const next = rollbacks.find(rollback => added.addition.call < rollback.restore.end);
-  if (!next) return { ...flaw, explanation, operations };
+  if (!next) return { ...anomaly, explanation, operations };
   const backup = nameFault(next.backup.fault);
   const later = added.addition.return < next.backup.begin ? undefined : next.newest;
   const why = later
     ? `The later ${showRequest(later)} (#${later.id}) was restored, so ${backup} is not a snapshot of one moment.`
     : `That was before ${backup} began, so a restore should have brought it back.`;
   return {
-    ...flaw,
+    ...anomaly,
     explanation: `${explanation}\n${why}`,
     operations: [...operations, ...(later ? [later.id] : [])],
   };

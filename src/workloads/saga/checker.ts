@@ -7,9 +7,9 @@
 import { countEach, groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import { dirtyRead, wrongAnswer } from '../../checker/flaws/answers.ts';
-import type { Flaw, Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode } from '../../checker/flaws/words.ts';
+import { dirtyRead, wrongAnswer } from '../../checker/anomalies/answers.ts';
+import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
@@ -38,7 +38,7 @@ export const saga: Checker = workloadChecker({
   verified,
 });
 
-type SagaFlaws = Flaws<keyof typeof kinds>;
+type SagaAnomalies = Anomalies<keyof typeof kinds>;
 
 /** A response of a service: how often it has carried out each step. */
 interface Service {
@@ -46,7 +46,7 @@ interface Service {
   readonly times: ReadonlyMap<number, number>;
 }
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   if (isForeign(history.header)) {
     requireMember(history, { checker: 'saga', functions: ['read'], member: 'node', meaning: 'the service' });
   }
@@ -59,9 +59,9 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
   const silent = silentNodes(history, answers);
   const isComplete = services.length > 0 && silent.length === 0;
   const unanswered = silent.length === 0 ? 'no service responded to' : `${enumerate(silent)} never responded to`;
-  const phantoms = checkSteps(history, starts, flaws);
+  const phantoms = checkSteps(history, starts, anomalies);
   for (const id of sagas)
-    judge({ id, starts: starts.get(id) ?? [], services, isComplete, isPhantom: phantoms.has(id) }, flaws);
+    judge({ id, starts: starts.get(id) ?? [], services, isComplete, isPhantom: phantoms.has(id) }, anomalies);
   return {
     stats: { sagas: sagas.size },
     summary: `${countOf(sagas.size, 'saga')}, each of them done by all services or by none`,
@@ -105,7 +105,7 @@ function serviceOf(read: Operation): readonly Service[] {
 function checkSteps(
   history: History,
   starts: ReadonlyMap<number, readonly Operation[]>,
-  flaws: SagaFlaws,
+  anomalies: SagaAnomalies,
 ): ReadonlySet<number> {
   const phantoms = new Set<number>();
   const repeats = new Set<string>();
@@ -118,11 +118,11 @@ function checkSteps(
       const id = Math.abs(step);
       const start = starts.get(id)?.[0];
       if (!start || start.call > read.return) {
-        if (!phantoms.has(id)) addPhantom(id, [], service, flaws);
+        if (!phantoms.has(id)) addPhantom(id, [], service, anomalies);
         phantoms.add(id);
       } else if (count > 1 && !repeats.has(`${id} ${read.node}`)) {
         repeats.add(`${id} ${read.node}`);
-        flaws.add('repeated-step', () => repeated(step, start, service));
+        anomalies.add('repeated-step', () => repeated(step, start, service));
       }
     }
   }
@@ -139,35 +139,35 @@ interface Saga {
   readonly isPhantom: boolean;
 }
 
-function judge({ id, starts, services, isComplete, isPhantom }: Saga, flaws: SagaFlaws): void {
+function judge({ id, starts, services, isComplete, isPhantom }: Saga, anomalies: SagaAnomalies): void {
   // A service may go on listing a step that it has undone.
   const done = services.filter(({ times }) => times.has(id) && !times.has(-id));
   const undone = services.filter(({ times }) => times.has(-id));
   const [cause] = starts.filter(({ outcome }) => outcome !== 'fail');
   // A start that failed may be listed as undone, and as done until the compensation arrives.
   const first = done.find(({ read }) => cause === undefined || cause.call > read.return);
-  if (first && !isPhantom) addPhantom(id, starts, first, flaws);
+  if (first && !isPhantom) addPhantom(id, starts, first, anomalies);
   const asked = cause ?? starts[0];
   if (first || asked === undefined) return;
   if (done.length > 0 && done.length < services.length) {
     const others = services.filter(service => !done.includes(service));
-    flaws.add('half-done-saga', () => halfDone(asked, done, others));
+    anomalies.add('half-done-saga', () => halfDone(asked, done, others));
   }
   if (!isComplete || done.length + undone.length > 0) return;
   const start = starts.find(
     ({ outcome, return: end }) => outcome === 'ok' && services.every(({ read: { call } }) => end < call),
   );
-  if (start) flaws.add('lost-saga', () => lost(start, services));
+  if (start) anomalies.add('lost-saga', () => lost(start, services));
 }
 
-function addPhantom(id: number, starts: readonly Operation[], { read }: Service, flaws: SagaFlaws): void {
+function addPhantom(id: number, starts: readonly Operation[], { read }: Service, anomalies: SagaAnomalies): void {
   const failed = starts.find(({ outcome, call }) => outcome === 'fail' && call < read.return);
   const did = `lists a step of saga ${id}`;
-  if (failed) flaws.add('phantom-saga', () => dirtyRead(read, did, failed), 'dirty-read');
-  else flaws.add('phantom-saga', () => wrongAnswer(read, `${did}, which was never started`));
+  if (failed) anomalies.add('phantom-saga', () => dirtyRead(read, did, failed), 'dirty-read');
+  else anomalies.add('phantom-saga', () => wrongAnswer(read, `${did}, which was never started`));
 }
 
-function repeated(step: number, start: Operation, { read, times }: Service): Flaw {
+function repeated(step: number, start: Operation, { read, times }: Service): AnomalyDetails {
   const what = step > 0 ? 'executed' : 'undid';
   return {
     title: 'A step was executed more than once',
@@ -177,7 +177,7 @@ function repeated(step: number, start: Operation, { read, times }: Service): Fla
   };
 }
 
-function halfDone(start: Operation, done: readonly Service[], others: readonly Service[]): Flaw {
+function halfDone(start: Operation, done: readonly Service[], others: readonly Service[]): AnomalyDetails {
   const have = (services: readonly Service[], what: string): readonly string[] =>
     services.length === 0
       ? []
@@ -191,7 +191,7 @@ function halfDone(start: Operation, done: readonly Service[], others: readonly S
   };
 }
 
-function lost(start: Operation, services: readonly Service[]): Flaw {
+function lost(start: Operation, services: readonly Service[]): AnomalyDetails {
   return {
     explanation: `${acknowledged(start)}, but in the end no service has executed or undone it: not ${enumerate(services.map(({ read }) => atNode(read)))}.`,
     operations: [start.id, ...services.map(({ read }) => read.id)],

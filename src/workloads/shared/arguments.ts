@@ -1,5 +1,5 @@
 /** Rejects a history whose requests a checker would misread. */
-import { showRequest } from '../../checker/flaws/words.ts';
+import { showRequest } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { Operation } from '../../history/operation.ts';
 

@@ -10,8 +10,8 @@
  * implements them, and `test/workloads/oracle` compares it with a brute-force definition.
  */
 import type { Budget, Checker } from '../../checker/checker.ts';
-import { wrongAnswer } from '../../checker/flaws/answers.ts';
-import { createFlaws, type Flaw, type Flaws, type Kind } from '../../checker/flaws/flaws.ts';
+import { wrongAnswer } from '../../checker/anomalies/answers.ts';
+import { collectAnomalies, type AnomalyDetails, type Anomalies, type Kind } from '../../checker/anomalies/anomalies.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import { checkEachKey, hasIndependentKeys } from './independent-keys.ts';
@@ -23,8 +23,8 @@ export const malformedKind = {
   'malformed-answer': { noun: 'malformed response', violation: 'malformed-answer' },
 } as const;
 
-/** What a check reports besides its flaws. */
-export type Conclusion = Parameters<Flaws<string>['result']>[0] & {
+/** What a check reports besides its anomalies. */
+export type Conclusion = Parameters<Anomalies<string>['result']>[0] & {
   /** A sign of a defect that falls short of proof. Unlike `missing`, other runs cannot make up for it. */
   readonly doubt?: string | null;
 };
@@ -34,7 +34,7 @@ interface Definition<K extends string> extends Pick<Checker, 'name' | 'summary' 
   readonly kinds: Readonly<Record<K, Kind>>;
   readonly operations: OperationTypes | ((history: History) => OperationTypes);
   /** Skips malformed responses, which are already reported. */
-  readonly check: (history: History, flaws: Flaws<NoInfer<K>>, budget: Budget) => Conclusion;
+  readonly check: (history: History, anomalies: Anomalies<NoInfer<K>>, budget: Budget) => Conclusion;
   /** Besides the integrity that rules 1 and 2 verify. @default nothing else */
   readonly verified?: (history: History) => readonly Verified[];
 }
@@ -58,24 +58,26 @@ export function workloadChecker<K extends string>({
       const looks = functions.filter(f => types[f]?.isSingleKey);
       const isSplit = looks.length > 0 && hasIndependentKeys(history);
       requireShape(history, { checker: description.name, functions, looks: isSplit ? [] : looks });
-      const flaws = createFlaws<K | 'malformed-answer'>(description.name, allKinds, flaw => shownAt(flaw, history));
+      const anomalies = collectAnomalies<K | 'malformed-answer'>(description.name, allKinds, anomaly =>
+        shownAt(anomaly, history),
+      );
       for (const operation of history.operations) {
         const problem = operation.outcome === 'ok' && types[operation.f]?.malformed?.(operation);
-        if (problem) flaws.add('malformed-answer', () => wrongAnswer(operation, problem, operation.key));
+        if (problem) anomalies.add('malformed-answer', () => wrongAnswer(operation, problem, operation.key));
       }
       const conclusion: Conclusion = isSplit
-        ? checkEachKey(history, flaws, (part, own) => check(part, own, budget))
-        : check(history, flaws, budget);
+        ? checkEachKey(history, anomalies, (part, own) => check(part, own, budget))
+        : check(history, anomalies, budget);
       const { doubt, missing } = conclusion;
-      const result = flaws.result({ ...conclusion, missing: doubt ?? missing ?? missingReplicas(history, types) });
+      const result = anomalies.result({ ...conclusion, missing: doubt ?? missing ?? missingReplicas(history, types) });
       return doubt && result.validity === 'unknown' ? { ...result, reason: 'unclear' } : result;
     },
   };
 }
 
 /** The index of the event that completes the evidence. */
-function shownAt(flaw: Flaw, { operations }: History): number {
-  return flaw.operations.reduce((latest, id) => {
+function shownAt(anomaly: AnomalyDetails, { operations }: History): number {
+  return anomaly.operations.reduce((latest, id) => {
     const { call, return: end } = operations.get(id);
     return Math.max(latest, Number.isFinite(end) ? end : call);
   }, 0);

@@ -1,11 +1,11 @@
 /** Jepsen runs a workload on many independent keys. Each is checked as a history of its own. */
 import { countOf } from '../../base/text.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { showKey } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { showKey } from '../../checker/anomalies/words.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History, Operations } from '../../history/history.ts';
 
-type Conclusion = Parameters<Flaws<string>['result']>[0];
+type Conclusion = Parameters<Anomalies<string>['result']>[0];
 
 export function hasIndependentKeys({ header, phases, operations }: History): boolean {
   return isForeign(header) && phases.length === 0 && operations.byKey().size > 1 && !operations.byKey().has(null);
@@ -14,8 +14,8 @@ export function hasIndependentKeys({ header, phases, operations }: History): boo
 /** Operations keep their ids, so `check` must iterate over them. */
 export function checkEachKey<K extends string>(
   history: History,
-  flaws: Flaws<K>,
-  check: (part: History, flaws: Flaws<K>) => Conclusion,
+  anomalies: Anomalies<K>,
+  check: (part: History, anomalies: Anomalies<K>) => Conclusion,
 ): Conclusion {
   const all = history.operations;
   const keys = all.byKey();
@@ -30,8 +30,9 @@ export function checkEachKey<K extends string>(
       byKey: () => new Map([[key, ids]]),
       [Symbol.iterator]: () => Array.from(ids, id => all.get(id)).values(),
     };
-    const add: Flaws<K>['add'] = (kind, explain, ...rest) => flaws.add(kind, () => ({ ...explain(), key }), ...rest);
-    const found = check({ ...history, operations }, { ...flaws, add });
+    const add: Anomalies<K>['add'] = (kind, explain, ...rest) =>
+      anomalies.add(kind, () => ({ ...explain(), key }), ...rest);
+    const found = check({ ...history, operations }, { ...anomalies, add });
     for (const [name, count] of Object.entries(found.stats)) stats[name] = (stats[name] ?? 0) + Number(count);
     summary ??= `key ${showKey(key ?? '')} has ${found.summary}`;
     if (found.missing) missing ??= `key ${showKey(key ?? '')}: ${found.missing}`;

@@ -5,7 +5,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { enumerate } from '../../base/text.ts';
 import { finalOperations } from '../../checker/convergence/final-reads.ts';
 import { withoutFollowers } from '../../checker/convergence/followers.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { finalsBegin, isUnmarked, markedFinal, silentNodes } from './ending.ts';

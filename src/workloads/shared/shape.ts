@@ -3,7 +3,7 @@
  * losses and hides others.
  */
 import { enumerate } from '../../base/text.ts';
-import { showKey } from '../../checker/flaws/words.ts';
+import { showKey } from '../../checker/anomalies/words.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';

@@ -6,8 +6,8 @@
  */
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import { everyResponse } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import { Interner } from '../../history/json/intern.ts';
@@ -28,7 +28,7 @@ export const uniqueIds: Checker = workloadChecker({
   verified: history => [everyResponse('consistency', history)],
 });
 
-function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
+function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const table = new Interner<unknown>();
   const first: Operation[] = [];
   let generated = 0;
@@ -39,7 +39,7 @@ function check(history: History, flaws: Flaws<keyof typeof kinds>): Conclusion {
     const id = table.id(operation.output, true);
     const before = first[id];
     if (before === undefined) first[id] = operation;
-    else flaws.add('duplicate-id', () => duplicate(before, operation));
+    else anomalies.add('duplicate-id', () => duplicate(before, operation));
   }
   return {
     stats: { ids: generated },

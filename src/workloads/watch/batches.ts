@@ -1,9 +1,9 @@
 /** Checks that each response of a watch continues the log exactly where the stream stood. A watch may lag, but not split a revision. */
-import { atNode } from '../../checker/flaws/words.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { isEvent, type WatchMessage, type WatchRequest } from '../../history/watch.ts';
 import { type Change, type ChangeLog, showChange } from './changes.ts';
-import type { kinds, WatchFlaws } from './kinds.ts';
+import type { kinds, WatchAnomalies } from './kinds.ts';
 import { messagesIn, requestOf, showEntry } from './operations.ts';
 
 export interface Batch extends WatchRequest {
@@ -18,10 +18,10 @@ export function batchesIn(operations: readonly Operation[]): readonly Batch[] {
   });
 }
 
-export function checkBatch(batch: Batch, log: ChangeLog, flaws: WatchFlaws): void {
+export function checkBatch(batch: Batch, log: ChangeLog, anomalies: WatchAnomalies): void {
   const { operation, start, name } = batch;
   const report = (kind: keyof typeof kinds, did: string, change?: Change): void =>
-    flaws.add(kind, () => ({
+    anomalies.add(kind, () => ({
       key: operation.key,
       explanation: `${showWatch(batch)} ${did}.`,
       operations: [...new Set([change?.witness.id ?? operation.id, operation.id])],

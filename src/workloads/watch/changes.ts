@@ -2,7 +2,7 @@
 import { countWhile } from '../../base/bisect.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { atNode, moment } from '../../checker/flaws/words.ts';
+import { atNode, moment } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { type Entry, isEvent, type WatchEvent } from '../../history/watch.ts';
 import { valueKey } from '../../model/value.ts';

@@ -18,7 +18,7 @@ import { batchesIn, checkBatch } from './batches.ts';
 import { changeLog } from './changes.ts';
 import { checkCompactions } from './compactions.ts';
 import { checkDeletions } from './deletions.ts';
-import { kinds, type WatchFlaws } from './kinds.ts';
+import { kinds, type WatchAnomalies } from './kinds.ts';
 import { checkListings } from './listings.ts';
 import { lacksLiveEvents } from './live-events.ts';
 import { isChange, isListing, operationTypes, partsOf } from './operations.ts';
@@ -35,7 +35,7 @@ export const watch: Checker = workloadChecker({
   verified,
 });
 
-function check(history: History, flaws: WatchFlaws): Conclusion {
+function check(history: History, anomalies: WatchAnomalies): Conclusion {
   const finals = finalAnswers(
     history,
     ['list-entries', 'watch'],
@@ -47,15 +47,15 @@ function check(history: History, flaws: WatchFlaws): Conclusion {
       const log = changeLog(operations, { isWhole: true });
       const batches = batchesIn(operations);
       const writes = operations.filter(isChange);
-      const pending = checkRevisions(log, writes, flaws);
-      checkDeletions(writes, log, flaws);
-      for (const batch of batches) checkBatch(batch, log, flaws);
-      checkCompactions(batches, writes, flaws);
-      checkStalls(batches, { log, faults: history.faults }, flaws);
+      const pending = checkRevisions(log, writes, anomalies);
+      checkDeletions(writes, log, anomalies);
+      for (const batch of batches) checkBatch(batch, log, anomalies);
+      checkCompactions(batches, writes, anomalies);
+      checkStalls(batches, { log, faults: history.faults }, anomalies);
       checkListings(
         { operations, finals: finals.filter(read => read.key === key), changes: log.changes, pending },
         history,
-        flaws,
+        anomalies,
       );
       return {
         batches,

@@ -1,15 +1,15 @@
 /** A deletion may report that it changed nothing only if the entry may have been absent at some moment of the request. */
 import { groupBy } from '../../base/group-by.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { greatestBefore } from '../shared/given-numbers.ts';
 import { type ChangeLog, showChange } from './changes.ts';
-import type { WatchFlaws } from './kinds.ts';
+import type { WatchAnomalies } from './kinds.ts';
 import { entryOf, isRevision } from './operations.ts';
 
 const isNoOp = ({ outcome, output = null }: Operation): boolean => outcome === 'ok' && output === null;
 
-export function checkDeletions(writes: readonly Operation[], { changes }: ChangeLog, flaws: WatchFlaws): void {
+export function checkDeletions(writes: readonly Operation[], { changes }: ChangeLog, anomalies: WatchAnomalies): void {
   const changesOf = groupBy(changes, ({ name }) => name);
   const deletions = writes.filter(({ f, outcome }) => f === 'delete-entry' && outcome !== 'fail');
   // A request with several deletions changes nothing if any one of its entries is missing.
@@ -33,7 +33,7 @@ export function checkDeletions(writes: readonly Operation[], { changes }: Change
       if (!put || (rival && revisionOf(rival) >= put.revision)) continue;
       refuted.add(deletion);
       if (!excuses.get(deletion.id)?.every(each => refuted.has(each))) continue;
-      flaws.add('ignored-delete', () => ({
+      anomalies.add('ignored-delete', () => ({
         key: deletion.key,
         explanation: `${atNode(deletion)} found no "${name}" to delete, despite ${showChange(put)}. No other client had deleted it.`,
         operations: [put.witness.id, deletion.id],

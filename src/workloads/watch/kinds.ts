@@ -1,5 +1,5 @@
 /** The anomalies of the `watch` workload. Each has its own signature, so that a known bug of a store hides no other. */
-import type { Flaws, Kind } from '../../checker/flaws/flaws.ts';
+import type { Anomalies, Kind } from '../../checker/anomalies/anomalies.ts';
 
 /** The most serious first. */
 export const kinds = {
@@ -46,4 +46,4 @@ export const kinds = {
   },
 } as const satisfies Record<string, Kind>;
 
-export type WatchFlaws = Flaws<keyof typeof kinds>;
+export type WatchAnomalies = Anomalies<keyof typeof kinds>;

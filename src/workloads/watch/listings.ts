@@ -3,7 +3,7 @@
  * or listed. Entries are checked one by one, because a listing need not be a snapshot.
  */
 import { groupBy } from '../../base/group-by.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Listing } from '../../history/watch.ts';
@@ -11,7 +11,7 @@ import { finalsBegin } from '../shared/ending.ts';
 import { greatestBefore } from '../shared/given-numbers.ts';
 import { unexcused } from '../shared/outside-faults.ts';
 import { type Change, changeLog, showChange } from './changes.ts';
-import type { WatchFlaws } from './kinds.ts';
+import type { WatchAnomalies } from './kinds.ts';
 import { entryOf, isChange, isListing, isRevision } from './operations.ts';
 
 export interface Directory {
@@ -22,12 +22,12 @@ export interface Directory {
   readonly pending: readonly Operation[];
 }
 
-export function checkListings(directory: Directory, history: History, flaws: WatchFlaws): void {
+export function checkListings(directory: Directory, history: History, anomalies: WatchAnomalies): void {
   const { operations, finals, changes } = directory;
   const mayBeDeleted = deletionsIn(directory);
   const lostFrom = missingFrom(changes, mayBeDeleted);
   const report = (kind: 'lost-change' | 'stale-listing', read: Operation, change: Change): void =>
-    flaws.add(kind, () => {
+    anomalies.add(kind, () => {
       const shown = entryIn(read, change.name);
       const has = shown ? `has "${change.name}" at revision ${shown.revision}` : `lacks "${change.name}"`;
       return {

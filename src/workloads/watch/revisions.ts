@@ -1,17 +1,21 @@
 /** Checks the log itself: each request has its own revision, each change its own write, and revisions follow real time. */
 import { groupBy } from '../../base/group-by.ts';
-import { addPhantom } from '../../checker/flaws/answers.ts';
-import { atNode } from '../../checker/flaws/words.ts';
+import { addPhantom } from '../../checker/anomalies/answers.ts';
+import { atNode } from '../../checker/anomalies/words.ts';
 import type { Operation } from '../../history/operation.ts';
 import { greatestBefore } from '../shared/given-numbers.ts';
 import { type Change, type ChangeLog, contentOf, showChange } from './changes.ts';
-import type { WatchFlaws } from './kinds.ts';
+import type { WatchAnomalies } from './kinds.ts';
 import { entryOf, isRevision, showEntry } from './operations.ts';
 
 /** Returns the writes of unknown outcome that no change accounts for. */
-export function checkRevisions(log: ChangeLog, writes: readonly Operation[], flaws: WatchFlaws): readonly Operation[] {
+export function checkRevisions(
+  log: ChangeLog,
+  writes: readonly Operation[],
+  anomalies: WatchAnomalies,
+): readonly Operation[] {
   const { changes } = log;
-  checkDistinct(log, flaws);
+  checkDistinct(log, anomalies);
   const newestBefore = greatestBefore(changes, {
     since: ({ witness }) => witness.return,
     size: ({ revision }) => revision,
@@ -29,14 +33,14 @@ export function checkRevisions(log: ChangeLog, writes: readonly Operation[], fla
     for (const change of alike) {
       const [write = unknown.shift(), second] = acknowledged.get(change.revision) ?? [];
       if (write) unused.delete(write);
-      if (write && second) addReused({ ...change, witness: write }, { ...change, witness: second }, flaws);
+      if (write && second) addReused({ ...change, witness: write }, { ...change, witness: second }, anomalies);
       if (!write || write.call > change.witness.return) {
-        addUnexplained(change, { write, alike, candidates }, flaws);
+        addUnexplained(change, { write, alike, candidates }, anomalies);
         continue;
       }
       const newer = newestBefore(write.call);
       if (!newer || newer.revision <= change.revision) continue;
-      flaws.add('revision-went-back', () => ({
+      anomalies.add('revision-went-back', () => ({
         key: write.key,
         explanation: `${atNode(write)} gave revision ${change.revision} to ${showEntry(change)}, but it was requested after ${showChange(newer)}.`,
         operations: [...new Set([newer.witness.id, write.id, change.witness.id])],
@@ -51,16 +55,16 @@ function hasUnknownRevision({ f, outcome, output = null }: Operation): boolean {
   return outcome === 'info' || (outcome === 'ok' && !isRevision(output) && (f === 'put-entry' || output !== null));
 }
 
-function checkDistinct(log: ChangeLog, flaws: WatchFlaws): void {
+function checkDistinct(log: ChangeLog, anomalies: WatchAnomalies): void {
   for (const [at, change] of log.changes.entries()) {
     const previous = log.changes[at - 1];
     if (previous?.revision === change.revision && !log.siblingsOf(change).includes(previous))
-      addReused(previous, change, flaws);
+      addReused(previous, change, anomalies);
   }
 }
 
-function addReused(first: Change, second: Change, flaws: WatchFlaws): void {
-  flaws.add('reused-revision', () => ({
+function addReused(first: Change, second: Change, anomalies: WatchAnomalies): void {
+  anomalies.add('reused-revision', () => ({
     key: first.witness.key,
     explanation: `The store has ${showChange(first)}, but also ${showChange(second)}.`,
     operations: [...new Set([first.witness.id, second.witness.id])],
@@ -75,13 +79,13 @@ interface Origins {
   readonly candidates: readonly Operation[];
 }
 
-function addUnexplained(change: Change, { write, alike, candidates }: Origins, flaws: WatchFlaws): void {
+function addUnexplained(change: Change, { write, alike, candidates }: Origins, anomalies: WatchAnomalies): void {
   const { witness, revision } = change;
   const did = `reported ${showEntry(change)} at revision ${revision}`;
   const isRequested = candidates.some(({ outcome, call }) => outcome !== 'fail' && call < witness.return);
   const twin = alike.findLast(other => other.revision < revision) ?? alike.find(other => other !== change);
   if (isRequested && twin) {
-    flaws.add('repeated-change', () => ({
+    anomalies.add('repeated-change', () => ({
       key: witness.key,
       explanation: `${atNode(witness)} ${did}, for which no request is left. It duplicates ${showChange(twin)}.`,
       operations: [...new Set([twin.witness.id, witness.id])],
@@ -89,5 +93,5 @@ function addUnexplained(change: Change, { write, alike, candidates }: Origins, f
     return;
   }
   const failed = candidates.find(({ outcome }) => outcome === 'fail');
-  addPhantom(flaws, 'phantom-change', { read: witness, did, written: 'written', write, failed });
+  addPhantom(anomalies, 'phantom-change', { read: witness, did, written: 'written', write, failed });
 }

@@ -9,7 +9,7 @@ import { isEvent, positionAfter } from '../../history/watch.ts';
 import { silenceOf } from '../shared/outside-faults.ts';
 import { type Batch, showWatch } from './batches.ts';
 import { type ChangeLog, showChange } from './changes.ts';
-import type { WatchFlaws } from './kinds.ts';
+import type { WatchAnomalies } from './kinds.ts';
 import { kindOf } from './operations.ts';
 
 const patienceNanos = 10 * nanosPerSecond;
@@ -26,7 +26,7 @@ interface Wait {
 export function checkStalls(
   batches: readonly Batch[],
   { log, faults }: { readonly log: ChangeLog; readonly faults: readonly FaultWindow[] },
-  flaws: WatchFlaws,
+  anomalies: WatchAnomalies,
 ): void {
   for (const own of groupBy(batches, ({ operation }) => operation.process).values()) {
     const waits = new Map<number, Wait>();
@@ -44,7 +44,7 @@ export function checkStalls(
         wait.frontier = frontier;
         wait.isReported = ++wait.overtakings >= leastOvertakings && waited >= patienceNanos;
         if (!wait.isReported) continue;
-        flaws.add('stalled-watch', () => ({
+        anomalies.add('stalled-watch', () => ({
           key: operation.key,
           explanation:
             `${showWatch(batch)} did not deliver ${showChange(due)}. It was silent for ${formatNanos(waited)} without faults, ` +

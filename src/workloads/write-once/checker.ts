@@ -9,9 +9,9 @@ import type { Key } from '../../base/names.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { withoutFollowers } from '../../checker/convergence/followers.ts';
-import { addPhantom } from '../../checker/flaws/answers.ts';
-import type { Flaws } from '../../checker/flaws/flaws.ts';
-import { acknowledged, atNode, showKey } from '../../checker/flaws/words.ts';
+import { addPhantom } from '../../checker/anomalies/answers.ts';
+import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
+import { acknowledged, atNode, showKey } from '../../checker/anomalies/words.ts';
 import { keyedDataReadBack } from '../../checker/verified/keyed-data.ts';
 import { bulkDeletedKeys } from '../../history/bulk-delete.ts';
 import { type History, phaseStart } from '../../history/history.ts';
@@ -26,7 +26,7 @@ const kinds = {
   'lost-delete': { noun: 'lost delete', violation: 'lost-write' },
   'wrong-value': { noun: 'wrong value', violation: 'phantom' },
 } as const;
-type ReadBackFlaws = Flaws<keyof typeof kinds>;
+type ReadBackAnomalies = Anomalies<keyof typeof kinds>;
 
 const operations = { write: {}, delete: {}, read: { shows: 'all' } } as const;
 
@@ -50,7 +50,7 @@ interface Absence {
   readonly goneAt: number;
 }
 
-function check(history: History, flaws: ReadBackFlaws): Conclusion {
+function check(history: History, anomalies: ReadBackAnomalies): Conclusion {
   requireMember(history, {
     checker: 'read-back',
     functions: Object.keys(operations),
@@ -66,7 +66,7 @@ function check(history: History, flaws: ReadBackFlaws): Conclusion {
     const own = ids.map(id => history.operations.get(id));
     const writes = own.filter(({ f }) => f !== 'read');
     const responses = own.filter(({ f, outcome }) => f === 'read' && outcome === 'ok');
-    const wrong = findWrongValues({ key, writes, responses }, flaws);
+    const wrong = findWrongValues({ key, writes, responses }, anomalies);
     const write = writes.findLast(({ outcome }) => outcome === 'ok');
     if (!write) continue;
     written++;
@@ -85,7 +85,7 @@ function check(history: History, flaws: ReadBackFlaws): Conclusion {
     return silent.length === 0 || withoutFollowers(history, silent).length === 0;
   });
   // The final reads cover only a sample of a large loss.
-  if (proven.length > 0) for (const absence of new Set([...proven, ...absences])) addLoss(absence, flaws);
+  if (proven.length > 0) for (const absence of new Set([...proven, ...absences])) addLoss(absence, anomalies);
   else unread += absences.length;
   const missing = withAdvice(history, `${countOf(unread, 'written key')} could not be read back after healing`);
   return {
@@ -119,7 +119,7 @@ interface Register {
 }
 
 /** Reports each value once, and returns all reads of such values. */
-function findWrongValues({ key, writes, responses }: Register, flaws: ReadBackFlaws): readonly Operation[] {
+function findWrongValues({ key, writes, responses }: Register, anomalies: ReadBackAnomalies): readonly Operation[] {
   const wrong = responses.filter(
     read =>
       (read.output ?? null) !== null &&
@@ -130,7 +130,7 @@ function findWrongValues({ key, writes, responses }: Register, flaws: ReadBackFl
     const same = writes.filter(write => shows(read, write));
     const original = writes.findLast(each => each.f === 'write' && each.outcome === 'ok' && each.return < read.call);
     if (same.length === 0 && original) {
-      flaws.add('wrong-value', () => ({
+      anomalies.add('wrong-value', () => ({
         key,
         explanation: `${acknowledged(original)}, but ${atNode(read)} ${did}${difference(original.input, read.output)}, which was never written there.`,
         operations: [original.id, read.id],
@@ -138,7 +138,7 @@ function findWrongValues({ key, writes, responses }: Register, flaws: ReadBackFl
       continue;
     }
     const [write, failed] = [same.find(each => each.outcome !== 'fail'), same.find(each => each.outcome === 'fail')];
-    addPhantom(flaws, 'wrong-value', { read, did, key, written: 'written', write, failed });
+    addPhantom(anomalies, 'wrong-value', { read, did, key, written: 'written', write, failed });
   }
   return wrong;
 }
@@ -152,8 +152,8 @@ function difference(written: unknown, read: unknown): string {
   return ` (${length}first difference at offset ${at})`;
 }
 
-function addLoss({ key, write, reads }: Absence, flaws: ReadBackFlaws): void {
-  flaws.add(write.f === 'delete' ? 'lost-delete' : 'lost-value', () => {
+function addLoss({ key, write, reads }: Absence, anomalies: ReadBackAnomalies): void {
+  anomalies.add(write.f === 'delete' ? 'lost-delete' : 'lost-value', () => {
     const responses = reads.map(read => `${atNode(read)} returned ${showValue(read.output ?? null)}`);
     const ofKey = write.key === key ? '' : ` for ${showKey(key)}`;
     return {

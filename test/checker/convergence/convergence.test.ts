@@ -1,6 +1,11 @@
 import { describe, expect, test } from 'vitest';
 import { convergence } from '../../../src/check-catalogue/convergence/convergence.ts';
-import { type Answer, type Copies, createStandings, haveAgreed } from '../../../src/checker/convergence/standings.ts';
+import {
+  type Answer,
+  type Copies,
+  createLastAnswers,
+  haveAgreed,
+} from '../../../src/checker/convergence/last-answers.ts';
 import { completionOf } from '../../../src/client/http-answer.ts';
 import { textsIn, withFields } from '../../checked-text.ts';
 import { Story } from '../story.ts';
@@ -336,9 +341,9 @@ describe('the run may stop reading', () => {
   const reads = [{ f: 'get', key: 'x' }];
   const said = (node: string, value: unknown) => ({ time: 0, node, f: 'get', key: 'x', value, operation: null });
   const agree = (...statements: readonly (Answer | Copies)[]) => {
-    const standings = createStandings('other');
-    for (const statement of statements) standings.take(statement);
-    return haveAgreed(standings, { nodes, reads });
+    const lastAnswers = createLastAnswers('other');
+    for (const statement of statements) lastAnswers.take(statement);
+    return haveAgreed(lastAnswers, { nodes, reads });
   };
   const copies = (...states: readonly Readonly<Record<string, unknown>>[]): Copies => ({
     time: 0,
@@ -359,12 +364,12 @@ describe('the run may stop reading', () => {
   });
 
   test('keys are told apart by their JSON, and so are values, whatever the order of members', () => {
-    const standings = createStandings('other');
-    standings.take({ time: 0, node: 'n1', f: 'get', key: 1, value: { a: 1, b: 2 }, operation: null });
-    standings.take({ time: 0, node: 'n1', f: 'get', key: '1', value: 1, operation: null });
-    standings.take({ time: 0, node: 'n2', f: 'get', key: 1, value: { b: 2, a: 1 }, operation: null });
-    standings.take({ time: 0, node: 'n2', f: 'get', key: '1', value: '1', operation: null });
-    expect([...standings.subjects.values()].map(({ key, isSplit }) => [key, isSplit])).toEqual([
+    const lastAnswers = createLastAnswers('other');
+    lastAnswers.take({ time: 0, node: 'n1', f: 'get', key: 1, value: { a: 1, b: 2 }, operation: null });
+    lastAnswers.take({ time: 0, node: 'n1', f: 'get', key: '1', value: 1, operation: null });
+    lastAnswers.take({ time: 0, node: 'n2', f: 'get', key: 1, value: { b: 2, a: 1 }, operation: null });
+    lastAnswers.take({ time: 0, node: 'n2', f: 'get', key: '1', value: '1', operation: null });
+    expect([...lastAnswers.subjects.values()].map(({ key, isSplit }) => [key, isSplit])).toEqual([
       [1, false],
       ['1', true],
     ]);

@@ -1,6 +1,6 @@
 /**
  * How far the replicas were from agreement after healing, and on what: the picture behind `convergence`. It reports and
- * never judges. The rules are those of `standings.ts`.
+ * never judges. The rules are those of `last-answers.ts`.
  *
  * The distance of a node is the number of subjects on which it differs from most nodes. Reads and own copies show the
  * same data, so only the greater of their two numbers counts. Copies count when their round is over.
@@ -16,7 +16,7 @@ import type { AnswerKind } from '../../../history/event.ts';
 import { type History, phaseStart } from '../../../history/history.ts';
 import { lackingElements } from '../../../checker/convergence/compare-answers.ts';
 import { finalStatements } from '../../../checker/convergence/final-reads.ts';
-import { createStandings, type ReplicaValues, sidesOf } from '../../../checker/convergence/standings.ts';
+import { createLastAnswers, type ReplicaValues, sidesOf } from '../../../checker/convergence/last-answers.ts';
 import { thinned } from './thinned.ts';
 
 export interface Divergence {
@@ -76,24 +76,24 @@ export function divergenceOf(history: History): Divergence | null {
   const speakers = statements.flatMap(said => ('copies' in said ? [...said.copies.keys()] : [said.node]));
   const nodes = [...new Set([...history.header.nodes, ...speakers])];
   const kind = answersOf(history);
-  const standings = createStandings(kind);
+  const lastAnswers = createLastAnswers(kind);
   const [inReads, inCopies] = [new Map<NodeName, number>(), new Map<NodeName, number>()];
   const outliers = new Map<ReplicaValues, readonly NodeName[]>();
   const points: DivergencePoint[] = [];
   for (const statement of statements) {
     const distances = 'copies' in statement ? inCopies : inReads;
-    for (const standing of standings.take(statement)) {
-      for (const node of standing.said.keys()) if (!distances.has(node)) distances.set(node, 0);
-      for (const node of outliers.get(standing) ?? []) distances.set(node, (distances.get(node) ?? 0) - 1);
-      outliers.set(standing, outliersOf(standing, nodes));
-      for (const node of outliers.get(standing) ?? []) distances.set(node, (distances.get(node) ?? 0) + 1);
+    for (const values of lastAnswers.take(statement)) {
+      for (const node of values.said.keys()) if (!distances.has(node)) distances.set(node, 0);
+      for (const node of outliers.get(values) ?? []) distances.set(node, (distances.get(node) ?? 0) - 1);
+      outliers.set(values, outliersOf(values, nodes));
+      for (const node of outliers.get(values) ?? []) distances.set(node, (distances.get(node) ?? 0) + 1);
     }
     const before = points.at(-1)?.distances;
     const after = nodes.map(node => greaterOf(inReads.get(node), inCopies.get(node)));
     if (after.some((distance, at) => distance !== before?.[at]))
       points.push({ time: statement.time, distances: after });
   }
-  const differed = [...standings.subjects.values()].filter(({ lastSplit }) => lastSplit !== null);
+  const differed = [...lastAnswers.subjects.values()].filter(({ lastSplit }) => lastSplit !== null);
   const open = differed.filter(({ isSplit }) => isSplit);
   const closed = differed
     .filter(({ isSplit }) => !isSplit)
@@ -104,7 +104,7 @@ export function divergenceOf(history: History): Divergence | null {
     nodes,
     points: thinned(heights, mostPoints).flatMap(at => points[at] ?? []),
     agreedAt: open.length > 0 ? null : (closed[0]?.lastSplit ?? begin?.time ?? 0),
-    subjects: [...open, ...closed].slice(0, mostSubjects).map(standing => shown(standing, nodes, kind)),
+    subjects: [...open, ...closed].slice(0, mostSubjects).map(values => shown(values, nodes, kind)),
     leftOut: Math.max(0, differed.length - mostSubjects),
   };
 }
@@ -114,16 +114,16 @@ function greaterOf(one: number | undefined, other: number | undefined): number |
 }
 
 /** The nodes that differ from most. */
-function outliersOf(standing: ReplicaValues, nodes: readonly NodeName[]): readonly NodeName[] {
-  if (!standing.isSplit) return [];
-  return sidesOf(standing, nodes)
+function outliersOf(values: ReplicaValues, nodes: readonly NodeName[]): readonly NodeName[] {
+  if (!values.isSplit) return [];
+  return sidesOf(values, nodes)
     .slice(1)
     .flatMap(side => side.nodes);
 }
 
-function shown(standing: ReplicaValues, nodes: readonly NodeName[], kind: AnswerKind): DivergentSubject {
-  const { f, key, said, isSplit, lastSplit } = standing;
-  const outliers = outliersOf(standing, nodes);
+function shown(values: ReplicaValues, nodes: readonly NodeName[], kind: AnswerKind): DivergentSubject {
+  const { f, key, said, isSplit, lastSplit } = values;
+  const outliers = outliersOf(values, nodes);
   const speakers = nodes.filter(node => said.has(node));
   const lacking = lackingElements(
     speakers.map(node => said.get(node)?.value),

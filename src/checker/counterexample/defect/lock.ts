@@ -2,7 +2,7 @@
  * Defects of a lock: held by two at a time, or released by somebody who does not hold it.
  */
 import type { Operation } from '../../../history/operation.ts';
-import { moment } from '../../flaws/words.ts';
+import { moment } from '../../anomalies/words.ts';
 import { type Defect, ended, mayHaveHappened, place, type Question } from './defect.ts';
 
 export function lockDefect(question: Question): Defect | null {

@@ -28,7 +28,7 @@ export type ValueViolation = Extract<
   'lost-write' | 'old-value' | 'dirty-read' | 'lost-update' | 'phantom' | 'stale-read' | 'wrong-refusal'
 >;
 
-export interface Clue extends Sighting {
+export interface ValueAnomaly extends Sighting {
   readonly violation: ValueViolation;
   /** What should have been there instead; null if the answer is wrong without that. */
   readonly newer: Version | null;
@@ -40,13 +40,13 @@ export interface Clue extends Sighting {
   readonly race?: Race | undefined;
 }
 
-export interface ClueContext {
+export interface KeyContext {
   /** The last answer of each replica after healing, if all of them hold the same. */
   readonly settled: readonly Operation[];
   readonly sides: Sides;
 }
 
-export function cluesIn(versions: Versions, { settled, sides }: ClueContext): readonly Clue[] {
+export function anomaliesIn(versions: Versions, { settled, sides }: KeyContext): readonly ValueAnomaly[] {
   const search = searchesIn(versions);
   /**
    * The index from which on a value that was written once had certainly been there, so that it can only have been replaced. What a
@@ -60,13 +60,13 @@ export function cluesIn(versions: Versions, { settled, sides }: ClueContext): re
   const updates = new Map(
     rivalTakes(versions).map(({ take: { operation, version }, rival }) => [operation, { operation, version, rival }]),
   );
-  const clues = dirtyReads(versions, sides).map(
-    ({ dirty, without }): Clue => ({ ...without, violation: 'dirty-read', newer: dirty }),
+  const anomalies = dirtyReads(versions, sides).map(
+    ({ dirty, without }): ValueAnomaly => ({ ...without, violation: 'dirty-read', newer: dirty }),
   );
   for (const sighting of versions.sightings) {
     const { operation, version } = sighting;
     if (version.writers === 0) {
-      if (version.seen === operation) clues.push({ ...sighting, ...unwritten(sighting) });
+      if (version.seen === operation) anomalies.push({ ...sighting, ...unwritten(sighting) });
       continue;
     }
     const { call, f } = operation;
@@ -85,28 +85,31 @@ export function cluesIn(versions: Versions, { settled, sides }: ClueContext): re
         : replaced || sides.mayLose(newer.from, operation.return);
       const otherwise = race ? 'lost-update' : 'old-value';
       const violation = newer.acknowledged === null ? 'dirty-read' : isLost ? 'lost-write' : otherwise;
-      clues.push({ ...sighting, violation, newer, isSettled: f !== 'cas', race });
+      anomalies.push({ ...sighting, violation, newer, isSettled: f !== 'cas', race });
       updates.delete(operation);
     } else if (newer && f === 'cas') {
       updates.set(operation, { ...sighting, rival: newer.acknowledged ?? newer.seen ?? operation });
     } else if (between && isWrittenAgain(sighting, between, { sides, sightings: versions.sightings })) {
-      clues.push({ ...sighting, violation: 'old-value', newer: between });
+      anomalies.push({ ...sighting, violation: 'old-value', newer: between });
     } else if (newer) {
-      const clue = { ...sighting, newer, race };
+      const anomaly = { ...sighting, newer, race };
       const isForgotten = replaced?.acknowledged && sides.mayLoseOnlyCopy(replaced.acknowledged.return, call);
-      clues.push({
-        ...clue,
-        violation: isForgotten && !mayBeFoundLater(clue, versions) ? 'lost-write' : 'stale-read',
+      anomalies.push({
+        ...anomaly,
+        violation: isForgotten && !mayBeFoundLater(anomaly, versions) ? 'lost-write' : 'stale-read',
       });
     } else if (f === 'read' && successor?.acknowledged && successor.acknowledged.return < call) {
-      clues.push({ ...sighting, violation: 'stale-read', newer: successor });
+      anomalies.push({ ...sighting, violation: 'stale-read', newer: successor });
     }
   }
-  const others = Array.from(updates.values(), (update): Clue => ({ ...update, violation: 'lost-update', newer: null }));
-  return [...clues, ...others];
+  const others = Array.from(
+    updates.values(),
+    (update): ValueAnomaly => ({ ...update, violation: 'lost-update', newer: null }),
+  );
+  return [...anomalies, ...others];
 }
 
-type Answer = Omit<Clue, 'violation'>;
+type Answer = Omit<ValueAnomaly, 'violation'>;
 
 /** Whether a newer value that was there before this answer was asked for is found afterwards, before anything wrote it again. */
 export function isNewerFoundLater(answer: Answer, { all, sightings }: Versions): boolean {
@@ -175,7 +178,7 @@ function isWrittenAgain(
  * A value that nothing can have written. If a write of it had failed, that write should not be seen; a cas that was refused
  * because the value was another did take effect.
  */
-function unwritten({ operation, version: { failed } }: Sighting): Pick<Clue, 'violation' | 'newer'> {
+function unwritten({ operation, version: { failed } }: Sighting): Pick<ValueAnomaly, 'violation' | 'newer'> {
   if (failed === null || failed.call > operation.return) return { violation: 'phantom', newer: null };
   return { violation: isRefusedCas(failed) ? 'wrong-refusal' : 'dirty-read', newer: null };
 }

@@ -1,14 +1,14 @@
 /**
- * Flaws that many checkers of workloads have: an answer that is wrong by itself, and one that shows what nobody had written.
+ * Anomalies that many checkers of workloads have: an answer that is wrong by itself, and one that shows what nobody had written.
  */
 
 import type { Key } from '../../base/names.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Flaw, Flaws } from './flaws.ts';
+import type { AnomalyDetails, Anomalies } from './anomalies.ts';
 import { atNode, showRequest } from './words.ts';
 
 /** `did`: what the node did, without a full stop: `answered a read with 3, which is not a list`. */
-export function wrongAnswer(operation: Operation, did: string, key: Key | null = null): Flaw {
+export function wrongAnswer(operation: Operation, did: string, key: Key | null = null): AnomalyDetails {
   return { key, explanation: `${atNode(operation)} ${did}.`, operations: [operation.id] };
 }
 
@@ -24,21 +24,21 @@ interface Phantom {
   readonly failed: Operation | null | undefined;
 }
 
-export function addPhantom<K extends string>(flaws: Flaws<K>, kind: K, phantom: Phantom): void {
+export function addPhantom<K extends string>(anomalies: Anomalies<K>, kind: K, phantom: Phantom): void {
   const { read, did, key = null, failed } = phantom;
   if (failed && failed.call < read.return)
-    flaws.add(kind, () => ({ ...dirtyRead(read, did, failed), key }), 'dirty-read');
-  else flaws.add(kind, () => unwritten(phantom));
+    anomalies.add(kind, () => ({ ...dirtyRead(read, did, failed), key }), 'dirty-read');
+  else anomalies.add(kind, () => unwritten(phantom));
 }
 
-function unwritten({ read, did, key, written, write }: Phantom): Flaw {
+function unwritten({ read, did, key, written, write }: Phantom): AnomalyDetails {
   if (!write) return wrongAnswer(read, `${did}, which was never ${written}${key === undefined ? '' : ' there'}`, key);
   const why = `it was not ${written} before ${showRequest(write)} (#${write.id}), which began later`;
   return { ...wrongAnswer(read, `${did}, but ${why}`, key), operations: [read.id, write.id], variant: 'early' };
 }
 
 /** The read shows what a failed write would have written. */
-export function dirtyRead(read: Operation, did: string, failed: Operation): Flaw {
+export function dirtyRead(read: Operation, did: string, failed: Operation): AnomalyDetails {
   const reason = failed.error === null ? '' : ` (${failed.error})`;
   return {
     explanation: `${atNode(read)} ${did}, but ${showRequest(failed)} (#${failed.id}) failed${reason}: it certainly did not take effect.`,

@@ -1,6 +1,6 @@
 /**
  * Why ordeal cannot run a service. Only what would break faults, harm the machine or start another system than the file describes
- * is refused; whatever else means nothing here is ignored, and the user is told (`without-effect.ts`).
+ * is rejected; whatever else means nothing here is ignored, and the user is told (`without-effect.ts`).
  */
 import type { OrdealError } from '../../base/errors.ts';
 import { dangerOf } from '../../runtime/docker/container/copies.ts';
@@ -15,7 +15,11 @@ const whyNotHostNetwork =
 const useNames = 'remove it, and let the services find each other by their names';
 
 /** Null for a service that can be run. */
-export function refusalOf(members: Members, mounts: readonly Mount[], { host }: DeclaredNetworks): OrdealError | null {
+export function rejectionOf(
+  members: Members,
+  mounts: readonly Mount[],
+  { host }: DeclaredNetworks,
+): OrdealError | null {
   const mode = members.get('network_mode');
   if (mode && !['bridge', 'default'].includes(read(scalar, mode))) {
     if (mode.value === 'host') return invalidKey(mode, `network_mode: ${whyNotHostNetwork}`, useNames);

@@ -1,7 +1,7 @@
 /**
- * Collects what a checker finds: every flaw is counted, and the first few of each kind are explained.
+ * Collects what a checker finds: every anomaly is counted, and the first few of each kind are explained.
  *
- * A broken store may show the same defect ten thousand times. A person reads one explanation; a program needs the number.
+ * A broken store may show the same anomaly ten thousand times. A person reads one explanation; a program needs the number.
  */
 import type { Key } from '../../base/names.ts';
 import { sum } from '../../base/sum.ts';
@@ -9,22 +9,22 @@ import { countOf, enumerate } from '../../base/text.ts';
 import type { Anomaly, CheckResult, Stats } from '../checker.ts';
 import type { Violation } from '../violations.ts';
 
-/** What is the same for all flaws of a kind. */
+/** What is the same for all anomalies of a kind. */
 export interface Kind {
   /** What people call it: `lost element`. */
   readonly noun: string;
   readonly violation: Violation;
   /** Gives the kind its own headline and signature. @default those of the violation */
   readonly title?: string;
-  /** Whether each flaw is a finding of its own, so that none may be left out. @default false */
+  /** Whether each anomaly is a finding of its own, so that none may be left out. @default false */
   readonly isDistinct?: boolean;
 }
 
 /** An anomaly without the parts that follow from its kind. */
-export interface Flaw {
+export interface AnomalyDetails {
   readonly key?: Key | null;
   readonly title?: string;
-  /** Identifies a flaw with a `title` in stored signatures, and must never change. @default its kind */
+  /** Identifies an anomaly with a `title` in stored signatures, and must never change. @default its kind */
   readonly subject?: string;
   readonly explanation: string;
   readonly operations: readonly number[];
@@ -32,12 +32,12 @@ export interface Flaw {
   readonly variant?: string;
 }
 
-export interface Flaws<K extends string> {
+export interface Anomalies<K extends string> {
   /**
-   * Counts a flaw. `explain` is only called for the first few, unless flaws are dated. `violation`: if it is not that of the kind.
+   * Counts an anomaly. `explain` is only called for the first few, unless anomalies are dated. `violation`: if it is not that of the kind.
    * `notBefore`: a lower bound of its date, which saves a costly `explain`.
    */
-  add(kind: K, explain: () => Flaw, violation?: Violation, notBefore?: number): void;
+  add(kind: K, explain: () => AnomalyDetails, violation?: Violation, notBefore?: number): void;
   /** Records that a search gave up, which prevents a pass. */
   undecided(detail: string): void;
   /** Invalid if anything was found; else unknown if a search gave up or `missing` says which data the checker lacks; else valid. */
@@ -46,19 +46,19 @@ export interface Flaws<K extends string> {
 
 const explainedPerKind = 5;
 
-/** The name in the stats of the number of flaws of one violation. Only kinds that show several violations have it. */
+/** The name in the stats of the number of anomalies of one violation. Only kinds that show several violations have it. */
 export function shareName(kind: string, violation: Violation): string {
   return `${kind} (${violation})`;
 }
 
-/** `kinds`: the gravest first. With `dateOf`, the earliest flaw of each kind is among those explained. */
-export function createFlaws<K extends string>(
+/** `kinds`: the most severe first. With `dateOf`, the earliest anomaly of each kind is among those explained. */
+export function collectAnomalies<K extends string>(
   checker: string,
   kinds: Readonly<Record<K, Kind>>,
-  dateOf?: (flaw: Flaw) => number,
-): Flaws<K> {
+  dateOf?: (anomaly: AnomalyDetails) => number,
+): Anomalies<K> {
   const names = Object.keys(kinds) as K[];
-  const anomalies = new Map<K, Anomaly[]>(names.map(kind => [kind, []]));
+  const byKind = new Map<K, Anomaly[]>(names.map(kind => [kind, []]));
   const shares = new Map(names.map(kind => [kind, new Map<Violation, number>()]));
   const earliest = new Map<string, number>();
   let gaveUp: string | null = null;
@@ -73,19 +73,19 @@ export function createFlaws<K extends string>(
       const name = shareName(kind, violation);
       if (isFull && notBefore >= (earliest.get(name) ?? 0)) return;
       const { title } = kinds[kind];
-      const { variant, ...flaw } = { ...(title !== undefined && { title }), ...explain() };
-      const date = dateOf?.(flaw) ?? 0;
+      const { variant, ...anomaly } = { ...(title !== undefined && { title }), ...explain() };
+      const date = dateOf?.(anomaly) ?? 0;
       if (date < (earliest.get(name) ?? Infinity)) earliest.set(name, date);
       else if (isFull) return;
-      const explained = anomalies.get(kind) ?? [];
+      const explained = byKind.get(kind) ?? [];
       const last = isFull ? explained.findLastIndex(each => each.violation === violation) : -1;
       if (last >= 0) explained.splice(last, 1);
       const signature = [checker, kind, ...(variant === undefined ? [] : [variant])].join(':');
-      const subject = flaw.title !== undefined && { subject: kind };
-      explained.push({ kind, key: null, signature, violation, ...subject, ...flaw });
+      const subject = anomaly.title !== undefined && { subject: kind };
+      explained.push({ kind, key: null, signature, violation, ...subject, ...anomaly });
     },
     result({ stats, summary, missing = null }) {
-      const [first, ...others] = names.flatMap(kind => anomalies.get(kind) ?? []);
+      const [first, ...others] = names.flatMap(kind => byKind.get(kind) ?? []);
       if (first) {
         const counts = Array.from(shares, ([kind, share]) => [kind, sum([...share.values()])] as const);
         const found = counts.filter(([, count]) => count > 0);

@@ -59,29 +59,29 @@ export interface ReplicaValues extends Subject {
   lastSplit: Nanos | null;
 }
 
-export interface Standings {
+export interface LastAnswers {
   /** In the order in which they were first spoken of. */
   readonly subjects: ReadonlyMap<string, ReplicaValues>;
   /** Returns the subjects on which something may have changed. */
   take(statement: Answer | Copies): readonly ReplicaValues[];
 }
 
-export function createStandings(kind: AnswerKind): Standings {
+export function createLastAnswers(kind: AnswerKind): LastAnswers {
   const subjects = new Map<string, ReplicaValues>();
   const numberOf = answerNumbers(kind);
-  const standingOf = ({ f, key }: Subject): ReplicaValues => {
+  const valuesOf = ({ f, key }: Subject): ReplicaValues => {
     const name = subjectName({ f, key });
-    let standing = subjects.get(name);
-    if (!standing) subjects.set(name, (standing = { f, key, said: new Map(), isSplit: false, lastSplit: null }));
-    return standing;
+    let values = subjects.get(name);
+    if (!values) subjects.set(name, (values = { f, key, said: new Map(), isSplit: false, lastSplit: null }));
+    return values;
   };
 
   function takeAnswer(answer: Answer): readonly ReplicaValues[] {
     const { node, operation } = answer;
-    const standing = standingOf(answer);
-    const value = kind === 'logs' ? joinedLogs(standing.said.get(node)?.value, answer) : answer.value;
-    standing.said.set(node, { value, number: numberOf(value), operation });
-    return [standing];
+    const values = valuesOf(answer);
+    const value = kind === 'logs' ? joinedLogs(values.said.get(node)?.value, answer) : answer.value;
+    values.said.set(node, { value, number: numberOf(value), operation });
+    return [values];
   }
 
   function takeCopies({ copies }: Copies): readonly ReplicaValues[] {
@@ -90,7 +90,7 @@ export function createStandings(kind: AnswerKind): Standings {
     const states = [...copies.values()];
     // A key that is null is as good as a missing one.
     const keys = new Set(states.flatMap(state => Object.keys(state).filter(key => (state[key] ?? null) !== null)));
-    const shown = Array.from(keys, key => standingOf({ f: ofCopies, key }));
+    const shown = Array.from(keys, key => valuesOf({ f: ofCopies, key }));
     for (const [node, state] of copies) {
       for (const { key, said } of shown) {
         const value = Object.hasOwn(state, String(key)) ? (state[String(key)] ?? null) : null;
@@ -104,9 +104,9 @@ export function createStandings(kind: AnswerKind): Standings {
     subjects,
     take(statement) {
       const changed = 'copies' in statement ? takeCopies(statement) : takeAnswer(statement);
-      for (const standing of changed) {
-        standing.isSplit = new Set(Array.from(standing.said.values(), ({ number }) => number)).size > 1;
-        if (standing.isSplit) standing.lastSplit = statement.time;
+      for (const values of changed) {
+        values.isSplit = new Set(Array.from(values.said.values(), ({ number }) => number)).size > 1;
+        if (values.isSplit) values.lastSplit = statement.time;
       }
       return changed;
     },
@@ -144,7 +144,7 @@ export interface Wanted {
 }
 
 /** How many answers are missing: those of each node to each read that it has never answered. */
-export function unansweredReads({ subjects }: Standings, { nodes, reads, defers }: Wanted): number {
+export function unansweredReads({ subjects }: LastAnswers, { nodes, reads, defers }: Wanted): number {
   const missing = reads.map(read => {
     const said = subjects.get(subjectName(read))?.said;
     return nodes.filter(node => !said?.has(node) && !defers?.(node, read)).length;
@@ -153,8 +153,10 @@ export function unansweredReads({ subjects }: Standings, { nodes, reads, defers 
 }
 
 /** Whether all these nodes have answered all these reads, and nobody differs on anything. */
-export function haveAgreed(standings: Standings, wanted: Wanted): boolean {
-  return unansweredReads(standings, wanted) === 0 && ![...standings.subjects.values()].some(({ isSplit }) => isSplit);
+export function haveAgreed(lastAnswers: LastAnswers, wanted: Wanted): boolean {
+  return (
+    unansweredReads(lastAnswers, wanted) === 0 && ![...lastAnswers.subjects.values()].some(({ isSplit }) => isSplit)
+  );
 }
 
 /** Nodes that give the same answer. */

@@ -1,7 +1,7 @@
 /** The survey asks the ordinary planning code what is possible, and takes its errors as the reasons. */
 import { OrdealError } from '../../base/errors.ts';
 
-export function refusalOf(task: () => unknown): string | null {
+export function rejectionOf(task: () => unknown): string | null {
   try {
     task();
     return null;
