@@ -23,6 +23,7 @@ import { type EpisodeSource, type EpisodesOptions, runEpisodes } from '../orches
 import type { JournalWriter } from '../orchestrator/journal/writer.ts';
 import type { FailingPlan } from '../orchestrator/keep-plan.ts';
 import type { PooledCase } from '../orchestrator/pool/pooled-case.ts';
+import type { CrashShare } from './crash-states/share.ts';
 import { DataAndLoadSampler } from './data-and-load.ts';
 import { Ending } from './ending.ts';
 import { Feedback } from './feedback.ts';
@@ -55,8 +56,8 @@ export interface Share {
   readonly shard: Shard;
   /** Of all shards together. */
   readonly mostEpisodes: number;
-  /** Those of `--fault`. */
-  readonly namedFaults?: readonly string[] | undefined;
+  /** @default it has none */
+  readonly crashStates?: CrashShare;
   /** Whether the first failure ends the audit. */
   readonly bails?: boolean;
   /** @default the first pass keeps its usual order */

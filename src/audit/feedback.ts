@@ -3,7 +3,7 @@
  */
 import { exitCode } from '../base/errors.ts';
 import { symptomOf } from '../diagnosis/signature.ts';
-import type { Execution, Sighting } from '../journal/execution.ts';
+import { type Execution, isCrashState, type Sighting } from '../journal/execution.ts';
 import type { Guess } from '../journal/survey-schema.ts';
 import { isConclusive, isRoutine } from '../verdict/verdict.ts';
 import { explains } from '../report/audit/findings.ts';
@@ -30,6 +30,8 @@ export class Feedback {
 
   /** Returns a new violation that is worth shrinking. */
   take(execution: Execution): Sighting | undefined {
+    // The planner did not choose it, and it has no faults to remove.
+    if (isCrashState(execution)) return undefined;
     const { workload } = execution.result;
     const guess = this.guesses.find(each => each.workload === workload);
     if (isConclusive(execution.result.verdict)) this.workingWorkloads.add(workload);

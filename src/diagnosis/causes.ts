@@ -24,7 +24,7 @@ export interface Causes {
 
 export function causesOf(history: History, { promised, broken }: Moments): Causes {
   const faults = history.faults.filter(({ fault, begin }) => fault.tookEffect !== false && begin < endOf(broken));
-  // A crash state is tried only after its recording, with the other faults, has passed.
+  // The store had survived the other faults, which belong to the recording.
   const crashes = faults.filter(({ fault }) => fault.kind === 'crash-state');
   if (crashes.length > 0) return { faults: crashes, during: null };
   const near = faults.filter(({ fault, end }) => end > promised.call || fault.damaged);

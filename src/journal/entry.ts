@@ -83,6 +83,7 @@ export function entryOf(run: EndedRun): Omit<Execution, keyof Purpose | 'path'> 
       ...decision.waived.map(each => sightingOf(each, 'quarantined', record)),
       ...decision.observed.map(each => sightingOf(each, 'observed', record)),
     ],
+    crashState: observed?.crashState,
     verified,
     held: [...new Set(verified.map(({ guarantee }) => guarantee))],
     contradicted: guaranteesAtStake(run),

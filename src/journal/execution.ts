@@ -85,6 +85,7 @@ export const executionSchema = purposeSchema.extend({
   planned: z.array(z.object({ kind: text, isDeclared: flag, error: text.optional() })),
   begun: z.array(faultNamesSchema.extend({ effective: count, plannedAs: text.optional() })),
   violations: z.array(sighting),
+  crashState: z.object({ group: text, explanation: text.optional() }).optional(),
   /** The guarantees for which it is positive evidence, and the claimed ones that it violates or puts in doubt. */
   held: z.array(guarantee),
   contradicted: z.array(guarantee),
@@ -107,6 +108,11 @@ export interface Execution extends z.infer<typeof executionSchema> {
 /** Shrinking runs and old probes, which count only if they show something. */
 export function isTrial({ role }: Purpose): boolean {
   return role === 'probe' || role === 'shrink';
+}
+
+/** Whether it recorded its store for crash states, or tried one. */
+export function isCrashState({ planned }: Pick<Execution, 'planned'>): boolean {
+  return planned.some(({ kind }) => kind === 'crash-state');
 }
 
 /** The same for the runs of one workload on one system. */

@@ -27,6 +27,7 @@ import { openFaults } from '../run/nemesis/ledger.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/facts.ts';
 import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
+import { isCrashToBlame, observedState, withoutFailedControl } from './crash-state-blame.ts';
 import { earlyViolations } from './early-violations.ts';
 import { observationsOf } from './observations.ts';
 import { scopeOf } from './run-scope.ts';
@@ -75,8 +76,8 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     ...window,
     fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
   }));
-  // A crash state is tried only after its recording has passed, so the faults of that explain nothing.
-  const suspected = found.crashState ? faults.filter(({ fault }) => fault.kind === crashState.name) : faults;
+  const blamesCrash = found.crashState !== undefined && isCrashToBlame(judged);
+  const suspected = blamesCrash ? faults.filter(({ fault }) => fault.kind === crashState.name) : faults;
   const scope = scopeOf(planned, suspected, found.dataKinds);
   const observations = observationsOf(planned, judged, found.skipped);
   const faultsBefore = await earlyViolations(
@@ -93,13 +94,13 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
       ...(notes.length > 0 && { notes }),
       ...(hasHostFailed && { crashed: null, stalled: false, stuck: false, hostDelay: undefined }),
     };
-    const checked = recordOf({ ...judged, results, faultsBefore }, facts, thresholds);
+    const checked = withoutFailedControl(recordOf({ ...judged, results, faultsBefore }, facts, thresholds), facts);
     const overdue = facts.interrupted && !plan.mayDiverge ? overdueProblems(judged, plan.convergenceDeadlineMs) : [];
     const own = {
       ...checked,
       problems: [...checked.problems, ...overdue],
       scope,
-      observations,
+      observations: blamesCrash ? { ...observations, crashState: observedState(facts, checked) } : observations,
       ...(hasHostFailed && { disturbed: error.message }),
     };
     const record = error ? abortedBy(error, own) : own;

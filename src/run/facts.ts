@@ -41,6 +41,8 @@ export interface RunFacts {
   readonly crashState?: ExplainedState;
   /** Why no crash state was tried, although the plan has one. */
   readonly notCovered?: string;
+  /** Set if the crash state is a control, because the store changes files outside its data folder. It names one. */
+  readonly controlsFor?: string;
   /** Notes to show with the verdict, if any. */
   readonly notes?: readonly string[];
   /** By consistency level of the plan, the one that is checked instead, because the server turned out to be another product. */

@@ -163,7 +163,7 @@ function doubted({ header }: Checked): readonly Problem[] {
   }));
 }
 
-function notCovered({ notCovered: reason }: Partial<RunFacts>): readonly Problem[] {
+export function notCovered({ notCovered: reason }: Partial<RunFacts>): readonly Problem[] {
   if (reason === undefined) return [];
   return [{ kind: 'untested', code: 'not-covered', title: 'Crash states do not cover this store', messages: [reason] }];
 }

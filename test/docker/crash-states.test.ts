@@ -24,6 +24,7 @@ const cases = {
   async 'a log that is emptied too early is found, and its saved state fails again'(workplace: Workplace) {
     const { exit, stdout } = await audit(workplace, 'truncate-before-snapshot');
     expect(stdout).toContain('Acknowledged writes were lost');
+    expect(stdout).toContain('After a crash of all nodes');
     expect(exit).toBe(1);
     const [, plan = ''] = /--plan (\S+)/.exec(stdout) ?? [];
     const again = await workplace.ordeal('run', '--plan', plan);
@@ -36,6 +37,16 @@ const cases = {
     const { exit, stdout } = await audit(workplace, 'outside');
     expect(stdout).toContain('keeps state outside its data folder');
     expect(exit).toBe(3);
+  },
+
+  async 'nor is one that never syncs that state'(workplace: Workplace) {
+    const { exit, stdout } = await audit(workplace, 'outside-unsynced');
+    expect(stdout).toContain('changes files outside its data folder');
+    expect(exit).toBe(3);
+  },
+
+  async 'a file outside the data folder that is never read does no harm'(workplace: Workplace) {
+    expect((await audit(workplace, 'outside-log')).exit).toBe(0);
   },
 };
 

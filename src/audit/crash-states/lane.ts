@@ -7,31 +7,15 @@ import { Random } from '../../base/random.ts';
 import { symptomOf } from '../../diagnosis/signature.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
-import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import { KeptCluster } from '../../orchestrator/pool/kept-cluster.ts';
-import type { Pool } from '../../orchestrator/pool/pool.ts';
-import { Chooser, type GroupTries } from '../../run/crash-states/chooser.ts';
-import type { CrashState } from '../../run/crash-states/models.ts';
+import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
+import { Chooser } from '../../run/crash-states/chooser.ts';
 import { type CrashRecording, digestOf } from '../../run/crash-states/recording.ts';
 import { type Candidate, candidateFor, milderStates } from '../../run/crash-states/states.ts';
 import type { CrashTrial } from '../../run/crash-states/trial.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { aimed } from './plans.ts';
-
-/** What the lanes of one audit share. */
-export interface Search {
-  readonly name: string;
-  readonly pool: Pick<Pool, 'run'>;
-  readonly journal: JournalWriter;
-  readonly timeIsUp: AbortSignal;
-  readonly tries: GroupTries;
-  /** The failures whose mildest model has been looked for. */
-  readonly investigated: Set<string>;
-  /** Takes one try from the budget. False if none is left. */
-  readonly mayTry: () => boolean;
-  readonly onCounts: (added: { readonly known: number; readonly tried: number }) => void;
-  readonly onOutcome: (outcome: CaseOutcome) => void;
-}
+import type { Search } from './search.ts';
 
 /** So many states pass between two recordings of a recovery. */
 const recoveryEvery = 12;
@@ -45,6 +29,8 @@ export class Lane implements AsyncDisposable {
   private readonly cluster: KeptCluster;
   private sinceRecovery = 0;
   private errors = 0;
+  /** Whether the recorded history has a violation of its own, which would show in every later state. */
+  private isSpoilt = false;
 
   /** `planned` is the run that records. */
   constructor(search: Search, planned: PlannedRun) {
@@ -56,10 +42,9 @@ export class Lane implements AsyncDisposable {
   /** Resolves with whether there was a recording whose states could be tried. */
   async run(mostTries: number): Promise<boolean> {
     const trial: CrashTrial = {};
-    const control = await this.execute(this.planned, trial);
-    if (control) this.search.onOutcome(control);
-    // What the recording itself got wrong would show in every state.
-    if (!trial.recording || !control?.isClean || control.waived.length > 0) return false;
+    const control = this.search.mayTry() ? await this.execute(this.planned, trial) : null;
+    if (control) this.search.report(control);
+    if (!trial.recording || control?.got !== 'pass' || worstOf(control) !== undefined) return false;
     await this.tryStates(trial.recording, mostTries);
     return true;
   }
@@ -70,12 +55,13 @@ export class Lane implements AsyncDisposable {
 
   private async tryStates(recording: CrashRecording, mostTries: number): Promise<void> {
     const { search } = this;
-    const chooser = new Chooser(recording, Random.fromSeed(this.planned.plan.seed).fork('states'), search.tries);
+    const random = Random.fromSeed(this.planned.plan.seed).fork('states');
+    const chooser = new Chooser(recording, random, { tries: search.tries, isOwn: group => search.isOwn(group) });
     let counted = 0;
-    for (let tries = 0; tries < mostTries && this.errors < mostErrors; tries++) {
+    for (let tries = 0; tries < mostTries && this.errors < mostErrors && !this.isSpoilt; tries++) {
       const candidate = chooser.next();
       const outcome = candidate && search.mayTry() ? await this.tryCandidate(recording, candidate) : null;
-      search.onCounts({ known: chooser.known - counted, tried: outcome?.end === 'complete' ? 1 : 0 });
+      search.count({ known: chooser.known - counted, tried: outcome && hasResult(outcome) ? 1 : 0 });
       counted = chooser.known;
       if (!outcome) return;
     }
@@ -88,7 +74,10 @@ export class Lane implements AsyncDisposable {
     const trial: CrashTrial = { recording, state, recordsRecovery };
     const outcome = await this.tryState(trial);
     if (!outcome) return null;
-    if (worstOf(outcome) === undefined) this.search.onOutcome(outcome);
+    // The other states of its group would mostly wait for the same deadline.
+    if (worstOf(outcome) !== undefined || outcome.got === 'unknown') this.search.tries.set(candidate.group, Infinity);
+    this.isSpoilt = worstOf(outcome) !== undefined && !outcome.record?.observations?.crashState;
+    if (worstOf(outcome) === undefined || this.isSpoilt) this.search.report(outcome);
     else await this.investigate(recording, candidate, outcome);
     if (recordsRecovery) this.sinceRecovery = 0;
     if (trial.recovery && outcome.isClean) await this.tryStates(trial.recovery, triesPerRecovery);
@@ -98,11 +87,10 @@ export class Lane implements AsyncDisposable {
   /** Reports the mildest failure first, so that it is the one that is printed and kept as a regression plan. */
   private async investigate(recording: CrashRecording, candidate: Candidate, first: CaseOutcome): Promise<void> {
     const { search } = this;
-    search.tries.set(candidate.group, Infinity);
-    const key = JSON.stringify([symptomIn(first), candidate.subjects]);
+    const key = JSON.stringify([symptomIn(first), candidate.subjects, first.blocking.length > 0]);
     const isNew = !search.investigated.has(key);
     search.investigated.add(key);
-    if (!isNew) return search.onOutcome(first);
+    if (!isNew) return search.report(first);
 
     const others: CaseOutcome[] = [];
     const digests = new Set<string>();
@@ -117,43 +105,47 @@ export class Lane implements AsyncDisposable {
       mildest = { state, outcome };
       break;
     }
-    if (!search.timeIsUp.aborted) this.noteMildest(mildest.state, mildest.outcome);
-    for (const outcome of new Set([mildest.outcome, first, ...others])) search.onOutcome(outcome);
+    for (const outcome of new Set([mildest.outcome, first, ...others])) search.report(outcome);
+    const again = await this.tryState({ recording, state: mildest.state }, { role: 'shrink' });
+    if (again) this.noteMildest(mildest.outcome, again);
   }
 
-  private noteMildest({ model }: CrashState, outcome: CaseOutcome): void {
+  private noteMildest(outcome: CaseOutcome, again: CaseOutcome): void {
     const { journal } = this.search;
+    const state = outcome.run?.facts.crashState;
     journal.append({
       type: 'shrunk',
       path: journal.pathOf(present(outcome.directory)),
       signature: present(worstOf(outcome)),
-      rate: { failed: 1, runs: 1 },
-      size: `model ${model}: ${outcome.run?.facts.crashState?.description}`,
+      rate: { failed: Number(symptomIn(again) === symptomIn(outcome)), runs: 1 },
+      size: `model ${state?.model}: ${state?.description}`,
       needs: null,
       confirmed: [crashState.name],
     });
   }
 
-  private tryState(trial: CrashTrial): Promise<CaseOutcome | null> {
+  private tryState(trial: CrashTrial, purpose?: PooledCase['purpose']): Promise<CaseOutcome | null> {
     const recording = present(trial.recording);
     const state = present(trial.state);
     const { group } = candidateFor(recording, state);
-    return this.execute(
-      aimed(this.planned, { model: state.model, group, firstGroup: recording.firstCrash?.group }),
-      trial,
-    );
+    const planned = aimed(this.planned, { model: state.model, group, firstGroup: recording.firstCrash?.group });
+    return this.execute(planned, trial, purpose);
   }
 
-  private async execute(planned: PlannedRun, crashTrial: CrashTrial): Promise<CaseOutcome | null> {
-    const { name, pool, timeIsUp } = this.search;
-    const each = { name, planned: { ...planned, crashTrial }, expect: null, sameHistoryAs: null };
-    // A state under way is finished, but a recording would come too late.
-    const limits = { noRetryAfter: timeIsUp, ...(!crashTrial.recording && { discard: timeIsUp }) };
-    const outcome = await pool.run({ ...each, ...limits }, timeIsUp);
+  private async execute(
+    planned: PlannedRun,
+    crashTrial: CrashTrial,
+    purpose?: PooledCase['purpose'],
+  ): Promise<CaseOutcome | null> {
+    const outcome = await this.search.run({ ...planned, crashTrial }, purpose);
     this.errors = outcome?.error ? this.errors + 1 : 0;
     if (outcome?.error) await this.cluster[Symbol.asyncDispose]();
     return outcome;
   }
+}
+
+function hasResult(outcome: CaseOutcome): boolean {
+  return outcome.got === 'pass' || worstOf(outcome) !== undefined;
 }
 
 /** The signature of the most severe violation, claimed or not. */

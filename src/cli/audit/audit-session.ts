@@ -14,6 +14,7 @@ import type { RunRequest } from '../../config/request.ts';
 import type { RunFile } from '../../config/run-file.ts';
 import { expectsPass } from '../../verdict/policy.ts';
 import { Audit } from '../../audit/audit.ts';
+import { withCrashShare } from '../../audit/crash-states/share.ts';
 import { selectFaults } from '../../audit/fault-selection.ts';
 import { type Subject, subjectOf } from '../../audit/subject.ts';
 import { survey } from '../../audit/survey/survey.ts';
@@ -87,14 +88,7 @@ export async function planAudits(
   const selections = await Promise.all(subjects.map(subject => selectFaults(subject, flagged.nemesis)));
   const baselines = baselinesFor(subjects, { ...flags, seed });
   const budgetMs = flags.for ?? usualBudgetMs;
-  const share = {
-    seed,
-    shard,
-    mostEpisodes: flags.episodes ?? Infinity,
-    bails: Boolean(flags.bail),
-    budgetMs,
-    namedFaults: flags.fault,
-  };
+  const share = { seed, shard, mostEpisodes: flags.episodes ?? Infinity, bails: Boolean(flags.bail), budgetMs };
   const pending = subjects.map((subject, at): PendingAudit => {
     const chosen = subject.request.workload === undefined ? [] : [subject.base.plan.workload, ...moreWorkloads];
     const namedWorkloads = [...new Set([...chosen, ...(flags.workload ? [] : listedWorkloads(subject.base))])];
@@ -102,7 +96,11 @@ export async function planAudits(
     const only = { ...selected, workloads: flags.workload && chosen, excluded: flags.excludeWorkload };
     return {
       ...{ subject, baseline: baselines[at] ?? null, namedFaults, namedWorkloads },
-      start: async host => new Audit(subject, await survey(subject, { ...only, ...host }), share),
+      async start(host) {
+        const found = await survey(subject, { ...only, ...host });
+        const { slower } = subject;
+        return new Audit(subject, found, withCrashShare(share, { faults: found.faults, namedFaults, slower }));
+      },
     };
   });
   const plans = await Promise.all(

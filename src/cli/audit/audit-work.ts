@@ -64,12 +64,13 @@ async function runAudits(
   context: WorkContext & { readonly flags: Flags },
 ): Promise<void> {
   const audits: Audit[] = [];
+  const inCrashStates = new Set<Audit>();
   const { flags, journal, signal } = context;
   const leftMs = (): number => Math.max(0, context.leftMs() ?? 0);
   const status = (): readonly string[] => [
     `${showHours(leftMs())} left`,
     ...live.records.flatMap(record =>
-      audits.filter(({ names }) => names[0] === record.name).map(audit => statusOf(record, audit)),
+      audits.filter(({ names }) => names[0] === record.name).map(audit => statusOf(record, audit, inCrashStates.has(audit))),
     ),
   ];
   await using shown = shownPool({ ...context, status });
@@ -93,6 +94,7 @@ async function runAudits(
       ...{ ...news, journal, signal, leftMs, pool: shown.pool, onNotice: shown.notice },
       timeIsUp,
       owesEpisode: audit !== each.audit,
+      onCrashStates: areTried => void (areTried ? inCrashStates.add(audit) : inCrashStates.delete(audit)),
       onOutcome(outcome) {
         if (outcome.blocking.length > 0) bailOnFailure();
         if (news.onOutcome(outcome)) live.update();
@@ -121,8 +123,10 @@ const stages = {
 function statusOf(
   { name, episodes, workloads, faults, findings }: AuditProgress,
   { planner, shrinking }: Audit,
+  triesCrashStates: boolean,
 ): string {
   const tried = (all: Choices): string => `${all.filter(each => each.episodes > 0).length}/${usable(all)}`;
   const counts = `${countOf(episodes, 'episode')}, ${tried(workloads)} workloads, ${tried(faults)} faults, ${countOf(findings.length, 'finding')}`;
-  return `${name}: ${counts} (${shrinking === null ? stages[planner.stage] : `shrinking: ${shrinking}`})`;
+  const stage = triesCrashStates ? 'crash states' : stages[planner.stage];
+  return `${name}: ${counts} (${shrinking === null ? stage : `shrinking: ${shrinking}`})`;
 }

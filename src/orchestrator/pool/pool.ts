@@ -82,6 +82,11 @@ export class Pool implements AsyncDisposable {
     });
   }
 
+  /** How many more runs could begin at once. */
+  get freeJobs(): number {
+    return Math.max(0, this.limit - this.busy.size - this.waiting.length);
+  }
+
   /** Null when it was `unwanted`, or everything was aborted, before its turn came; or when it was discarded. */
   async run(asked: PooledCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
     const job = await this.jobFor(asked, unwanted);

@@ -13,6 +13,8 @@ export interface NodeLog extends CallLog {
   readonly real: CallLog;
   /** Files outside the data folder that the store has synced. */
   readonly syncedOutside: readonly { readonly time: Nanos; readonly path: string }[];
+  /** Some of those that it has changed. */
+  readonly changedOutside: readonly string[];
 }
 
 /** The log misses something. The message completes a sentence about the node. */
@@ -36,6 +38,7 @@ export const recordTypes = [
   'attributes',
   'mapped',
   'synced-outside',
+  'changed-outside',
 ] as const;
 
 export const recordFlags = { dataOnly: 1, everyFile: 2, withoutName: 4 } as const;
@@ -70,6 +73,7 @@ const gaps: Readonly<Record<string, (path: string) => string>> = {
 export function readLog(bytes: Buffer): NodeLog {
   const own = new Replay();
   const syncedOutside: { time: Nanos; path: string }[] = [];
+  const changedOutside: string[] = [];
   let real: Replay | null = null;
   let startedAt: Nanos | null = null;
   let isRunning = false;
@@ -82,8 +86,9 @@ export function readLog(bytes: Buffer): NodeLog {
     if (type === 'started') startedAt ??= time;
     if (type === 'snapshot' && startedAt !== null) real = new Replay();
     if (type === 'synced-outside') syncedOutside.push({ time, path });
+    if (type === 'changed-outside') changedOutside.push(path);
     if (type === 'snapshot-end' && real && startedAt !== null)
-      return { calls: own.calls, files: own.files, startedAt, endedAt: time, real, syncedOutside };
+      return { calls: own.calls, files: own.files, startedAt, endedAt: time, real, syncedOutside, changedOutside };
     (real ?? own).take(record);
   }
   throw new IncompleteLog('has more data than a recording can hold, or did not finish its recording');

@@ -14,6 +14,12 @@ import { type Candidate, statesOf } from './states.ts';
 /** How often each group was tried, over all recordings. `Infinity` retires a group. */
 export type GroupTries = Map<string, number>;
 
+export interface Precedence {
+  readonly tries: GroupTries;
+  /** The groups of other shards count as tried once more. @default all */
+  readonly isOwn?: (group: string) => boolean;
+}
+
 /** The share of the first tries that each model gets. */
 const weights: Readonly<Record<CrashModel, number>> = {
   directory: 4,
@@ -30,15 +36,17 @@ export class Chooser {
   private readonly tries: GroupTries;
   /** In the order of their first tries. */
   private readonly groups: ReadonlyMap<string, Candidate[]>;
+  private readonly foreign: ReadonlySet<string>;
   private readonly digests = new Set<string>();
 
-  constructor(recording: CrashRecording, random: Random, tries: GroupTries) {
+  constructor(recording: CrashRecording, random: Random, { tries, isOwn = () => true }: Precedence) {
     const all = random.shuffle(statesOf(recording));
     this.known = all.length;
     this.recording = recording;
     this.tries = tries;
     const groups = groupBy(all, ({ group }) => group);
     this.groups = new Map(ranked(groups, recording).map(group => [group, [...present(groups.get(group))]]));
+    this.foreign = new Set([...groups.keys()].filter(group => !isOwn(group)));
   }
 
   /** Null when all have been tried. */
@@ -55,7 +63,7 @@ export class Chooser {
   }
 
   /** False if it was asked about an equal state before. */
-  isNew(state: CrashState): boolean {
+  private isNew(state: CrashState): boolean {
     const digest = digestOf(this.recording, state);
     const isNew = !this.digests.has(digest);
     this.digests.add(digest);
@@ -66,7 +74,7 @@ export class Chooser {
     let best: string | null = null;
     let fewest = Infinity;
     for (const [group, left] of this.groups) {
-      const tries = this.tries.get(group) ?? 0;
+      const tries = (this.tries.get(group) ?? 0) + Number(this.foreign.has(group));
       if (left.length === 0 || tries >= fewest) continue;
       best = group;
       fewest = tries;

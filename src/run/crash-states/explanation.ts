@@ -47,7 +47,7 @@ const recentCalls = 8;
 
 const meanings: Readonly<Record<CrashModel, string>> = {
   kill: 'Killing the processes is enough for this state.',
-  'unsynced-data': 'A power loss can leave this state on any file system.',
+  'unsynced-data': 'A power loss can leave this state.',
   'torn-write': 'A power loss during writeback can leave this state.',
   directory: 'A power loss can leave this state on ext4 and XFS.',
   posix: 'POSIX allows this state, but common Linux file systems do not leave it.',

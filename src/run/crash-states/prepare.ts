@@ -12,12 +12,14 @@ import { record, type Unrecorded } from './record.ts';
 import type { CrashRecording } from './recording.ts';
 import { finishRecovery, restartFrom } from './restart.ts';
 import { loadRecording } from './saved.ts';
-import { lastState } from './states.ts';
+import { earlyQuietState, lastState } from './states.ts';
 
 export interface Prepared {
   readonly recording: CrashRecording;
   readonly state: CrashState;
   readonly notes: readonly string[];
+  /** See `RunFacts`. */
+  readonly controlsFor?: string;
 }
 
 /** Null if the run must record. Throws `MALFORMED_PLAN`. */
@@ -58,6 +60,9 @@ export async function recordedState(options: RunOptions, opened: () => OpenSyste
 }
 
 function choose(recording: CrashRecording, { group }: CrashAim, random: Random): Prepared {
+  const { changedOutside: controlsFor } = recording;
+  if (group === undefined && controlsFor !== undefined)
+    return { recording, state: earlyQuietState(recording), notes: [], controlsFor };
   const state = group === undefined ? null : aimAt(recording, group, random);
   const isGone = group !== undefined && state === null;
   const notes = isGone ? [`the recording has no crash state like "${group}", so its last one was tried`] : [];

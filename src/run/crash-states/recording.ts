@@ -26,6 +26,8 @@ export interface CrashRecording extends RecordingFacts {
   /** The times of the logs between which the cluster may be cut. */
   readonly from: Nanos;
   readonly to: Nanos;
+  /** Names a file that a node has changed outside its data folder. It may be a log, or state that is not turned back. */
+  readonly changedOutside: string | undefined;
 }
 
 /** It holds no data, and a real crash leaves a stale one too. PostgreSQL syncs the one of its socket. */
@@ -36,6 +38,7 @@ export function provenRecording(facts: RecordingFacts, bytes: ReadonlyMap<NodeNa
   const logs = new Map<NodeName, DurableLog>();
   const workload = workloadTimes(facts);
   let { from, to } = facts.firstCrash ? { from: 0, to: Infinity } : workload;
+  let changedOutside: string | undefined;
   for (const [node, own] of bytes) {
     const log = provenLog(own);
     if (typeof log === 'string') return `${node} ${log}`;
@@ -43,6 +46,8 @@ export function provenRecording(facts: RecordingFacts, bytes: ReadonlyMap<NodeNa
     const installedAt = facts.firstCrash ? log.startedAt : workload.beganAt;
     const outside = log.syncedOutside.find(({ time, path }) => time >= installedAt && !lockFile.test(path));
     if (outside) return `${node} keeps state outside its data folder, in ${outside.path}`;
+    const changed = log.changedOutside.findLast(path => !lockFile.test(path));
+    if (changed !== undefined) changedOutside = `${node} changes files outside its data folder, such as ${changed}`;
     const { calls, files } = log;
     logs.set(node, { calls, files, durability: durabilityOf(calls, countBefore(calls, installedAt)) });
     from = Math.max(from, log.startedAt);
@@ -51,7 +56,7 @@ export function provenRecording(facts: RecordingFacts, bytes: ReadonlyMap<NodeNa
   if (from === Infinity) return 'an operation of the workload never succeeded';
   if (from >= to) return 'the recording was full before the workload had begun';
   const hasCalls = [...logs.values()].some(({ calls }) => calls.some(({ time }) => time >= from && time < to));
-  return hasCalls ? { ...facts, bytes, logs, from, to } : 'the store wrote nothing to its data folder';
+  return hasCalls ? { ...facts, bytes, logs, from, to, changedOutside } : 'the store wrote nothing to its data folder';
 }
 
 function provenLog(bytes: Buffer): NodeLog | string {

@@ -178,5 +178,6 @@ function withTrouble(own: Healed, recorded: Healed | null, notReady: string | nu
 
 function factsOf(prepared: Prepared | Unrecorded): PhaseResult {
   if ('reason' in prepared) return { facts: { notCovered: prepared.reason } };
-  return { facts: { crashState: explain(prepared.recording, prepared.state), notes: prepared.notes } };
+  const { recording, state, notes, controlsFor } = prepared;
+  return { facts: { crashState: explain(recording, state), notes, ...(controlsFor && { controlsFor }) } };
 }

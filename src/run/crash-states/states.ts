@@ -50,6 +50,17 @@ export function lastState(recording: CrashRecording): CrashState {
   return { model: hasMappedFiles(recording) ? 'unsynced-data' : 'kill', node, cut };
 }
 
+/** Loses as little, but turns the data folders back as far as a state may: to the longest pause in the first third of the calls. */
+export function earlyQuietState(recording: CrashRecording): CrashState {
+  const { logs, from, to } = recording;
+  const all = [...logs].flatMap(([node, { calls }]) => calls.map(({ time }, cut) => ({ node, cut, time })));
+  const inOrder = all.filter(({ time }) => time >= from && time < to).toSorted((one, other) => one.time - other.time);
+  const early = inOrder.slice(0, Math.ceil(inOrder.length / 3));
+  const pauses = early.map((next, at) => ({ ...next, pause: next.time - (early[at - 1]?.time ?? from) }));
+  const { node, cut } = pauses.reduce((longest, each) => (each.pause > longest.pause ? each : longest));
+  return { ...lastState(recording), node, cut };
+}
+
 /** The states at the same cut that lose less, the mildest first. */
 export function milderStates(recording: CrashRecording, { model, node, cut, change = cut }: CrashState): CrashState[] {
   if (model === 'kill') return [];

@@ -82,12 +82,20 @@ class LogStore:
 
 
 class OutsideStore(LogStore):
-    """Correct, but its snapshots are not in the data folder."""
+    """Correct, but it also keeps a copy outside the data folder. Only `outside-log` never reads that."""
+
+    def __init__(self):
+        super().__init__()
+        if VARIANT != 'outside-log' and os.path.exists('/tmp/copy'):
+            self.elements.update(json.load(open('/tmp/copy')))
 
     def compact(self):
-        with open('/tmp/snapshot', 'w') as file:
+        with open('/tmp/copy.new', 'w') as file:
             json.dump(self.read(), file)
-            os.fsync(file.fileno())
+            if VARIANT == 'outside':
+                os.fsync(file.fileno())
+        os.rename('/tmp/copy.new', '/tmp/copy')
+        super().compact()
 
 
 class MappedStore:

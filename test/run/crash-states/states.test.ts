@@ -152,7 +152,7 @@ describe('choosing', () => {
   test('tries every distinct state once, and one of each group before a second of any', () => {
     const property = fc.property(anySteps, steps => {
       const recording = recordingOf([diskAfter(steps)], { acknowledged: [100, 200, 300] });
-      const chooser = new Chooser(recording, random.fork('order'), new Map());
+      const chooser = new Chooser(recording, random.fork('order'), { tries: new Map() });
       const tried = [];
       for (let next = chooser.next(); next; next = chooser.next()) tried.push(next);
       const digests = tried.map(({ state }) => digestOf(recording, state));
@@ -175,13 +175,13 @@ describe('choosing', () => {
   };
 
   test('begins with a rare rename, and leaves out a retired group', () => {
-    const { group, subjects } = new Chooser(busy('1'), random.fork('first'), new Map()).next();
+    const { group, subjects } = new Chooser(busy('1'), random.fork('first'), { tries: new Map() }).next();
     expect(subjects).toEqual(['rename #.new to #']);
-    expect(new Chooser(busy('1'), random.fork('first'), new Map([[group, Infinity]])).next().group).not.toBe(group);
+    expect(new Chooser(busy('1'), random.fork('first'), { tries: new Map([[group, Infinity]]) }).next().group).not.toBe(group);
   });
 
   test('finds the same group in another recording, unless its call is gone', () => {
-    const { group } = new Chooser(busy('1'), random.fork('first'), new Map()).next();
+    const { group } = new Chooser(busy('1'), random.fork('first'), { tries: new Map() }).next();
     const other = busy('2');
     expect(candidateFor(other, aimAt(other, group, random.fork('aim'))).group).toBe(group);
     expect(aimAt(busy('named'), group, random.fork('aim'))).toBeNull();

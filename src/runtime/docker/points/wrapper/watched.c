@@ -86,6 +86,20 @@ bool path_of_call(const struct stopped *call, struct place place, char *path) {
   return true;
 }
 
+// Such a file is not turned back with the data folder. Each is logged once, and only the first ones.
+static void note_outside(const char *path) {
+  static const char *const fleeting[] = {"/dev/", "/proc/", "/sys/", "/memfd:"};
+  static char *known[64];
+  if (path[0] != '/') return;
+  for (size_t at = 0; at < COUNT(fleeting); at++) if (!strncmp(path, fleeting[at], strlen(fleeting[at]))) return;
+  for (size_t at = 0; at < COUNT(known); at++) {
+    if (known[at] && !strcmp(known[at], path)) return;
+    if (known[at]) continue;
+    known[at] = strdup(path);
+    return log_mark(CHANGED_OUTSIDE, 0, path);
+  }
+}
+
 // Whether the call must wait for its turn, and be observed.
 bool concerns_log(const struct stopped *call) {
   const struct watched *kind = watched_call(call->number);
@@ -100,6 +114,7 @@ bool concerns_log(const struct stopped *call) {
   }
   struct subject subject = {.path = path};
   if (!relative_to(data_folder, path)) {
+    if (!is_sync(call) && kind->watch != CHANGE_ATTRIBUTES) note_outside(path);
     if (!is_sync(call) || stat(path, &subject.status) || !S_ISREG(subject.status.st_mode)) return false;
     log_file(SYNCED_OUTSIDE, 0, &subject);
     return false;

@@ -1,0 +1,141 @@
+/** What the lanes of one audit share: the budget, and what has been tried. A resumed audit takes both from its journal. */
+import { Random } from '../../base/random.ts';
+import { nanosPerMs, systemClock } from '../../base/time.ts';
+import { crashState } from '../../fault/kinds/crash-state.ts';
+import { isCrashState } from '../../journal/execution.ts';
+import { entriesOfType } from '../../journal/schema.ts';
+import type { CaseOutcome } from '../../orchestrator/case.ts';
+import type { Shard } from '../../orchestrator/episodes/draw.ts';
+import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
+import type { Pool } from '../../orchestrator/pool/pool.ts';
+import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
+import type { GroupTries } from '../../run/crash-states/chooser.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+
+export interface SearchOptions {
+  readonly pool: Pick<Pool, 'run'>;
+  readonly journal: JournalWriter;
+  readonly seed: string;
+  readonly shard: Shard;
+  /** Both are those of the whole audit. */
+  readonly timeIsUp: AbortSignal;
+  readonly leftMs: () => number;
+  /** It begins with the first run, which may have to wait for episodes. */
+  readonly budgetMs: number;
+  /** Of this shard, including those before it was resumed. */
+  readonly mostTries: number;
+  readonly onOutcome: (outcome: CaseOutcome) => void;
+  readonly onNotice: (sentence: string) => void;
+}
+
+/** As for episodes: a store has its usual time to converge after the end of the audit. */
+const stopAfterMs = 12_000;
+const leastForRecordingMs = 20_000;
+const leastTriesForRecording = 10;
+
+export class Search implements Disposable {
+  readonly journal: JournalWriter;
+  readonly tries: GroupTries = new Map();
+  /** The failures whose mildest model has been looked for. */
+  readonly investigated = new Set<string>();
+  readonly counts: { known: number; tried: number };
+  /** Once it is aborted, no run starts. */
+  readonly timeIsUp: AbortSignal;
+  private readonly name: string;
+  private readonly options: SearchOptions;
+  private readonly clock = systemClock();
+  private readonly spent = new AbortController();
+  private readonly overdue = new AbortController();
+  private readonly disposed = new AbortController();
+  private readonly timers: (() => void)[] = [];
+  private readonly told = new Set<string>();
+  private beganAt: number | null = null;
+  private triesLeft: number;
+
+  constructor(name: string, options: SearchOptions) {
+    const { journal, timeIsUp } = options;
+    this.name = name;
+    this.options = options;
+    this.journal = journal;
+    this.timeIsUp = AbortSignal.any([timeIsUp, this.spent.signal]);
+    const stopSoon = (): void => this.abortAfter(this.overdue, stopAfterMs);
+    timeIsUp.addEventListener('abort', stopSoon, { signal: this.disposed.signal });
+
+    const points = entriesOfType(journal, 'points').findLast(each => each.name === name && each.kind === crashState.name);
+    this.counts = { known: points?.known ?? 0, tried: points?.tried ?? 0 };
+    const earlier = entriesOfType(journal, 'run').filter(
+      each => each.result.name === name && each.role === 'episode' && each.end !== 'interrupted' && isCrashState(each),
+    );
+    this.triesLeft = options.mostTries - earlier.length;
+    for (const { crashState: state, violations } of earlier)
+      if (state) this.tries.set(state.group, violations.length > 0 ? Infinity : (this.tries.get(state.group) ?? 0) + 1);
+  }
+
+  get isOpen(): boolean {
+    return this.triesLeft > 0 && !this.timeIsUp.aborted;
+  }
+
+  /** Whether a further recording would have time for some states. */
+  get isWorthRecording(): boolean {
+    const usedMs = this.beganAt === null ? 0 : (this.clock.now() - this.beganAt) / nanosPerMs;
+    const leftMs = Math.min(this.options.leftMs(), this.options.budgetMs - usedMs);
+    return leftMs >= leastForRecordingMs && this.triesLeft >= leastTriesForRecording;
+  }
+
+  /** Takes one try from the budget. False if none is left. */
+  mayTry(): boolean {
+    return this.triesLeft-- > 0;
+  }
+
+  /** A resumed audit must not repeat its seeds. */
+  seedOf(recording: number): string {
+    const { seed, shard } = this.options;
+    return `${seed}-states-${shard.index}-${entriesOfType(this.journal, 'resume').length}-${recording + 1}`;
+  }
+
+  /** Each shard has recordings of its own, but they have the same groups. */
+  isOwn(group: string): boolean {
+    const { index, count } = this.options.shard;
+    return count === 1 || Random.fromSeed(group).integer(1, count) === index;
+  }
+
+  /** Null if no time was left for it. */
+  run(planned: PlannedRun, purpose: PooledCase['purpose'] = { role: 'episode' }): Promise<CaseOutcome | null> {
+    const { name, timeIsUp } = this;
+    // A state under way is finished, but a recording would come too late.
+    const discard = planned.crashTrial?.recording ? this.overdue.signal : timeIsUp;
+    const each = { name, planned, purpose, expect: null, sameHistoryAs: null, noRetryAfter: timeIsUp, discard };
+    return this.options.pool.run({ ...each, onTurn: () => this.begin() }, timeIsUp);
+  }
+
+  report(outcome: CaseOutcome): void {
+    const problem = outcome.record?.problems.find(each => each.kind === 'untested' && each.code === 'not-covered');
+    const reason = outcome.end === 'complete' ? problem?.messages[0] : undefined;
+    if (reason !== undefined && !this.told.has(reason))
+      this.options.onNotice(`crash states do not cover ${this.name}: ${reason}`);
+    if (reason !== undefined) this.told.add(reason);
+    this.options.onOutcome(outcome);
+  }
+
+  count({ known, tried }: Search['counts']): void {
+    if (known === 0 && tried === 0) return;
+    this.counts.known += known;
+    this.counts.tried += tried;
+    this.journal.append({ type: 'points', name: this.name, kind: crashState.name, ...this.counts });
+  }
+
+  [Symbol.dispose](): void {
+    this.disposed.abort();
+    for (const cancel of this.timers) cancel();
+  }
+
+  private begin(): void {
+    if (this.beganAt !== null) return;
+    this.beganAt = this.clock.now();
+    if (Number.isFinite(this.options.budgetMs)) this.abortAfter(this.spent, this.options.budgetMs);
+  }
+
+  private abortAfter(controller: AbortController, delayMs: number): void {
+    this.timers.push(this.clock.schedule(delayMs, () => controller.abort()));
+  }
+}

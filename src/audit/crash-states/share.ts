@@ -1,0 +1,56 @@
+/** How much of an audit's time and episodes goes to crash states. */
+import { crashState } from '../../fault/kinds/crash-state.ts';
+import type { Shard } from '../../orchestrator/episodes/draw.ts';
+
+/** Of one shard. */
+export interface CrashShare {
+  /** Whether the audit has no other faults, so that it runs no episodes. */
+  readonly isAlone: boolean;
+  readonly budgetMs: number;
+  readonly mostTries: number;
+}
+
+interface Whole {
+  readonly shard: Shard;
+  readonly budgetMs: number;
+  /** Of all shards together. */
+  readonly mostEpisodes: number;
+}
+
+interface Audited {
+  readonly faults: readonly { readonly kind: string; readonly unavailable: string | null }[];
+  readonly namedFaults: readonly string[];
+  readonly slower: number;
+}
+
+const usualPart = 1 / 4;
+/** Less would be used up by the recording. */
+const leastMs = 30_000;
+const leastTries = 10;
+
+/** A state counts as an episode. A part that is too small stays with the episodes, unless the user has named crash states. */
+export function withCrashShare<W extends Whole>(
+  whole: W,
+  { faults, namedFaults, slower }: Audited,
+): W & { readonly crashStates?: CrashShare } {
+  const kinds = faults.filter(({ unavailable }) => unavailable === null).map(({ kind }) => kind);
+  if (!kinds.includes(crashState.name)) return whole;
+  const { shard, mostEpisodes } = whole;
+  const ownEpisodes = mostEpisodes / shard.count;
+  if (kinds.length === 1) {
+    const mostTries = Math.floor((mostEpisodes + shard.count - shard.index) / shard.count);
+    return { ...whole, crashStates: { isAlone: true, budgetMs: whole.budgetMs, mostTries } };
+  }
+
+  const isNamed = namedFaults.includes(crashState.name);
+  const isWorthwhile = usualPart * whole.budgetMs >= leastMs * slower && usualPart * ownEpisodes >= leastTries;
+  if (!isWorthwhile && !isNamed) return whole;
+  const budgetMs = partOf(whole.budgetMs, leastMs * slower);
+  const mostTries = Math.floor(partOf(ownEpisodes, leastTries));
+  const left = Number.isFinite(mostEpisodes) ? mostEpisodes - mostTries * shard.count : Infinity;
+  return { ...whole, mostEpisodes: left, crashStates: { isAlone: false, budgetMs, mostTries } };
+}
+
+function partOf(whole: number, least: number): number {
+  return Math.max(usualPart * whole, Math.min(least, whole / 2));
+}

@@ -1,0 +1,33 @@
+/** Decides what a run may blame on its crash state. */
+import type { Judgement } from '../check-runner/judging.ts';
+import { crashState } from '../fault/kinds/crash-state.ts';
+import type { RunFacts } from '../run/facts.ts';
+import type { Observations } from '../verdict/observations.ts';
+import { notCovered } from '../verdict/problems.ts';
+import type { RunRecord } from '../verdict/record.ts';
+
+/** The faults of a recording are suspects only for a violation that showed before the crash. */
+export function isCrashToBlame({ diagnosis, faults }: Pick<Judgement, 'diagnosis' | 'faults'>): boolean {
+  const crash = faults.find(({ fault }) => fault.kind === crashState.name)?.fault.id;
+  const named = diagnosis.findings.map(({ cases: [first] }) => first.faults);
+  return crash !== undefined && named.every(ids => ids.length === 0 || ids.includes(crash));
+}
+
+/** What the journal keeps of the state. Only a run with a problem needs the sentences. */
+export function observedState({ crashState: state }: RunFacts, { problems }: RunRecord): Observations['crashState'] {
+  if (!state) return undefined;
+  const { group, description, sentences, remedy } = state;
+  const explanation = [`After a crash of all nodes, ${description}.`, ...sentences.slice(-1), remedy].join(' ');
+  return { group, ...(problems.length > 0 && { explanation }) };
+}
+
+/**
+ * Files outside the data folder are not turned back. If a store that has some fails the control, in which nothing is lost, no state
+ * can be held against it.
+ */
+export function withoutFailedControl(record: RunRecord, { controlsFor }: RunFacts): RunRecord {
+  const others = record.problems.filter(({ kind }) => kind === 'harness' || kind === 'untested' || kind === 'threshold');
+  if (controlsFor === undefined || others.length === record.problems.length) return record;
+  const reason = `${controlsFor}, and it fails when only its data folder is turned back`;
+  return { ...record, problems: [...notCovered({ notCovered: reason }), ...others] };
+}
