@@ -26,7 +26,9 @@ export function observedState({ crashState: state }: RunFacts, { problems }: Run
  * can be held against it.
  */
 export function withoutFailedControl(record: RunRecord, { controlsFor }: RunFacts): RunRecord {
-  const others = record.problems.filter(({ kind }) => kind === 'harness' || kind === 'untested' || kind === 'threshold');
+  const others = record.problems.filter(
+    ({ kind }) => kind === 'harness' || kind === 'untested' || kind === 'threshold',
+  );
   if (controlsFor === undefined || others.length === record.problems.length) return record;
   const reason = `${controlsFor}, and it fails when only its data folder is turned back`;
   return { ...record, problems: [...notCovered({ notCovered: reason }), ...others] };

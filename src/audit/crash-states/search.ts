@@ -61,7 +61,9 @@ export class Search implements Disposable {
     const stopSoon = (): void => this.abortAfter(this.overdue, stopAfterMs);
     timeIsUp.addEventListener('abort', stopSoon, { signal: this.disposed.signal });
 
-    const points = entriesOfType(journal, 'points').findLast(each => each.name === name && each.kind === crashState.name);
+    const points = entriesOfType(journal, 'points').findLast(
+      each => each.name === name && each.kind === crashState.name,
+    );
     this.counts = { known: points?.known ?? 0, tried: points?.tried ?? 0 };
     const earlier = entriesOfType(journal, 'run').filter(
       each => each.result.name === name && each.role === 'episode' && each.end !== 'interrupted' && isCrashState(each),

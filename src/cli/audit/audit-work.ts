@@ -70,7 +70,9 @@ async function runAudits(
   const status = (): readonly string[] => [
     `${showHours(leftMs())} left`,
     ...live.records.flatMap(record =>
-      audits.filter(({ names }) => names[0] === record.name).map(audit => statusOf(record, audit, inCrashStates.has(audit))),
+      audits
+        .filter(({ names }) => names[0] === record.name)
+        .map(audit => statusOf(record, audit, inCrashStates.has(audit))),
     ),
   ];
   await using shown = shownPool({ ...context, status });

@@ -1,16 +1,19 @@
 /**
  * Which sync makes each call durable. docs/guides/crash-states.md has the rules and their sources.
  *
- * In any doubt, a call counts as durable. That leaves out states, but invents none.
+ * A file system may commit at any time by itself, after which a sync has less to do. So a sync saves only what it must even then.
+ * bench/crash-states/power-loss.mjs compares these rules with real power losses.
  */
 import { present } from '../../base/assert.ts';
 import { addTo } from '../../base/group-by.ts';
+import { pageBytes } from '../../runtime/crash-states.ts';
 import {
   type Call,
   changesMetadata,
   changesName,
   type FileId,
   type NameCall,
+  type ResizeCall,
   type SyncCall,
   type WriteCall,
 } from './calls.ts';
@@ -18,7 +21,7 @@ import { pagesOf } from './folder.ts';
 
 /** Each list has, for every call, the position of the sync that saves it, or `Infinity` if there is none. */
 export interface Durability {
-  /** As on ext4 and XFS: a sync that needs the journal saves all earlier changes of names and sizes. */
+  /** As on ext4 and XFS: a sync saves all changes of names and sizes up to the last one of its own file. */
   readonly journalled: readonly number[];
   /** As on btrfs: a sync saves the names of its own file, and no others. */
   readonly perFile: readonly number[];
@@ -33,18 +36,15 @@ export interface Durability {
 /** The first `installed` calls are durable from the beginning. */
 export function durabilityOf(calls: readonly Call[], installed: number): Durability {
   const names = new Names();
-  const blocks = new Blocks();
+  const journal = new Journal();
   const posix = calls.map((_, index) => (index < installed ? -1 : Infinity));
   const journalled = [...posix];
   const perFile = [...posix];
   const unsynced = new Map<FileId, number[]>();
-  const journal: number[] = [];
   for (const [index, call] of calls.entries()) {
-    if (index === installed) blocks.markSaved();
     if (call.type !== 'sync') {
       if (changesName(call)) names.take(call, index);
-      else blocks.take(call);
-      if (changesMetadata(call)) journal.push(index);
+      journal.take(call, index);
       for (const file of changesName(call) ? foldersOf(call) : [call.file]) addTo(unsynced, file, index);
       continue;
     }
@@ -54,7 +54,7 @@ export function durabilityOf(calls: readonly Call[], installed: number): Durabil
     for (const file of files) unsynced.delete(file);
     for (const savedBy of [posix, perFile, journalled]) save(savedBy, own);
     save(perFile, names.leadingTo(call.file));
-    if (blocks.needsJournal(call)) save(journalled, journal.splice(0));
+    save(journalled, journal.commitFor(call));
   }
   const linux = journalled.map((sync, index) => Math.max(sync, present(perFile[index])));
   return { journalled, perFile, linux, posix, needs: names.needs };
@@ -73,6 +73,11 @@ function foldersOf(call: NameCall): readonly FileId[] {
   return call.type === 'rename' ? [call.at.folder, call.to.folder] : [call.at.folder];
 }
 
+function removedBy(call: NameCall): FileId | undefined {
+  if (call.type === 'remove') return call.file;
+  return call.type === 'rename' ? call.replaced : undefined;
+}
+
 /** The changes of names, and how they build on each other. */
 class Names {
   readonly needs = new Map<number, readonly number[]>();
@@ -84,7 +89,7 @@ class Names {
   take(call: NameCall, index: number): void {
     const names = call.type === 'rename' ? [call.at, call.to] : [call.at];
     const entries = names.map(({ folder, name }) => `${folder}/${name}`);
-    const removed = call.type === 'remove' ? call.file : call.type === 'rename' ? call.replaced : undefined;
+    const removed = removedBy(call);
     const files = removed === undefined ? [call.file] : [call.file, removed];
     this.needs.set(index, [
       ...entries.flatMap(entry => this.lastOfEntry.get(entry) ?? []),
@@ -107,34 +112,45 @@ class Names {
   }
 }
 
-/** `fdatasync` needs no journal, unless the file is new, or has got a new size or new blocks. */
-class Blocks {
+/** An ordered journal. An overwrite is not in it: it changes only the time of the file, and not always that. */
+class Journal {
+  private readonly open: number[] = [];
   private readonly files = new Map<FileId, { size: number; readonly pages: Set<number> }>();
-  private readonly changed = new Set<FileId>();
+  /** The last call that `fdatasync` waits for: the creation, a new size or new blocks, and for a folder any change of its entries. */
+  private readonly lastOfData = new Map<FileId, number>();
+  /** `fsync` also waits for the last change of a name of the file. */
+  private readonly lastOfName = new Map<FileId, number>();
 
-  take(call: Exclude<Call, NameCall | SyncCall>): void {
-    const file = this.files.get(call.file) ?? { size: 0, pages: new Set() };
+  take(call: Exclude<Call, SyncCall>, index: number): void {
+    if (changesMetadata(call)) this.open.push(index);
+    if (!changesName(call)) {
+      if (this.changesBlocks(call)) this.lastOfData.set(call.file, index);
+      return;
+    }
+    for (const folder of foldersOf(call)) this.lastOfData.set(folder, index);
+    if (call.type === 'create') this.lastOfData.set(call.file, index);
+    for (const file of [call.file, removedBy(call) ?? call.file]) this.lastOfName.set(file, index);
+  }
+
+  /** Returns the calls that the sync saves. */
+  commitFor({ file, scope }: SyncCall): readonly number[] {
+    const ofData = this.lastOfData.get(file) ?? -1;
+    const last = { data: ofData, file: Math.max(ofData, this.lastOfName.get(file) ?? -1), everything: Infinity }[scope];
+    return this.open.splice(0, this.open.findLastIndex(index => index <= last) + 1);
+  }
+
+  private changesBlocks(call: WriteCall | ResizeCall): boolean {
+    const file = this.files.get(call.file) ?? { size: 0, pages: new Set<number>() };
     this.files.set(call.file, file);
-    if (call.type === 'write') return this.write(call, file);
-    if (call.size < file.size) file.pages.clear();
-    file.size = call.size;
-    this.changed.add(call.file);
-  }
-
-  markSaved(): void {
-    this.changed.clear();
-  }
-
-  needsJournal({ file, scope }: SyncCall): boolean {
-    const isWritten = this.files.has(file);
-    return this.changed.delete(file) || scope !== 'data' || !isWritten;
-  }
-
-  private write(call: WriteCall, file: { size: number; readonly pages: Set<number> }): void {
-    const pages = pagesOf(call);
-    const end = call.offset + call.length;
-    if (end > file.size || pages.some(page => !file.pages.has(page))) this.changed.add(call.file);
-    file.size = Math.max(file.size, end);
-    for (const page of pages) file.pages.add(page);
+    const { size } = file;
+    if (call.type === 'resize') {
+      file.size = call.size;
+      if (call.size < size) for (const page of file.pages) if (page * pageBytes >= call.size) file.pages.delete(page);
+      return call.size !== size;
+    }
+    const added = pagesOf(call).filter(page => !file.pages.has(page));
+    for (const page of added) file.pages.add(page);
+    file.size = Math.max(size, call.offset + call.length);
+    return added.length > 0 || file.size > size;
   }
 }

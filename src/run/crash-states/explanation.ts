@@ -49,7 +49,7 @@ const meanings: Readonly<Record<CrashModel, string>> = {
   kill: 'Killing the processes is enough for this state.',
   'unsynced-data': 'A power loss can leave this state.',
   'torn-write': 'A power loss during writeback can leave this state.',
-  directory: 'A power loss can leave this state on ext4 and XFS.',
+  directory: 'A power loss can leave this state on ext4 or XFS.',
   posix: 'POSIX allows this state, but common Linux file systems do not leave it.',
 };
 

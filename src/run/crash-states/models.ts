@@ -38,13 +38,8 @@ export const models: Readonly<Record<CrashModel, Model>> = {
     return { calls: new Set(writes.filter(index => log.calls[index]?.file !== file)), tear: tear(log, torn, shape) };
   },
 
-  directory(log, { cut, change = cut }) {
-    // One state follows the rules of one file system.
-    const savedBy = isJournalled(log, { cut, change }) ? log.durability.journalled : log.durability.perFile;
-    const isLost = (call: Call, index: number): boolean =>
-      changesMetadata(call) && index >= change && present(savedBy[index]) >= cut;
-    return { calls: new Set([...unsyncedWrites(log, cut), ...unsynced(log, cut, isLost)]) };
-  },
+  // One state follows the rules of one file system.
+  directory: (log, state) => directoryLoss(log, state, isJournalled(log, state) ? 'journalled' : 'perFile'),
 
   posix({ durability }, { cut, change = cut }) {
     const calls = new Set([change]);
@@ -53,6 +48,18 @@ export const models: Readonly<Record<CrashModel, Model>> = {
     return { calls };
   },
 };
+
+/** The file system has last committed just before the call `change`. */
+export function directoryLoss(
+  log: DurableLog,
+  { cut, change = cut }: Pick<CrashState, 'cut' | 'change'>,
+  rules: 'journalled' | 'perFile',
+): Loss {
+  const savedBy = log.durability[rules];
+  const isLost = (call: Call, index: number): boolean =>
+    changesMetadata(call) && index >= change && present(savedBy[index]) >= cut;
+  return { calls: new Set([...unsyncedWrites(log, cut), ...unsynced(log, cut, isLost)]) };
+}
 
 /** Whether a file system with one ordered journal can lose the change. */
 export function isJournalled(

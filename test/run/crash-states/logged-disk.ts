@@ -90,7 +90,8 @@ export class LoggedDisk {
   }
 
   resize(path, length) {
-    if (!this.isFile(path)) return this;
+    // The wrapper logs only a new size.
+    if (!this.isFile(path) || this.paths.get(path).bytes.length === length) return this;
     const node = this.paths.get(path);
     node.bytes = Buffer.concat([node.bytes, Buffer.alloc(length)]).subarray(0, length);
     return this.call('resized', path, { length });

@@ -177,7 +177,9 @@ describe('choosing', () => {
   test('begins with a rare rename, and leaves out a retired group', () => {
     const { group, subjects } = new Chooser(busy('1'), random.fork('first'), { tries: new Map() }).next();
     expect(subjects).toEqual(['rename #.new to #']);
-    expect(new Chooser(busy('1'), random.fork('first'), { tries: new Map([[group, Infinity]]) }).next().group).not.toBe(group);
+    expect(new Chooser(busy('1'), random.fork('first'), { tries: new Map([[group, Infinity]]) }).next().group).not.toBe(
+      group,
+    );
   });
 
   test('finds the same group in another recording, unless its call is gone', () => {
