@@ -40,10 +40,11 @@ const { anySteps, changesMetadata, contentOf, diskAfter, layoutAt, loadRecording
   'src/run/crash-states/saved.ts',
   'test/run/crash-states/logged-disk.ts',
 );
-const { directoryLoss, models, noLoss, recordingOf } = ordeal;
+const { directoryLoss, fileSystemsOf, models, noLoss, recordingOf } = ordeal;
 const pageBytes = 4096;
 
-function compareRandomCalls(disk, rules) {
+function compareRandomCalls(disk, name) {
+  const { rules } = fileSystems[name];
   const anyTrial = fc.record({
     steps: fc.array(anySteps, { minLength: 1, maxLength: 3 }),
     commit: fc.nat(),
@@ -54,7 +55,7 @@ function compareRandomCalls(disk, rules) {
   for (const [number, trial] of trials.entries()) {
     const log = recordingOf([diskAfter(trial.steps.flat())]).logs.get('n1');
     const cut = log.calls.length;
-    const open = openChanges(log, rules);
+    const open = openChanges(log, rules).filter(index => log.durability.linux[index] === Infinity);
     const change = open[trial.commit % open.length] ?? -1;
     const other = trial.other === null ? -1 : trial.other % cut;
     const observed = afterPowerLoss(disk, log, { cut, change, other });
@@ -63,6 +64,7 @@ function compareRandomCalls(disk, rules) {
     counts.lostNames += Number(!fits(observed, log, new Set()));
     if (!allowed) describe(`trial ${number} is not allowed`, { log, change, other, observed });
     if (change < 0 || other > change) continue;
+    if (name === 'ext4' && !fileSystemsOf(log, { cut, change }).includes(name)) continue;
 
     // The commit has also saved the earlier writes, which a state would lose.
     const lost = [...directoryLoss(log, { cut, change }, rules).calls].filter(index => index >= change);
@@ -174,7 +176,7 @@ function describe(title, { log, change, other, lost = [], observed }) {
 for (const name of values.fs?.split(',') ?? Object.keys(fileSystems)) {
   const disk = new RealDisk(name);
   try {
-    const result = values.plan ? compareSavedState(disk) : compareRandomCalls(disk, fileSystems[name].rules);
+    const result = values.plan ? compareSavedState(disk) : compareRandomCalls(disk, name);
     console.log(JSON.stringify({ fileSystem: name, ...result }));
   } finally {
     disk.close();

@@ -9,6 +9,7 @@ import { addTo } from '../../base/group-by.ts';
 import { pageBytes } from '../../runtime/crash-states.ts';
 import {
   type Call,
+  type CallLog,
   changesMetadata,
   changesName,
   type FileId,
@@ -25,7 +26,7 @@ export interface Durability {
   readonly journalled: readonly number[];
   /** As on btrfs: a sync saves the names of its own file, and no others. */
   readonly perFile: readonly number[];
-  /** The later of those two. */
+  /** The later of those two, where btrfs cannot have made a full commit instead. */
   readonly linux: readonly number[];
   /** Only syncing a folder saves its entries. */
   readonly posix: readonly number[];
@@ -34,7 +35,8 @@ export interface Durability {
 }
 
 /** The first `installed` calls are durable from the beginning. */
-export function durabilityOf(calls: readonly Call[], installed: number): Durability {
+export function durabilityOf(log: CallLog, installed: number): Durability {
+  const { calls } = log;
   const names = new Names();
   const journal = new Journal();
   const posix = calls.map((_, index) => (index < installed ? -1 : Infinity));
@@ -56,8 +58,25 @@ export function durabilityOf(calls: readonly Call[], installed: number): Durabil
     save(perFile, names.leadingTo(call.file));
     save(journalled, journal.commitFor(call));
   }
-  const linux = journalled.map((sync, index) => Math.max(sync, present(perFile[index])));
+  const commits = fullCommits(log);
+  const linux = journalled.map((sync, at) => Math.max(sync, Math.min(present(perFile[at]), present(commits[at]))));
   return { journalled, perFile, linux, posix, needs: names.needs };
+}
+
+/** For each call, the first sync after a later change that the log of btrfs may be unable to express: that of a folder, or a move. */
+function fullCommits({ calls, files }: CallLog): readonly number[] {
+  const commits = calls.map(() => Infinity);
+  let nextSync = Infinity;
+  let commit = Infinity;
+  for (let index = calls.length - 1; index >= 0; index--) {
+    const call = present(calls[index]);
+    const isMove = call.type === 'rename' && call.at.folder !== call.to.folder;
+    const changesFolder = (call.type === 'rename' || call.type === 'remove') && files[call.file]?.kind === 'folder';
+    if (call.type === 'sync') nextSync = index;
+    if (isMove || changesFolder) commit = nextSync;
+    commits[index] = commit;
+  }
+  return commits;
 }
 
 function saveAll(savedBy: number[], some: readonly number[], { by, names }: { by: number; names: Names }): void {

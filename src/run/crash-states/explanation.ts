@@ -6,7 +6,7 @@ import type { Nanos, NodeName } from '../../base/names.ts';
 import { countOf, enumerate, showCount } from '../../base/text.ts';
 import type { CrashModel } from '../../fault/kinds/crash-state.ts';
 import { type Call, changesName } from './calls.ts';
-import { type CrashState, isJournalled } from './models.ts';
+import { type CrashState, fileSystemsOf } from './models.ts';
 import { type CrashRecording, instantOf, logOf, type NodeState, nodeStates } from './recording.ts';
 import { candidateFor } from './states.ts';
 
@@ -45,21 +45,21 @@ const filesPerNode = 6;
 /** So many of a node's last calls bring their files into the explanation. */
 const recentCalls = 8;
 
-const meanings: Readonly<Record<CrashModel, string>> = {
+const meanings: Readonly<Record<Exclude<CrashModel, 'directory'>, string>> = {
   kill: 'Killing the processes is enough for this state.',
   'unsynced-data': 'A power loss can leave this state.',
   'torn-write': 'A power loss during writeback can leave this state.',
-  directory: 'A power loss can leave this state on ext4 or XFS.',
   posix: 'POSIX allows this state, but common Linux file systems do not leave it.',
 };
-
-const onlyPerFile = 'A power loss can leave this state where a sync saves only its own file, as on btrfs.';
 
 export function explain(recording: CrashRecording, state: CrashState): ExplainedState {
   const { model, node, cut } = state;
   const log = logOf(recording, node);
   const { calls } = log;
-  const meaning = model === 'directory' && !isJournalled(log, state) ? onlyPerFile : meanings[model];
+  const meaning =
+    model === 'directory'
+      ? `A power loss can leave this state on ${fileSystemsOf(log, state).join(' or ')}.`
+      : meanings[model];
   const nodes = nodeStates(recording, state).filter(each => each.node === node || each.loss.calls.size > 0);
   const files = nodes.flatMap(each => filesOf(each, { state, offset: recording.offset.least }));
   const [last, next] = [calls[cut - 1], calls[cut]];

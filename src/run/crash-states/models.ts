@@ -3,7 +3,7 @@ import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
 import type { CrashModel, tearShapes } from '../../fault/kinds/crash-state.ts';
-import { type Call, type CallLog, changesMetadata, type WriteCall } from './calls.ts';
+import { type Call, type CallLog, changesMetadata, changesName, type FileId, type WriteCall } from './calls.ts';
 import type { Durability } from './durability.ts';
 import { type Loss, noLoss, pagesOf, type Tear } from './folder.ts';
 
@@ -56,16 +56,42 @@ export function directoryLoss(
   rules: 'journalled' | 'perFile',
 ): Loss {
   const savedBy = log.durability[rules];
+  const logged = rules === 'perFile' ? loggedNames(log, { cut, change }) : new Set();
   const isLost = (call: Call, index: number): boolean =>
-    changesMetadata(call) && index >= change && present(savedBy[index]) >= cut;
+    changesMetadata(call) && index >= change && present(savedBy[index]) >= cut && !logged.has(index);
   return { calls: new Set([...unsyncedWrites(log, cut), ...unsynced(log, cut, isLost)]) };
 }
 
+/** Once btrfs has synced a file or folder, its later renames and deletions enter the log too, and any sync saves them. */
+function loggedNames({ calls, durability }: DurableLog, { cut, change }: { cut: number; change: number }): Set<number> {
+  const synced = new Set<FileId>();
+  const waiting: number[] = [];
+  const saved = new Set<number>();
+  for (let index = change; index < cut; index++) {
+    const call = present(calls[index]);
+    if (call.type === 'sync') {
+      synced.add(call.file);
+      for (const each of waiting.splice(0)) saved.add(each);
+    } else if (changesName(call) && call.type !== 'create') {
+      const isFromLogged = call.type !== 'link' && synced.has(call.at.folder);
+      if (isFromLogged || synced.has(call.file)) waiting.push(index);
+    }
+  }
+  // This also reaches those that are added meanwhile.
+  for (const index of saved) for (const needed of durability.needs.get(index) ?? []) saved.add(needed);
+  return saved;
+}
+
+/** Those that are known to leave a `directory` state. On ext4, the sync of any folder commits the whole journal. */
+export function fileSystemsOf(log: DurableLog, state: Pick<CrashState, 'cut' | 'change'>): readonly string[] {
+  if (!isJournalled(log, state)) return ['btrfs'];
+  const since = log.calls.slice(state.change, state.cut);
+  const syncsFolder = since.some(({ type, file }) => type === 'sync' && log.files[file]?.kind === 'folder');
+  return syncsFolder ? ['XFS'] : ['ext4', 'XFS'];
+}
+
 /** Whether a file system with one ordered journal can lose the change. */
-export function isJournalled(
-  { durability }: DurableLog,
-  { cut, change = cut }: Pick<CrashState, 'cut' | 'change'>,
-): boolean {
+function isJournalled({ durability }: DurableLog, { cut, change = cut }: Pick<CrashState, 'cut' | 'change'>): boolean {
   return (durability.journalled[change] ?? Infinity) >= cut;
 }
 

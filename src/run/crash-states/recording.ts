@@ -49,7 +49,7 @@ export function provenRecording(facts: RecordingFacts, bytes: ReadonlyMap<NodeNa
     const changed = log.changedOutside.findLast(path => !lockFile.test(path));
     if (changed !== undefined) changedOutside = `${node} changes files outside its data folder, such as ${changed}`;
     const { calls, files } = log;
-    logs.set(node, { calls, files, durability: durabilityOf(calls, countBefore(calls, installedAt)) });
+    logs.set(node, { calls, files, durability: durabilityOf(log, countBefore(calls, installedAt)) });
     from = Math.max(from, log.startedAt);
     to = Math.min(to, log.endedAt);
   }
