@@ -1,16 +1,28 @@
 /**
- * Audits stores with `--fault crash-state`, and prints for each the states tried, their rate, and when the first one failed.
+ * Audits stores, and prints for each the crash states tried, their rate, when the first one failed, and the memory and disk used.
  *
- *     node bench/crash-states/measure.mjs GROUP [--for 1m] [--jobs 2] [--seeds 5] [--only NAME] [--out FOLDER]
+ *     node bench/crash-states/measure.mjs GROUP [--for 1m] [--jobs 2] [--seeds 1,2,3] [--only NAME] [--out FOLDER]
  *
- * mistakes   the six mistakes of test/docker/crash-store, and its correct variant
+ * mistakes   the six mistakes of test/docker/crash-store, each until it is found, and its correct variant
  * coverage   variants of that store that only get a warning, or cannot be recorded
  * healthy    SQLite, PostgreSQL and Redis, 500 states each
- * etcd       3.5.34, 3.5.35 and the default version. Its rows also give the rate on three nodes
- * audit      audits of etcd 3.5.34 and 3.5.35 under crashes and partitions, with crash states in their last quarter
+ * rate       three nodes of etcd
+ * size       etcd 3.5.34 until its first failure, with the usual recording and with one that is ten times as long
+ * audit      ordinary audits of etcd 3.5.34 and 3.5.35, until their crash states end or show etcd's issue 22340
  */
-import { spawnSync } from 'node:child_process';
-import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, statSync, writeFileSync } from 'node:fs';
+import { spawn } from 'node:child_process';
+import { once } from 'node:events';
+import {
+  existsSync,
+  lstatSync,
+  mkdirSync,
+  mkdtempSync,
+  openSync,
+  readdirSync,
+  readFileSync,
+  statSync,
+  writeFileSync,
+} from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -33,20 +45,24 @@ const mistakes = [
   'no-checksum',
   'overwrite-in-place',
 ];
+const isFailure = ({ verdict }) => verdict === 'fail';
+const is22340 = state => isFailure(state) && /failed to recover v3 backend/.test(state.facts.crashed);
+const tenTimes = { name: 'ten-times', words: [...etcd('3.5.34').words, '--slower', '10'] };
 const groups = {
-  mistakes: { time: '1m', flags: onlyStates, stores: [...mistakes, 'correct'].map(variant) },
-  coverage: { time: '1m', flags: onlyStates, stores: ['unsynced-name', 'outside', 'mapped'].map(variant) },
+  mistakes: { time: '1m', flags: onlyStates, until: isFailure, stores: [...mistakes, 'correct'].map(variant) },
+  coverage: {
+    time: '1m',
+    flags: onlyStates,
+    stores: ['unsynced-name', 'outside', 'outside-unsynced', 'outside-log', 'mapped'].map(variant),
+  },
   healthy: {
     time: '1h',
     flags: [...onlyStates, '--episodes', '500'],
     stores: [variant('sqlite-wal-full'), builtIn('postgres'), builtIn('redis')],
   },
-  etcd: { time: '3m', flags: onlyStates, stores: [etcd('3.5.34'), etcd('3.5.35'), builtIn('etcd')] },
-  audit: {
-    time: '10m',
-    flags: ['--fault', 'crash', '--fault', 'partition', ...onlyStates],
-    stores: [etcd('3.5.34'), etcd('3.5.35')],
-  },
+  rate: { time: '2m', flags: onlyStates, stores: [builtIn('etcd')] },
+  size: { time: '10m', flags: onlyStates, until: isFailure, stores: [etcd('3.5.34'), tenTimes] },
+  audit: { time: '10m', flags: [], until: is22340, stores: [etcd('3.5.34'), etcd('3.5.35')] },
 };
 
 function builtIn(name) {
@@ -67,29 +83,52 @@ function variant(name) {
   return { name, words: [file] };
 }
 
-function statesIn(folder) {
+/** Adds the states that have ended since the last call. */
+function collectStates(folder, states) {
   const runs = join(folder, 'runs');
-  return (existsSync(runs) ? readdirSync(runs) : [])
-    .map(run => join(runs, run, 'verdict.json'))
-    .filter(file => existsSync(file))
-    .map(file => ({ ...JSON.parse(readFileSync(file, 'utf8')), endedAt: statSync(file).mtimeMs }))
-    .filter(({ facts }) => facts?.crashState)
-    .toSorted((one, other) => one.endedAt - other.endedAt);
+  for (const run of existsSync(runs) ? readdirSync(runs) : []) {
+    const file = join(runs, run, 'verdict.json');
+    if (states.has(run) || !run.includes('-states-') || !existsSync(file)) continue;
+    const verdict = JSON.parse(readFileSync(file, 'utf8'));
+    if (verdict.facts?.crashState) states.set(run, { ...verdict, endedAt: statSync(file).mtimeMs });
+  }
 }
 
-function measure({ name, words }, { time, flags }, seed) {
+function peakMemoryMiB(pid) {
+  const status = existsSync(`/proc/${pid}`) ? readFileSync(`/proc/${pid}/status`, 'utf8') : '';
+  return Math.round(Number(/VmHWM:\s*(\d+)/.exec(status)?.[1] ?? 0) / 1024);
+}
+
+/** Hard links count once. */
+function sizeMiB(folder, isWanted = () => true) {
+  const paths = readdirSync(folder, { recursive: true }).filter(path => !path.startsWith('latest') && isWanted(path));
+  const sizes = new Map(paths.map(path => lstatSync(join(folder, path))).map(({ ino, size }) => [ino, size]));
+  return Number(([...sizes.values()].reduce((total, size) => total + size, 0) / 2 ** 20).toFixed(1));
+}
+
+async function measure({ name, words }, { time, flags, until = () => false }, seed) {
   const folder = join(out, `${name}-${seed}`);
   const jobs = values.jobs ? ['--jobs', values.jobs] : [];
-  const command = ['audit', ...words, ...flags, ...jobs, '--for', values.for ?? time, '--seed', `${seed}`];
+  const command = ['audit', ...words, ...flags, ...jobs, '--for', values.for ?? time, '--seed', seed, '--out', folder];
   const startedAt = Date.now();
-  const { status, stdout, stderr } = spawnSync(process.execPath, [ordeal, ...command, '--out', folder], {
-    encoding: 'utf8',
-    maxBuffer: Infinity,
-  });
-  writeFileSync(`${folder}.log`, stderr + stdout);
-  const states = statesIn(folder);
-  const failed = states.filter(({ verdict }) => verdict === 'fail');
+  const log = openSync(`${folder}.log`, 'w');
+  const child = spawn(process.execPath, [ordeal, ...command], { stdio: ['ignore', log, log] });
+  const found = new Map();
+  let memoryMiB = 0;
+  const watch = setInterval(() => {
+    memoryMiB = Math.max(memoryMiB, peakMemoryMiB(child.pid));
+    collectStates(folder, found);
+    const isOver = flags.length === 0 && /^crash states of /m.test(readFileSync(`${folder}.log`, 'utf8'));
+    if (!child.killed && (isOver || [...found.values()].some(until))) child.kill('SIGINT');
+  }, 1000);
+  const [status] = await once(child, 'exit');
+  clearInterval(watch);
+  collectStates(folder, found);
+
+  const states = [...found.values()].toSorted((one, other) => one.endedAt - other.endedAt);
+  const failed = states.filter(isFailure);
   const minutes = (states.at(-1)?.endedAt - states[0]?.endedAt) / 60_000;
+  const secondsTo = state => Math.round((state?.endedAt - startedAt) / 1000);
   return {
     name,
     seed,
@@ -97,8 +136,12 @@ function measure({ name, words }, { time, flags }, seed) {
     states: states.length,
     passed: states.filter(({ verdict }) => verdict === 'pass').length,
     perMinute: Math.round((states.length - 1) / minutes),
-    firstFailureSeconds: Math.round((failed[0]?.endedAt - startedAt) / 1000),
+    firstFailureSeconds: secondsTo(failed[0]),
+    ...(until === is22340 && { secondsTo22340: secondsTo(states.find(is22340)) }),
     findings: [...new Set(failed.map(({ cause, facts }) => `${cause} (${facts.crashState.model})`))],
+    memoryMiB,
+    diskMiB: sizeMiB(folder),
+    recordingsMiB: sizeMiB(folder, path => path.endsWith('.calls')),
     load: Number(loadavg()[0].toFixed(1)),
   };
 }
@@ -107,5 +150,4 @@ const group = groups[positionals[0]];
 if (!group) throw new Error(`name one of ${Object.keys(groups).join(', ')}`);
 console.log(`results: ${String(out)}`);
 for (const store of group.stores.filter(({ name }) => name === (values.only ?? name)))
-  for (let seed = 1; seed <= Number(values.seeds ?? 1); seed++)
-    console.log(JSON.stringify(measure(store, group, seed)));
+  for (const seed of (values.seeds ?? '1').split(',')) console.log(JSON.stringify(await measure(store, group, seed)));

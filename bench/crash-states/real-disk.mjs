@@ -90,9 +90,9 @@ export class RealDisk {
 
   #create(call, { kind, target }) {
     const path = this.#path(call.path);
-    if (kind === 'symbolic-link') return fs.symlinkSync(target, path);
     if (kind === 'folder') fs.mkdirSync(path);
-    this.#descriptors.set(call.file, fs.openSync(path, kind === 'folder' ? 'r' : 'wx'));
+    if (kind === 'symbolic-link') fs.symlinkSync(target, path);
+    else this.#descriptors.set(call.file, fs.openSync(path, kind === 'folder' ? 'r' : 'wx'));
   }
 
   #path(inside) {

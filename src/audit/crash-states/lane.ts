@@ -14,6 +14,7 @@ import { type CrashRecording, digestOf } from '../../run/crash-states/recording.
 import { type Candidate, candidateFor, milderStates } from '../../run/crash-states/states.ts';
 import type { CrashTrial } from '../../run/crash-states/trial.ts';
 import type { PlannedRun } from '../../run/plan.ts';
+import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
 import { aimed } from './plans.ts';
 import type { Search } from './search.ts';
 
@@ -44,7 +45,8 @@ export class Lane implements AsyncDisposable {
     const trial: CrashTrial = {};
     const control = this.search.mayTry() ? await this.execute(this.planned, trial) : null;
     if (control) this.search.report(control);
-    if (!trial.recording || control?.got !== 'pass' || worstOf(control) !== undefined) return false;
+    if (!trial.recording || !control || !hasResult(control) || worstOf(control) !== undefined) return false;
+    this.search.noteRecorded();
     await this.tryStates(trial.recording, mostTries);
     return true;
   }
@@ -75,7 +77,7 @@ export class Lane implements AsyncDisposable {
     const outcome = await this.tryState(trial);
     if (!outcome) return null;
     // The other states of its group would mostly wait for the same deadline.
-    if (worstOf(outcome) !== undefined || outcome.got === 'unknown') this.search.tries.set(candidate.group, Infinity);
+    if (worstOf(outcome) !== undefined || !isRoutine(outcome.got)) this.search.tries.set(candidate.group, Infinity);
     this.isSpoilt = worstOf(outcome) !== undefined && !outcome.record?.observations?.crashState;
     if (worstOf(outcome) === undefined || this.isSpoilt) this.search.report(outcome);
     else await this.investigate(recording, candidate, outcome);
@@ -145,7 +147,7 @@ export class Lane implements AsyncDisposable {
 }
 
 function hasResult(outcome: CaseOutcome): boolean {
-  return outcome.got === 'pass' || worstOf(outcome) !== undefined;
+  return isConclusive(outcome.got) || worstOf(outcome) !== undefined;
 }
 
 /** The signature of the most severe violation, claimed or not. */

@@ -20,7 +20,7 @@ export interface SearchOptions {
   /** Both are those of the whole audit. */
   readonly timeIsUp: AbortSignal;
   readonly leftMs: () => number;
-  /** It begins with the first run, which may have to wait for episodes. */
+  /** For the states. The first recording may take as long again, not counting its wait for episodes. */
   readonly budgetMs: number;
   /** Of this shard, including those before it was resumed. */
   readonly mostTries: number;
@@ -47,9 +47,11 @@ export class Search implements Disposable {
   private readonly spent = new AbortController();
   private readonly overdue = new AbortController();
   private readonly disposed = new AbortController();
-  private readonly timers: (() => void)[] = [];
+  private cancelStop = (): void => undefined;
   private readonly told = new Set<string>();
   private beganAt: number | null = null;
+  private hasRecording = false;
+  private cancelBudget = (): void => undefined;
   private triesLeft: number;
 
   constructor(name: string, options: SearchOptions) {
@@ -58,7 +60,9 @@ export class Search implements Disposable {
     this.options = options;
     this.journal = journal;
     this.timeIsUp = AbortSignal.any([timeIsUp, this.spent.signal]);
-    const stopSoon = (): void => this.abortAfter(this.overdue, stopAfterMs);
+    const stopSoon = (): void => {
+      this.cancelStop = this.clock.schedule(stopAfterMs, () => this.overdue.abort());
+    };
     timeIsUp.addEventListener('abort', stopSoon, { signal: this.disposed.signal });
 
     const points = entriesOfType(journal, 'points').findLast(
@@ -84,6 +88,11 @@ export class Search implements Disposable {
     return leftMs >= leastForRecordingMs && this.triesLeft >= leastTriesForRecording;
   }
 
+  noteRecorded(): void {
+    if (!this.hasRecording) this.beginBudget();
+    this.hasRecording = true;
+  }
+
   /** Takes one try from the budget. False if none is left. */
   mayTry(): boolean {
     return this.triesLeft-- > 0;
@@ -107,7 +116,7 @@ export class Search implements Disposable {
     // A state under way is finished, but a recording would come too late.
     const discard = planned.crashTrial?.recording ? this.overdue.signal : timeIsUp;
     const each = { name, planned, purpose, expect: null, sameHistoryAs: null, noRetryAfter: timeIsUp, discard };
-    return this.options.pool.run({ ...each, onTurn: () => this.begin() }, timeIsUp);
+    return this.options.pool.run({ ...each, onTurn: () => this.beganAt === null && this.beginBudget() }, timeIsUp);
   }
 
   report(outcome: CaseOutcome): void {
@@ -128,16 +137,14 @@ export class Search implements Disposable {
 
   [Symbol.dispose](): void {
     this.disposed.abort();
-    for (const cancel of this.timers) cancel();
+    this.cancelBudget();
+    this.cancelStop();
   }
 
-  private begin(): void {
-    if (this.beganAt !== null) return;
+  private beginBudget(): void {
+    const { budgetMs } = this.options;
     this.beganAt = this.clock.now();
-    if (Number.isFinite(this.options.budgetMs)) this.abortAfter(this.spent, this.options.budgetMs);
-  }
-
-  private abortAfter(controller: AbortController, delayMs: number): void {
-    this.timers.push(this.clock.schedule(delayMs, () => controller.abort()));
+    this.cancelBudget();
+    if (Number.isFinite(budgetMs)) this.cancelBudget = this.clock.schedule(budgetMs, () => this.spent.abort());
   }
 }

@@ -24,7 +24,7 @@ interface Audited {
 }
 
 const usualPart = 1 / 4;
-/** Less would be used up by the recording. */
+/** Less would not be worth a recording. */
 const leastMs = 30_000;
 const leastTries = 10;
 
