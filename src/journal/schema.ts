@@ -44,7 +44,7 @@ const entries = {
   }),
   points: pointsSchema.extend({ type: z.literal('points'), ...stamp, name: text, kind: text }),
   shrunk: z.object({
-    ...{ type: z.literal('shrunk'), ...stamp, path: text, signature: text, rate: rateSchema, size: text },
+    ...{ type: z.literal('shrunk'), ...stamp, path: text, signature: text, rate: rateSchema.nullable(), size: text },
     /** Null if no fault could be removed. */
     needs: z.array(faultNamesSchema).nullable(),
     /** The kinds without which replays passed. Missing before format 4. */

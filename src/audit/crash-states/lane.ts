@@ -8,9 +8,9 @@ import { symptomOf } from '../../diagnosis/signature.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { KeptCluster } from '../../orchestrator/pool/kept-cluster.ts';
-import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
 import { Chooser } from '../../run/crash-states/chooser.ts';
-import { type CrashRecording, digestOf } from '../../run/crash-states/recording.ts';
+import type { CrashState } from '../../run/crash-states/models.ts';
+import type { CrashRecording } from '../../run/crash-states/recording.ts';
 import { type Candidate, candidateFor, milderStates } from '../../run/crash-states/states.ts';
 import type { CrashTrial } from '../../run/crash-states/trial.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -94,52 +94,51 @@ export class Lane implements AsyncDisposable {
     search.investigated.add(key);
     if (!isNew) return search.report(first);
 
-    const others: CaseOutcome[] = [];
-    const digests = new Set<string>();
-    let mildest = { state: candidate.state, outcome: first };
-    for (const state of milderStates(recording, candidate.state)) {
-      const digest = digestOf(recording, state);
-      if (digests.has(digest)) continue;
-      digests.add(digest);
-      const outcome = await this.tryState({ recording, state });
-      if (outcome) others.push(outcome);
-      if (!outcome || symptomIn(outcome) !== symptomIn(first)) continue;
-      mildest = { state, outcome };
-      break;
-    }
-    for (const outcome of new Set([mildest.outcome, first, ...others])) search.report(outcome);
-    const again = await this.tryState({ recording, state: mildest.state }, { role: 'shrink' });
-    if (again) this.noteMildest(mildest.outcome, again);
+    const milder = milderStates(recording, candidate.state).toReversed();
+    const tried: CaseOutcome[] = [];
+    /** The last that fails, before one does not. */
+    const descend = async (states: readonly CrashState[]): Promise<CaseOutcome | undefined> => {
+      let failed: CaseOutcome | undefined;
+      for (const state of states) {
+        const outcome = await this.tryState({ recording, state });
+        if (outcome) tried.push(outcome);
+        if (!outcome || symptomIn(outcome) !== symptomIn(first)) break;
+        failed = outcome;
+      }
+      return failed;
+    };
+    const mildest =
+      (await descend(milder.filter(({ model }) => model !== 'directory'))) ??
+      (await descend(milder.filter(({ model }) => model === 'directory'))) ??
+      first;
+    if (!search.timeIsUp.aborted) this.noteMildest(mildest);
+    for (const outcome of new Set([mildest, first, ...tried])) search.report(outcome);
   }
 
-  private noteMildest(outcome: CaseOutcome, again: CaseOutcome): void {
+  private noteMildest(outcome: CaseOutcome): void {
     const { journal } = this.search;
     const state = outcome.run?.facts.crashState;
     journal.append({
       type: 'shrunk',
       path: journal.pathOf(present(outcome.directory)),
       signature: present(worstOf(outcome)),
-      rate: { failed: Number(symptomIn(again) === symptomIn(outcome)), runs: 1 },
+      rate: null,
       size: `model ${state?.model}: ${state?.description}`,
       needs: null,
       confirmed: [crashState.name],
     });
   }
 
-  private tryState(trial: CrashTrial, purpose?: PooledCase['purpose']): Promise<CaseOutcome | null> {
+  private tryState(trial: CrashTrial): Promise<CaseOutcome | null> {
     const recording = present(trial.recording);
     const state = present(trial.state);
     const { group } = candidateFor(recording, state);
     const planned = aimed(this.planned, { model: state.model, group, firstGroup: recording.firstCrash?.group });
-    return this.execute(planned, trial, purpose);
+    return this.execute(planned, trial);
   }
 
-  private async execute(
-    planned: PlannedRun,
-    crashTrial: CrashTrial,
-    purpose?: PooledCase['purpose'],
-  ): Promise<CaseOutcome | null> {
-    const outcome = await this.search.run({ ...planned, crashTrial }, purpose);
+  private async execute(planned: PlannedRun, crashTrial: CrashTrial): Promise<CaseOutcome | null> {
+    const outcome = await this.search.run({ ...planned, crashTrial });
     this.errors = outcome?.error ? this.errors + 1 : 0;
     if (outcome?.error) await this.cluster[Symbol.asyncDispose]();
     return outcome;

@@ -8,7 +8,6 @@ import type { CaseOutcome } from '../../orchestrator/case.ts';
 import type { Shard } from '../../orchestrator/episodes/draw.ts';
 import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import type { Pool } from '../../orchestrator/pool/pool.ts';
-import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
 import type { GroupTries } from '../../run/crash-states/chooser.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 
@@ -111,10 +110,11 @@ export class Search implements Disposable {
   }
 
   /** Null if no time was left for it. */
-  run(planned: PlannedRun, purpose: PooledCase['purpose'] = { role: 'episode' }): Promise<CaseOutcome | null> {
+  run(planned: PlannedRun): Promise<CaseOutcome | null> {
     const { name, timeIsUp } = this;
     // A state under way is finished, but a recording would come too late.
     const discard = planned.crashTrial?.recording ? this.overdue.signal : timeIsUp;
+    const purpose = { role: 'episode' } as const;
     const each = { name, planned, purpose, expect: null, sameHistoryAs: null, noRetryAfter: timeIsUp, discard };
     return this.options.pool.run({ ...each, onTurn: () => this.beganAt === null && this.beginBudget() }, timeIsUp);
   }
