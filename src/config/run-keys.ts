@@ -13,12 +13,10 @@ import { isJsonObject } from '../base/json-object.ts';
 import { shownPath } from '../base/shown-path.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
-import type { LegacyWorkload } from '../generator/upgrade-workload.ts';
 import type { Workload } from '../generator/workload.ts';
 import { livenessModes, quorumModes } from '../history/liveness.ts';
 import { networkKinds } from '../runtime/docker/spec.ts';
 import { topologyNames } from '../system/maelstrom/topology.ts';
-import type { Store } from '../system/store.ts';
 import type { System } from '../system/system.ts';
 import { claims, tuning } from './claims.ts';
 import { type DescribedInput, describedOf, describedSystem } from './described/described.ts';
@@ -93,12 +91,10 @@ function notMap(example: string): typeof text {
 
 const isFile = /\.(ya?ml(@[\w.-]+)?|[cm]?[jt]s)$/i;
 const isDescribed = (value: unknown): boolean => isJsonObject(value) && !isImportable('system', value);
-// A workload that names its model is upgraded when it is planned.
-const anyWorkload = own<Workload>('workload') as Schema<string | Workload, string | Workload | LegacyWorkload>;
 // `choicesOf` turns a described system into `described`.
-const anySystem = either(own<System | Store>('system'), [isDescribed, describedSystem]) as Schema<
-  string | System | Store,
-  string | System | Store | DescribedInput
+const anySystem = either(own<System>('system'), [isDescribed, describedSystem]) as Schema<
+  string | System,
+  string | System | DescribedInput
 >;
 
 const keys = {
@@ -126,7 +122,7 @@ const keys = {
     run: 'system',
     audit: 'system',
   }),
-  workload: key('workload', anyWorkload, {
+  workload: key('workload', own<Workload>('workload'), {
     help: 'a workload (ordeal list workloads), or a package or module that exports one',
     flag: '-w, --workload <name>',
     common: ['run'],

@@ -3,13 +3,16 @@ import { boundCopy, isInstance } from '../base/bound-copy.ts';
 import type { Import, Importable } from '../base/imports.ts';
 import type { FaultKind } from '../fault/fault.ts';
 import type { Workload } from '../generator/workload.ts';
+import type { Store } from '../system/store.ts';
+import type { System } from '../system/system.ts';
 import type { RunRequest } from './request.ts';
 import { withValidInheritance } from './workload-copies.ts';
 import { type LegacyWorkload, upgradeWorkload } from '../generator/upgrade-workload.ts';
 import { type LegacyFaultKind, upgradeFaultKind } from '../fault/upgrade-fault.ts';
 
 /** A request whose objects may have the form of any release. */
-export interface CompatibleRequest extends Omit<RunRequest, 'workload' | 'faults'> {
+export interface CompatibleRequest extends Omit<RunRequest, 'system' | 'workload' | 'faults'> {
+  readonly system?: string | System | Store;
   readonly workload?: string | Workload | LegacyWorkload;
   readonly faults?: readonly (string | FaultKind | LegacyFaultKind)[];
 }

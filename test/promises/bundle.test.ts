@@ -63,7 +63,7 @@ test('bash completes commands, flags, choices and names, and the usual spellings
     line => `COMP_WORDS=(ordeal ${line}); COMP_CWORD=${line.split(' ').length}; _ordeal; echo "[\${COMPREPLY[*]}]"`,
   );
   expect((await execa('bash', ['-c', script + ['', ...tries].join('\n')])).stdout).toBe(
-    '[bundle]\n[--open]\n[markdown]\n[]\n[etcd]\n[lin-kv]\n[crash crash-point]\n[kill-one]',
+    '[bundle]\n[--open]\n[markdown]\n[]\n[etcd]\n[lin-kv]\n[crash crash-point crash-state]\n[kill-one]',
   );
   expect((await workplace.ordeal('-v')).stdout).toMatch(/^\d+\.\d+/);
   expect((await workplace.ordeal('minimize', '--help')).stdout).toContain('ordeal minimise');

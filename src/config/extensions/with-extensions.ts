@@ -8,7 +8,6 @@ import { type Import, type Importable, importOnly, isModulePath, ofType, onlyOne
 import type { Checker } from '../../checker/checker.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import type { Workload } from '../../generator/workload.ts';
-import type { Store } from '../../system/store.ts';
 import type { System } from '../../system/system.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';
 import type { RunRequest } from '../request.ts';
@@ -20,7 +19,8 @@ export async function withExtensions(given: CompatibleRequest): Promise<RunReque
   const request = given as RunRequest;
   if (request.plan !== undefined) return request;
   const loader = new Loader(request);
-  const system = request.system && (await loader.one<System | Store>('system', request.system, 'system'));
+  // It may be a `Store`, which the released type of a request cannot hold. `chooseSystem` tells them apart.
+  const system = request.system && (await loader.one<System>('system', request.system, 'system'));
   const described = request.described && (await withClient(request.described, loader));
   const workload = request.workload && (await loader.one<Workload>('workload', request.workload, 'workload'));
   const checkers = await loader.each<Checker>('checker', request.checkers, 'checkers');

@@ -6,7 +6,6 @@ import { formatPlace, type Place } from '../../base/errors.ts';
 import { ofType } from '../../base/imports.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import { describeSystem, type Plan, type PlannedRun } from '../../run/plan.ts';
-import type { Store } from '../../system/store.ts';
 import type { System, SystemDefaults } from '../../system/system.ts';
 import type { RunRequest } from '../request.ts';
 import { runKeys } from '../run-keys.ts';
@@ -22,7 +21,7 @@ export interface Origin {
 /** `request` is what the run was planned from. */
 export function originsOf(request: RunRequest, { plan, parts = [] }: PlannedRun): readonly Origin[] {
   if (request.plan !== undefined) return [{ choice: 'plan', value: request.plan, from: placeIn(request, 'plan') }];
-  const own = ofType<System | Store>('system', parts).find(({ name }) => name === plan.system.name);
+  const own = ofType<System>('system', parts).find(({ name }) => name === plan.system.name);
   const described = request.described && 'described' in plan.system && { ...request.described, choice: plan.system };
   const loaded = { ...request, parts, ...(described ? { described } : own && { system: own }) };
   const usual = defaultsOf(plan, chooseSystem(loaded).defaults);
