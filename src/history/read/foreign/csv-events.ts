@@ -1,29 +1,31 @@
 /**
- * Reads the cells of an event into a row of ids, if all columns have our own names. As with `ShapedLines`, any record may be left to
+ * Reads the cells of an event into a row of ids, if all columns have our own names. As with `FastLines`, any record may be left to
  * the general reader, but none may be read differently.
  */
 import { type ColumnsBuilder, Row } from '../../columns/builder.ts';
 import { absent } from '../../columns/columns.ts';
+import { CellIds, empty } from './cell-ids.ts';
+import type { CsvRecords } from './csv-records.ts';
 import { isTuple } from './independent.ts';
 
 const names = ['index', 'time', 'process', 'type', 'f', 'key', 'value', 'node', 'error'] as const;
 type Name = (typeof names)[number];
+const types = ['invoke', 'ok', 'fail', 'info'] as const;
 
 const mostProcess = 999_999_999;
 const mostDigits = 15;
-const mostCached = 4_096;
-const longestCached = 64;
 const zero = 48;
 
 export class CsvEvents {
   readonly row = new Row();
   isIndexed = false;
   isTimed = false;
-  private readonly header: readonly string[];
+  private readonly table: CsvRecords;
+  private readonly width: number;
   /** The position of each column, or `absent`. */
   private readonly at: Readonly<Record<Name, number>>;
   private readonly columns: ColumnsBuilder;
-  private readonly valueOf: (cell: string) => unknown;
+  private readonly types: CellIds;
   private readonly functions: CellIds;
   private readonly keys: CellIds;
   private readonly values: CellIds;
@@ -35,69 +37,86 @@ export class CsvEvents {
   }
 
   /** `valueOf` throws `Malformed`. */
-  constructor(header: readonly string[], columns: ColumnsBuilder, valueOf: (cell: string) => unknown) {
-    this.header = header;
+  constructor(
+    table: CsvRecords,
+    header: readonly string[],
+    columns: ColumnsBuilder,
+    valueOf: (cell: string) => unknown,
+  ) {
+    this.table = table;
+    this.width = header.length;
     this.columns = columns;
-    this.valueOf = valueOf;
     this.at = Object.fromEntries(names.map(name => [name, header.indexOf(name)])) as Record<Name, number>;
-    this.functions = new CellIds(cell => (isWord(cell) ? columns.functions.id(cell, true) : absent));
-    this.nodes = new CellIds(cell => (isWord(cell) ? columns.nodes.id(cell, true) : absent));
-    this.errors = new CellIds(cell => (isSentence(cell) ? columns.errors.id(cell, true) : absent));
-    this.values = new CellIds(cell => columns.values.id(valueOf(cell), true));
-    this.keys = new CellIds(cell => {
-      const isPlain = isWord(cell) || numberIn(cell) >= 0 || /^"[^"\\\p{Control}]+"$/u.test(cell);
+    const optional = (name: Name, find: (cell: string) => number): CellIds =>
+      new CellIds(table, this.at[name], cell => (cell === '' ? empty : find(cell)));
+    this.types = optional('type', cell => types.findIndex(type => type === cell));
+    this.functions = optional('f', cell => (isWord(cell) ? columns.functions.id(cell, true) : absent));
+    this.nodes = optional('node', cell => (isWord(cell) ? columns.nodes.id(cell, true) : absent));
+    this.errors = optional('error', cell => (isSentence(cell) ? columns.errors.id(cell, true) : absent));
+    this.keys = optional('key', cell => {
+      const isPlain = isWord(cell) || numberIn(cell, 0, cell.length) >= 0 || isQuotedText(cell);
       return isPlain ? columns.keys.id(valueOf(cell) as string | number, true) : absent;
+    });
+    this.values = new CellIds(table, this.at.value, cell => {
+      const number = numberIn(cell, 0, cell.length);
+      if (number >= 0) return columns.values.id(number, true);
+      return columns.values.id(isQuotedText(cell) ? cell.slice(1, -1) : valueOf(cell), true);
     });
   }
 
-  /** Fills `row`, or returns false. */
-  read(cells: readonly string[]): boolean {
-    const { row, at } = this;
-    const type = typeIn(cellAt(cells, at.type));
-    if (type === null || cells.length !== this.header.length) return false;
-    row.type = type;
-    return this.readNumbers(cells) && this.readNames(cells) && this.readValue(cellAt(cells, at.value));
+  /** Fills `row` from the next line of the table without passing it, or returns false. */
+  read(): boolean {
+    if (this.table.split() !== this.width) return false;
+    const type = this.types.id();
+    if (type < 0) return false;
+    this.row.type = types[type]!;
+    return this.readNumbers() && this.readNames() && this.readValue();
   }
 
-  private readNumbers(cells: readonly string[]): boolean {
+  private readNumbers(): boolean {
     const { row, at } = this;
-    const index = cellAt(cells, at.index);
-    const time = cellAt(cells, at.time);
-    this.isIndexed = index !== '';
-    this.isTimed = time !== '';
-    row.process = numberIn(cellAt(cells, at.process));
-    row.index = this.isIndexed ? numberIn(index) : 0;
-    row.time = this.isTimed ? numberIn(time) : 0;
+    const index = this.numberAt(at.index);
+    const time = this.numberAt(at.time);
+    this.isIndexed = index !== empty;
+    this.isTimed = time !== empty;
+    row.process = this.numberAt(at.process);
+    row.index = this.isIndexed ? index : 0;
+    row.time = this.isTimed ? time : 0;
     return row.process >= 0 && row.process <= mostProcess && row.index >= 0 && row.time >= 0;
   }
 
-  private readNames(cells: readonly string[]): boolean {
-    const { row, at, columns } = this;
-    const key = cellAt(cells, at.key);
-    const node = cellAt(cells, at.node);
-    const error = cellAt(cells, at.error);
-    row.f = this.functions.idOf(cellAt(cells, at.f));
-    if (row.f === absent) return false;
-    row.key = key === '' ? this.missing(columns.keys) : this.keys.idOf(key);
-    if (key !== '' && row.key === absent) return false;
-    row.node = node === '' ? this.missing(columns.nodes) : this.nodes.idOf(node);
-    if (node !== '' && row.node === absent) return false;
-    row.error = error === '' || row.type === 'invoke' ? absent : this.errors.idOf(error);
-    return error === '' || row.error !== absent;
+  /** Returns `empty`, or -1 for any other cell that is no natural number. */
+  private numberAt(column: number): number {
+    if (column === absent) return empty;
+    const { table } = this;
+    const number = numberIn(table.text, table.bounds[column]!, table.bounds[column + 1]! - 1);
+    if (number >= 0) return number;
+    const cell = table.cell(column);
+    return cell === '' ? empty : numberIn(cell, 0, cell.length);
   }
 
-  private readValue(cell: string): boolean {
+  private readNames(): boolean {
     const { row, columns } = this;
-    if (row.type === 'info') {
-      // It is no result, but must be well formed.
-      this.valueOf(cell);
-      row.value = absent;
-      return true;
-    }
-    const number = numberIn(cell);
-    row.value = number >= 0 ? columns.values.id(number, true) : this.values.idOf(cell);
+    row.f = this.functions.id();
+    if (row.f < 0) return false;
+    const key = this.keys.id();
+    if (key === absent) return false;
+    const node = this.nodes.id();
+    const error = this.errors.id();
+    if (node === absent || error === absent) return false;
+    row.key = key === empty ? this.missing(columns.keys) : key;
+    row.node = node === empty ? this.missing(columns.nodes) : node;
+    row.error = error === empty ? absent : error;
+    return error === empty || row.type !== 'invoke';
+  }
+
+  private readValue(): boolean {
+    const { row, columns } = this;
+    const value = this.values.id();
+    // The value of an `info` is not a result.
+    row.value = row.type === 'info' ? absent : value;
     const lacksKey = row.type === 'invoke' && columns.keys.values[row.key] === null;
-    return !(lacksKey && mayShowKey(columns.values.values[row.value]));
+    return !(lacksKey && mayShowKey(columns.values.values[value]));
   }
 
   /** What an invocation lacks is null. */
@@ -106,49 +125,21 @@ export class CsvEvents {
   }
 }
 
-/** Remembers the ids of the cells that recur in a column. */
-class CellIds {
-  private readonly ids = new Map<string, number>();
-  private readonly find: (cell: string) => number;
-
-  constructor(find: (cell: string) => number) {
-    this.find = find;
-  }
-
-  idOf(cell: string): number {
-    if (cell.length > longestCached) return this.find(cell);
-    const known = this.ids.get(cell);
-    if (known !== undefined) return known;
-    const id = this.find(cell);
-    if (this.ids.size === mostCached) this.ids.clear();
-    this.ids.set(cell, id);
-    return id;
-  }
-}
-
-function cellAt(cells: readonly string[], at: number): string {
-  return at === absent ? '' : (cells[at] ?? '');
-}
-
-/** Returns the constant, which later steps compare faster than a part of the file. */
-function typeIn(cell: string): Row['type'] | null {
-  if (cell === 'invoke') return 'invoke';
-  if (cell === 'ok') return 'ok';
-  if (cell === 'fail') return 'fail';
-  return cell === 'info' ? 'info' : null;
-}
-
-/** Returns -1 unless the cell is a natural number without leading zeros. */
-function numberIn(cell: string): number {
-  const { length } = cell;
-  if (length === 0 || length > mostDigits || (length > 1 && cell.charCodeAt(0) === zero)) return -1;
+/** Returns -1 unless this part of the text is a natural number without leading zeros. */
+function numberIn(text: string, begin: number, end: number): number {
+  const length = end - begin;
+  if (length === 0 || length > mostDigits || (length > 1 && text.charCodeAt(begin) === zero)) return -1;
   let number = 0;
-  for (let at = 0; at < length; at++) {
-    const digit = cell.charCodeAt(at) - zero;
+  for (let at = begin; at < end; at++) {
+    const digit = text.charCodeAt(at) - zero;
     if (digit < 0 || digit > 9) return -1;
     number = number * 10 + digit;
   }
   return number;
+}
+
+function isQuotedText(cell: string): boolean {
+  return /^"[^"\\\p{Control}]+"$/u.test(cell);
 }
 
 const notText = /^(?:null|nil|none|true|false|n\/?a|nan)$/i;

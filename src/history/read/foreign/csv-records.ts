@@ -9,15 +9,18 @@ import { compiledFile } from '../../../base/package-files.ts';
 import { Malformed } from '../../malformed.ts';
 import type * as Parser from './csv-parser.ts';
 
-const [carriageReturn, space, quote, tilde] = [13, 32, 34, 126];
+const [carriageReturn, quote] = [13, 34];
 
 export class CsvRecords {
   /** The line on which the last record ends. */
   line = 0;
-  private readonly text: string;
+  readonly text: string;
+  /** Where each cell of the line that was split begins. It ends one character before the next one. */
+  readonly bounds: number[] = [];
   private readonly delimiter: string;
   private readonly delimiterCode: number;
   private at = 0;
+  private nextLine = 0;
   private rest: Iterator<Parser.Row, undefined> | null = null;
   private linesBeforeRest = 0;
 
@@ -31,19 +34,67 @@ export class CsvRecords {
     for (; this.line < skippedLines; this.line++) this.at = this.endOfLine() + 1;
   }
 
-  /** Returns the cells of the next record that is not empty, or null. Cells without quotes are trimmed. Throws `Malformed`. */
+  /** Finds the cells of the next line without passing it. Returns their number, or 0 at the end and where the library must read. */
+  split(): number {
+    const { text, delimiterCode, bounds } = this;
+    if (this.rest !== null || this.at >= text.length) return 0;
+    const lineEnd = this.endOfLine();
+    const end = lineEnd < text.length && text.charCodeAt(lineEnd - 1) === carriageReturn ? lineEnd - 1 : lineEnd;
+    let count = 0;
+    let at = this.at;
+    for (; at <= end; at++) {
+      bounds[count++] = at;
+      if (at < end && text.charCodeAt(at) === quote) {
+        at = this.endOfQuoted(at, end);
+        if (at < 0 || (at < end && text.charCodeAt(at) !== delimiterCode)) return 0;
+        continue;
+      }
+      for (; at < end; at++) {
+        const code = text.charCodeAt(at);
+        if (code === delimiterCode) break;
+        if (code === quote || code === carriageReturn) return 0;
+      }
+    }
+    bounds[count] = end + 1;
+    this.nextLine = lineEnd + 1;
+    return count;
+  }
+
+  /** A cell of the line that was split. One without quotes is trimmed. */
+  cell(column: number): string {
+    const { text, bounds } = this;
+    const begin = bounds[column]!;
+    const end = bounds[column + 1]! - 1;
+    if (begin === end || text.charCodeAt(begin) !== quote) return text.slice(begin, end).trim();
+    let cell = '';
+    let from = begin + 1;
+    for (let at = from; at < end - 1; at++) {
+      if (text.charCodeAt(at) !== quote) continue;
+      // Of two quotes, the second one is text.
+      cell += text.slice(from, at);
+      from = ++at;
+    }
+    return cell + text.slice(from, end - 1);
+  }
+
+  /** Moves past the line that was split. */
+  pass(): void {
+    this.at = this.nextLine;
+    this.line++;
+  }
+
+  /** Returns the cells of the next record that is not empty, or null. Throws `Malformed`. */
   next(): readonly string[] | null {
-    const { text } = this;
-    while (this.rest === null && this.at < text.length) {
-      const end = this.endOfLine();
-      const cells = this.cellsOf(end < text.length && text.charCodeAt(end - 1) === carriageReturn ? end - 1 : end);
-      if (cells === null) {
+    while (this.rest === null && this.at < this.text.length) {
+      const length = this.split();
+      if (length === 0) {
         this.linesBeforeRest = this.line;
         this.rest = this.parseRest().values();
         break;
       }
-      this.at = end + 1;
-      this.line++;
+      const cells: string[] = [];
+      while (cells.length < length) cells.push(this.cell(cells.length));
+      this.pass();
       if (cells.some(hasText)) return cells;
     }
     const row = this.rest?.next().value;
@@ -57,52 +108,15 @@ export class CsvRecords {
     return end < 0 ? this.text.length : end;
   }
 
-  /** The cells of the next line, which ends here. Null if it is left to the library. */
-  private cellsOf(end: number): readonly string[] | null {
-    const { text, delimiterCode } = this;
-    const cells: string[] = [];
-    for (let begin = this.at; begin <= end; ) {
-      const isQuoted = begin < end && text.charCodeAt(begin) === quote;
-      const after = isQuoted ? this.addQuoted(cells, begin, end) : this.addPlain(cells, begin, end);
-      if (after < 0 || (after < end && text.charCodeAt(after) !== delimiterCode)) return null;
-      begin = after + 1;
-    }
-    return cells;
-  }
-
-  /** Returns where the cell ends, or -1. */
-  private addPlain(cells: string[], begin: number, end: number): number {
-    const { text, delimiterCode } = this;
-    let mayHaveSpace = false;
-    let at = begin;
-    for (; at < end; at++) {
-      const code = text.charCodeAt(at);
-      if (code === delimiterCode) break;
-      if (code === quote || code === carriageReturn) return -1;
-      if (code <= space || code > tilde) mayHaveSpace = true;
-    }
-    const cell = text.slice(begin, at);
-    cells.push(mayHaveSpace ? cell.trim() : cell);
-    return at;
-  }
-
   /** Returns the offset after the closing quote, or -1. */
-  private addQuoted(cells: string[], begin: number, end: number): number {
+  private endOfQuoted(begin: number, end: number): number {
     const { text } = this;
-    let cell = '';
-    let from = begin + 1;
-    for (let at = from; at < end; at++) {
+    for (let at = begin + 1; at < end; at++) {
       const code = text.charCodeAt(at);
       if (code === carriageReturn) return -1;
       if (code !== quote) continue;
-      cell += text.slice(from, at);
       at++;
-      if (at === end || text.charCodeAt(at) !== quote) {
-        cells.push(cell);
-        return at;
-      }
-      // Of two quotes, the second one is text.
-      from = at;
+      if (at === end || text.charCodeAt(at) !== quote) return at;
     }
     return -1;
   }

@@ -49,7 +49,7 @@ export class CsvRows implements OperationSource {
   }
 
   private *scan(text: string): Generator<RawOperation, null> {
-    const { fields, operations, records } = this.reader;
+    const { fields, operations } = this.reader;
     const header = tableHeader(text.slice(0, 65_536), fields);
     if (!header) {
       const hint = 'begin with a row such as process,type,f,value, or name the columns with --field';
@@ -66,18 +66,14 @@ export class CsvRows implements OperationSource {
     const columns = names.map((name, at) => this.columnOf(name || `column ${at + 1}`, isInterval));
     const events =
       fields.isStandard && CsvEvents.canRead(names)
-        ? new CsvEvents(names, operations.columns, cell => this.valueOf(cell, valueColumn))
+        ? new CsvEvents(table, names, operations.columns, cell => this.valueOf(cell, valueColumn))
         : null;
     const leastCells = names.findLastIndex(Boolean) + 1;
-    for (let record = table.next(); record !== null; record = table.next()) {
+    for (;;) {
+      if (events) this.takeRows(table, events);
+      const record = table.next();
+      if (record === null) return null;
       this.line = table.line;
-      if (
-        records.isDirect &&
-        operations.takesRows &&
-        events?.read(record) &&
-        operations.takeRow(events.row, events, this.line)
-      )
-        continue;
       // Joined files repeat the header.
       if (isSameRow(names, record)) continue;
       if (record.length < leastCells || record.slice(names.length).some(Boolean)) {
@@ -86,7 +82,16 @@ export class CsvRows implements OperationSource {
       }
       yield fields.operation(this.line, this.objectOf(record, columns));
     }
-    return null;
+  }
+
+  /** Gives most lines to `operations` directly. */
+  private takeRows(table: CsvRecords, events: CsvEvents): void {
+    const { operations, records } = this.reader;
+    while (records.isDirect && operations.takesRows) {
+      this.line = table.line + 1;
+      if (!events.read() || !operations.takeRow(events.row, events, this.line)) return;
+      table.pass();
+    }
   }
 
   private columnOf(name: string, isInterval: boolean): Column {

@@ -9,7 +9,6 @@ import type { Malformed } from '../../malformed.ts';
 import type { Block } from '../blocks.ts';
 import { FastLines } from '../json-lines/fast-lines.ts';
 import { Lines } from '../json-lines/lines.ts';
-import { ShapedLines } from '../json-lines/shaped-lines.ts';
 import type { Fields } from './fields.ts';
 import type { ForeignReader, OperationSource } from './foreign.ts';
 import type { RawOperation } from './raw-operation.ts';
@@ -18,13 +17,11 @@ export class JsonLines implements OperationSource {
   lost: string | null = null;
   private readonly lines = new Lines();
   private readonly fastLines: FastLines;
-  private readonly shapedLines: ShapedLines;
   private readonly reader: ForeignReader;
 
   /** Gives most lines to `operations` directly, which is faster than returning them from `next`. */
   constructor(reader: ForeignReader) {
     this.reader = reader;
-    this.shapedLines = new ShapedLines(reader.operations.columns);
     this.fastLines = new FastLines(reader.operations.columns);
   }
 
@@ -53,19 +50,17 @@ export class JsonLines implements OperationSource {
   }
 
   private takeRows(): void {
-    const { lines, shapedLines, fastLines } = this;
+    const { lines, fastLines } = this;
     const { operations } = this.reader;
-    for (;;) {
-      const read = shapedLines.read(lines) ? shapedLines : fastLines.read(lines) ? fastLines : null;
-      if (read === null) return;
+    while (fastLines.read(lines)) {
       try {
-        if (!operations.takeRow(read.row, read, lines.number + 1)) return;
+        if (!operations.takeRow(fastLines.row, fastLines, lines.number + 1)) return;
       } catch (error) {
         // Errors are placed on the last line that was passed.
-        lines.pass(read.at);
+        lines.pass(fastLines.at);
         throw error;
       }
-      lines.pass(read.at);
+      lines.pass(fastLines.at);
     }
   }
 }

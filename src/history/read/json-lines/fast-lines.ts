@@ -7,6 +7,8 @@
  * callers), which knows every rule and every error message. So this reader may reject any line, but it must never
  * accept a line that the slow reader would refuse or read differently.
  *
+ * The work is in few, small loops, because a check is often over before the engine has compiled many.
+ *
  * How it can mislead: values of a line that is rejected at its end may already be in the tables.
  */
 import { type ColumnsBuilder, Row } from '../../columns/builder.ts';
@@ -15,52 +17,30 @@ import type { Interner } from '../../json/intern.ts';
 import { parseJson } from '../../json/parse.ts';
 import { maximumProcess } from '../../record/members.ts';
 import type { Lines } from './lines.ts';
+import { longestShort, ShortSpellings } from './short-spellings.ts';
 import { Spellings, unknown } from './spellings.ts';
+import { endOfValue } from './value-ends.ts';
 
 const [newline, carriageReturn, blank, quote, comma, zero, nine] = [10, 13, 32, 34, 44, 48, 57];
-const [openList, backslash, closeList, openMap, closeMap] = [91, 92, 93, 123, 125];
-/** After this many bytes without a string or a nested value, a list is assumed to end at the next bracket. */
-const longList = 64;
-const prime = 0x0100_0193;
+const [backslash, letterM, openMap, closeMap] = [92, 109, 123, 125];
 
-/** A text of 4 to 12 bytes, as three numbers of four bytes each that may overlap. */
-interface Literal {
-  readonly first: number;
-  readonly second: number;
-  readonly last: number;
-  readonly length: number;
-}
-
-function literal(text: string): Literal {
-  const bytes = Buffer.from(text);
-  const { length } = bytes;
-  const [first, second, last] = [0, Math.min(4, length - 4), length - 4].map(at => bytes.readInt32LE(at));
-  return { first, second, last, length } as Literal;
-}
-
-/** The parts of a line that our recorder writes before each value, in this order. */
-const recorded = {
-  index: literal('{"index":'),
-  time: literal(',"time":'),
-  process: literal(',"process":'),
-  type: literal(',"type":'),
-  invoke: literal('"invoke"'),
-  f: literal(',"f":'),
-  key: literal(',"key":'),
-  value: literal(',"value":'),
-  node: literal(',"node":'),
-  error: literal(',"error":'),
-};
-const types = { ok: literal('"ok"'), fail: literal('"fail"'), info: literal('"info"') };
+/** The first three are numbers, and the others have ids. */
 const names = ['index', 'time', 'process', 'type', 'f', 'key', 'value', 'node', 'error'] as const;
 const member = { index: 0, time: 1, process: 2, type: 3, f: 4, key: 5, value: 6, node: 7, error: 8 } as const;
-const literals = names.map(name => literal(`"${name}":`));
+const types = ['invoke', 'ok', 'fail', 'info'] as const;
+
+/** Each name with its quotes and its colon, as its length and three numbers of four bytes that may overlap. */
+const labels = names.map(name => Buffer.from(`"${name}":`));
+const lengths = Int32Array.from(labels, label => label.length);
+const firsts = Int32Array.from(labels, label => label.readInt32LE(0));
+const seconds = Int32Array.from(labels, label => (label.length > 8 ? label.readInt32LE(4) : 0));
+const lasts = Int32Array.from(labels, label => label.readInt32LE(label.length - 4));
 /** Members by the first letter of their names. `time` and `type` have the same, and differ in the third letter. */
 const byLetter = new Int8Array(256).fill(-1);
 for (const [id, name] of names.entries()) byLetter[name.charCodeAt(0)] = id;
-const letterM = 109;
-/** No literal is longer than this, so comparing one never reads beyond the block while another line follows. */
+/** No label is longer than this, so comparing one never reads beyond the block while another line follows. */
 const slack = 16;
+const mostDigits = 15;
 
 export class FastLines {
   /** The line that `read` has read. */
@@ -70,19 +50,27 @@ export class FastLines {
   /** Where the line after it begins. */
   at = 0;
   private readonly columns: ColumnsBuilder;
-  private readonly spelled = {
-    functions: new Spellings(),
-    keys: new Spellings(),
-    values: new Spellings(),
-    nodes: new Spellings(),
-    errors: new Spellings(),
-  };
+  /** By member. */
+  private readonly tables: readonly (Interner<unknown> | undefined)[];
+  private readonly long: Spellings[] = [];
+  private readonly short = new ShortSpellings();
+  private readonly numbers = new Float64Array(member.type);
+  private readonly ids = new Int32Array(names.length);
   private bytes: Buffer = Buffer.alloc(0);
   private view: DataView = new DataView(new ArrayBuffer(0));
   private end = 0;
 
   constructor(columns: ColumnsBuilder) {
+    const { functions, keys, values, nodes, errors } = columns;
+    const tables: Partial<Record<string, Interner<unknown>>> = {
+      f: functions,
+      key: keys,
+      value: values,
+      node: nodes,
+      error: errors,
+    };
     this.columns = columns;
+    this.tables = names.map(name => tables[name]);
   }
 
   /**
@@ -90,250 +78,158 @@ export class FastLines {
    * it.
    */
   read({ bytes, at }: Lines): boolean {
-    if (bytes !== this.bytes) {
-      this.bytes = bytes;
-      this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
-      this.end = bytes.lastIndexOf(newline, bytes.length - slack);
-    }
+    if (bytes !== this.bytes) this.enter(bytes);
     if (at >= this.end) return false;
-    this.at = at;
-    if (this.recordedLine()) return true;
-    this.at = at;
-    return this.anyLine();
-  }
-
-  /** Reads a line that has the exact form of our recorder, which is the fastest. */
-  private recordedLine(): boolean {
-    const { row } = this;
-    if (!this.pass(recorded.index) || (row.index = this.whole()) < 0) return false;
-    if (!this.pass(recorded.time) || (row.time = this.whole()) < 0) return false;
-    if (!this.pass(recorded.process) || (row.process = this.whole()) < 0) return false;
-    if (!this.pass(recorded.type) || row.process > maximumProcess) return false;
-    this.isIndexed = true;
-    this.isTimed = true;
-    return this.pass(recorded.invoke) ? this.recordedInvocation() : this.recordedCompletion();
-  }
-
-  private recordedInvocation(): boolean {
-    const { row, columns, spelled } = this;
-    if (!this.pass(recorded.f)) return false;
-    row.type = 'invoke';
-    row.key = row.value = row.node = absent;
-    if ((row.f = this.text(columns.functions, spelled.functions)) === absent) return false;
-    if (this.pass(recorded.key) && (row.key = this.single(columns.keys, spelled.keys)) === absent) return false;
-    if (this.pass(recorded.value) && (row.value = this.value(columns.values, spelled.values)) === absent) return false;
-    if (this.pass(recorded.node) && (row.node = this.text(columns.nodes, spelled.nodes)) === absent) return false;
-    return this.isEnd() && this.complement();
-  }
-
-  private recordedCompletion(): boolean {
-    const { row, columns, spelled } = this;
-    if (!this.type()) return false;
-    row.f = row.key = row.node = row.value = row.error = absent;
-    if (this.pass(recorded.value) && (row.value = this.value(columns.values, spelled.values)) === absent) return false;
-    if (this.pass(recorded.error) && (row.error = this.text(columns.errors, spelled.errors)) === absent) return false;
-    return this.isEnd() && this.complement();
-  }
-
-  /** Reads a line whose members are in any order. */
-  private anyLine(): boolean {
-    const { row, bytes } = this;
-    row.f = row.key = row.value = row.node = row.error = absent;
-    let seen = 0;
-    for (let next = bytes[this.at++]; next === (seen === 0 ? openMap : comma); next = bytes[this.at++]) {
-      if (bytes[this.at] === blank) this.at++;
-      let id = byLetter[bytes[this.at + 1] as number] as number;
-      if (id === member.type && bytes[this.at + 3] === letterM) id = member.time;
-      if (id < 0 || (seen & (1 << id)) !== 0 || !this.pass(literals[id] as Literal)) return false;
-      seen |= 1 << id;
-      if (bytes[this.at] === blank) this.at++;
-      if (!this.member(id)) return false;
-    }
-    this.at--;
+    const seen = this.readMembers(at);
+    const needed = (1 << member.process) | (1 << member.type);
+    if ((seen & needed) !== needed) return false;
+    const { row, numbers, ids } = this;
+    if (numbers[member.process]! > maximumProcess) return false;
     this.isIndexed = (seen & (1 << member.index)) !== 0;
     this.isTimed = (seen & (1 << member.time)) !== 0;
-    const needed = (1 << member.process) | (1 << member.type) | (row.type === 'invoke' ? 1 << member.f : 0);
-    if ((seen & needed) !== needed || !this.isEnd()) return false;
-    return (row.type !== 'invoke' || row.error === absent) && this.complement();
+    row.type = types[ids[member.type]!]!;
+    row.index = numbers[member.index]!;
+    row.time = numbers[member.time]!;
+    row.process = numbers[member.process]! | 0;
+    row.f = seen & (1 << member.f) ? ids[member.f]! : absent;
+    row.key = seen & (1 << member.key) ? ids[member.key]! : absent;
+    row.node = seen & (1 << member.node) ? ids[member.node]! : absent;
+    row.error = seen & (1 << member.error) ? ids[member.error]! : absent;
+    // The value of an `info` is not a result.
+    row.value = seen & (1 << member.value) && row.type !== 'info' ? ids[member.value]! : absent;
+    return row.type !== 'invoke' || this.completeInvocation();
   }
 
-  private isEnd(): boolean {
-    const { bytes, at } = this;
-    const last = bytes[at + 1] === carriageReturn ? at + 2 : at + 1;
-    this.at = last + 1;
-    return bytes[at] === closeMap && bytes[last] === newline;
+  private enter(bytes: Buffer): void {
+    this.bytes = bytes;
+    this.view = new DataView(bytes.buffer, bytes.byteOffset, bytes.length);
+    this.end = bytes.length < slack ? 0 : bytes.lastIndexOf(newline, bytes.length - slack);
   }
 
-  /** Sets the missing members of an invocation to null, and drops the value of an `info`, which is not a result. */
-  private complement(): true {
+  /** What an invocation lacks is null. */
+  private completeInvocation(): boolean {
     const { row, columns } = this;
-    if (row.type === 'info') row.value = absent;
-    if (row.type !== 'invoke') return true;
+    if (row.f === absent || row.error !== absent) return false;
     if (row.key === absent) row.key = columns.keys.id(null, true);
     if (row.value === absent) row.value = columns.values.id(null, true);
     if (row.node === absent) row.node = columns.nodes.id(null, true);
     return true;
   }
 
-  private member(id: number): boolean {
-    const { row, columns, spelled } = this;
-    switch (id) {
-      case member.index:
-        return (row.index = this.whole()) >= 0;
-      case member.time:
-        return (row.time = this.whole()) >= 0;
-      case member.process:
-        return (row.process = this.whole()) >= 0 && row.process <= maximumProcess;
-      case member.type:
-        return this.type();
-      case member.f:
-        return (row.f = this.text(columns.functions, spelled.functions)) !== absent;
-      case member.key:
-        return (row.key = this.single(columns.keys, spelled.keys)) !== absent;
-      case member.value:
-        return (row.value = this.value(columns.values, spelled.values)) !== absent;
-      case member.node:
-        return (row.node = this.text(columns.nodes, spelled.nodes)) !== absent;
-      default:
-        return (row.error = this.text(columns.errors, spelled.errors)) !== absent;
-    }
+  /** Returns a bit for each member of the line, or 0. */
+  private readMembers(begin: number): number {
+    const { bytes, view } = this;
+    let seen = 0;
+    let at = begin;
+    if (bytes[at] !== openMap) return 0;
+    do {
+      at += bytes[at + 1] === blank ? 2 : 1;
+      let id = byLetter[bytes[at + 1]!]!;
+      if (id === member.type && bytes[at + 3] === letterM) id = member.time;
+      if (id < 0 || (seen & (1 << id)) !== 0) return 0;
+      seen |= 1 << id;
+      const length = lengths[id]!;
+      if (view.getInt32(at, true) !== firsts[id] || view.getInt32(at + length - 4, true) !== lasts[id]) return 0;
+      if (length > 8 && view.getInt32(at + 4, true) !== seconds[id]) return 0;
+      at += bytes[at + length] === blank ? length + 1 : length;
+      at = id < member.type ? this.readNumber(id, at) : this.readValue(id, at);
+      if (at < 0) return 0;
+    } while (bytes[at] === comma);
+    const last = bytes[at + 1] === carriageReturn ? at + 2 : at + 1;
+    this.at = last + 1;
+    return bytes[at] === closeMap && bytes[last] === newline ? seen : 0;
   }
 
-  private type(): boolean {
-    const { row } = this;
-    if (this.pass(types.ok)) row.type = 'ok';
-    else if (this.pass(recorded.invoke)) row.type = 'invoke';
-    else if (this.pass(types.fail)) row.type = 'fail';
-    else if (this.pass(types.info)) row.type = 'info';
-    else return false;
-    return true;
-  }
-
-  private pass({ first, second, last, length }: Literal): boolean {
-    const { view, at } = this;
-    const end = at + length - 4;
-    if (view.getInt32(at, true) !== first || view.getInt32(end, true) !== last) return false;
-    if (length > 8 && view.getInt32(at + 4, true) !== second) return false;
-    this.at = at + length;
-    return true;
-  }
-
-  /** Reads a whole number from 0. Returns -1 when there is none. */
-  private whole(): number {
-    const { bytes, view, at: begin } = this;
+  /** Reads an integer from 0. Returns where it ends, or -1. */
+  private readNumber(id: number, begin: number): number {
+    const { bytes } = this;
     let at = begin;
     let number = 0;
-    while (at - begin < 12) {
-      const four = view.getInt32(at, true);
-      // Digits are the bytes 0x30 to 0x39: their first half is 3, even after 6 is added.
-      if ((four & 0xf0f0_f0f0) !== 0x3030_3030 || ((four + 0x0606_0606) & 0xf0f0_f0f0) !== 0x3030_3030) break;
-      const digits = four & 0x0f0f_0f0f;
-      const pairs = (digits * 10 + (digits >>> 8)) & 0x00ff_00ff;
-      number = number * 10_000 + (pairs & 0xff) * 100 + (pairs >>> 16);
-      at += 4;
-    }
-    let next = bytes[at] as number;
-    for (; next >= zero && next <= nine; next = bytes[++at] as number) number = number * 10 + (next - zero);
+    for (let next = bytes[at]!; next >= zero && next <= nine; next = bytes[++at]!) number = number * 10 + (next - zero);
     const digits = at - begin;
-    if (digits === 0 || digits > 15 || (digits > 1 && bytes[begin] === zero)) return -1;
-    if (next !== comma && next !== closeMap) return -1;
-    this.at = at;
-    return number;
-  }
-
-  /** Reads a value and returns its id, or `absent` when it cannot be read. */
-  private value<T>(table: Interner<T>, spellings: Spellings): number {
-    const { bytes, at } = this;
-    const first = bytes[at] as number;
-    if (first === quote) return this.text(table, spellings);
-    if (first >= zero && first <= nine) {
-      const number = this.whole();
-      if (number >= 0) return table.id(number as T, true);
-    }
-    const end = first === openList || first === openMap ? this.endOfNested(at) : this.endOfWord(at);
-    return end < 0 ? absent : this.idOf(table, spellings, this.hash(at, end), end);
-  }
-
-  /** Reads a string without escapes or control characters, which needs no parsing. */
-  private text<T>(table: Interner<T>, spellings: Spellings): number {
-    const { bytes, at } = this;
-    if (bytes[at] !== quote) return absent;
-    let hash = 0;
-    let end = at + 1;
-    for (let next = bytes[end] as number; next !== quote; next = bytes[++end] as number) {
-      if (next < blank || next === backslash) return absent;
-      hash = Math.imul(hash ^ next, prime);
-    }
-    return this.idOf(table, spellings, hash, end + 1);
-  }
-
-  /** Reads a string or a number. */
-  private single<T>(table: Interner<T>, spellings: Spellings): number {
-    const first = this.bytes[this.at] as number;
-    return first === quote || (first >= zero && first <= nine) ? this.value(table, spellings) : absent;
-  }
-
-  /** Returns the id of the value that is written from here to `end`, and moves there. */
-  private idOf<T>(table: Interner<T>, spellings: Spellings, hash: number, end: number): number {
-    const { bytes, at } = this;
-    let id = spellings.find(hash, bytes, at, end);
-    if (id === unknown) {
-      try {
-        const isText = bytes[at] === quote;
-        const value = isText ? bytes.toString('utf8', at + 1, end - 1) : parseJson(bytes.toString('utf8', at, end));
-        id = table.id(value as T, true);
-      } catch {
-        return absent;
-      }
-      spellings.add(hash, bytes, at, end, id);
-    }
-    this.at = end;
-    return id;
-  }
-
-  private endOfNested(begin: number): number {
-    const { bytes } = this;
-    let depth = 1;
-    let isFlat = bytes[begin] === openList;
-    for (let at = begin + 1; ; at++) {
-      const next = bytes[at] as number;
-      if (next === closeList || next === closeMap) {
-        if (--depth === 0) return at + 1;
-      } else if (next === newline) return -1;
-      else if (next === openList || next === openMap) {
-        depth++;
-        isFlat = false;
-      } else if (next === quote) {
-        at = this.endOfText(at);
-        if (at < 0) return -1;
-        isFlat = false;
-      } else if (isFlat && at - begin === longList) return bytes.indexOf(closeList, at) + 1;
-    }
-  }
-
-  /** Returns the offset of the closing quote, or -1. */
-  private endOfText(begin: number): number {
-    const { bytes } = this;
-    for (let at = begin + 1; at < bytes.length && bytes[at] !== newline; at++) {
-      if (bytes[at] === quote) return at;
-      if (bytes[at] === backslash) at++;
-    }
-    return -1;
-  }
-
-  private endOfWord(begin: number): number {
-    const { bytes } = this;
-    let at = begin;
-    while (bytes[at] !== comma && bytes[at] !== closeMap && bytes[at] !== newline) at++;
+    if (digits === 0 || digits > mostDigits || (digits > 1 && bytes[begin] === zero)) return -1;
+    this.numbers[id] = number;
     return at;
   }
 
+  /** Returns where the value ends, or -1. */
+  private readValue(id: number, begin: number): number {
+    const end = endOfValue(this.bytes, begin);
+    if (end <= begin) return -1;
+    const known = end - begin <= longestShort ? this.short.find(id, this.view, begin, end) : unknown;
+    const found = known === unknown ? this.idOfRare(id, begin, end) : known;
+    this.ids[id] = found;
+    return found === absent ? -1 : end;
+  }
+
+  /** For a value that is long, or that `short` has just missed. */
+  private idOfRare(id: number, begin: number, end: number): number {
+    if (end - begin <= longestShort) {
+      const found = this.parse(id, begin, end);
+      this.short.add(found);
+      return found;
+    }
+    const spellings = (this.long[id] ??= new Spellings());
+    const hash = this.hash(begin, end);
+    const known = spellings.find(hash, this.bytes, begin, end);
+    if (known !== unknown) return known;
+    const found = this.parse(id, begin, end);
+    if (found !== absent) spellings.add(hash, this.bytes, begin, end, found);
+    return found;
+  }
+
+  /** Returns the id of a value that the member may have, or `absent`. */
+  private parse(id: number, begin: number, end: number): number {
+    const { bytes } = this;
+    const table = this.tables[id];
+    const first = bytes[begin]!;
+    if (first === quote) {
+      const text = plainText(bytes, begin + 1, end - 1);
+      if (text === null) return absent;
+      return table ? table.id(text, true) : types.findIndex(type => type === text);
+    }
+    const isAllowed = id === member.value || (id === member.key && first >= zero && first <= nine);
+    if (!table || !isAllowed) return absent;
+    const number = naturalNumber(bytes, begin, end);
+    if (number >= 0) return table.id(number, true);
+    const json = bytes.toString('utf8', begin, end);
+    try {
+      return json.includes('\ufffd') ? absent : table.id(parseJson(json), true);
+    } catch {
+      return absent;
+    }
+  }
+
   private hash(begin: number, end: number): number {
-    const { view, bytes } = this;
-    let hash = end - begin;
-    let at = begin;
-    for (; at + 4 <= end; at += 4) hash = Math.imul((hash << 5) ^ (hash >>> 27) ^ view.getInt32(at, true), 0x85eb_ca6b);
-    for (; at < end; at++) hash = Math.imul(hash ^ (bytes[at] as number), prime);
+    const { view } = this;
+    let hash = Math.imul(view.getInt32(end - 4, true), end - begin);
+    for (let at = begin; at + 4 <= end; at += 4)
+      hash = Math.imul((hash << 5) ^ (hash >>> 27) ^ view.getInt32(at, true), 0x85eb_ca6b);
     return hash;
   }
+}
+
+/** Null if it has escapes or control characters, or may not be UTF-8. */
+function plainText(bytes: Buffer, begin: number, end: number): string | null {
+  let bits = 0;
+  for (let at = begin; at < end; at++) {
+    const next = bytes[at]!;
+    if (next < blank || next === backslash) return null;
+    bits |= next;
+  }
+  if (bits < 0x80) return bytes.toString('latin1', begin, end);
+  const text = bytes.toString('utf8', begin, end);
+  return text.includes('\ufffd') ? null : text;
+}
+
+/** Returns -1 unless the bytes are the digits of an integer. */
+function naturalNumber(bytes: Buffer, begin: number, end: number): number {
+  if (end - begin > mostDigits || (end - begin > 1 && bytes[begin] === zero)) return -1;
+  let number = 0;
+  for (let at = begin; at < end; at++) {
+    const next = bytes[at]!;
+    if (next < zero || next > nine) return -1;
+    number = number * 10 + (next - zero);
+  }
+  return number;
 }

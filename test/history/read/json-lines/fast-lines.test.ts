@@ -89,6 +89,15 @@ describe('the fast reader', () => {
     expect(taken(lines)).toBe(lines.length);
   });
 
+  test('leaves text that is not UTF-8 to the slow reader', () => {
+    for (const value of ['"\xff"', '["\xff"]', '"a long text with \xff"']) {
+      const lines = new Lines();
+      const text = `{"process":1,"type":"ok","value":${value}}\n${closing}\n`;
+      lines.feed({ bytes: Buffer.from(text, 'latin1'), final: false });
+      expect(new FastLines(new ColumnsBuilder()).read(lines)).toBe(false);
+    }
+  });
+
   test('leaves unusual lines to the slow reader', () => {
     const [first = '', second = ''] = good;
     const left = [
