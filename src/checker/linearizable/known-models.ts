@@ -36,6 +36,7 @@ import { logMonitor } from './monitor/log/log.ts';
 import type { Monitor } from './monitor/monitor.ts';
 import { queueMonitor } from './monitor/queue/queue.ts';
 import { setMonitor } from './monitor/set/set.ts';
+import { sweep } from './monitor/value/sweep.ts';
 import { textMonitor } from './monitor/value/text.ts';
 import { casRegisterMonitor, registerMonitor } from './monitor/value/value.ts';
 import type { Subhistory } from '../parts/subhistory.ts';
@@ -47,6 +48,8 @@ import { queueStrategies, stackStrategies } from './sequence/strategies.ts';
 interface Knowledge {
   /** Decides most histories in nearly linear time. */
   readonly monitor?: Monitor;
+  /** Finds the order of an easy key sooner than the search, or returns null. It assumes the model's initial state too. */
+  readonly sweep?: (subhistory: Subhistory) => Int32Array | null;
   /** Replace the general search. Like `monitor`, they assume the model's initial state. */
   readonly strategies?: (subhistory: Subhistory) => Strategies;
   /** Makes a hard history easier for the general search. */
@@ -58,8 +61,8 @@ interface Knowledge {
 }
 
 const known: ReadonlyMap<Model, Knowledge> = new Map<Model, Knowledge>([
-  [register, { monitor: registerMonitor, defect: valueDefect, holds: 'value' }],
-  [casRegister, { monitor: casRegisterMonitor, defect: valueDefect, holds: 'value' }],
+  [register, { monitor: registerMonitor, sweep, defect: valueDefect, holds: 'value' }],
+  [casRegister, { monitor: casRegisterMonitor, sweep, defect: valueDefect, holds: 'value' }],
   [set, { monitor: setMonitor, defect: elementDefect, holds: 'elements' }],
   [queue, { monitor: queueMonitor, strategies: queueStrategies, defect: itemDefect, holds: 'items' }],
   [stack, { monitor: stackMonitor, strategies: stackStrategies, defect: itemDefect, holds: 'items' }],

@@ -13,9 +13,14 @@ import type { Strategies } from './search/strategy.ts';
 /** A correct store rarely needs an `info` operation to explain a read; one with stale reads needs many. */
 const withInfos: readonly SearchOptions[] = [{ infoCost: 6 }, { infoCost: 32 }];
 
+/** Shorter keys are mostly parts of a counterexample, and have no order. */
+const leastSwept = 64;
+
 export function strategiesFor(model: Model, subhistory: Subhistory): Strategies {
   const own = knownOf(model).strategies?.(subhistory);
   if (own) return own;
+  const order = subhistory.length < leastSwept ? null : knownOf(model).sweep?.(subhistory);
+  if (order) return [() => ({ states: 0, deepest: -1, run: () => 'valid', witness: () => order })];
   const variants = subhistory.return.includes(never) ? withInfos : [{}];
   const { reduce = model.hints?.representatives ? () => null : tabulated } = knownOf(
     beginningOf(model)?.model ?? model,
