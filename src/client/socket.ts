@@ -21,14 +21,18 @@ export interface ConnectOptions extends Namespaced, ConnectionSpec {
   readonly directory?: string | undefined;
 }
 
+interface SocketOptions extends ConnectOptions {
+  /** Whether `greet` at once listens for `data`, and never pauses, pipes or reads the socket. @default false */
+  readonly onlyListens?: boolean;
+}
+
 /**
  * Connects, and resolves with what `greet` makes of the connection: some protocols begin with a handshake. The socket
  * is closed when that fails or takes too long.
  */
-export async function connectTo<T>(options: ConnectOptions, greet: (socket: Socket) => T | Promise<T>): Promise<T> {
-  const { endpoint } = options;
+export async function connectTo<T>(options: SocketOptions, greet: (socket: Socket) => T | Promise<T>): Promise<T> {
   return await whileConnecting(options, async signal => {
-    const socket = connect({ host: endpoint.host, port: endpoint.port, noDelay: true });
+    const socket = openSocket(options);
     // What was sent and has not arrived must not arrive later, when somebody has asked again.
     const abort = (): void => void (socket.connecting ? socket.destroy() : socket.resetAndDestroy());
     signal.addEventListener('abort', abort, { once: true });
@@ -45,7 +49,7 @@ export async function connectTo<T>(options: ConnectOptions, greet: (socket: Sock
 }
 
 /** `connectTo` for protocols that start with the TLS handshake, if the options ask for TLS. */
-export function connectWithTls<T>(options: ConnectOptions, greet: (socket: Socket) => T | Promise<T>): Promise<T> {
+export function connectWithTls<T>(options: SocketOptions, greet: (socket: Socket) => T | Promise<T>): Promise<T> {
   const { tls } = options;
   return connectTo(options, tls ? async socket => await greet(await encrypted(socket, tls)) : greet);
 }
@@ -59,6 +63,21 @@ export function whileConnecting<T>(
     { ...rest, deadlineMs, what: `connecting to ${endpoint.host}:${endpoint.port}${rest.tls ? ' with TLS' : ''}` },
     task,
   );
+}
+
+/** For all sockets, because a chunk is copied before the next one is read. */
+const readBuffer = Buffer.allocUnsafe(64 * 1024);
+
+/** As a stream, a socket allocates 64 KiB for each chunk, which is much for a store that replies in a few bytes. */
+function openSocket({ endpoint, tls, onlyListens = false }: SocketOptions): Socket {
+  const address = { host: endpoint.host, port: endpoint.port, noDelay: true };
+  if (tls || !onlyListens) return connect(address);
+  const callback = (length: number): boolean => {
+    socket.emit('data', Buffer.from(readBuffer.subarray(0, length)));
+    return true;
+  };
+  const socket = connect({ ...address, onread: { buffer: readBuffer, callback } });
+  return socket;
 }
 
 function connected(socket: Socket): Promise<void> {

@@ -17,7 +17,7 @@ export interface RedisOptions extends ConnectOptions {
 
 /** Rejects when there is no connection: nothing was sent. */
 export async function openConnection(options: RedisOptions): Promise<RedisConnection> {
-  return await connectWithTls(options, async socket => {
+  return await connectWithTls({ ...options, onlyListens: true }, async socket => {
     const connection = redisConnection(socket);
     await logIn(connection, options);
     // A proxy accepts connections for a server that is not there: only an answer proves that the server is.

@@ -32,8 +32,11 @@ export function encodeIndex(data: IndexData): string {
   return deflated(Buffer.from(JSON.stringify(data)));
 }
 
+/** Above this size, the better level takes seconds. */
+const largeBytes = 2 * 1024 * 1024;
+
 function deflated(bytes: Uint8Array): string {
-  return deflateRawSync(bytes, { level: 7 }).toString('base64');
+  return deflateRawSync(bytes, { level: bytes.length > largeBytes ? 4 : 7 }).toString('base64');
 }
 
 function writeOperations(bytes: ByteWriter, operations: ReportOperations): void {
