@@ -2,7 +2,7 @@
  * How long reporting holds up the clients of a long audit: `node bench/live-report.mjs [EPISODES] [WORKLOADS]`, after a build.
  *
  * It copies the episodes of a short real audit until the journal has 5,000, each with this many workloads. Then it reports further
- * episodes as an audit does: leads, the journal, and a page update. A stand-in for a client takes every turn of the event loop.
+ * episodes as an audit with several jobs does: the run's trace and page, leads, the journal, --bail, and a page update. A stand-in for a client takes every turn of the event loop.
  *
  * The delay is the CPU time of the main thread between two turns, so that a busy machine adds nothing. That needs Linux. The wall
  * time is printed too, with that of an idle loop for comparison. Exits with 1 if the delay is over 20 ms.
@@ -15,10 +15,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { LiveResults } from '../build/cli/audit/live-results.js';
 import { journalFiles, readJournal } from '../build/journal/file.js';
+import { watchForFailure } from '../build/journal/failure-watch.js';
 import { beginJournal } from '../build/orchestrator/journal/writer.js';
 import { traceFields } from '../build/report/leads/leads.js';
 import { tellingRuns } from '../build/report/leads/telling-runs.js';
 import { updatePage } from '../build/report/live/live-page.js';
+import { performTask } from '../build/report/live/run-thread.js';
+import { readRun } from '../build/report/run-report/run-report.js';
+import { runDirectory } from '../build/run/run-directory.js';
 
 const [episodes = 5_000, workloads = 1] = process.argv.slice(2).map(Number);
 const limitMs = 20;
@@ -62,22 +66,30 @@ function longJournal(recorded) {
   };
   for (let number = 0; number < episodes; number++) journal.entries.push(...runsOf(number));
   journal.append({ type: 'resume' });
-  return { journal, runsOf };
+  const failed = samples.find(({ result }) => result.verdict === 'fail');
+  return { journal, runsOf, failed: runDirectory(join(recorded.out, failed.path)) };
 }
 
-async function measure({ journal, runsOf }) {
-  const trace = { kinds: [], candidates: [] };
+async function measure({ journal, runsOf, failed }) {
+  const { diagnosis, history } = readRun(failed);
+  const judged = { diagnosis, header: history.header, duration: history.duration, faults: history.faults };
+  const hasFailed = watchForFailure(journal);
   const before = threadMs();
   updatePage(journal);
   const wholeMs = threadMs() - before;
   // An audit that began with an empty journal has done this little by little.
   tellingRuns(journal);
+  hasFailed();
   const idle = await longestDelay(() => sleep(2_000));
   let records;
   const busy = await longestDelay(async () => {
     const live = new LiveResults({ journal }, { write() {}, notice: console.error });
     for (let number = episodes; number < episodes + 10; number++) {
+      const traced = [failed, judged, { hasViolations: true, withLogs: true }];
+      const trace = await performTask({ name: 'readTrace', values: traced, isAlone: false });
+      await performTask({ name: 'writeRunReport', values: [failed, failed.plan], isAlone: false });
       for (const run of runsOf(number)) journal.append({ ...run, ...traceFields(run, trace, tellingRuns(journal)) });
+      hasFailed();
       live.update();
       await sleep(500);
     }

@@ -10,7 +10,8 @@ import { defaultPolicy, type Policy } from '../verdict/policy.ts';
 import { failedStart, uncheckedRun } from '../verdict/problems.ts';
 import type { RunRecord } from '../verdict/record.ts';
 import type { Decision } from '../verdict/run.ts';
-import { readTrace, type Trace } from '../report/leads/trace.ts';
+import type { Trace } from '../report/leads/trace.ts';
+import { performTask } from '../report/live/run-thread.ts';
 import type { EarlierPlan, Plan, PlannedRun } from '../run/plan.ts';
 import type { HostDelay } from '../run/facts.ts';
 import type { RunOptions } from '../run/run-options.ts';
@@ -78,6 +79,8 @@ export interface AttemptOptions
   readonly isLatest?: boolean;
   /** Awaited between recording and checking. */
   readonly beforeCheck?: () => Promise<void>;
+  /** Whether no other run is under way, whose clients a report would delay. @default true */
+  readonly isAlone?: () => boolean;
   /** Called after a run that was starved. */
   readonly hostDelay?: () => HostDelay;
   /** Called with the decision before it is saved. A rejection is added to the record as an error at teardown. */
@@ -138,8 +141,9 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     if (!decision.isClean) savePast(directory, judged.judgement, options.past?.() ?? []);
     if (!decision.isClean) saveCrashState(crashTrial, { ...options, plan: planned.plan, directory });
     options.onProgress?.('writing the report');
-    const trace = traceOf({ ...ended, ...judged, decision }, options);
-    const reportError = writeReport(directory, judged, options.keep === 'failures' && decision.isClean);
+    const trace = await traceOf({ ...ended, ...judged, decision }, options);
+    const isBrief = options.keep === 'failures' && decision.isClean;
+    const reportError = await writeReport(directory, judged, { isBrief, isAlone: options.isAlone?.() ?? true });
     await noticeSignals();
     const seconds = (clock.now() - begin) / nanosPerSecond;
     // An outcome may be kept for long, and a recording is large.
@@ -156,18 +160,24 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
   }
 }
 
-function traceOf(
+async function traceOf(
   {
     isExploratory,
     directory,
     judgement,
     decision,
   }: Pick<FinishedRun, 'isExploratory' | 'directory' | 'judgement'> & Pick<DecidedRun, 'decision'>,
-  { isLatest = true }: AttemptOptions,
-): Trace | undefined {
+  { isLatest = true, isAlone }: AttemptOptions,
+): Promise<Trace | undefined> {
+  if (!isExploratory) return undefined;
+  const { diagnosis, header, duration, faults } = judgement;
   const hasViolations = [decision.blocking, decision.waived, decision.observed].some(({ length }) => length > 0);
   // The further workloads of a mix have the same logs as its first.
-  return isExploratory
-    ? readTrace(directory, judgement, { hasViolations, withLogs: hasViolations || isLatest })
-    : undefined;
+  const withLogs = hasViolations || isLatest;
+  const trace = performTask({
+    name: 'readTrace',
+    values: [directory, { diagnosis, header, duration, faults }, { hasViolations, withLogs }],
+    isAlone: isAlone?.() ?? true,
+  });
+  return await trace.catch(() => undefined);
 }

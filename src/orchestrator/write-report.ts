@@ -8,20 +8,31 @@ import { hide } from '../base/secrets/secrets.ts';
 import { shownPath } from '../base/shown-path.ts';
 import { findingPlan } from '../journal/finding-plan.ts';
 import type { Report } from '../report/data.ts';
-import { writeWhole } from '../report/page/page.ts';
-import { runFiles } from '../report/run-report/run-files.ts';
-import { type RecordedRun, readRun, runReport, writePage } from '../report/run-report/run-report.ts';
+import { performTask } from '../report/live/run-thread.ts';
+import { type RecordedRun, runReport } from '../report/run-report/run-report.ts';
 import { withoutPassword } from '../run/password.ts';
 import { type RunDirectory, removeRecordings } from '../run/run-directory.ts';
 import { type JudgedRun, writeVerdict } from './write-verdict.ts';
 
-/** Returns null, or why there is no report. `isBrief`: only the plan and the verdict are kept. */
-export function writeReport(directory: RunDirectory, judged: JudgedRun, isBrief = false): string | null {
+interface ReportOptions {
+  /** Whether only the plan and the verdict are kept. */
+  readonly isBrief: boolean;
+  /** Whether no other run is under way. */
+  readonly isAlone: boolean;
+}
+
+/** Returns null, or why there is no report. */
+export async function writeReport(
+  directory: RunDirectory,
+  judged: JudgedRun,
+  { isBrief, isAlone }: ReportOptions,
+): Promise<string | null> {
   try {
     if (isBrief) removeRecordings(directory);
     writeVerdict(directory.verdict, judged, isBrief);
     if (isBrief) return 'the run passed, and only failures are saved';
-    writeReportFiles(directory, redactedReport(readRun(directory), hide(shownPath(findingPlan(directory, null)))));
+    const planPath = hide(shownPath(findingPlan(directory, null)));
+    await performTask({ name: 'writeRunReport', values: [directory, planPath], isAlone });
     return null;
   } catch (error) {
     return `${reasonOf(error)}${existsSync(directory.verdict) ? '' : '; verdict.json is missing too'}`;
@@ -31,9 +42,4 @@ export function writeReport(directory: RunDirectory, judged: JudgedRun, isBrief 
 /** The report of a run, without the literal password that its plan may hold. */
 export function redactedReport(run: RecordedRun, planPath: string): Report {
   return runReport({ ...run, plan: withoutPassword(run.plan) }, planPath);
-}
-
-export function writeReportFiles(directory: RunDirectory, report: Report): void {
-  writePage(directory.report, { ...report, data: { ...report.data, files: runFiles(directory, report.data) } });
-  writeWhole(directory.summary, report.data.markdown);
 }

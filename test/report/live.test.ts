@@ -1,18 +1,22 @@
 /**
  * Reporting on a running invocation reads only what is new, and comes to the same as reading the whole journal.
  */
-import { readFileSync } from 'node:fs';
+import { cpSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { LiveResults } from '../../src/cli/audit/live-results.ts';
+import { decideJob } from '../../src/journal/decision.ts';
+import { watchForFailure } from '../../src/journal/failure-watch.ts';
 import { episodesSoFar, runsIn } from '../../src/report/call/from-journal.ts';
 import { traceFields } from '../../src/report/leads/leads.ts';
 import { tellingRuns } from '../../src/report/leads/telling-runs.ts';
+import { performTask } from '../../src/report/live/run-thread.ts';
+import { runDirectory } from '../../src/run/run-directory.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { addEpisode, auditOf } from './instant-episodes.ts';
+import { addEpisode, anyEpisodes, auditOf } from './instant-episodes.ts';
 
 test('the page follows the journal from another thread, announces a finding once, and has no secret', async () => {
   using place = new Workplace();
@@ -31,6 +35,37 @@ test('the page follows the journal from another thread, announces a finding once
   const page = readFileSync(join(place.out, 'audit.html'), 'utf8');
   expect(page).toContain('0 of 10 episodes passed');
   expect(page).not.toContain('1234:');
+});
+
+test('another thread writes the same report of a failed run, and says why it could not', async () => {
+  using place = new Workplace();
+  const directory = runDirectory(join(place.out, 'run'));
+  const write = isAlone => performTask({ name: 'writeRunReport', values: [directory, 'plan.json'], isAlone });
+  await expect(write(false)).rejects.toThrow('not a valid run file');
+  cpSync(join(import.meta.dirname, '../compat/c8d936d1/recorded/runs/lost-element'), directory.path, {
+    recursive: true,
+  });
+  await write(false);
+  const page = readFileSync(directory.report, 'utf8');
+  await write(true);
+  expect(page === readFileSync(directory.report, 'utf8')).toBe(true);
+  expect(page).toContain('<title>fail: Acknowledged writes were lost');
+});
+
+test('--bail sees a failure exactly when the whole journal has one that is no guess and no regression plan', async () => {
+  const roles = fc.infiniteStream(fc.constantFrom('episode', 'regression'));
+  const property = fc.asyncProperty(anyEpisodes, roles, fc.boolean(), async (episodes, role, isDoubted) => {
+    using place = new Workplace();
+    const guessed = [{ workload: 'lin-kv', answer: 'works', isDoubted }];
+    const journal = await auditOf(place.out, [], { hasEnded: false, guessed });
+    const hasFailed = watchForFailure(journal);
+    for (const episode of episodes) {
+      addEpisode(journal, { ...episode, role: role.next().value });
+      const counted = decideJob([journal]).counted.filter(({ execution }) => execution.role !== 'regression');
+      expect(hasFailed()).toBe(counted.some(({ verdict }) => verdict === 'fail'));
+    }
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(200, 20) });
 });
 
 test('the episodes so far are those of the whole journal, also when attempts are replaced', async () => {

@@ -4,9 +4,8 @@
 import { present } from '../../base/assert.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf } from '../../base/text.ts';
-import { decideJob } from '../../journal/decision.ts';
 import { auditPage } from '../../journal/directories/audit-files.ts';
-import { hasFailure } from '../../verdict/suite.ts';
+import { watchForFailure } from '../../journal/failure-watch.ts';
 import { summaryText } from '../../report/audit/terminal.ts';
 import { requestedObligations } from '../../journal/obligations/obligations.ts';
 import { type AuditProgress, saveRecords, updatePage } from '../../report/live/live-page.ts';
@@ -80,9 +79,9 @@ async function runAudits(
   const live = new LiveResults(context, shown);
   const news = episodeNews(shown, context);
   const enough = new AbortController();
+  const hasFailed = watchForFailure(journal);
   const bailOnFailure = (): void => {
-    const counted = flags.bail ? decideJob([journal]).counted : [];
-    if (hasFailure(counted.filter(({ execution }) => execution.role !== 'regression'))) enough.abort();
+    if (flags.bail && hasFailed()) enough.abort();
   };
   bailOnFailure();
   live.update();

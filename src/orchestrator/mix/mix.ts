@@ -122,7 +122,7 @@ async function attemptTogether(
   return attempts;
 }
 
-/** Checks and reports block the thread. The clients of other clusters get it between two of them. */
+/** Checks block the thread. The clients of other clusters get it between two of them. */
 async function takeTurn(position: number): Promise<void> {
   for (let turn = 0; turn < position; turn++) await noticeSignals();
 }

@@ -116,6 +116,7 @@ async function onJob(
     starvation: () => starvationIn(loadSince(before, meter)),
     cluster: job,
     keep: 'failures',
+    isAlone: () => running.size === 1,
     onRecorded: directory => each.onRecorded?.(directory, planned.plan),
     onProgress: sentence => running.get(each) !== null && running.set(each, sentence),
     hostDelay: () => ({ ...delaySince(waitBegan, meter), deadlineMs: planned.plan.convergenceDeadlineMs }),

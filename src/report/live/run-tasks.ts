@@ -1,0 +1,20 @@
+/** The reporting after a run that reads its history and its logs, and so may take seconds. Arguments and results can be cloned. */
+import { readTrace } from '../leads/trace.ts';
+import { writeRunReport } from '../run-report/write-files.ts';
+
+export const runTasks = { readTrace, writeRunReport };
+
+export type RunTasks = typeof runTasks;
+
+export interface TaskOrder {
+  readonly id: number;
+  readonly name: keyof RunTasks;
+  readonly values: readonly unknown[];
+}
+
+export interface TaskReply {
+  readonly id: number;
+  readonly result?: unknown;
+  /** Why the task failed. */
+  readonly reason?: string;
+}

@@ -1,0 +1,16 @@
+/** Writes the page and the summary of a run into its directory. */
+import type { RunDirectory } from '../../run/run-directory.ts';
+import type { Report } from '../data.ts';
+import { writeWhole } from '../page/page.ts';
+import { runFiles } from './run-files.ts';
+import { readRun, runReport, writePage } from './run-report.ts';
+
+/** For a run of this release, whose stored plan has no password. `planPath` is as the reader would write it. */
+export function writeRunReport(directory: RunDirectory, planPath: string): void {
+  writeReportFiles(directory, runReport(readRun(directory), planPath));
+}
+
+export function writeReportFiles(directory: RunDirectory, report: Report): void {
+  writePage(directory.report, { ...report, data: { ...report.data, files: runFiles(directory, report.data) } });
+  writeWhole(directory.summary, report.data.markdown);
+}
