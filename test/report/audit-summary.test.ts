@@ -1,10 +1,11 @@
 /**
  * How an audit ends: which findings it has, what its last screen shows, and that all formats of one journal agree.
  */
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { guaranteeOf } from '../../src/checker/violations.ts';
-import { lastInvocation } from '../../src/cli/report-sources.ts';
+import { journalsIn, lastInvocation } from '../../src/cli/report-sources.ts';
 import { countInCell } from '../../src/report/audit/cell-words.ts';
 import { untestedClaims } from '../../src/report/audit/gaps.ts';
 import { countsInWords, headlineOf } from '../../src/report/audit/headline.ts';
@@ -83,7 +84,7 @@ test('a bug that needs no fault is shown once, and the other workloads still sho
 
       ✓ held (number of checks)   ✗ violated
       ✗? violated, but this fault may not be the cause
-      ↑ fails without faults too; ✓ counts the other runs   · untested
+      ↑ fails without faults too; ✓ counts the other runs   · no result
       not tested: convergence (--verbose)
 
     ✗ stale-read
@@ -114,7 +115,7 @@ test('a pass says what held, and its largest gap', async () => {
              durability  consistency  integrity  convergence  recovery
       crash  ✓ 1         ✓ 1          ✓ 1        ·            ✓ 1
 
-      ✓ held (number of checks)   · untested
+      ✓ held (number of checks)   · no result
       not tested: pause; 1 workload; convergence (--verbose)
 
     ✓ Durability, consistency, integrity and recovery held
@@ -135,6 +136,25 @@ test('a regression plan that fails is the headline of an audit without findings'
     kill({ 'lin-kv': [] }),
   );
   expect(text).toMatch(/✗ lost-write\n {2}plan, lin-kv\n[^]*--plan RUN[^]*^FAIL /m);
+});
+
+test('the merged shards of an audit have the headline and the counts of the whole audit', async () => {
+  const property = fc.asyncProperty(anyEpisodes, anyEpisodes, async (one, other) => {
+    using place = new Workplace();
+    const whole = journalResult(await auditOf(join(place.out, 'whole'), [...one, ...other])).summary;
+    for (const [at, episodes] of [one, other].entries())
+      await auditOf(join(place.out, `shards/${at}`), episodes, { shard: { index: at + 1, count: 2 } });
+    const summaryOf = async folder =>
+      makeIndex({ journals: await journalsIn([join(place.out, folder)]), path: 'index.html' }).summary;
+    const gist = summary => [summary.exit, countsInWords(summary), headlineOf(summary).title];
+    expect(gist(await summaryOf('whole'))).toEqual(gist(whole));
+    expect(gist(await summaryOf('shards'))).toEqual(gist(whole));
+    const half = await summaryOf('shards/0');
+    expect(half.exit).not.toBe(0);
+    expect(summaryText(half, screen)).toMatch(/shard 2 of 2 did not report/);
+    expect(await summaryOf('.')).toBeUndefined();
+  });
+  await fc.assert(property, { numRuns: fuzzRuns(40, 8) });
 });
 
 test('terminal, page, Markdown and JSON of one journal give the same counts and names, and lose no violation', async () => {

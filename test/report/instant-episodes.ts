@@ -2,6 +2,7 @@
 import fc from 'fast-check';
 import { openJournal } from '../../src/cli/run/open-journal.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
+import { beginShard } from '../../src/orchestrator/episodes/shard-record.ts';
 import { instantRun, violation } from '../orchestrator/journal/instant-run.ts';
 
 const plans = { 'lin-kv': await planRun({ workload: 'lin-kv' }), 'g-set': await planRun({ workload: 'g-set' }) };
@@ -18,17 +19,20 @@ export const anyEpisodes = fc.array(fc.record({ kinds: fc.subarray(Object.keys(f
   maxLength: 5,
 });
 
-export async function auditOf(out, episodes, { name = 'toy', command = 'audit', hasEnded = true } = {}) {
-  const header = { command, startedAt: new Date().toISOString(), seed: '1', shard: { index: 1, count: 1 } };
+export async function auditOf(out, episodes, options = {}) {
+  const { name = 'toy', command = 'audit', hasEnded = true, shard = { index: 1, count: 1 }, guessed } = options;
+  const header = { command, startedAt: new Date().toISOString(), seed: '1', shard };
   const journal = await openJournal(header, { out });
   if (command === 'audit')
     journal.append({
       ...{ type: 'audit', name, claims: { except: [] }, baseline: null, needsFaults: false },
-      ...{ namedFaults: [], namedWorkloads: [] },
+      ...{ namedFaults: [], namedWorkloads: [], ...(guessed && { guessed }) },
       workloads: Object.keys(plans).map(each => ({ name: each, consistency: null, ...untried })),
       faults: Object.entries(families).map(([kind, family]) => ({ kind, family, effective: 0, ...untried })),
     });
+  const endShard = shard.count > 1 && beginShard(journal, { seed: '1', cases: [name], ...shard });
   for (const [at, episode] of episodes.entries()) addEpisode(journal, { name, seed: `1-${at}`, ...episode });
+  if (endShard) endShard({ withoutTurn: [], runs: [] });
   if (hasEnded) journal.append({ type: 'end', interrupted: false, seconds: 0 });
   return journal;
 }

@@ -42,7 +42,7 @@ const looks = {
   'no-fault-finding': { mark: '↑', tone: 'plain', meaning: 'fails without faults too; ✓ counts the other runs' },
   'lost-writes': { mark: '←', tone: 'plain', meaning: 'explained by the lost writes' },
   'not claimed': { mark: '○', tone: 'plain', meaning: 'not claimed' },
-  untested: { mark: '·', tone: 'plain', meaning: 'untested' },
+  untested: { mark: '·', tone: 'plain', meaning: 'no result' },
 } as const;
 
 export type CellLook = (typeof looks)[keyof typeof looks];

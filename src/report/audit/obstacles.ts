@@ -40,6 +40,10 @@ export function obstaclesIn(counted: JobDecision['counted']): readonly Obstacle[
   });
 }
 
+export function missingShard(reason: string): Obstacle {
+  return { name: 'merged shards', exit: exitCode.unknown, title: 'Incomplete results', reason };
+}
+
 /** Empty if the job has ended. */
 export function unfinishedJob([first]: readonly Journal[], { ending }: JobDecision): readonly SuiteProblem[] {
   if (!first || (!ending.interrupted && !ending.isIncomplete)) return [];

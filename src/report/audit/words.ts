@@ -67,13 +67,22 @@ export function appearancesInWords(finding: AuditFinding): readonly string[] {
     groupBy(appearances, ({ signature }) => signature),
     ([signature, own]) => ({
       name: own[0]?.title === undefined ? signature : `${signature} (${own[0].title})`,
-      places: enumerate([...new Set(own.map(faultsOfFinding))], 8),
+      places: placesInWords(own),
     }),
   );
   return Array.from(
     groupBy(signatures, ({ places }) => places),
     ([places, own]) => `${own.map(({ name }) => name).join(', ')}: ${places}`,
   );
+}
+
+const mostPlaces = 8;
+
+/** A place may contain "and", so semicolons separate them. */
+function placesInWords(appearances: readonly Appearance[]): string {
+  const places = [...new Set(appearances.map(faultsOfFinding))];
+  const more = places.length - mostPlaces;
+  return [...places.slice(0, mostPlaces), ...(more > 0 ? [`and ${more} more`] : [])].join('; ');
 }
 
 export function reproductionInWords(finding: AuditFinding): string {

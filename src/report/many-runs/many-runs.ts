@@ -12,6 +12,7 @@ import type { FaultOffers } from '../../run/fault-offers.ts';
 import { latestAudits } from '../audit/merge.ts';
 import { auditRecordsOf } from '../audit/record.ts';
 import { untestedClaims } from '../audit/gaps.ts';
+import { missingShard } from '../audit/obstacles.ts';
 import { encodeIndex } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { lastNightRuns } from './cells.ts';
@@ -111,8 +112,12 @@ export function indexOfRuns(source: ReadSource): IndexData {
   );
   const gaps =
     verdict === 'pass' ? jobs.filter(({ at }) => (nightOf(at) ?? night) >= night).flatMap(each => each.gaps) : [];
-  const isAudit = jobs.some(({ obstacles }) => obstacles !== undefined);
-  const obstacles = [...jobs.flatMap(each => each.obstacles ?? []), ...(data.problems ?? [])];
+  const isAudit = isOneInvocation ? jobs.some(({ audit }) => audit) : isOneAudit(jobs, { ...data, audits });
+  const obstacles = [
+    ...jobs.flatMap(({ audit }) => audit?.obstacles ?? []),
+    ...(data.problems ?? []),
+    ...data.missingShards.map(missingShard),
+  ];
   const decided = {
     ...data,
     verdict,
@@ -121,6 +126,16 @@ export function indexOfRuns(source: ReadSource): IndexData {
     scope: [...scopeInWords(tested, { isAudit: audits.length > 0 }), ...untestedClaims(audits), ...gaps],
   };
   return { ...decided, markdown: indexMarkdown(decided) };
+}
+
+/** Whether there is nothing to show but one audit, such as the shards of one job. */
+function isOneAudit(
+  jobs: readonly JobRemarks[],
+  { runs, audits = [], mixedShards = [] }: Pick<IndexData, 'runs' | 'audits' | 'mixedShards'>,
+): boolean {
+  const [job, other] = jobs.filter(({ audit }) => audit);
+  if (!job || other || job.runCount < runs.length || mixedShards.length > 0) return false;
+  return audits.length > 0 && audits.every(({ seed }) => seed === job.audit?.seed);
 }
 
 function shownFields(run: ReadRun): Omit<IndexRun, 'night' | 'combination' | 'report' | 'findings'> {

@@ -54,8 +54,9 @@ export interface JobRemarks {
   readonly problems: readonly SuiteProblem[];
   /** What a pass did not test. */
   readonly gaps: readonly string[];
-  /** For the page of one audit: its runs that prevent a pass without showing one of its findings. */
-  readonly obstacles?: readonly Obstacle[];
+  readonly runCount: number;
+  /** Set for an audit. `obstacles` are its runs that prevent a pass without showing one of its findings. */
+  readonly audit?: { readonly seed: string | undefined; readonly obstacles: readonly Obstacle[] };
 }
 
 export interface RowOptions {
@@ -114,17 +115,17 @@ function rowsOfJob(
     .at(-1);
   const runs = rows.map(row => (lastStart === undefined ? row : { ...row, nightAt: lastStart }));
   const at = lastStart ?? present(job.map(lastActivity).toSorted().at(-1));
-  if (job.some(({ chosen }) => chosen)) return { runs, remarks: { at, problems: [], gaps: [] } };
+  const runCount = runs.length;
+  if (job.some(({ chosen }) => chosen)) return { runs, remarks: { at, runCount, problems: [], gaps: [] } };
+  const { command, seed, shard } = present(job[0]).header;
   const absent = decision.counted.filter(({ execution }) => !shown.has(execution.directory ?? ''));
   // Among other invocations, the records of shards say which are unfinished.
-  const endings = isOneInvocation || job[0]?.header.shard.count === 1 ? unfinishedJob(job, decision) : [];
+  const endings = isOneInvocation || shard.count === 1 ? unfinishedJob(job, decision) : [];
   const problems = [...absent.flatMap(missingRun), ...decision.ending.problems, ...endings];
   const listed = decision.counted.filter(({ execution }) => shown.has(execution.directory ?? ''));
-  const isAudit = isOneInvocation && job[0]?.header.command === 'audit';
-  return {
-    runs,
-    remarks: { at, problems, gaps: gapsOf(decision), ...(isAudit && { obstacles: obstaclesIn(listed) }) },
-  };
+  const remarks = { at, runCount, problems, gaps: gapsOf(decision) };
+  if (command !== 'audit') return { runs, remarks };
+  return { runs, remarks: { ...remarks, audit: { seed, obstacles: obstaclesIn(listed) } } };
 }
 
 /** The first standing is that of the run, and the others are those of cases that checked its history again. */

@@ -23,11 +23,11 @@ export function headline({ runs, nights, isOneInvocation, summary }: IndexFacts)
 }
 
 /** The page of one audit has its findings below the matrix, so they are not listed again. */
-export function listedFindings({ findings, isOneInvocation, audits = [] }: IndexFacts): IndexFacts['findings'] {
+export function listedFindings({ findings, summary, audits = [] }: IndexFacts): IndexFacts['findings'] {
   const shown = audits.flatMap(audit => audit.findings.flatMap(({ appearances = [] }) => appearances));
   const isShown = ({ signature }: { readonly signature: string }): boolean =>
     shown.some(each => each.signature === signature);
-  return isOneInvocation ? findings.filter(each => !isShown(each)) : findings;
+  return summary ? findings.filter(each => !isShown(each)) : findings;
 }
 
 /** `3 fail (1 planted), 1 unknown, 209 pass` */
