@@ -17,7 +17,7 @@ system:
         - {request: 'GET /albums/{key}', ok: [200, 404], keep: {revision: $._rev}}
         - {request: {method: PUT, path: '/albums/{key}', body: {title: '{value}', _rev: '{revision}'}}, ok: 201}
 workload: write-once
-nemesis: [partition-random-halves, kill-one]
+fault: [partition-random-halves, kill-one]
 rate: 30
 time-limit: 20s
 converge-within: 30s

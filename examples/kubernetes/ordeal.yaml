@@ -5,5 +5,5 @@ system:
     selector: app=etcd
     agent-image: registry.example.com/ordeal-agent:1
   client: etcd
-nemesis: [partition-random-halves, kill-one, delete-pod]
+fault: [partition-random-halves, kill-one, delete-pod]
 converge-within: 60s

@@ -7,7 +7,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { stringify } from 'yaml';
 import { OrdealError } from '../../src/base/errors.ts';
 import { planAudits, readAudited } from '../../src/cli/audit/audit-session.ts';
-import { configuredFlags } from '../../src/cli/run/configured-flags.ts';
+import { configuredFlags, unusedKeys } from '../../src/cli/run/configured-flags.ts';
 import { withOptions } from '../../src/cli/run/options.ts';
 import { planWork, readAsked } from '../../src/cli/run/run-session.ts';
 import { camelCase, invocationKeys } from '../../src/config/invocation-keys.ts';
@@ -117,6 +117,25 @@ function flagWords(key: string, value: unknown): readonly string[] {
 
 test('every key has a sample', () => {
   expect(Object.keys(samples).toSorted()).toEqual([...keys.keys()].toSorted());
+});
+
+test.each([
+  [{ system: 'redis', latency: 'constant:7ms' }, /latency has no effect.*\(key latency\)/],
+  [{ evidence: { files: ['/tmp'] } }, /evidence has no effect/],
+  [{ fault: [] }, /fault is empty/],
+  [{ latency: 'constant:7ms', fault: 'none' }, /^$/],
+])('a plan says which keys of %j have no effect on it', async (configuration, note) => {
+  const { flags, read, file } = await asked('run', configuration);
+  const { works } = await planWork(file, flags, Promise.resolve(read));
+  expect(works[0].plans[0].planned.notices.join()).toMatch(note);
+});
+
+test('doctor names the keys that either command does not use', async () => {
+  const { read } = await asked('run', { 'time-limit': '7s', 'exclude-workload': 'g-set', rate: 5 });
+  expect(unusedKeys(read).map(note => note.split(',')[0])).toEqual([
+    'ordeal run does not use exclude-workload',
+    'ordeal audit does not use time-limit',
+  ]);
 });
 
 describe.each(commands)('ordeal %s', name => {

@@ -30,6 +30,7 @@ export async function surveyConfigured(request: RunRequest, options: RecoveryOpt
       ({ name, answer }) => answer === 'wrong' || (answer !== 'works' && !guessed.includes(name)),
     );
     lines = [
+      ...(planned.notices ?? []).map(notice => ['skipped', hide(notice)] as const),
       ...factsInWords(facts).map(line => ['hint', line] as const),
       ...adviceFrom([], facts).map(({ text }) => ['skipped', text] as const),
       ...broken.map(({ name, reason }) => ['failed', `${name}: ${reason}`] as const),

@@ -19,6 +19,7 @@ import { dockerSystem } from '../../system/docker/docker.ts';
 import { doctorSystem } from '../../system/doctor/doctor.ts';
 import type { OpenSystem, System } from '../../system/system.ts';
 import { onInterrupt } from '../interrupt.ts';
+import { unusedKeys } from '../run/configured-flags.ts';
 import { readRequest } from '../run/read-request.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { examineEngine } from './doctor-engine.ts';
@@ -71,10 +72,13 @@ async function examine(clean: boolean, configuration: string | undefined): Promi
     process.stdout.write(`${title}\n${checkup.map(([status, text]) => `  ${marks[status]}${text}\n`).join('')}`);
   };
   if (configuration !== undefined && !clean) {
-    const { request } = await readRequest(configuration, { over: {}, profile: undefined, names: [] });
+    const file = await readRequest(configuration, { over: {}, profile: undefined, names: [] });
+    const { request } = file;
+    const unused = unusedKeys(file).map(note => ['skipped', note] as const);
     const surveyed = await surveyConfigured(request, { clock, signal });
     const mayInject = !signal.aborted && surveyed.every(([status]) => status !== 'failed');
-    report(configuration, [...surveyed, ...(mayInject ? await tryRunningStore(request, { clock, signal }) : [])]);
+    const injected = mayInject ? await tryRunningStore(request, { clock, signal }) : [];
+    report(configuration, [...unused, ...surveyed, ...injected]);
     return signal.aborted ? exitCode.interrupted : healthy ? exitCode.pass : exitCode.unavailable;
   }
   const shared = await leftOnSharedStores(clean, { clock, signal });

@@ -32,6 +32,11 @@ export async function withConfiguration<Flags extends object>(
   return flags;
 }
 
+/** For `doctor`: the keys that one of the commands would not use. */
+export function unusedKeys(file: RunFile): readonly string[] {
+  return [...configuredFlags('run', {}, file).notes, ...configuredFlags('audit', {}, file).notes];
+}
+
 export function configuredFlags<Flags extends object>(
   command: CommandName,
   given: Flags,

@@ -27,6 +27,7 @@ import { atPlace, type RunRequest } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
+import { faultKeyNotices, systemKeyNotices } from './idle-keys.ts';
 import { makeMixPlan } from './mix.ts';
 import type { PlanRequest } from './plan.ts';
 import { withCredentials } from './replay-credentials.ts';
@@ -38,7 +39,7 @@ import { withCredentials } from './replay-credentials.ts';
 export async function planRun(choices: CompatibleRequest, { toRun = true } = {}): Promise<PlannedRun> {
   const { quarantine, leaveRunning, ...request } = await withExtensions(choices);
   const asked = await attachedRequest(request);
-  const options = { request, quarantine, leaveRunning, toRun, notices: unusedFaultsNotice(choices as RunRequest) };
+  const options = { request, quarantine, leaveRunning, toRun, notices: faultKeyNotices(choices as RunRequest) };
   const namesKinds = asked.plan === undefined && asked.nemesis?.some(name => !isNemesis(name));
   if (!namesKinds) return await planAsked(asked, options);
   // Which faults a family stands for depends on the system, which only a plan can ask.
@@ -98,13 +99,14 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
     ...(leaveRunning && { leaveRunning }),
     quarantines: quarantine === undefined ? [] : [quarantine],
     ...(saved && { savedQuarantine: saved.quarantine }),
-    notices: [...notices, ...(asked.described?.notices ?? []), ...secretsNotice(plan), ...releaseNotices(plan, own)],
+    notices: [
+      ...notices,
+      ...systemKeyNotices(request, plan, own),
+      ...(asked.described?.notices ?? []),
+      ...secretsNotice(plan),
+      ...releaseNotices(plan, own),
+    ],
   };
-}
-
-function unusedFaultsNotice({ faults = [], nemesis }: RunRequest): readonly string[] {
-  if (faults.length === 0 || nemesis !== undefined) return [];
-  return ['the custom faults are loaded, but none is selected: add the name of one to fault'];
 }
 
 /** Another run that the plan lists, or a variant of the plan. */
