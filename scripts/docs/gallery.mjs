@@ -4,7 +4,7 @@
  *
  *     node scripts/docs/gallery.mjs [--out DIR below this repository] [--only NAME] [--pictures]
  *
- * Needs `npm run build`, a Docker Engine for real stores, and Chromium for the pictures (`/usr/bin/chromium`, or the
+ * Needs `npm run build`, a Docker Engine for real stores, and Chromium for the pictures (`/usr/bin/chromium-headless-shell`, or the
  * program that CHROMIUM names). Whether a run fails depends on timing, so each is tried up to three times.
  */
 import { spawnSync } from 'node:child_process';
@@ -19,18 +19,18 @@ const images = join(root, 'docs/images');
 const ordeal = join(root, 'dist/ordeal.js');
 const refuses = 'node test/promises/nodes/refuses.mjs';
 
-/** The arguments of `ordeal run` or `ordeal check`, and the expected exit code. */
+/** The arguments of `ordeal run`, `ordeal audit` or `ordeal check`, and the expected exit code. */
 const gallery = {
   'toy-split-brain': { exit: 1, run: ['toy', '--bug', 'split-brain'] },
   'toy-stale-read': { exit: 1, run: ['toy', '--bug', 'stale-read'] },
-  'etcd-serializable': { exit: 1, run: ['etcd', '--set', 'reads=serializable', '--nemesis', 'partition-primary'] },
+  'etcd-serializable': { exit: 1, run: ['etcd', '--set', 'reads=serializable', '--fault', 'partition-primary'] },
   'redis-sentinel': {
     exit: 1,
     run: [
       'redis-sentinel',
       '--workload',
       'g-set',
-      '--nemesis',
+      '--fault',
       'isolate-primary-long',
       '--time-limit',
       '30s',
@@ -40,9 +40,10 @@ const gallery = {
   },
   'nats-lost-update': {
     exit: 1,
-    run: ['nats', '--workload', 'lin-kv', '--nemesis', 'none', '--set', 'reads=leader', '--set', 'image=built-in'],
+    run: ['nats', '--workload', 'lin-kv', '--fault', 'none', '--set', 'reads=leader', '--set', 'image=built-in'],
   },
   diverged: { exit: 1, run: ['toy', '--bug', 'no-repair', '--workload', 'g-set'] },
+  audit: { exit: 1, audit: ['toy', '--bug', 'lost-write', '--for', '90s', '--jobs', '1', '--seed', '5'] },
   passing: { exit: 0, run: ['toy'] },
   unknown: {
     exit: 2,
@@ -57,7 +58,7 @@ const gallery = {
       seed: 1,
     },
   },
-  vacuous: { exit: 3, run: ['--bin', refuses, '--workload', 'unique-ids', '--nemesis', 'none', '--time-limit', '3s'] },
+  vacuous: { exit: 3, run: ['--bin', refuses, '--workload', 'unique-ids', '--fault', 'none', '--time-limit', '3s'] },
 };
 
 const { values: flags } = parseArgs({
@@ -75,13 +76,22 @@ for (const name of names) {
   make(name, gallery[name]);
   console.log(join(flags.out, `${name}.html`));
 }
-start(['report', flags.out]);
-if (flags.pictures) await takePictures(names.filter(name => name.startsWith('toy-')));
+const runs = names.filter(name => gallery[name].run).map(name => join(flags.out, name));
+const pictured = names.filter(name => name.startsWith('toy-') || name === 'audit');
+// An index of one entry would not be worth a picture.
+if (runs.length > 1) {
+  start(['report', ...runs, '--out', join(flags.out, 'index.html')]);
+  pictured.push('index');
+}
+if (flags.pictures) await takePictures(pictured);
 
-function make(name, { exit, run, check, history }) {
+function make(name, { exit, run, audit, check, history }) {
   const page = join(flags.out, `${name}.html`);
   for (let attempt = 1; attempt <= 3; attempt++) {
-    const status = run ? runAndKeep(name, run, page) : checkHistory(name, { check, history, page });
+    let status;
+    if (run) status = runAndKeep(name, run, page);
+    else if (audit) status = auditAndKeep(name, audit, page);
+    else status = checkHistory(name, { check, history, page });
     if (status === exit) return;
     console.error(`${name}: exit code ${status}, expected ${exit}`);
   }
@@ -97,6 +107,16 @@ function runAndKeep(name, run, page) {
   return status;
 }
 
+/** It runs in a folder of its own, so that its commands show the default output directory. */
+function auditAndKeep(name, audit, page) {
+  const cwd = join(out, name);
+  rmSync(cwd, { recursive: true, force: true });
+  mkdirSync(cwd);
+  const status = start(['audit', ...audit], cwd);
+  start(['report', '--out', join(root, page)], cwd);
+  return status;
+}
+
 function checkHistory(name, { check, history, page }) {
   const path = join(flags.out, `${name}.jsonl`);
   writeHistory(history, join(root, path));
@@ -104,19 +124,22 @@ function checkHistory(name, { check, history, page }) {
 }
 
 /** Runs in the root of the repository, so that the reports show short paths. */
-function start(args) {
-  return spawnSync(ordeal, args, { cwd: root, stdio: 'inherit' }).status;
+function start(args, cwd = root) {
+  return spawnSync(ordeal, args, { cwd, stdio: 'inherit' }).status;
 }
 
 /** Takes the first screen of each page, and of the stale read only the finding, for the README. */
 async function takePictures(shown) {
   const { chromium } = await import('playwright-core');
   const browser = await chromium.launch({
-    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium',
+    executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell',
     args: ['--no-sandbox'],
   });
-  for (const name of [...shown, 'index']) {
-    const page = await browser.newPage({ viewport: { width: 1280, height: 1000 }, colorScheme: 'light' });
+  for (const name of shown) {
+    const page = await browser.newPage({
+      viewport: { width: 1280, height: name === 'audit' ? 720 : 1000 },
+      colorScheme: 'light',
+    });
     await page.goto(pathToFileURL(join(out, `${name}.html`)).href);
     await page.waitForSelector('html[data-ready=yes]', { state: 'attached' });
     await page.waitForTimeout(500);

@@ -12,6 +12,7 @@ import { type NodeEvent, nodeEvents } from '../chart/node-events.ts';
 import { drawOutcomeStack, outcomeStack } from '../chart/outcome-stack.ts';
 import { isNarrow, plotBox, type TimePaint, type TimeScale, timeTicks } from '../chart/time-scale.ts';
 import type { Span, State } from '../state.ts';
+import { eventMarks } from './event-marks.ts';
 import { faultRows, nextInRow } from './fault-rows.ts';
 
 interface Overview {
@@ -78,14 +79,13 @@ export function createOverview({ data, operations }: Report, { whole, main }: Pi
   };
 }
 
-/** A node is named where there is room before the next event. */
 function drawEvents({ context, fillText, scale }: TimePaint, events: readonly NodeEvent[], middle: number): void {
-  events.forEach(({ time, node, kind }, at) => {
-    const [ink, sign] = kind === 'restarted' ? ['ink', '↻'] : ['good', '★'];
-    const label = sign + showForeign(node, 16);
-    const room = scale.x(events[at + 1]?.time ?? scale.to) - scale.x(time);
-    fillText(ink, context.measureText(label).width < room ? label : sign, scale.x(time) - 4, middle);
+  const marks = eventMarks(events, {
+    xOf: time => scale.x(time) - 4,
+    widthOf: text => context.measureText(text).width,
+    right: scale.right,
   });
+  for (const { x, text, hasLeader } of marks) fillText(hasLeader ? 'good' : 'ink', text, x, middle);
 }
 
 function drawIncident({ context, fillRect, fillText, scale }: TimePaint, { from, to }: Span): void {
