@@ -243,6 +243,7 @@ describe('the architecture', () => {
       'run/correct-level.ts': 'rewrites a history that is already redacted',
       'run/crash-states/saved.ts': 'the data of nodes, which is kept and bundled only where their data folders are',
       'run/saved-password.ts': 'a password, in a file that only the user can read',
+      'runtime/docker/container/freezer.ts': 'the number of a process, to a control group',
       'runtime/docker/engine/go-program.ts': 'the Dockerfile of a program, which has its name and nothing else',
       'runtime/log-limit.ts': 'moves text within a log',
       'runtime/node-records.ts': 'times and sizes',

@@ -17,6 +17,7 @@ import {
 } from '../../command-result.ts';
 import type { Supervisor } from '../../nodes/supervisor.ts';
 import { exitCodeOf, variablesOf } from '../container/container.ts';
+import { startExec } from '../container/freezer.ts';
 
 const killMs = 2_000;
 
@@ -111,8 +112,8 @@ async function start(
     word.replace(/\$(ORDEAL_\w+)/g, (whole, name: string) => environment[name] ?? whole);
   const isScript = typeof command === 'string';
   const Cmd = isScript ? ['sh', '-c', 'echo $$; exec sh -c "$0" 2>&1', command] : command.map(expand);
-  const exec = await container.exec({ Cmd, Env: variablesOf(environment), AttachStdout: true, AttachStderr: true });
-  const stream = await exec.start({});
+  const Env = variablesOf(environment);
+  const { exec, stream } = await startExec(container, { Cmd, Env, AttachStdout: true, AttachStderr: true });
   let printed = '';
   let begun = !isScript;
   let tellGroup: (group: string) => void;

@@ -11,6 +11,7 @@ import { type Clock, repeatUntil, withDeadline } from '../../../base/time.ts';
 import type { ProcessState } from '../../cluster.ts';
 import type { Exit, Launched, NodeDriver, Readiness } from '../../nodes/driver.ts';
 import { Restarts } from '../../nodes/restarts.ts';
+import { freeze } from '../container/freezer.ts';
 import { runPostStart } from '../container/post-start.ts';
 import type { ContainerLog } from '../container/container-log.ts';
 import { nullIfMissing, statusOf, unless } from '../engine/engine.ts';
@@ -66,6 +67,8 @@ export class Pod implements NodeDriver, Disposable {
   private hasRun = false;
   /** The container was paused by this pod. */
   private frozen = false;
+  /** Keeps the engine responsive during that pause. */
+  private freezing: Disposable | null = null;
   /** The main process was stopped by SIGSTOP. */
   private stopped = false;
   private readonly closed = new AbortController();
@@ -95,7 +98,7 @@ export class Pod implements NodeDriver, Disposable {
     const { log, beside } = this.options;
     log.mark('start');
     await log.follow(this.container);
-    this.frozen = false;
+    this.endFreeze();
     this.stopped = false;
     await unless([304], this.container.start()).catch((cause: Error) => {
       const hint = 'check that the command is right and that the image contains it';
@@ -131,9 +134,14 @@ export class Pod implements NodeDriver, Disposable {
   }
 
   async pause(what: 'all' | 'main'): Promise<void> {
-    this.frozen ||= what === 'all';
-    // 409: the container is paused or dead already.
-    if (what === 'all') return await unless([409], this.container.pause());
+    if (what === 'all') {
+      this.frozen = true;
+      const freezing = await freeze(this.container, this.options.clock);
+      this.freezing?.[Symbol.dispose]();
+      this.freezing = freezing;
+      if (this.closed.signal.aborted) this.endFreeze();
+      return;
+    }
     // The wrapper passes SIGTSTP on as SIGSTOP.
     await this.signal(this.parts.isWrapped ? 'SIGTSTP' : 'SIGSTOP');
     this.stopped = true;
@@ -142,7 +150,7 @@ export class Pod implements NodeDriver, Disposable {
   async resume(): Promise<void> {
     // 409 and 500: the container is not paused.
     await unless([409, 500], this.container.unpause());
-    this.frozen = false;
+    this.endFreeze();
     if (this.stopped) await this.signal('SIGCONT');
     this.stopped = false;
   }
@@ -150,6 +158,7 @@ export class Pod implements NodeDriver, Disposable {
   /** No longer waits for the end of the process. */
   [Symbol.dispose](): void {
     this.closed.abort();
+    this.freezing?.[Symbol.dispose]();
   }
 
   async inspect(): Promise<ProcessState> {
@@ -167,6 +176,12 @@ export class Pod implements NodeDriver, Disposable {
   async signal(signal: string): Promise<void> {
     // 409: the container is dead already.
     await unless([409], this.container.kill({ signal }));
+  }
+
+  private endFreeze(): void {
+    this.frozen = false;
+    this.freezing?.[Symbol.dispose]();
+    this.freezing = null;
   }
 
   private async isStopped(pid: number): Promise<boolean> {
