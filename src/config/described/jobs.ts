@@ -3,6 +3,7 @@
  * So this rules out only what clearly keeps running, and the run watches the rest (`runtime/docker/jobs.ts`).
  */
 import { suggestion } from '../../base/by-name.ts';
+import { namedLike } from '../../runtime/docker/job-names.ts';
 import type { SupportSpec } from '../../runtime/docker/spec.ts';
 import type { Compose } from '../compose/compose.ts';
 import type { Service } from '../compose/service.ts';
@@ -37,10 +38,6 @@ function declaredJobs(
   });
 }
 
-const setupWord =
-  /^(init\w*|\w*setup|bootstrap\w*|creat\w+|configur\w+|migrat\w+|provision\w*|join\w*|seeder|unseal\w*)$/;
-const lastingWord =
-  /^(app|\w*workers?|agents?|producer|consumer|monitor\w*|\w*exporter|\w*proxy|\w+beat|backups?|cron|watch\w*|bench\w*|load\w*|workload|tests?|tester)$/;
 const idleLoop = /^(\S*sh -c )?while (true|:) ?; ?do sleep \w+ ?; ?done;?$/;
 
 /** Those that others wait for are left out: they have finished before the nodes are ready. */
@@ -48,13 +45,12 @@ export function possibleJobs(services: Compose['services'], nodes: readonly stri
   const mayBeJob = (name: string, { container }: Service): boolean => {
     const conditions = [...services.values()].map(other => other.container.dependsOn?.[name]);
     if (nodes.includes(name) || conditions.includes('completed')) return false;
-    const words = name.toLowerCase().split(/[^a-z]+/);
     // A job often shares the definition of the nodes, with their ports and their restart policy.
-    if (words.some(word => setupWord.test(word))) return true;
+    if (namedLike(name) === 'job') return true;
     const isNeeded = nodes.some(node => services.get(node)?.container.dependsOn?.[name] !== undefined);
     if (isNeeded || container.restart?.always || container.publishedPorts?.some(Boolean)) return false;
     const command = [...(container.entrypoint ?? []), ...(container.command ?? [])].join(' ');
-    return !words.some(word => lastingWord.test(word)) && !idleLoop.test(command.trim());
+    return namedLike(name) !== 'lasting' && !idleLoop.test(command.trim());
   };
   return [...services].filter(([name, service]) => mayBeJob(name, service)).map(([name]) => name);
 }

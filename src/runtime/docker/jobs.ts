@@ -2,12 +2,14 @@
  * Waits for the setup jobs of a cluster whose nodes are ready. A job is over when it exits, becomes healthy, or has nothing left
  * to do but keep its container alive. A container that is only possibly a job is none if it listens on a port.
  *
- * How it can mislead: a worker that neither listens nor ends looks like a slow job. It is waited for until the deadline.
+ * How it can mislead: a worker that neither listens nor ends looks like a slow job. The first start waits for it, and later ones
+ * do not. A slow job that was taken for a worker is known for a job once it has finished.
  */
 import type Docker from 'dockerode';
 import { OrdealError } from '../../base/errors.ts';
 import { type Clock, nanosPerMs, sleep } from '../../base/time.ts';
 import type { CommandControl } from '../command-result.ts';
+import { namedLike } from './job-names.ts';
 import type { HolderShell } from './pod/holder-shell.ts';
 import { listenersIn, printSockets } from './pod/open-ports.ts';
 import { leastWaitMs, type SupportContainer } from './support.ts';
@@ -19,10 +21,19 @@ export interface JobOptions {
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly readyDeadlineMs?: number | undefined;
+  /** @default what this process has seen */
+  readonly seen?: Sightings;
   readonly onProgress?: ((sentence: string) => void) | undefined;
   readonly onNote?: ((sentence: string) => void) | undefined;
 }
 
+/** By definition of a possible job, what it did in an earlier cluster. */
+export type Sightings = Map<string, 'finished' | 'lasted'>;
+
+const seenByProcess: Sightings = new Map();
+
+/** For a service of which nothing but its silence suggests that it is a job. */
+const unnamedWaitMs = 30_000;
 const askEveryMs = 100;
 /** Looking inside starts a process in the container. */
 const lookEveryMs = 1_000;
@@ -36,11 +47,16 @@ export async function awaitJobs(support: readonly SupportContainer[], options: J
 
 async function awaitJob(job: SupportContainer, options: JobOptions): Promise<void> {
   const { name, container, log } = job;
-  const earlyFailure = await failureOf(job, (await container.inspect()).State);
+  const { seen = seenByProcess } = options;
+  const { State, Image, Path, Args } = await container.inspect();
+  const definition = JSON.stringify([name, Image, Path, Args]);
+  const earlyFailure = await failureOf(job, State);
   // Most jobs wait only until the nodes have been started, or for a fixed time.
   if (earlyFailure !== null) await job.start();
-  const withinMs = Math.max(leastWaitMs, options.readyDeadlineMs ?? 0);
-  const { isOver, failure } = await watch(job, withinMs, options);
+  const earlier = job.job === 'possible' ? seen.get(definition) : undefined;
+  const isLikely = job.job === 'declared' || namedLike(name) === 'job' || earlier === 'finished';
+  const withinMs = Math.max(isLikely ? leastWaitMs : unnamedWaitMs, options.readyDeadlineMs ?? 0);
+  const { isOver, failure } = await watch(job, earlier === 'lasted' ? 0 : withinMs, options);
   const error = (message: string, hint: string): OrdealError =>
     new OrdealError(`the setup job ${name} ${message}`, { code: 'SETUP_JOB_FAILED', place: { file: log.path }, hint });
 
@@ -51,10 +67,18 @@ async function awaitJob(job: SupportContainer, options: JobOptions): Promise<voi
   }
   if (earlyFailure !== null)
     options.onNote?.(`the setup job ${name} failed before the nodes were ready, and was run again`);
-  if (isOver) return;
-  const late = `has not finished after ${withinMs / 1000} s`;
+  if (isOver) return void seen.set(definition, 'finished');
+  const late = `${earlier === 'lasted' ? 'had' : 'has'} not finished after ${withinMs / 1000} s`;
   if (job.job === 'declared') throw error(`${late}: ${log.lastWords()}`, 'allow more time with ready: {within: 10m}');
   options.onNote?.(`${name} ${late}, so it was not taken for a setup job; ${declaring}`);
+  if (earlier === undefined) seen.set(definition, 'lasted');
+  void succeeds(container).then(hasSucceeded => hasSucceeded && seen.set(definition, 'finished'));
+}
+
+/** False also when the run removes the container. */
+async function succeeds(container: Docker.Container): Promise<boolean> {
+  const exit = (await container.wait({ condition: 'not-running' }).catch(() => null)) as { StatusCode: number } | null;
+  return exit?.StatusCode === 0;
 }
 
 async function watch(

@@ -51,7 +51,12 @@ describe('a run', () => {
   const listening = '   0: 00000000:1F90 00000000:0000 0A 0';
 
   /** `runs` has the duration in seconds and the exit code of each start. */
-  async function awaited(kind: string, runs: (readonly [number, number])[], inside: string | null = '') {
+  async function awaited(
+    kind: string,
+    runs: (readonly [number, number])[],
+    inside: string | null = '',
+    { name = 'joiner', seen = new Map(), lateCode = 137 } = {},
+  ) {
     const clock = new FakeClock();
     const [progress, notes]: [string[], string[]] = [[], []];
     let startedAt = 0;
@@ -63,9 +68,9 @@ describe('a run', () => {
       return { State, NetworkSettings, Config: { ExposedPorts: { '80/tcp': {} } } };
     };
     const job = {
-      name: 'joiner',
+      name,
       job: kind,
-      container: { inspect },
+      container: { inspect, wait: async () => ({ StatusCode: lateCode }) },
       restarts: { suffix: '' },
       log: { path: 'joiner.log', ended: async () => undefined, lastWords: () => `${runs.length} left` },
       start: async () => void ([, startedAt] = [runs.shift(), clock.now()]),
@@ -76,6 +81,7 @@ describe('a run', () => {
       onProgress: each => progress.push(each),
       onNote: each => notes.push(each),
       clock,
+      seen,
       signal: new AbortController().signal,
     });
     const error = await clock.run(waiting.catch((thrown: unknown) => thrown));
@@ -112,6 +118,23 @@ describe('a run', () => {
       expect(await awaited('possible', [[1e6, 0]], inside)).toEqual({ seconds: 0, progress: [], notes: [] });
     },
   );
+
+  test.each([
+    ['mailer', 30],
+    ['db-init', 120],
+  ])('waits only in the first cluster for %s, which never ends', async (name, seconds) => {
+    const same = { name, seen: new Map() };
+    const notes = [expect.stringContaining(name)];
+    expect(await awaited('possible', [[1e6, 0]], '', same)).toMatchObject({ seconds, notes });
+    expect(await awaited('possible', [[1e6, 0]], '', same)).toMatchObject({ seconds: 0, notes });
+    expect(await awaited('declared', [[50, 0]], '', same)).toMatchObject({ seconds: 50, notes: [] });
+  });
+
+  test('waits in full for a slow job once it has been seen to finish', async () => {
+    const same = { name: 'topics', seen: new Map(), lateCode: 0 };
+    expect(await awaited('possible', [[50, 0]], '', same)).toMatchObject({ seconds: 30 });
+    expect(await awaited('possible', [[50, 0]], '', same)).toMatchObject({ seconds: 50, notes: [] });
+  });
 
   test('goes on without a possible job that never ends, but not without a declared one', async () => {
     expect(await awaited('possible', [[1e6, 0]])).toMatchObject({ error: undefined, notes: [expect.any(String)] });
