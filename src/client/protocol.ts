@@ -88,6 +88,8 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   readonly exclusiveWorkloads?: readonly string[];
   /** Opens a connection of this process to this node. A rejection means that nothing was sent. */
   connect(context: ConnectContext<z.output<S>>): Promise<Client>;
+  /** Whether `connect` starts a process, which must not count towards the timeout of an operation. @default false */
+  startsProgram?(this: void, use: Pick<ConnectContext<unknown>, 'workload' | 'pausesNoClients'>): boolean;
   /** Whether the node considers itself the leader. Returns null or rejects if unknown. Polled every second. */
   role?(this: void, context: NodeContext<z.output<S>>): Promise<Role | null>;
   /** Whether the node is a leader without in-sync followers. Polled while a fault waits for this state. */
@@ -120,6 +122,8 @@ export interface ClusterContext<S> extends Namespaced {
   /** Where this port of the node is reached from this machine. */
   readonly endpoint: (node: NodeName, port: number) => Endpoint;
   readonly nodeAt: Resolver;
+  /** See `ConnectOptions.isOwnCluster`. */
+  readonly isOwnCluster?: boolean | undefined;
   readonly connection: ConnectionSpec;
   readonly settings: S;
   readonly workload: string;
@@ -154,11 +158,20 @@ export function atFirstNode<S>(context: ClusterContext<S>): NodeContext<S> {
 
 /** How to connect to this port of the node. */
 export function portOf(
-  { endpoint, node, clock, signal, directory, connection, namespace }: NodeContext<unknown>,
+  { endpoint, node, clock, signal, directory, connection, namespace, isOwnCluster }: NodeContext<unknown>,
   port: number,
 ): ConnectOptions {
   const at = endpoint(node, port);
-  return { ...connection, tls: tlsAt(at, connection.tls), endpoint: at, clock, signal, directory, namespace };
+  return {
+    ...connection,
+    tls: tlsAt(at, connection.tls),
+    endpoint: at,
+    clock,
+    signal,
+    directory,
+    namespace,
+    isOwnCluster,
+  };
 }
 
 export interface ConnectContext<S> extends NodeContext<S> {

@@ -13,6 +13,8 @@ import { encrypted } from './tls.ts';
 
 export interface ConnectOptions extends Namespaced, ConnectionSpec {
   readonly endpoint: Endpoint;
+  /** Whether the run has started the store in a network of its own, where nobody else can pose as it. @default false */
+  readonly isOwnCluster?: boolean | undefined;
   readonly clock: Clock;
   /** How long connecting and greeting may take together. @default 1000 */
   readonly deadlineMs?: number;

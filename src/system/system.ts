@@ -125,7 +125,9 @@ export interface OpenSystem extends AsyncDisposable {
   /** Whether `connect` starts a program. That may take a minute, and never counts towards the timeout of an operation. @default false */
   readonly clientIsProgram?: boolean;
   /** Prepares a new namespace for a workload. `isFirst`: it leads its mix, so maintenance should act on its data. */
-  inNamespace?(options: OpenOptions & { readonly isFirst: boolean }): Promise<Pick<OpenSystem, 'connect' | 'replica'>>;
+  inNamespace?(
+    options: OpenOptions & { readonly isFirst: boolean },
+  ): Promise<Pick<OpenSystem, 'connect' | 'replica' | 'clientIsProgram'>>;
   /** Clients for another workload, on the same data. Omitted if the cluster must be started or prepared for its workload. */
   forWorkload?(options: OpenOptions): Promise<Pick<OpenSystem, 'connect'>>;
   /** A client connected to a closed port, for the self-test. Omitted if its behaviour is known. */

@@ -70,6 +70,7 @@ export const etcdProtocol = {
     await ask(context, 'kv/deleterange', everything(keyPrefix(context)), 10_000);
   },
   connect,
+  startsProgram,
   role,
   replica,
   tasks: etcdTasks(ask),
@@ -127,10 +128,14 @@ async function connect(context: ConnectContext<Settings>): Promise<Client> {
 }
 
 /** The client is a process of its own if a fault may stop it while it holds the lock. */
+function startsProgram(use: Pick<ConnectContext<unknown>, 'workload' | 'pausesNoClients'>): boolean {
+  return use.workload in lockDeadlinesMs && !use.pausesNoClients;
+}
+
 async function connectForLocks(context: ConnectContext<Settings>, lockDeadlineMs: number): Promise<Client> {
   const { node, process: id, random, clock, namespace, settings: chosen } = context;
   const common = { namespace, fenced: chosen.lock === 'fenced', lockDeadlineMs };
-  if (context.pausesNoClients)
+  if (!startsProgram(context))
     return lockClient(() => withLogin(new HttpConnection(portOf(context, etcdPort)), context), {
       ...common,
       clock,

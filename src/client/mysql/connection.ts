@@ -25,6 +25,8 @@ export async function openConnection(
     user: user || 'root',
     password,
     ...(options.tls && sslOptions(options.tls)),
+    // MySQL 8 and later need TLS or their public key for the first login after each start.
+    allowPublicKeyRetrieval: options.isOwnCluster === true,
     database,
     rowsAsArray: true,
   });
@@ -59,6 +61,9 @@ function sslOptions({ serverName, insecure = false, ...pem }: TlsSpec): Mysql.Co
 }
 
 function classified(cause: Mysql.QueryError): Error {
+  // Repeating it would get this host blocked, because the server counts it as a broken handshake.
+  if (cause.code === 'PUBLIC_KEY_RETRIEVAL_NOT_ALLOWED')
+    return new LoginRejected('the server accepts this password only over TLS: set connection.tls', { cause });
   return isLoginError(cause) ? new LoginRejected(cause.message, { cause }) : cause;
 }
 

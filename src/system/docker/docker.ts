@@ -169,6 +169,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     ...basicsOf(cluster),
     ...prepared,
     connect: (node, process) => connect(node, process),
+    ...(description.startsProgram?.(context) && { clientIsProgram: true }),
     ...(description.mixesWorkloads && {
       async inNamespace(run) {
         const data = { workload: run.workload, empty: run.empty, namespace: newNamespace() };
@@ -223,6 +224,7 @@ function contextsFor(
     nodes,
     endpoint: groups.ports.translate((node, port) => of.endpoint(node, port)),
     nodeAt: resolverFor(of.identities, address => of.nodeAt(address)),
+    isOwnCluster: attach === undefined,
     connection,
     settings,
     workload,
@@ -257,7 +259,7 @@ async function openNamespace(
   description: DockerDescription,
   cluster: DockerCluster,
   { context, options }: Connecting,
-): Promise<Pick<OpenSystem, 'connect' | 'replica'>> {
+): Promise<Pick<OpenSystem, 'connect' | 'replica' | 'clientIsProgram'>> {
   const { replica } = description;
   // After a failover, the first node may be a standby.
   const unprepared = preparation(
@@ -271,6 +273,7 @@ async function openNamespace(
   const connect = connector(description, cluster, { context, options, pausesNoClients });
   return {
     connect: (node, process) => connect(node, process),
+    clientIsProgram: description.startsProgram?.({ ...context, pausesNoClients }) ?? false,
     ...(replica && { replica: async node => await replica({ ...context, node }) }),
   };
 }

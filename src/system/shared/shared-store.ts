@@ -100,7 +100,7 @@ export async function openSharedStore(
     ...prepared,
     notes: [`the data of this run is named ${namespace} and ${fateOfData(access)}`, ...prepared.notes],
     refusal: keys.refusal,
-    ...(access.description.clientIsProgram && { clientIsProgram: true }),
+    clientIsProgram: access.description.clientIsProgram ?? access.description.startsProgram?.(context) ?? false,
     connect: async (node, process) => keys.guard(await connect(node, process), ledger),
     [Symbol.asyncDispose]: close,
   };
