@@ -25,6 +25,8 @@ export const patienceMs = 1000;
 export class Clients {
   /** How many operations took effect. */
   succeeded = 0;
+  /** How many requests got no response. */
+  timeouts = 0;
   private readonly cluster: Cluster;
   private readonly events: HistoryEvent[] = [];
   private readonly idle = new Map<NodeName, ProcessId[]>();
@@ -68,6 +70,7 @@ export class Clients {
       if (isOver) return;
       isOver = true;
       host.forget(end);
+      if (completion.errorCode === 'timeout') this.timeouts++;
       onEnd(completion);
     };
     if (host.isDown) return end({ type: 'fail', error: 'the node is down' });

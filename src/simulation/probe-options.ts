@@ -10,11 +10,38 @@ import { inferReadFunctions, isWrite } from '../workloads/writes.ts';
 import { type Clients, patienceMs } from './clients.ts';
 import type { Cluster } from './cluster.ts';
 import { deadlineMs, type Episode, invocationOf } from './episode.ts';
-import { conditionalProbe, unconditionalProbe } from './probe.ts';
+import { conditionalProbe, newKeyProbe, unconditionalProbe } from './probe.ts';
+
+export interface ProbedCluster {
+  readonly cluster: Cluster;
+  readonly clients: Clients;
+  readonly episode: Episode;
+}
+
+/** What the store must do: accept a write to a key of the episode, accept one to a new key, or only respond. */
+export type Demand = 'same-key' | 'new-key' | 'response';
 
 /** Null if the store cannot be probed. */
-export function livenessOptions(cluster: Cluster, clients: Clients, episode: Episode): ProbeStoreOptions | null {
+export function livenessOptions(
+  { cluster, clients, episode }: ProbedCluster,
+  demand: Demand,
+): Omit<ProbeStoreOptions, 'recorder'> | null {
   const history = clients.history();
+  const { readFunctions, writes } = writesIn(history, episode);
+  // A lock that was never released may rightly block every further request.
+  if (history.operations.functions.includes('acquire') && writes.every(({ f }) => f === 'acquire')) return null;
+  return {
+    mode: episode.liveness,
+    isHealed: true,
+    readFunctions,
+    prepare: () => prepareProbe(cluster, clients, { episode, history, writes, demand }),
+  };
+}
+
+export function writesIn(
+  history: History,
+  episode: Episode,
+): { readonly readFunctions: readonly string[]; readonly writes: readonly Operation[] } {
   // A function that the episode also calls with other arguments may both read and write.
   const pureReads = episode.finalReads.filter(({ f }) =>
     episode.operations.every(each => each.f !== f || (each.value ?? null) === null),
@@ -23,21 +50,14 @@ export function livenessOptions(cluster: Cluster, clients: Clients, episode: Epi
   // The only function of a store, such as one that draws a number, may serve as its final read too.
   const readFunctions = inferReadFunctions(functions, functions.length > 1 ? pureReads : []);
   const writes = [...history.operations].filter(({ f, input }) => isWrite({ f, value: input }, readFunctions));
-  // A lock that was never released may rightly block every further request.
-  if (functions.includes('acquire') && writes.every(({ f }) => f === 'acquire')) return null;
-  return {
-    mode: episode.liveness,
-    isHealed: true,
-    readFunctions,
-    recorder: clients,
-    prepare: () => prepareProbe(cluster, clients, { episode, history, writes }),
-  };
+  return { readFunctions, writes };
 }
 
 interface Past {
   readonly episode: Episode;
   readonly history: History;
   readonly writes: readonly Operation[];
+  readonly demand: Demand;
 }
 
 function prepareProbe(cluster: Cluster, clients: Clients, past: Past): PreparedProbe | null {
@@ -48,8 +68,9 @@ function prepareProbe(cluster: Cluster, clients: Clients, past: Past): PreparedP
   const processed = past.writes.filter(({ outcome, output }) => wasProcessed({ type: outcome, value: output }));
   const writes = [...new Set([...processed, ...past.writes])].map(({ f, key, input }) => ({ f, key, value: input }));
   const finalReads = episode.finalReads.map(invocationOf);
+  const demanding = { 'same-key': unconditionalProbe, 'new-key': newKeyProbe, response: () => null }[past.demand];
   const probe =
-    unconditionalProbe({ writes, finalReads, nodes, send }) ?? (processed.length > 0 ? conditionalProbe(writes) : null);
+    demanding({ writes, finalReads, nodes, send }) ?? (processed.length > 0 ? conditionalProbe(writes) : null);
   if (probe === null) return null;
 
   const finals = finalOperations(history);

@@ -64,6 +64,24 @@ export function unconditionalProbe({ writes, finalReads, nodes, send }: EpisodeP
 /** Bounds a read that never ends, with room for what the probe itself has written. */
 const spareParts = 100;
 
+/** For a store whose keys are immutable. Null unless the episode sets the value of a key. */
+export function newKeyProbe({ writes, finalReads }: EpisodeProbeOptions): Probe | null {
+  const write = writes.find(({ f, key }) => (f === 'write' || f === 'put') && key !== null);
+  if (!write) return null;
+  const read = finalReads.find(({ key }) => key !== null);
+  const numbers = [...writes, ...finalReads].flatMap(({ key }) => (typeof key === 'number' ? key : []));
+  const greatestKey = numbers.reduce((most, key) => Math.max(most, key), 0);
+  return {
+    async write(writer, fresh) {
+      const key = typeof write.key === 'number' ? greatestKey + fresh : `probe-${fresh}`;
+      await writer.call({ ...write, key });
+      if (!read) return true;
+      return async reader =>
+        canonicalJson((await reader.call({ ...read, key })) ?? null) === canonicalJson(write.value);
+    },
+  };
+}
+
 export function conditionalProbe(writes: readonly Invocation[]): Probe {
   const oneOfEach = [...groupBy(writes, ({ f }) => f).values()].flatMap(group => group.slice(0, 1));
   return {

@@ -13,13 +13,12 @@ import type { NodeName } from '../base/names.ts';
 import { enumerate } from '../base/text.ts';
 import { yieldToEventLoop } from '../base/time.ts';
 import type { History } from '../history/history.ts';
-import { probeStore } from '../run/liveness/probe-store.ts';
 import { readUntilAgreed } from '../run/read-until-agreed.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
 import { deadlineMs, type Episode, requireFault } from './episode.ts';
+import { checkLiveness } from './liveness.ts';
 import type { Machine, SimulatedNode } from './machine.ts';
-import { livenessOptions } from './probe-options.ts';
 import { finalReadsOptions } from './read-options.ts';
 
 /**
@@ -44,7 +43,7 @@ async function run(episode: Episode, start: (machine: Machine) => SimulatedNode)
   const clients = new Clients(cluster);
   await runWorkload(cluster, clients, episode);
   await finalReads(cluster, clients, episode);
-  await checkLiveness(cluster, clients, episode);
+  await checkLiveness({ cluster, clients, episode }, () => startCluster(episode, start));
   cluster.stop();
   return clients.history();
 }
@@ -86,13 +85,6 @@ async function finalReads(cluster: Cluster, clients: Clients, episode: Episode):
     code: 'NOTHING_ANSWERED',
     hint: 'unless the nodes rejected the reads: a simulated node may await only its simulated machine, not real timers, files or sockets',
   });
-}
-
-async function checkLiveness(cluster: Cluster, clients: Clients, episode: Episode): Promise<void> {
-  const options = livenessOptions(cluster, clients, episode);
-  if (options === null) return;
-  const { record } = await cluster.advanceThrough(probeStore(options));
-  clients.liveness(record);
 }
 
 function requireNodes({ operations, faults }: Episode, nodes: readonly NodeName[]): void {

@@ -140,3 +140,35 @@ test('a store that reports a full quota is neither failed nor passed', async () 
   const history = await simulate({ seed: 1, nodes: 1, faults: [], operations, finalReads: [read] }, start);
   expect(liveness.check(history, defaultBudget)).toMatchObject({ validity: 'unknown', reason: 'unclear' });
 });
+
+/** Each key can be written once. `hasKey`: whether the store has room for it. */
+function immutable({ hasKey = (_key: unknown): boolean => true, stops = false }) {
+  return (machine: Machine): SimulatedNode => {
+    const restarted = machine.disk.read().length > 0;
+    return {
+      receive: () => undefined,
+      request({ f, key, value }) {
+        const held = new Map(machine.disk.read() as [unknown, unknown][]);
+        if (f === 'read') return { type: 'ok', value: held.get(key) ?? null };
+        if (held.has(key) || !hasKey(key) || (stops && restarted)) return { type: 'fail' };
+        machine.disk.append([key, value]);
+        machine.disk.flush();
+        return { type: 'ok' };
+      },
+    };
+  };
+}
+
+test.each([
+  ['x', {}, 'valid'],
+  [7, {}, 'valid'],
+  [null, {}, 'valid'],
+  ['x', { hasKey: key => key === 'x' }, 'valid'],
+  ['x', { stops: true }, 'invalid'],
+  [7, { stops: true }, 'invalid'],
+] as const)('a store with the immutable key %j is accused only if it stops: %j', async (key, options, validity) => {
+  const operations = [1, 2].map(value => ({ atMs: 100 * value, node: 'n1', f: 'write', key, value }));
+  const faults = [{ kind: 'kill', nodes: ['n1'], atMs: 500, forMs: 100 }] as const;
+  const episode = { seed: 1, nodes: 1, faults, operations, finalReads: [{ f: 'read', key }] };
+  expect(liveness.check(await simulate(episode, immutable(options)), defaultBudget)).toMatchObject({ validity });
+});
