@@ -20,7 +20,11 @@ export class Answers {
 
   /** Undefined when the dialect has no open question. */
   next({ questions }: Dialect): Question | undefined {
-    return questions.find(question => this.resultOf(question) === undefined);
+    return questions.find(question => this.isOpen(question));
+  }
+
+  isOpen(question: Question): boolean {
+    return this.resultOf(question) === undefined;
   }
 
   /** `miss` is null if it works. */

@@ -83,6 +83,16 @@ export class Interview implements AsyncDisposable {
     }
   }
 
+  /** One with its own clients, which begins at the node that this one has found. */
+  another(): Interview {
+    const { dialect, connect, setting } = this;
+    // Node warns of more than ten listeners on one signal.
+    const other = new Interview(dialect, connect, { ...setting, signal: AbortSignal.any([setting.signal]) });
+    other.node = this.node;
+    other.timeoutMs = this.timeoutMs;
+    return other;
+  }
+
   round(visibleWithinMs: number): Round {
     const { nodes, nextNumber, clock, signal } = this.setting;
     return new Round({

@@ -36,7 +36,8 @@ export async function surveyStore(planned: PlannedRun, options: SurveyOptions): 
   const answers = new Answers(dialects);
   const patience = new Patience(clock, options.warmUpMs);
   let number = 0;
-  const shared = { plan: planned.plan, answers, patience, nextNumber: () => ++number, clock, signal };
+  const hasCheapClients = planned.system.clientIsKnown === true;
+  const shared = { plan: planned.plan, answers, patience, hasCheapClients, nextNumber: () => ++number, clock, signal };
   const start = async (dialect: Dialect): Promise<Store> => {
     const store = running ? runningStore(running) : await startStore(planned, dialect, { ...options, clock });
     patience.noteOpened({ isSame: running !== undefined || isShared(planned.system) });

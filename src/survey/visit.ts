@@ -9,13 +9,15 @@ import { messageOf } from '../client/client.ts';
 import type { Answers } from './answers.ts';
 import { Interview, type Setting } from './interview.ts';
 import { surveyNodes } from './nodes.ts';
-import { areRivals, type Dialect } from './questions.ts';
+import { areRivals, type Dialect, type Question } from './questions.ts';
 import type { Store } from './store.ts';
 import { Turns } from './turns.ts';
 
 export interface VisitOptions extends Pick<Setting, 'plan' | 'patience' | 'nextNumber' | 'clock' | 'signal'> {
   readonly store: Store;
   readonly answers: Answers;
+  /** Whether a further client costs neither a program nor a connection that the store may limit. */
+  readonly hasCheapClients: boolean;
 }
 
 interface Visit extends Setting, VisitOptions {
@@ -68,15 +70,32 @@ async function askDialect(dialect: Dialect, interviews: Map<Dialect, Interview>,
   if (connect === null) return;
   await using interview = new Interview(dialect, connect, { ...shared, signal });
   interviews.set(dialect, interview);
+  // Each question has its own keys. If a node exits, they are asked again one by one.
+  const asksAtOnce = shared.hasCheapClients && dialect.keys !== null && !isAlone;
   for (let question = answers.next(dialect); question; question = answers.next(dialect)) {
     try {
-      answers.take(question, await interview.answer(question));
+      if (asksAtOnce && answers.hasWorked(dialect)) await askRest(dialect, interview, answers);
+      else answers.take(question, await interview.answer(question));
     } catch (error) {
       if (!crash.aborted || error instanceof AssertionError) throw error;
       if (isAlone) answers.takeCrash(question, String(crash.reason));
       return;
     }
   }
+}
+
+/** Asks each open question as soon as those that it needs are answered. */
+async function askRest(dialect: Dialect, first: Interview, answers: Answers): Promise<void> {
+  const asked = new Map<Question, Promise<void>>();
+  async function ask(question: Question): Promise<void> {
+    await Promise.all(question.needs.flatMap(need => asked.get(need) ?? []));
+    if (!answers.isOpen(question)) return;
+    await using interview = first.another();
+    answers.take(question, await interview.answer(question));
+  }
+  for (const question of dialect.questions) asked.set(question, ask(question));
+  await Promise.allSettled(asked.values());
+  await Promise.all(asked.values());
 }
 
 /** Once in a survey, with a dialect of keys if one works. */
