@@ -46,6 +46,8 @@ export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'
   /** Whether the survey of the store began in time, so that an episode follows it in any case. @default false */
   readonly owesEpisode?: boolean;
   readonly leftMs: () => number;
+  /** See `EndingOptions`. */
+  readonly overtimeMs?: () => number;
   readonly onOutcome: (outcome: CaseOutcome) => void;
   readonly onShrunk: (plan: FailingPlan, original: Plan) => void;
   readonly onNotice: (sentence: string) => void;
@@ -135,7 +137,7 @@ export class Audit implements EpisodeSource {
   }
 
   async run(options: AuditOptions): Promise<void> {
-    const { journal, timeIsUp, leftMs, owesEpisode = false } = options;
+    const { journal, timeIsUp, leftMs, overtimeMs = () => 0, owesEpisode = false } = options;
     const { ending, clock } = this;
     const feedback = new Feedback(this.planner, this.survey.guesses, options.onNotice);
     const queue = new ShrinkQueue<Lead>({ leftMs, elapsedMs: () => journal.spentMs() }, (lead, budgetMs) =>
@@ -143,7 +145,7 @@ export class Audit implements EpisodeSource {
     );
     queue.add(await this.catchUp(journal, feedback), { hasBreadth: false });
     if (this.finished.size > 0) ending.noteResult();
-    using _ = ending.watch({ clock, timeIsUp, leftMs, owesEpisode });
+    using _ = ending.watch({ clock, timeIsUp, leftMs, overtimeMs, owesEpisode });
     const onOutcome = (outcome: CaseOutcome, episode: PooledCase): void => {
       const planned = withPlan(episode.planned, outcome.plan);
       const path = outcome.directory && journal.pathOf(outcome.directory);

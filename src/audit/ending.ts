@@ -2,7 +2,8 @@
  * How an audit ends on time. At the end of its budget no run starts, and those under way heal and make their final reads. What has not
  * finished soon after is stopped, and counts only if it has found something.
  *
- * The exception is the first episode, without which the audit would say nothing: it lasts until a fault has ended, and is never stopped.
+ * Without its first episode the audit would say nothing, so that one waits a few seconds for a fault to end. It is stopped only by the
+ * pool, which stops every run `stopAfterMs` after the end of the whole budget.
  */
 import { type Clock, every, nanosPerMs } from '../base/time.ts';
 
@@ -10,14 +11,18 @@ export interface EndingOptions {
   readonly clock: Clock;
   readonly timeIsUp: AbortSignal;
   readonly leftMs: () => number;
+  /** How long ago the whole budget ended; 0 until then. `timeIsUp` may be that of a part, or may have been aborted during the survey. */
+  readonly overtimeMs: () => number;
   /** Whether an episode must start even if the time is up, because the survey has used it. */
   readonly owesEpisode: boolean;
 }
 
 /** Leaves a store its usual ten seconds to converge, and three to remove the clusters and write the reports. */
-const stopAfterMs = 12_000;
+export const stopAfterMs = 12_000;
 /** A first episode gets this much more, so that it has enough operations for a result. */
 const firstEpisodeMs = 4_000;
+/** Then it must heal, even if no fault has ended. */
+const lastWrapUpMs = 7_000;
 const lookEveryMs = 250;
 
 export class Ending {
@@ -69,13 +74,15 @@ export class Ending {
 
   private look(): void {
     if (this.options === null) return;
-    const { clock, timeIsUp, leftMs, owesEpisode } = this.options;
-    if (timeIsUp.aborted) this.upAt ??= clock.now();
+    const { clock, timeIsUp, leftMs, overtimeMs, owesEpisode } = this.options;
+    if (timeIsUp.aborted) this.upAt ??= clock.now() - overtimeMs() * nanosPerMs;
     const overMs = this.upAt === null ? -leftMs() : (clock.now() - this.upAt) / nanosPerMs;
     // A store that recovers slowly must begin to do so before the time is up.
     const isDue = timeIsUp.aborted || overMs + this.closingMs >= stopAfterMs;
     if (isDue && (this.hasBegun || this.hasResult || !owesEpisode)) this.noMoreRuns.abort();
-    if (this.hasResult ? isDue : this.hasFaultEnded && overMs >= firstEpisodeMs) this.wrappingUp.abort();
+    const isFirstDue = (this.hasFaultEnded && overMs >= firstEpisodeMs) || overtimeMs() >= lastWrapUpMs;
+    if (this.hasResult ? isDue : isFirstDue) this.wrappingUp.abort();
+    if (overtimeMs() >= lastWrapUpMs) this.noMoreRuns.abort();
     if (this.hasResult && overMs >= stopAfterMs) this.stopping.abort();
   }
 }

@@ -76,8 +76,8 @@ test.concurrent('a workload that had no time is open, marks what held, and is na
     place,
     '--fault',
     'pause',
-    '--for',
-    '1s',
+    '--episodes',
+    '1',
     ...among('lin-kv', 'rw-register'),
   );
   expect(exit, text).toBe(0);

@@ -15,6 +15,7 @@ import type { RunFile } from '../../config/run-file.ts';
 import { expectsPass } from '../../verdict/policy.ts';
 import { Audit } from '../../audit/audit.ts';
 import { withCrashShare } from '../../audit/crash-states/share.ts';
+import { stopAfterMs } from '../../audit/ending.ts';
 import { selectFaults } from '../../audit/fault-selection.ts';
 import { type Subject, subjectOf } from '../../audit/subject.ts';
 import { survey } from '../../audit/survey/survey.ts';
@@ -56,7 +57,7 @@ export async function auditSession(target: string | undefined, asked: AuditFlags
     verbose: _verbose,
     ...resumable
   } = asked;
-  const request = { for: usualBudgetMs, ...shared, target, resumable };
+  const request = { for: usualBudgetMs, ...shared, target, resumable, overtimeMs: stopAfterMs };
   const planned = await announcePlans(() => planAudits(target, flags, reading), request);
   if (flags.dryRun) return exitCode.pass;
   using session = await Session.open(planned, request);

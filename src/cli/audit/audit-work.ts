@@ -32,6 +32,8 @@ import { LiveResults } from './live-results.ts';
 
 type Flags = Pick<RunFlags, 'out' | 'bail' | 'regressions'>;
 
+const noticeableMs = 3_000;
+
 export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<Work, 'plans'> {
   const audits: PreparedAudit[] = [];
   return {
@@ -48,6 +50,8 @@ export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<
       for (const notice of updatePage(context.journal).notices) shown.notice(notice);
       for (const each of pending)
         if (!context.signal.aborted) audits.push(...(await prepareAudit(each, { ...context, shown })));
+      if (!context.quiet && !context.signal.aborted && shown.elapsedMs() >= noticeableMs)
+        shown.notice(`preparing took ${showHours(shown.elapsedMs())}; the time of --for begins now`);
     },
     run: context => runAudits(audits, { ...context, flags }),
     conclude: (_, { journal }) => void saveRecords(journal, sentence => process.stderr.write(`${sentence}\n`)),
@@ -94,6 +98,7 @@ async function runAudits(
     await auditWithCrashStates(audit, {
       ...{ ...news, journal, signal, leftMs, pool: shown.pool, onNotice: shown.notice },
       timeIsUp,
+      overtimeMs: () => Math.max(0, -(context.leftMs() ?? 0)),
       owesEpisode: audit !== each.audit,
       onCrashStates: areTried => void (areTried ? inCrashStates.add(audit) : inCrashStates.delete(audit)),
       onOutcome(outcome) {

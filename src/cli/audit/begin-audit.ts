@@ -63,8 +63,9 @@ export async function withSurvey(
   const { subject, start, capabilitiesOf } = prepared;
   const { survey } = prepared.audit;
   if (survey.guessed.length === 0 || survey.facts) return announce(prepared.audit, context);
+  const signal = context.discard ? AbortSignal.any([context.signal, context.discard]) : context.signal;
   try {
-    const facts = await askStore(survey.usable, { ...context, name: subject.name, pool: context.shown.pool });
+    const facts = await askStore(survey.usable, { ...context, signal, name: subject.name, pool: context.shown.pool });
     if (facts === null) return null;
     const audit = await start({ capabilitiesOf, facts });
     enter(prepared, audit, context);
@@ -75,7 +76,8 @@ export async function withSurvey(
     say(lines.join('\n  '), context);
     return announce(audit, context);
   } catch (error) {
-    giveUp(prepared, error, context);
+    if (context.discard?.aborted) context.shown.notice(`the time ran out during the survey of ${subject.name}`);
+    else giveUp(prepared, error, context);
     return null;
   }
 }

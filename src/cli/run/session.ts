@@ -41,7 +41,8 @@ export class Session implements Disposable {
   private readonly untimed: WorkContext;
   private readonly interrupt: Interrupt;
   private readonly clock = systemClock();
-  private budget: Disposable | undefined;
+  private readonly overtimeMs: number | undefined;
+  private timers: readonly Disposable[] = [];
   private showNotice: ((sentence: string) => void) | undefined;
 
   static async open(planned: AnnouncedWork, request: SessionRequest): Promise<Session> {
@@ -70,6 +71,7 @@ export class Session implements Disposable {
     const keepFailure = regressions === undefined ? null : failureKeeper(regressions);
     this.planned = planned;
     this.opened = opened;
+    this.overtimeMs = request.overtimeMs;
     this.interrupt = onInterrupt(() =>
       this.showNotice?.('interrupted: undoing faults and checking the partial history'),
     );
@@ -84,6 +86,7 @@ export class Session implements Disposable {
       stream: planned.stream,
       signal: this.interrupt.signal,
       timeIsUp: this.interrupt.signal,
+      discard: undefined,
       leftMs: () => (request.for === undefined ? undefined : request.for - journal.spentMs()),
       onShown: notice => {
         this.showNotice = notice;
@@ -103,8 +106,9 @@ export class Session implements Disposable {
     untimed.journal.startBudget();
     if (budgetMs !== undefined && budgetMs <= 0) return { ...untimed, timeIsUp: AbortSignal.abort() };
     const budget = signalAfter(this.clock, budgetMs);
-    this.budget = budget;
-    return { ...untimed, timeIsUp: AbortSignal.any([budget.signal, untimed.signal]) };
+    const overtime = signalAfter(this.clock, budgetMs && this.overtimeMs && budgetMs + this.overtimeMs);
+    this.timers = [budget, overtime];
+    return { ...untimed, timeIsUp: AbortSignal.any([budget.signal, untimed.signal]), discard: overtime.signal };
   }
 
   /** Ends the journal, calls the reporters and prints the result. */
@@ -126,7 +130,7 @@ export class Session implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    this.budget?.[Symbol.dispose]();
+    for (const timer of this.timers) timer[Symbol.dispose]();
     this.interrupt[Symbol.dispose]();
   }
 

@@ -28,6 +28,8 @@ export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
   readonly journal?: JournalWriter;
   /** Aborting it ends the runs in order, and begins no more. */
   readonly signal: AbortSignal;
+  /** Once it is aborted, every run is stopped, and counts only if it has found something. @default never */
+  readonly discard?: AbortSignal | undefined;
   /** How many runs stand side by side. @default as many as processors and memory allow */
   readonly jobs?: number | undefined;
   /** How often a run is tried again after an error of the harness or the host. @default 0 */
@@ -165,7 +167,9 @@ export class Pool implements AsyncDisposable {
       if (!hasBegun) tooLate.abort();
     };
     each.wrapUp?.addEventListener('abort', onWrapUp);
-    const discard = each.discard ? AbortSignal.any([tooLate.signal, each.discard]) : tooLate.signal;
+    const discard = AbortSignal.any(
+      [tooLate.signal, each.discard, this.options.discard].filter(one => one !== undefined),
+    );
     const signal = AbortSignal.any([this.options.signal, discard]);
     const leave = (): void => {
       each.wrapUp?.removeEventListener('abort', onWrapUp);
