@@ -18,7 +18,17 @@ export function runsOfDeadClusters(executions: readonly Execution[]): ReadonlySe
   // "Not supported" excuses nothing that another cluster of the system has served.
   const mayNotApply = (each: Execution): boolean =>
     (each.unsupported ?? []).length > 0 && !working.has(workloadKey(each));
-  return new Set([...episodes.values()].filter(runs => !runs.some(mayNotApply) && isDead(runs)).flat());
+  const idle = [...episodes.values()].filter(runs => !runs.some(mayNotApply) && isDead(runs)).flat();
+  // A setup that has passed on another cluster is not wrong, so it is this cluster that did not form.
+  const passed = new Set(recorded.filter(({ result }) => result.verdict === 'pass').map(setupKey));
+  const unformed = recorded.filter(
+    each => each.isNotSetUp && each.result.verdict === 'error' && passed.has(setupKey(each)),
+  );
+  return new Set([...idle, ...unformed]);
+}
+
+function setupKey(execution: Execution): string {
+  return `${workloadKey(execution)}\n${execution.nodes}`;
 }
 
 /** Every complete run sends requests before its first fault, and after it has healed the last. */

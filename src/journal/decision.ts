@@ -9,7 +9,7 @@ import { countOf } from '../base/text.ts';
 import type { Scoped } from '../verdict/scope.ts';
 import { decideSuite, type SuiteDecision, type SuiteEnding, type SuiteProblem } from '../verdict/suite.ts';
 import { type Advice, adviceFrom } from './advice.ts';
-import { onePerEpisode } from './execution.ts';
+import { type Execution, onePerEpisode } from './execution.ts';
 import { type Facts, factsOf, type PlacedExecution } from './journal.ts';
 import type { Settled } from './obligations/obligation.ts';
 import { settleObligations } from './obligations/obligations.ts';
@@ -81,10 +81,14 @@ function deadClusters(standings: readonly Standing[]): readonly SuiteProblem[] {
     ([name, own]) => ({
       name,
       title: 'A cluster did not serve its clients, although no fault was active',
-      reason: `in ${countOf(own.length, 'episode')}, such as ${basename(own[0]?.path ?? '')} (${own[0]?.size}): ${own[0]?.result.title}`,
+      reason: `in ${countOf(own.length, 'episode')}, such as ${basename(own[0]?.path ?? '')} (${own[0]?.size}): ${whyDead(own[0])}`,
       exit: exitCode.vacuous,
     }),
   );
+}
+
+function whyDead(execution: Execution | undefined): string | undefined {
+  return execution?.isNotSetUp ? execution.result.reasons[0]?.split('\n')[0] : execution?.result.title;
 }
 
 function unreadableParts(journal: Journal): readonly SuiteProblem[] {

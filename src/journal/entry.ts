@@ -76,6 +76,7 @@ export function entryOf(run: EndedRun): Omit<Execution, keyof Purpose | 'path'> 
     failovers: observed?.failovers,
     noFailoverWithinMs: observed?.noFailoverWithinMs,
     failsSelfTest: record?.failsSelfTest,
+    isNotSetUp: isNotSetUp(run) || undefined,
     planned: plannedFaults(run),
     begun: begun.map(({ kind, family, effective, plannedAs }) => ({ kind, family, effective, plannedAs })),
     violations: [
@@ -88,6 +89,12 @@ export function entryOf(run: EndedRun): Omit<Execution, keyof Purpose | 'path'> 
     held: [...new Set(verified.map(({ guarantee }) => guarantee))],
     contradicted: guaranteesAtStake(run),
   };
+}
+
+/** The self-test has the same error for data of an earlier run, but it ends before the run starts. */
+function isNotSetUp({ record }: EndedRun): boolean {
+  const problems = record?.end === 'aborted' ? record.problems : [];
+  return problems.some(each => each.kind === 'harness' && each.code === 'STORE_NOT_SET_UP');
 }
 
 function resultOf(run: EndedRun): RunResult {

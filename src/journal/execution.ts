@@ -81,6 +81,8 @@ export const executionSchema = purposeSchema.extend({
   declined: texts.optional(),
   /** Whether the self-test ended the run because the store accepted an operation and responded wrongly. */
   failsSelfTest: flag,
+  /** Whether some nodes rejected or lacked what others served, before any fault. */
+  isNotSetUp: flag,
   /** `isDeclared`: the user wrote the fault. `error`: why it had no effect. */
   planned: z.array(z.object({ kind: text, isDeclared: flag, error: text.optional() })),
   begun: z.array(faultNamesSchema.extend({ effective: count, plannedAs: text.optional() })),

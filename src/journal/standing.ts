@@ -54,6 +54,7 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
     each.guess !== undefined &&
     each.result.exit === exitCode.usage &&
     !each.failsSelfTest &&
+    !each.isNotSetUp &&
     !workingWorkloads.has(workloadKey(each)) &&
     workingSizes.has(sizeKey(each));
   const known = keysOf(each => !isTrial(each) && !isUnproven(each), symptomKeys);
@@ -88,14 +89,18 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
       isGuess,
       isDead,
       wasRetried: excuse !== null,
-      ...countedAs(execution, { isGuess }),
+      ...countedAs(execution, { isGuess, isDead }),
       ...(isShort && !isDead && { group: result.name }),
     };
   });
 }
 
-function countedAs(execution: Execution, { isGuess }: Pick<Standing, 'isGuess'>): Pick<Standing, 'verdict' | 'exit'> {
+function countedAs(
+  execution: Execution,
+  { isGuess, isDead }: Pick<Standing, 'isGuess' | 'isDead'>,
+): Pick<Standing, 'verdict' | 'exit'> {
   const { result, damage } = execution;
+  if (isDead && !damage) return { verdict: 'vacuous', exit: exitCode.vacuous };
   const isUnknown = isGuess || mayHaveHung(execution);
   const ownExit = hasFailed(execution) && wasStopped(execution) ? exitCode.fail : result.exit;
   const verdict = isUnknown ? 'unknown' : result.verdict;

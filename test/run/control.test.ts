@@ -4,6 +4,7 @@ import type { Completion, Invocation } from '../../src/history/event.ts';
 import { phaseStart } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read/read.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
+import { sampled } from '../sampled.ts';
 import { runStore } from '../broken-stores/run-store.ts';
 import { brokenStores, except, healthy, type Store, unavailable, wrongNode } from '../broken-stores/stores.ts';
 
@@ -42,10 +43,13 @@ describe('a store with immutable keys', () => {
     },
   );
 
-  test('is not accused with a known client either', async () => {
-    const { exit, error, violations } = await runStore(immutable, { workload: 'rw-kv' });
-    expect([exit, error?.code, violations]).toEqual([64, 'CONTROL_FAILED', []]);
-  });
+  test.each([{}, { rate: 20, timeLimit: '2s', faultsMs: [[100, 300]] }])(
+    'is not accused with a known client either, however little the workload did before the fault: %j',
+    async options => {
+      const { exit, error, violations } = await runStore(immutable, { workload: 'rw-kv', ...options });
+      expect([exit, error?.code, violations]).toEqual([64, 'CONTROL_FAILED', []]);
+    },
+  );
 
   test('keeps its verdict if liveness is waived', async () => {
     expect((await runStore(immutable, { ...custom, workload: 'rw-kv', liveness: 'waived' })).exit).toBe(0);
@@ -54,14 +58,40 @@ describe('a store with immutable keys', () => {
 
 describe('a node', () => {
   test.each(['rw-kv', 'write-once', 'lww-map', 'g-set', 'g-counter'])(
-    'that rejects what its peers serve is named before any fault: %s',
+    'that rejects what its peers serve is named: %s',
     async workload => {
       const store = except(({ node }) => (node === 'n1' ? forbidden : undefined));
       const { exit, error } = await runStore(store, { ...custom, workload });
-      expect([exit, error?.code]).toEqual([64, 'CONTROL_FAILED']);
+      expect([exit, error?.code]).toEqual([64, 'STORE_NOT_SET_UP']);
       expect(`${error?.message} ${error?.hint}`).toMatch(/n1 -> .*403.*remove n1/s);
     },
   );
+
+  test.each(['lin-kv', 'g-set', 'g-counter'])('that rejects reads hides no loss on the others: %s', async workload => {
+    const store: Store = reference => {
+      const forgetful = brokenStores['forgets once'](reference);
+      return request => (request.node === 'n3' && !request.writes ? forbidden : forgetful(request));
+    };
+    const { exit, error } = await runStore(store, { ...custom, workload });
+    expect([exit, error?.code]).toEqual([1, 'STORE_NOT_SET_UP']);
+  });
+
+  test('that rejects reads gets no further request, and no fault', async () => {
+    const store = except(({ node }) => (node === 'n1' ? forbidden : undefined));
+    const { directory, facts } = await runStore(store, { ...custom, workload: 'lin-kv' });
+    const history = readHistory(directory.history);
+    const later = [...history.operations].filter(({ call }) => call > phaseStart(history, 'main').index);
+    expect(new Set(later.map(({ node }) => node))).toEqual(new Set(['n2', 'n3']));
+    expect([history.faults, facts.skipped.length]).toEqual([[], 1]);
+  });
+
+  test('that only the control has asked is a finding if it stays silent after a fault', async () => {
+    const { exit, violations } = await runStore(brokenStores['one silent replica'], {
+      workload: 'lin-kv',
+      concurrency: 2,
+    });
+    expect([exit, violations]).toEqual([1, ['no-answer']]);
+  });
 
   test.each(['g-set', 'g-counter', 'broadcast'])(
     'that was never joined is a mistake in the setup: %s',
@@ -88,6 +118,35 @@ describe('a node', () => {
     const late = except(({ node, nowMs }) => (node === 'n3' && nowMs < 700 ? unavailable : undefined));
     for (const store of [follower, late])
       expect((await runStore(store, { ...custom, workload: 'lin-kv' })).exit).toBe(0);
+  });
+});
+
+describe('a store with a known client', () => {
+  const pairs = workloads.flatMap(({ name, functions }) => functions.map(f => [name, f] as const));
+
+  test.each(sampled(12, pairs))('neither passes nor fails %s if %s never works', async (workload, f) => {
+    const store = except(({ invocation }) =>
+      invocation.f === f ? { type: 'fail', errorCode: 'not-supported' } : undefined,
+    );
+    const { exit, violations } = await runStore(store, { workload, timeLimit: '600ms' });
+    expect([[3, 64].includes(exit), violations]).toEqual([true, []]);
+  });
+
+  test('is not accused if it has only the keys of the workload', async () => {
+    const store = except(({ invocation, writes }) => (writes && Number(invocation.key) > 4 ? unavailable : undefined));
+    const { exit, error } = await runStore(store, { workload: 'rw-kv', timeLimit: '600ms' });
+    expect([exit, error?.code]).toEqual([64, 'CONTROL_FAILED']);
+  });
+
+  test.each([
+    [false, 0],
+    [true, 1],
+  ])('is not excused or delayed by a control that it rejects (turns read-only: %s)', async (stops, expected) => {
+    const store = except(({ invocation, writes, hit }) =>
+      isOfControl(invocation) || (stops && hit && writes) ? unavailable : undefined,
+    );
+    const { exit, directory } = await runStore(store, { workload: 'lin-kv', timeLimit: '600ms' });
+    expect([exit, phaseStart(readHistory(directory.history), 'main')?.time]).toEqual([expected, 0]);
   });
 });
 

@@ -134,7 +134,7 @@ SETUP_FAILED: A `setup` command failed or its node died. See the printed output 
 SETUP_JOB_FAILED: A [setup job](../guides/docker.md#setup-jobs) of the Compose project failed or did not finish. See its log.
 SPLIT_SECRET: A command would split a secret into words, defeating redaction. Write the command as a list.
 STORE_IN_USE: Another run is using the same endpoints or pods, and one of the two has faults.
-STORE_NOT_SET_UP: The self-test found existing data, or nodes that do not see each other's writes.
+STORE_NOT_SET_UP: Before any fault, the store had existing data, or nodes that reject or lack what others serve.
 STORE_NOT_USABLE: An endpoint is unreachable, or the user cannot create or delete the run's data.
 SUPPORT_NOT_READY: A service that other containers depend on failed or did not become ready. See its log.
 UNKNOWN_BUG: No such planted bug. See `ordeal list bugs`.

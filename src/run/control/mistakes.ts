@@ -6,19 +6,30 @@ import type { Workload } from '../../generator/workload.ts';
 import type { ProbeAttempt } from '../../history/liveness.ts';
 import type { Attempt } from '../self-test/asker.ts';
 import { attemptInWords } from '../self-test/mistake.ts';
+import type { Rejection } from './evidence.ts';
 
+/** For a mistake about an operation. One about the nodes is `STORE_NOT_SET_UP`. */
 const code = 'CONTROL_FAILED';
 
-export function cannotWrite({ name }: Workload, rejection: Attempt): OrdealError {
-  const sentence = `no node accepts the write that checks liveness in ${name}, although no fault is active`;
-  return new OrdealError(withLines(sentence, exchangesOf([rejection])), {
+export function rejectedBy(workload: Workload, { step, attempt }: Rejection): OrdealError {
+  return step === 'write' ? cannotWrite(workload, attempt) : notRewritten(workload, exchangesOf([attempt]));
+}
+
+export function neverWorks({ name }: Workload, attempt: Attempt): OrdealError {
+  const { f } = attempt.invocation;
+  const sentence = `${name} needs ${f}, which never worked on this store, even without faults`;
+  return new OrdealError(withLines(sentence, exchangesOf([attempt])), {
     code,
-    hint: `correct ${rejection.invocation.f} in the client; if the store only needs longer, raise --converge-within`,
+    hint: `implement or correct ${f}, or choose another workload; an audit finds those that the store supports`,
   });
 }
 
-export function cannotRewrite(workload: Workload, rejection: Attempt): OrdealError {
-  return notRewritten(workload, exchangesOf([rejection]));
+function cannotWrite({ name }: Workload, rejection: Attempt): OrdealError {
+  const sentence = `no node accepts the write that checks liveness in ${name}, although no fault is active`;
+  return new OrdealError(withLines(sentence, exchangesOf([rejection])), {
+    code,
+    hint: `${rejection.invocation.f} must accept a new key and value: correct it in the client or the store; if the store only needs longer, raise --converge-within`,
+  });
 }
 
 export function neverRewrote(workload: Workload, rejected: readonly ProbeAttempt[]): OrdealError {
@@ -46,10 +57,10 @@ export function cannotRead(rejected: readonly Attempt[], served: readonly Attemp
   const sentence = `the final read fails on ${names} even without faults${peers}`;
   const client = 'correct the read in the client, which must report a node that serves no reads as wrong-node';
   return new OrdealError(withLines(sentence, exchangesOf(rejected.slice(0, 2))), {
-    code,
+    code: served.length > 0 ? 'STORE_NOT_SET_UP' : code,
     hint:
       served.length > 0
-        ? `remove ${names} from system.nodes if it only supports the store, or put it in a group with clients: false; otherwise ${client}`
+        ? `remove ${names} from system.nodes if it only supports the store, or put it in a group with clients: false; if it is a member, its log may show a bug; otherwise ${client}`
         : client,
   });
 }

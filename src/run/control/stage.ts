@@ -1,7 +1,9 @@
 /** What the parts of the control work with, and how they tell a response from silence. */
 import type { NodeName } from '../../base/names.ts';
+import type { Probe } from '../../generator/probe.ts';
 import { unusedNumber } from '../../generator/trial.ts';
-import type { Completion } from '../../history/event.ts';
+import type { Workload } from '../../generator/workload.ts';
+import type { Completion, Invocation } from '../../history/event.ts';
 import type { Asker, Attempt } from '../self-test/asker.ts';
 import type { Stage } from '../stage.ts';
 
@@ -9,11 +11,28 @@ export interface ControlStage extends Pick<Stage, 'plan' | 'workload' | 'clock' 
   readonly asker: Asker;
   /** Those that take clients now. */
   readonly nodes: readonly NodeName[];
+  /** The unit of the time for which a rejected request is repeated. */
+  readonly patienceMs: number;
 }
 
 /** Beyond the keys of the self-test. */
 export const firstControlKey = unusedNumber + 500_000;
 export const pauseMs = 200;
+
+/** Null if the operations of the workload may fail by design, or its checkers may expect only those of the generator. */
+export function triableProbe({ probe, mustSucceed }: Workload): Probe | null {
+  return probe && (probe.isIsolated === true || mustSucceed === true) ? probe : null;
+}
+
+/** A final read of the last of these writes. Null if the final reads of the workload may consume what they read. */
+export function controlRead(
+  { workload, plan }: Pick<Stage, 'plan' | 'workload'>,
+  writes: readonly Invocation[],
+): Invocation | null {
+  if (!workload.checkers.includes('convergence') || plan.mayDiverge) return null;
+  const key = writes.at(-1)?.key ?? workload.keyAccess?.keyOf?.(firstControlKey) ?? firstControlKey;
+  return workload.finalReads([key])[0] ?? null;
+}
 
 const silences: readonly Completion['errorCode'][] = ['timeout', 'unreachable', 'client-ended'];
 

@@ -10,13 +10,16 @@ import type { SelfTest } from '../../generator/trial.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 import type { Attempt } from '../self-test/asker.ts';
 import { cannotRead, neverReplicated } from './mistakes.ts';
-import { type ControlStage, firstControlKey, isSilent, pauseMs } from './stage.ts';
+import { type ControlStage, controlRead, isSilent, pauseMs } from './stage.ts';
 
 export interface ReadsTrial {
-  readonly hasPassed: boolean;
+  /** Empty unless it has passed. */
+  readonly readers: readonly NodeName[];
   /** Whether a node showed what the self-test wrote. */
   readonly hasData: boolean;
   readonly error: OrdealError | null;
+  /** The nodes that the error is about, if they reject what others serve. */
+  readonly rejecting: readonly NodeName[];
 }
 
 interface Written {
@@ -32,11 +35,9 @@ const firstUnusedRound = 200;
 const misunderstandings: readonly Completion['errorCode'][] = ['unlisted-status', 'unlisted-success', 'not-supported'];
 
 export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: Written): Promise<ReadsTrial> {
-  const { workload, plan, asker, nodes, clock, signal } = stage;
-  const key = writes.at(-1)?.key ?? workload.keyAccess?.keyOf?.(firstControlKey) ?? firstControlKey;
-  // The final reads of other workloads may consume what they read.
-  const [read] = workload.checkers.includes('convergence') && !plan.mayDiverge ? workload.finalReads([key]) : [];
-  if (read === undefined) return { hasPassed: false, hasData: false, error: null };
+  const { workload, patienceMs, asker, nodes, clock, signal } = stage;
+  const read = controlRead(stage, writes);
+  if (read === null) return { readers: [], hasData: false, error: null, rejecting: [] };
 
   const nothing = [null, workload.empty ?? null].map(each => canonicalJson(each));
   const isEmpty = ({ completion }: Attempt): boolean => nothing.includes(canonicalJson(completion.value ?? null));
@@ -51,14 +52,15 @@ export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: W
     const unaware = aware ? served.filter(isEmpty) : [];
     const rejected = rejectionsAmong(all, served.length);
     const ended = (error: OrdealError | null): ReadsTrial => ({
-      hasPassed: error === null && served.length > 0,
+      readers: error === null ? served.map(({ node }) => node) : [],
       hasData: aware !== undefined,
       error,
+      rejecting: served.length > 0 && unaware.length === 0 ? rejected.map(({ node }) => node) : [],
     });
     pending = [...rejected, ...unaware].map(({ node }) => node);
     if (pending.length === 0 || signal.aborted) return ended(null);
 
-    const waitedUnits = (clock.now() - begin) / nanosPerMs / plan.convergenceDeadlineMs;
+    const waitedUnits = (clock.now() - begin) / nanosPerMs / patienceMs;
     // A store that lost one update does replicate, and its checkers report the loss.
     const [write] = selfTest?.trials(firstUnusedRound + laterWrites) ?? [];
     if (write && aware && unaware.length > 0 && waitedUnits > laterWrites + 0.1) {

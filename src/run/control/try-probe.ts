@@ -2,14 +2,13 @@
  * Tries the liveness probe on keys that the workload never uses: a new write, and the same kinds of write on the key
  * that now exists. The final reads that follow read it back.
  */
-import type { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
 import { nanosPerMs, sleep } from '../../base/time.ts';
 import type { Probe, ProbeClient } from '../../generator/probe.ts';
 import type { Invocation } from '../../history/event.ts';
 import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
 import type { Attempt } from '../self-test/asker.ts';
-import { cannotRewrite, cannotWrite } from './mistakes.ts';
+import type { Rejection } from './evidence.ts';
 import { type ControlStage, firstControlKey, isSilent, pauseMs } from './stage.ts';
 
 export interface ProbeTrial {
@@ -17,7 +16,7 @@ export interface ProbeTrial {
   /** The acknowledged ones, in order. */
   readonly writes: readonly Invocation[];
   /** Null also if the store was silent, or stopped working meanwhile. The run then shows what that means. */
-  readonly error: OrdealError | null;
+  readonly rejection: Rejection | null;
 }
 
 type Task = (client: ProbeClient, fresh: number) => Promise<boolean>;
@@ -27,24 +26,27 @@ type Offer =
   | { readonly isAccepted: false; readonly rejection: Attempt | null };
 
 export async function tryProbe(stage: ControlStage, probe: Probe): Promise<ProbeTrial> {
-  const { workload, nodes, plan } = stage;
-  const unitMs = plan.convergenceDeadlineMs;
+  const { nodes, patienceMs } = stage;
   const prober = new Prober(stage);
-  const ended = (error: OrdealError | null): ProbeTrial => ({ hasPassed: false, writes: prober.writes, error });
+  const ended = (step: Rejection['step'], attempt: Attempt | null): ProbeTrial => ({
+    hasPassed: false,
+    writes: prober.writes,
+    rejection: attempt && { step, attempt },
+  });
   const write: Task = async (client, fresh) => (await probe.write(client, fresh)) !== false;
 
-  const first = await prober.offer(write, { nodes, deadlineMs: 3 * unitMs });
-  if (!first.isAccepted) return ended(first.rejection && cannotWrite(workload, first.rejection));
+  const first = await prober.offer(write, { nodes, deadlineMs: 3 * patienceMs });
+  if (!first.isAccepted) return ended('write', first.rejection);
   const writerFirst = [first.node, ...nodes.filter(node => node !== first.node)];
   for (const earlier of first.writes) {
     const rewrite: Task = async (client, fresh) => (await probe.rewrite?.(client, fresh, earlier)) ?? true;
-    const again = await prober.offer(rewrite, { nodes: writerFirst, deadlineMs: unitMs });
+    const again = await prober.offer(rewrite, { nodes: writerFirst, deadlineMs: patienceMs });
     if (again.isAccepted) continue;
-    if (again.rejection === null) return ended(null);
+    if (again.rejection === null) return ended('rewrite', null);
     const stillWrites = await prober.offer(write, { nodes: writerFirst, deadlineMs: 0 });
-    return ended(stillWrites.isAccepted ? cannotRewrite(workload, again.rejection) : null);
+    return ended('rewrite', stillWrites.isAccepted ? again.rejection : null);
   }
-  return { hasPassed: true, writes: prober.writes, error: null };
+  return { hasPassed: true, writes: prober.writes, rejection: null };
 }
 
 const requestFailed = new Error('a request of the control did not succeed');

@@ -9,6 +9,7 @@ import type { Backlog } from '../../generator/drain.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import type { CompletionEvent, HistoryEvent, InvokeEvent, PhaseName } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
+import { Evidence } from '../control/evidence.ts';
 import { EarlierData } from './earlier-data.ts';
 import { Leaders } from './leaders.ts';
 import { Rewrites } from './rewrites.ts';
@@ -23,6 +24,7 @@ export class Activity {
   readonly lastSuccess = new Map<string, InvokeEvent>();
   readonly successes = new Successes();
   readonly rewrites: Rewrites;
+  readonly evidence = new Evidence();
   readonly leaders = new Leaders();
   readonly earlier = new EarlierData();
   /** The result of the last successful final read. */
@@ -57,6 +59,7 @@ export class Activity {
       this.activeFaults += event.phase === 'begin' ? 1 : -1;
       this.recent.clear();
       this.rewrites.seeFault();
+      this.evidence.seeFault(event.index);
     }
   }
 
@@ -78,11 +81,13 @@ export class Activity {
     }
   }
 
-  private complete({ process, type, value }: CompletionEvent): void {
+  private complete(completion: CompletionEvent): void {
+    const { process, type, value } = completion;
     const invocation = this.pending.get(process);
     // Otherwise its next invocation replaces the entry, which is cheaper.
     if (type === 'info') this.pending.delete(process);
     if (invocation === undefined || invocation.node === null) return;
+    this.evidence.see(invocation, completion);
     this.backlog?.see(invocation, { type, value });
     if (type === 'info') this.earlier.seeLate(invocation);
     if (this.phase === 'final-reads') this.earlier.seeFinalRead(invocation, { type, value });

@@ -7,6 +7,8 @@ import type { Probe } from '../../generator/probe.ts';
 import type { ProbeOptions } from '../../generator/run-probe.ts';
 import type { Completion, Invocation, InvokeEvent } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
+import { passedOn } from '../control/passed.ts';
+import { controlRead } from '../control/stage.ts';
 import { damagedIn } from '../damaged.ts';
 import { notConnected } from '../interpreter/connection.ts';
 import type { GraceMs } from '../late-timers.ts';
@@ -114,7 +116,8 @@ function deadlines(context: ProbeContext): Pick<ProbeOptions, 'writeDeadlineMs' 
   };
 }
 
-function servingNodes({ plan, workload, activity, open }: ProbeContext, isShared: boolean): readonly NodeName[] {
+function servingNodes(context: ProbeContext, isShared: boolean): readonly NodeName[] {
+  const { plan, workload, activity, open } = context;
   const { finalReaders, invoked } = activity;
   const readers = plan.nodes.filter(node => finalReaders.get(node));
   // `convergence` reports a node that was silent in the final reads, provided that it had been read before.
@@ -124,7 +127,16 @@ function servingNodes({ plan, workload, activity, open }: ProbeContext, isShared
     ? []
     : plan.nodes.filter(node => activity.servesAlongside(node) && !finalReaders.has(node));
   // A single reader may be a leader, and another node may have taken over since.
-  return [...(isShared && readers.length > 1 ? readers : []), ...unheard].filter(
-    node => !damagedIn({ open }).includes(node),
+  const alike = isShared && readers.length > 1 ? [...readers, ...silentSinceControl(context)] : [];
+  return [...new Set([...alike, ...unheard])].filter(node => !damagedIn({ open }).includes(node));
+}
+
+/** The nodes that served a read in the control, but none in the history. So `convergence` cannot know that they once worked. */
+function silentSinceControl(context: ProbeContext): readonly NodeName[] {
+  const read = controlRead(context, []);
+  const { readers } = passedOn(context);
+  if (read === null || readers.length < 2) return [];
+  return readers.filter(
+    node => context.plan.nodes.includes(node) && !context.activity.evidence.hasRecorded(node, read.f),
   );
 }

@@ -34,8 +34,8 @@ export class Rewrites {
     }
   }
 
-  haveWorked(): boolean {
-    return this.accepted.size > 0;
+  haveWorked(f: string): boolean {
+    return this.accepted.has(f);
   }
 
   /** Whether some function was tried on an existing key before the first fault, and never succeeded on one. */

@@ -3,6 +3,7 @@
  * every run. They last until the last run has left, so a run that ends early takes no fault from the others.
  */
 import { present } from '../../base/assert.ts';
+import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { Recorder } from '../../history/record/recorder.ts';
 import { Ledger } from '../nemesis/ledger.ts';
@@ -16,6 +17,8 @@ import type { Stage } from '../stage.ts';
 
 export interface Observer extends Stage, Pick<RunOptions, 'directory' | 'faults'> {
   readonly random: Random;
+  /** See `AdmissionOptions`. */
+  readonly aside?: readonly NodeName[];
 }
 
 /** A fault that waits for a state of the replicas needs their answers at once. */
@@ -44,6 +47,7 @@ export class SharedFaults {
         slackMs: slackOf(plan),
         ownKinds: first.faults,
         cluster: open.cluster,
+        aside: first.aside,
         answered: new Promise(resolve => (this.allow = resolve)),
         ...leaderQuestions(first, this.roles),
         recorder: { fault: (phase, fault) => this.record(recorder => recorder.fault(phase, fault)) },

@@ -30,6 +30,8 @@ export interface AdmissionOptions extends Leadership {
   readonly schedule: readonly ScheduledFault[];
   readonly links: LinkTable;
   readonly ownKinds?: readonly FaultKind[];
+  /** Nodes that are never targets, because they may not be members. @default none */
+  readonly aside?: readonly NodeName[] | undefined;
   /** Resolves when the system has answered for the first time; no fault begins before. @default at once */
   readonly answered?: Promise<void>;
   readonly clock: Clock;
@@ -146,10 +148,10 @@ export class Admission {
   /** Tries the eligible groups in an order that the seed chooses. */
   private choose(choice: Choice): AdmittedFault | string {
     const { planned, kind } = choice;
-    const { cluster, random } = this.options;
+    const { cluster, random, aside = [] } = this.options;
     let answer: AdmittedFault | string = 'no node group supports this fault';
     for (const scope of random.fork('group', planned.id).shuffle(eligibleScopes(planned, kind, cluster))) {
-      const members = amongMembers(scope, { planned, kind, cluster, active: [...this.active.values()] });
+      const members = amongMembers(scope, { planned, kind, cluster, aside, active: [...this.active.values()] });
       answer = typeof members === 'string' ? members : this.chooseIn(members, choice);
       if (typeof answer !== 'string') break;
     }

@@ -4,6 +4,8 @@
  * A spare that is joining may have a vote that it cannot cast yet, so for faults that take nodes down it is a member that is down.
  * Faults that destroy data or change the cluster for good wait until every spare has joined. So the damage budget only ever
  * counts members, and nobody joins a cluster that was upgraded or restored without it.
+ *
+ * A node that was set aside counts like a spare that never joins.
  */
 import type { NodeName } from '../../base/names.ts';
 import type { FaultKind, ScheduledFault } from '../../fault/fault.ts';
@@ -17,6 +19,7 @@ export interface MemberRequest {
   readonly kind: FaultKind;
   readonly cluster: Pick<Cluster, 'nodes' | 'spares'>;
   readonly active: readonly ActiveFault[];
+  readonly aside?: readonly NodeName[];
 }
 
 export interface MemberScope {
@@ -28,7 +31,7 @@ export interface MemberScope {
 
 /** Returns a sentence when the fault must wait. */
 export function amongMembers(groups: readonly NodeGroup[], request: MemberRequest): MemberScope | string {
-  const { planned, kind, cluster } = request;
+  const { planned, kind, cluster, aside = [] } = request;
   const all = groups.flatMap(({ nodes }) => nodes);
   const spares = all.filter(node => cluster.spares?.pending.has(node));
   const down = request.active.flatMap(({ holds, nodes }) => (takesDown(holds) ? nodes : []));
@@ -40,13 +43,15 @@ export function amongMembers(groups: readonly NodeGroup[], request: MemberReques
       ? `another fault is acting on ${busy.join(' ')}`
       : { scope: [spares.slice(0, 1)], joining: [] };
   }
-  if (spares.length === 0) return { scope: groups.map(({ nodes }) => nodes), joining: [] };
-  const notYet = `${spares.join(' ')} had not joined yet`;
+  const absent = all.filter(node => spares.includes(node) || aside.includes(node));
+  if (absent.length === 0) return { scope: groups.map(({ nodes }) => nodes), joining: [] };
+  const notYet =
+    spares.length > 0 ? `${spares.join(' ')} had not joined yet` : `${absent.join(' ')} failed the control`;
   if (kind.needsFreshCluster || kind.leavesDamage || kind.forgets === 'disk') return notYet;
-  if (namesIn(planned.target)?.some(node => spares.includes(node))) return notYet;
+  if (namesIn(planned.target)?.some(node => absent.includes(node))) return notYet;
   const hasBegun = (node: NodeName): boolean => down.includes(node) || cluster.spares?.pending.get(node) !== 'waiting';
   const joining = takesDown(kind.holds) ? spares.filter(hasBegun) : [];
-  const counts = (node: NodeName): boolean => !spares.includes(node) || joining.includes(node);
+  const counts = (node: NodeName): boolean => !absent.includes(node) || joining.includes(node);
   const members = groups.map(group => ({ ...group, nodes: group.nodes.filter(counts) }));
   const nodeCount = cluster.nodes.length - all.filter(node => !counts(node)).length;
   const why = whyNotIn(members, { kind, request: planned, nodeCount });

@@ -24,6 +24,7 @@ export async function checkClient(run: StartedRun): Promise<CheckedClient> {
     connect: open.connect.bind(open),
     clientIsProgram: open.clientIsProgram,
     connectInVain: open.connectInVain?.bind(open),
+    onAttempt: attempt => run.activity.evidence.take(attempt),
     recorder,
     clock,
     signal,

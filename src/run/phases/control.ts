@@ -3,15 +3,17 @@
  * shows a mistake in the setup, and must not be blamed on the store later.
  *
  * The control never excuses a response. Its operations are in the history, and a run that it ends is still checked.
+ * A store that ordeal sets up itself has `control/quick-control.ts` instead.
  */
 import type { OrdealError } from '../../base/errors.ts';
-import type { ProcessId } from '../../base/names.ts';
+import type { NodeName, ProcessId } from '../../base/names.ts';
 import type { Invocation } from '../../history/event.ts';
-import type { Cluster } from '../../runtime/cluster.ts';
 import { askedOperations, carryOutBy } from '../carried-out.ts';
+import { rejectedBy } from '../control/mistakes.ts';
+import { passedOn } from '../control/passed.ts';
 import { type ProbeTrial, tryProbe } from '../control/try-probe.ts';
 import { tryFinalReads } from '../control/try-final-reads.ts';
-import type { ControlStage } from '../control/stage.ts';
+import { type ControlStage, triableProbe } from '../control/stage.ts';
 import { Asker } from '../self-test/asker.ts';
 import { takesClients } from '../spares.ts';
 import type { CheckedClient } from './check-client.ts';
@@ -23,55 +25,56 @@ export interface Control {
   /** Those of this run, which must survive it. */
   readonly writes: readonly Invocation[];
   readonly nextProcess: ProcessId;
+  /** Set if the run goes on although these nodes failed. It must end with the error. */
+  readonly rejecting?: { readonly nodes: readonly NodeName[]; readonly error: OrdealError };
 }
 
-interface Passed {
-  /** The names of the workloads whose probe has passed. */
-  readonly probes: Set<string>;
-  finalReads: boolean;
+export interface ControlOptions {
+  /** Whether the caller can go on without some nodes. @default false */
+  readonly setsAside?: boolean;
 }
 
-/** A cluster that serves many runs is fresh only once. If it fails the same requests later, that is a finding. */
-const passedOn = new WeakMap<Cluster, Passed>();
-
-export async function runControl(run: StartedRun, { nextProcess }: CheckedClient): Promise<Control> {
-  const { plan, system, workload, open, signal } = run;
-  const { probe } = workload;
-  // The operations of other workloads may fail by design, and their checkers may expect only those of the generator.
-  const canTry = probe !== undefined && (probe.isIsolated === true || workload.mustSucceed === true);
-  if (system.clientIsKnown === true || run.tests || signal.aborted || !canTry)
+export async function runControl(
+  run: StartedRun,
+  { nextProcess }: CheckedClient,
+  { setsAside = false }: ControlOptions = {},
+): Promise<Control> {
+  const { plan, system, workload, signal } = run;
+  const probe = triableProbe(workload);
+  if (system.clientIsKnown === true || run.tests || signal.aborted || probe === null)
     return { hasWritten: false, writes: [], nextProcess };
 
-  const passed = passedOn.get(open.cluster) ?? { probes: new Set(), finalReads: false };
-  passedOn.set(open.cluster, passed);
+  const passed = passedOn(run);
   const { selfTest } = askedOperations(workload, system);
   const sharedTest = selfTest?.isRecorded ? selfTest : null;
   await using asker = askerFor(run, probe.isIsolated === true || sharedTest !== null);
   asker.nextProcess = nextProcess;
   const nodes = plan.nodes.filter(node => takesClients(run, node));
-  const stage: ControlStage = { ...run, clock: asker.patienceClock, asker, nodes };
+  const patienceMs = plan.convergenceDeadlineMs;
+  const stage: ControlStage = { ...run, clock: asker.patienceClock, asker, nodes, patienceMs };
   const end = (error: OrdealError): void => {
     if (!signal.aborted) run.misconfiguration.end(error);
   };
 
-  let tried: ProbeTrial = { hasPassed: passed.probes.has(workload.name), writes: [], error: null };
+  let tried: ProbeTrial = { hasPassed: passed.writes, writes: [], rejection: null };
   if (probe.isIsolated && plan.liveness !== 'waived' && !tried.hasPassed) tried = await tryProbe(stage, probe);
-  if (tried.hasPassed) passed.probes.add(workload.name);
-  if (tried.error) end(tried.error);
+  passed.writes = tried.hasPassed;
+  if (tried.rejection) end(rejectedBy(workload, tried.rejection));
+  const { writes } = tried;
+  if (passed.readers.length > 0 || signal.aborted)
+    return { hasWritten: tried.hasPassed, writes, nextProcess: asker.nextProcess };
 
-  let hasWritten = tried.hasPassed;
-  if (!passed.finalReads && !signal.aborted) {
-    const reads = await tryFinalReads(stage, { writes: tried.writes, selfTest: sharedTest });
-    passed.finalReads = reads.hasPassed;
-    hasWritten ||= reads.hasData;
-    if (reads.error) end(reads.error);
-  }
-  return { hasWritten, writes: tried.writes, nextProcess: asker.nextProcess };
+  const { readers, hasData, error, rejecting } = await tryFinalReads(stage, { writes, selfTest: sharedTest });
+  passed.readers = readers;
+  const control = { hasWritten: tried.hasPassed || hasData, writes, nextProcess: asker.nextProcess };
+  if (error && setsAside && rejecting.length > 0) return { ...control, rejecting: { nodes: rejecting, error } };
+  if (error) end(error);
+  return control;
 }
 
 /** Values are not padded yet: a store may reject large ones. */
 function askerFor(run: StartedRun, isRecorded: boolean): Asker {
-  const { plan, system, workload, open, recorder, clock, signal } = run;
+  const { plan, system, workload, open, recorder, activity, clock, signal } = run;
   const clients = { connect: open.connect.bind(open) };
   const { carryOut } = askedOperations(workload, system);
   if (carryOut) carryOutBy(carryOut, clients);
@@ -80,6 +83,7 @@ function askerFor(run: StartedRun, isRecorded: boolean): Asker {
     clientIsProgram: open.clientIsProgram,
     recorder: isRecorded ? recorder : null,
     operationTimeoutMs: plan.operationTimeoutMs,
+    onAttempt: attempt => activity.evidence.take(attempt),
     clock,
     signal,
   });

@@ -2,17 +2,17 @@
  * Liveness: the store must still accept a write and show it. This follows the final reads, because a new write could repair a
  * divergence before they see it.
  */
+import type { NodeName } from '../../base/names.ts';
 import { messageOf } from '../../client/client.ts';
-import { isSatisfied } from '../../generator/run-probe.ts';
 import type { LivenessRecord, QuorumRecord } from '../../history/liveness.ts';
-import type { Cluster } from '../../runtime/cluster.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
-import { neverRewrote } from '../control/mistakes.ts';
+import { passedOn } from '../control/passed.ts';
+import { type FailedProbe, hasPassed, whyUnfounded } from '../control/unfounded.ts';
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
 import { type ProbedStore, probeStore } from '../liveness/probe-store.ts';
 import { Promptness } from '../liveness/promptness.ts';
 import { proveQuorum, quorumGroups } from '../liveness/quorum.ts';
-import { Asker } from '../self-test/asker.ts';
+import { Asker, type Attempt } from '../self-test/asker.ts';
 import type { Control } from './control.ts';
 import type { FinalReads } from './final-reads.ts';
 import type { Healed } from './heal.ts';
@@ -45,7 +45,8 @@ type Proof = { readonly prover: Prover } & ({ readonly quorum: QuorumRecord } | 
  * leaves no record.
  */
 export async function checkLiveness(run: StartedRun, inputs: Inputs): Promise<PhaseResult> {
-  const { plan, open, recorder, clock, signal } = run;
+  const { plan, open, recorder, activity, clock, signal } = run;
+  const lastAttempts = new Map<NodeName, Attempt>();
   await using asker = new Asker({
     connect: open.connect.bind(open),
     clientIsProgram: open.clientIsProgram,
@@ -53,9 +54,13 @@ export async function checkLiveness(run: StartedRun, inputs: Inputs): Promise<Ph
     clock,
     signal,
     operationTimeoutMs: plan.operationTimeoutMs,
+    onAttempt(attempt) {
+      activity.evidence.take(attempt);
+      lastAttempts.set(attempt.node, attempt);
+    },
   });
   const probed = await probe(run, inputs, asker);
-  if (!inputs.control.hasWritten) requireRewrites(run, probed);
+  if (probed) await requireControl(run, { record: probed.record, lastAttempts: [...lastAttempts.values()], asker });
   const wasInterrupted = signal.aborted;
   // Checking a history blocks the thread, and pausing nodes would disturb the final reads of other workloads.
   const proof = await run.mix.together(probed?.prover ?? null, proveOnce);
@@ -105,33 +110,26 @@ async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Pro
   };
 }
 
-/** Clusters on which an earlier run changed an existing key. */
-const rewritable = new WeakSet<Cluster>();
-
-/** A store with a known client has no control, so the operations before the first fault stand in for it. */
-function requireRewrites(
-  { workload, open, activity, misconfiguration, signal }: StartedRun,
-  probed: Probed | null,
-): void {
-  const { rewrites } = activity;
-  const rejected = probed?.record.rejected ?? [];
-  if (rejected.length === 0 && rewrites.haveWorked()) rewritable.add(open.cluster);
-  if (rejected.length === 0 || signal.aborted || rewritable.has(open.cluster)) return;
-  if (rewrites.haveNeverWorked()) misconfiguration.end(neverRewrote(workload, rejected));
+/** Ends the run if the probe has failed, and could not have passed without faults either. */
+async function requireControl(run: StartedRun, probed: FailedProbe): Promise<void> {
+  if (probed.record.status !== 'probed' || run.signal.aborted) return;
+  if (hasPassed(probed.record)) {
+    passedOn(run).probe = true;
+    return;
+  }
+  const error = await whyUnfounded(run, probed);
+  if (error) run.misconfiguration.end(error);
 }
 
 /** Only a store that works with all its nodes is tried with fewer. */
 function proverOf(run: StartedRun, { record, probing }: ProbedStore): Prover | null {
   const { plan, workload, open, activity, signal } = run;
   const { leaders } = activity;
-  const { visibility, writes, rejected = [], hung = [] } = record;
-  if (probing === null || visibility !== 'every-node' || signal.aborted) return null;
+  if (probing === null || record.visibility !== 'every-node' || signal.aborted) return null;
   const isWanted =
     plan.quorum === 'required' ||
     (plan.quorum === 'auto' && leaders.hasSeenFault && quorumGroups(open.cluster).length > 0);
-  const works =
-    writes.some(({ result }) => result === 'ok') && isSatisfied(record) && rejected.length + hung.length === 0;
-  if (!isWanted || !works) return null;
+  if (!isWanted || !hasPassed(record)) return null;
   const earlier = activity.earlier.checks(workload);
   return { hasData: earlier.length > 0, prove: () => proveQuorum({ ...run, probing, earlier, leaders }) };
 }

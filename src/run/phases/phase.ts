@@ -4,6 +4,7 @@
  * To add a phase, call it in `run()`, and pass its result to `stop` if it has facts to store. A phase that calls `mix.together` must do
  * so even when it skips its work, because the other runs of a mix wait there.
  */
+import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { Crossings } from '../../runtime/maintenance.ts';
 import type { OpenSystem } from '../../system/system.ts';
@@ -26,6 +27,8 @@ export interface StartedRun extends RunOptions, Recording {
   readonly mix: Participant;
   /** Set if the system's test template replaces the clients. */
   readonly tests: OwnTestsRun | null;
+  /** The nodes that get no faults, and that `plan.nodes` lacks; see `set-aside.ts`. @default none */
+  readonly aside?: readonly NodeName[];
   /** How often the store has crossed its maintenance thresholds since the start. */
   readonly crossings: () => Crossings | null;
 }

@@ -13,6 +13,7 @@ import { staggerWithBursts, timeLimit } from '../../generator/timing.ts';
 import { keysOf } from '../../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../../history/event.ts';
 import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
+import { QuickControl } from '../control/quick-control.ts';
 import { declaredProbe } from '../liveness/declared-probe.ts';
 import { SharedFaults } from '../mix/shared-faults.ts';
 import type { RunningNemesis } from '../nemesis/nemesis.ts';
@@ -113,6 +114,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   // Faults wait for a successful write, so that a store that they stop is known to have worked.
   const knowsWrites = declaredProbe(run) !== null;
   await using waiting = new WaitingReads(run, faults.nemesis.failovers, data.nextProcess);
+  await using control = new QuickControl(run);
   const paced = underLoad({ ...run, ...load }, random.fork('stagger'), main);
   const nextProcess = await askClients(run, {
     generator: timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced),
@@ -131,6 +133,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
         const hasWritten = isWrite(invocation, readFunctions);
         if (hasWritten || !knowsWrites) faults.allow();
         if (hasWritten) waiting.noteWrite(invocation);
+        if (hasWritten) control.noteWrite(invocation.node);
       }
       accounts?.take(invocation, event.type, event.value);
       inventory?.take(invocation, event.type);

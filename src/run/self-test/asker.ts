@@ -27,6 +27,8 @@ export interface AskerOptions {
   readonly signal: AbortSignal;
   /** Sees every outcome, and may throw. */
   readonly onCompletion?: (completion: Completion, node: NodeName) => void;
+  /** Sees every attempt that was not aborted. */
+  readonly onAttempt?: ((attempt: Attempt) => void) | undefined;
 }
 
 export interface Attempt {
@@ -90,7 +92,9 @@ export class Asker implements AsyncDisposable {
     const hasEnded = asking.client === null || asking.client.ended === true;
     if (completion.type === 'info' || hasEnded) await this.leave(node);
     const isNonsense = hasEnded && transcript?.program !== undefined && transcript.answer !== null;
-    return { node, invocation, completion, transcript, isLate, isNonsense };
+    const attempt = { node, invocation, completion, transcript, isLate, isNonsense };
+    if (!this.options.signal.aborted) this.options.onAttempt?.(attempt);
+    return attempt;
   }
 
   async [Symbol.asyncDispose](): Promise<void> {

@@ -61,7 +61,7 @@ export async function testClient(options: SelfTestOptions): Promise<ProcessId> {
   if (missed === null && connectInVain) {
     const connect = (_: NodeName, process: ProcessId): Promise<Client> => connectInVain(process);
     // What nobody hears does not belong to the history.
-    await using inVain = new Asker({ ...options, connect, recorder: null });
+    await using inVain = new Asker({ ...options, connect, recorder: null, onAttempt: undefined });
     inVain.nextProcess = asker.nextProcess;
     missed = await firstInvented(test, inVain);
     asker.nextProcess = inVain.nextProcess;

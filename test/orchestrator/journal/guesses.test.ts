@@ -72,6 +72,14 @@ test('a guess that its self-test or its control rejects never turns a pass into 
   await fc.assert(property, { numRuns: 4 });
 });
 
+const notSetUp = { ...failedStart(new OrdealError('n3 rejects reads', { code: 'STORE_NOT_SET_UP' })), end: 'aborted' };
+
+test('nodes that fail the control refute no guess, and are no mistake in a setup that has passed', async () => {
+  const unformed = [guess, episode, notSetUp];
+  expect((await decided({ answer: 'works' }, [passing, unformed])).exit).toBe(64);
+  expect((await decided({ answer: 'works' }, [[guess, episode], unformed])).exit).toBe(3);
+});
+
 test.each([
   ['the user named it', null, [passing]],
   ['no other workload starts either', { answer: 'works' }, []],

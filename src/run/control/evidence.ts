@@ -1,0 +1,59 @@
+/** Which operations have ever worked on the store of a run, and which failed before any fault. The control adds to what the history shows. */
+import type { NodeName } from '../../base/names.ts';
+import { wasProcessed } from '../../generator/probe.ts';
+import type { Completion, InvokeEvent } from '../../history/event.ts';
+import type { Attempt } from '../self-test/asker.ts';
+
+/** A step of the probe that no node accepted. */
+export interface Rejection {
+  readonly step: 'write' | 'rewrite';
+  readonly attempt: Attempt;
+}
+
+export class Evidence {
+  /** Set by a control that does not end the run. */
+  rejection: Rejection | null = null;
+  private readonly firstFault = new AbortController();
+  /** Aborted when the first fault begins. */
+  readonly faultBegun: AbortSignal = this.firstFault.signal;
+  private firstFaultIndex = Infinity;
+  private readonly worked = new Set<string>();
+  private readonly failedEarly = new Set<string>();
+  /** By node: the functions of its successful operations in the history. */
+  private readonly recorded = new Map<NodeName | null, Set<string>>();
+
+  seeFault(index: number): void {
+    this.firstFaultIndex = Math.min(this.firstFaultIndex, index);
+    this.firstFault.abort();
+  }
+
+  /** For an operation of the history. */
+  see({ f, node, index }: InvokeEvent, completion: Completion): void {
+    this.note(f, completion, index < this.firstFaultIndex);
+    if (completion.type !== 'ok') return;
+    const functions = this.recorded.get(node);
+    if (functions) functions.add(f);
+    else this.recorded.set(node, new Set([f]));
+  }
+
+  /** For a request of the self-test, the control or the probe. */
+  take({ invocation, completion }: Attempt): void {
+    this.note(invocation.f, completion, !this.faultBegun.aborted);
+  }
+
+  /** Whether it was never processed, and failed on the healthy store or was called unsupported. */
+  hasNeverWorked(f: string): boolean {
+    return this.failedEarly.has(f) && !this.worked.has(f);
+  }
+
+  hasRecorded(node: NodeName, f: string): boolean {
+    return this.recorded.get(node)?.has(f) ?? false;
+  }
+
+  private note(f: string, completion: Completion, isEarly: boolean): void {
+    if (wasProcessed(completion)) this.worked.add(f);
+    else if (completion.errorCode === 'not-supported') this.failedEarly.add(f);
+    // Until something has worked, the store may be starting.
+    else if (isEarly && this.worked.size > 0) this.failedEarly.add(f);
+  }
+}
