@@ -48,6 +48,17 @@ function lostStore(isReusable: boolean): MemoryStore {
 const unstartable = () =>
   new MemoryStore({ open: () => Promise.reject(new OrdealError('not ready', { code: 'X', exit: 69 })) });
 
+test.each(['episode', 'regression'])('the end of the overtime stops a run that is still starting: %s', async role => {
+  using workplace = new Workplace();
+  const overtime = new AbortController();
+  const open = () => {
+    overtime.abort();
+    return new Promise<never>(() => undefined);
+  };
+  await using pool = poolIn(workplace, { discard: overtime.signal });
+  expect(await pool.run({ ...(await new MemoryStore({ open }).planned()), purpose: { role } }, signal)).toBeNull();
+});
+
 describe('a warm cluster', () => {
   test('serves runs that pass, although each expects empty keys, and is removed with the pool', async () => {
     using workplace = new Workplace();
