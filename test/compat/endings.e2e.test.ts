@@ -7,11 +7,13 @@ import { readJson, recorded, releasesWith, repository } from './releases.ts';
 describe.each(releasesWith('endings.json'))('as with %s', release => {
   test.each(Object.entries(readJson(recorded(release, 'endings.json'))))('%s', (path, expected) => {
     const folders = { inputs: join(import.meta.dirname, 'inputs'), output: join(import.meta.dirname, path) };
-    const { 'the last invocation': last, ...others } = reportsOf(join(repository, 'dist/ordeal.js'), folders);
-    const { 'the last invocation': expectedLast, ...expectedOthers } = expected;
-    expect(others).toEqual(expectedOthers);
+    const reports = reportsOf(join(repository, 'dist/ordeal.js'), folders);
     // An audit counts its episodes, without its probes. The exit code and the verdict are those of the release.
-    const shown = line => (last.includes('episode') ? line.split(' ', 2) : line);
-    expect(shown(last)).toEqual(shown(expectedLast));
+    const shown = lines =>
+      Object.entries(lines).map(([name, line]) => [
+        name,
+        reports[name]?.includes('episode') ? line.split(' ', 2) : line,
+      ]);
+    expect(shown(reports)).toEqual(shown(expected));
   });
 });
