@@ -38,14 +38,16 @@ export class Roles implements Disposable {
   private readonly options: RolesOptions;
   private readonly last = new Map<NodeName, Answer>();
   private readonly over = new AbortController();
+  /** The nodes that have not yet responded to the regular question. */
+  private readonly polled = new Set<NodeName>();
   private questions = 0;
   /** Whether any node has ever said that it leads. */
   hasLed = false;
 
   constructor(options: RolesOptions) {
     this.options = options;
-    void this.ask();
-    const stop = every(options.clock, everyMs, () => void this.ask());
+    this.poll();
+    const stop = every(options.clock, everyMs, () => this.poll());
     this.over.signal.addEventListener('abort', stop);
   }
 
@@ -75,6 +77,15 @@ export class Roles implements Disposable {
 
   [Symbol.dispose](): void {
     this.over.abort();
+  }
+
+  /** Skips a node that is still busy with the last question, so that slow commands do not pile up in it. */
+  private poll(): void {
+    for (const { name } of this.options.cluster.nodes) {
+      if (this.polled.has(name)) continue;
+      this.polled.add(name);
+      void this.askNode(name).finally(() => this.polled.delete(name));
+    }
   }
 
   private async askNode(node: NodeName): Promise<Role | null> {

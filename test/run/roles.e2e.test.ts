@@ -35,6 +35,26 @@ function nodes(says: Record<NodeName, Role | null>) {
   return { says, clock, cluster, seen, options: { cluster, role, recorder, clock } };
 }
 
+test.each([700, 2_500, 3_900])(
+  'a command that takes %i ms finds the leader, and never runs twice at once',
+  async ms => {
+    const { clock, options } = nodes({});
+    const running = new Set<NodeName>();
+    const overlaps: NodeName[] = [];
+    async function role(node: NodeName) {
+      if (running.has(node)) overlaps.push(node);
+      running.add(node);
+      await sleep(clock, ms);
+      running.delete(node);
+      return { leads: node === 'n2' };
+    }
+    using roles = new Roles({ ...options, role, deadlineMs: 4_000 });
+    await clock.advance(10_000);
+    expect(roles.leaders()).toEqual(['n2']);
+    expect(overlaps).toEqual([]);
+  },
+);
+
 test('every node is asked once a second, and only changes are recorded', async () => {
   const { says, clock, seen, options } = nodes({ n1: { leads: true, term: 1 }, n2: { leads: false, term: 1 } });
   {

@@ -8,6 +8,9 @@ import { commandMaintenance } from './maintenance.ts';
 import { commandMembership } from './membership.ts';
 import type { DescribedGroup } from './traits.ts';
 
+/** A store's own command-line tool may need seconds to start. */
+const roleCommandMs = 4_000;
+
 /** How the nodes of a group are queried over the network. */
 export type Queries = Pick<DockerDescription, 'ports' | 'ready' | 'role' | 'clientTellsRole'>;
 
@@ -44,7 +47,10 @@ export function groupDescription(group: DescribedGroup, surroundings: GroupSurro
     ready: context => (readyCommand === undefined ? queries.ready(context) : failureOf(readyCommand, context)),
     ...(queries.role && { role: queries.role }),
     ...(queries.clientTellsRole && { clientTellsRole: true }),
-    ...(primaryCommand !== undefined && { role: context => roleByCommand(primaryCommand, context) }),
+    ...(primaryCommand !== undefined && {
+      role: context => roleByCommand(primaryCommand, context),
+      roleDeadlineMs: roleCommandMs,
+    }),
     ...(setup && { setup }),
     ...(formed !== undefined && { formed: context => failureOf(formed, context) }),
     ...(membership && { membership: commandMembership(membership) }),

@@ -79,6 +79,8 @@ export interface GroupDescription<S = Readonly<Record<string, unknown>>> extends
   /** See `Protocol.ready`. @default ready once it runs */
   ready?(context: ProbeContext<S>): Promise<string | null>;
   role?(context: ProbeContext<S>): Promise<Role | null>;
+  /** See `OpenSystem.roleDeadlineMs`. */
+  readonly roleDeadlineMs?: number;
   readonly clientTellsRole?: boolean;
   /** Commands that run once, in the group's first node. */
   readonly setup?: readonly string[];

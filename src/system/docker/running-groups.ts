@@ -54,14 +54,16 @@ export class RunningGroups {
     cluster: DockerCluster,
     context: ClusterContext<Settings>,
     connect: OpenSystem['connect'],
-  ): Pick<OpenSystem, 'role'> {
+  ): Pick<OpenSystem, 'role' | 'roleDeadlineMs'> {
     if (!this.groups.some(reportsLeader)) return {};
     const askClient = clientRoles(context.nodes, connect);
     // The programs start now, because the questions of a run have a deadline that is too short for that.
     for (const node of context.nodes) {
       if (groupWith(node, this.groups).clientTellsRole) askClient(node).catch(() => undefined);
     }
+    const deadlines = this.groups.flatMap(({ roleDeadlineMs }) => roleDeadlineMs ?? []);
     return {
+      ...(deadlines.length > 0 && { roleDeadlineMs: Math.max(...deadlines) }),
       role: async (node: NodeName, signal) => {
         const group = groupWith(node, this.groups);
         if (group.role) return await group.role(this.probing(cluster, { ...context, node, signal }));
