@@ -40,11 +40,10 @@ const { anySteps, changesMetadata, contentOf, diskAfter, layoutAt, loadRecording
   'src/run/crash-states/saved.ts',
   'test/run/crash-states/logged-disk.ts',
 );
-const { directoryLoss, fileSystemsOf, models, noLoss, recordingOf } = ordeal;
+const { directoryLoss, models, noLoss, recordingOf } = ordeal;
 const pageBytes = 4096;
 
 function compareRandomCalls(disk, name) {
-  const { rules } = fileSystems[name];
   const anyTrial = fc.record({
     steps: fc.array(anySteps, { minLength: 1, maxLength: 3 }),
     commit: fc.nat(),
@@ -55,19 +54,18 @@ function compareRandomCalls(disk, name) {
   for (const [number, trial] of trials.entries()) {
     const log = recordingOf([diskAfter(trial.steps.flat())]).logs.get('n1');
     const cut = log.calls.length;
-    const open = openChanges(log, rules).filter(index => log.durability.linux[index] === Infinity);
+    const open = openChanges(log, name).filter(index => log.durability.linux[index] === Infinity);
     const change = open[trial.commit % open.length] ?? -1;
     const other = trial.other === null ? -1 : trial.other % cut;
     const observed = afterPowerLoss(disk, log, { cut, change, other });
-    const allowed = lossesAllowed(log, rules).some(lost => fits(observed, log, lost));
+    const allowed = lossesAllowed(log, name).some(lost => fits(observed, log, lost));
     counts.allowed += Number(allowed);
     counts.lostNames += Number(!fits(observed, log, new Set()));
     if (!allowed) describe(`trial ${number} is not allowed`, { log, change, other, observed });
     if (change < 0 || other > change) continue;
-    if (name === 'ext4' && !fileSystemsOf(log, { cut, change }).includes(name)) continue;
 
     // The commit has also saved the earlier writes, which a state would lose.
-    const lost = [...directoryLoss(log, { cut, change }, rules).calls].filter(index => index >= change);
+    const lost = [...directoryLoss(log, { cut, change }, name).calls].filter(index => index >= change);
     const predicted = fits(observed, log, new Set(lost.filter(index => changesMetadata(log.calls[index]))));
     counts.undisturbed++;
     counts.predicted += Number(predicted);
@@ -101,15 +99,15 @@ function afterPowerLoss(disk, log, { cut, installed = 0, change, other = -1 }) {
   return disk.losePower();
 }
 
-function openChanges({ calls, durability }, rules) {
-  return [...calls.keys()].filter(at => changesMetadata(calls[at]) && durability[rules][at] === Infinity);
+function openChanges({ calls, durability }, name) {
+  return [...calls.keys()].filter(at => changesMetadata(calls[at]) && durability[name][at] === Infinity);
 }
 
 /** The sets of names and truncations that may be lost together. A journal loses a suffix, and btrfs whatever is not needed. */
-function lossesAllowed(log, rules) {
+function lossesAllowed(log, name) {
   const { durability } = log;
-  const open = openChanges(log, rules);
-  if (rules === 'journalled') return [...open.keys(), open.length].map(at => new Set(open.slice(at)));
+  const open = openChanges(log, name);
+  if (name !== 'btrfs') return [...open.keys(), open.length].map(at => new Set(open.slice(at)));
   let losses = [new Set()];
   for (const index of open) {
     const isBaseless = lost => durability.needs.get(index)?.some(needed => lost.has(needed));

@@ -7,11 +7,11 @@ import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 
-/** Each has the defaults of its makers, except that nothing is initialised in the background. */
+/** The command that makes each. It has the defaults of its makers, except that nothing is initialised in the background. */
 export const fileSystems = {
-  ext4: { rules: 'journalled', make: ['mkfs.ext4', '-q', '-b4096', '-Elazy_itable_init=0,lazy_journal_init=0'] },
-  xfs: { rules: 'journalled', make: ['mkfs.xfs', '-q'] },
-  btrfs: { rules: 'perFile', make: ['mkfs.btrfs', '-q'] },
+  ext4: ['mkfs.ext4', '-q', '-b4096', '-Elazy_itable_init=0,lazy_journal_init=0'],
+  xfs: ['mkfs.xfs', '-q'],
+  btrfs: ['mkfs.btrfs', '-q'],
 };
 
 const diskBytes = 512 * 1024 ** 2;
@@ -29,7 +29,7 @@ export class RealDisk {
   #descriptors = new Map();
 
   constructor(name) {
-    const [program, ...flags] = fileSystems[name].make;
+    const [program, ...flags] = fileSystems[name];
     fs.mkdirSync(this.#mount);
     fs.writeFileSync(this.#image('empty'), '');
     fs.truncateSync(this.#image('empty'), diskBytes);

@@ -111,7 +111,7 @@ export class Lane implements AsyncDisposable {
       (await descend(milder.filter(({ model }) => model !== 'directory'))) ??
       (await descend(milder.filter(({ model }) => model === 'directory'))) ??
       first;
-    if (!search.timeIsUp.aborted) this.noteMildest(mildest);
+    this.noteMildest(mildest);
     for (const outcome of new Set([mildest, first, ...tried])) search.report(outcome);
   }
 

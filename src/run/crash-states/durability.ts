@@ -20,13 +20,16 @@ import {
 } from './calls.ts';
 import { pagesOf } from './folder.ts';
 
+export type FileSystem = 'ext4' | 'xfs' | 'btrfs';
+
 /** Each list has, for every call, the position of the sync that saves it, or `Infinity` if there is none. */
 export interface Durability {
-  /** As on ext4 and XFS: a sync saves all changes of names and sizes up to the last one of its own file. */
-  readonly journalled: readonly number[];
-  /** As on btrfs: a sync saves the names of its own file, and no others. */
-  readonly perFile: readonly number[];
-  /** The later of those two, where btrfs cannot have made a full commit instead. */
+  /** On both, a sync saves all changes of names and sizes up to the last one that concerns its own file. */
+  readonly ext4: readonly number[];
+  readonly xfs: readonly number[];
+  /** A sync saves the names of its own file, and no others. */
+  readonly btrfs: readonly number[];
+  /** The latest of those three, where btrfs cannot have made a full commit instead. */
   readonly linux: readonly number[];
   /** Only syncing a folder saves its entries. */
   readonly posix: readonly number[];
@@ -38,15 +41,15 @@ export interface Durability {
 export function durabilityOf(log: CallLog, installed: number): Durability {
   const { calls } = log;
   const names = new Names();
-  const journal = new Journal();
+  const journals = { ext4: new Journal('ext4', log), xfs: new Journal('xfs', log) };
   const posix = calls.map((_, index) => (index < installed ? -1 : Infinity));
-  const journalled = [...posix];
-  const perFile = [...posix];
+  const [ext4, xfs, btrfs] = [[...posix], [...posix], [...posix]];
   const unsynced = new Map<FileId, number[]>();
   for (const [index, call] of calls.entries()) {
     if (call.type !== 'sync') {
       if (changesName(call)) names.take(call, index);
-      journal.take(call, index);
+      journals.ext4.take(call, index);
+      journals.xfs.take(call, index);
       for (const file of changesName(call) ? foldersOf(call) : [call.file]) addTo(unsynced, file, index);
       continue;
     }
@@ -54,13 +57,16 @@ export function durabilityOf(log: CallLog, installed: number): Durability {
     const files = call.scope === 'everything' ? [...unsynced.keys()] : [call.file];
     const own = files.flatMap(file => unsynced.get(file) ?? []);
     for (const file of files) unsynced.delete(file);
-    for (const savedBy of [posix, perFile, journalled]) save(savedBy, own);
-    save(perFile, names.leadingTo(call.file));
-    save(journalled, journal.commitFor(call));
+    for (const savedBy of [posix, ext4, xfs, btrfs]) save(savedBy, own);
+    save(btrfs, names.leadingTo(call.file));
+    save(ext4, journals.ext4.commitFor(call));
+    save(xfs, journals.xfs.commitFor(call));
   }
   const commits = fullCommits(log);
-  const linux = journalled.map((sync, at) => Math.max(sync, Math.min(present(perFile[at]), present(commits[at]))));
-  return { journalled, perFile, linux, posix, needs: names.needs };
+  const linux = commits.map((commit, at) =>
+    Math.max(present(ext4[at]), present(xfs[at]), Math.min(present(btrfs[at]), commit)),
+  );
+  return { ext4, xfs, btrfs, linux, posix, needs: names.needs };
 }
 
 /** For each call, the first sync after a later change that the log of btrfs may be unable to express: that of a folder, or a move. */
@@ -137,8 +143,15 @@ class Journal {
   private readonly files = new Map<FileId, { size: number; readonly pages: Set<number> }>();
   /** The last call that `fdatasync` waits for: the creation, a new size or new blocks, and for a folder any change of its entries. */
   private readonly lastOfData = new Map<FileId, number>();
-  /** `fsync` also waits for the last change of a name of the file. */
+  /** `fsync` also waits for the last change of a name of the file, and on XFS so does `fdatasync`. */
   private readonly lastOfName = new Map<FileId, number>();
+  private readonly fileSystem: 'ext4' | 'xfs';
+  private readonly log: CallLog;
+
+  constructor(fileSystem: 'ext4' | 'xfs', log: CallLog) {
+    this.fileSystem = fileSystem;
+    this.log = log;
+  }
 
   take(call: Exclude<Call, SyncCall>, index: number): void {
     if (changesMetadata(call)) this.open.push(index);
@@ -152,10 +165,16 @@ class Journal {
   }
 
   /** Returns the calls that the sync saves. */
-  commitFor({ file, scope }: SyncCall): readonly number[] {
-    const ofData = this.lastOfData.get(file) ?? -1;
-    const last = { data: ofData, file: Math.max(ofData, this.lastOfName.get(file) ?? -1), everything: Infinity }[scope];
+  commitFor(call: SyncCall): readonly number[] {
+    const last = this.awaitedBy(call);
     return this.open.splice(0, this.open.findLastIndex(index => index <= last) + 1);
+  }
+
+  private awaitedBy({ file, scope }: SyncCall): number {
+    const isExt4 = this.fileSystem === 'ext4';
+    if (scope === 'everything' || (isExt4 && this.log.files[file]?.kind === 'folder')) return Infinity;
+    const ofData = this.lastOfData.get(file) ?? -1;
+    return isExt4 && scope === 'data' ? ofData : Math.max(ofData, this.lastOfName.get(file) ?? -1);
   }
 
   private changesBlocks(call: WriteCall | ResizeCall): boolean {

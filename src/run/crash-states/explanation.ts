@@ -52,13 +52,17 @@ const meanings: Readonly<Record<Exclude<CrashModel, 'directory'>, string>> = {
   posix: 'POSIX allows this state, but common Linux file systems do not leave it.',
 };
 
+const fileSystemNames = { ext4: 'ext4', xfs: 'XFS', btrfs: 'btrfs' } as const;
+
 export function explain(recording: CrashRecording, state: CrashState): ExplainedState {
   const { model, node, cut } = state;
   const log = logOf(recording, node);
   const { calls } = log;
   const meaning =
     model === 'directory'
-      ? `A power loss can leave this state on ${fileSystemsOf(log, state).join(' or ')}.`
+      ? `A power loss can leave this state on ${fileSystemsOf(log, state)
+          .map(each => fileSystemNames[each])
+          .join(' or ')}.`
       : meanings[model];
   const nodes = nodeStates(recording, state).filter(each => each.node === node || each.loss.calls.size > 0);
   const files = nodes.flatMap(each => filesOf(each, { state, offset: recording.offset.least }));

@@ -4,7 +4,7 @@ import type { NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
 import type { CrashModel, tearShapes } from '../../fault/kinds/crash-state.ts';
 import { type Call, type CallLog, changesMetadata, changesName, type FileId, type WriteCall } from './calls.ts';
-import type { Durability } from './durability.ts';
+import type { Durability, FileSystem } from './durability.ts';
 import { type Loss, noLoss, pagesOf, type Tear } from './folder.ts';
 
 /** One state of a recording. It is plain JSON, and part of a saved plan. */
@@ -39,7 +39,7 @@ export const models: Readonly<Record<CrashModel, Model>> = {
   },
 
   // One state follows the rules of one file system.
-  directory: (log, state) => directoryLoss(log, state, isJournalled(log, state) ? 'journalled' : 'perFile'),
+  directory: (log, state) => directoryLoss(log, state, fileSystemsOf(log, state)[0]),
 
   posix({ durability }, { cut, change = cut }) {
     const calls = new Set([change]);
@@ -53,10 +53,10 @@ export const models: Readonly<Record<CrashModel, Model>> = {
 export function directoryLoss(
   log: DurableLog,
   { cut, change = cut }: Pick<CrashState, 'cut' | 'change'>,
-  rules: 'journalled' | 'perFile',
+  fileSystem: FileSystem,
 ): Loss {
-  const savedBy = log.durability[rules];
-  const logged = rules === 'perFile' ? loggedNames(log, { cut, change }) : new Set();
+  const savedBy = log.durability[fileSystem];
+  const logged = fileSystem === 'btrfs' ? loggedNames(log, { cut, change }) : new Set();
   const isLost = (call: Call, index: number): boolean =>
     changesMetadata(call) && index >= change && present(savedBy[index]) >= cut && !logged.has(index);
   return { calls: new Set([...unsyncedWrites(log, cut), ...unsynced(log, cut, isLost)]) };
@@ -82,17 +82,13 @@ function loggedNames({ calls, durability }: DurableLog, { cut, change }: { cut: 
   return saved;
 }
 
-/** Those that are known to leave a `directory` state. On ext4, the sync of any folder commits the whole journal. */
-export function fileSystemsOf(log: DurableLog, state: Pick<CrashState, 'cut' | 'change'>): readonly string[] {
-  if (!isJournalled(log, state)) return ['btrfs'];
-  const since = log.calls.slice(state.change, state.cut);
-  const syncsFolder = since.some(({ type, file }) => type === 'sync' && log.files[file]?.kind === 'folder');
-  return syncsFolder ? ['XFS'] : ['ext4', 'XFS'];
-}
-
-/** Whether a file system with one ordered journal can lose the change. */
-function isJournalled({ durability }: DurableLog, { cut, change = cut }: Pick<CrashState, 'cut' | 'change'>): boolean {
-  return (durability.journalled[change] ?? Infinity) >= cut;
+/** Those that leave a `directory` state. ext4 and XFS lose the same, and btrfs is named only if neither can lose the change. */
+export function fileSystemsOf(
+  { durability }: DurableLog,
+  { cut, change = cut }: Pick<CrashState, 'cut' | 'change'>,
+): readonly [FileSystem, ...FileSystem[]] {
+  const [first, ...others] = (['ext4', 'xfs'] as const).filter(each => (durability[each][change] ?? Infinity) >= cut);
+  return first ? [first, ...others] : ['btrfs'];
 }
 
 /** The positions of the calls before the cut that no sync has saved on Linux. */
