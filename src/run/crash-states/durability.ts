@@ -69,7 +69,7 @@ export function durabilityOf(log: CallLog, installed: number): Durability {
   return { ext4, xfs, btrfs, linux, posix, needs: names.needs };
 }
 
-/** For each call, the first sync after a later change that the log of btrfs may be unable to express: that of a folder, or a move. */
+/** For each call, the first sync after a later move, or change of a folder. btrfs may then log far more, or commit in full. */
 function fullCommits({ calls, files }: CallLog): readonly number[] {
   const commits = calls.map(() => Infinity);
   let nextSync = Infinity;
@@ -77,7 +77,7 @@ function fullCommits({ calls, files }: CallLog): readonly number[] {
   for (let index = calls.length - 1; index >= 0; index--) {
     const call = present(calls[index]);
     const isMove = call.type === 'rename' && call.at.folder !== call.to.folder;
-    const changesFolder = (call.type === 'rename' || call.type === 'remove') && files[call.file]?.kind === 'folder';
+    const changesFolder = changesName(call) && files[call.file]?.kind === 'folder';
     if (call.type === 'sync') nextSync = index;
     if (isMove || changesFolder) commit = nextSync;
     commits[index] = commit;
