@@ -10,14 +10,14 @@ import type { DockerDescription } from './docker/description.ts';
 /** A Zod object of strings. Only these members are named, so that a schema from your own copy of Zod fits. */
 export interface SettingsSchema {
   readonly shape: object;
-  parse(given: unknown): object;
+  parse(given: unknown): Record<string, unknown>;
 }
 
 /** The same schema as a type of ordeal's copy of Zod. */
 type OwnSchema<S extends SettingsSchema> = z.ZodObject & { readonly _zod: { readonly output: ReturnType<S['parse']> } };
 
 /** How to talk to a store. It needs `name`, `summary`, `ports`, `workloads`, `ready` and `connect`. */
-export interface ClientProtocol<S extends SettingsSchema = z.ZodObject>
+export interface ClientProtocol<S extends SettingsSchema = SettingsSchema>
   extends Importable,
     Omit<Protocol<OwnSchema<S>>, 'settings'> {
   /** Every setting is text, has a default, and says with `.describe()` what it means. @default none */
@@ -25,7 +25,7 @@ export interface ClientProtocol<S extends SettingsSchema = z.ZodObject>
 }
 
 /** A client and a `pod`, which makes a node in Docker. By default, three nodes run its first workload, and one of them is paused. */
-export interface Store<S extends SettingsSchema = z.ZodObject>
+export interface Store<S extends SettingsSchema = SettingsSchema>
   extends Importable,
     Omit<DockerDescription<OwnSchema<S>>, 'settings' | 'defaults'>,
     Partial<Pick<DockerDescription<OwnSchema<S>>, 'defaults'>>,
@@ -33,15 +33,19 @@ export interface Store<S extends SettingsSchema = z.ZodObject>
 
 const noSettings = z.object({});
 
+function schemaOf({ settings = noSettings }: Pick<ClientProtocol, 'settings'>): z.ZodObject {
+  return settings as z.ZodObject;
+}
+
 export function completeProtocol(protocol: ClientProtocol): Protocol {
-  return { ...boundCopy(protocol), settings: protocol.settings ?? noSettings };
+  return { ...boundCopy(protocol), settings: schemaOf(protocol) };
 }
 
 export function completeStore(store: Store): DockerDescription {
   return {
     defaults: settings => ({ workload: store.workloads(settings)[0] ?? 'lin-kv', nemesis: ['pause-one'], nodes: 3 }),
     ...boundCopy(store),
-    settings: store.settings ?? noSettings,
+    settings: schemaOf(store),
   };
 }
 
