@@ -9,7 +9,7 @@ import type { SmallTransaction } from './small.ts';
 type History = readonly SmallTransaction[];
 
 /** What is wrong with the proof that this level fails; null if nothing is. `keys`: their names, by number. */
-export function anomalyOf(
+export function flawOf(
   level: Level,
   { cycle }: TransactionAnomaly,
   { history, keys }: { readonly history: History; readonly keys: readonly unknown[] },
