@@ -66,7 +66,9 @@ describe.each(workloads)('$name', workload => {
     test.each(seeds)(`${name}: ${exempt ? `not applicable, ${exempt.reason}` : usual} (seed %s)`, async seed => {
       const { verdict, reasons, liveness } = await runStore(store, { workload: workload.name, seed });
       expect(verdict, reasons.join('\n')).toBe(expected);
-      expect(liveness?.stats['status']).toBe('probed');
+      // No release has ever worked there, so the probe accuses nobody. The history fails by itself.
+      const canProbe = workload.name !== 'lock' || name !== 'keeps nothing';
+      expect(liveness?.stats['status']).toBe(canProbe ? 'probed' : 'missing');
     });
   }
 });
