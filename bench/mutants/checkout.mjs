@@ -43,7 +43,7 @@ const overrides = {
     export function writeReport(directory, judged) {
       const { verdict, judgement: { header, faults } } = judged;
       hooks.onRun({ ...verdict, workload: header.workload, kinds: faults.map(({ fault }) => fault.kind) });
-      return real.writeReport(directory, judged, true);
+      return real.writeReport(directory, judged, { isBrief: true, isAlone: true });
     }`,
   'orchestrator/write-verdict.ts': `
     export function decideWithoutHistory(...given) {

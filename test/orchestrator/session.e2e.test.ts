@@ -79,8 +79,9 @@ describe('a run of nodes on this machine leaves', () => {
   });
 });
 
-test('a verdict that cannot be written is named as missing', () => {
-  expect(withSnapshot(writeReport(runDirectory(join(out, 'gone')), finished))).toEqual(mentioning('verdict.json'));
+test('a verdict that cannot be written is named as missing', async () => {
+  const reason = await writeReport(runDirectory(join(out, 'gone')), finished, { isBrief: false, isAlone: true });
+  expect(withSnapshot(reason)).toEqual(mentioning('verdict.json'));
 });
 
 test('a run that cannot start leaves a verdict that says why', async () => {
