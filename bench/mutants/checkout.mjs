@@ -51,6 +51,8 @@ const overrides = {
       hooks.onRun({ ...decision.verdict, end: decision.end, kinds: [] });
       return decision;
     }`,
+  'report/live/run-thread.ts': `
+    export const performTask = task => real.performTask({ ...task, isAlone: true });`,
   'report/live/live-page.ts': `
     export const updatePage = () => ({ audits: [], notices: [] });`,
   'cli/audit/live-results.ts': `
