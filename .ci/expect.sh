@@ -34,7 +34,7 @@ complain() {
 short_night() {
   local bug=''
   case $1 in
-    pass) night_says='(tested|Total): 2 pass' ;;
+    pass) night_says='2 of 2 episodes passed' ;;
     fail) night_says='Stale reads' bug='bug: stale-read' ;;
     unknown) night_says='shard 2 of 2 did not report results' ;;
   esac

@@ -69,12 +69,12 @@ function check(history: History): CheckResult {
   const leadership = leadershipIn(history);
   const followers = confirmedFollowers(history, leadership);
   const kind = answersOf(history);
-  const lastAnswers = createLastAnswers(kind);
+  const latest = createLastAnswers(kind);
   const statements = finalStatements(history);
-  for (const statement of statements) lastAnswers.take(statement);
-  const differing = [...lastAnswers.subjects.values()].filter(({ isSplit }) => isSplit);
+  for (const statement of statements) latest.take(statement);
+  const differing = [...latest.subjects.values()].filter(({ isSplit }) => isSplit);
   const damaged = damagedNodes(history);
-  const absent = damaged.filter(node => ![...lastAnswers.subjects.values()].some(({ said }) => said.has(node)));
+  const absent = damaged.filter(node => ![...latest.subjects.values()].some(({ said }) => said.has(node)));
   const nodes = history.header.nodes.filter(node => !followers.includes(node) && !absent.includes(node));
   const asked = finalOperations(history).filter(
     ({ node, outcome, errorCode }) =>
@@ -82,7 +82,7 @@ function check(history: History): CheckResult {
       !followers.includes(node) &&
       (!damaged.includes(node) || outcome === 'ok' || hidesResult(errorCode)),
   );
-  const { silent, unreadable, untested } = findSilence(history, asked, { ...lastAnswers, leadership });
+  const { silent, unreadable, untested } = findSilence(history, asked, { ...latest, leadership });
   const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
   if (!isCutShort) {
     if (differing.length > 0) anomalies.add('not-converged', () => disagreement(differing, nodes, kind));
@@ -91,7 +91,7 @@ function check(history: History): CheckResult {
   }
   const last = statements.at(-1);
   const copies = last && 'copies' in last ? last.copies.size : 0;
-  const { when, notes, afterMs } = timeOfAgreement(history, asked, lastAnswers);
+  const { when, notes, afterMs } = timeOfAgreement(history, asked, latest);
   const compared = Math.max(copies, mostServers(history));
   const isPartial = compared > 0 && compared < history.header.nodes.length - absent.length;
   const result = anomalies.result({
