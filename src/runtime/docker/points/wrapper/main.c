@@ -123,7 +123,9 @@ int main(int count, char **arguments) {
     int status, received = sigwaitinfo(&all, NULL);
     forward_signal(program, received);
     for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (ended == program) end_container(exit_code_of(status));
+      if (ended != program) continue;
+      await_journal();
+      end_container(exit_code_of(status));
     }
   }
 }

@@ -183,3 +183,11 @@ void supervise(int given_listener, const char *data, int given_control) {
     } else respond(&request, 0);
   }
 }
+
+// A program can exit of an injected error before that is in the journal, and its death would then count as a crash.
+void await_journal(void) {
+  struct timespec deadline;
+  clock_gettime(CLOCK_REALTIME, &deadline);
+  deadline.tv_sec += 1;
+  pthread_mutex_timedlock(&lock, &deadline);
+}

@@ -76,6 +76,7 @@ int install_trace_filter(void);
 
 // traps.c
 _Noreturn void supervise(int listener, const char *data, int control);
+void await_journal(void);
 
 // unsynced.c
 void track_unsynced(const struct seccomp_notif *request, const struct call *call);
