@@ -2,7 +2,7 @@
  * The cells of an audit's matrix as short marks, with their legend, and in words.
  */
 import { groupBy } from '../../base/group-by.ts';
-import { countOf, showCount, times } from '../../base/text.ts';
+import { countOf, enumerate, showCount, times } from '../../base/text.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
 
 export interface MatrixRow {
@@ -98,12 +98,14 @@ function verifiedInWords({ guarantee, family }: AuditCell, count: number): strin
   }[guarantee];
 }
 
-/** `crash: 1,534 successful operations, 10 effective faults, 0 failovers`, for each row in which something held. */
+/** `crash: recovery held; 1,534 successful operations, 10 effective faults`, for each row in which something held. */
 export function effortOfRows(audit: AuditReport): readonly string[] {
   return rowsOf(audit).flatMap(({ label, cells }) => {
     const [most] = cells.filter(({ episodes }) => episodes > 0).toSorted((a, b) => b.operations - a.operations);
     if (!most) return [];
     const { verified: _verified, ...counts } = most;
-    return `${label}: ${evidenceInWords(counts)}`;
+    const held = cells.filter(({ state }) => state === 'held').map(({ guarantee }) => guarantee);
+    const named = held.length > 0 ? `${enumerate(held)} held; ` : '';
+    return `${label}: ${named}${evidenceInWords(counts)}`;
   });
 }
