@@ -11,7 +11,7 @@ import { kafkaProtocol } from './kafka/kafka.ts';
 import { memcachedProtocol } from './memcached/memcached.ts';
 import { memcachedRingProtocol } from './memcached/memcached-ring.ts';
 import { mongodbProtocol } from './mongodb/mongodb.ts';
-import { mysqlProtocol } from './mysql/mysql.ts';
+import { replicatedMysqlProtocol } from './mysql/primary.ts';
 import { tidbProtocol } from './mysql/tidb.ts';
 import { natsProtocol } from './nats/nats.ts';
 import { postgresProtocol } from './postgres/postgres.ts';
@@ -42,7 +42,7 @@ export const protocols: readonly Protocol[] = [
   postgresProtocol,
   cockroachProtocol,
   yugabyteProtocol,
-  mysqlProtocol,
+  replicatedMysqlProtocol,
   tidbProtocol,
   filesProtocol,
   webHdfsProtocol,

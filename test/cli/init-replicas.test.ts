@@ -40,3 +40,7 @@ test.each([
 test('PostgreSQL standbys get no reads', () => {
   expect(planned({ a: { image: 'postgres' }, b: { image: 'postgres' } }).settings).toMatchObject({ reads: 'primary' });
 });
+
+test('MySQL replicas get no reads', () => {
+  expect(planned({ a: { image: 'mysql' }, b: { image: 'mysql' } }).settings).toMatchObject({ reads: 'primary' });
+});

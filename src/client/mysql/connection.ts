@@ -3,13 +3,13 @@
  */
 import { connect } from 'node:net';
 import type Mysql from 'mysql2';
-import { LoginRejected, DefiniteError } from '../client.ts';
+import { CodedFailure, DefiniteError, LoginRejected } from '../client.ts';
 import { driver } from '../driver.ts';
 import type { ConnectOptions } from '../socket.ts';
 import { type Driven, opened, type Result, type SqlConnection } from '../sql/connection.ts';
 import { loginOf, type SqlSettings } from '../sql/settings.ts';
 import type { TlsSpec } from '../tls.ts';
-import { deadlock, isLoginError, isDefinite } from './errors.ts';
+import { deadlock, isLoginError, isDefinite, readOnly } from './errors.ts';
 
 /** Rejects as `opened` does. `database` may be empty. */
 export async function openConnection(
@@ -44,7 +44,9 @@ export async function openConnection(
           }
           if (error.fatal) driven.ended = true;
           if (!isDefinite(error.errno)) return reject(error);
-          const definite = new DefiniteError(`${error.message} (${error.errno})`);
+          const text = `${error.message} (${error.errno})`;
+          if (error.errno === readOnly) return reject(new CodedFailure({ error: text, errorCode: 'wrong-node' }));
+          const definite = new DefiniteError(text);
           if (error.errno !== deadlock) return reject(definite);
           void mayHaveLostCluster(client).then(isLost => reject(isLost ? error : definite));
         });

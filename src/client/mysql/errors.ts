@@ -15,6 +15,8 @@ import { isDefiniteIn, type KnownError } from '../client.ts';
  */
 export const deadlock = 1213;
 
+export const readOnly = 1290;
+
 /** TiDB's response to `SERIALIZABLE` and `READ UNCOMMITTED`. */
 export const unsupportedIsolation = 8048;
 
@@ -56,7 +58,7 @@ const mysqlErrors: readonly KnownError<number>[] = [
     source: 'row0mysql.cc: row_mysql_handle_errors',
   },
   {
-    code: 1290,
+    code: readOnly,
     meaning: 'the server is read-only',
     definite: true,
     source: 'sql_parse.cc: mysql_execute_command; handler.cc: ha_commit_trans',

@@ -110,19 +110,27 @@ export async function prepare(
 
 /** `begin` is the statement that starts a transaction. */
 export async function connect(context: ConnectContext<Settings>, begin: string): Promise<Client> {
+  return await clientOn(await connectToTables(context), context, begin);
+}
+
+/** The client owns the connection. */
+export async function clientOn(
+  connection: SqlConnection,
+  context: ConnectContext<Settings>,
+  begin: string,
+): Promise<Client> {
   const { settings: chosen, workload, namespace, clock, random } = context;
-  const connection = await connectToTables(context);
   const framing = await framingOf(connection, { ...chosen, begin }).catch((error: unknown) =>
     giveUp(connection, error),
   );
   return sqlClient({ connection, framing, dialect, workload, namespace, settings: chosen, clock, random });
 }
 
-function connectToTables(context: NodeContext<Settings>): Promise<SqlConnection> {
+export function connectToTables(context: NodeContext<Settings>): Promise<SqlConnection> {
   return connectTo(context, loginOf(context.connection, context.settings).database || ownName(context));
 }
 
-function connectTo(context: NodeContext<Settings>, database: string): Promise<SqlConnection> {
+export function connectTo(context: NodeContext<Settings>, database: string): Promise<SqlConnection> {
   return openConnection(portOf(context, mysqlPort), { ...context.settings, database });
 }
 

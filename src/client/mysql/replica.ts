@@ -14,7 +14,9 @@ export async function refuseWritableReplica(connection: SqlConnection, node: Nod
   const { read_only: readOnly = 'OFF', super_read_only: forEverybody } = variables;
   if (forEverybody === 'ON') return;
   if (readOnly === 'OFF') {
-    if (!(await isOnlyReplica(connection))) return;
+    const { follows, hasReplicas } = await replicationOf(connection);
+    // A server that has replicas too may be one of two sources.
+    if (!follows || hasReplicas) return;
     throw notIsolated(
       `${node} is a replica that accepts writes, which could stop its replication`,
       'set read_only on the replica, or test only its source',
@@ -28,8 +30,10 @@ export async function refuseWritableReplica(connection: SqlConnection, node: Nod
   );
 }
 
-/** A server that has replicas too may be one of two sources. MySQL 8 tells only users with replication privileges. */
-async function isOnlyReplica(connection: SqlConnection): Promise<boolean> {
+/** MySQL 8 tells only users with replication privileges. */
+export async function replicationOf(
+  connection: SqlConnection,
+): Promise<Readonly<Record<'follows' | 'hasReplicas', boolean>>> {
   const status = await shown(connection, 'GLOBAL STATUS', ['Slave_running', 'Slaves_running', 'Slaves_connected']);
   const lists = async (statement: string): Promise<boolean> => (await optionalRows(connection, statement)).length > 0;
   const follows =
@@ -37,5 +41,5 @@ async function isOnlyReplica(connection: SqlConnection): Promise<boolean> {
     Number(status['Slaves_running']) > 0 ||
     // A promoted replica may still list its old source, with both threads stopped.
     (await optionalRows(connection, 'SHOW REPLICA STATUS')).some(([state]) => Boolean(state));
-  return follows && !(Number(status['Slaves_connected']) > 0 || (await lists('SHOW REPLICAS')));
+  return { follows, hasReplicas: Number(status['Slaves_connected']) > 0 || (await lists('SHOW REPLICAS')) };
 }

@@ -49,6 +49,7 @@ export const mysqlSignature: Signature = {
         { user: [variable('(?:MYSQL|MARIADB)_USER'), 'root'], password: [variable('(?:MYSQL|MARIADB)_PASSWORD')] },
       ],
       database: [variable('(?:MYSQL|MARIADB)_DATABASE')],
+      primaryOnly: { reads: 'primary' },
       tls: /require.secure.transport *= *(on|1)/i,
     },
   ],

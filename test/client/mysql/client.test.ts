@@ -5,6 +5,7 @@ import type { AddressInfo, Server, Socket } from 'node:net';
 import { type Connection, createServer } from 'mysql2';
 import { expect, test, vi } from 'vitest';
 import { mysqlProtocol } from '../../../src/client/mysql/mysql.ts';
+import { replicatedMysqlProtocol } from '../../../src/client/mysql/primary.ts';
 import { tidbProtocol } from '../../../src/client/mysql/tidb.ts';
 import { withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
@@ -159,4 +160,18 @@ test.each([
   expect(await outcome(client, transaction)).toBe('fail: no (9007)');
   expect(server.heard.slice(1, 3)).toEqual([`SET TRANSACTION ISOLATION LEVEL ${level}`, `BEGIN ${mode}`]);
   expect(tidbProtocol.promises!(context.settings, 'list-append')).toEqual([checked]);
+});
+
+test('with reads=primary, a client follows the role of its server, and sends nothing to a replica', async () => {
+  // Any row is a yes to the question whether the server is read-only.
+  const script = { SELECT: 'list' };
+  await using server = await scriptedServer(script);
+  const context = contextAt(server);
+  const settings = { ...context.settings, reads: 'primary' };
+  await using client = await replicatedMysqlProtocol.connect({ ...context, settings });
+  const append = () => client.invoke({ f: 'txn', key: null, value: [['append', 3, 7]] }, context);
+  expect(await append()).toMatchObject({ type: 'fail', errorCode: 'wrong-node' });
+  expect(server.heard).not.toContain('BEGIN');
+  delete script.SELECT;
+  expect(await append()).toMatchObject({ type: 'ok' });
 });
