@@ -1,5 +1,5 @@
 /**
- * What a builder gets of a folder: what `docker build` would send, but for the recordings of runs. It is packed here, so that
+ * What a builder gets of a folder: what `docker build` would send, but for ordeal's own files. It is packed here, so that
  * the name of an image covers exactly what was sent, and so that no `docker` command is needed.
  */
 import { createHash } from 'node:crypto';
@@ -12,6 +12,7 @@ import { type Headers, pack } from 'tar-stream';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
 import type { ImageSpec } from '../spec.ts';
 import { ignoredBy } from './docker-ignore.ts';
+import { withoutOwnFiles } from './own-files.ts';
 
 export type Build = NonNullable<ImageSpec['build']> & Pick<ImageSpec, 'platform'>;
 
@@ -34,11 +35,12 @@ export async function contextOf(build: Build, signal: AbortSignal): Promise<Buil
   const hash = createHash('sha256').update(JSON.stringify(rest));
   try {
     const dockerfile = dockerfileOf(build);
-    const entries = [...entriesOf(build)];
+    const content = readFileSync(dockerfile, 'utf8');
+    const entries = withoutOwnFiles([...entriesOf(build)], content);
     const own = entries.find(({ name, type }) => type === 'file' && resolve(directory, name) === dockerfile);
     // It may be ignored, or outside of the folder.
     const sentDockerfile = own?.name ?? '.ordeal.Dockerfile';
-    if (!own) entries.push({ name: sentDockerfile, content: readFileSync(dockerfile, 'utf8') });
+    if (!own) entries.push({ name: sentDockerfile, content });
     for (const { mtime: _, ...entry } of entries) {
       hash.update(JSON.stringify(entry));
       if (entry.size)
