@@ -19,6 +19,8 @@ export interface Candidate extends ServiceSettings {
   readonly known: Known | null;
   /** The protocol of its port, if that was observed. */
   readonly speaks?: string;
+  /** The ports on which it was seen to listen. */
+  readonly openPorts?: readonly number[];
   /** The ports on which it was seen to listen without a protocol being recognised. */
   readonly unknownPorts?: readonly number[];
   /** A proxy, user interface or monitor. */

@@ -31,6 +31,8 @@ export interface FoundProject {
   readonly primary?: Rules | null;
   /** The services that were seen to be setup jobs. Omitted if there is nothing to say about them. */
   readonly jobs?: readonly string[] | undefined;
+  /** The services that looked like nodes, but were seen to only support them. */
+  readonly supporters?: readonly string[];
   /** Whether a run without faults has passed. */
   readonly isProven?: boolean;
 }
@@ -45,6 +47,18 @@ export function findProject(folder: string, given: readonly string[] = []): Foun
   const compose = loadCompose({ file, overrides: others.length > 0 ? others : undefined, environment });
   if (compose.services.size > 0) return { files, compose, environment, candidates: candidatesOf(compose) };
   throw new OrdealError(`${basename(file)} has no services`, { code: 'INVALID_COMPOSE', place: { file } });
+}
+
+export function withoutSupporters(project: FoundProject, found: readonly Candidate[]): FoundProject {
+  const names = found.map(({ name }) => name);
+  // A run would wait for a service without a port, as for a job.
+  const looksLikeJob = found.some(({ openPorts }) => openPorts?.length === 0);
+  return {
+    ...project,
+    candidates: project.candidates.filter(({ name }) => !names.includes(name)),
+    supporters: [...(project.supporters ?? []), ...names],
+    jobs: project.jobs ?? (looksLikeJob ? [] : undefined),
+  };
 }
 
 /** Throws when ordeal cannot run the nodes. */
@@ -93,11 +107,15 @@ export function composeSystem(project: FoundProject): FoundSystem {
       ]
         .flat()
         .join('\nto do: ') || undefined,
-    facts: client.facts,
+    facts: [...(client.facts ?? []), ...(project.supporters ?? []).map(supporterFact)],
     isTemplate: client.isTemplate,
     program: client.program,
     ...(client.workloads && { workloads: client.workloads }),
   };
+}
+
+function supporterFact(name: string): string {
+  return `${name} only supports the store, so it gets neither requests nor faults; if not, add it to nodes`;
 }
 
 function nodeLines(

@@ -12,10 +12,11 @@ import { DockerCluster } from '../../runtime/docker/cluster.ts';
 import { present } from '../../base/assert.ts';
 import { orElse } from '../../base/or-else.ts';
 import type { Candidate } from './candidates.ts';
-import type { FoundProject } from './compose-system.ts';
+import { type FoundProject, withoutSupporters } from './compose-system.ts';
 import { JobWatch } from './job-watch.ts';
 import { layoutOf } from './layout.ts';
 import { isSettled, type Sighting, withSighting } from './sighting.ts';
+import { silentSupporters } from './supporters.ts';
 
 export interface ObserveOptions {
   /** For the logs of the containers. */
@@ -46,6 +47,8 @@ export async function observe(
   const begin = clock.now();
   let changed = begin;
   const settled = (each: Candidate): boolean => !seen.has(each) || isSettled(each, present(seen.get(each)));
+  const sighted = (): readonly Candidate[] =>
+    project.candidates.map(each => withSighting({ ...each, stays: seen.get(each)?.exitCode === null }, seen.get(each)));
   for (;;) {
     await Promise.all(
       watched.map(async each => {
@@ -57,7 +60,8 @@ export async function observe(
         onProgress(`${each.name} ${describe(now)}`);
       }),
     );
-    const stage = !expected.every(settled)
+    const silent = silentSupporters(sighted()).map(({ name }) => name);
+    const stage = !expected.every(each => settled(each) || silent.includes(each.name))
       ? 'none'
       : watched.every(each => each.isAuxiliary || settled(each))
         ? 'all'
@@ -67,10 +71,9 @@ export async function observe(
     if (clock.now() > Math.min(changed + quietMs[stage] * nanosPerMs, begin + longestMs * nanosPerMs)) break;
     await sleep(clock, 500, signal);
   }
-  const candidates = project.candidates.map(each =>
-    withSighting({ ...each, stays: seen.get(each)?.exitCode === null }, seen.get(each)),
-  );
-  return await inquire({ ...project, candidates, jobs: jobs.found() }, cluster);
+  const candidates = sighted();
+  const observed = { ...project, candidates, jobs: jobs.found() };
+  return await inquire(withoutSupporters(observed, silentSupporters(candidates)), cluster);
 }
 
 /** Every service runs as a node, whose sockets can be listed, except for jobs that others wait for. */

@@ -23,7 +23,7 @@ export function isSettled({ known, port, isAsked }: Candidate, { exitCode, ports
 export function withSighting(candidate: Candidate, sighting: Sighting | undefined): Candidate {
   if (!sighting) return candidate;
   const unknownPorts = [...sighting.ports].flatMap(([port, greeted]) => (greeted ? [] : [port]));
-  return { ...corrected(candidate, sighting), unknownPorts };
+  return { ...corrected(candidate, sighting), openPorts: [...sighting.ports.keys()], unknownPorts };
 }
 
 function corrected(candidate: Candidate, sighting: Sighting): Candidate {

@@ -9,7 +9,7 @@ import { hide } from '../../base/secrets/secrets.ts';
 import { systemClock } from '../../base/time.ts';
 import { connectEngine } from '../../runtime/docker/engine/engine.ts';
 import { onInterrupt } from '../interrupt.ts';
-import { composeSystem, type FoundProject } from './compose-system.ts';
+import { composeSystem, type FoundProject, withoutSupporters } from './compose-system.ts';
 import { examplesIn } from './curl/examples.ts';
 import type { Example } from './curl/request.ts';
 import type { FoundSystem } from './found-system.ts';
@@ -97,14 +97,11 @@ async function surveyAndProve(
   const { candidates } = observed;
   const surveyed = await surveySystem(composeSystem({ ...observed, candidates: supportersLast(candidates) }), options);
   const supporters = supportersAmong(candidates, surveyed.facts?.nodes ?? []);
-  const project = { ...observed, candidates: candidates.filter(each => !supporters.includes(each)) };
+  const project = withoutSupporters(observed, supporters);
   const { proof, gate } = await prove(composeSystem(project), surveyed, options);
   const isRefuted = proof.works && !proof.hasLeader;
   const found = composeSystem({ ...project, isProven: proof.works, ...(isRefuted && { primary: null }) });
-  const omitted = supporters.map(
-    ({ name }) => `${name} only supports the store, so it gets neither requests nor faults; if not, add it to nodes`,
-  );
-  const facts = [...(found.facts ?? []), ...factLines(surveyed), ...omitted];
+  const facts = [...(found.facts ?? []), ...factLines(surveyed)];
   return { found: { ...found, facts }, proof, ...(gate && { gate }) };
 }
 

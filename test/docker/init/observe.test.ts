@@ -45,6 +45,13 @@ test('a node that crashes fails the self-test instead of being left out', async 
   expect(stderr).toContain('NODE_NOT_READY');
 });
 
+const forbidding = `
+from http.server import *
+class Handler(BaseHTTPRequestHandler):
+    def do_GET(self): self.send_error(403)
+    do_PUT = do_GET
+ThreadingHTTPServer(('', 8080), Handler).serve_forever()`;
+
 test('two curl lines give the nodes, a client, a data folder, a primary rule, and a gate without the data that the store alters', async () => {
   const member = (name: string, port: number) => ({
     build: packageFile('examples/compose-store'),
@@ -56,7 +63,7 @@ test('two curl lines give the nodes, a client, a data folder, a primary rule, an
     environment: { MEMBER: name, PRIMARY: 'a' },
     ports: [`${port}:8080`],
     volumes: ['/data'],
-    depends_on: ['keys'],
+    depends_on: ['keys', 'unsealer'],
   });
   // The same program on the same port, but a store of its own.
   const keys = {
@@ -66,9 +73,15 @@ test('two curl lines give the nodes, a client, a data folder, a primary rule, an
     depends_on: [],
     environment: { MEMBER: 'k', PRIMARY: 'k' },
   };
+  // Another one, which rejects our requests.
+  const unsealer = {
+    ...keys,
+    ports: ['9003:8080'],
+    command: ['python3', '-c', forbidding],
+  };
   const lines = `curl -X PUT localhost:9001/kv/colour -d '{"value": "red"}'\ncurl localhost:9001/kv/colour`;
   const { exit, stdout, stderr, system, text } = await observed(
-    { keys, a: member('a', 9001), b: member('b', 9002) },
+    { keys, unsealer, a: member('a', 9001), b: member('b', 9002) },
     '--curl',
     lines,
   );
@@ -83,6 +96,7 @@ test('two curl lines give the nodes, a client, a data folder, a primary rule, an
     'data-kinds': ['large', 'unicode', 'large-integers'],
     profiles: { gate: { alongside: ['write-once'] } },
   });
+  expect(stdout).toMatch(/unsealer only supports the store[^]*unsealer rejects the operations/);
   expect(stdout).toContain('--data-kinds similar-keys');
   expect(text).not.toContain('guess');
   expect(stdout).toMatch(/rolling-upgrade +upgrade-to: /);
