@@ -121,17 +121,38 @@ describe('a node', () => {
   });
 });
 
-describe('a store with a known client', () => {
-  const pairs = workloads.flatMap(({ name, functions }) => functions.map(f => [name, f] as const));
+describe('an operation that never works, even on the fresh store', () => {
+  const failures = {
+    'is unsupported': { type: 'fail', error: 'no such command', errorCode: 'not-supported' },
+    'is rejected': { type: 'fail', error: 'status 400' },
+    'has an unknown outcome': { type: 'info', error: 'status 500' },
+  };
+  const rows = workloads.flatMap(({ name, functions }) =>
+    functions.flatMap(f => Object.keys(failures).flatMap(how => [true, false].map(known => [name, f, how, known]))),
+  );
+  const runWithout = (workload, f, how, clientIsKnown) => {
+    const store = except(({ invocation }) => (invocation.f === f ? failures[how] : undefined));
+    // The self-test of a client rejects before the run has a history.
+    const ofSelfTest = error => ({ exit: error.exit, violations: [], error });
+    return runStore(store, { workload, clientIsKnown, timeLimit: '600ms' }).catch(ofSelfTest);
+  };
 
-  test.each(sampled(12, pairs))('neither passes nor fails %s if %s never works', async (workload, f) => {
-    const store = except(({ invocation }) =>
-      invocation.f === f ? { type: 'fail', errorCode: 'not-supported' } : undefined,
-    );
-    const { exit, violations } = await runStore(store, { workload, timeLimit: '600ms' });
-    expect([[3, 64].includes(exit), violations]).toEqual([true, []]);
+  test.each(sampled(16, rows))('neither passes nor fails %s: %s %s (known client: %s)', async (...row) => {
+    const { exit, violations } = await runWithout(...row);
+    expect([[2, 3, 64].includes(exit), violations]).toEqual([true, []]);
   });
 
+  test.each(['sharded-set', 'kafka-txn'])(
+    'is shown with its response if only the end of %s needs it',
+    async workload => {
+      const { exit, error } = await runWithout(workload, 'read', 'is rejected', true);
+      expect([exit, error?.code]).toEqual([64, 'CONTROL_FAILED']);
+      expect(`${error?.message} ${error?.hint}`).toMatch(/<- read.*-> .*status 400.*correct read/s);
+    },
+  );
+});
+
+describe('a store with a known client', () => {
   test('is not accused if it has only the keys of the workload', async () => {
     const store = except(({ invocation, writes }) => (writes && Number(invocation.key) > 4 ? unavailable : undefined));
     const { exit, error } = await runStore(store, { workload: 'rw-kv', timeLimit: '600ms' });

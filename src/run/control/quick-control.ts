@@ -10,7 +10,7 @@ import type { StartedRun } from '../phases/phase.ts';
 import { Asker } from '../self-test/asker.ts';
 import { takesClients } from '../spares.ts';
 import { passedOn } from './passed.ts';
-import { type ControlStage, controlRead, triableProbe } from './stage.ts';
+import { type ControlStage, controlRead, plainRead, triableProbe } from './stage.ts';
 import { tryProbe } from './try-probe.ts';
 
 /** Beyond the processes of the history, since a client may identify itself by its number. */
@@ -64,8 +64,10 @@ export class QuickControl implements AsyncDisposable {
     const tried = probe.isIsolated ? await tryProbe(stage, probe) : null;
     this.run.activity.evidence.rejection = tried?.rejection ?? null;
     const read = controlRead(stage, tried?.writes ?? []);
-    if (read === null || signal.aborted) return;
-    const attempts = await Promise.all(nodes.map(node => asker.ask(node, read)));
+    const asked = read ?? plainRead(stage);
+    if (asked === null || signal.aborted) return;
+    const attempts = await Promise.all(nodes.map(node => asker.ask(node, asked)));
+    if (read === null) return;
     passedOn(this.run).readers = attempts.filter(({ completion }) => completion.type === 'ok').map(({ node }) => node);
   }
 }

@@ -34,6 +34,12 @@ export function controlRead(
   return workload.finalReads([key])[0] ?? null;
 }
 
+/** Without `controlRead`, a final read that consumes nothing. The workload may send none before its faults, and it must be seen to work. */
+export function plainRead({ workload }: Pick<Stage, 'workload'>): Invocation | null {
+  const key = workload.keyAccess?.keyOf?.(firstControlKey) ?? firstControlKey;
+  return workload.finalReads([key]).find(({ f }) => f === 'read') ?? null;
+}
+
 const silences: readonly Completion['errorCode'][] = ['timeout', 'unreachable', 'client-ended'];
 
 /** Silence shows nothing about the setup: the node, or this machine, may be slow. */
