@@ -9,7 +9,7 @@ import { present } from '../base/assert.ts';
 import { Random } from '../base/random.ts';
 import { nanosPerMs, systemClock } from '../base/time.ts';
 import { withPlan } from '../config/plan/plan-run.ts';
-import { type FailoverTimes, failoverLimitMs, untilFailover } from '../fault/until-failover.ts';
+import { type FailoverTimes, failoverLimitMs, longestLimitMs, untilFailover } from '../fault/until-failover.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import { isTrial } from '../journal/execution.ts';
 import { factsOf } from '../journal/journal.ts';
@@ -23,6 +23,8 @@ import { type EpisodeSource, type EpisodesOptions, runEpisodes } from '../orches
 import type { JournalWriter } from '../orchestrator/journal/writer.ts';
 import type { FailingPlan } from '../orchestrator/keep-plan.ts';
 import type { PooledCase } from '../orchestrator/pool/pooled-case.ts';
+import { untilServingMs } from '../survey/facts.ts';
+import { isShared } from '../system/shared/access.ts';
 import type { CrashShare } from './crash-states/share.ts';
 import { DataAndLoadSampler } from './data-and-load.ts';
 import { Ending } from './ending.ts';
@@ -66,6 +68,10 @@ export interface Share {
   readonly budgetMs?: number;
 }
 
+/** An audit of a user's containers is short if it has time for fewer starts. Under faults, they may start slower than in the survey. */
+const ampleStarts = 30;
+const assumedStartMs = 20_000;
+
 export class Audit implements EpisodeSource {
   readonly names: readonly [string];
   readonly ahead = 1;
@@ -75,6 +81,8 @@ export class Audit implements EpisodeSource {
   shrinking: string | null = null;
   readonly subject: Subject;
   readonly share: Share;
+  /** The faults for which the cluster of the survey should be prepared, so that the first episode can take it over. */
+  readonly firstFaults: Plan['schedule'] = [];
   private readonly data: DataAndLoadSampler;
   private readonly points = new PointCoverage();
   private readonly ending = new Ending();
@@ -94,7 +102,8 @@ export class Audit implements EpisodeSource {
     this.number = share.shard.index - share.shard.count;
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
     const { budgetMs } = share;
-    const startMs = survey.facts && survey.facts.startMs + (survey.facts.firstAnswerMs ?? 0);
+    const startMs = survey.facts && untilServingMs(survey.facts);
+    if (this.needsEssentials(startMs)) this.firstFaults = this.planner.beginWithEssentials()?.schedule ?? [];
     if (budgetMs !== undefined) this.planner.orderFor({ budgetMs, extraMs: startMs });
     if (this.needsCalmStart()) this.planner.beginWith('no faults');
     // The survey has been without faults, and may have left time for only one episode.
@@ -115,6 +124,8 @@ export class Audit implements EpisodeSource {
     const { plan: bare, ...objects } = await planEpisode(subject, episode, {
       seed: `${share.seed}-${number}`,
       ...(needsOverlay && { network: 'overlay' }),
+      // With slow elections, the proof takes as long as the faults. Later episodes make it.
+      ...(episode.isEssential && subject.request.quorum === 'auto' && { quorum: 'off' }),
     });
     const plan = { ...this.data.addTo(bare), episode: number };
     // The episode before it may yet show that failovers take longer.
@@ -171,6 +182,13 @@ export class Audit implements EpisodeSource {
     }
   }
 
+  private needsEssentials(startMs = 0): boolean {
+    const { budgetMs = Infinity, shard } = this.share;
+    const { plan, system } = this.subject.base;
+    const hasOwnContainers = 'described' in plan.system && system.isReusable === true && !isShared(system);
+    return hasOwnContainers && shard.index === 1 && budgetMs < ampleStarts * Math.max(assumedStartMs, startMs);
+  }
+
   /** A storm would be blamed for a bug that needs no fault, if it can be the last episode or the survey has seen such a bug. */
   private needsCalmStart(): boolean {
     const { shard, bails = false, mostEpisodes } = this.share;
@@ -222,7 +240,8 @@ export class Audit implements EpisodeSource {
   /** Shortened faults and storms are meant to end in the middle of a failover. */
   private withFailovers({ schedule }: Plan, episode: Episode): Plan['schedule'] {
     const { slower, base } = this.subject;
-    const limitMs = episode.nodes > 1 && episode.stretch >= slower ? failoverLimitMs(this.failoverTimes, slower) : 0;
+    const wantedMs = episode.isEssential ? longestLimitMs : failoverLimitMs(this.failoverTimes, slower);
+    const limitMs = episode.nodes > 1 && episode.stretch >= slower ? wantedMs : 0;
     const { stormLength = 0 } = episode;
     const waiting = untilFailover(schedule.slice(0, schedule.length - stormLength), limitMs, base.faults);
     return [...waiting, ...schedule.slice(waiting.length)];

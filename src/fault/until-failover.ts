@@ -8,7 +8,7 @@ import { faultKind } from './kinds/catalogue.ts';
 /** Before anything was measured, for a store with `slower: 1`. */
 export const usualFailoverLimitMs = 10_000;
 const shortestLimitMs = 3_000;
-const longestLimitMs = 30_000;
+export const longestLimitMs = 30_000;
 
 /** What an earlier run measured. */
 export interface FailoverTimes {

@@ -48,6 +48,10 @@ export interface StoreFacts {
   readonly workloads: readonly WorkloadFact[];
 }
 
+export function untilServingMs({ startMs, firstAnswerMs }: StoreFacts): number {
+  return startMs + (firstAnswerMs ?? 0);
+}
+
 /** Undefined if the client has no such operation, or one that it builds on did not work. */
 export function answerTo({ operations }: Pick<StoreFacts, 'operations'>, ability: Ability): Answer | undefined {
   return bestOf(operations.filter(({ name }) => name === ability))?.answer;

@@ -34,3 +34,9 @@ test('the episodes and states of all shards add up to --episodes', () => {
   });
   fc.assert(property);
 });
+
+test('a store that starts slowly has them only in a longer audit', () => {
+  const slow = { ...mixed, facts: { startMs: 20_000, firstAnswerMs: 10_000 } };
+  expect(withCrashShare({ ...whole, budgetMs: 300_000 }, slow).crashStates).toBeUndefined();
+  expect(withCrashShare(whole, slow).crashStates).toMatchObject({ budgetMs: 150_000 });
+});

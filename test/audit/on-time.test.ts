@@ -1,12 +1,15 @@
 /** What an audit does with the time that it is given. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { Audit } from '../../src/audit/audit.ts';
 import { Ending } from '../../src/audit/ending.ts';
 import { Planner } from '../../src/audit/planner/planner.ts';
 import { subjectOf } from '../../src/audit/subject.ts';
 import { survey } from '../../src/audit/survey/survey.ts';
 import { Random } from '../../src/base/random.ts';
 import { signalAfter } from '../../src/base/time.ts';
+import { parseRunFile } from '../../src/config/run-file.ts';
+import { preparationsFor } from '../../src/orchestrator/pool/cluster-kind.ts';
 import { FakeClock } from '../fake-clock.ts';
 
 const spaceOf = async (request, options = {}) =>
@@ -63,6 +66,38 @@ test('a long audit keeps the usual order', async () => {
   const usual = new Planner(space, Random.fromSeed(1));
   const episodes = episodesWithin(space, { budgetMs: 1_800_000 }).slice(0, 20);
   expect(episodes.map(({ schedule }) => schedule)).toEqual(episodes.map(() => usual.next().schedule));
+});
+
+/** The first two episodes of an audit of three containers. */
+async function firstOfContainers({ lines = '', budgetMs = 180_000, seed = '1', startMs }) {
+  const text = `system: {image: store, data: /data, client: redis}\nnodes: 3\n${lines}`;
+  const subject = await subjectOf('', parseRunFile(text, 'ordeal.yaml', { environment: {} }).request);
+  const found = { ...(await survey(subject, {})), ...(startMs && { facts: { startMs } }) };
+  const audit = new Audit(subject, found, { seed, shard: { index: 1, count: 1 }, mostEpisodes: Infinity, budgetMs });
+  return { audit, first: (await audit.next()).decide(), second: await audit.next() };
+}
+
+const aims = ({ plan }) => plan.schedule.map(({ kind, target }) => `${kind} ${target}`);
+const essentials = ['kill primaries', 'partition primaries', 'power-loss all'];
+
+test.each([
+  { seed: '1' },
+  { seed: '2', budgetMs: 300_000, startMs: 3_000 },
+  { seed: '3', budgetMs: 900_000, startMs: 40_000 },
+])("a short audit of a user's containers begins with the leader and the power, on one cluster: %j", async options => {
+  const { audit, first, second } = await firstOfContainers(options);
+  expect(aims(first)).toEqual(essentials);
+  expect(first.plan.schedule.map(({ failoverWithinMs }) => failoverWithinMs)).toEqual([30_000, 30_000, undefined]);
+  expect([first.plan.quorum, second.planned.plan.quorum]).toEqual(['off', 'auto']);
+  const surveyed = { ...first, plan: { ...first.plan, schedule: audit.firstFaults } };
+  expect([preparationsFor(surveyed), preparationsFor(first)]).toEqual([['power'], ['power']]);
+  expect(aims(second.planned).join()).toContain('pause');
+});
+
+test('a long audit of them begins as usual, and a fault that the claims except is kept apart', async () => {
+  expect((await firstOfContainers({ budgetMs: 1_800_000 })).audit.firstFaults).toEqual([]);
+  const lines = 'claims: {except: [{guarantees: durability, under: [power-loss], reason: no fsync}]}';
+  expect(aims((await firstOfContainers({ lines })).first)).toEqual(essentials.slice(0, 2));
 });
 
 test('all workloads on keys share the first faults of a --bin node', async () => {

@@ -1,6 +1,7 @@
 /** How much of an audit's time and episodes goes to crash states. */
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import type { Shard } from '../../orchestrator/episodes/draw.ts';
+import { type StoreFacts, untilServingMs } from '../../survey/facts.ts';
 
 /** Of one shard. */
 export interface CrashShare {
@@ -19,6 +20,8 @@ interface Whole {
 
 interface Audited {
   readonly faults: readonly { readonly kind: string; readonly unavailable: string | null }[];
+  /** @default the store is taken to start quickly */
+  readonly facts?: StoreFacts | undefined;
   readonly namedFaults: readonly string[];
   readonly slower: number;
 }
@@ -26,12 +29,14 @@ interface Audited {
 const usualPart = 1 / 4;
 /** Less would not be worth a recording. */
 const leastMs = 30_000;
+/** A recording needs a cluster of its own, and so do the episodes that follow it. */
+const leastStarts = 4;
 const leastTries = 10;
 
 /** A state counts as an episode. A part that is too small stays with the episodes, unless the user has named crash states. */
 export function withCrashShare<W extends Whole>(
   whole: W,
-  { faults, namedFaults, slower }: Audited,
+  { faults, facts, namedFaults, slower }: Audited,
 ): W & { readonly crashStates?: CrashShare } {
   const kinds = faults.filter(({ unavailable }) => unavailable === null).map(({ kind }) => kind);
   if (!kinds.includes(crashState.name)) return whole;
@@ -43,9 +48,10 @@ export function withCrashShare<W extends Whole>(
   }
 
   const isNamed = namedFaults.includes(crashState.name);
-  const isWorthwhile = usualPart * whole.budgetMs >= leastMs * slower && usualPart * ownEpisodes >= leastTries;
+  const neededMs = Math.max(leastMs * slower, facts ? leastStarts * untilServingMs(facts) : 0);
+  const isWorthwhile = usualPart * whole.budgetMs >= neededMs && usualPart * ownEpisodes >= leastTries;
   if (!isWorthwhile && !isNamed) return whole;
-  const budgetMs = partOf(whole.budgetMs, leastMs * slower);
+  const budgetMs = partOf(whole.budgetMs, neededMs);
   const mostTries = Math.floor(partOf(ownEpisodes, leastTries));
   const left = Number.isFinite(mostEpisodes) ? mostEpisodes - mostTries * shard.count : Infinity;
   return { ...whole, mostEpisodes: left, crashStates: { isAlone: false, budgetMs, mostTries } };

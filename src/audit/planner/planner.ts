@@ -2,7 +2,7 @@
  * Chooses the episodes of an audit. It is pure: the space, the seed and the feedback decide everything.
  *
  * 1. `singles`: a storm, then each workload and each fault kind once, the cheapest and most revealing first, and the scenarios.
- *    A short audit begins with one episode of each fault family; see `tour.ts`.
+ *    A short audit begins with one episode of each fault family; see `tour.ts`. If clusters start slowly, `essentials.ts` precedes them.
  * 2. `pairs`: swarms that cover untried pairs of workload, fault, cluster size, load and tuning.
  * 3. `focus`: half of the episodes vary one that showed rare behaviour; the others go on covering pairs.
  *
@@ -16,6 +16,7 @@ import type { Purpose } from '../../journal/execution.ts';
 import { pickKind, pickNodes, randomEpisode, variationOf } from './candidates.ts';
 import { Coverage, overheadMs } from './coverage.ts';
 import { Discoveries } from './discoveries.ts';
+import { essentials } from './essentials.ts';
 import { alongside } from './mixes.ts';
 import { Novelty } from './novelty.ts';
 import { inOrder, type Opening, type OpeningContext } from './opening.ts';
@@ -54,6 +55,8 @@ export class Planner {
   private openings: PlacedOpening[];
   /** The openings that can still be repeated without their storm, by position. */
   private readonly repeatable: Map<number | undefined, PlacedOpening>;
+  /** Of the first stage in all shards. */
+  private readonly length: number;
   readonly discoveries = new Discoveries();
   private readonly coverage = new Coverage();
   private readonly novelty = new Novelty();
@@ -71,7 +74,9 @@ export class Planner {
   constructor(space: Space, random: Random, { index, count } = { index: 1, count: 1 }) {
     this.space = space;
     this.random = random.fork('shard', index);
-    this.openings = inOrder([[firstStorm(space)], workloadSingles(space), scenariosOf(space), faultSingles(space)])
+    const all = inOrder([[firstStorm(space)], workloadSingles(space), scenariosOf(space), faultSingles(space)]);
+    this.length = all.length;
+    this.openings = all
       .map((opening, position) => ({ ...opening, position }))
       .filter(({ position }) => position % count === index - 1);
     this.repeatable = new Map(this.openings.map(opening => [opening.position, opening]));
@@ -89,6 +94,13 @@ export class Planner {
     const context = this.contextWith(this.random.fork('estimate'));
     const time = { seen: this.topics, budgetMs, overheadMs: Math.max(overheadMs * this.space.slower, extraMs) };
     this.openings = orderedForTime(this.openings, context, time);
+  }
+
+  /** Adds an opening in front of the others, whose positions stay. Returns an example of its episode, or null if it has none. */
+  beginWithEssentials(): Episode | null {
+    const episode = essentials.episode(this.contextWith(this.random.fork('estimate')));
+    if (episode) this.openings.unshift({ ...essentials, position: this.length });
+    return episode;
   }
 
   /** Moves the first such opening to the front. */

@@ -74,6 +74,8 @@ export interface Episode extends Setup, Timetable {
   readonly isAlone?: boolean;
   /** How many faults at the end of `schedule` are a storm. They wait for no failover. */
   readonly stormLength?: number;
+  /** Whether it may be the only one of its audit. Its faults then wait longer for a failover. */
+  readonly isEssential?: boolean;
   /** In the order of `schedule`. */
   readonly moves: readonly Move[];
 }

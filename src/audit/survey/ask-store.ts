@@ -5,7 +5,7 @@ import { uniqueFolder } from '../../base/own-folder.ts';
 import { systemClock } from '../../base/time.ts';
 import type { Pool } from '../../orchestrator/pool/pool.ts';
 import { recoverEarlierRuns } from '../../orchestrator/recovery/recovery.ts';
-import type { PlannedRun } from '../../run/plan.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { StoreFacts } from '../../survey/facts.ts';
 import { usualWarmUpMs } from '../../survey/patience.ts';
 import { surveyStore } from '../../survey/survey.ts';
@@ -13,6 +13,8 @@ import { surveyStore } from '../../survey/survey.ts';
 export interface AskOptions {
   /** Of the audit. */
   readonly name: string;
+  /** The cluster is prepared for these, although none is injected. @default none */
+  readonly faults?: Plan['schedule'];
   readonly pool: Pick<Pool, 'lend'>;
   /** Gets a folder with the logs of the nodes, which stays if nothing works. */
   readonly out: string;
@@ -23,8 +25,9 @@ export interface AskOptions {
 
 /** `plans` has one for each workload. Null if the time was up before its turn came. */
 export function askStore(plans: readonly PlannedRun[], options: AskOptions): Promise<StoreFacts | null> {
-  const { name, pool, out, signal, timeIsUp, leftMs } = options;
+  const { name, faults: schedule = [], pool, out, signal, timeIsUp, leftMs } = options;
   const planned = present(plans[0]);
+  const plan = { ...planned.plan, schedule };
   const each = { name, planned, expect: null, sameHistoryAs: null };
   return pool.lend(each, timeIsUp, async (cluster, onProgress) => {
     onProgress('finding out what applies');
@@ -36,7 +39,7 @@ export function askStore(plans: readonly PlannedRun[], options: AskOptions): Pro
         workloads: plans.map(({ workload }) => workload),
         directory: logs.path,
         warmUpMs: Math.min(usualWarmUpMs, leftMs()),
-        open: (workload, given) => cluster.openForQuestions({ ...planned, workload }, given),
+        open: (workload, given) => cluster.openForQuestions({ ...planned, plan, workload }, given),
         clock,
         signal,
         onProgress,

@@ -100,7 +100,8 @@ export async function planAudits(
       async start(host) {
         const found = await survey(subject, { ...only, ...host });
         const { slower } = subject;
-        return new Audit(subject, found, withCrashShare(share, { faults: found.faults, namedFaults, slower }));
+        const { faults, facts } = found;
+        return new Audit(subject, found, withCrashShare(share, { faults, facts, namedFaults, slower }));
       },
     };
   });

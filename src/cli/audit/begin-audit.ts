@@ -61,11 +61,12 @@ export async function withSurvey(
   context: Context & { readonly leftMs: () => number },
 ): Promise<Audit | null> {
   const { subject, start, capabilitiesOf } = prepared;
-  const { survey } = prepared.audit;
+  const { survey, firstFaults: faults } = prepared.audit;
   if (survey.guessed.length === 0 || survey.facts) return announce(prepared.audit, context);
   const signal = context.discard ? AbortSignal.any([context.signal, context.discard]) : context.signal;
   try {
-    const facts = await askStore(survey.usable, { ...context, signal, name: subject.name, pool: context.shown.pool });
+    const { pool } = context.shown;
+    const facts = await askStore(survey.usable, { ...context, signal, name: subject.name, faults, pool });
     if (facts === null) return null;
     const audit = await start({ capabilitiesOf, facts });
     enter(prepared, audit, context);

@@ -85,12 +85,12 @@ export class WarmCluster implements AsyncDisposable {
     }));
   }
 
-  /** Starts a new cluster for a survey, which gets the first range of keys. Runs that suit it take it over. */
+  /** Starts a new cluster for a survey, which gets the first range of keys. It is prepared for the faults of the plan. Runs that suit it take it over. */
   async openForQuestions(planned: PlannedRun, options: OpenOptions): Promise<OpenSystem> {
     await this[Symbol.asyncDispose]();
     const kind = clusterKind(planned);
     if (kind === null) return await planned.system.open(options);
-    const started = await this.start(planned, kind, options);
+    const started = await this.start(planned, kind, { ...options, needs: new Set(preparationsFor(planned)) });
     this.started = started;
     started.shares++;
     return { ...started.open, [Symbol.asyncDispose]: () => copyNewLogs(started, new Map(), options.directory) };

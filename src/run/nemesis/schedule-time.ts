@@ -4,11 +4,19 @@
  * An elastic schedule stands still while a fault is injected or undone, so slow restarts delay the later faults instead of
  * making them miss their turn. Every hold is bounded, because a node may not get ready until another fault has ended.
  */
+import { sum } from '../../base/sum.ts';
 import { type Clock, nanosPerMs, sleep } from '../../base/time.ts';
+import type { ScheduledFault } from '../../fault/fault.ts';
 
-/** How much longer than planned the main phase may take. */
-export function slackOf({ isElastic }: { readonly isElastic?: boolean }): number {
-  return isElastic ? 60_000 : 0;
+interface Timed {
+  readonly isElastic?: boolean;
+  readonly schedule: readonly ScheduledFault[];
+}
+
+/** How much longer than planned the main phase may take. Two slow failovers must leave the time for slow restarts. */
+export function slackOf({ isElastic, schedule }: Timed): number {
+  const waitsMs = schedule.flatMap(({ failoverWithinMs }) => failoverWithinMs ?? []);
+  return isElastic ? 60_000 + sum(waitsMs.slice(0, 2)) : 0;
 }
 
 export class ScheduleTime {

@@ -126,9 +126,11 @@ function proverOf(run: StartedRun, { record, probing }: ProbedStore): Prover | n
   const { plan, workload, open, activity, signal } = run;
   const { leaders } = activity;
   if (probing === null || record.visibility !== 'every-node' || signal.aborted) return null;
+  // A run that is out of time would be stopped during the proof, and lose its result.
+  const hasTime = run.wrapUp?.aborted !== true;
   const isWanted =
     plan.quorum === 'required' ||
-    (plan.quorum === 'auto' && leaders.hasSeenFault && quorumGroups(open.cluster).length > 0);
+    (plan.quorum === 'auto' && hasTime && leaders.hasSeenFault && quorumGroups(open.cluster).length > 0);
   if (!isWanted || !hasPassed(record)) return null;
   const earlier = activity.earlier.checks(workload);
   return { hasData: earlier.length > 0, prove: () => proveQuorum({ ...run, probing, earlier, leaders }) };
