@@ -2,7 +2,7 @@
 import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import type { Role } from '../../history/event.ts';
-import { outcomeOf } from '../../runtime/command-result.ts';
+import { type CommandResult, outcomeOf } from '../../runtime/command-result.ts';
 import type { DockerDescription, GroupDescription, PortMap, ProbeContext } from '../docker/description.ts';
 import { commandMaintenance } from './maintenance.ts';
 import { commandMembership } from './membership.ts';
@@ -102,13 +102,18 @@ function serversOf(
   });
 }
 
-async function failureOf(command: string, { probe }: ProbeContext): Promise<string | null> {
-  const result = await probe(command);
+async function failureOf(command: string, context: ProbeContext): Promise<string | null> {
+  const result = await runFilled(command, context);
   return result.code === 0 ? null : hide(`\`${command}\` ${outcomeOf(result)}`);
 }
 
 /** From 126 on, exit codes mean that the command could not run or was killed. */
-async function roleByCommand(command: string, { probe }: ProbeContext): Promise<Role | null> {
-  const { code } = await probe(command);
+async function roleByCommand(command: string, context: ProbeContext): Promise<Role | null> {
+  const { code } = await runFilled(command, context);
   return code === null || code >= 126 ? null : { leads: code === 0 };
+}
+
+/** Fills `{node}` and `{address}`, as in a request. `${node}` is a variable of the shell. */
+function runFilled(command: string, { probe, node, address = node }: ProbeContext): Promise<CommandResult> {
+  return probe(command.replaceAll(/(?<!\$)\{node\}/g, node).replaceAll(/(?<!\$)\{address\}/g, address));
 }
