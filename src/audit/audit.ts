@@ -24,7 +24,6 @@ import type { JournalWriter } from '../orchestrator/journal/writer.ts';
 import type { FailingPlan } from '../orchestrator/keep-plan.ts';
 import type { PooledCase } from '../orchestrator/pool/pooled-case.ts';
 import { untilServingMs } from '../survey/facts.ts';
-import { isShared } from '../system/shared/access.ts';
 import type { CrashShare } from './crash-states/share.ts';
 import { DataAndLoadSampler } from './data-and-load.ts';
 import { Ending } from './ending.ts';
@@ -36,7 +35,7 @@ import { PointCoverage } from './point-coverage.ts';
 import { recordedBehaviour } from './recorded-behaviour.ts';
 import { planReplay, replayBaseline, setupIn } from './replay.ts';
 import { ShrinkQueue } from './shrink-queue.ts';
-import { planEpisode, type Subject } from './subject.ts';
+import { hasOwnContainers, planEpisode, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
 
 export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'> {
@@ -92,6 +91,7 @@ export class Audit implements EpisodeSource {
   private readonly finished = new Set<number | undefined>();
   private readonly failoverTimes: FailoverTimes[] = [];
   private number: number;
+  private knowsOfLeader = false;
 
   constructor(subject: Subject, survey: Survey, share: Share) {
     this.names = [subject.name];
@@ -169,6 +169,7 @@ export class Audit implements EpisodeSource {
       else this.planner.isStarved = outcome.run?.facts.starved !== undefined;
       if (outcome.alongside === undefined) this.reorder(outcome, leftMs());
       options.onOutcome(outcome);
+      this.noteLeader(outcome, options.onNotice);
       this.failoverTimes.push(execution);
       const found = feedback.take(execution);
       const leads = found ? [{ ...found, execution, planned, suspects: suspectsOf(outcome, found.signature) }] : [];
@@ -184,9 +185,8 @@ export class Audit implements EpisodeSource {
 
   private needsEssentials(startMs = 0): boolean {
     const { budgetMs = Infinity, shard } = this.share;
-    const { plan, system } = this.subject.base;
-    const hasOwnContainers = 'described' in plan.system && system.isReusable === true && !isShared(system);
-    return hasOwnContainers && shard.index === 1 && budgetMs < ampleStarts * Math.max(assumedStartMs, startMs);
+    const isShort = budgetMs < ampleStarts * Math.max(assumedStartMs, startMs);
+    return isShort && shard.index === 1 && hasOwnContainers(this.subject);
   }
 
   /** A storm would be blamed for a bug that needs no fault, if it can be the last episode or the survey has seen such a bug. */
@@ -203,6 +203,17 @@ export class Audit implements EpisodeSource {
     // A failure waits for deadlines, and idle time is rare.
     const extraMs = isClean && !plan.idleMs ? 1000 * seconds - plan.timeLimitMs : undefined;
     this.planner.orderFor({ budgetMs: leftMs, extraMs });
+  }
+
+  /** A passing episode prints no notes, and a user's rule for the leader is easily wrong. */
+  private noteLeader({ plan, run, isClean }: CaseOutcome, onNotice: AuditOptions['onNotice']): void {
+    const asksLeader = plan.nodes.length > 1 && plan.schedule.some(({ target }) => target === 'primaries');
+    if (this.knowsOfLeader || !isClean || !asksLeader || !hasOwnContainers(this.subject)) return;
+    this.knowsOfLeader = true;
+    if (run?.facts.reach?.tellsRoles !== false) return;
+    onNotice(
+      `note: no node of ${this.subject.name} reported being the leader, so leader faults hit any node; if it has one, set or correct system.primary`,
+    );
   }
 
   private watch({ episode, idleMs }: Plan, event: HistoryEvent): void {

@@ -17,6 +17,7 @@ import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { descriptionOf } from '../system/catalogue.ts';
 import { consistencyOf } from '../config/consistency.ts';
 import { workloadByName } from '../workloads/catalogue.ts';
+import { isShared } from '../system/shared/access.ts';
 import { withoutDataAndLoad } from './data-and-load.ts';
 import type { Episode, Load } from './planner/space.ts';
 import { checkTuning, tuned, withoutTuningInName } from './tuning.ts';
@@ -60,6 +61,11 @@ export async function subjectOf(name: string, asked: RunRequest): Promise<Subjec
   };
   await checkTuning(subject);
   return subject;
+}
+
+/** Whether the user describes the store, and ordeal starts it in containers. */
+export function hasOwnContainers({ base: { plan, system } }: Subject): boolean {
+  return 'described' in plan.system && system.isReusable === true && !isShared(system);
 }
 
 /** Then every plan imports a custom workload, and any of them can have it alongside. */
