@@ -10,6 +10,8 @@ import type { DescribedGroup } from './traits.ts';
 
 /** A store's own command-line tool may need seconds to start. */
 const roleCommandMs = 4_000;
+/** An unknown store may be slow to log a client in, or to respond under load. */
+const roleRequestMs = 2_000;
 
 /** How the nodes of a group are queried over the network. */
 export type Queries = Pick<DockerDescription, 'ports' | 'ready' | 'role' | 'clientTellsRole'>;
@@ -45,8 +47,8 @@ export function groupDescription(group: DescribedGroup, surroundings: GroupSurro
       return [...new Set([...declaredPorts(node), ...real.filter(at => at.node === node).map(({ port }) => port)])];
     },
     ready: context => (readyCommand === undefined ? queries.ready(context) : failureOf(readyCommand, context)),
-    ...(queries.role && { role: queries.role }),
-    ...(queries.clientTellsRole && { clientTellsRole: true }),
+    ...(queries.role && { role: queries.role, roleDeadlineMs: roleRequestMs }),
+    ...(queries.clientTellsRole && { clientTellsRole: true, roleDeadlineMs: roleRequestMs }),
     ...(primaryCommand !== undefined && {
       role: context => roleByCommand(primaryCommand, context),
       roleDeadlineMs: roleCommandMs,
