@@ -89,6 +89,7 @@ test.each([
   expect(aims(first)).toEqual(essentials);
   expect(first.plan.schedule.map(({ failoverWithinMs }) => failoverWithinMs)).toEqual([30_000, 30_000, undefined]);
   expect([first.plan.quorum, second.planned.plan.quorum]).toEqual(['off', 'auto']);
+  expect(first.plan.alongside).toHaveLength(2);
   const surveyed = { ...first, plan: { ...first.plan, schedule: audit.firstFaults } };
   expect([preparationsFor(surveyed), preparationsFor(first)]).toEqual([['power'], ['power']]);
   expect(aims(second.planned).join()).toContain('pause');

@@ -14,6 +14,9 @@ import { peersOf } from './mixes.ts';
 import { type Opening, workloadFor } from './opening.ts';
 import { canMix, fits, type Move, type Space } from './space.ts';
 
+/** Lets a node that is ready again also rejoin the others. */
+const restMs = 4_000;
+
 export const essentials: Opening = {
   rank: 0,
   episode({ space, random, allows }) {
@@ -28,7 +31,8 @@ export const essentials: Opening = {
     // A crowd of client programs would take long to start.
     const setup = { ...usualSetup(space, workload), keys: workload.keyCounts.at(-1) ?? null };
     const possible = moves.filter(move => fits(move, setup));
-    const episode = layOut(setup, possible, { space, random, atOnce: 1, keepsAll: true });
+    const spacing = { atOnce: 1, restMs: () => restMs };
+    const episode = layOut(setup, possible, { space: { ...space, spacing }, random, atOnce: 1, keepsAll: true });
     return allows(episode) ? { ...episode, isEssential: true } : null;
   },
 };

@@ -14,6 +14,8 @@ export interface MixOptions {
 }
 
 const aloneShare = 0.2;
+/** Each workload has its connections, its final reads and its checks, and an essential episode must end in time. */
+const mostIfEssential = 2;
 
 export function alongside(
   episode: Episode,
@@ -21,10 +23,13 @@ export function alongside(
 ): readonly WorkloadChoice[] {
   if (episode.isAlone || episode.load === 'saturated' || (!isFirstPass && random.chance(aloneShare))) return [];
   const share = isFirstPass ? 1 : random.pick([0.25, 0.5, 1]);
-  return peersOf(episode.workload, space).filter(workload => {
+  const peers = peersOf(episode.workload, space).filter(workload => {
     const own = { ...episode, workload };
     return episode.moves.every(move => fits(move, own)) && allows(own) && random.chance(share);
   });
+  if (!episode.isEssential) return peers;
+  // The configured workload is the first of its rank.
+  return peers.toSorted((one, other) => one.rank - other.rank).slice(0, mostIfEssential);
 }
 
 /** The other workloads that can use its cluster. */
