@@ -5,9 +5,9 @@ import { groupDescription } from '../../../src/system/described/groups.ts';
 test('each gets the name and the address of its node, and keeps the braces of the shell', async () => {
   const command = "ask {address}:1 | awk '{print}' | grep {node} ${node} {address}";
   const group = { name: 'store', nodes: ['a'], primaryCommand: command, readyCommand: command, formed: command };
-  const { role, ready, formed } = groupDescription(group, { groups: [group], queries: { ports: [] } });
+  const described = groupDescription(group, { groups: [group], queries: { ports: [] } });
   const ran = [];
   const probe = async each => ({ code: ran.push(each) && 0 });
-  for (const ask of [role, ready, formed]) await ask({ node: 'a', address: '10.0.0.2', probe });
+  for (const name of ['role', 'ready', 'formed']) await described[name]({ node: 'a', address: '10.0.0.2', probe });
   expect(ran).toEqual(Array(3).fill("ask 10.0.0.2:1 | awk '{print}' | grep a ${node} 10.0.0.2"));
 });
