@@ -1,7 +1,9 @@
 /**
  * The cost of the seccomp wrapper while no fault is armed: write throughput of a wrapped node divided by that of a plain one.
  *
- *   npm run build && node bench/wrapper.mjs [seconds] [rounds] [systems...]
+ *   npm run build && node bench/wrapper.mjs [--coverage] [seconds] [rounds] [systems...]
+ *
+ * With --coverage, both nodes are wrapped, and the second one also has a breakpoint on each function.
  *
  * Short rounds alternate between the two nodes, so that both see the same load. Writes per CPU second of the container,
  * wrapper included, give the ratio for a store that is limited only by its own CPU time.
@@ -14,14 +16,20 @@ import { Random } from '../build/base/random.js';
 import { systemClock } from '../build/base/time.js';
 import { systemFor } from '../build/system/catalogue.js';
 
-const [seconds = 0.5, rounds = 20] = process.argv.slice(2, 4).map(Number);
-const systems = process.argv.length > 4 ? process.argv.slice(4) : ['etcd', 'zookeeper', 'postgres', 'redis'];
+const isCoverage = process.argv.includes('--coverage');
+const words = process.argv.slice(2).filter(word => word !== '--coverage');
+const [seconds = 0.5, rounds = 20] = words.slice(0, 2).map(Number);
+const systems = words.length > 2 ? words.slice(2) : ['etcd', ...(isCoverage ? [] : ['zookeeper']), 'postgres', 'redis'];
+const [base, added] = isCoverage ? [['points'], 'functions'] : [[], 'points'];
+const [without, withIt] = isCoverage ? ['Wrapped', 'Traced'] : ['Plain', 'Wrapped'];
 const signal = new AbortController().signal;
 const clientCount = 10;
 
-console.log('| Store | Plain writes/s | Wrapped writes/s | Ratio | Ratio per CPU second |\n|---|---|---|---|---|');
+console.log(
+  `| Store | ${without} writes/s | ${withIt} writes/s | Ratio | Ratio per CPU second |\n|---|---|---|---|---|`,
+);
 for (const name of systems) {
-  const sides = [await start(name, []), await start(name, ['points'])];
+  const sides = [await start(name, base), await start(name, [...base, added])];
   for (const side of sides) await write(side, 4 * seconds);
   const totals = await Promise.all(sides.map(async side => ({ writes: 0, seconds: 0, cpu: -(await cpuOf(side)) })));
   for (let round = 0; round < rounds; round++) {

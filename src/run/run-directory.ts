@@ -85,6 +85,8 @@ export function runDirectory(path: string) {
     ledger: join(path, 'ledger.jsonl'),
     /** The crash points that were observed and tried. */
     points: join(path, 'points.json'),
+    /** Which functions of the store its cluster had reached, if they were traced. */
+    functions: join(path, 'functions.json'),
     /** The folder with the recording of a crash state that failed. */
     crashState: join(path, 'crash-state'),
     /** The folder with a log for each node: `n1.log`. */

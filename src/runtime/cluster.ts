@@ -7,6 +7,7 @@ import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { CommandControl } from './command-result.ts';
 import type { CrashStateControl } from './crash-states.ts';
+import type { FunctionControl } from './functions.ts';
 import type { Hold } from './holds.ts';
 import type { MaintenanceControl } from './maintenance.ts';
 import type { SpareControl } from './spares.ts';
@@ -63,6 +64,8 @@ export const allCapabilities = [
   'power',
   /** System calls on the data folder can be intercepted. */
   'points',
+  /** The functions of the store's programs can be traced. Their symbols are known only once the cluster has formed. */
+  'functions',
   /** Nodes can be changed to another version of the store. */
   'upgrade',
   /** Nodes can leave the store's cluster, and join it as new members. */
@@ -373,6 +376,8 @@ export interface Cluster extends AsyncDisposable {
   readonly power?: PowerControl;
   /** Present with the capability `points`. */
   readonly points?: PointControl;
+  /** Present with the capability `functions`, if the cluster was opened for it. */
+  readonly functions?: FunctionControl;
   /** Present with the capability `points`, if the cluster was opened to be recorded. */
   readonly crashStates?: CrashStateControl;
   /** Present with the capability `upgrade`. */

@@ -24,7 +24,9 @@ import type {
   StallControl,
   VersionControl,
 } from '../../src/runtime/cluster.ts';
+import type { FunctionControl, ThreadHold } from '../../src/runtime/functions.ts';
 import type { PointControl, Trap } from '../../src/runtime/points.ts';
+import { fakeFunctions } from './fake-functions.ts';
 import { fakePoints } from './fake-points.ts';
 import type { CommandControl, CommandResult } from '../../src/runtime/command-result.ts';
 import { type SpareControl, spareControl } from '../../src/runtime/spares.ts';
@@ -91,7 +93,7 @@ const bringing: Readonly<Record<Control, readonly Capability[]>> = {
   resources: ['cpu', 'memory'],
   disks: ['disk', 'wipe'],
   damage: ['damage'],
-  points: ['points'],
+  points: ['points', 'functions'],
   stalls: ['stall'],
   power: ['power'],
   versions: ['upgrade'],
@@ -144,6 +146,8 @@ export class FakeCluster implements Cluster {
   /** How many snapshots each node has received. */
   readonly snapshots = new Map<NodeName, number>();
   points?: PointControl;
+  functions?: FunctionControl;
+  readonly threadHolds = new Map<NodeName, ThreadHold>();
   readonly armed = new Map<NodeName, Trap>();
   versions?: VersionControl;
   /** Nodes with the new version. */
@@ -275,6 +279,7 @@ export class FakeCluster implements Cluster {
       ...[...this.limits.keys()].map(node => `${node} limited`),
       ...[...this.filled.keys()].map(node => `${node} full`),
       ...[...this.armed.keys()].map(node => `${node} armed`),
+      ...[...this.threadHolds.keys()].map(node => `${node} held`),
       ...[...this.stalled].map(node => `${node} stalled`),
       ...[...this.powerless].map(node => `${node} without power`),
       ...[...this.upgraded].map(node => `${node} upgraded`),
@@ -347,6 +352,7 @@ export class FakeCluster implements Cluster {
     if (control === 'disks') this.disks = this.diskControl();
     if (control === 'damage') this.damage = this.damageControl();
     if (control === 'points') this.points = fakePoints(this.processes, this.armed);
+    if (control === 'points') this.functions = fakeFunctions(this.threadHolds);
     if (control === 'stalls') this.stalls = this.stallControl();
     if (control === 'power') this.power = this.powerControl();
     if (control === 'versions') this.versions = this.versionControl();

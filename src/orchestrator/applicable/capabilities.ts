@@ -16,13 +16,19 @@ export function bestCapabilities({ plan, system, workload }: PlannedRun): Availa
   return system.atBest?.({ ...plan, workload: askedOperations(workload, system).of }) ?? null;
 }
 
-/** Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images. */
+/**
+ * Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images. With `traces`
+ * the nodes do start, because only running programs show whether their functions can be traced.
+ */
 export async function hostCapabilities(
   planned: PlannedRun,
   options: Pick<OpenOptions, 'directory' | 'signal' | 'onProgress'>,
+  { traces = false } = {},
 ): Promise<Available> {
   const { plan, system, workload } = planned;
   const clock = systemClock();
+  const needs = new Set(bestCapabilities(planned)?.capabilities);
+  if (!traces) needs.delete('functions');
   let reported: Available | undefined;
   mkdirSync(runDirectory(options.directory).logs, { recursive: true });
   const limit = {
@@ -40,9 +46,10 @@ export async function hostCapabilities(
         signal,
         workload: askedOperations(workload, system).of,
         random: Random.fromSeed(plan.seed),
-        needs: bestCapabilities(planned)?.capabilities ?? new Set(),
+        needs,
         onCapabilities(available) {
           reported = available;
+          if (traces && available.capabilities.has('functions')) return;
           throw new Error('only the capabilities were needed');
         },
       });

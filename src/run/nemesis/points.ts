@@ -1,9 +1,10 @@
-/** What a run keeps of its crash points: which were observed and tried, and which each fault chose. */
+/** What a run keeps of its crash points: which were observed and tried, and which each fault chose. Also its function coverage. */
 import { formatVersion } from '../../base/format-version.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf } from '../../base/text.ts';
 import type { Parameters } from '../../fault/fault.ts';
-import { type PointControl, pointKey, pointsFile } from '../../runtime/points.ts';
+import type { Cluster } from '../../runtime/cluster.ts';
+import { pointKey, pointsFile } from '../../runtime/points.ts';
 import type { Plan } from '../plan.ts';
 import { type RunDirectory, writeJson } from '../run-directory.ts';
 import { storedPlan } from '../saved-password.ts';
@@ -11,7 +12,7 @@ import { storedPlan } from '../saved-password.ts';
 interface Saving {
   readonly plan: Plan;
   readonly directory: RunDirectory;
-  readonly open: { readonly cluster: { readonly points?: PointControl } };
+  readonly open: { readonly cluster: Pick<Cluster, 'points' | 'functions'> };
 }
 
 /** Returns a note on the coverage of each fault kind. */
@@ -20,6 +21,8 @@ export async function savePoints(
   chosen: ReadonlyMap<number, Parameters>,
 ): Promise<readonly string[]> {
   if (chosen.size > 0) writeJson(directory.plan, storedPlan(withChoices(plan, chosen)));
+  const packages = await open.cluster.functions?.coverage();
+  if (packages) writeJson(directory.functions, { version: formatVersion, packages }, 0);
   const control = open.cluster.points;
   if (!control) return [];
   const { trials } = control;

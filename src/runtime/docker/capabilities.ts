@@ -49,6 +49,8 @@ export interface GroupedOptions extends Omit<CapabilityOptions, 'specs' | 'membe
   /** The nodes of the groups that can be founded without some of them. */
   readonly growable?: readonly NodeName[] | undefined;
   readonly maintained?: ReadonlyMap<NodeName, MaintenanceOffer> | undefined;
+  /** For the nodes that were examined: why their functions cannot be traced, or null. */
+  readonly untraced?: ReadonlyMap<NodeName, string | null> | undefined;
 }
 
 /** A fault is available if any group can have it. */
@@ -58,6 +60,7 @@ export function groupedCapabilities({
   replaceable,
   growable = [],
   maintained,
+  untraced,
   ...options
 }: GroupedOptions): Available & AvailableFaults {
   const offersOf = (nodes: readonly NodeName[]) => nodes.flatMap(node => maintained?.get(node) ?? []);
@@ -70,6 +73,7 @@ export function groupedCapabilities({
       spares: nodes.some(node => growable.includes(node)),
       offers: offersOf(nodes),
       hasShards: options.hasShards && hasClients,
+      without: { ...withoutFunctions(nodes.map(node => untraced?.get(node))), ...options.without },
     });
   if (!groups) return { ...of([...specs.keys()], true), tasks };
   const each = withFaultsOn([...specs.keys()], groups).map(group => ({ ...group, ...of(group.nodes, group.clients) }));
@@ -77,6 +81,11 @@ export function groupedCapabilities({
   const capabilities = new Set(faulted.flatMap(group => [...group.capabilities]));
   const missing = faulted.flatMap(group => [...group.missing]).filter(([name]) => !capabilities.has(name));
   return { capabilities, missing: new Map(missing), groups: each, tasks };
+}
+
+function withoutFunctions(reasons: readonly (string | null | undefined)[]): CapabilityOptions['without'] {
+  const reason = reasons.find(Boolean);
+  return reason && !reasons.includes(null) ? { functions: reason } : {};
 }
 
 export function clusterCapabilities(options: CapabilityOptions): Available {
@@ -91,6 +100,7 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
     ['stall', realDisks && all('data'), needsRealDisk],
     ['power', realDisks && all('data'), needsRealDisk],
     ['points', all('data'), needsData],
+    ['functions', all('data'), needsData],
     ['upgrade', all('upgradeTo'), 'no other version is known: choose one with upgrade-to'],
     [
       'members',

@@ -9,6 +9,7 @@ import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { throwWithNotes } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
+import type { Clock } from '../../base/time.ts';
 import type {
   Capability,
   Cluster,
@@ -26,7 +27,7 @@ import { Supervisor } from '../nodes/supervisor.ts';
 import { LocalClientProcesses } from '../processes/client-processes.ts';
 import type { SpareControl } from '../spares.ts';
 import { endpointOf, type Identity, identitiesOf, nodeAt, placeOf } from './addresses.ts';
-import { groupedCapabilities } from './capabilities.ts';
+import { type GroupedOptions, groupedCapabilities } from './capabilities.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { ContainerFiles } from './container/container-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from './container/give-file.ts';
@@ -49,6 +50,7 @@ import { listeners } from './pod/open-ports.ts';
 import { Pod } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
 import { stallControl } from './pod/real-disk.ts';
+import { DockerFunctions } from './points/functions.ts';
 import { DockerPoints } from './points/points.ts';
 import { DockerRecorder } from './points/recorder.ts';
 import type { Endpoint } from './spec.ts';
@@ -61,7 +63,7 @@ export type DockerClusterOptions = ClusterOptions<DockerCluster>;
 export class DockerCluster implements Cluster {
   /** Those that faults may hit. Clients may use others as well. */
   readonly nodes: readonly Node[];
-  readonly groups?: readonly ClusterGroup[];
+  groups?: readonly ClusterGroup[];
   /** All containers, also those that only support the nodes. */
   readonly containers: readonly NodeName[];
   readonly network: Cluster['network'];
@@ -74,6 +76,7 @@ export class DockerCluster implements Cluster {
   readonly power;
   readonly versions;
   readonly points?: DockerPoints;
+  readonly functions?: DockerFunctions;
   readonly crashStates?: DockerRecorder;
   readonly membership?: MemberControl;
   readonly spares?: SpareControl;
@@ -85,8 +88,8 @@ export class DockerCluster implements Cluster {
   readonly shards?: ShardControl;
   readonly maintenance?: MaintenanceControl;
   readonly tasks: readonly string[];
-  readonly capabilities: ReadonlySet<Capability>;
-  readonly missing: ReadonlyMap<Capability, string>;
+  capabilities: ReadonlySet<Capability>;
+  missing: ReadonlyMap<Capability, string>;
   readonly readyDeadlineMs: number;
   readonly crashed: Promise<string>;
   /** Identifies this run in the labels of everything that it creates. */
@@ -97,6 +100,7 @@ export class DockerCluster implements Cluster {
   private readonly pods = new Map<NodeName, Pod>();
   private readonly supervisor: Supervisor;
   private readonly holds: Holds;
+  private readonly available: (untraced?: GroupedOptions['untraced']) => ReturnType<typeof groupedCapabilities>;
   private isLeftRunning = false;
   private memoryWatch?: Disposable;
 
@@ -108,6 +112,7 @@ export class DockerCluster implements Cluster {
       await cluster.network.apply([]);
       await options.onCreated?.(cluster);
       await cluster.crashStates?.begin();
+      await cluster.functions?.begin();
       await cluster.startAll(options, signal);
       signal.throwIfAborted();
       const [first] = launched.parts.nodes;
@@ -127,13 +132,7 @@ export class DockerCluster implements Cluster {
     const faulted = parts.nodes.filter(({ node }) => !spared.includes(node.name));
     this.nodes = faulted.map(({ node: { name, address } }) => ({ name, address }));
     this.containers = [...parts.nodes.map(({ node }) => node), ...parts.support].map(({ name }) => name);
-    const direct = new DirectNetwork({
-      holders: parts.nodes.map(({ holder }) => holder),
-      publishedOn: parts.direct ? null : engine.host,
-      others: () => [...parts.support, ...(parts.spared?.values() ?? [])].flatMap(({ peer }) => peer ?? []),
-      gateway: parts.gateway,
-      clock,
-    });
+    const direct = directNetwork(launched, clock);
     const network = overlay ? twoNetworks({ between: overlay, clients: direct }) : direct;
     this.network = launched.relay?.addedTo(network) ?? network;
     this.connections = direct;
@@ -154,6 +153,7 @@ export class DockerCluster implements Cluster {
     const recorded = { pods: wrapped, supervisor, clock, running: () => this.running() };
     if (this.points && options.isRecorded)
       this.crashStates = new DockerRecorder({ ...recorded, subnet: present(parts.subnet) });
+    else if (this.points && options.needs?.has('functions')) this.functions = new DockerFunctions(wrapped, clock);
     // A wrapped node starts through its points, which observe its recovery.
     const start = (name: NodeName): Promise<void> =>
       (find(name).parts.isWrapped ? present(this.points) : supervisor.processes).start(name);
@@ -179,13 +179,22 @@ export class DockerCluster implements Cluster {
     if (options.shards) this.shards = options.shards(this);
     const maintenance = options.maintenance?.(this);
     if (maintenance) this.maintenance = this.points?.observing(maintenance) ?? maintenance;
-    const available = availableFaults(options, launched, faulted);
+    this.available = untraced => availableFaults({ ...options, untraced }, launched, faulted);
+    const available = this.available();
     this.capabilities = available.capabilities;
     this.missing = available.missing;
     this.tasks = available.tasks ?? [];
     if (available.groups) this.groups = available.groups;
     this.holds = this.createHolds(options);
     if (options.attach === undefined) this.hold = () => this.holds.add();
+  }
+
+  /** Call when the cluster has formed. Withdraws the capability `functions` where the programs that run do not allow it. */
+  async examineFunctions(): Promise<void> {
+    const { capabilities, missing, groups } = this.available(await this.functions?.examine());
+    this.capabilities = capabilities;
+    this.missing = missing;
+    if (groups) this.groups = groups;
   }
 
   /** Where a client reaches this port of the node. */
@@ -312,8 +321,18 @@ export class DockerCluster implements Cluster {
   }
 }
 
+function directNetwork({ engine, parts }: LaunchedCluster, clock: Clock): DirectNetwork {
+  return new DirectNetwork({
+    holders: parts.nodes.map(({ holder }) => holder),
+    publishedOn: parts.direct ? null : engine.host,
+    others: () => [...parts.support, ...(parts.spared?.values() ?? [])].flatMap(({ peer }) => peer ?? []),
+    gateway: parts.gateway,
+    clock,
+  });
+}
+
 function availableFaults(
-  options: DockerClusterOptions,
+  options: DockerClusterOptions & Pick<GroupedOptions, 'untraced'>,
   { parts, overlay, kernel, realDisks, without }: LaunchedCluster,
   faulted: LaunchedCluster['parts']['nodes'],
 ): ReturnType<typeof groupedCapabilities> {
@@ -326,6 +345,7 @@ function availableFaults(
     replaceable: options.membership ? (options.replaceable ?? options.nodes) : [],
     growable: options.growable,
     maintained: options.maintained,
+    untraced: options.untraced,
     hasShards: options.shards !== undefined,
     without: { ...without, ...parts.without },
   });

@@ -82,6 +82,7 @@ export async function launch<Started>(
       ...(tried?.cpu && { cpu: tried.cpu }),
       ...(tried?.memory && { memory: tried.memory }),
       ...(noWrapper && { points: noWrapper }),
+      ...(options.isRecorded && { functions: 'the nodes are being recorded for crash states' }),
       ...unlimitedDisks(parts),
       ...(await hiddenDisks(parts)),
     };

@@ -73,7 +73,16 @@ function notOffered({ without, membership }: DockerDescription, settings: Settin
   return { ...without, ...(noMembers && { members: noMembers }) };
 }
 
-const preparedAtStart = ['stall', 'power', 'upgrade', 'points', 'snapshot-transfer', 'spares', 'slow-clients'] as const;
+const preparedAtStart = [
+  'stall',
+  'power',
+  'upgrade',
+  'points',
+  'functions',
+  'snapshot-transfer',
+  'spares',
+  'slow-clients',
+] as const;
 
 const neverAborted = new AbortController().signal;
 
@@ -132,6 +141,16 @@ async function startNodes(
   return { cluster, groups, logins, contextOf, notes, libraryNotes };
 }
 
+/** Call when the cluster has formed. */
+async function prepareForFaults(cluster: DockerCluster, options: OpenOptions): Promise<void> {
+  // Many stores do not sync what they install, and people have installed theirs long before the power fails.
+  await cluster.sync();
+  await cluster.points?.observe();
+  if (!cluster.functions) return;
+  await cluster.examineFunctions();
+  options.onCapabilities?.(cluster);
+}
+
 async function open(description: DockerDescription, settings: Settings, options: OpenOptions): Promise<OpenSystem> {
   const { nodes, clock, attach } = options;
   const { leadsAlone, replica } = description;
@@ -150,9 +169,7 @@ async function open(description: DockerDescription, settings: Settings, options:
     if (attach === undefined) await groups.setUp(cluster, options);
     for (const check of [logins.pending, unprepared, missing])
       await waitUntilFormed(description, logins.guarded(check, description.name), options);
-    // Many stores do not sync what they install, and people have installed theirs long before the power fails.
-    await cluster.sync();
-    await cluster.points?.observe();
+    await prepareForFaults(cluster, options);
     if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes: [...notes, ...libraryNotes] });
   } catch (error) {
     await cluster[Symbol.asyncDispose]();

@@ -27,6 +27,7 @@ test('what is missing has a reason, and the overlay is named where it would help
     wipe: anyMessage,
     damage: anyMessage,
     points: anyMessage,
+    functions: anyMessage,
     stall: mentioning('root'),
     power: mentioning('root'),
     upgrade: mentioning('upgrade-to'),

@@ -55,6 +55,7 @@ const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {
   terminate: 'a node that exits slowly would stay down if ordeal were killed meanwhile',
   stop: 'Docker forgets the restart policy of a container that was sent a signal',
   points: 'the entry point of a running container cannot be wrapped',
+  functions: 'only processes that the run has started are traced',
   cpu: limits,
   memory: limits,
   disk: 'the data of a running cluster is not touched',

@@ -187,7 +187,7 @@ export class Pod implements NodeDriver, Disposable {
   private async isStopped(pid: number): Promise<boolean> {
     const { Processes } = (await this.container.top({ ps_args: '-eo pid,ppid,stat' })) as { Processes: string[][] };
     return Processes.some(
-      ([id, parent, state]) => Number(this.parts.isWrapped ? parent : id) === pid && state?.startsWith('T'),
+      ([id, parent, state]) => Number(this.parts.isWrapped ? parent : id) === pid && /^t/i.test(state ?? ''),
     );
   }
 

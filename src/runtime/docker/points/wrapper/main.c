@@ -14,6 +14,7 @@
 
 static char data[PATH_MAX];
 static int control, listener;
+static bool has_breakpoints;
 
 void fail(const char *what) {
   fprintf(stderr, "ordeal-wrapper: %s: %s\n", what, strerror(errno));
@@ -38,6 +39,11 @@ void forward_signal(pid_t program, int received) {
 
 int exit_code_of(int status) {
   return WIFSIGNALED(status) ? 128 + WTERMSIG(status) : WEXITSTATUS(status);
+}
+
+void end_with_program(int status) {
+  await_journal();
+  end_container(exit_code_of(status));
 }
 
 static void use_up_low_pids(void) {
@@ -79,6 +85,7 @@ static pid_t start_program(char **command, bool drops_ptrace, const sigset_t *ma
   if (pid < 0) fail("clone");
   if (pid == 0) {
     prepare_child(drops_ptrace, mask);
+    if (has_breakpoints) stop_after_exec();
     shared->listener = install_filter();
     if (shared->listener >= 0) execvp(command[0], command);
     shared->error = errno;
@@ -116,16 +123,16 @@ int main(int count, char **arguments) {
   sigprocmask(SIG_SETMASK, &all, &original);
   bool drops_ptrace = !strcmp(arguments[3], "drop-ptrace");
   if (starts_recording(data, control)) run_recorded(arguments + 4, drops_ptrace, &original);
+  has_breakpoints = traces_functions(control);
   pid_t program = start_program(arguments + 4, drops_ptrace, &original);
   keep_listener_open();
   start_thread(run_supervisor, NULL);
+  if (has_breakpoints) follow_functions(program);
   for (;;) {
     int status, received = sigwaitinfo(&all, NULL);
     forward_signal(program, received);
     for (pid_t ended; (ended = waitpid(-1, &status, WNOHANG)) > 0;) {
-      if (ended != program) continue;
-      await_journal();
-      end_container(exit_code_of(status));
+      if (ended == program) end_with_program(status);
     }
   }
 }

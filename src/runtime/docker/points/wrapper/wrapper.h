@@ -40,6 +40,7 @@ _Noreturn void end_container(int code);
 void start_thread(void *(*run)(void *), void *argument);
 void forward_signal(pid_t program, int received);
 int exit_code_of(int status);
+_Noreturn void end_with_program(int status);
 
 // calls.c
 int install_filter(void);
@@ -55,6 +56,11 @@ bool opens_data_file(const struct seccomp_notif *request, const char *data, char
 // descriptors.c
 bool can_place_descriptors(void);
 bool place_descriptor(int listener, const struct seccomp_notif *request, const char *data);
+
+// holds.c
+bool traces_functions(int control);
+void stop_after_exec(void);
+_Noreturn void follow_functions(pid_t program);
 
 // journal.c
 void open_journal(int control);

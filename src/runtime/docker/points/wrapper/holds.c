@@ -1,0 +1,226 @@
+// Follows the threads of the traced program, and holds one of them at a function as the harness orders.
+//
+// Only descendants of the wrapper are traced. A stop is classified by its signal and address alone, because a thread may
+// report a breakpoint that has been removed since.
+#include "functions.h"
+#include <sys/ptrace.h>
+#include <sys/resource.h>
+#include <sys/user.h>
+#include <sys/wait.h>
+#include <time.h>
+
+#define ORDERS_EVERY_US 5000
+#define MOST_PIDS (4 << 20)
+#define BIT(signal) (1UL << ((signal) - 1))
+// The kernel resets the handler of such a signal if it is raised while it is blocked.
+#define SYNCHRONOUS_SIGNALS (BIT(SIGTRAP) | BIT(SIGSEGV) | BIT(SIGBUS) | BIT(SIGILL) | BIT(SIGFPE))
+
+// `hold` is 0 while none is ordered. A new `round` makes the wrapper report each function once more.
+static struct orders { int round, hold, nth, count, hold_ms; char name[LONGEST_NAME + 1]; } orders;
+// By id. `stepped` is the function whose first instruction it executes, and `mask` its own signal mask meanwhile.
+static struct thread { pid_t pid; struct function *stepped; unsigned long mask; } *threads;
+static struct { pid_t thread; struct function *function; long since_us; } held;
+static int control, calls, holds;
+
+static long now_us(void) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  return now.tv_sec * 1000000 + now.tv_nsec / 1000;
+}
+
+static bool read_orders(struct orders *into) {
+  char text[2 * LONGEST_NAME] = "";
+  *into = (struct orders){0};
+  return readlinkat(control, "function-orders", text, sizeof text - 1) > 0 &&
+    sscanf(text, "%d %d %d %d %d %1000[^\n]", &into->round, &into->hold, &into->nth, &into->count, &into->hold_ms, into->name) > 0;
+}
+
+static bool refuse(const char *reason) {
+  dprintf(function_log, "refused\tptrace is refused: %s\n", reason);
+  return false;
+}
+
+// Whether the harness asks for it, and a child may be traced.
+bool traces_functions(int given_control) {
+  control = given_control;
+  if (!read_orders(&orders)) return false;
+  if ((function_log = openat(control, "function-log", O_WRONLY | O_APPEND | O_CLOEXEC)) < 0) fail("function-log");
+  dprintf(function_log, "start\t%d\n", orders.round);
+  int status;
+  pid_t child = fork();
+  if (child == 0) _exit(ptrace(PTRACE_TRACEME, 0, 0, 0) ? errno : 0);
+  if (child < 0 || waitpid(child, &status, 0) < 0) fail("fork");
+  return status == 0 || refuse(WIFEXITED(status) ? strerror(WEXITSTATUS(status)) : "the caller is killed");
+}
+
+// Called by the child.
+void stop_after_exec(void) {
+  ptrace(PTRACE_TRACEME, 0, 0, 0);
+}
+
+static struct process *process_with(pid_t thread) {
+  if (!threads[thread].pid) {
+    char path[64];
+    sprintf(path, "/proc/%d/status", thread);
+    threads[thread].pid = field_of(path, "\nTgid:");
+  }
+  return process_of(threads[thread].pid);
+}
+
+// Signals wait until the step is done. A handler would return to the breakpoint, and one call would count twice.
+static void step_over(pid_t thread, struct function *function) {
+  struct thread *state = &threads[thread];
+  if (ptrace(PTRACE_GETSIGMASK, thread, sizeof state->mask, &state->mask)) return;
+  unsigned long mask = state->mask | ~SYNCHRONOUS_SIGNALS;
+  ptrace(PTRACE_SETSIGMASK, thread, sizeof mask, &mask);
+  state->stepped = function;
+  write_code(process_with(thread), function, function->code);
+  ptrace(PTRACE_SINGLESTEP, thread, 0, 0);
+}
+
+static void finish_step(pid_t thread) {
+  struct thread *state = &threads[thread];
+  ptrace(PTRACE_SETSIGMASK, thread, sizeof state->mask, &state->mask);
+  update_breakpoint(process_with(thread), state->stepped);
+  state->stepped = NULL;
+}
+
+static void end_hold(void) {
+  dprintf(function_log, "released\t%d\t%ld\n", orders.hold, now_us() - held.since_us);
+  held.thread = 0;
+  enable_trap(holds < orders.count);
+}
+
+static void release(void) {
+  pid_t thread = held.thread;
+  end_hold();
+  step_over(thread, held.function);
+}
+
+// Other threads pass the function freely while one is held, and their calls are not counted.
+static void enter_function(pid_t thread, struct function *function, bool is_same_call) {
+  const struct process *process = process_with(thread);
+  note_call(process->program, function);
+  if (!function->is_trapped || held.thread || holds >= orders.count) {
+    update_breakpoint(process, function);
+    ptrace(PTRACE_CONT, thread, 0, 0);
+  } else if (is_same_call || ++calls < orders.nth) step_over(thread, function);
+  else {
+    holds++;
+    held = (typeof(held)){thread, function, now_us()};
+    enable_trap(false);
+    dprintf(function_log, "held\t%d\t%d\n", orders.hold, thread);
+  }
+}
+
+// If the thread has executed one of our breakpoints, moves it back to the start of the instruction.
+static struct function *rewind_to_function(pid_t thread) {
+#ifdef __x86_64__
+  const struct process *process = process_with(thread);
+  struct user_regs_struct registers;
+  if (process->memory < 0 || ptrace(PTRACE_GETREGS, thread, 0, &registers)) return NULL;
+  struct function *function = function_at(process->program, --registers.rip - process->shift);
+  return function && !ptrace(PTRACE_SETREGS, thread, 0, &registers) ? function : NULL;
+#else
+  (void)thread;
+  return NULL;
+#endif
+}
+
+static void handle_exec(pid_t pid) {
+  unsigned long former = pid;
+  ptrace(PTRACE_GETEVENTMSG, pid, 0, &former);
+  threads[former] = threads[pid] = (struct thread){0};
+  enter_program(pid);
+}
+
+static void handle_stop(pid_t thread, int status) {
+  int event = status >> 16, signal = WSTOPSIG(status);
+  if (event == PTRACE_EVENT_EXEC) handle_exec(thread);
+  // A new process gets the trap before it runs.
+  process_with(thread);
+  const struct function *stepped = threads[thread].stepped;
+  if (stepped) finish_step(thread);
+  // The whole process was stopped, and stays so until SIGCONT.
+  if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) return (void)ptrace(PTRACE_LISTEN, thread, 0, 0);
+  siginfo_t cause = {0};
+  if (!event && signal == SIGTRAP) ptrace(PTRACE_GETSIGINFO, thread, 0, &cause);
+  struct function *function = cause.si_code == SI_KERNEL ? rewind_to_function(thread) : NULL;
+  if (function) enter_function(thread, function, function == stepped);
+  else ptrace(PTRACE_CONT, thread, 0, event || cause.si_code == TRAP_TRACE ? 0 : signal);
+}
+
+static void start_hold(void) {
+  calls = holds = 0;
+  trap_function(orders.name);
+  enable_trap(orders.hold != 0);
+}
+
+static void follow_orders(void) {
+  struct orders next;
+  if (!read_orders(&next)) return;
+  bool is_new_hold = next.hold != orders.hold, is_new_round = next.round != orders.round;
+  if (is_new_hold && held.thread) release();
+  orders = next;
+  if (is_new_hold) start_hold();
+  if (is_new_round) {
+    watch_again(control);
+    dprintf(function_log, "round\t%d\n", orders.round);
+  }
+}
+
+// The program has stopped after its exec. It is attached anew, because only a seized process can stay stopped by SIGSTOP.
+static void seize(pid_t program) {
+  long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL;
+  siginfo_t stop;
+  waitid(P_PID, program, &stop, WSTOPPED | WEXITED | WNOWAIT);
+  ptrace(PTRACE_DETACH, program, 0, SIGSTOP);
+  waitid(P_PID, program, &stop, WSTOPPED | WEXITED | WNOWAIT);
+  if (ptrace(PTRACE_SEIZE, program, 0, options)) refuse(strerror(errno));
+  else enter_program(program);
+  kill(program, SIGCONT);
+}
+
+// Each process takes a descriptor.
+static void raise_file_limit(void) {
+  struct rlimit limit;
+  if (!getrlimit(RLIMIT_NOFILE, &limit)) setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit.rlim_max, limit.rlim_max});
+}
+
+static void receive_signal(pid_t program, bool wakes_for_stops, long within_us) {
+  sigset_t wanted;
+  sigfillset(&wanted);
+  if (!wakes_for_stops) sigdelset(&wanted, SIGCHLD);
+  forward_signal(program, sigtimedwait(&wanted, NULL, &(struct timespec){0, MAX(0, within_us) * 1000}));
+}
+
+void follow_functions(pid_t program) {
+  if (!(threads = calloc(MOST_PIDS, sizeof *threads))) fail("calloc");
+  raise_file_limit();
+  start_hold();
+  seize(program);
+  for (long orders_due_us = 0;;) {
+    if (now_us() >= orders_due_us) {
+      follow_orders();
+      // Under load there is always another stop to handle.
+      receive_signal(program, false, 0);
+      orders_due_us = now_us() + ORDERS_EVERY_US;
+    }
+    long release_due_us = held.thread ? held.since_us + 1000L * orders.hold_ms : LONG_MAX;
+    if (now_us() >= release_due_us) release();
+    int status;
+    pid_t thread = waitpid(-1, &status, WNOHANG | __WALL);
+    if (thread <= 0) {
+      receive_signal(program, true, MIN(orders_due_us, release_due_us) - now_us());
+      continue;
+    }
+    // Only its death, or an exec by another thread, wakes a thread that is held.
+    if (thread == held.thread) end_hold();
+    if (WIFSTOPPED(status)) handle_stop(thread, status);
+    else if (thread == program) end_with_program(status);
+    else {
+      threads[thread] = (struct thread){0};
+      forget_process(thread);
+    }
+  }
+}

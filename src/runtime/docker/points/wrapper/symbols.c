@@ -1,0 +1,190 @@
+// Finds the functions of an executable: in Go's line table, which survives stripping, or in its ELF symbols.
+//
+// Shared libraries are not read. A wrong address would corrupt the program, so what is doubtful is omitted.
+#include "functions.h"
+#include <ctype.h>
+#include <elf.h>
+#include <sys/mman.h>
+
+// A program that defines or imports such a symbol only runs the store's code.
+static const struct { const char *symbol, *obstacle; } runtimes[] = {
+  {"JLI_Launch", "runs on the JVM"}, {"JNI_CreateJavaVM", "runs on the JVM"}, {"enif_alloc", "is the Erlang runtime"},
+  {"Py_BytesMain", "is the Python runtime"}, {"Py_Main", "is the Python runtime"}, {"perl_run", "is the Perl runtime"},
+  {"ruby_run_node", "is the Ruby runtime"}, {"napi_create_object", "is a JavaScript runtime"},
+  {"zend_execute", "is the PHP runtime"}, {"shell_execve", "is a shell"},
+};
+
+// Startup code, allocators, an embedded Lua, and the standard libraries of C++ and Rust.
+static const char *const foreign_prefixes[] = {
+  "__", "_start", "_dl_", "_IO_", "_obstack", "malloc", "calloc", "realloc", "je_", "_rjem_", "tc_", "mi_", "lua",
+  "_Zn", "_Zd", "_ZSt", "_ZNSt", "_ZNKSt", "_ZN9__gnu_cxx", "_ZN3std", "_ZN4core", "_ZN5alloc",
+};
+
+// On these hosts, the second element of an import path names the owner.
+static const char *const forges[] = {"github.com/", "gitlab.com/", "bitbucket.org/", "codeberg.org/"};
+
+struct go_table {
+  __u32 magic, sizes;
+  __u64 count, file_count, text, names, units, files, values, functions;
+};
+#define GO_1_18 0xfffffff0
+#define GO_1_20 0xfffffff1
+// From Go 1.26, the start of the code is only in this word of the runtime's module data.
+#define MODULE_TEXT_WORD 22
+
+// The file that is being read. It stays mapped, because names point into it.
+static const char *image;
+static size_t image_bytes;
+static const Elf64_Ehdr *header;
+static const Elf64_Shdr *sections, *text;
+
+// NULL unless the file has all these bytes.
+static const void *bytes_at(size_t offset, size_t length) {
+  return offset <= image_bytes && length <= image_bytes - offset ? image + offset : NULL;
+}
+
+// Empty if it is too long or not ASCII.
+static const char *name_at(size_t offset) {
+  for (size_t end = offset; end < image_bytes && end - offset <= LONGEST_NAME; end++) {
+    if (!image[end]) return image + offset;
+    if (!isprint((unsigned char)image[end])) break;
+  }
+  return "";
+}
+
+static bool starts_with(const char *name, const char *prefix) {
+  return !strncmp(name, prefix, strlen(prefix));
+}
+
+static const Elf64_Shdr *section_named(const char *name) {
+  for (const Elf64_Shdr *section = sections; section < sections + header->e_shnum; section++) {
+    bool is_named = !strcmp(name_at(sections[header->e_shstrndx].sh_offset + section->sh_name), name);
+    if (is_named && bytes_at(section->sh_offset, section->sh_size)) return section;
+  }
+  return NULL;
+}
+
+static const unsigned char *code_at(unsigned long address, size_t length) {
+  size_t offset = address - text->sh_addr;
+  return offset < text->sh_size ? bytes_at(text->sh_offset + offset, length) : NULL;
+}
+
+static void add_function(struct program *program, unsigned long address, const char *name) {
+  const unsigned char *code = code_at(address, 1);
+  if (!*name || !code || *code == BREAKPOINT) return;
+  program->functions[program->count++] = (struct function){address, name, *code, true, false};
+}
+
+static void make_room(struct program *program, size_t count) {
+  if (!(program->functions = calloc(count + 1, sizeof *program->functions))) fail("calloc");
+}
+
+// The length of the stack check with which most Go functions begin, or 0. A call whose stack must grow, or whose
+// goroutine is preempted, runs the check again. So a breakpoint after it is reached once per call.
+static size_t stack_check_bytes(unsigned long address) {
+  const unsigned char *code = code_at(address, 32);
+  if (!code) return 0;
+  // Larger frames begin with lea r12, [rsp - size].
+  size_t at = !memcmp(code, "\x4c\x8d\x64\x24", 4) ? 5 : !memcmp(code, "\x4c\x8d\xa4\x24", 4) ? 8 : 0;
+  // cmp rsp or r12, [r14 + 16], and then a short or a near jbe.
+  if (memcmp(code + at, at ? "\x4d\x3b\x66\x10" : "\x49\x3b\x66\x10", 4)) return 0;
+  if (code[at + 4] == 0x76) return at + 6;
+  return memcmp(code + at + 4, "\x0f\x86", 2) ? 0 : at + 10;
+}
+
+// What the import paths of the main package's owner begin with: `go.etcd.io`, `github.com/nats-io`.
+static void read_go_owner(const Elf64_Shdr *build, char owner[256]) {
+  const char *start = image + build->sh_offset, *line = memmem(start, build->sh_size, "path\t", 5);
+  size_t length = 0, slashes = 1;
+  if (line) snprintf(owner, 256, "%.*s", (int)(start + build->sh_size - line - 5), line + 5);
+  for (size_t at = 0; at < COUNT(forges); at++) slashes += starts_with(owner, forges[at]);
+  while (owner[length] && owner[length] != '\n' && (owner[length] != '/' || --slashes > 0)) length++;
+  owner[length] = 0;
+}
+
+static bool is_own_go_function(const char *name, const char *owner) {
+  if (starts_with(name, "main.")) return true;
+  return *owner && starts_with(name, owner) && strchr("/.", name[strlen(owner)]) && !strstr(name, "/vendor/");
+}
+
+static const char *read_go_functions(struct program *program, const Elf64_Shdr *build) {
+  const Elf64_Shdr *lines = section_named(".gopclntab") ?: section_named(".data.rel.ro.gopclntab");
+  const struct go_table *table = lines ? bytes_at(lines->sh_offset, sizeof *table) : NULL;
+  if (!table || (table->magic != GO_1_18 && table->magic != GO_1_20)) return "has no line table of Go 1.18 or later";
+  size_t first = lines->sh_offset + table->functions;
+  const struct { __u32 entry, details; } *rows = bytes_at(first, MIN(table->count, image_bytes) * sizeof *rows);
+  const Elf64_Shdr *module = section_named(".go.module");
+  const __u64 *module_text = module ? bytes_at(module->sh_offset + 8 * MODULE_TEXT_WORD, 8) : NULL;
+  unsigned long start = table->text ?: module_text && *module_text ? *module_text : text->sh_addr;
+  char owner[256] = "";
+  read_go_owner(build, owner);
+  size_t count = rows ? table->count : 0, checks = 0;
+  make_room(program, count);
+  for (size_t at = 0; at < count; at++) {
+    const __u32 *name_offset = bytes_at(first + rows[at].details + 4, 4);
+    const char *name = name_offset ? name_at(lines->sh_offset + table->names + *name_offset) : "";
+    size_t skipped = stack_check_bytes(start + rows[at].entry);
+    checks += skipped > 0;
+    if (is_own_go_function(name, owner)) add_function(program, start + rows[at].entry + skipped, name);
+  }
+  return checks > count / 2 ? NULL : "has a Go line table that does not match its code";
+}
+
+static bool is_own_symbol(const Elf64_Sym *symbol, const char *name) {
+  for (size_t at = 0; at < COUNT(foreign_prefixes); at++) if (starts_with(name, foreign_prefixes[at])) return false;
+  return ELF64_ST_TYPE(symbol->st_info) == STT_FUNC && symbol->st_shndx && symbol->st_size && !strstr(name, ".cold");
+}
+
+static const char *read_symbols(struct program *program) {
+  const Elf64_Shdr *table = section_named(".symtab") ?: section_named(".dynsym");
+  if (!table || table->sh_link >= header->e_shnum) return NULL;
+  const Elf64_Sym *symbols = bytes_at(table->sh_offset, table->sh_size);
+  size_t count = table->sh_size / sizeof *symbols;
+  make_room(program, count);
+  for (const Elf64_Sym *symbol = symbols; symbol < symbols + count; symbol++) {
+    const char *name = name_at(sections[table->sh_link].sh_offset + symbol->st_name);
+    for (size_t at = 0; at < COUNT(runtimes); at++) if (!strcmp(name, runtimes[at].symbol)) return runtimes[at].obstacle;
+    if (is_own_symbol(symbol, name)) add_function(program, symbol->st_value, name);
+  }
+  return NULL;
+}
+
+// Returns the obstacle, if it sees one.
+static const char *read_image(struct program *program) {
+  header = bytes_at(0, sizeof *header);
+  bool is_emulator = starts_with(program->name, "qemu-") || !strcmp(program->name, "rosetta");
+  if (!header || is_emulator || header->e_ident[EI_CLASS] != ELFCLASS64 || header->e_machine != EM_X86_64) {
+    return "is not a native x86-64 program";
+  }
+  program->entry = header->e_entry;
+  sections = bytes_at(header->e_shoff, header->e_shnum * sizeof *sections);
+  if (!sections || header->e_shstrndx >= header->e_shnum || !(text = section_named(".text"))) return NULL;
+  const Elf64_Shdr *build = section_named(".go.buildinfo");
+  return build ? read_go_functions(program, build) : read_symbols(program);
+}
+
+static int by_address(const void *one, const void *other) {
+  unsigned long left = ((const struct function *)one)->address, right = ((const struct function *)other)->address;
+  return (left > right) - (left < right);
+}
+
+void read_functions(int file, struct program *program) {
+  image_bytes = lseek(file, 0, SEEK_END);
+  image = mmap(NULL, image_bytes, PROT_READ, MAP_PRIVATE, file, 0);
+  program->obstacle = image == MAP_FAILED ? "cannot be read" : read_image(program);
+  size_t found = program->obstacle ? 0 : program->count;
+  if (found > 0) qsort(program->functions, found, sizeof *program->functions, by_address);
+  else if (!program->obstacle) program->obstacle = "has no symbols";
+  // Aliases share one breakpoint.
+  program->count = 0;
+  for (const struct function *function = program->functions; function < program->functions + found; function++) {
+    if (program->count == 0 || by_address(function, &program->functions[program->count - 1])) {
+      program->functions[program->count++] = *function;
+    }
+  }
+}
+
+struct function *function_at(const struct program *program, unsigned long address) {
+  struct function key = {.address = address};
+  return program->count ? bsearch(&key, program->functions, program->count, sizeof key, by_address) : NULL;
+}
