@@ -68,6 +68,10 @@ export interface FaultKind extends Importable {
   readonly whyNothing?: string;
   /** Whether it runs commands that a configuration declares. Episodes are vacuous if these never work. @default false */
   readonly runsUserCommands?: boolean;
+  /** Whether it is injected only when it is named: not by `ordeal run` for `all` or its family, or by `ordeal doctor`. @default false */
+  readonly isOptIn?: boolean;
+  /** For a fault that instruments a node: the parameters that keep the instruments and have no effect. A crash is confirmed against them. */
+  readonly control?: (parameters: Parameters) => Parameters;
   /** How `ordeal audit` uses the fault. */
   readonly audit?: FaultAuditTraits;
   /** How `ordeal doctor` tries the fault, where the default parameters would not show an effect within 0.7 s. */
@@ -82,6 +86,8 @@ export interface FaultAuditTraits {
   readonly alsoInjects?: (parameters: Parameters) => string | null;
   /** 1 for cheap faults that often reveal bugs, 3 for those that seldom do. @default 2 */
   readonly rank?: 1 | 2 | 3;
+  /** Whether audits omit it unless it is named. @default false */
+  readonly isOptIn?: boolean;
   /** @deprecated It has no effect. */
   readonly isLast?: boolean;
   /** Ways to inject it, the most revealing first. @default the default target and parameters */
@@ -141,6 +147,8 @@ export interface Fault {
   readonly targets: readonly NodeName[];
   /** For partitions: the groups of nodes that can communicate. */
   readonly groups?: FaultRecord['groups'];
+  /** If it depends on the parameters. @default that of its kind */
+  readonly forgets?: Forgettable;
   /** The longest that `begin` and `effect` may take each. @default 10 s, and 5 s */
   readonly patienceMs?: number;
   /** How many nodes its end restarts, one after the other. They recover only after that. @default 0 */

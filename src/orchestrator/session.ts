@@ -18,6 +18,7 @@ import type { RunOptions } from '../run/run-options.ts';
 import { run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, type RunDirectory } from '../run/run-directory.ts';
 import { isWrongResponse } from '../run/self-test/mistake.ts';
+import type { CrashControl } from './crash-control.ts';
 import { EvidenceKeeper } from './evidence/evidence.ts';
 import { type DecidedRun, judgeRun } from './judge-run.ts';
 import { savePast } from './pool/past.ts';
@@ -81,6 +82,8 @@ export interface AttemptOptions
   readonly beforeCheck?: () => Promise<void>;
   /** Whether no other run is under way, whose clients a report would delay. @default true */
   readonly isAlone?: () => boolean;
+  /** Decides whether a crash counts. @default it does */
+  readonly crashControl?: CrashControl | undefined;
   /** Called after a run that was starved. */
   readonly hostDelay?: () => HostDelay;
   /** Called with the decision before it is saved. A rejection is added to the record as an error at teardown. */

@@ -10,6 +10,7 @@ import type { HostDelay, RunFacts } from '../run/facts.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { causeOfEnd, fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import type { RunOptions } from '../run/run-options.ts';
+import type { CrashControl } from './crash-control.ts';
 import { watchAnswers } from './watch-answers.ts';
 
 export interface Recorded {
@@ -30,6 +31,7 @@ interface SupervisionOptions extends PlannedRun, RunOptions {
   readonly starvation?: () => string | null;
   readonly hostDelay?: () => HostDelay;
   readonly onRecorded?: (directory: RunDirectory) => void;
+  readonly crashControl?: CrashControl | undefined;
 }
 
 export function supervise(options: SupervisionOptions): Supervision {
@@ -56,6 +58,7 @@ export function supervise(options: SupervisionOptions): Supervision {
         if (starved) facts = { ...facts, starved, hostDelay: options.hostDelay?.() };
         if (facts.crashed !== null) error ??= fullDisk(directory);
         options.onRecorded?.(directory);
+        if (!error && options.crashControl) facts = await options.crashControl(facts, directory);
       } catch (thrown) {
         if (!hasStarted) throw thrown;
         onStopError(options.signal.aborted ? interruption(thrown) : thrown);

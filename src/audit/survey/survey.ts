@@ -42,6 +42,8 @@ export interface Survey extends WorkloadSurvey, Pick<AuditRecord, 'faults'> {
 export interface SurveyOptions extends WorkloadSurveyOptions {
   /** Fault families or kinds to which the audit is restricted. */
   readonly faults?: readonly string[] | undefined;
+  /** The kinds that the user named, directly or through a nemesis. */
+  readonly named?: readonly string[];
   /** Nemeses whose faults are tried whatever `faults` says. */
   readonly nemeses?: readonly string[];
   /** Asks the host. @default an ideal host is assumed, and nothing is started */
@@ -110,7 +112,7 @@ async function surveyFaults(
   const { nemeses = [] } = options;
   const selected = await movesOfNemeses(subject, nemeses);
   const configured = configuredNemeses(subject).filter(name => !nemeses.includes(name));
-  const all = [...selected, ...catalogueMoves(usual), ...(await movesOfNemeses(subject, configured))];
+  const all = [...selected, ...catalogueMoves(usual, options.named), ...(await movesOfNemeses(subject, configured))];
   const whyExcluded = (move: Move): string | null => {
     const isSelected = !only || selected.includes(move) || only.includes(move.kind) || only.includes(move.family);
     if (!isSelected) return 'not selected by --fault';
@@ -146,7 +148,10 @@ async function surveyFaults(
     ...(isClaimedOnce(move, subject) && { isExclusive: true }),
   });
   const possible = (some: readonly Move[]): readonly Move[] => some.filter(move => whyNot(move) === null).map(placed);
-  const faults = kindNames(usual.faults).map(kind => {
+  const faults = kindNames(
+    usual.faults,
+    all.map(({ kind }) => kind),
+  ).map(kind => {
     const reasons = all.filter(move => move.kind === kind).map(whyNot);
     const unavailable = reasons.includes(null)
       ? null

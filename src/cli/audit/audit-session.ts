@@ -94,7 +94,12 @@ export async function planAudits(
     const chosen = subject.request.workload === undefined ? [] : [subject.base.plan.workload, ...moreWorkloads];
     const namedWorkloads = [...new Set([...chosen, ...(flags.workload ? [] : listedWorkloads(subject.base))])];
     const { named: namedFaults, ...selected } = present(selections[at]);
-    const only = { ...selected, workloads: flags.workload && chosen, excluded: flags.excludeWorkload };
+    const only = {
+      ...selected,
+      named: namedFaults,
+      workloads: flags.workload && chosen,
+      excluded: flags.excludeWorkload,
+    };
     return {
       ...{ subject, baseline: baselines[at] ?? null, namedFaults, namedWorkloads },
       async start(host) {

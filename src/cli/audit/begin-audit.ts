@@ -7,10 +7,12 @@ import type { Subject } from '../../audit/subject.ts';
 import { askStore } from '../../audit/survey/ask-store.ts';
 import type { SurveyOptions } from '../../audit/survey/survey.ts';
 import { countOf } from '../../base/text.ts';
+import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { decideJob } from '../../journal/decision.ts';
 import { problemOf } from '../../journal/obligations/words.ts';
 import { type EntryOf, entriesOfType } from '../../journal/schema.ts';
 import { type Available, hostCapabilities } from '../../orchestrator/applicable/capabilities.ts';
+import { catalogueMoves } from '../../orchestrator/applicable/moves.ts';
 import { appendSkipped } from '../../orchestrator/journal/append.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -40,7 +42,7 @@ interface Context extends WorkContext {
 export async function prepareAudit(pending: PendingAudit, context: Context): Promise<readonly PreparedAudit[]> {
   const { journal, shown } = context;
   const { name } = pending.subject;
-  const capabilitiesOf = askingHostOnce(context);
+  const capabilitiesOf = askingHostOnce(pending, context);
   const facts = entriesOfType(journal, 'audit').findLast(each => each.name === name)?.survey;
   try {
     const audit = await pending.start({ capabilitiesOf, facts });
@@ -84,12 +86,15 @@ export async function withSurvey(
 }
 
 /** The answer depends on the network, and not on the workload. */
-function askingHostOnce(context: Context): PreparedAudit['capabilitiesOf'] {
+function askingHostOnce({ namedFaults }: PendingAudit, context: Context): PreparedAudit['capabilitiesOf'] {
   const answers = new Map<unknown, Promise<Available>>();
   async function ask(planned: PlannedRun): Promise<Available> {
     using scratch = temporaryFolder('audit');
     const onProgress = (sentence: string): void => say(sentence, context);
-    return await hostCapabilities(planned, { directory: scratch.path, signal: context.signal, onProgress });
+    const traces = catalogueMoves(planned, namedFaults).some(({ kind, aim }) =>
+      faultKind(kind, planned.faults).needs(aim.parameters).includes('functions'),
+    );
+    return await hostCapabilities(planned, { directory: scratch.path, signal: context.signal, onProgress }, { traces });
   }
   return planned => {
     const answer = answers.get(planned.plan.network) ?? ask(planned);

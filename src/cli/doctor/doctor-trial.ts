@@ -22,7 +22,7 @@ export interface TrialOptions {
 
 export async function tryFaults({ open, clock, signal, only = () => true }: TrialOptions): Promise<Checkup> {
   const lines: Checkup[number][] = [];
-  for (const kind of faultKinds.filter(only)) {
+  for (const kind of faultKinds.filter(each => !each.isOptIn && only(each))) {
     if (!signal.aborted) lines.push(await tryFault(faultKind(kind.name), { open, clock, signal }));
   }
   return lines;

@@ -149,7 +149,7 @@ async function trial(
   using folder = temporaryFolder('doctor');
   try {
     await using open = await system.open({
-      needs: new Set(faultKinds.flatMap(({ needs }) => needs?.({}) ?? [])),
+      needs: new Set(faultKinds.flatMap(({ needs, isOptIn }) => (isOptIn ? [] : (needs?.({}) ?? [])))),
       nodes: ['n1', 'n2', 'n3'],
       workload: system.workloads[0] ?? '',
       random: Random.fromSeed('doctor'),

@@ -56,7 +56,7 @@ function kindsOf(own: readonly FaultKind[] = []): readonly Kind[] {
 
 function stepsOfFamily(name: string, kinds: readonly Kind[]): readonly FaultStep[] {
   return kinds
-    .filter(kind => kind.audit?.after === undefined && kind.judgedBy === undefined)
+    .filter(kind => kind.audit?.after === undefined && kind.judgedBy === undefined && !kind.isOptIn)
     .flatMap(kind => stepsOf(kind, parameters => name === allFaults || familyOf(kind, parameters) === name));
 }
 

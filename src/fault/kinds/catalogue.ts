@@ -22,6 +22,7 @@ import { diskStall } from './disk-stall.ts';
 import { exec } from './exec.ts';
 import { flap } from './flap.ts';
 import { grow } from './grow.ts';
+import { hold } from './hold.ts';
 import { ioError } from './io-error.ts';
 import { bandwidth, corrupt, delay, duplicate, loss, reorder } from './link.ts';
 import { maintenance } from './maintenance.ts';
@@ -80,6 +81,7 @@ export const faultKinds: readonly FaultKind[] = [
   deletePod,
   evictPod,
   rollingRestart,
+  hold,
 ];
 
 /** With the one that no nemesis injects. */

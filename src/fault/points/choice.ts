@@ -94,7 +94,11 @@ export function rankOf({ call, file, phase }: Point, modeOrder: number, known: r
 }
 
 function allows(filter: PointFilter, point: Point): boolean {
-  const source = (filter.file ?? '*').replace(/\W/g, sign => ({ '*': '.*', '?': '.' })[sign] ?? `\\${sign}`);
   const fits = (['call', 'phase', 'task'] as const).every(name => (filter[name] ?? point[name]) === point[name]);
-  return fits && new RegExp(`^${source}$`).test(point.file);
+  return fits && globPattern(filter.file ?? '*').test(point.file);
+}
+
+export function globPattern(glob: string): RegExp {
+  const source = glob.replace(/\W/g, sign => ({ '*': '.*', '?': '.' })[sign] ?? `\\${sign}`);
+  return new RegExp(`^${source}$`);
 }

@@ -10,7 +10,10 @@ import type { PointFilter } from './choice.ts';
 const backgroundMs = 300;
 
 /** The tasks of the targets that the filter allows. Throws if it asks for maintenance and there are none. */
-export function tasksFor({ cluster, targets }: FaultContext, { phase, task }: PointFilter): readonly string[] {
+export function tasksFor(
+  { cluster, targets }: FaultContext,
+  { phase, task }: Pick<PointFilter, 'phase' | 'task'>,
+): readonly string[] {
   if (phase !== undefined && phase !== 'maintenance') return [];
   const all = [...new Set(targets.flatMap(node => cluster.maintenance?.tasksOf(node) ?? []))];
   const tasks = all.filter(name => name === (task ?? name));

@@ -20,14 +20,16 @@ import type { Available } from './capabilities.ts';
 import type { Move } from './move.ts';
 import { rejectionOf } from './rejection.ts';
 
-export function kindNames(own: readonly FaultKind[]): readonly string[] {
-  return [...new Set([...own, ...auditedKinds].map(({ name }) => name))];
+/** Of the kinds that must be named, only those in `named`. */
+export function kindNames(own: readonly FaultKind[], named: readonly string[] = []): readonly string[] {
+  const names = [...new Set([...own, ...auditedKinds].map(({ name }) => name))];
+  return names.filter(name => !faultKind(name, own).audit?.isOptIn || named.includes(name));
 }
 
 /** A kind with required parameters and no variants has none. */
-export function catalogueMoves(planned: PlannedRun): readonly Move[] {
+export function catalogueMoves(planned: PlannedRun, named?: readonly string[]): readonly Move[] {
   const groups = planned.plan.groups?.filter(({ faults }) => faults) ?? [];
-  return kindNames(planned.faults)
+  return kindNames(planned.faults, named)
     .flatMap(name => movesOf(name, planned))
     .flatMap(move => {
       // Other selectors pick a group by the seed, but each group has its own leader.

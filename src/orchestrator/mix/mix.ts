@@ -12,6 +12,7 @@ import { earlierPlans, isOneRun, mixOf, plansOfMix } from '../../run/mix/mix-pla
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { pointLatest } from '../../run/run-directory.ts';
 import { requirePossible } from '../../run/run.ts';
+import { type CrashControl, crashControl } from '../crash-control.ts';
 import { changesCluster, mixKind, mustRunAlone } from '../pool/cluster-kind.ts';
 import { WarmCluster } from '../pool/warm-cluster.ts';
 import { type Attempt, type AttemptOptions, attemptRun } from '../session.ts';
@@ -32,8 +33,10 @@ export interface MixAttempt extends Attempt {
 }
 
 /** Never rejects. */
-export async function attemptMix(planned: PlannedRun, options: MixOptions): Promise<MixAttempt> {
+export async function attemptMix(planned: PlannedRun, given: MixOptions): Promise<MixAttempt> {
   const { plan } = planned;
+  // A trial repeats a crash that has had its control.
+  const options = { ...given, crashControl: given.isTrial ? undefined : controlFor(planned, given) };
   if (!options.cluster && isOneRun(plan)) return await attemptRun(planned, options);
   const { out = '.ordeal', clock = systemClock(), cluster = new WarmCluster({ out, clock }) } = options;
   const groups = [...earlierPlans(plan), plan].flatMap(each => groupsIn(withPlan(planned, each)));
@@ -53,6 +56,18 @@ export async function attemptMix(planned: PlannedRun, options: MixOptions): Prom
     pointLatest(out, worst.directory);
   const [first, ...others] = attempts;
   return { ...present(first), ...(others.length > 0 && { others }) };
+}
+
+function controlFor(planned: PlannedRun, { signal }: MixOptions): CrashControl {
+  return crashControl(planned, async (schedule, out) => {
+    // Earlier runs would bring their own faults.
+    const { earlier: _, ...plan } = planned.plan;
+    const control = withPlan(planned, { ...plan, schedule });
+    const own = await attemptMix(control, { out, isTrial: true, keep: 'failures', ...(signal && { signal }) });
+    const all = [own, ...(own.others ?? [])];
+    if (all.some(({ run }) => run?.facts.crashed)) return true;
+    return all.every(({ end }) => end === 'complete') ? false : null;
+  });
 }
 
 /** Says which workloads must take turns. Throws if the system cannot run one of them. */

@@ -186,7 +186,8 @@ export class RunningNemesis implements AsyncDisposable {
   private async carryOut({ planned, kind, fault, note }: AdmittedFault): Promise<boolean> {
     const { clock, ledger, recorder } = this.options;
     const { id } = planned;
-    const { name, holds, forgets } = kind;
+    const { name, holds } = kind;
+    const forgets = fault.forgets ?? kind.forgets;
     const noted = (text: string): string => (note === null ? text : `${text} (${note})`);
     const description = noted(fault.description);
     const { targets, groups } = fault;

@@ -1,0 +1,159 @@
+/**
+ * Holds one thread at the entry of a function while the others run. A scheduler may do the same, so this excuses only slowness.
+ *
+ * What the parameters leave open is chosen when the fault begins, so the effect carries the final description and parameters.
+ */
+import { z } from 'zod';
+import { present } from '../../base/assert.ts';
+import { formatDurationMs } from '../../base/duration.ts';
+import type { NodeName } from '../../base/names.ts';
+import { countOf } from '../../base/text.ts';
+import { repeatUntil } from '../../base/time.ts';
+import type { HeldThreads, ThreadHold } from '../../runtime/functions.ts';
+import type { Phase } from '../../runtime/points.ts';
+import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
+import { nodeFault } from '../node-fault.ts';
+import { killNode, revive } from '../node-state.ts';
+import { globPattern, missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
+import { chooseFunction } from '../points/function-choice.ts';
+import { stayIn, tasksFor } from '../points/phases.ts';
+import { phaseWords } from '../points/words.ts';
+
+/** Outlasts any fault. */
+const longestMs = 1_000_000;
+const mostCalls = 1_000_000;
+
+const schema = pointFilter.pick({ phase: true, task: true, nth: true }).extend({
+  function: z
+    .string()
+    .regex(/^[!-~][ -~]{0,999}$/, 'must be the name of a function, or a glob such as *compact*')
+    .optional(),
+  count: z.number().int().min(1).max(mostCalls).optional(),
+  /** 0 stops the thread and releases it at once. */
+  holdMs: z.number().int().min(0).max(longestMs).optional(),
+  /** Whether the node is killed at the end, if a thread is held then. */
+  kill: z.boolean().default(false),
+});
+type Settings = z.output<typeof schema>;
+type Choice = ThreadHold & Phase;
+
+const restarts = ({ kill, phase }: Readonly<Record<string, unknown>>): boolean => kill === true || phase === 'recovery';
+
+export const hold: FaultKind = {
+  name: 'hold',
+  summary: 'holds one thread at the entry of a function while the others run; `all` omits it',
+  isOptIn: true,
+  audit: {
+    isOptIn: true,
+    family: parameters => (restarts(parameters) ? 'crash' : 'pause'),
+    rank: 1,
+    variants: [
+      { target: 'primaries' },
+      { target: 'all' },
+      { target: 'primaries', parameters: { phase: 'maintenance' } },
+      { target: 'one', forMs: 3_000 },
+      { target: 'one', parameters: { phase: 'recovery' }, forMs: 2_000 },
+      { target: 'primaries', parameters: { kill: true }, forMs: 1_000 },
+      { target: 'one', parameters: { phase: 'maintenance', kill: true }, forMs: 1_000 },
+    ],
+  },
+  holds: 'process',
+  // Unless it restarts the node, which the fault then says.
+  forgets: 'nothing',
+  needsFreshCluster: true,
+  keepsCluster: true,
+  schema,
+  needs: parameters => ['points', 'functions', ...(restarts(parameters) ? (['kill'] as const) : [])],
+  contradiction: pointContradiction,
+  unavailable: missingTask,
+  control: parameters => ({ ...parameters, holdMs: 0 }),
+  prepare: (context, parameters) => holdFault(context, schema.parse(parameters)),
+};
+
+/** A slow start or task may outlast the fault's planned time by so much. */
+const phaseMs = 20_000;
+const patienceMs = 60_000;
+
+function holdFault(context: FaultContext, settings: Settings): Fault {
+  const { cluster, clock, targets } = context;
+  const functions = present(cluster.functions, 'the cluster has the capability functions');
+  const over = new AbortController();
+  const { signal } = over;
+  const inPhase = new Set<NodeName>();
+  const killed = new Set<NodeName>();
+  let choosing: Promise<Choice> | undefined;
+  const chosen = (): Promise<Choice> => (choosing ??= choose(context, settings, signal));
+  const kill = (node: NodeName): Promise<void> => {
+    killed.add(node);
+    return killNode(cluster.processes, node);
+  };
+  const fault = nodeFault({
+    context,
+    patienceMs,
+    async strike(node, isOver) {
+      const choice = await chosen();
+      if (choice.phase === 'recovery' && !isOver()) await kill(node);
+      if (isOver()) return;
+      await functions.hold(node, choice);
+      inPhase.add(node);
+      void stayIn(context, { ...choice, node, signal }, () => inPhase.delete(node));
+    },
+    async measure(node, { now }) {
+      const held = await functions.held(node);
+      // A node that has died by itself must count as crashed.
+      const isKilled = settings.kill && held.thread !== null && now.status === 'running';
+      if (isKilled) await kill(node);
+      return effectOf(held, isKilled);
+    },
+    async undo(node) {
+      await functions.release(node);
+      if (killed.has(node)) await revive(cluster.processes, node);
+    },
+  });
+  return {
+    ...fault,
+    forgets: restarts(settings) ? 'memory' : 'nothing',
+    async effect() {
+      const isSettled = async (node: NodeName) => !inPhase.has(node) || (await functions.held(node)).calls > 0;
+      const limits = { clock, withinMs: phaseMs, everyMs: 100 };
+      await Promise.all([...inPhase].map(node => repeatUntil(limits, () => isSettled(node), Boolean)));
+      // A kill would wait for a start that is held.
+      if (settings.kill) over.abort();
+      const choice = await chosen();
+      const description = `${targets.join(' ')} at ${choice.function}${phaseWords(choice)}`;
+      return { ...(await fault.effect()), description, parameters: { ...choice } };
+    },
+    end() {
+      over.abort();
+      return fault.end();
+    },
+  };
+}
+
+async function choose(context: FaultContext, settings: Settings, signal: AbortSignal): Promise<Choice> {
+  const random = context.random.fork('hold');
+  const { phase = settings.task === undefined ? 'running' : 'maintenance', function: wanted = '*' } = settings;
+  const during = { phase, ...(phase === 'maintenance' && { task: random.pick(tasksFor(context, settings)) }) };
+  const node = present(context.targets[0]);
+  // The names of Go's methods contain an asterisk themselves.
+  const isExact = (await present(context.cluster.functions).names(node)).includes(wanted);
+  const pattern = globPattern(wanted);
+  const allows = (name: string): boolean => pattern.test(name);
+  return {
+    ...during,
+    function: isExact ? wanted : await chooseFunction(context, { ...during, node, allows, signal }),
+    nth: settings.nth ?? random.fork('nth').pick(phase === 'running' ? [1, 1, 1, 2, 3] : [1, 1, 1, 1, 2]),
+    count: settings.count ?? random.fork('count').pick([1, 8, mostCalls, mostCalls]),
+    holdMs: settings.holdMs ?? (settings.kill ? longestMs : random.fork('ms').pick([1, 5, 20, 100, 300, longestMs])),
+  };
+}
+
+function effectOf({ calls, totalMs, thread }: HeldThreads, isKilled: boolean): Effect {
+  if (calls === 0) return { tookEffect: false, evidence: 'the call was not reached' };
+  const released = thread === null ? calls : calls - 1;
+  const parts = [
+    ...(released > 0 ? [`held ${countOf(released, 'call')} for ${formatDurationMs(Math.round(totalMs))} in all`] : []),
+    ...(thread === null ? [] : [`thread ${thread} was held until ${isKilled ? 'the node was killed' : 'the end'}`]),
+  ];
+  return { tookEffect: true, evidence: parts.join(', and ') };
+}

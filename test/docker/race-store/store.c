@@ -1,0 +1,83 @@
+// A set of integers behind HTTP, with a thread for each connection. VARIANT plants a defect:
+//
+//   race       An add reads the size and publishes it a few instructions later, without a lock between the two.
+//   impatient  The process aborts if those instructions take long.
+//   checksum   The process aborts if its code changes, so it cannot bear breakpoints.
+#include <netinet/in.h>
+#include <pthread.h>
+#include <signal.h>
+#include <stdio.h>
+#include <stdlib.h>
+#include <string.h>
+#include <time.h>
+#include <unistd.h>
+
+#define OPAQUE __attribute__((noipa))
+
+static pthread_mutex_t lock = PTHREAD_MUTEX_INITIALIZER;
+static long elements[100000];
+static _Atomic int size;
+static const char *variant;
+
+OPAQUE void publish(int at, long element) {
+  elements[at] = element;
+  size = at + 1;
+}
+
+OPAQUE void never_called(void) {
+  puts("unreachable");
+}
+
+static void add(long element) {
+  if (!strcmp(variant, "race")) return publish(size, element);
+  pthread_mutex_lock(&lock);
+  time_t since = time(NULL);
+  publish(size, element);
+  if (!strcmp(variant, "impatient") && time(NULL) > since + 1) abort();
+  pthread_mutex_unlock(&lock);
+}
+
+static void respond(int connection, const char *request) {
+  char *body;
+  size_t length;
+  long element;
+  FILE *text = open_memstream(&body, &length);
+  fputs("[", text);
+  if (sscanf(request, "PUT /set/%ld", &element) == 1) add(element);
+  else for (int at = 0, end = size; at < end; at++) fprintf(text, "%s%ld", at ? "," : "", elements[at]);
+  fputs("]", text);
+  fclose(text);
+  dprintf(connection, "HTTP/1.1 200 OK\r\nContent-Length: %zu\r\n\r\n%s", length, body);
+  free(body);
+}
+
+static void *serve(void *argument) {
+  int connection = (long)argument;
+  char request[4096];
+  for (ssize_t length; (length = read(connection, request, sizeof request - 1)) > 0;) {
+    request[length] = 0;
+    respond(connection, request);
+  }
+  close(connection);
+  return NULL;
+}
+
+static void *check_code(void *unused) {
+  for (sleep(3);; usleep(1000)) if (*(volatile unsigned char *)never_called == 0xcc) abort();
+  return unused;
+}
+
+int main(void) {
+  variant = getenv("VARIANT");
+  signal(SIGPIPE, SIG_IGN);
+  pthread_t thread;
+  if (!strcmp(variant, "checksum")) pthread_create(&thread, NULL, check_code, NULL);
+  int listener = socket(AF_INET, SOCK_STREAM, 0);
+  setsockopt(listener, SOL_SOCKET, SO_REUSEADDR, &(int){1}, sizeof(int));
+  struct sockaddr_in address = {.sin_family = AF_INET, .sin_port = htons(8080)};
+  if (bind(listener, (void *)&address, sizeof address) || listen(listener, 128)) return 1;
+  for (;;) {
+    pthread_create(&thread, NULL, serve, (void *)(long)accept(listener, NULL, NULL));
+    pthread_detach(thread);
+  }
+}
