@@ -13,9 +13,10 @@ import { type FailoverTimes, failoverLimitMs, longestLimitMs, untilFailover } fr
 import type { HistoryEvent } from '../history/event.ts';
 import { isTrial } from '../journal/execution.ts';
 import { factsOf } from '../journal/journal.ts';
-import type { EntryOf } from '../journal/schema.ts';
+import { type EntryOf, entriesOfType } from '../journal/schema.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
+import { readCoverage } from '../runtime/functions.ts';
 import { readPoints } from '../runtime/points.ts';
 import { type CaseOutcome, suspectsOf } from '../orchestrator/case.ts';
 import type { Shard } from '../orchestrator/episodes/draw.ts';
@@ -28,6 +29,7 @@ import type { CrashShare } from './crash-states/share.ts';
 import { DataAndLoadSampler } from './data-and-load.ts';
 import { Ending } from './ending.ts';
 import { Feedback } from './feedback.ts';
+import { ReachedFunctions } from './function-coverage.ts';
 import { investigate, type Lead } from './investigate.ts';
 import { Planner } from './planner/planner.ts';
 import type { Episode } from './planner/space.ts';
@@ -84,6 +86,7 @@ export class Audit implements EpisodeSource {
   readonly firstFaults: Plan['schedule'] = [];
   private readonly data: DataAndLoadSampler;
   private readonly points = new PointCoverage();
+  private readonly functions = new ReachedFunctions();
   private readonly ending = new Ending();
   private readonly clock = systemClock();
   /** When each episode under way ended its main phase. */
@@ -179,6 +182,8 @@ export class Audit implements EpisodeSource {
       await replayBaseline(this.subject, this.survey, { ...options, onOutcome, discard: ending.stop });
       await runEpisodes(this, { ...options, onOutcome, timeIsUp: ending.noMore });
     } finally {
+      const packages = this.functions.unreached;
+      if (packages.length > 0) journal.append({ type: 'functions', name: this.subject.name, packages });
       await queue.finish();
     }
   }
@@ -236,6 +241,8 @@ export class Audit implements EpisodeSource {
     const episodes = done.filter(({ role, alongside }) => role === 'episode' && alongside === undefined);
     for (const { episode } of episodes) this.finished.add(episode);
     this.planner.skip(episodes);
+    const reached = entriesOfType(journal, 'functions').findLast(({ name }) => name === subject.name);
+    this.functions.resume(reached?.packages ?? []);
     const leads: Lead[] = [];
     for (const execution of done) this.failoverTimes.push(execution);
     for (const execution of earlier.filter(each => !isTrial(each) && each.role !== 'skipped')) {
@@ -260,7 +267,10 @@ export class Audit implements EpisodeSource {
 
   private learn(episode: Episode, directory: RunDirectory, nodes: readonly string[]): void {
     this.points.add(readPoints(directory.path));
-    this.planner.learn(episode, recordedBehaviour(directory, nodes).features, this.survey.discover(directory.path));
+    const coverage = readCoverage(directory.functions);
+    const newFunctions = Object.keys(coverage).length > 0 ? this.functions.add(coverage) : undefined;
+    const { features } = recordedBehaviour(directory, nodes, newFunctions);
+    this.planner.learn(episode, features, this.survey.discover(directory.path));
   }
 
   private appendPoints(journal: JournalWriter): void {

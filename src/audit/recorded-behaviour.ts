@@ -12,14 +12,20 @@ import { Behaviour } from './behaviour.ts';
 /** Of each file. Other episodes wait while it is read. */
 const mostBytes = 2_000_000;
 
-export function recordedBehaviour(directory: RunDirectory, nodes: readonly NodeName[]): Behaviour {
+/** For a traced episode, the functions that it was the first to reach take the place of its logs. */
+export function recordedBehaviour(
+  directory: RunDirectory,
+  nodes: readonly NodeName[],
+  newFunctions?: readonly string[],
+): Behaviour {
   const behaviour = new Behaviour();
   for (const text of firstLines(directory.history, mostBytes)) {
     const raw = /"type":"(?:invoke|ok)"/.test(text) ? null : parseJsonObject(text);
     const line = raw && decodeLine(raw);
     if (line?.kind === 'event') behaviour.event(line.event);
   }
-  for (const node of nodes) {
+  for (const name of newFunctions ?? []) behaviour.features.add(`function: ${name}`);
+  for (const node of newFunctions ? [] : nodes) {
     for (const line of firstLines(join(directory.logs, `${node}.log`), mostBytes)) behaviour.logLine(node, line);
   }
   const isNode = (name: unknown): name is NodeName => nodes.includes(name as NodeName);

@@ -32,6 +32,9 @@ const noResult = text.exactOptional().describe('why its episodes came to no resu
 export const pointsSchema = z.object({ known: count, tried: count });
 export const rateSchema = z.object({ failed: count, runs: count });
 const points = pointsSchema.exactOptional().describe('the injection points that one shard observed');
+export const functionsSchema = z
+  .array(z.object({ name: text, known: count, unreached: z.array(text) }))
+  .describe('by package or program: how many functions the store has, and those that no traced episode reached');
 const run = text.describe('the run directory, relative to runs/');
 
 const appearance = z.object({
@@ -118,6 +121,7 @@ export const auditRecordSchema = z.object({
   advice: z.array(adviceSchema).exactOptional().describe('changes with which more would be tested'),
   survey: surveySchema.exactOptional().describe('what the store was found to do, if workloads were guessed'),
   mostNodes: count.exactOptional().describe('the size of its largest cluster'),
+  functions: functionsSchema.exactOptional(),
   notes: z.array(text),
   obligations: z.array(settledSchema).exactOptional().describe('what the audit had to test, and what became of each'),
   baseline: z
@@ -133,6 +137,7 @@ export const auditRecordSchema = z.object({
 
 export type AuditFinding = z.infer<typeof findingSchema>;
 export type AuditRecord = z.infer<typeof auditRecordSchema>;
+export type UnreachedFunctions = z.infer<typeof functionsSchema>;
 export type Appearance = z.infer<typeof listedAppearance>;
 export type Baseline = NonNullable<AuditRecord['baseline']>;
 export type EarlierFinding = z.infer<typeof earlierFinding>;

@@ -3,7 +3,7 @@
  */
 import { z } from 'zod';
 import { executionSchema, faultNamesSchema, purposeSchema } from './execution.ts';
-import { auditRecordSchema, pointsSchema, rateSchema } from './audit-schema.ts';
+import { auditRecordSchema, functionsSchema, pointsSchema, rateSchema } from './audit-schema.ts';
 import { traceShape } from './leads-schema.ts';
 import { obligationSchema } from './obligations/obligation.ts';
 import { shardRecordSchema } from './obligations/shard-record.ts';
@@ -43,6 +43,7 @@ const entries = {
     guessed: z.array(guessSchema).readonly().optional(),
   }),
   points: pointsSchema.extend({ type: z.literal('points'), ...stamp, name: text, kind: text }),
+  functions: z.object({ type: z.literal('functions'), ...stamp, name: text, packages: functionsSchema }),
   shrunk: z.object({
     ...{ type: z.literal('shrunk'), ...stamp, path: text, signature: text, rate: rateSchema.nullable(), size: text },
     /** Null if no fault could be removed. */

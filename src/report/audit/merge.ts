@@ -13,6 +13,7 @@ import { ordealCommand, runAgain } from '../commands.ts';
 import { baselineOf, mergeBaselines } from './baseline.ts';
 import { mergeFindings } from './findings.ts';
 import { foldFindings } from './fold.ts';
+import { mergeFunctions } from './functions.ts';
 import { matrixOf } from './matrix.ts';
 import { mergeObligations } from './obligations.ts';
 import type { AuditFinding, AuditRecord, StoredAudit } from '../../journal/audit-schema.ts';
@@ -40,6 +41,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
   );
   const baselines = shards.flatMap(({ baseline }) => baseline ?? []);
   const isCutShort = [...groupBy(shards, ({ shard }) => shard.index).values()].some(([last]) => last?.isCutShort);
+  const functions = mergeFunctions(shards.map(shard => shard.functions ?? []));
   const merged = {
     ...first,
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
@@ -65,6 +67,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     advice: [...new Map(shards.flatMap(({ advice = [] }) => advice).map(each => [each.option, each])).values()],
     ...(first.mostNodes !== undefined && { mostNodes: Math.max(...shards.map(({ mostNodes = 0 }) => mostNodes)) }),
     inconclusive: shards.flatMap(({ inconclusive }) => inconclusive),
+    ...(functions.length > 0 && { functions }),
     notes: [...new Set(shards.flatMap(({ notes }) => notes))],
     obligations: mergeObligations(shards),
     baseline: mergeBaselines(baselines.length === 0 && earlier ? [earlier] : baselines, findings),

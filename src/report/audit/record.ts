@@ -40,6 +40,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
   const conclusive = tests.filter(({ result }) => isConclusive(result.verdict));
   const relevant = standings.filter(({ excuse }) => excuse !== 'unsupported' && excuse !== 'unanswered');
   const points = entriesOfType(journal, 'points').filter(each => each.name === name);
+  const functions = entriesOfType(journal, 'functions').findLast(each => each.name === name)?.packages;
   const begun = onePerEpisode(conclusive).flatMap(each => each.begun);
   const failedSizes = new Map(excused('unsupported-size').map(({ nodes, result }) => [nodes, result.reasons[0]]));
   const counted = new Set(decision.counted.map(({ execution }) => execution));
@@ -87,6 +88,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     advice: adviceFrom(tests, audit.survey),
     ...(audit.survey && { survey: audit.survey }),
     mostNodes: tests.reduce((most, { nodes }) => Math.max(most, nodes), 0),
+    ...(functions && { functions }),
     notes: Array.from(
       failedSizes,
       ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`,

@@ -7,6 +7,7 @@ import { showHours, showMinute } from '../many-runs/show.ts';
 import type { Appearance, AuditFinding, EarlierFinding } from '../../journal/audit-schema.ts';
 import { appearancesOf, isRepetition } from './appearances.ts';
 import { effortOfRows, rowsOf } from './cell-words.ts';
+import { functionsInWords } from './functions.ts';
 import type { AuditCell, AuditReport } from './schema.ts';
 
 export function auditHeadline({ name, episodes, seconds, seed }: AuditReport): string {
@@ -140,6 +141,7 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
           : [],
       ),
     },
+    { title: 'Function coverage', lines: functionsInWords(audit.functions) },
     { title: 'Untested', lines: [...gapsInWords(audit), ...notes] },
   ].filter(({ lines }) => lines.length > 0);
 }

@@ -1,0 +1,27 @@
+/** The functions of the store that the traced episodes of an audit have reached. */
+import type { UnreachedFunctions } from '../journal/audit-schema.ts';
+import type { FunctionCoverage } from '../runtime/functions.ts';
+
+export class ReachedFunctions {
+  private readonly packages = new Map<string, { readonly known: number; readonly unreached: readonly string[] }>();
+
+  /** Continues after an earlier part of the audit. */
+  resume(earlier: UnreachedFunctions): void {
+    for (const { name, ...counts } of earlier) this.packages.set(name, counts);
+  }
+
+  /** Returns the functions that no earlier episode has reached. */
+  add(coverage: FunctionCoverage): readonly string[] {
+    return Object.entries(coverage).flatMap(([name, own]) => {
+      const all = [...own.reached, ...own.unreached];
+      const { known, unreached } = this.packages.get(name) ?? { known: all.length, unreached: all };
+      const reached = new Set(own.reached);
+      this.packages.set(name, { known, unreached: unreached.filter(each => !reached.has(each)) });
+      return unreached.filter(each => reached.has(each));
+    });
+  }
+
+  get unreached(): UnreachedFunctions {
+    return Array.from(this.packages, ([name, { known, unreached }]) => ({ name, known, unreached: [...unreached] }));
+  }
+}

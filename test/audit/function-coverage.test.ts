@@ -1,0 +1,47 @@
+import { expect, test } from 'vitest';
+import { ReachedFunctions } from '../../src/audit/function-coverage.ts';
+import { functionsInWords, mergeFunctions } from '../../src/report/audit/functions.ts';
+import { goPackageOf } from '../../src/runtime/functions.ts';
+
+const coverage = (...reached: string[]) => ({
+  log: { reached, unreached: ['a', 'b', 'c'].filter(name => !reached.includes(name)) },
+  auth: { reached: [], unreached: ['x'] },
+});
+
+test('a function is new only once, also after a resume', () => {
+  const [first, resumed] = [new ReachedFunctions(), new ReachedFunctions()];
+  expect(first.add(coverage('a'))).toEqual(['a']);
+  expect(first.add(coverage('a'))).toEqual([]);
+  resumed.resume(first.unreached);
+  expect(resumed.add(coverage('a', 'b'))).toEqual(['b']);
+});
+
+test('the report lists what no shard has reached', () => {
+  const shards = ['a', 'b'].map(name => {
+    const shard = new ReachedFunctions();
+    shard.add(coverage(name));
+    return shard.unreached;
+  });
+  const merged = mergeFunctions([...shards, []]);
+  expect(merged).toEqual([
+    { name: 'log', known: 3, unreached: ['c'] },
+    { name: 'auth', known: 1, unreached: ['x'] },
+  ]);
+  expect(functionsInWords(merged)).toMatchInlineSnapshot(`
+    [
+      "2 of 4 functions reached in traced episodes; --json lists the others",
+      "packages never reached: auth",
+      "most unreached functions: log (1 of 3)",
+    ]
+  `);
+});
+
+test.each([
+  ['go.etcd.io/bbolt.(*Tx).Commit.func1', 'go.etcd.io/bbolt'],
+  ['example.com/a/b.Map[example.com/c.T]', 'example.com/a/b'],
+  ['main.run', 'main'],
+  ['main', null],
+  ['flush.part.0', null],
+])('the package of %s is %s', (name, expected) => {
+  expect(goPackageOf(name)).toBe(expected);
+});
