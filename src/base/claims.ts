@@ -60,5 +60,8 @@ export interface ClaimException {
 
 export const strongClaims: Claims = { except: [] };
 
-/** Values that an audit may try for settings that must not affect correctness. */
+/**
+ * Values that an audit may try for settings that must not affect correctness. Episodes that want much background work in the store
+ * take the first value of each, and those that want little take the last.
+ */
 export type Tuning = Readonly<Record<string, readonly string[]>>;

@@ -32,6 +32,7 @@ profiles:
       'settings.adds': 'plain (default of etcd)',
       'settings.batch-limit': '10000 (default of etcd)',
       'settings.catch-up-entries': 'auto (default of etcd)',
+      'settings.compaction-batch': '1000 (default of etcd)',
       'settings.freelist': 'default (default of etcd)',
       'settings.batch-ms': '100 (default of etcd)',
       'settings.snapshot-count': '100 (default of etcd)',

@@ -17,7 +17,7 @@ import type { BackupCommands, NodeAddress } from '../../runtime/docker/spec.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { type GoStore, goImages, goSettings, oldGoRelease, withResolvedImage } from '../docker/version.ts';
 import type { SystemDefaults } from '../system.ts';
-import { catchUpConfiguration, maintenance } from './maintenance.ts';
+import { catchUpConfiguration, compactionConfiguration, maintenance, snapshotConfiguration } from './maintenance.ts';
 import { members, peerUrl } from './members.ts';
 
 const releases: GoStore = {
@@ -36,9 +36,14 @@ const givenSettings = etcdProtocol.settings.extend({
   ...goSettings(releases),
   'snapshot-count': z
     .string()
-    .regex(/^[1-9]\d{0,8}$/, 'must be a positive integer')
+    .regex(/^(vendor|[1-9]\d{0,8})$/, 'must be vendor or a positive integer')
     .default('100')
-    .describe('log entries between snapshots'),
+    .describe("log entries between snapshots; vendor: etcd's 10,000 or more, but 100 in runs with snapshot-transfer"),
+  'compaction-batch': z
+    .string()
+    .regex(/^[1-9]\d{0,8}$/, 'must be a positive integer')
+    .default('1000')
+    .describe('revisions that a compaction deletes per commit (compaction-batch-limit)'),
   'catch-up-entries': z
     .string()
     .regex(/^(auto|[1-9]\d{0,8})$/, 'must be auto or a positive integer')
@@ -84,10 +89,12 @@ export const etcd = {
   // Not part of the protocol: some compatible stores have watches, but no general transactions.
   clientFeatures: [...etcdProtocol.clientFeatures, 'atomic-changes'],
   tuning: {
-    'snapshot-count': ['10', '1000'],
+    'snapshot-count': ['10', '1000', 'vendor'],
+    // Small batches make compactions slow, so they are not the first choice for racing with one.
+    'compaction-batch': ['1000', '2', '100000'],
     'catch-up-entries': ['10'],
-    'batch-limit': ['10'],
-    'batch-ms': ['1'],
+    'batch-limit': ['10', '1', '10000'],
+    'batch-ms': ['1', '2000'],
     freelist: ['array'],
   },
   expected: {
@@ -143,9 +150,10 @@ function configuration(context: PodContext<Settings>, cluster: 'new' | 'existing
     'election-timeout': 300,
     // Otherwise a member that was cut off returns with a high term and deposes the leader when the fault is healed.
     'pre-vote': true,
-    // Each file of the log takes 64 MiB from the beginning: with more of them the volume would fill up.
-    'snapshot-count': Number(chosen['snapshot-count']),
+    ...snapshotConfiguration(context),
     ...catchUpConfiguration(context),
+    ...compactionConfiguration(chosen),
+    // Each file of the log takes 64 MiB from the beginning: with more of them the volume would fill up.
     'max-wals': 1,
     'max-snapshots': 2,
     'backend-batch-limit': Number(chosen['batch-limit']),

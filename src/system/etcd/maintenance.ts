@@ -4,9 +4,12 @@ import type { PodContext } from '../docker/description.ts';
 import type { Maintenance } from '../docker/maintenance.ts';
 import { versionOf } from '../docker/version.ts';
 
-type Settings = Readonly<Record<'snapshot-count' | 'catch-up-entries' | 'image' | 'version', string>>;
+type Settings = Readonly<
+  Record<'snapshot-count' | 'catch-up-entries' | 'compaction-batch' | 'image' | 'version', string>
+>;
 
 const fewEntries = 10;
+const usualSnapshotCount = 100;
 const parallelRequests = 10;
 
 export const maintenance: Maintenance<Settings> = {
@@ -16,7 +19,7 @@ export const maintenance: Maintenance<Settings> = {
     log: ['"applied snapshot"', 'finished applying incoming snapshot'],
     async outrun(context) {
       const { settings } = context;
-      const entries = Number(settings['snapshot-count']) + parallelRequests + catchUpEntries(settings);
+      const entries = snapshotCount(settings) + parallelRequests + catchUpEntries(settings);
       // Listing alarms appends a Raft entry without creating a revision.
       const append = () => ask(context, 'maintenance/alarm', { action: 'GET' }, 2_000);
       for (let sent = 0; sent < entries; sent += parallelRequests)
@@ -25,11 +28,32 @@ export const maintenance: Maintenance<Settings> = {
   },
 };
 
+/** A transfer would take too long if the others first had to append as many entries as the vendor chose. */
+export function snapshotConfiguration({ settings, needs }: PodContext<Settings>): Readonly<Record<string, number>> {
+  if (settings['snapshot-count'] === 'vendor' && !needs?.has('snapshot-transfer')) return {};
+  return { 'snapshot-count': snapshotCount(settings) };
+}
+
+function snapshotCount({ 'snapshot-count': chosen }: Settings): number {
+  return chosen === 'vendor' ? usualSnapshotCount : Number(chosen);
+}
+
+/** etcd's own default is 1,000. The key lost its prefix in 3.6, which refuses to have both. */
+export function compactionConfiguration(settings: Settings): Readonly<Record<string, number>> {
+  if (settings['compaction-batch'] === '1000') return {};
+  const prefix = minorOf(settings) >= 6 ? '' : 'experimental-';
+  return { [`${prefix}compaction-batch-limit`]: Number(settings['compaction-batch']) };
+}
+
+function minorOf(settings: Settings): number {
+  return Number(versionOf(settings)?.split('.')[1]);
+}
+
 /** The key has changed twice. Unknown keys are ignored, but 3.6 refuses to have both of the later ones. */
 export function catchUpConfiguration({ settings, needs }: PodContext<Settings>): Readonly<Record<string, number>> {
   if (settings['catch-up-entries'] === 'auto' && !needs?.has('snapshot-transfer')) return {};
   const entries = catchUpEntries(settings);
-  return Number(versionOf(settings)?.split('.')[1]) >= 6
+  return minorOf(settings) >= 6
     ? { 'snapshot-catchup-entries': entries }
     : { SnapshotCatchUpEntries: entries, 'experimental-snapshot-catch-up-entries': entries };
 }

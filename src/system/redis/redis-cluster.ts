@@ -45,6 +45,7 @@ export const redisCluster = {
   claims: () => ({
     except: [tornLog, { guarantees: ['durability'], under: ['data-loss'], reason: 'this cluster has no replicas' }],
   }),
+  tuning: { 'rewrite-after': ['4kb', '64mb'] },
   without: { damage: 'this cluster has no replicas' },
   expected: {
     keeps: 'every write, also while keys move from node to node',

@@ -76,6 +76,7 @@ export const redisSentinel = {
   }),
   pod,
   formed,
+  tuning: { 'rewrite-after': ['4kb', '64mb'] },
   maintenance: replicatedMaintenance,
 } satisfies DockerDescription<typeof settings>;
 

@@ -55,7 +55,7 @@ export const redis = {
   summary: 'Redis, a single server',
   oldRelease,
   claims: () => ({ except: [tornLog] }),
-  tuning: { 'rewrite-after': ['64mb'], storage: ['plain-log', 'lazy-free'] },
+  tuning: { 'rewrite-after': ['4kb', '64mb'], storage: ['plain-log', 'lazy-free'] },
   expected: {
     keeps: 'every write, because its log is synced each time',
     breaks: { finds: 'lost elements', settings: { persistence: 'snapshot' }, nemesis: 'kill-one' },

@@ -13,7 +13,7 @@ import { packageFile } from '../../base/package-files.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import { askMember, modeIn, zooKeeperPort, zooKeeperProtocol } from '../../client/zookeeper/zookeeper.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
-import { maintenanceSetting } from '../docker/maintenance-setting.ts';
+import { maintenanceSetting, maintenanceTuning } from '../docker/maintenance-setting.ts';
 
 const ports = { client: zooKeeperPort, peers: 2888, election: 3888 };
 const dataPath = '/data';
@@ -33,6 +33,10 @@ const settings = zooKeeperProtocol.settings.extend({
     .enum(['default', '8K'])
     .default('default')
     .describe('the size after which a new transaction log begins (txnLogSizeLimitInKb, preAllocSize)'),
+  autopurge: z
+    .enum(['off', 'on'])
+    .default('off')
+    .describe('on: at each start, a member deletes all but three snapshots, and the logs before them'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -41,7 +45,7 @@ export const zooKeeper = {
   summary: 'ZooKeeper 3.8: writes through one leader, reads from any member',
   // Every snapshot is kept, so large values would fill the disk.
   dataKinds: dataKinds.filter(kind => kind !== 'large'),
-  tuning: { compression: ['gz'], 'log-size': ['8K'] },
+  tuning: { maintenance: maintenanceTuning, compression: ['gz'], 'log-size': ['8K'], autopurge: ['on'] },
   expected: {
     keeps: 'every write, and sequentially consistent reads; linearizable ones with reads=quorum',
     breaks: { finds: 'stale reads', settings: { reads: 'local' }, nemesis: 'partition-follower' },
@@ -114,6 +118,8 @@ function configuration({ nodes, needs, settings: { maintenance, ...chosen } }: P
     ...(maintenance === 'frequent' ? ['snapCount=200'] : []),
     ...(chosen.compression === 'none' ? [] : [`snapshot.compression.method=${chosen.compression}`]),
     ...(chosen['log-size'] === 'default' ? [] : ['preAllocSize=8', 'txnLogSizeLimitInKb=8']),
+    // The interval is in hours, and the first purge is at the start.
+    ...(chosen.autopurge === 'on' ? ['autopurge.purgeInterval=1', 'autopurge.snapRetainCount=3'] : []),
     ...(needs?.has('snapshot-transfer') ? ['forceSnapshotSync=true'] : []),
     // The network between the members (the overlay) may come up later than the server.
     'quorumListenOnAllIPs=true',

@@ -84,6 +84,7 @@ describe('settings', () => {
       'upgrade-to': 'none',
       'snapshot-count': '100',
       'catch-up-entries': 'auto',
+      'compaction-batch': '1000',
       'batch-limit': '10000',
       'batch-ms': '100',
       freelist: 'default',

@@ -91,6 +91,7 @@ describe('settings', () => {
     expect(zooKeeper.settings.parse({})).toEqual({
       reads: 'sync',
       compression: 'none',
+      autopurge: 'off',
       'log-size': 'default',
       version: '3.8.6',
       maintenance: 'frequent',
