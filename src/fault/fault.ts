@@ -100,7 +100,7 @@ export interface FaultAuditTraits {
   readonly causesFailover?: (parameters: Parameters) => boolean;
   /** A kind that must be injected before this one. */
   readonly after?: string;
-  /** Further variants that a recorded run reveals, such as its crash points. Called after every episode; each is tried once. */
+  /** Further variants that a recorded run reveals, such as its crash points. Called after every episode; each has its `tries`. */
   readonly discover?: (runDirectory: string) => readonly FaultVariant[];
 }
 
@@ -110,6 +110,8 @@ export interface FaultVariant {
   /** A typical duration, for a store that fails over within a second. @default 1500 */
   readonly forMs?: number;
   readonly when?: AwaitedState;
+  /** How often a discovered variant is injected. More than once if it is promising, but needs luck in its timing. @default 1 */
+  readonly tries?: number;
 }
 
 /** Plain JSON: parameters are part of the plan. */

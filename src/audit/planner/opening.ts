@@ -71,6 +71,12 @@ export function boldestTuning({ tuning }: Space): Setup['tuning'] {
   return Object.fromEntries(Object.entries(tuning).map(([name, values]) => [name, present(values[0])]));
 }
 
+/** The other extreme, for the settings that have two. */
+export function calmestTuning({ tuning }: Space): Setup['tuning'] {
+  const ranges = Object.entries(tuning).filter(([, values]) => values.length > 1);
+  return Object.fromEntries(ranges.map(([name, values]) => [name, present(values.at(-1))]));
+}
+
 /** The variants of each kind. */
 export function kindsIn(moves: readonly Move[]): readonly (readonly Move[])[] {
   return [...groupBy(moves, ({ kind }) => kind).values()];

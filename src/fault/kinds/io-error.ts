@@ -8,10 +8,10 @@ import { z } from 'zod';
 import { formatBytes } from '../../base/bytes.ts';
 import type { NodeName } from '../../base/names.ts';
 import { countOf } from '../../base/text.ts';
-import type { Point, TrapHit } from '../../runtime/points.ts';
+import type { ObservedPoint, Point, TrapHit } from '../../runtime/points.ts';
 import type { Effect, FaultContext, FaultKind, FaultVariant } from '../fault.ts';
 import { diesSoon } from '../node-state.ts';
-import { missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
+import { isLogSync, missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
 import { discoverPoints } from '../points/discover.ts';
 import { pointFault } from '../points/point-fault.ts';
 import { callWords } from '../points/words.ts';
@@ -68,11 +68,18 @@ function errorsOf(call: Point['call'] | undefined): readonly ['EIO'] | readonly 
   return call === 'write' || call === 'resize' ? ['EIO', 'ENOSPC'] : ['EIO'];
 }
 
-function variantsOf({ call, file }: Point): readonly FaultVariant[] {
+/** What a failed log sync does depends on the commits that are queued behind it. These tries find most of what one in ten shows. */
+const logSyncTries = 24;
+
+function variantsOf(point: ObservedPoint, known: readonly ObservedPoint[]): readonly FaultVariant[] {
+  const { call, file } = point;
   const plain = errorsOf(call).map(error => ({ parameters: { error } }));
   if (call !== 'sync' || file.endsWith('/')) return plain;
   // Long enough for the store to retry. A pattern often stands for several files.
-  return [{ parameters: { error: 'EIO', unsynced: 'lose', count: 3 }, forMs: 3_000 }, ...plain];
+  const losing = { parameters: { error: 'EIO', unsynced: 'lose', count: 3 }, forMs: 3_000 };
+  if (!isLogSync(point, known)) return [losing, ...plain];
+  // In some of the tries, a node that keeps running has time to rejoin before it is restarted.
+  return [losing, { parameters: { error: 'EIO' }, forMs: 2_500, tries: logSyncTries }];
 }
 
 const graceMs = 2_000;

@@ -93,6 +93,15 @@ export function rankOf({ call, file, phase }: Point, modeOrder: number, known: r
   return (isRoutine && phase !== 'running' ? 10 : 0) + modeOrder;
 }
 
+/** No file is synced more often than the log while a store serves writes. Counts are capped, so names break the tie if they can. */
+export function isLogSync(point: ObservedPoint, known: readonly ObservedPoint[]): boolean {
+  const syncs = known.filter(({ call, file, phase }) => call === 'sync' && phase === 'running' && !file.endsWith('/'));
+  const most = Math.max(2, ...syncs.map(({ calls }) => calls));
+  const frequent = syncs.filter(({ calls }) => calls === most);
+  const named = frequent.filter(({ file }) => /log|wal|aof|journal/i.test(file));
+  return (named.length > 0 ? named : frequent).includes(point);
+}
+
 function allows(filter: PointFilter, point: Point): boolean {
   const fits = (['call', 'phase', 'task'] as const).every(name => (filter[name] ?? point[name]) === point[name]);
   return fits && globPattern(filter.file ?? '*').test(point.file);

@@ -19,6 +19,8 @@ export interface Move extends NamedFault, Pick<FaultStep, 'forMs' | 'when'> {
   readonly alignment?: Alignment;
   /** Whether its targets may lose their memory or their data. */
   readonly crashes?: boolean;
+  /** See `FaultVariant`. */
+  readonly tries?: number;
   /** See `FaultKind`. */
   readonly needsFreshCluster?: boolean;
   /** See `FaultAuditTraits`. */

@@ -43,7 +43,7 @@ export function movesOf(name: string, planned: PlannedRun, variants?: readonly F
   const kind = faultKind(name, planned.faults);
   const [after] = kind.audit?.after === undefined ? [] : movesOf(kind.audit.after, planned);
   return (variants ?? kind.audit?.variants ?? [{}]).flatMap(variant => {
-    const { target, parameters: given = {}, forMs = 1_500, when } = variant;
+    const { target, parameters: given = {}, forMs = 1_500, when, tries } = variant;
     const parameters = kind.schema.safeParse(given).data as Parameters | undefined;
     if (!parameters) return [];
     return {
@@ -51,6 +51,7 @@ export function movesOf(name: string, planned: PlannedRun, variants?: readonly F
       aim: { target: target ?? kind.defaultTarget(parameters), parameters },
       forMs: { low: Math.round(forMs * 0.6), high: Math.round(forMs * 1.4) },
       ...(when && { when }),
+      ...(tries !== undefined && { tries }),
       ...(after && { after }),
     };
   });
