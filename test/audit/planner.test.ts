@@ -14,6 +14,7 @@ import { type FaultKind, lengthOf } from '../../src/fault/fault.ts';
 import { checkSchedule } from '../../src/fault/kinds/catalogue.ts';
 import { describeSystem } from '../../src/run/plan.ts';
 import { requirePossible } from '../../src/run/run.ts';
+import { withLastRestart } from '../../src/audit/planner/last-restart.ts';
 import { Planner } from '../../src/audit/planner/planner.ts';
 import type { Episode } from '../../src/audit/planner/space.ts';
 import { planEpisode, subjectOf } from '../../src/audit/subject.ts';
@@ -119,6 +120,49 @@ test('every discovered variant is tried exactly once', async () => {
   });
   expect(tried.flat()).toEqual(points);
   expect(planner.discoveries.countsOf('trip')).toEqual({ known: 9, tried: 9 });
+});
+
+test('a promising variant gets its tries at both extremes of the tuning, and leaves turns to the others', async () => {
+  const variants = [{ parameters: { at: 0 }, tries: 20 }, ...[1, 2, 3, 4, 5].map(at => ({ parameters: { at } }))];
+  const trip: FaultKind = {
+    ...{ name: 'trip', summary: '', holds: 'process', forgets: 'memory', prepare: () => null },
+    schema: z.object({ at: z.number().optional() }),
+    audit: { discover: () => variants },
+  };
+  const { space, discover } = await surveyed({ system: 'zookeeper', faults: [trip] });
+  const planner = new Planner(space, seeded);
+  const episodes = Array.from({ length: 40 }, () => {
+    const episode = present(planner.next());
+    planner.learn(episode, [], discover('no-run'));
+    return { ...episode, points: episode.schedule.flatMap(({ parameters }) => parameters['at'] ?? []) };
+  }).filter(({ points }) => points.length > 0);
+  const repeats = (count: number) => Array(count).fill(0);
+  expect(episodes.map(({ points }) => points)).toEqual([repeats(8), [1, 2, 3, 4], repeats(8), [5], repeats(4)]);
+  expect([0, 2, 4].map(at => episodes[at]?.tuning['maintenance'])).toEqual(['vendor', 'frequent', 'vendor']);
+});
+
+test.each<[string, RunRequest, SurveyOptions, boolean]>([
+  ['is added by default', {}, {}, true],
+  ['needs kills to be selected', {}, { faults: ['partition', 'crash-point'] }, false],
+  [
+    'spares a store that may lose data in a crash',
+    { claims: { except: [{ guarantees: ['durability'], under: ['crash'], reason: 'in memory' }] } },
+    {},
+    false,
+  ],
+])('a last restart of all nodes %s', async (_, request, options, isAdded) => {
+  const { space } = await surveyed({ system: 'etcd', ...request }, options);
+  const context = { space, random: seeded, allows: () => true, suitsStorm: () => true };
+  const changed = draw(new Planner(space, seeded), 60)
+    .map(episode => [episode, withLastRestart(episode, context)] as const)
+    .filter(([episode, longer]) => longer !== episode);
+  expect(changed.length > 0).toBe(isAdded);
+  for (const [episode, { schedule, moves, timeLimitMs }] of changed) {
+    const last = present(schedule.at(-1));
+    expect(schedule).toEqual([...episode.schedule, { ...last, kind: 'kill', target: 'all' }]);
+    expect(episode.schedule.every(({ endMs }) => endMs < last.beginMs) && last.endMs < timeLimitMs).toBe(true);
+    expect(moves.some(move => move.isExcepted || move.isExclusive)).toBe(false);
+  }
 });
 
 test('a workload that fails without faults still meets those that it was designed for', () => {

@@ -17,6 +17,7 @@ import { pickKind, pickNodes, randomEpisode, variationOf } from './candidates.ts
 import { Coverage, overheadMs } from './coverage.ts';
 import { Discoveries } from './discoveries.ts';
 import { essentials } from './essentials.ts';
+import { withLastRestart } from './last-restart.ts';
 import { alongside } from './mixes.ts';
 import { Novelty } from './novelty.ts';
 import { inOrder, type Opening, type OpeningContext } from './opening.ts';
@@ -41,6 +42,8 @@ const longShare = 0.15;
 const elsewhereShare = 0.5;
 /** This share of the swarms keeps the size and tuning of the last episode, so that its cluster grows old. */
 const sameClusterShare = 0.75;
+/** Of the episodes that are no openings. Those of discovered variants aim at files, and so have it more often. */
+const lastRestartShares = { usual: 0.25, discovered: 0.75 };
 
 export class Planner {
   stage: Stage = 'singles';
@@ -128,7 +131,10 @@ export class Planner {
       this.nextSwarm(random);
     // Only the places of known findings are left.
     if (!episode && this.passesOverFindings && this.findings.size > 0) return this.next();
-    return episode && this.mixed(episode, context);
+    if (!episode) return null;
+    const share = lastRestartShares[discovered ? 'discovered' : 'usual'];
+    const restarts = this.opening === undefined && random.fork('restart').chance(share);
+    return this.mixed(restarts ? withLastRestart(episode, context) : episode, context);
   }
 
   /** About how long one job needs for the rest of the first stage. */
