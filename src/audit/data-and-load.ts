@@ -23,6 +23,8 @@ const usualColdKeys = 20_000;
 /** Outlasts timeouts and background jobs of one minute. */
 const usualIdleMs = 65_000;
 const patternShare = 0.15;
+/** Of the episodes with padded values. The others make a store compress. */
+const incompressibleShare = 0.5;
 /** A store notices slow readers only on streams, so a workload with streams has them more often. */
 const slowStreamShare = 0.3;
 /** The first episodes show how the store behaves under an even load. */
@@ -58,6 +60,8 @@ export class DataAndLoadSampler {
     const patterns = this.limits.load.filter(() => this.plannedMs >= evenMs && random.chance(patternShare));
     const slowsStreams =
       this.plannedMs >= evenMs && this.limits.load.includes('slow-readers') && random.chance(slowStreamShare);
+    // Noise is text, as large samples are.
+    const isIncompressible = dataKinds.includes('large') && random.fork('noise').chance(incompressibleShare);
     this.plannedMs += episode.timeLimitMs;
     const loadOf = (plan: Plan): readonly LoadPattern[] => {
       if (slowsStreams && !patterns.includes('silence') && workloadOf(plan).hasStreams) return ['slow-readers'];
@@ -75,6 +79,7 @@ export class DataAndLoadSampler {
         ...plan,
         ...(plan === sampled && { dataKinds }),
         ...(plan === filled && { coldKeys }),
+        ...(isIncompressible && plan.valueBytes !== undefined && { isIncompressible }),
         ...(isIdle && { idleMs }),
         ...(needsRate(plan) && { rate: Math.max(plan.rate, this.usualRate) }),
         ...(loadOf(plan).length > 0 && { load: loadOf(plan) }),

@@ -74,8 +74,8 @@ export function setupIn(planFile: string, subject: Subject): ReplaySetup | null 
   if (!plan) return null;
   const { seed, schedule, network, rate, concurrency, batchSize, activeKeys, valueBytes, timeLimitMs, isElastic } =
     plan;
-  const { dataKinds, maxValueBytes, coldKeys, load, idleMs } = plan;
-  const data = { dataKinds, maxValueBytes, coldKeys, load, idleMs };
+  const { dataKinds, maxValueBytes, coldKeys, load, idleMs, isIncompressible } = plan;
+  const data = { dataKinds, maxValueBytes, coldKeys, load, idleMs, isIncompressible };
   const fields = {
     seed,
     schedule,

@@ -1,21 +1,29 @@
 /**
- * Makes register values large in the store while the history keeps small numbers: 7 is stored as `[7, 7, ..., 7]`.
+ * Makes register values large in the store while the history keeps small numbers: 7 is stored as `[7, 7, ..., 7]`, or as `7_` and noise.
  * A value that comes back truncated or mixed is recorded as it is, so the checker reports a value that was never written.
  */
+import { isDeepStrictEqual } from 'node:util';
+import { noise } from '../base/noise.ts';
 import type { Client } from '../client/client.ts';
 import type { OpenSystem } from '../system/system.ts';
+import type { Plan } from './plan.ts';
+
+interface Padding {
+  pad(value: number, key: string): unknown;
+  /** The number that a padded value begins with. */
+  numberIn(padded: unknown): unknown;
+}
 
 /** Affects clients that connect from now on. */
-export function padValues(open: OpenSystem, valueBytes: number): void {
-  const copies = (value: number): number => Math.ceil(valueBytes / `${value},`.length);
-  const pad = (value: unknown): unknown =>
-    typeof value === 'number' ? Array.from({ length: copies(value) }, () => value) : value;
-  const strip = (value: unknown): unknown => {
-    if (!Array.isArray(value)) return value;
-    const [first] = value as readonly unknown[];
-    return typeof first === 'number' && value.length === copies(first) && value.every(each => each === first)
-      ? first
-      : value;
+export function padValues(
+  open: OpenSystem,
+  valueBytes: number,
+  { isIncompressible = false }: Pick<Plan, 'isIncompressible'> = {},
+): void {
+  const padding = isIncompressible ? withNoise(valueBytes) : withCopies(valueBytes);
+  const strip = (value: unknown, key: string): unknown => {
+    const number = padding.numberIn(value);
+    return typeof number === 'number' && isDeepStrictEqual(value, padding.pad(number, key)) ? number : value;
   };
   const [connect, replica] = [open.connect.bind(open), open.replica?.bind(open)];
   open.connect = async (node, process): Promise<Client> => {
@@ -26,13 +34,15 @@ export function padValues(open: OpenSystem, valueBytes: number): void {
       },
       async invoke(invocation, context) {
         const { f, value } = invocation;
+        const key = String(invocation.key);
+        const pad = (each: unknown): unknown => (typeof each === 'number' ? padding.pad(each, key) : each);
         const completion = await client.invoke(
           { ...invocation, value: Array.isArray(value) ? value.map(pad) : pad(value) },
           context,
         );
         return completion.value === undefined
           ? completion
-          : { ...completion, value: f === 'read' ? strip(completion.value) : value };
+          : { ...completion, value: f === 'read' ? strip(completion.value, key) : value };
       },
       [Symbol.asyncDispose]: () => client[Symbol.asyncDispose](),
     };
@@ -40,6 +50,21 @@ export function padValues(open: OpenSystem, valueBytes: number): void {
   if (!replica) return;
   open.replica = async node => {
     const copy = await replica(node);
-    return copy && Object.fromEntries(Object.entries(copy).map(([key, value]) => [key, strip(value)]));
+    return copy && Object.fromEntries(Object.entries(copy).map(([key, value]) => [key, strip(value, key)]));
+  };
+}
+
+function withCopies(valueBytes: number): Padding {
+  return {
+    pad: value => Array.from({ length: Math.ceil(valueBytes / `${value},`.length) }, () => value),
+    numberIn: padded => (Array.isArray(padded) ? padded[0] : null),
+  };
+}
+
+/** Keys have few distinct values, so each key gets its own noise. */
+function withNoise(valueBytes: number): Padding {
+  return {
+    pad: (value, key) => `${value}_${noise(`${key} ${value}`, valueBytes)}`,
+    numberIn: padded => (typeof padded === 'string' ? Number.parseFloat(padded) : null),
   };
 }

@@ -62,6 +62,8 @@ export interface Plan extends DataAndLoad {
   readonly activeKeys?: number;
   /** Pads register values to about this size. @default no padding */
   readonly valueBytes?: number;
+  /** Whether that padding is noise. @default it repeats the value, and so compresses to almost nothing */
+  readonly isIncompressible?: boolean;
   /** Mean operations per second across all clients; 0 means unlimited. */
   readonly rate: number;
   readonly timeLimitMs: number;

@@ -44,3 +44,14 @@ test('a watch with slow readers gets the usual rate, even in a mix', async () =>
   const rates = plans.map(({ load = [], rate }) => `${load.includes('slow-readers')} ${rate}`);
   expect(new Set(rates)).toEqual(new Set(['false 5', `true ${plan.rate}`]));
 });
+
+test.each<[RunRequest, unknown[]]>([
+  [{}, [true, undefined]],
+  [{ dataKinds: ['empty'] }, [undefined]],
+])('with %j, padded values are sometimes incompressible if large text is allowed', async (request, expected) => {
+  const subject = await subjectOf('store', { system: 'etcd', tuning: {}, ...request });
+  const { plan } = await planFor(subject, 'lin-kv');
+  const sampler = new DataAndLoadSampler(subject);
+  const plans = Array.from({ length: 20 }, (_, at) => sampler.addTo({ ...plan, valueBytes: 1_000, seed: String(at) }));
+  expect(new Set(plans.map(each => each.isIncompressible))).toEqual(new Set(expected));
+});

@@ -105,6 +105,7 @@ const oneRun = z.strictObject({
     .positive()
     .max(2 ** 20)
     .exactOptional(),
+  isIncompressible: z.boolean().exactOptional(),
   dataKinds: z.array(z.enum(dataKinds)).exactOptional(),
   maxValueBytes: z.int().positive().max(mostValueBytes).exactOptional(),
   coldKeys: z.int().nonnegative().max(mostColdKeys).exactOptional(),

@@ -33,7 +33,7 @@ export async function loadData(run: StartedRun, control: Control): Promise<Loade
 
 /** From here on, clients pad values and translate the workload's operations. The client check needed them as they are. */
 function wrapClients({ plan, workload, system, open }: StartedRun): void {
-  if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes);
+  if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes, plan);
   const { carryOut } = askedOperations(workload, system);
   if (carryOut) carryOutBy(carryOut, open);
 }
