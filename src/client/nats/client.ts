@@ -64,7 +64,8 @@ export const operations: Operations<NatsClientOptions> = {
       return { type: 'ok' };
     },
     async read({ connection, stream }) {
-      return { type: 'ok', value: (await subjectsOf(connection, stream)).map(subject => elementOf(stream, subject)) };
+      const subjects = await subjectsOf(connection, stream);
+      return { type: 'ok', value: subjects.map(subject => elementOf(stream, subject)) };
     },
   },
 };
@@ -146,11 +147,14 @@ async function isConfirmed(connection: NatsConnection, subject: string, held: He
   }
 }
 
-/** Pages are slices of the sorted subjects. A concurrent add shifts them, so a subject can repeat, but none is skipped. */
+/**
+ * Those with one word after the prefix; filler has more. Pages are slices of the sorted subjects. A concurrent add shifts them, so a
+ * subject can repeat, but none is skipped.
+ */
 export async function subjectsOf(connection: NatsConnection, { name, prefix }: Stream): Promise<readonly string[]> {
   const found = new Set<string>();
   for (let offset = 0; ; ) {
-    const page = await ask(connection, `STREAM.INFO.${name}`, { subjects_filter: `${prefix}>`, offset });
+    const page = await ask(connection, `STREAM.INFO.${name}`, { subjects_filter: `${prefix}*`, offset });
     const { subjects } = page['state'] as { readonly subjects?: Readonly<Record<string, number>> };
     const listed = Object.keys(subjects ?? {});
     for (const subject of listed) found.add(subject);

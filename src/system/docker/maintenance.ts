@@ -5,6 +5,7 @@
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
+import { sum } from '../../base/sum.ts';
 import { repeatUntil, withDeadline } from '../../base/time.ts';
 import type { ClusterContext, TaskContext } from '../../client/protocol.ts';
 import { type Command, type CommandControl, requireSuccess } from '../../runtime/command-result.ts';
@@ -25,6 +26,8 @@ export interface Maintenance<S> {
     outrun(context: MaintenanceContext<S>, isolated: NodeName): Promise<void>;
     /** What a node logs when it receives a snapshot. */
     readonly log: LogTexts;
+    /** Whether the node that sends it logs this instead. @default false */
+    readonly isLoggedBySender?: boolean;
   };
 }
 
@@ -89,7 +92,11 @@ export function maintenanceControl({ groups, cluster, context }: MaintenanceOpti
           other => present(transfer).outrun(contextOf(other, { ...options, signal }), node),
         );
       }),
-    snapshotsReceived: node => memberOf(node).logged(memberOf(node).transfer?.log ?? []),
+    snapshotsReceived(node) {
+      const { transfer, nodes } = memberOf(node);
+      const witnesses = transfer?.isLoggedBySender ? nodes.filter(other => other !== node) : [node];
+      return sum(witnesses.map(witness => memberOf(witness).logged(transfer?.log ?? [])));
+    },
     crossings() {
       const counts = new Map<string, number>();
       for (const { thresholds = {}, logged } of members.values()) {

@@ -2,6 +2,9 @@
  * The optional HTTP monitoring port, which the built-in cluster enables. It shows a server's own view, even during a partition.
  */
 import { isJsonObject, type JsonObject, parseJsonObject } from '../../base/json-object.ts';
+import type { NodeName } from '../../base/names.ts';
+import { countOf } from '../../base/text.ts';
+import { repeatUntil, withDeadline } from '../../base/time.ts';
 import { getOnce } from '../../client/http-connection.ts';
 import { streamOf } from '../../client/nats/streams.ts';
 import { type NodeContext, portOf } from '../../client/protocol.ts';
@@ -14,6 +17,30 @@ export async function role(context: NodeContext<unknown>): Promise<Role> {
   const { server_name: own } = await monitored(context, '/varz');
   const cluster = (await ownReplica(context))?.['cluster'];
   return { leads: isJsonObject(cluster) && cluster['leader'] === own };
+}
+
+/** Final reads may write, and a follower applies that a moment after its leader. */
+const catchUp = { withinMs: 500, everyMs: 25 };
+
+/**
+ * No request reads the messages of a chosen server: a direct get goes to any replica. So copies are compared by their extent, which
+ * shows lost, extra and misnumbered messages, but not changed ones.
+ */
+export async function replica(context: NodeContext<unknown>): Promise<JsonObject | null> {
+  const stateOf = async (node: NodeName): Promise<StreamState | undefined> =>
+    (await ownReplica({ ...context, node }).catch(() => undefined))?.['state'] as StreamState | undefined;
+  const others = context.nodes.filter(node => node !== context.node);
+  const limit = { ...context, deadlineMs: catchUp.withinMs, what: 'the other replicas' };
+  const states = await withDeadline(limit, () => Promise.all(others.map(stateOf))).catch(() => []);
+  const newest = Math.max(0, ...states.map(state => state?.last_seq ?? 0));
+  const isFinal = (state: StreamState | undefined): boolean => !state || state.last_seq >= newest;
+  const own = await repeatUntil({ ...context, ...catchUp }, () => stateOf(context.node), isFinal);
+  return own ? { stream: `${countOf(own.messages, 'message')} up to sequence ${own.last_seq}` } : null;
+}
+
+interface StreamState {
+  readonly messages: number;
+  readonly last_seq: number;
 }
 
 /** The stream as this server has it, if it has a replica. */

@@ -7,11 +7,12 @@
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import { natsPort, natsProtocol, streamMisses } from '../../client/nats/nats.ts';
+import { atFirstNode } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { type GoStore, goImages, goSettings, oldGoRelease, versionOf, withResolvedImage } from '../docker/version.ts';
-import { maintenance } from './maintenance.ts';
+import { addBallast, maintenance } from './maintenance.ts';
 import { members, operator, serverName } from './members.ts';
-import { monitored, monitoringPort, role } from './monitoring.ts';
+import { monitored, monitoringPort, replica, role } from './monitoring.ts';
 
 const releases: GoStore = {
   product: 'NATS',
@@ -39,6 +40,10 @@ const givenSettings = natsProtocol.settings.extend({
     .enum(['default', '250ms'])
     .default('default')
     .describe('how long a write to a connection may block before it counts as a slow consumer (write_deadline)'),
+  ballast: z
+    .enum(['off', 'on'])
+    .default('off')
+    .describe('on: the stream begins with 3 MB of old messages, which the task purge cuts off'),
 });
 const settings = givenSettings.overwrite(given => withResolvedImage(releases, given));
 type Settings = z.output<typeof settings>;
@@ -53,13 +58,14 @@ export const nats = {
         ? []
         : [
             {
-              guarantees: ['durability'],
+              // A replica that has lost messages may keep the gap.
+              guarantees: ['durability', 'convergence'],
               under: ['power-loss'],
               reason: 'JetStream acknowledges before it syncs, unless sync=always',
             },
           ],
   }),
-  tuning: { encryption: ['chacha', 'aes'], compression: ['s2'], 'write-deadline': ['250ms'] },
+  tuning: { encryption: ['chacha', 'aes'], compression: ['s2'], 'write-deadline': ['250ms'], ballast: ['on'] },
   expected: {
     keeps: 'acknowledged messages, when nodes are briefly isolated',
     breaks: { finds: 'lost elements', settings: { replicas: '1' }, nemesis: 'replace-primary' },
@@ -71,7 +77,13 @@ export const nats = {
   ports: [natsPort, monitoringPort],
   pod,
   ready: context => monitored(context, '/healthz?js-enabled-only=true').then(() => null),
+  async prepare(context) {
+    const notes = await natsProtocol.prepare(context);
+    if (context.settings.ballast === 'on') await addBallast(atFirstNode(context));
+    return notes;
+  },
   role,
+  replica,
   formed: streamMisses,
   maintenance,
   membership: { ...members, joining: files },
