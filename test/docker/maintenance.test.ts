@@ -50,6 +50,14 @@ const slow = [
     ...long,
   })),
   ...['redis-sentinel', 'consul'].map(system => ({ name: system, system, nemesis: both, ...long })),
+  { name: 'nats', system: 'nats', nemesis: both, settings: { ballast: 'on', compression: 's2' }, 'time-limit': '30s' },
+  {
+    name: 'postgres with emptied tables',
+    system: 'postgres',
+    nemesis: ['maintenance'],
+    settings: { tables: 'emptied' },
+    ...long,
+  },
   { name: 'zookeeper', system: 'zookeeper', nemesis: ['snapshot-transfer'], ...long },
   {
     name: 'five etcd members',

@@ -2,6 +2,7 @@
  * One connection to PostgreSQL. The driver is pg, which neither retries nor connects again.
  */
 import { Socket } from 'node:net';
+import { present } from '../../base/assert.ts';
 import { CodedFailure, DefiniteError, LoginRejected } from '../client.ts';
 import { driver } from '../driver.ts';
 import type { ConnectOptions } from '../socket.ts';
@@ -17,12 +18,14 @@ interface Pg {
 interface PgClient {
   readonly connection: { readonly stream: Socket };
   connect(): Promise<void>;
-  query(query: Readonly<Record<string, unknown>>): Promise<{
-    readonly command: string;
-    readonly rowCount: number | null;
-    readonly rows: readonly (readonly unknown[])[];
-  }>;
+  /** A list, if the text has several statements. */
+  query(query: Readonly<Record<string, unknown>>): Promise<PgResult | readonly PgResult[]>;
   on(event: 'error' | 'end' | 'notice', listener: (problem?: Problem) => void): void;
+}
+interface PgResult {
+  readonly command: string;
+  readonly rowCount: number | null;
+  readonly rows: readonly (readonly unknown[])[];
 }
 type Problem = Error & { readonly code?: string; readonly severity?: string };
 
@@ -76,7 +79,8 @@ function drivenBy(client: PgClient, socket: Socket): Driven {
       const text = statement.replaceAll('?', () => `$${++count}`);
       warning = null;
       try {
-        const { command, rowCount, rows } = await client.query({ text, values, rowMode: 'array' });
+        const results = await client.query({ text, values, rowMode: 'array' });
+        const { command, rowCount, rows } = present([results].flat().at(-1));
         if (statement === 'COMMIT' && command === 'ROLLBACK')
           throw new DefiniteError('the transaction had failed before');
         if (warning !== null) throw new Error(warning);

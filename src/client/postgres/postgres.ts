@@ -8,21 +8,24 @@ import { connectionKeys } from '../connection-spec.ts';
 import {
   atFirstNode,
   type ClusterContext,
+  type ConnectContext,
   type NodeContext,
   type Prepared,
   type Protocol,
   portOf,
 } from '../protocol.ts';
 import { askAnotherNode } from '../routing.ts';
-import { isSingle, prepareTables, sqlClient, sqlWorkloads } from '../sql/client.ts';
+import { isSingle, prepareTables, sqlClient, sqlWorkloads, tablesOf } from '../sql/client.ts';
 import { type Dialect, giveUp, type SqlConnection } from '../sql/connection.ts';
 import { dropTables } from '../sql/drop-tables.ts';
 import { otherProductNotes } from '../sql/other-product.ts';
 import { sqlSettings } from '../sql/settings.ts';
+import { parsed } from '../stored-json.ts';
 import { openConnection } from './connection.ts';
 import { framingOf, isStandby, requireTransactions } from './framing.ts';
 import { createUnpublished, observerNotes } from './replication.ts';
 import { postgresTasks } from './tasks.ts';
+import { variedDialect, variedFraming, type VariedSettings } from './varied-tables.ts';
 
 export const postgresPort = 5432;
 
@@ -37,9 +40,10 @@ const settings = z.strictObject({
     .describe('which nodes serve reads: standbys too, which may lag, or only the primary'),
   ...sqlSettings,
 });
-type Settings = z.output<typeof settings>;
+/** Only the built-in server has the setting `tables`. */
+type Settings = z.output<typeof settings> & VariedSettings;
 
-const dialect: Dialect = {
+const plainDialect: Dialect = {
   onDuplicate: 'ON CONFLICT (id) DO UPDATE SET',
   insertIfAbsent: row => `INSERT INTO ${row} ON CONFLICT (id) DO NOTHING`,
   text: '?::text',
@@ -99,16 +103,8 @@ export const postgresProtocol = {
     if (await isStandby(connection)) throw new Error('the node is a standby');
     await dropTables(connection, { ...context, schema: 'current_schema()' });
   },
-  async connect(context) {
-    const { settings: chosen, workload, namespace, clock, random } = context;
-    const connection = await connectTo(context);
-    try {
-      if (chosen.reads === 'primary' && (await isStandby(connection))) return standbyClient(connection);
-      const framing = await framingOf(connection, context);
-      return sqlClient({ connection, framing, dialect, workload, namespace, settings: chosen, clock, random });
-    } catch (error) {
-      return giveUp(connection, error);
-    }
+  connect(context) {
+    return connect(context);
   },
   async role(this: void, context) {
     using connection = await connectTo(context);
@@ -123,6 +119,7 @@ export async function prepare(
 ): Promise<Prepared> {
   using connection = await connectTo(atFirstNode(context));
   const { namespace } = context;
+  const dialect = variedDialect(plainDialect, context);
   const create = (): Promise<void> => prepareTables({ ...context, connection, dialect });
   await (namespace === undefined ? create() : createUnpublished(connection, namespace, create));
   const observers = namespace === undefined ? [] : await observerNotes(connection);
@@ -132,6 +129,19 @@ export async function prepare(
     notes: [...observers, ...product],
     ...(product.length > 0 && { documentedLevels: { [promised[isolation]]: documented[isolation] } }),
   };
+}
+
+async function connect(context: ConnectContext<Settings>): Promise<Client> {
+  const { settings: chosen, workload, namespace, clock, random } = context;
+  const connection = await connectTo(context);
+  try {
+    if (chosen.reads === 'primary' && (await isStandby(connection))) return standbyClient(connection);
+    const framing = await variedFraming(connection, await framingOf(connection, context), context);
+    const dialect = variedDialect(plainDialect, context);
+    return sqlClient({ connection, framing, dialect, workload, namespace, settings: chosen, clock, random });
+  } catch (error) {
+    return giveUp(connection, error);
+  }
 }
 
 function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
@@ -150,6 +160,23 @@ function standbyClient(connection: SqlConnection): Client {
     },
     [Symbol.asyncDispose]: async () => connection[Symbol.dispose](),
   };
+}
+
+/** The rows that this node has, for a cluster with a standby. Final reads take only a sample of many keys, or avoid the standby. */
+export async function ownRows(context: NodeContext<Settings>): Promise<Readonly<Record<string, unknown>> | null> {
+  if (context.nodes.length < 2) return null;
+  using connection = await connectTo(context);
+  const copy: Record<string, unknown> = {};
+  for (const table of tablesOf(context)) {
+    // Waits for a move of rows before it takes its snapshot; see `varied-tables.ts`.
+    const { rows } = await connection.query(
+      `BEGIN; LOCK ${table} IN ACCESS SHARE MODE; SELECT id, content FROM ${table}`,
+    );
+    await connection.query('COMMIT');
+    // In a set the keys are the elements.
+    for (const [id, content] of rows) copy[String(id)] = context.workload === 'g-set' ? true : parsed(String(content));
+  }
+  return copy;
 }
 
 /** Null when every standby follows the primary. */

@@ -5,6 +5,7 @@ import type { SqlConnection } from '../sql/connection.ts';
 import { someTable } from '../sql/some-table.ts';
 
 export function postgresTasks<S>(connect: (context: TaskContext<S>) => Promise<SqlConnection>): Tasks<S> {
+  /** `$` stands for the table. */
   const onTable = (...statements: readonly string[]): Task<S> => ({
     async run(context) {
       using connection = await connect(context);
@@ -12,7 +13,9 @@ export function postgresTasks<S>(connect: (context: TaskContext<S>) => Promise<S
       // On a table of another owner, VACUUM only warns.
       const tables =
         'SELECT tablename FROM pg_tables WHERE schemaname = current_schema() AND tableowner = current_user';
-      const statement = `${random.pick(statements)} ${await someTable(connection, { tables, prefix: ownName(context), random })}`;
+      const statement = random
+        .pick(statements)
+        .replaceAll('$', await someTable(connection, { tables, prefix: ownName(context), random }));
       await connection.query(statement);
       return statement;
     },
@@ -25,8 +28,9 @@ export function postgresTasks<S>(connect: (context: TaskContext<S>) => Promise<S
         return 'CHECKPOINT';
       },
     },
-    compact: onTable('VACUUM', 'VACUUM (FREEZE, ANALYZE)'),
-    defragment: onTable('VACUUM FULL'),
-    reindex: onTable('REINDEX TABLE', 'REINDEX TABLE CONCURRENTLY'),
+    compact: onTable('VACUUM $', 'VACUUM (FREEZE, ANALYZE) $'),
+    defragment: onTable('VACUUM FULL $'),
+    cluster: onTable('CLUSTER $ USING $_pkey'),
+    reindex: onTable('REINDEX TABLE $', 'REINDEX TABLE CONCURRENTLY $'),
   };
 }

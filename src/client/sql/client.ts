@@ -11,7 +11,7 @@ import { isReading, type Statement, statementsOf } from '../../history/select.ts
 import { type Client, CodedFailure, withoutEffect } from '../client.ts';
 import { connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
-import { createRangeTable, executeOnRanges, rangeWorkload } from './ranges.ts';
+import { createRangeTable, executeOnRanges, rangeTable, rangeWorkload } from './ranges.ts';
 import {
   addRow,
   allRows,
@@ -23,6 +23,8 @@ import {
   type Rows,
   readText,
   replaceText,
+  rowTables,
+  type Tables,
 } from './rows.ts';
 import { committingEach, inTransaction, type TransactionOptions } from './transaction.ts';
 
@@ -36,6 +38,10 @@ export function sqlClient(options: Omit<Numbered, 'next'> & { readonly random: R
 
 export function prepareTables(rows: Rows): Promise<void> {
   return rows.workload === rangeWorkload ? createRangeTable(rows) : createTables(rows);
+}
+
+export function tablesOf(tables: Tables): readonly string[] {
+  return tables.workload === rangeWorkload ? [rangeTable(tables)] : rowTables(tables);
 }
 
 const registers: WorkloadOperations<Numbered> = {

@@ -34,6 +34,10 @@ export interface Dialect {
   createIndexedTable(table: Readonly<Record<'name' | 'columns' | 'indexed', string>>): readonly string[];
   /** What follows FROM to read such a table through one of its indexes. */
   through(table: string, index: 'primary' | 'secondary'): string;
+  /** A further condition that finds a row of texts by its key, through another kind of index. */
+  readonly otherLookup?: string;
+  /** The part of a table that gets new rows. Its key does not cover the other rows, so an upsert is impossible. @default none */
+  partForInserts?(table: string): string;
 }
 
 /** Closes a connection whose session could not be set up, and throws the error again. */

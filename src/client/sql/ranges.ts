@@ -6,16 +6,16 @@ import type { Random } from '../../base/random.ts';
 import { type Query, type Row, type Statement, widestRange } from '../../history/select.ts';
 import { ownName } from '../namespace.ts';
 import { parsed } from '../stored-json.ts';
-import type { Rows } from './rows.ts';
+import type { Rows, Tables } from './rows.ts';
 
 export const rangeWorkload = 'range-txn';
 
-const tableOf = (rows: Rows): string => `${ownName(rows)}_range_txn`;
+export const rangeTable = (rows: Tables): string => `${ownName(rows)}_range_txn`;
 
 export async function createRangeTable(rows: Rows): Promise<void> {
   // 700 characters of four bytes still fit into an index of InnoDB.
   const columns = 'id BIGINT PRIMARY KEY, twin BIGINT NOT NULL, elements INT NOT NULL, content VARCHAR(700) NOT NULL';
-  const table = { name: tableOf(rows), columns, indexed: 'twin, elements, content' };
+  const table = { name: rangeTable(rows), columns, indexed: 'twin, elements, content' };
   for (const statement of rows.dialect.createIndexedTable(table)) await rows.connection.query(statement);
 }
 
@@ -24,7 +24,7 @@ export async function executeOnRanges(rows: Rows, statement: Statement, draw: Ra
   const [f, key, value] = statement;
   if (f === 'select') return [f, key, await select(rows, key, draw)];
   if (f === 'r') {
-    const found = await rows.connection.query(`SELECT content FROM ${tableOf(rows)} WHERE id = ?`, [key]);
+    const found = await rows.connection.query(`SELECT content FROM ${rangeTable(rows)} WHERE id = ?`, [key]);
     return [f, key, found.rows.length === 0 ? null : found.rows.flatMap(([content]) => listOf(content))];
   }
   await append(rows, { key: Number(key), element: JSON.stringify(value) }, draw);
@@ -37,11 +37,11 @@ async function select(rows: Rows, { from, to, minLength }: Query, draw: Random):
   const order = `ORDER BY 1 ${draw.pick(['ASC', 'DESC'])} LIMIT ${widestRange}`;
   const found = await (minLength === undefined
     ? connection.query(
-        `SELECT id, content FROM ${dialect.through(tableOf(rows), 'primary')} WHERE id BETWEEN ? AND ? ${order}`,
+        `SELECT id, content FROM ${dialect.through(rangeTable(rows), 'primary')} WHERE id BETWEEN ? AND ? ${order}`,
         [from, to],
       )
     : connection.query(
-        `SELECT twin, content FROM ${dialect.through(tableOf(rows), 'secondary')} WHERE twin BETWEEN ? AND ? AND elements >= ? ${order}`,
+        `SELECT twin, content FROM ${dialect.through(rangeTable(rows), 'secondary')} WHERE twin BETWEEN ? AND ? AND elements >= ? ${order}`,
         [from, to, minLength],
       ));
   return found.rows
@@ -55,10 +55,11 @@ async function append(
   draw: Random,
 ): Promise<void> {
   const { connection, dialect } = rows;
-  const table = tableOf(rows);
-  const insert = `INSERT INTO ${table} (id, twin, elements, content) VALUES (?, ?, 1, ?)`;
+  const table = rangeTable(rows);
+  const part = dialect.partForInserts?.(table);
+  const insert = `INSERT INTO ${part ?? table} (id, twin, elements, content) VALUES (?, ?, 1, ?)`;
   const change = `elements = ${table}.elements + 1, content = concat(${table}.content, ${dialect.text})`;
-  if (draw.chance(0.5)) {
+  if (part === undefined && draw.chance(0.5)) {
     await connection.query(`${insert} ${dialect.onDuplicate} ${change}`, [key, key, element, `,${element}`]);
     return;
   }

@@ -17,12 +17,16 @@ export interface Rows extends Namespaced {
 }
 
 const tableCount = 3;
-type Tables = Pick<Rows, 'workload' | 'namespace'>;
+export type Tables = Pick<Rows, 'workload' | 'namespace'>;
 const prefixOf = (tables: Tables): string => `${ownName(tables)}_${tables.workload.replaceAll(/\W/g, '_')}`;
 
+export function rowTables(tables: Tables): readonly string[] {
+  return Array.from({ length: tableCount }, (_, index) => `${prefixOf(tables)}_${index}`);
+}
+
 export async function createTables({ connection, dialect, ...tables }: Rows): Promise<void> {
-  for (let index = 0; index < tableCount; index++) {
-    for (const statement of dialect.createTable(`${prefixOf(tables)}_${index}`)) await connection.query(statement);
+  for (const table of rowTables(tables)) {
+    for (const statement of dialect.createTable(table)) await connection.query(statement);
   }
 }
 
@@ -33,11 +37,12 @@ function tableOf(tables: Tables, key: Key): string {
 
 /** Null when there is no row. `suffix` follows the statement. */
 export async function readText(
-  { connection, ...tables }: Rows,
+  { connection, dialect, ...tables }: Rows,
   { key, draw, suffix = '' }: { readonly key: Key; readonly draw?: Random; readonly suffix?: string },
 ): Promise<string | null> {
   const column = draw?.fork('column').chance(0.5) ? 'twin' : 'id';
-  const statement = `SELECT content FROM ${tableOf(tables, key)} WHERE ${column} = ?${suffix}`;
+  const other = draw?.fork('lookup').chance(1 / 3) ? dialect.otherLookup : undefined;
+  const statement = `SELECT content FROM ${tableOf(tables, key)} WHERE ${other ?? `${column} = ?`}${suffix}`;
   const { rows } = await connection.query(statement, [String(key)]);
   return rows.length === 0 ? null : String(rows[0]?.[0]);
 }
@@ -56,8 +61,9 @@ export async function changeText({ connection, dialect, ...tables }: Rows, chang
   const id = String(key);
   const table = tableOf(tables, key);
   const content = added === undefined ? '?' : `concat(${table}.content, ${dialect.text})`;
-  const insert = `INSERT INTO ${table} (id, twin, content) VALUES (?, ?, ?)`;
-  if (draw?.fork('statements').chance(0.5)) {
+  const part = dialect.partForInserts?.(table);
+  const insert = `INSERT INTO ${part ?? table} (id, twin, content) VALUES (?, ?, ?)`;
+  if (part !== undefined || draw?.fork('statements').chance(0.5)) {
     const { changed } = await connection.query(`UPDATE ${table} SET content = ${content} WHERE id = ?`, [
       added ?? first,
       id,

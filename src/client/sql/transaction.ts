@@ -22,6 +22,8 @@ export interface Framing {
   readonly endOptions?: string;
   /** What precedes a statement that commits by itself. Null if a single statement needs `begin` and COMMIT too. */
   readonly beforeSingle: readonly string[] | null;
+  /** Runs before each transaction of several statements, and returns the statements that replace `begin` for it. */
+  readonly prepare?: (random: Random) => Promise<readonly string[]>;
 }
 
 interface Framed {
@@ -54,7 +56,8 @@ export async function inTransaction<T>(
     }
     if (random.fork('end').chance(rollbackShare)) throw new DefiniteError('rolled back on purpose');
   };
-  await committed({ connection, framing }, () => withoutEffect(beforeCommit()));
+  const begin = framing.prepare ? await withoutEffect(framing.prepare(random.fork('framing'))) : framing.begin;
+  await committed({ connection, framing: { ...framing, begin } }, () => withoutEffect(beforeCommit()));
   return results;
 }
 

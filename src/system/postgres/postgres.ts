@@ -10,10 +10,11 @@
 import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
-import { postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
+import { ownRows, postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
+import { tableModes } from '../../client/postgres/varied-tables.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { imageSetting } from '../docker/version.ts';
-import { maintenanceSetting } from '../docker/maintenance-setting.ts';
+import { maintenanceSetting, maintenanceTuning } from '../docker/maintenance-setting.ts';
 import { server } from './server.ts';
 import { versionSetting } from './versions.ts';
 
@@ -23,12 +24,18 @@ const settings = postgresProtocol.settings.extend({
     .enum(['on', 'off'])
     .default('on')
     .describe('whether a transaction is in the log on disk before it is acknowledged (synchronous_commit)'),
-  buffers: z.enum(['16MB', '1MB']).default('16MB').describe('the size of the page cache (shared_buffers)'),
+  buffers: z.enum(['16MB', '1MB', '128MB']).default('16MB').describe('the size of the page cache (shared_buffers)'),
   wal: z
     .enum(['default', 'compressed', 'small', 'unrecycled'])
     .default('default')
     .describe(
       'how the log is written: with compressed page images, with small buffers and frequent checkpoints, or to new, sparse files',
+    ),
+  tables: z
+    .enum(tableModes)
+    .default('plain')
+    .describe(
+      'varied: transactions use index, bitmap, GIN and sequential scans; emptied: they also keep racing on empty tables',
     ),
   image: imageSetting({ program: 'postgres', example: 'postgres:18', builtIn: 'PostgreSQL from Debian' }),
   version: versionSetting,
@@ -39,7 +46,12 @@ type Settings = z.output<typeof settings>;
 export const postgres = {
   ...postgresProtocol,
   summary: 'PostgreSQL 15, a single server or with a standby that serves reads',
-  tuning: { buffers: ['1MB'], wal: ['compressed', 'small', 'unrecycled'] },
+  tuning: {
+    maintenance: maintenanceTuning,
+    buffers: ['1MB', '128MB'],
+    wal: ['compressed', 'small', 'unrecycled'],
+    tables: ['varied', 'emptied'],
+  },
   expected: {
     keeps: 'the isolation that it guarantees, and every transaction that it has acknowledged',
     breaks: {
@@ -65,6 +77,7 @@ export const postgres = {
   }),
   pod,
   formed: standbysMissing,
+  replica: ownRows,
   maintenance: { thresholds: { vacuum: ['vacuum of table "postgres.public.'] } },
 } satisfies DockerDescription<typeof settings>;
 
