@@ -8,7 +8,7 @@ import { packageFile } from '../../base/package-files.ts';
 import { consulProtocol, leaderMissing, takeSnapshot } from '../../client/consul/consul.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { builtInImage, chosenImage, imageSetting } from '../docker/version.ts';
-import { maintenanceSetting } from '../docker/maintenance-setting.ts';
+import { maintenanceSetting, maintenanceTuning } from '../docker/maintenance-setting.ts';
 
 const settings = consulProtocol.settings.extend({
   image: imageSetting({ program: 'consul', example: 'hashicorp/consul:1.20', builtIn: 'Consul 1.7 from conda-forge' }),
@@ -25,7 +25,7 @@ export const consul = {
   summary: 'Consul 1.7: servers with a key-value store, replicated by Raft',
   oldRelease: ({ image }) =>
     image === builtInImage ? { name: 'Consul 1.7 for x86-64', year: 2020, newer: 'image=hashicorp/consul:TAG' } : null,
-  tuning: { 'catch-up-entries': ['10'] },
+  tuning: { maintenance: maintenanceTuning, 'catch-up-entries': ['10'] },
   expected: {
     keeps: 'every write, and linearizable reads, under any fault',
     breaks: { finds: 'stale reads', settings: { reads: 'stale' }, nemesis: 'partition-follower' },
