@@ -75,6 +75,17 @@ export function collectionOf(run: Namespaced & Pick<Connected, 'workload'>): str
   return String(ownKey(run, run.workload));
 }
 
+/** What the server has itself, even if it is a secondary. In a set the keys are the elements. */
+export async function ownDocuments(
+  options: Pick<MongodbClientOptions, 'connection' | 'workload' | 'namespace'>,
+): Promise<Document> {
+  const local = { ...options, writeConcern: 1, readConcern: 'local', isStandalone: false } as const;
+  const documents = await find(local, {}, { $readPreference: { mode: 'nearest' } });
+  return Object.fromEntries(
+    documents.map(({ _id: key, value = true }) => [String(key), typeof value === 'string' ? parsed(value) : value]),
+  );
+}
+
 /** As it is stored; null when there is none. */
 async function valueOf(options: MongodbClientOptions, key: Invocation['key']): Promise<string | null> {
   const [register] = await find(options, { _id: String(key) });
@@ -82,12 +93,22 @@ async function valueOf(options: MongodbClientOptions, key: Invocation['key']): P
 }
 
 /** Everything that fits this filter, as this server sees it. */
-async function find(options: MongodbClientOptions, filter: Document = {}): Promise<readonly Document[]> {
+async function find(
+  options: MongodbClientOptions,
+  filter: Document = {},
+  more: Document = {},
+): Promise<readonly Document[]> {
   const { readConcern, isStandalone } = options;
   const collection = collectionOf(options);
   const level = isStandalone ? 'local' : readConcern;
   // Otherwise the first answer to a question for everything contains 101 documents.
-  const reply = await carryOut(options, { find: collection, filter, batchSize: 10_000_000, readConcern: { level } });
+  const reply = await carryOut(options, {
+    find: collection,
+    filter,
+    batchSize: 10_000_000,
+    readConcern: { level },
+    ...more,
+  });
   let cursor = reply['cursor'] as Document;
   const batches = [cursor['firstBatch']];
   // The id is 0 once the cursor is exhausted.

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { connectedClient } from '../connected-client.ts';
 import { type NodeContext, type Protocol, portOf } from '../protocol.ts';
 import { advertisedNode } from '../routing.ts';
-import { collectionOf, operations } from './client.ts';
+import { collectionOf, operations, ownDocuments } from './client.ts';
 import { type Document, type Greeted, openConnection } from './connection.ts';
 import { mongodbTasks } from './tasks.ts';
 import { errorIn } from './errors.ts';
@@ -75,6 +75,13 @@ export async function helloOf(context: NodeContext<unknown>): Promise<Document> 
   const { connection, hello } = await openConnection({ ...portOf(context, mongodbPort), user: undefined });
   connection[Symbol.dispose]();
   return hello;
+}
+
+/** Clients read only from the primary. */
+export async function ownCopy(context: NodeContext<unknown>): Promise<Document | null> {
+  if (context.nodes.length < 2) return null;
+  using connection = (await openConnection(portOf(context, mongodbPort))).connection;
+  return await ownDocuments({ ...context, connection });
 }
 
 /** One command on a connection of its own. */

@@ -3,11 +3,11 @@
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
-import { ask, helloOf, mongodbPort, mongodbProtocol } from '../../client/mongodb/mongodb.ts';
+import { ask, helloOf, mongodbPort, mongodbProtocol, ownCopy } from '../../client/mongodb/mongodb.ts';
 import { atFirstNode, type ClusterContext } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { chosenImage, imageSetting } from '../docker/version.ts';
-import { maintenanceSetting } from '../docker/maintenance-setting.ts';
+import { maintenanceSetting, maintenanceTuning } from '../docker/maintenance-setting.ts';
 
 const settings = mongodbProtocol.settings.extend({
   image: imageSetting({ program: 'mongod', example: 'mongo:8', builtIn: 'MongoDB 8.3 from conda-forge' }),
@@ -23,7 +23,7 @@ type Settings = z.output<typeof settings>;
 export const mongodb = {
   ...mongodbProtocol,
   summary: 'MongoDB 8.3, a replica set: a primary that is elected, and secondaries that follow it',
-  tuning: { compression: ['zstd', 'zlib', 'none'], 'log-size': ['100KB'] },
+  tuning: { maintenance: maintenanceTuning, compression: ['zstd', 'zlib', 'none'], 'log-size': ['100KB'] },
   expected: {
     keeps: 'every write that a majority has, and linearizable reads, under any fault',
     breaks: {
@@ -40,6 +40,7 @@ export const mongodb = {
   pod,
   prepare,
   formed,
+  replica: ownCopy,
   maintenance: { thresholds: { checkpoint: ['saving checkpoint snapshot'] } },
 } satisfies DockerDescription<typeof settings>;
 
