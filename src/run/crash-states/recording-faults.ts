@@ -11,7 +11,8 @@ import type { Plan } from '../plan.ts';
 const steps: readonly { kind: FaultKind; target: string; parameters?: Parameters; share: number }[] = [
   { kind: maintenance, target: 'all', parameters: { everyMs: 300 }, share: 0.2 },
   { kind: snapshotTransfer, target: 'followers', share: 0.1 },
-  { kind: terminate, target: 'one', share: 0.04 },
+  // A leader that has just sent a snapshot may keep its log for a while: etcd does for 30 s. So another one sends the second.
+  { kind: terminate, target: 'primaries', share: 0.04 },
   { kind: snapshotTransfer, target: 'followers', share: 0.1 },
   { kind: kill, target: 'one', share: 0.06 },
 ];
