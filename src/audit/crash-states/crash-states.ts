@@ -44,10 +44,11 @@ export async function tryCrashStates(subject: Subject, options: StageOptions): P
       if (wasUseful) mostTries *= 2;
     }
   };
-  // A recording that has to wait for a job would only take time from the states of another.
+  // A recording that has to wait for a job would only take time from the states of another. Several at once slow each other
+  // down, so their histories grow, and each of their states takes longer to check.
   await sideBySide(work, {
     most: mustRunAlone(subject.base) ? 1 : mostLanes,
-    hasRoom: () => goesOn() && options.pool.freeJobs > 0 && search.isWorthRecording,
+    hasRoom: () => goesOn() && options.pool.freeJobs > 0 && search.recordingsUnderWay === 0 && search.isWorthRecording,
   });
   const { known, tried } = search.counts;
   if (known > 0)

@@ -38,6 +38,7 @@ export class Search implements Disposable {
   /** The failures whose mildest model has been looked for. */
   readonly investigated = new Set<string>();
   readonly counts: { known: number; tried: number };
+  recordingsUnderWay = 0;
   /** Once it is aborted, no run starts. */
   readonly timeIsUp: AbortSignal;
   private readonly name: string;
@@ -110,13 +111,22 @@ export class Search implements Disposable {
   }
 
   /** Null if no time was left for it. */
-  run(planned: PlannedRun): Promise<CaseOutcome | null> {
+  async run(planned: PlannedRun): Promise<CaseOutcome | null> {
     const { name, timeIsUp } = this;
+    const records = !planned.crashTrial?.recording;
     // A state under way is finished, but a recording would come too late.
-    const discard = planned.crashTrial?.recording ? this.overdue.signal : timeIsUp;
+    const discard = records ? timeIsUp : this.overdue.signal;
     const purpose = { role: 'episode' } as const;
     const each = { name, planned, purpose, expect: null, sameHistoryAs: null, noRetryAfter: timeIsUp, discard };
-    return this.options.pool.run({ ...each, onTurn: () => this.beganAt === null && this.beginBudget() }, timeIsUp);
+    const onTurn = (): void => {
+      if (this.beganAt === null) this.beginBudget();
+    };
+    if (records) this.recordingsUnderWay++;
+    try {
+      return await this.options.pool.run({ ...each, onTurn }, timeIsUp);
+    } finally {
+      if (records) this.recordingsUnderWay--;
+    }
   }
 
   report(outcome: CaseOutcome): void {

@@ -78,7 +78,8 @@ export class Pool implements AsyncDisposable {
     this.limit = options.jobs ?? Math.ceil(availableParallelism() / 2);
     const nextLimit = jobLimit(this.meter, { first: this.limit, most: this.mostJobs });
     this.stopAdjusting = every(this.clock, adjustEveryMs, () => {
-      const isStarting = [...this.running.values()].some(doing => doing !== null);
+      // Starting the nodes is the usual load of a crash state.
+      const isStarting = [...this.running].some(([each, doing]) => doing !== null && !each.planned.crashTrial?.state);
       this.limit = options.jobs ?? nextLimit({ running: this.busy.size, isStarting });
       this.admit();
     });
