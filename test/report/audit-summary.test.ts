@@ -205,3 +205,11 @@ test('terminal, page, Markdown and JSON of one journal give the same counts and 
   });
   await fc.assert(property, { numRuns: fuzzRuns(300, 30) });
 });
+
+test('a family counts as tested only with a result, although a fault of its kind took effect', async () => {
+  using place = new Workplace();
+  const { summary } = journalResult(await auditOf(place.out, [kill({ 'lin-kv': [] })]));
+  // A crash state in which nothing is lost is a crash, and its kind is listed under power-loss.
+  const audits = summary.audits.map(each => ({ ...each, faults: each.faults.map(one => ({ ...one, effective: 1 })) }));
+  expect(summaryText({ ...summary, audits }, screen)).toContain('Tested: lin-kv, under crash faults.');
+});

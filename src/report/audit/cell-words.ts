@@ -31,7 +31,7 @@ export function rowsOf({ cells, faults }: AuditReport): readonly MatrixRow[] {
   );
 }
 
-function hasResult({ state, findings, explainedBy }: AuditCell): boolean {
+export function hasResult({ state, findings, explainedBy }: AuditCell): boolean {
   return state === 'held' || findings.length > 0 || explainedBy !== undefined;
 }
 

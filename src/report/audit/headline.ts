@@ -7,7 +7,7 @@ import { sum } from '../../base/sum.ts';
 import { countOf, enumerate, showCount } from '../../base/text.ts';
 import { mostSevere, problemInWords } from '../../verdict/suite.ts';
 import { verdicts } from '../verdicts.ts';
-import { rowsOf } from './cell-words.ts';
+import { hasResult, rowsOf } from './cell-words.ts';
 import { largestGap } from './gaps.ts';
 import type { AuditReport, ReportedFinding } from './schema.ts';
 import type { AuditSummary, Obstacle } from './summary.ts';
@@ -121,7 +121,7 @@ function heldInWords(audits: readonly AuditReport[]): string {
 function testedInWords(audit: AuditReport): string {
   const workloads = audit.workloads.filter(({ episodes }) => episodes > 0).map(({ name }) => name);
   const families = rowsOf(audit)
-    .filter(({ isShown, cells }) => isShown && cells[0]?.family !== 'none')
+    .filter(({ cells }) => cells.some(hasResult) && cells[0]?.family !== 'none')
     .map(({ label }) => label);
   const under = families.length === 0 ? 'without faults' : `under ${enumerate(families, 6)} faults`;
   return `${enumerate(workloads, 4)}, ${under}`;
