@@ -58,8 +58,7 @@ export const nats = {
         ? []
         : [
             {
-              // A replica that has lost messages may keep the gap.
-              guarantees: ['durability', 'convergence'],
+              guarantees: ['durability'],
               under: ['power-loss'],
               reason: 'JetStream acknowledges before it syncs, unless sync=always',
             },
