@@ -25,6 +25,16 @@ const oldReleases: Readonly<Record<string, Readonly<Record<'SERVER' | 'LIBPQ' | 
     LIBPQ: 'libpq-13.2-hfd2b0eb_2.tar.bz2',
     OPENSSL: 'openssl-1.1.1w-hd590300_0.conda',
   },
+  '14.3': {
+    SERVER: 'postgresql-14.3-hfdbbde3_0.tar.bz2',
+    LIBPQ: 'libpq-14.3-hd77ab85_0.tar.bz2',
+    OPENSSL: 'openssl-1.1.1w-hd590300_0.conda',
+  },
+  '14.5': {
+    SERVER: 'postgresql-14.5-hfdbbde3_0.tar.bz2',
+    LIBPQ: 'libpq-14.5-hd77ab85_0.tar.bz2',
+    OPENSSL: 'openssl-1.1.1w-hd590300_0.conda',
+  },
 };
 
 export const versionSetting = z
