@@ -1,8 +1,8 @@
 /**
  * The blind benchmark: time to the first finding, given only a system, its settings, its claims and a budget.
  *
- *     npm run build && node bench/audit/blind.mjs [planted] [rare] [toggles] [pairs] [healthy] [CASE...]
- *         [--seeds 3] [--ways audit,run] [--seconds BUDGET] [--jobs N] [--out .ordeal/blind] [--table]
+ *     npm run build && node bench/audit/blind.mjs [planted] [rare] [toggles] [pairs] [development] [fixed] [healthy]
+ *         [CASE...] [--seeds 3] [--ways audit,run] [--seconds BUDGET] [--jobs N] [--out .ordeal/blind] [--table]
  *
  * Results are appended to results.jsonl, and measurements that it already has are skipped. --table only prints them.
  * Wall time includes image builds, so build the images first.
@@ -60,7 +60,7 @@ const cases =
 
 for (let seed = 1; seed <= Number(flags.seeds) && !flags.table; seed++) {
   for (const each of cases) {
-    for (const way of ways.filter(name => name === 'audit' || each.group !== 'healthy')) {
+    for (const way of ways.filter(name => name === 'audit' || !each.isAuditOnly)) {
       const key = { name: each.name, way, seed, budget: Number(flags.seconds || each.seconds) };
       const before = resultsOf(each, way).find(result => result.seed === seed);
       if (before && (before.finding || (before.budget >= key.budget && before.exit < 64))) continue;
@@ -71,15 +71,23 @@ for (let seed = 1; seed <= Number(flags.seeds) && !flags.table; seed++) {
   }
 }
 console.log(
-  `| Case | ${ways.map(way => `\`${way}\`: found | Wall s | CPU s | Episodes`).join(' | ')} | First finding |`,
+  `| Case | ${ways.map(way => `\`${way}\`: found | Wall s | CPU s | Episodes`).join(' | ')} | First finding | Others |`,
 );
-console.log(`|---|${'--:|'.repeat(4 * ways.length)}---|`);
+console.log(`|---|${'--:|'.repeat(4 * ways.length)}---|---|`);
 for (const each of cases.filter(({ name }) => results.some(result => result.name === name))) {
   const finding = resultsOf(each, ways[0]).find(result => result.finding)?.finding ?? '';
-  console.log(`| ${[each.name, ...ways.flatMap(way => columns(resultsOf(each, way))), finding].join(' | ')} |`);
+  const others = [...new Set(resultsOf(each, ways[0]).flatMap(result => result.others ?? []))].join(', ');
+  const name = each.isConfirmed === false ? `${each.name} (unconfirmed)` : each.name;
+  console.log(`| ${[name, ...ways.flatMap(way => columns(resultsOf(each, way))), finding, others].join(' | ')} |`);
+}
+const confirmed = cases.filter(({ group, isConfirmed }) => group === 'development' && isConfirmed);
+const audits = confirmed.flatMap(each => resultsOf(each, 'audit'));
+if (audits.length > 0) {
+  const found = audits.filter(({ finding }) => finding).length;
+  console.log(`\n${found} of ${audits.length} audits of confirmed development bugs found theirs.`);
 }
 
-async function measure({ configuration, group, runFlags = [], findingIn }, { name, way, seed, budget }) {
+async function measure({ configuration, isCorrect, runFlags = [], findingIn }, { name, way, seed, budget }) {
   const out = join(flags.out, `${name}-${way}-${seed}`);
   rmSync(out, { recursive: true, force: true });
   mkdirSync(out, { recursive: true });
@@ -94,11 +102,9 @@ async function measure({ configuration, group, runFlags = [], findingIn }, { nam
     '.',
     ...(flags.jobs ? ['--jobs', flags.jobs] : []),
   ];
-  // An alarm must not hide the next one.
-  const isHealthy = group === 'healthy';
   const log = openSync(join(out, 'output.txt'), 'w');
   const began = performance.now();
-  const bail = findingIn || isHealthy ? [] : ['--bail'];
+  const bail = findingIn || isCorrect ? [] : ['--bail'];
   const child = spawn(process.execPath, [ordeal, ...words, ...(way === 'run' ? runFlags : bail)], {
     cwd: out,
     stdio: ['ignore', log, log],
@@ -107,7 +113,8 @@ async function measure({ configuration, group, runFlags = [], findingIn }, { nam
   const cpu = cpuMeter(child.pid, { inDocker: configuration.system !== 'toy' });
   const verdicts = new Map();
   let [failure, cpuSeconds, hasEnded] = [undefined, 0, false];
-  while ((isHealthy || !failure) && !hasEnded) {
+  // An alarm must not hide the next one.
+  while ((isCorrect || !failure) && !hasEnded) {
     hasEnded = await Promise.race([closed, sleep(1000, false)]);
     cpuSeconds = await cpu();
     failure = firstFailure(join(out, 'runs'), verdicts, findingIn);
@@ -120,6 +127,7 @@ async function measure({ configuration, group, runFlags = [], findingIn }, { nam
   const finding = failure ? `${findingIn?.(failure).signature ?? failure.cause ?? failure.title}, ${faults}` : null;
   return {
     finding,
+    others: otherFindings([...verdicts.values()], failure),
     seconds,
     cpuSeconds: Math.round(cpuSeconds),
     episodes: verdicts.size,
@@ -134,6 +142,12 @@ function firstFailure(runs, verdicts, counts = ({ verdict }) => verdict === 'fai
     if (verdict) verdicts.set(name, verdict);
   }
   return [...verdicts.values()].find(counts);
+}
+
+function otherFindings(verdicts, counted) {
+  const failures = verdicts.filter(each => each.verdict === 'fail' && each !== counted);
+  const violations = failures.flatMap(({ record }) => record.problems).filter(({ kind }) => kind === 'violation');
+  return [...new Set(violations.map(({ signature }) => signature))];
 }
 
 /** The latest for each seed. */

@@ -36,14 +36,21 @@ export async function allCases() {
       name: system,
       seconds: 600,
       configuration: { system, settings },
+      isAuditOnly: true,
+      isCorrect: true,
     })),
   ];
 }
 
 /** Only the published finding counts. Pairs that are not a version of a built-in store have no blind form. */
-function pair({ name, system, version, findingIn }) {
+function pair({ name, group, system, version, fixedVersion, unconfirmed, findingIn }) {
   if (typeof system !== 'string' || version === undefined) return [];
-  return [{ group: 'pairs', name, seconds: 1800, configuration: { system, settings: { version } }, findingIn }];
+  const buggy = { group, name, seconds: 1800, configuration: { system, settings: { version } }, findingIn };
+  if (group !== 'development') return [buggy];
+  const audited = { ...buggy, seconds: 600, isAuditOnly: true, isConfirmed: !unconfirmed };
+  if (fixedVersion === undefined) return [audited];
+  const configuration = { system, settings: { version: fixedVersion } };
+  return [audited, { ...audited, group: 'fixed', name: `${name}-fixed`, configuration, isCorrect: true }];
 }
 
 function planted({ name, needs, workload }) {

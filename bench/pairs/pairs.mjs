@@ -1,10 +1,18 @@
 /**
  * Published bugs, each with a version that has it and one that fixes it. A pair is an ordinary configuration with the cases
- * `buggy` and `fixed`; the anomaly that `buggy` expects is the published finding.
+ * `buggy` and `fixed`; the anomaly that `buggy` expects is the published finding. Its key `x-pair` may have:
+ *
+ * - `group: development`, for a bug that audits have missed, and by which changes to the search are measured;
+ * - `message`, a regular expression for the finding's text, where the anomaly says too little, as for a crash;
+ * - `crash-state`, the parameters of the crash state to aim at, because no nemesis can have that fault;
+ * - `unconfirmed`, why the pair is not known to reproduce its bug. Only such a pair may lack the case `fixed`.
  */
-import { readdirSync, readFileSync } from 'node:fs';
+import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import { parse } from 'yaml';
+import { aimed } from '../../build/audit/crash-states/plans.js';
+import { planRun } from '../../build/config/plan/plan-run.js';
 import { isNamedBy } from '../../build/verdict/policy.js';
 
 const folder = new URL('./', import.meta.url);
@@ -18,20 +26,35 @@ export function allPairs() {
 
 function pairIn(name) {
   const file = fileURLToPath(new URL(name, folder));
-  const { cases = [], ...common } = parse(readFileSync(file, 'utf8'), { schema: 'failsafe' });
+  const { cases = [], 'x-pair': about = {}, ...common } = parse(readFileSync(file, 'utf8'), { schema: 'failsafe' });
+  const { group = 'pairs', message = '', 'crash-state': crashAim, unconfirmed } = about;
   const [buggy, fixed] = ['buggy', 'fixed'].map(side => cases.find(each => each.name === side));
-  if (!fixed || !buggy?.expect?.anomaly)
+  if (!(fixed || unconfirmed) || !buggy?.expect?.anomaly)
     throw new Error(`${file} needs the cases buggy, with an expected anomaly, and fixed`);
   const anomaly = [buggy.expect.anomaly].flat();
+  const isPublished = problem =>
+    problem.kind === 'violation' &&
+    isNamedBy({ anomaly }, problem) &&
+    new RegExp(message).test(problem.messages.join('\n'));
   return {
     name: name.replace(/\.yaml$/, ''),
-    file,
+    group,
+    unconfirmed,
+    hasFix: fixed !== undefined,
     system: buggy.system ?? common.system,
     version: buggy.settings?.version,
+    fixedVersion: fixed?.settings?.version,
+    /** The arguments of `ordeal run` for one side. It may write a plan to the folder `out`. */
+    async argumentsFor(side, { seed, out }) {
+      if (!crashAim) return [file, '--case', side, '--seed', seed];
+      const { system, workload, 'time-limit': timeLimit } = common;
+      const { settings } = cases.find(each => each.name === side);
+      const planned = await planRun({ system, settings, workload, timeLimit, seed, nemesis: ['none'] });
+      const plan = join(out, 'plan.json');
+      writeFileSync(plan, JSON.stringify(aimed(planned, crashAim).plan));
+      return ['--plan', plan];
+    },
     /** The published finding in a verdict.json, if it has it. */
-    findingIn: ({ verdict, record }) =>
-      verdict === 'fail'
-        ? record.problems.find(problem => problem.kind === 'violation' && isNamedBy({ anomaly }, problem))
-        : undefined,
+    findingIn: ({ verdict, record }) => (verdict === 'fail' ? record.problems.find(isPublished) : undefined),
   };
 }

@@ -1,10 +1,11 @@
 /**
  * Reproduces published bugs: the buggy version must fail with the published finding, and the fixed one must not show it.
  *
- *     npm run build && node bench/pairs/run.mjs [NAME...] [--attempts 5] [--runs 1] [--seed 1] [--out .ordeal/pairs]
+ *     npm run build && node bench/pairs/run.mjs [development] [NAME...] [--attempts 5] [--runs 1] [--seed 1] [--out .ordeal/pairs]
  *
  * The buggy version runs `--runs` times, and up to `--attempts` times until it shows the finding. The fixed one then runs as
  * often. A run without a verdict proves no fix and is replaced. Other findings are listed: a fixed version may have later bugs.
+ * The exit code is 1 if a confirmed pair is not reproduced.
  */
 import { spawnSync } from 'node:child_process';
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -24,28 +25,33 @@ const [attempts, leastRuns, firstSeed] = ['attempts', 'runs', 'seed'].map(flag =
 const ordeal = fileURLToPath(new URL('../../dist/ordeal.js', import.meta.url));
 const all = allPairs();
 const names = all.map(({ name }) => name);
-const pairs = (wanted.length > 0 ? wanted : names).map(
-  name => all[names.indexOf(name)] ?? refuse(`there is no pair ${name}; choose from ${names.join(', ')}`),
-);
-
-const rows = pairs.map(pair => {
-  const [buggy, fixed] = [[], []];
-  while (buggy.length < leastRuns || (buggy.length < attempts && !buggy.some(shows)))
-    buggy.push(run(pair, 'buggy', buggy.length));
-  const needed = buggy.some(shows) ? buggy.filter(isDecided).length : 0;
-  while (fixed.filter(isDecided).length < needed && fixed.length < needed + attempts)
-    fixed.push(run(pair, 'fixed', fixed.length));
-  const isReproduced = needed > 0 && fixed.filter(isDecided).length === needed && !fixed.some(shows);
-  if (!isReproduced) process.exitCode = 1;
-  return `| ${[pair.name, isReproduced ? 'yes' : 'no', buggy.find(shows)?.finding ?? '', tally(buggy), tally(fixed)].join(' | ')} |`;
+const pairs = (wanted.length > 0 ? wanted : names).flatMap(word => {
+  const matches = all.filter(({ name, group }) => word === name || word === group);
+  return matches.length > 0 ? matches : refuse(`there is no pair ${word}; choose from ${names.join(', ')}`);
 });
+
+const rows = [];
+for (const pair of pairs) rows.push(await rowOf(pair));
 console.log(['| Pair | Reproduced | Finding | Buggy | Fixed |', '|---|---|---|---|---|', ...rows].join('\n'));
 
-function run(pair, side, index) {
+async function rowOf(pair) {
+  const [buggy, fixed] = [[], []];
+  while (buggy.length < leastRuns || (buggy.length < attempts && !buggy.some(shows)))
+    buggy.push(await run(pair, 'buggy', buggy.length));
+  const needed = pair.hasFix && buggy.some(shows) ? buggy.filter(isDecided).length : 0;
+  while (fixed.filter(isDecided).length < needed && fixed.length < needed + attempts)
+    fixed.push(await run(pair, 'fixed', fixed.length));
+  const isReproduced = needed > 0 && fixed.filter(isDecided).length === needed && !fixed.some(shows);
+  if (!isReproduced && !pair.unconfirmed) process.exitCode = 1;
+  const answer = `${isReproduced ? 'yes' : 'no'}${pair.unconfirmed ? ` (unconfirmed: ${pair.unconfirmed})` : ''}`;
+  return `| ${[pair.name, answer, buggy.find(shows)?.finding ?? '', tally(buggy), tally(fixed)].join(' | ')} |`;
+}
+
+async function run(pair, side, index) {
   mkdirSync(flags.out, { recursive: true });
   const seed = String(firstSeed + index);
   const out = mkdtempSync(join(flags.out, `${pair.name}-${side}-${seed}-`));
-  const words = ['run', pair.file, '--case', side, '--seed', seed, '--out', out];
+  const words = ['run', ...(await pair.argumentsFor(side, { seed, out })), '--out', out];
   const { status, stdout, stderr } = spawnSync(process.execPath, [ordeal, ...words], { encoding: 'utf8' });
   writeFileSync(join(out, 'output.txt'), stdout + stderr);
   if (status === 130) process.exit(status);
