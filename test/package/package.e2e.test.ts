@@ -2,7 +2,16 @@
  * The package as a user installs it: packed from `dist/`, installed without a network, used from a folder of its own.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -60,6 +69,15 @@ describe('the published package', () => {
       );
     expect(pages).toContain('docs/client-protocol.md');
     expect(pages.filter(path => !files.includes(path))).toEqual([]);
+  });
+
+  test('has every file that its code opens or prints the path of', () => {
+    const bundle = join(folder, 'node_modules/ordeal/dist');
+    const named = readdirSync(join(bundle, 'chunks')).flatMap(
+      chunk => readFileSync(join(bundle, 'chunks', chunk), 'utf8').match(/(?<=\bpackageFile\d*\(")[^"]+/g) ?? [],
+    );
+    expect(named).toContain('docs/client-protocol.md');
+    expect(named.filter(path => !existsSync(join(bundle, path)))).toEqual([]);
   });
 
   test('has every file that its pages link to', () => {
