@@ -17,7 +17,7 @@ for (const name of 'abcdefghij') disk.create(name).write(name, 0, Buffer.from(na
 const recording = recordingOf([disk]);
 
 /** Returns what ran, in order: `episode`, `recording` or the group of a state. `runs`: so many, and then Ctrl-C. */
-async function audit(journal, { runs = Infinity, isCovered = true } = {}) {
+async function audit(journal, { runs = Infinity, isCovered = true, leftForStatesMs = 600_000 } = {}) {
   const subject = await subjectOf('', { system: 'etcd', seed: '1' });
   const found = await survey(subject, { workloads: ['g-set'], faults: ['kill', 'crash-state'] });
   const whole = {
@@ -40,8 +40,10 @@ async function audit(journal, { runs = Infinity, isCovered = true } = {}) {
   };
   const { signal } = interrupt;
   const ignore = () => undefined;
+  // With no time left, the states are due at once.
+  const leftMs = () => (ran.length > 0 && ran.at(-1) !== 'episode' ? leftForStatesMs : 0);
   await auditWithCrashStates(new Audit(subject, found, share), {
-    ...{ pool: { run, freeJobs: 0 }, journal, signal, timeIsUp: signal, leftMs: () => 0 },
+    ...{ pool: { run, freeJobs: 0 }, journal, signal, timeIsUp: signal, leftMs },
     ...{ onOutcome: ignore, onShrunk: ignore, onNotice: ignore, onCrashStates: ignore },
   });
   return ran;
@@ -61,6 +63,12 @@ test('they interrupt the episodes, which go on afterwards', async () => {
   expect(first).toBeGreaterThan(0);
   expect(groupsIn(ran.slice(first, first + 10))).toHaveLength(9);
   expect(ran.at(-1)).toBe('episode');
+});
+
+test('no state begins that cannot end within the budget', async () => {
+  using place = new Workplace();
+  const ran = await audit(await journalIn(place), { leftForStatesMs: 0 });
+  expect(groupsIn(ran)).toHaveLength(1);
 });
 
 test('a store that cannot be recorded is given up after two tries', async () => {

@@ -53,6 +53,7 @@ export class Search implements Disposable {
   private hasRecording = false;
   private cancelBudget = (): void => undefined;
   private triesLeft: number;
+  private quickestStateMs: number | null = null;
 
   constructor(name: string, options: SearchOptions) {
     const { journal, timeIsUp } = options;
@@ -78,7 +79,7 @@ export class Search implements Disposable {
   }
 
   get isOpen(): boolean {
-    return this.triesLeft > 0 && !this.timeIsUp.aborted;
+    return this.triesLeft > 0 && !this.timeIsUp.aborted && this.hasTimeForState;
   }
 
   /** Whether a further recording would have time for some states. */
@@ -95,7 +96,7 @@ export class Search implements Disposable {
 
   /** Takes one try from the budget. False if none is left. */
   mayTry(): boolean {
-    return this.triesLeft-- > 0;
+    return this.hasTimeForState && this.triesLeft-- > 0;
   }
 
   /** A resumed audit must not repeat its seeds. */
@@ -118,12 +119,17 @@ export class Search implements Disposable {
     const discard = records ? timeIsUp : this.overdue.signal;
     const purpose = { role: 'episode' } as const;
     const each = { name, planned, purpose, expect: null, sameHistoryAs: null, noRetryAfter: timeIsUp, discard };
+    let turnAt = this.clock.now();
     const onTurn = (): void => {
+      turnAt = this.clock.now();
       if (this.beganAt === null) this.beginBudget();
     };
     if (records) this.recordingsUnderWay++;
     try {
-      return await this.options.pool.run({ ...each, onTurn }, timeIsUp);
+      const outcome = await this.options.pool.run({ ...each, onTurn }, timeIsUp);
+      const tookMs = (this.clock.now() - turnAt) / nanosPerMs;
+      if (!records && outcome?.isClean) this.quickestStateMs = Math.min(this.quickestStateMs ?? tookMs, tookMs);
+      return outcome;
     } finally {
       if (records) this.recordingsUnderWay--;
     }
@@ -149,6 +155,11 @@ export class Search implements Disposable {
     this.disposed.abort();
     this.cancelBudget();
     this.cancelStop();
+  }
+
+  /** One that cannot end within the audit's budget would only delay its result. */
+  private get hasTimeForState(): boolean {
+    return this.options.leftMs() >= (this.quickestStateMs ?? 0);
   }
 
   private beginBudget(): void {
