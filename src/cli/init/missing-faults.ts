@@ -47,7 +47,7 @@ export function missingFaults(planned: PlannedRun): readonly string[] {
   if (plan.nodes.length > 1 && !system.states?.includes('new-primary'))
     kinds.unshift({
       kind: 'faults on the leader',
-      line: "primary: {command: COMMAND}  # or {request: 'GET /status', json: {$.role: leader}}",
+      line: "primary: {command: COMMAND}  # or {request: 'GET /status', json: {$.role: leader}}, or client for a program's role",
     });
   return [
     `unavailable faults, and the line under ${plan.groups ? 'a group' : 'system'} that adds them:`,

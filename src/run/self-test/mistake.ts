@@ -18,6 +18,9 @@ export interface Missed {
 
 const longestText = 400;
 
+/** In place of the name of a node, for an address at which the client must fail. */
+export const nobody = '(nothing is listening)';
+
 export function mistakeIn({ trial, attempt, before }: Missed): OrdealError {
   const { isNonsense, invocation, completion, transcript } = attempt;
   const isOfClient = isNonsense || trial.hint === undefined;
@@ -69,9 +72,11 @@ function inWords({ type, value, error }: Completion): string {
   return value === undefined ? type : `${type} with the value ${showValue(value)}`;
 }
 
-function hintFor({ invocation, completion: { type, value }, transcript, isLate, isNonsense }: Attempt): string {
+function hintFor({ node, invocation, completion: { type, value }, transcript, isLate, isNonsense }: Attempt): string {
   const { f, value: input } = invocation;
   if (transcript === null) return 'fix the client; if the store only needs longer to start, configure ready:';
+  if (node === nobody && transcript.program !== undefined)
+    return 'its hello named a closed port on purpose; the program must reach the store through "endpoints", and pass on its errors';
   if (f === 'cas' && Array.isArray(input) && input[0] === null && !isLate && !isNonsense) {
     const where =
       transcript.program === undefined ? 'declare or correct client.functions.create' : 'correct the client program';

@@ -20,7 +20,7 @@ import { configurationError, loginGraceMs, misconfigurationOf } from '../../clie
 import type { SelfTest, Trial } from '../../generator/trial.ts';
 import type { Outcome } from '../../history/event.ts';
 import { Asker, type AskerOptions, type Attempt } from './asker.ts';
-import { type Missed, mistakeIn } from './mistake.ts';
+import { type Missed, mistakeIn, nobody } from './mistake.ts';
 
 export interface SelfTestOptions extends AskerOptions {
   /** See `OpenSystem`. */
@@ -127,9 +127,6 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
     await sleep(clock, Math.min(longestPauseMs, pauseMs * 2 ** round), signal).catch(() => undefined);
   }
 }
-
-/** In place of the name of a node. */
-const nobody = '(nothing is listening)';
 
 /** A client that says `ok` when no node has heard it would do so whenever a node is down. */
 async function firstInvented(test: SelfTest, asker: Asker): Promise<Missed | null> {
