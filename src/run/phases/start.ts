@@ -70,9 +70,8 @@ function watchSystem(run: RunOptions & Recording & Pick<StartedRun, 'open' | 'ra
   if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
   void open.refusal?.then(error => misconfiguration.end(error));
 
-  const crash = new AbortController();
-  void open.cluster.crashed.then(sentence => crash.abort(new Error(sentence)));
-  const endings = [run.signal, crash.signal, misconfiguration.signal];
+  const crashSignal = signalOf(open.cluster.crashed);
+  const endings = [run.signal, crashSignal, misconfiguration.signal];
   if (run.enough) endings.push(run.enough);
   const signal = AbortSignal.any(endings);
 
@@ -84,7 +83,7 @@ function watchSystem(run: RunOptions & Recording & Pick<StartedRun, 'open' | 'ra
     ...run,
     signal,
     userSignal: run.signal,
-    crashSignal: crash.signal,
+    crashSignal,
     mix,
     tests: open.tests ? new OwnTestsRun({ ...run, signal, tests: open.tests }) : null,
     crossings: countCrossings(open.cluster.maintenance),
@@ -94,4 +93,11 @@ function watchSystem(run: RunOptions & Recording & Pick<StartedRun, 'open' | 'ra
       await open[Symbol.asyncDispose]();
     },
   };
+}
+
+/** A cluster may serve many runs, and keeps this callback. In a function of its own, it does not keep the run in memory too. */
+function signalOf(crashed: Promise<string>): AbortSignal {
+  const crash = new AbortController();
+  void crashed.then(sentence => crash.abort(new Error(sentence)));
+  return crash.signal;
 }
