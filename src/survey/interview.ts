@@ -44,6 +44,10 @@ export class Interview implements AsyncDisposable {
   private readonly connect: AskerOptions['connect'];
   private readonly setting: Setting;
   private timeoutMs: number;
+  /** The functions that have succeeded, also in the interviews made by `another`. */
+  private answered = new Set<string>();
+  /** Whether the last operation was one of those, and timed out sooner than it would in a run. */
+  private wasImpatient = false;
   private client: { readonly asker: Asker; readonly turn: Disposable } | null = null;
 
   constructor(dialect: Dialect, connect: AskerOptions['connect'], setting: Setting) {
@@ -75,7 +79,7 @@ export class Interview implements AsyncDisposable {
       misses = hadServed === patience.hasServed ? [...misses, miss] : [];
       hadServed = patience.hasServed;
       if (!round.hasBegun) this.node = present(nodes[(nodes.indexOf(this.node) + 1) % nodes.length]);
-      const hadEnough = misses.length >= this.roundsNeededAfter(miss, round);
+      const hadEnough = !this.wasImpatient && misses.length >= this.roundsNeededAfter(miss, round);
       if (hadEnough && clock.now() >= patience.deadline(miss.outlook, askedAt)) return mostTelling(misses);
       // Others can use the time.
       if (hadEnough) await this.rest();
@@ -90,6 +94,7 @@ export class Interview implements AsyncDisposable {
     const other = new Interview(dialect, connect, { ...setting, signal: AbortSignal.any([setting.signal]) });
     other.node = this.node;
     other.timeoutMs = this.timeoutMs;
+    other.answered = this.answered;
     return other;
   }
 
@@ -131,6 +136,8 @@ export class Interview implements AsyncDisposable {
     const attempt = await this.client.asker.ask(node, invocation);
     const isRead = this.dialect.spoken.readFunctions?.includes(invocation.f) ?? false;
     this.hasWritten ||= attempt.completion.type === 'ok' && !isRead;
+    if (attempt.completion.type === 'ok') this.answered.add(invocation.f);
+    this.wasImpatient = attempt.isLate && this.answered.has(invocation.f) && this.timeoutMs < plan.operationTimeoutMs;
     if (attempt.isLate) {
       this.timeoutMs = Math.min(2 * this.timeoutMs, plan.operationTimeoutMs);
       await this.rest();

@@ -1,6 +1,7 @@
 /** The survey, on stores in memory and a clock that does not wait. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { sleep } from '../../src/base/time.ts';
 import { CodedFailure, DefiniteError } from '../../src/client/client.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { answerTo, factsInWords } from '../../src/survey/facts.ts';
@@ -157,6 +158,16 @@ test('a store that ignores an operation costs one wait, however many workloads u
   const one = await surveyed(ignoring, ['rw-kv', 'list-append']);
   const many = await surveyed(ignoring, ['rw-kv', 'lost-update', 'list-append', 'write-skew', 'rw-register']);
   expect([many.usable, many.answers['lost-update'], many.tookMs]).toEqual([['rw-kv'], 'unanswered', one.tookMs]);
+});
+
+test('an operation that has worked gets the whole timeout when the store becomes slow', async () => {
+  expect(planned.plan.operationTimeoutMs).toBe(5_000);
+  const property = fc.asyncProperty(fc.integer({ min: 2_001, max: 4_999 }), async slowMs => {
+    let writes = 0;
+    const slow = async ({ f, clock }) => void (f === 'write' && ++writes > 1 && (await sleep(clock, slowMs)));
+    expect((await surveyed(slow, ['rw-kv'])).usable).toEqual(['rw-kv']);
+  });
+  await fc.assert(property, { numRuns: 5 });
 });
 
 test('a counter is not taken for a broken set', async () => {
