@@ -106,7 +106,8 @@ export class Audit implements EpisodeSource {
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
     const { budgetMs } = share;
     const startMs = survey.facts && untilServingMs(survey.facts);
-    if (this.needsEssentials(startMs)) this.firstFaults = this.planner.beginWithEssentials()?.schedule ?? [];
+    if (this.needsEssentials(startMs))
+      this.firstFaults = this.planner.beginWithEssentials().flatMap(({ schedule }) => schedule);
     if (budgetMs !== undefined) this.planner.orderFor({ budgetMs, extraMs: startMs });
     if (this.needsCalmStart()) this.planner.beginWith('no faults');
     // The survey has been without faults, and may have left time for only one episode.

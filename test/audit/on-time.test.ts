@@ -98,7 +98,8 @@ test.each([
 test('a long audit of them begins as usual, and a fault that the claims except is kept apart', async () => {
   expect((await firstOfContainers({ budgetMs: 1_800_000 })).audit.firstFaults).toEqual([]);
   const lines = 'claims: {except: [{guarantees: durability, under: [power-loss], reason: no fsync}]}';
-  expect(aims((await firstOfContainers({ lines })).first)).toEqual(essentials.slice(0, 2));
+  const { first, second } = await firstOfContainers({ lines });
+  expect([aims(first), aims(second.planned)]).toEqual([essentials.slice(0, 2), essentials.slice(2)]);
 });
 
 test('all workloads on keys share the first faults of a --bin node', async () => {

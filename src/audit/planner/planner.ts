@@ -99,11 +99,11 @@ export class Planner {
     this.openings = orderedForTime(this.openings, context, time);
   }
 
-  /** Adds an opening in front of the others, whose positions stay. Returns an example of its episode, or null if it has none. */
-  beginWithEssentials(): Episode | null {
-    const episode = essentials.episode(this.contextWith(this.random.fork('estimate')));
-    if (episode) this.openings.unshift({ ...essentials, position: this.length });
-    return episode;
+  /** Adds openings in front of the others, whose positions stay. Returns examples of their episodes. */
+  beginWithEssentials(): readonly Episode[] {
+    const context = this.contextWith(this.random.fork('estimate'));
+    this.openings.unshift(...essentials.map((opening, at) => ({ ...opening, position: this.length + at })));
+    return essentials.flatMap(opening => opening.episode(context) ?? []);
   }
 
   /** Moves the first such opening to the front. */
