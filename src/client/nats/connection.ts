@@ -35,8 +35,11 @@ export interface NatsConnection extends DriverConnection<NatsRequest, NatsReply>
   /** False for a member of a cluster, and for a leaf node that passes JetStream requests on. */
   readonly storesAlone: boolean;
   readonly socket: Pick<DriverSocket, 'pause' | 'resume' | 'isPaused'>;
-  /** Listens on a new inbox. */
-  readonly subscribe: (receive: (message: PushedMessage) => void) => Disposable & { readonly subject: string };
+  /** Listens on a new inbox. `fail` is called if the server may have refused that. */
+  readonly subscribe: (
+    receive: (message: PushedMessage) => void,
+    fail: (error: Error) => void,
+  ) => Disposable & { readonly subject: string };
 }
 
 export const noResponders = 503;
@@ -103,18 +106,31 @@ function endOnParseError({ protocol: { parser } }: Nats.NatsConnectionImpl, supe
   };
 }
 
+/** The server's errors need not name a subscription, as when there are too many. So each of them ends all. */
 function subscriber(nats: typeof Nats, client: Nats.NatsConnection): NatsConnection['subscribe'] {
-  return receive => {
+  const open = new Map<string, (error: Error) => void>();
+  const passOnErrors = async (): Promise<void> => {
+    for await (const status of client.status())
+      if (status.type === 'error') for (const fail of open.values()) fail(status.error);
+  };
+  passOnErrors().catch(() => undefined);
+  return (receive, fail) => {
     const inbox = nats.createInbox();
+    open.set(inbox, fail);
     const subscription = client.subscribe(inbox, {
       callback(error, message) {
-        // A denied subscription stays silent.
         if (error) return;
         const { subject, reply = '', headers } = message;
         receive({ ...replyOf(message), subject, reply, header: name => headers?.get(name) ?? '' });
       },
     });
-    return { subject: inbox, [Symbol.dispose]: () => subscription.unsubscribe() };
+    return {
+      subject: inbox,
+      [Symbol.dispose]() {
+        open.delete(inbox);
+        subscription.unsubscribe();
+      },
+    };
   };
 }
 

@@ -47,12 +47,13 @@ export function consume(options: ConsumerOptions, listener: WatchListener): Subs
     isClipped &&= delivery.event.revision < from;
     if (!isClipped) listener.deliver([delivery.event]);
   };
-  const inbox = connection.subscribe(message => {
+  const receive = (message: PushedMessage): void => {
     cancel();
     cancel = watchSilence();
     if (early) early.push(message);
     else take(message);
-  });
+  };
+  const inbox = connection.subscribe(receive, error => listener.fail(error));
   const begin = async (): Promise<void> => {
     // Some versions move a start in the future back to the end of the stream, and say so.
     isClipped = (await create(options, inbox.subject)) < from;

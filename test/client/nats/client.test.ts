@@ -153,3 +153,14 @@ test.each([
   await using client = await natsProtocol.connect(context);
   expect(await client.invoke(cas).catch(completionOfError)).toMatchObject({ type });
 });
+
+test.each(['maximum subscriptions exceeded', 'Permissions Violation for Subscription to "_INBOX.a"'])(
+  'a watch fails, and does not seem quiet, after the error %s',
+  async error => {
+    const server = await served({ raw: `-ERR '${error}'\r\nMSG {inbox} 1 2\r\n{}` });
+    const around = { servers: { 'n1:4222': server }, nodes: ['n1'], workload: 'watch' };
+    await using client = await connect(natsProtocol, around);
+    const watch = { f: 'watch', key: 1, value: { stream: 0, start: 1, from: 1 } };
+    await expect.poll(() => outcome(client, watch), { timeout: 10_000 }).toBe(`fail: ${error}`);
+  },
+);

@@ -28,10 +28,12 @@ export const brokers: readonly Server[] = [
     client: 'nats',
     store: nats,
     defaults: natsWith(),
-    tiny: natsWith({
-      server: 'max_payload: 2048, max_control_line: 256, max_subscriptions: 1',
-      jetStream: 'max_file: 1MB',
-    }),
+    tiny(builtIn, context) {
+      // Each open watch needs a subscription, besides the one for responses.
+      const subscriptions = context.workload === 'watch' ? 8 : 1;
+      const server = `max_payload: 2048, max_control_line: 256, max_subscriptions: ${subscriptions}`;
+      return natsWith({ server, jetStream: 'max_file: 1MB' })(builtIn, context);
+    },
     quota: { workload: 'g-set', profile: natsWith({ jetStream: 'max_file: 8KB' }) },
   },
   {
