@@ -2,16 +2,7 @@
  * The package as a user installs it: packed from `dist/`, installed without a network, used from a folder of its own.
  */
 import { execFileSync, spawnSync } from 'node:child_process';
-import {
-  existsSync,
-  mkdirSync,
-  mkdtempSync,
-  readdirSync,
-  readFileSync,
-  rmSync,
-  symlinkSync,
-  writeFileSync,
-} from 'node:fs';
+import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { dirname, join, resolve } from 'node:path';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -71,13 +62,19 @@ describe('the published package', () => {
     expect(pages.filter(path => !files.includes(path))).toEqual([]);
   });
 
-  test('has every file that its code opens or prints the path of', () => {
-    const bundle = join(folder, 'node_modules/ordeal/dist');
-    const named = readdirSync(join(bundle, 'chunks')).flatMap(
-      chunk => readFileSync(join(bundle, 'chunks', chunk), 'utf8').match(/(?<=\bpackageFile\d*\(")[^"]+/g) ?? [],
-    );
+  test('has every file that its code opens or prints the path of, also when the whole clone is packed', () => {
+    const clone = join(folder, 'clone');
+    cpSync(join(repository, 'dist'), join(clone, 'dist'), { recursive: true });
+    const { name, version, files } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
+    writeFileSync(join(clone, 'package.json'), JSON.stringify({ name, version, files }));
+    const [listed] = JSON.parse(run('npm', 'pack', clone, '--dry-run', '--json', '--offline'));
+    const chunks = join(clone, 'dist/chunks');
+    // The bundler breaks long lines, also within strings.
+    const texts = readdirSync(chunks).map(chunk => readFileSync(join(chunks, chunk), 'utf8').replaceAll('\\\n', ''));
+    const named = texts.flatMap(text => text.match(/(?<=\bpackageFile\d*\(")[^"]+/g) ?? []);
+    const isPacked = wanted => listed.files.some(({ path }) => `${path}/`.startsWith(`dist/${wanted}/`));
     expect(named).toContain('docs/client-protocol.md');
-    expect(named.filter(path => !existsSync(join(bundle, path)))).toEqual([]);
+    expect(named.filter(path => !isPacked(path))).toEqual([]);
   });
 
   test('has every file that its pages link to', () => {
