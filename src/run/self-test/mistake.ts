@@ -76,7 +76,7 @@ function hintFor({ node, invocation, completion: { type, value }, transcript, is
   const { f, value: input } = invocation;
   if (transcript === null) return 'fix the client; if the store only needs longer to start, configure ready:';
   if (node === nobody && transcript.program !== undefined)
-    return 'its hello named a closed port on purpose; the program must reach the store through "endpoints", and pass on its errors';
+    return 'its hello named a closed port on purpose; the program must use "endpoints", and pass on errors (see docs/client-protocol.md)';
   if (f === 'cas' && Array.isArray(input) && input[0] === null && !isLate && !isNonsense) {
     const where =
       transcript.program === undefined ? 'declare or correct client.functions.create' : 'correct the client program';
