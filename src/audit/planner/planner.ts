@@ -2,7 +2,7 @@
  * Chooses the episodes of an audit. It is pure: the space, the seed and the feedback decide everything.
  *
  * 1. `singles`: a storm, then each workload and each fault kind once, the cheapest and most revealing first, and the scenarios.
- *    A short audit begins with one episode of each fault family; see `tour.ts`. If clusters start slowly, `essentials.ts` precedes them.
+ *    A short audit begins with one episode of each fault family; see `tour.ts`. On a user's containers, `essentials.ts` precedes them.
  * 2. `pairs`: swarms that cover untried pairs of workload, fault, cluster size, load and tuning.
  * 3. `focus`: half of the episodes vary one that showed rare behaviour; the others go on covering pairs.
  *
