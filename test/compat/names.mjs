@@ -1,5 +1,5 @@
 /** The names that scripts and configurations depend on: commands, flags, their choices, catalogues and schema keys. */
-import { execFileSync, spawnSync } from 'node:child_process';
+import { execFileSync } from 'node:child_process';
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
@@ -7,22 +7,15 @@ export const readJson = (...path) => JSON.parse(readFileSync(join(...path), 'utf
 const all = (text, pattern) => [...new Set(Array.from(text.matchAll(pattern), match => match[1]))];
 const choicesIn = help => all(help, /choices:([^)]*)/g).flatMap(list => all(list, /"([^"]+)"/g));
 
-/** Older spellings, which the help omits. */
-const unlisted = { run: ['-n', '--nemesis'] };
-const takes = (program, command, flag) =>
-  spawnSync(process.execPath, [program, command, flag, 'none', '--dry-run']).status === 0;
-
 export function namesOf(root) {
   const program = join(root, readJson(root, 'package.json').bin.ordeal);
   const ordeal = (...words) => execFileSync(process.execPath, [program, ...words], { encoding: 'utf8' });
   const names = {};
   for (const command of all(ordeal('--help'), /^ {2}(?!help)([a-z]+)(?: {2}| [[<]|\|)/gm)) {
-    const short = ordeal(command, '--help');
-    const help = short.includes('--help-all') ? ordeal(command, '--help-all') : short;
+    const help = ordeal(command, '--help');
     names[`ordeal ${command}`] = [
       ...all(help, /^ {2}((?:-\w, )?--[\w-]+)/gm).flatMap(flag => flag.split(', ')),
       ...choicesIn(help),
-      ...(unlisted[command] ?? []).filter(flag => !help.includes('--nemesis') && takes(program, command, flag)),
     ];
   }
   for (const topic of names['ordeal list'].filter(name => !name.startsWith('-'))) {

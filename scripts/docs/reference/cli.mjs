@@ -59,6 +59,6 @@ function epilogueOf(command) {
   command.configureOutput({ writeOut: part => (text += part) }).outputHelp();
   return text
     .replace(command.helpInformation(), '')
-    .replace(/^\d+ more flags: .*/m, '')
+    .replace(/^\d+ more flags: [^]*/m, '')
     .trim();
 }

@@ -1,4 +1,7 @@
-/** For commands with many flags: `--help` shows those that most people need, and `--help-all` the rest. */
+/**
+ * For commands with many flags: `--help` shows those that most people need, and `--help-all` the rest. Scripts search `--help` to learn
+ * whether a flag exists, so in a pipe it ends with the names of all others.
+ */
 import { type Command, Help, Option } from 'commander';
 
 export interface HelpTexts {
@@ -29,5 +32,14 @@ export function withShortHelp(command: Command, common: ReadonlySet<Option>, tex
       return Help.prototype.formatHelp.call(helper, shown, showsAll ? helper : short);
     },
   });
-  return command.addHelpText('after', () => examples() + (showsAll ? details() : rest()));
+  const names = (): string => (process.stdout.isTTY ? '' : namesOf(command.options.filter(each => !common.has(each))));
+  return command.addHelpText('after', () => examples() + (showsAll ? details() : rest() + names()));
+}
+
+function namesOf(options: readonly Option[]): string {
+  const lines = options.map(({ flags, argChoices }) => {
+    const choices = argChoices?.map(word => `"${word}"`).join(', ');
+    return choices === undefined ? `  ${flags}` : `  ${flags} (choices: ${choices})`;
+  });
+  return [...lines, '  -h, --help\n'].join('\n');
 }
