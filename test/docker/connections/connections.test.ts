@@ -80,7 +80,11 @@ describe.each(selected.map(cell => [cell.name, cell] as const))('%s', (_name, ce
     ...(await (opened ??= system.open(options))),
     [Symbol.asyncDispose]: async () => undefined,
   });
-  afterAll(async () => await (await opened?.catch(() => null))?.[Symbol.asyncDispose]());
+  async function stop(): Promise<void> {
+    await (await opened?.catch(() => null))?.[Symbol.asyncDispose]();
+    opened = undefined;
+  }
+  afterAll(stop);
 
   async function run(clientIsKnown: boolean): ReturnType<typeof runAndJudge> {
     const request = { system: server.store.name, nodes: server.nodes ?? 1, workload, nemesis: [] };
@@ -93,6 +97,7 @@ describe.each(selected.map(cell => [cell.name, cell] as const))('%s', (_name, ce
 
   test('passes with the right settings', { timeout: 600_000 }, async () => {
     expect(problemsBesides(server.knownBugs ?? [], await run(false))).toEqual([]);
+    if (server.sharesData) await stop();
   });
 
   test.each(mistakes.filter(([, needs]) => security[needs]))('rejects %s', async (_what, needs, change) => {

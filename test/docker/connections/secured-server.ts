@@ -46,6 +46,8 @@ export interface SecuredServer {
   setup?(security: Security): readonly string[];
   /** The server drops a client without a certificate and sends no TLS alert, so that it looks unreachable. */
   readonly dropsSilently?: boolean;
+  /** Each item has its own permissions, and anyone may use those that a run has created. So the mistakes get a new server. */
+  readonly sharesData?: boolean;
   /** Signatures of bugs that this version of the server really has. */
   readonly knownBugs?: readonly string[];
 }

@@ -20,6 +20,7 @@ const jars = [...netty.map(part => `netty-${part}`), 'jctools-core', 'commons-cl
 
 export const server: SecuredServer = {
   store: zooKeeper,
+  sharesData: true,
   configure:
     ({ tls, clientCertificate }) =>
     (builtIn, context) => ({
