@@ -31,6 +31,7 @@ import { Ending } from './ending.ts';
 import { Feedback } from './feedback.ts';
 import { ReachedFunctions } from './function-coverage.ts';
 import { investigate, type Lead } from './investigate.ts';
+import { leaderNotice } from './leader-notice.ts';
 import { Planner } from './planner/planner.ts';
 import type { Episode } from './planner/space.ts';
 import { PointCoverage } from './point-coverage.ts';
@@ -94,7 +95,6 @@ export class Audit implements EpisodeSource {
   private readonly finished = new Set<number | undefined>();
   private readonly failoverTimes: FailoverTimes[] = [];
   private number: number;
-  private knowsOfLeader = false;
 
   constructor(subject: Subject, survey: Survey, share: Share) {
     this.names = [subject.name];
@@ -131,7 +131,7 @@ export class Audit implements EpisodeSource {
       // With slow elections, the proof takes as long as the faults. Later episodes make it.
       ...(episode.isEssential && subject.request.quorum === 'auto' && { quorum: 'off' }),
     });
-    const plan = { ...this.data.addTo(bare), episode: number };
+    const plan = { ...this.data.addTo(bare, episode.pattern), episode: number };
     // The episode before it may yet show that failovers take longer.
     const decide = (): PlannedRun => ({ ...objects, plan: { ...plan, schedule: this.withFailovers(plan, episode) } });
     return {
@@ -155,6 +155,7 @@ export class Audit implements EpisodeSource {
     const { journal, timeIsUp, leftMs, overtimeMs = () => 0, owesEpisode = false } = options;
     const { ending, clock } = this;
     const feedback = new Feedback(this.planner, this.survey.guesses, options.onNotice);
+    const noteLeader = leaderNotice(this.subject, options.onNotice);
     const queue = new ShrinkQueue<Lead>({ leftMs, elapsedMs: () => journal.spentMs() }, (lead, budgetMs) =>
       this.shrink(lead, { ...options, budgetMs }),
     );
@@ -173,7 +174,7 @@ export class Audit implements EpisodeSource {
       else this.planner.isStarved = outcome.run?.facts.starved !== undefined;
       if (outcome.alongside === undefined) this.reorder(outcome, leftMs());
       options.onOutcome(outcome);
-      this.noteLeader(outcome, options.onNotice);
+      noteLeader(outcome);
       this.failoverTimes.push(execution);
       const found = feedback.take(execution);
       const leads = found ? [{ ...found, execution, planned, suspects: suspectsOf(outcome, found.signature) }] : [];
@@ -209,17 +210,6 @@ export class Audit implements EpisodeSource {
     // A failure waits for deadlines, and idle time is rare.
     const extraMs = isClean && !plan.idleMs ? 1000 * seconds - plan.timeLimitMs : undefined;
     this.planner.orderFor({ budgetMs: leftMs, extraMs });
-  }
-
-  /** A passing episode prints no notes, and a user's rule for the leader is easily wrong. */
-  private noteLeader({ plan, run, isClean }: CaseOutcome, onNotice: AuditOptions['onNotice']): void {
-    const asksLeader = plan.nodes.length > 1 && plan.schedule.some(({ target }) => target === 'primaries');
-    if (this.knowsOfLeader || !isClean || !asksLeader || !hasOwnContainers(this.subject)) return;
-    this.knowsOfLeader = true;
-    if (run?.facts.reach?.tellsRoles !== false) return;
-    onNotice(
-      `note: no node of ${this.subject.name} reported being the leader, so leader faults hit any node; if it has one, set or correct system.primary`,
-    );
   }
 
   private watch({ episode, idleMs }: Plan, event: HistoryEvent): void {

@@ -46,8 +46,8 @@ export class DataAndLoadSampler {
     this.usualRate = subject.base.plan.rate;
   }
 
-  /** Call it once for each episode, in order. */
-  addTo(episode: Plan): Plan {
+  /** Call it once for each episode, in order. `wanted` replaces the sampled patterns, if the limits allow it. */
+  addTo(episode: Plan, wanted?: LoadPattern): Plan {
     const { dataKinds, coldKeys, idleMs } = this.limits;
     const random = Random.fromSeed(episode.seed).fork('data and load');
     const plans = plansOfMix(episode);
@@ -57,13 +57,14 @@ export class DataAndLoadSampler {
     const sampled = takers.length > 0 ? random.pick(takers) : undefined;
     const filled = coldKeys > 0 && keyed.length > 0 && this.takesColdKeys(episode) ? keyed[0] : undefined;
     const isIdle = idleMs > 0 && this.takesIdleTime();
-    const patterns = this.limits.load.filter(() => this.plannedMs >= evenMs && random.chance(patternShare));
+    const patterns = this.limits.load.filter(each => this.isSampled(each) && random.chance(patternShare));
     const slowsStreams =
       this.plannedMs >= evenMs && this.limits.load.includes('slow-readers') && random.chance(slowStreamShare);
     // Noise is text, as large samples are.
     const isIncompressible = dataKinds.includes('large') && random.fork('noise').chance(incompressibleShare);
     this.plannedMs += episode.timeLimitMs;
     const loadOf = (plan: Plan): readonly LoadPattern[] => {
+      if (wanted && this.limits.load.includes(wanted)) return [wanted];
       if (slowsStreams && !patterns.includes('silence') && workloadOf(plan).hasStreams) return ['slow-readers'];
       // Some bugs need size and load together.
       if (filled) return this.limits.load.filter(each => each === 'bursts' && plan === filled);
@@ -85,6 +86,11 @@ export class DataAndLoadSampler {
         ...(loadOf(plan).length > 0 && { load: loadOf(plan) }),
       })),
     );
+  }
+
+  /** Without a fault that delays single requests, impatience only leaves outcomes unknown. */
+  private isSampled(pattern: LoadPattern): boolean {
+    return this.plannedMs >= evenMs && (pattern !== 'impatience' || this.base.plan.load !== undefined);
   }
 
   /** Maintenance lasts long enough to race with writes only on a large table, so such an episode may have its turn early. */

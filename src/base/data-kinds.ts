@@ -5,7 +5,7 @@ export type DataKind = (typeof dataKinds)[number];
 /** Followed by hexadecimal digits, it stands for raw bytes. A client that does not know this stores the string. */
 export const bytesPrefix = 'bytes:';
 
-export const loadPatterns = ['bursts', 'silence', 'slow-readers'] as const;
+export const loadPatterns = ['bursts', 'silence', 'slow-readers', 'impatience'] as const;
 export type LoadPattern = (typeof loadPatterns)[number];
 
 /**

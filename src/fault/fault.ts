@@ -9,6 +9,7 @@
  */
 import type { z } from 'zod';
 import type { FaultFamily } from '../base/claims.ts';
+import type { LoadPattern } from '../base/data-kinds.ts';
 import type { Place } from '../base/errors.ts';
 import type { Importable } from '../base/imports.ts';
 import type { NodeName } from '../base/names.ts';
@@ -86,8 +87,8 @@ export interface FaultAuditTraits {
   readonly alsoInjects?: (parameters: Parameters) => string | null;
   /** 1 for cheap faults that often reveal bugs, 3 for those that seldom do. @default 2 */
   readonly rank?: 1 | 2 | 3;
-  /** Whether audits omit it unless it is named. @default false */
-  readonly isOptIn?: boolean;
+  /** Shorter audits omit it unless it is named. @default 0 */
+  readonly leastBudgetMs?: number;
   /** @deprecated It has no effect. */
   readonly isLast?: boolean;
   /** Ways to inject it, the most revealing first. @default the default target and parameters */
@@ -112,6 +113,10 @@ export interface FaultVariant {
   readonly when?: AwaitedState;
   /** How often a discovered variant is injected. More than once if it is promising, but needs luck in its timing. @default 1 */
   readonly tries?: number;
+  /** Whether it is brief and chooses among very many places, so that it gets episodes of dozens in a row. @default false */
+  readonly comesInVolleys?: boolean;
+  /** The pattern of load in its volleys. @default as in any episode */
+  readonly load?: LoadPattern;
 }
 
 /** Plain JSON: parameters are part of the plan. */

@@ -24,7 +24,12 @@ export type LoadAt = (time: Nanos) => LoadWindow | null;
 const periodMs = 3_000;
 /** Each period starts evenly, so that faults can begin and clients can catch up. */
 const evenMs = 500;
-const longestMs: Readonly<Record<LoadPattern, number>> = { bursts: 1_000, silence: 1_500, 'slow-readers': 2_500 };
+const longestMs: Readonly<Record<LoadPattern, number>> = {
+  bursts: 1_000,
+  silence: 1_500,
+  'slow-readers': 2_500,
+  impatience: 2_500,
+};
 /** Later floods become rarer, because they would fill the disk. */
 const certainFloods = 5;
 
@@ -32,6 +37,8 @@ const certainFloods = 5;
 export const burstGapNanos = 50_000;
 /** Servers buffer by message as well as by size, so a flood needs several hundred writes. */
 export const floodGapNanos = 5_000_000;
+/** Impatient clients give up so soon that the store still works on the request, and has to cancel it. */
+export const impatientTimeoutMs = 150;
 
 /** `stretch` multiplies all durations. */
 export function loadWindows(

@@ -51,8 +51,10 @@ test.each([1, 3])('with %i shards, the first stage tries every workload and faul
   const episodes = Array.from({ length: count }, (_, at) =>
     firstStage(new Planner(etcd.space, seeded, { index: at + 1, count })),
   ).flat();
-  // Each shard adds overlaps of its own.
-  const divided = (all: Episode[]) => all.filter(each => !each.background && !each.moves.some(move => move.alignment));
+  // Each shard adds overlaps and volleys of its own.
+  const isAdded = ({ background, moves }: Episode) =>
+    background || moves.some(move => move.alignment) || (moves.length > 10 && moves.every(move => move.comesInVolleys));
+  const divided = (all: Episode[]) => all.filter(each => !isAdded(each));
   expect(divided(episodes)).toHaveLength(divided(opening).length);
   expect(new Set(episodes.flatMap(kindsOf))).toEqual(etcdKinds);
   expect(new Set(episodes.map(({ workload }) => workload))).toEqual(new Set(etcd.space.workloads));
@@ -174,7 +176,7 @@ test('a workload that fails without faults still meets those that it was designe
 
 test('the most revealing faults come first, and later episodes vary every dimension', () => {
   const episodes = draw(new Planner(etcd.space, seeded), singleCount + 100);
-  expect(episodes.slice(0, 10).flatMap(kindsOf)).toEqual(
+  expect(episodes.slice(0, 11).flatMap(kindsOf)).toEqual(
     expect.arrayContaining(['partition', 'kill', 'pause', 'power-loss']),
   );
   expect(new Set(episodes.map(({ nodes }) => nodes))).toEqual(new Set([1, 3, 5]));
@@ -205,7 +207,7 @@ test('what the user fixes is not varied', async () => {
   const { space } = await surveyed(request, { workloads: ['g-set'], faults: ['pause', 'flap'] });
   expect(space).toMatchObject({ nodeCounts: [3], loads: ['usual'], workloads: [{ name: 'g-set' }] });
   expect(space.tuning).not.toHaveProperty('snapshot-count');
-  expect(new Set(space.moves.map(({ kind }) => kind))).toEqual(new Set(['pause', 'flap']));
+  expect(new Set(space.moves.map(({ kind }) => kind))).toEqual(new Set(['pause', 'flap', 'hold']));
 });
 
 test.each<[RunRequest, RunRequest]>([

@@ -7,7 +7,7 @@
  * 3. `focus`: half of the episodes vary one that showed rare behaviour; the others go on covering pairs.
  *
  * In every stage, a share of the episodes goes through the variants that earlier ones have discovered. Another share overlaps pairs of
- * faults, once the most revealing ones have been tried alone.
+ * faults, once the most revealing ones have been tried alone. A third goes to `volleys.ts`.
  */
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
@@ -28,6 +28,7 @@ import { faultSingles, workloadSingles } from './singles.ts';
 import { type Episode, hasOwnFaults, type Move, type Space } from './space.ts';
 import { firstStorm } from './storm.ts';
 import { orderedForTime, topicsOf, withoutClosingStorm } from './tour.ts';
+import { Volleys } from './volleys.ts';
 
 export type Stage = 'singles' | 'pairs' | 'focus';
 
@@ -64,6 +65,7 @@ export class Planner {
   private readonly coverage = new Coverage();
   private readonly novelty = new Novelty();
   private readonly overlaps = new Overlaps();
+  private readonly volleys = new Volleys();
   private readonly avoided: Region[] = [];
   private readonly findings = new Map<string, Region>();
   private readonly topics = new Set<string>();
@@ -122,6 +124,8 @@ export class Planner {
     this.opening = undefined;
     this.passesOverFindings = this.stage !== 'singles' && random.fork('findings').chance(elsewhereShare);
     const context = this.contextWith(random);
+    const volley = this.last && this.volleys.next(context, this.last.nodes);
+    if (volley) return this.mixed(volley, context);
     const discovered = this.drawn % (this.stage === 'singles' ? 5 : 3) === 0 ? this.discoveries.next(context) : null;
     const episode =
       discovered ??
@@ -132,6 +136,7 @@ export class Planner {
     // Only the places of known findings are left.
     if (!episode && this.passesOverFindings && this.findings.size > 0) return this.next();
     if (!episode) return null;
+    this.volleys.earn(episode, this.space);
     const share = lastRestartShares[discovered ? 'discovered' : 'usual'];
     const restarts = this.opening === undefined && random.fork('restart').chance(share);
     return this.mixed(restarts ? withLastRestart(episode, context) : episode, context);

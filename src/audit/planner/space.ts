@@ -3,6 +3,7 @@
  * so the planner cannot be told where to look.
  */
 import type { Tuning } from '../../base/claims.ts';
+import type { LoadPattern } from '../../base/data-kinds.ts';
 import type { Timetable } from '../../fault/part-of-schedule.ts';
 import type { NamedFault } from '../../verdict/scope.ts';
 import type { Alignment, Move } from '../../orchestrator/applicable/move.ts';
@@ -76,6 +77,8 @@ export interface Episode extends Setup, Timetable {
   readonly stormLength?: number;
   /** Whether it may be the only one of its audit. Its faults then wait longer for a failover. */
   readonly isEssential?: boolean;
+  /** The pattern of load that its faults ask for. */
+  readonly pattern?: LoadPattern | undefined;
   /** In the order of `schedule`. */
   readonly moves: readonly Move[];
 }

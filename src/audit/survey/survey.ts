@@ -1,8 +1,10 @@
 /**
  * Builds the planner's space for a system from the catalogues and from what its store was found to do, and records why the rest does not apply.
  */
+import { formatDurationMs } from '../../base/duration.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { familyOf } from '../../fault/family.ts';
+import type { FaultKind } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import { targetSize } from '../../fault/target.ts';
@@ -16,7 +18,7 @@ import { isShared } from '../../system/shared/access.ts';
 import { configuredNemeses, planSchedule } from '../fault-selection.ts';
 import type { Move, Space } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
-import { type Available, bestCapabilities } from '../../orchestrator/applicable/capabilities.ts';
+import { type Asked, type Available, bestCapabilities } from '../../orchestrator/applicable/capabilities.ts';
 import {
   catalogueMoves,
   kindNames,
@@ -44,10 +46,12 @@ export interface SurveyOptions extends WorkloadSurveyOptions {
   readonly faults?: readonly string[] | undefined;
   /** The kinds that the user named, directly or through a nemesis. */
   readonly named?: readonly string[];
+  /** @default there is time for every kind */
+  readonly budgetMs?: number;
   /** Nemeses whose faults are tried whatever `faults` says. */
   readonly nemeses?: readonly string[];
   /** Asks the host. @default an ideal host is assumed, and nothing is started */
-  readonly capabilitiesOf?: (planned: PlannedRun) => Promise<Available>;
+  readonly capabilitiesOf?: (planned: PlannedRun, asked?: Asked) => Promise<Available>;
 }
 
 export async function survey(subject: Subject, options: SurveyOptions): Promise<Survey> {
@@ -112,13 +116,18 @@ async function surveyFaults(
   const { nemeses = [] } = options;
   const selected = await movesOfNemeses(subject, nemeses);
   const configured = configuredNemeses(subject).filter(name => !nemeses.includes(name));
-  const all = [...selected, ...catalogueMoves(usual, options.named), ...(await movesOfNemeses(subject, configured))];
+  const all = [...selected, ...catalogueMoves(usual), ...(await movesOfNemeses(subject, configured))];
   const whyExcluded = (move: Move): string | null => {
     const isSelected = !only || selected.includes(move) || only.includes(move.kind) || only.includes(move.family);
     if (!isSelected) return 'not selected by --fault';
-    return clusters.some(cluster => whyImpossible(move, cluster) === null) ? null : whyImpossible(move, usual);
+    const isPossible = clusters.some(cluster => whyImpossible(move, cluster) === null);
+    return isPossible ? whyTooShort(faultKind(move.kind, usual.faults), options) : whyImpossible(move, usual);
   };
-  const direct = await capabilitiesOf(usual);
+  const wanted = all.filter(move => whyExcluded(move) === null);
+  const traces = wanted.some(({ kind, aim }) =>
+    faultKind(kind, usual.faults).needs(aim.parameters).includes('functions'),
+  );
+  const direct = await capabilitiesOf(usual, { traces });
   const overlaid = { ...usual, plan: { ...usual.plan, network: 'overlay' as const } };
   const gains = (available: Available | null): readonly Move[] =>
     all.filter(
@@ -148,10 +157,7 @@ async function surveyFaults(
     ...(isClaimedOnce(move, subject) && { isExclusive: true }),
   });
   const possible = (some: readonly Move[]): readonly Move[] => some.filter(move => whyNot(move) === null).map(placed);
-  const faults = kindNames(
-    usual.faults,
-    all.map(({ kind }) => kind),
-  ).map(kind => {
+  const faults = kindNames(usual.faults).map(kind => {
     const reasons = all.filter(move => move.kind === kind).map(whyNot);
     const unavailable = reasons.includes(null)
       ? null
@@ -162,6 +168,12 @@ async function surveyFaults(
   // Crash states are a stage of their own.
   const moves = possible(all).filter(({ kind }) => kind !== crashState.name);
   return { moves, faults, discover, overlayKinds: new Set(byOverlay.map(({ kind }) => kind)) };
+}
+
+function whyTooShort({ name, audit }: FaultKind, { named = [], budgetMs = Infinity }: SurveyOptions): string | null {
+  const leastMs = audit?.leastBudgetMs ?? 0;
+  if (budgetMs >= leastMs || named.includes(name)) return null;
+  return `it needs --for ${formatDurationMs(leastMs)} or more, or --fault ${name}`;
 }
 
 /** The faults of a nemesis that the user named. The default nemesis of a system is not used, because it may be a hint. */

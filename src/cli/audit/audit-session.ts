@@ -97,6 +97,7 @@ export async function planAudits(
     const only = {
       ...selected,
       named: namedFaults,
+      budgetMs,
       workloads: flags.workload && chosen,
       excluded: flags.excludeWorkload,
     };

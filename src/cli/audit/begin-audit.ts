@@ -7,12 +7,10 @@ import type { Subject } from '../../audit/subject.ts';
 import { askStore } from '../../audit/survey/ask-store.ts';
 import type { SurveyOptions } from '../../audit/survey/survey.ts';
 import { countOf } from '../../base/text.ts';
-import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { decideJob } from '../../journal/decision.ts';
 import { problemOf } from '../../journal/obligations/words.ts';
 import { type EntryOf, entriesOfType } from '../../journal/schema.ts';
-import { type Available, hostCapabilities } from '../../orchestrator/applicable/capabilities.ts';
-import { catalogueMoves } from '../../orchestrator/applicable/moves.ts';
+import { type Asked, type Available, hostCapabilities } from '../../orchestrator/applicable/capabilities.ts';
 import { appendSkipped } from '../../orchestrator/journal/append.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -31,7 +29,7 @@ export interface PendingAudit extends Pick<EntryOf<'audit'>, 'baseline' | 'named
 export interface PreparedAudit extends PendingAudit {
   /** With every guess accepted, unless it is resumed and its store has been surveyed. */
   readonly audit: Audit;
-  readonly capabilitiesOf: (planned: PlannedRun) => Promise<Available>;
+  readonly capabilitiesOf: (planned: PlannedRun, asked?: Asked) => Promise<Available>;
 }
 
 interface Context extends WorkContext {
@@ -42,7 +40,7 @@ interface Context extends WorkContext {
 export async function prepareAudit(pending: PendingAudit, context: Context): Promise<readonly PreparedAudit[]> {
   const { journal, shown } = context;
   const { name } = pending.subject;
-  const capabilitiesOf = askingHostOnce(pending, context);
+  const capabilitiesOf = askingHostOnce(context);
   const facts = entriesOfType(journal, 'audit').findLast(each => each.name === name)?.survey;
   try {
     const audit = await pending.start({ capabilitiesOf, facts });
@@ -86,18 +84,15 @@ export async function withSurvey(
 }
 
 /** The answer depends on the network, and not on the workload. */
-function askingHostOnce({ namedFaults }: PendingAudit, context: Context): PreparedAudit['capabilitiesOf'] {
+function askingHostOnce(context: Context): PreparedAudit['capabilitiesOf'] {
   const answers = new Map<unknown, Promise<Available>>();
-  async function ask(planned: PlannedRun): Promise<Available> {
+  async function ask(planned: PlannedRun, asked?: Asked): Promise<Available> {
     using scratch = temporaryFolder('audit');
     const onProgress = (sentence: string): void => say(sentence, context);
-    const traces = catalogueMoves(planned, namedFaults).some(({ kind, aim }) =>
-      faultKind(kind, planned.faults).needs(aim.parameters).includes('functions'),
-    );
-    return await hostCapabilities(planned, { directory: scratch.path, signal: context.signal, onProgress }, { traces });
+    return await hostCapabilities(planned, { directory: scratch.path, signal: context.signal, onProgress }, asked);
   }
-  return planned => {
-    const answer = answers.get(planned.plan.network) ?? ask(planned);
+  return (planned, asked) => {
+    const answer = answers.get(planned.plan.network) ?? ask(planned, asked);
     answers.set(planned.plan.network, answer);
     return answer;
   };

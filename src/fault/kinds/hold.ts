@@ -11,7 +11,7 @@ import { countOf } from '../../base/text.ts';
 import { repeatUntil } from '../../base/time.ts';
 import type { HeldThreads, ThreadHold } from '../../runtime/functions.ts';
 import type { Phase } from '../../runtime/points.ts';
-import type { Effect, Fault, FaultContext, FaultKind } from '../fault.ts';
+import type { Effect, Fault, FaultContext, FaultKind, FaultVariant } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { killNode, revive } from '../node-state.ts';
 import { globPattern, missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
@@ -39,18 +39,22 @@ type Choice = ThreadHold & Phase;
 
 const restarts = ({ kill, phase }: Readonly<Record<string, unknown>>): boolean => kill === true || phase === 'recovery';
 
+const inVolleys: FaultVariant = { target: 'all', forMs: 500, comesInVolleys: true };
+
 export const hold: FaultKind = {
   name: 'hold',
   summary: 'holds one thread at the entry of a function while the others run; `all` omits it',
   isOptIn: true,
   audit: {
-    isOptIn: true,
     family: parameters => (restarts(parameters) ? 'crash' : 'pause'),
-    rank: 1,
+    // A traced cluster has to be started, and a few holds find nothing.
+    leastBudgetMs: 300_000,
     variants: [
       { target: 'primaries' },
-      { target: 'all' },
-      { target: 'primaries', parameters: { phase: 'maintenance' } },
+      // Beyond the timeout of impatient clients, and yet seldom long enough for a garbage collector to stop the process.
+      { ...inVolleys, parameters: { count: mostCalls, holdMs: 250 }, load: 'impatience' },
+      { ...inVolleys, target: 'primaries', parameters: { count: mostCalls, phase: 'maintenance' }, forMs: 1_000 },
+      { ...inVolleys, parameters: { count: mostCalls, holdMs: 10 } },
       { target: 'one', forMs: 3_000 },
       { target: 'one', parameters: { phase: 'recovery' }, forMs: 2_000 },
       { target: 'primaries', parameters: { kill: true }, forMs: 1_000 },

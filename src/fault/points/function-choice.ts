@@ -5,9 +5,10 @@
  * and in recovery or maintenance those that normal operation did not call.
  */
 import { present } from '../../base/assert.ts';
-import type { NodeName } from '../../base/names.ts';
+import type { Nanos, NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
-import { sleep, withDeadline } from '../../base/time.ts';
+import { nanosPerMs, sleep, withDeadline } from '../../base/time.ts';
+import type { FunctionControl } from '../../runtime/functions.ts';
 import type { Phase } from '../../runtime/points.ts';
 import type { FaultContext } from '../fault.ts';
 import { goThrough } from './phases.ts';
@@ -19,7 +20,16 @@ interface Choosing extends Phase {
   readonly signal: AbortSignal;
 }
 
+interface Routine {
+  readonly node: NodeName;
+  readonly at: Nanos;
+  readonly names: readonly string[];
+}
+
 const watchMs = 300;
+/** Watching slows the node down, so faults in quick succession use what the first of them saw. */
+const freshMs = 4_000;
+const lastSeen = new WeakMap<FunctionControl, Routine>();
 const taskMs = 20_000;
 /** Go's generated message code and package initialisers share no state with other threads. */
 const dull = /^[^(]*pb\.|\.init(\.|$)/;
@@ -29,18 +39,31 @@ export async function chooseFunction(context: FaultContext, choosing: Choosing):
   const { node, allows } = choosing;
   const functions = present(context.cluster.functions);
   const random = context.random.fork('function');
-  await functions.watch(node);
+  const routine = await routineOf(context, choosing);
   const allowed = [...new Set((await functions.names(node)).filter(allows))];
   if (allowed.length === 0) throw new Error('no function of its program has such a name');
   if (allowed.length === 1) return present(allowed[0]);
-  await sleep(context.clock, watchMs, choosing.signal);
-  const routine = await functions.called(node);
   const ofPhase = await (choosing.phase === 'recovery'
     ? functions.calledAtStart(node)
     : calledByTask(context, choosing));
   const isRoutine = new Set(routine);
   const special = ofPhase.filter(name => allows(name) && !isRoutine.has(name));
   return pickLate(special, random) ?? pickLate(routine.filter(allows), random) ?? random.pick(allowed);
+}
+
+/** What the node calls in normal operation. */
+async function routineOf(
+  { cluster, clock }: FaultContext,
+  { node, phase, signal }: Choosing,
+): Promise<readonly string[]> {
+  const functions = present(cluster.functions);
+  const last = lastSeen.get(functions);
+  if (phase === 'running' && last?.node === node && clock.now() - last.at < freshMs * nanosPerMs) return last.names;
+  await functions.watch(node);
+  await sleep(clock, watchMs, signal);
+  const names = await functions.called(node);
+  lastSeen.set(functions, { node, at: clock.now(), names });
+  return names;
 }
 
 async function calledByTask(context: FaultContext, choosing: Choosing): Promise<readonly string[]> {

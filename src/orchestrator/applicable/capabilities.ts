@@ -11,19 +11,21 @@ import type { OpenOptions } from '../../system/system.ts';
 
 export type Available = Parameters<NonNullable<OpenOptions['onCapabilities']>>[0];
 
+export interface Asked {
+  /** Whether the capability `functions` matters. The nodes then start, because only running programs show whether they can be traced. */
+  readonly traces?: boolean;
+}
+
 /** Null if the system cannot tell without starting. Throws if it rejects the plan. */
 export function bestCapabilities({ plan, system, workload }: PlannedRun): Available | null {
   return system.atBest?.({ ...plan, workload: askedOperations(workload, system).of }) ?? null;
 }
 
-/**
- * Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images. With `traces`
- * the nodes do start, because only running programs show whether their functions can be traced.
- */
+/** Opens the system only until it reports its capabilities, which is before its nodes start. This also builds its images. */
 export async function hostCapabilities(
   planned: PlannedRun,
   options: Pick<OpenOptions, 'directory' | 'signal' | 'onProgress'>,
-  { traces = false } = {},
+  { traces = false }: Asked = {},
 ): Promise<Available> {
   const { plan, system, workload } = planned;
   const clock = systemClock();

@@ -1,10 +1,13 @@
 /** A fault with everything decided but its time. */
-import type { ScheduledFault } from '../../fault/fault.ts';
+import type { FaultVariant, ScheduledFault } from '../../fault/fault.ts';
 import type { FaultStep } from '../../fault/schedule.ts';
 import type { NamedFault } from '../../verdict/scope.ts';
 
 /** One way to inject a fault kind. */
-export interface Move extends NamedFault, Pick<FaultStep, 'forMs' | 'when'> {
+export interface Move
+  extends NamedFault,
+    Pick<FaultStep, 'forMs' | 'when'>,
+    Pick<FaultVariant, 'tries' | 'comesInVolleys' | 'load'> {
   readonly aim: Omit<ScheduledFault, 'id' | 'beginMs' | 'endMs' | 'kind' | 'when'>;
   readonly rank: number;
   /** The cluster sizes and workloads with which it is possible. @default all */
@@ -19,8 +22,6 @@ export interface Move extends NamedFault, Pick<FaultStep, 'forMs' | 'when'> {
   readonly alignment?: Alignment;
   /** Whether its targets may lose their memory or their data. */
   readonly crashes?: boolean;
-  /** See `FaultVariant`. */
-  readonly tries?: number;
   /** See `FaultKind`. */
   readonly needsFreshCluster?: boolean;
   /** See `FaultAuditTraits`. */

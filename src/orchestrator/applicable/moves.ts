@@ -20,16 +20,14 @@ import type { Available } from './capabilities.ts';
 import type { Move } from './move.ts';
 import { rejectionOf } from './rejection.ts';
 
-/** Of the kinds that must be named, only those in `named`. */
-export function kindNames(own: readonly FaultKind[], named: readonly string[] = []): readonly string[] {
-  const names = [...new Set([...own, ...auditedKinds].map(({ name }) => name))];
-  return names.filter(name => !faultKind(name, own).audit?.isOptIn || named.includes(name));
+export function kindNames(own: readonly FaultKind[]): readonly string[] {
+  return [...new Set([...own, ...auditedKinds].map(({ name }) => name))];
 }
 
 /** A kind with required parameters and no variants has none. */
-export function catalogueMoves(planned: PlannedRun, named?: readonly string[]): readonly Move[] {
+export function catalogueMoves(planned: PlannedRun): readonly Move[] {
   const groups = planned.plan.groups?.filter(({ faults }) => faults) ?? [];
-  return kindNames(planned.faults, named)
+  return kindNames(planned.faults)
     .flatMap(name => movesOf(name, planned))
     .flatMap(move => {
       // Other selectors pick a group by the seed, but each group has its own leader.
@@ -43,7 +41,7 @@ export function movesOf(name: string, planned: PlannedRun, variants?: readonly F
   const kind = faultKind(name, planned.faults);
   const [after] = kind.audit?.after === undefined ? [] : movesOf(kind.audit.after, planned);
   return (variants ?? kind.audit?.variants ?? [{}]).flatMap(variant => {
-    const { target, parameters: given = {}, forMs = 1_500, when, tries } = variant;
+    const { target, parameters: given = {}, forMs = 1_500, when, tries, comesInVolleys, load } = variant;
     const parameters = kind.schema.safeParse(given).data as Parameters | undefined;
     if (!parameters) return [];
     return {
@@ -52,6 +50,8 @@ export function movesOf(name: string, planned: PlannedRun, variants?: readonly F
       forMs: { low: Math.round(forMs * 0.6), high: Math.round(forMs * 1.4) },
       ...(when && { when }),
       ...(tries !== undefined && { tries }),
+      ...(comesInVolleys && { comesInVolleys }),
+      ...(load && { load }),
       ...(after && { after }),
     };
   });

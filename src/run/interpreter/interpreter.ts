@@ -40,6 +40,8 @@ export interface InterpreterOptions extends ConnectionOptions {
   readonly recorder: OperationRecorder;
   /** The time from the invocation to the answer, including the time to connect, but not to start a program. */
   readonly operationTimeoutMs: number;
+  /** Shortens the timeout of an operation that begins at this time. @default it has the whole timeout */
+  readonly patienceMsAt?: (time: Nanos) => number;
   /** When aborted, no operation begins any more; those in flight end by their deadlines at the latest. */
   readonly signal?: AbortSignal | undefined;
   /** The number of the first process: the `nextProcess` of the previous call for the same history. @default 0 */
@@ -94,6 +96,7 @@ interface InFlight extends Call {
   readonly thread: Thread;
   readonly context: OperationContext;
   readonly begun: Nanos;
+  readonly timeoutMs: number;
   deadline: Nanos;
   ended: boolean;
 }
@@ -197,14 +200,25 @@ class Interpretation {
   }
 
   private begin(thread: Thread, invocation: Invocation): void {
-    const { recorder, clock, operationTimeoutMs, onEvent } = this.options;
+    const { recorder, clock, operationTimeoutMs, patienceMsAt, onEvent } = this.options;
     const { f, key, value } = invocation;
     const event = recorder.invoke({ process: thread.process, node: thread.node, f, key, value });
     const begun = clock.now();
-    const deadline = begun + operationTimeoutMs * nanosPerMs;
+    const timeoutMs = Math.min(operationTimeoutMs, patienceMsAt?.(begun) ?? Infinity);
+    const deadline = begun + timeoutMs * nanosPerMs;
     const context = new OperationContext();
     const { process } = thread;
-    const operation: InFlight = { thread, process, invocation, context, begun, deadline, sent: false, ended: false };
+    const operation: InFlight = {
+      thread,
+      process,
+      invocation,
+      context,
+      begun,
+      timeoutMs,
+      deadline,
+      sent: false,
+      ended: false,
+    };
     if (this.options.isFinal)
       context.final = { onProgress: () => void (operation.deadline = clock.now() + operationTimeoutMs * nanosPerMs) };
     if (this.options.clientIsProgram) context.untimed = start => this.untimed(operation, start);
@@ -294,10 +308,10 @@ class Interpretation {
 
   private endOverdue(now: Nanos): void {
     if (this.nextDeadline === null || now < this.nextDeadline) return;
-    const timeoutMs = this.options.operationTimeoutMs;
     this.nextDeadline = null;
     for (const { operation } of this.threads) {
       if (operation === null || operation.deadline === Infinity) continue;
+      const { timeoutMs } = operation;
       if (now < operation.deadline) {
         this.nextDeadline = soonest(this.nextDeadline, operation.deadline);
       } else if (operation.sent) {

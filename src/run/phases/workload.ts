@@ -7,7 +7,14 @@ import type { Accounts } from '../../generator/accounts.ts';
 import type { Generator } from '../../generator/generator.ts';
 import type { Inventory } from '../../generator/inventory.ts';
 import { keysForFinalReads } from '../../generator/keys.ts';
-import { burstGapNanos, floodGapNanos, type LoadAt, loadWindows, withPauses } from '../../generator/load.ts';
+import {
+  burstGapNanos,
+  floodGapNanos,
+  impatientTimeoutMs,
+  type LoadAt,
+  loadWindows,
+  withPauses,
+} from '../../generator/load.ts';
 import { around } from '../../generator/step.ts';
 import { staggerWithBursts, timeLimit } from '../../generator/timing.ts';
 import { keysOf } from '../../generator/workload.ts';
@@ -120,6 +127,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
     generator: timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced),
     threads: concurrency,
     takesClients: node => takesClients(run, node),
+    patienceMsAt: time => (load.loadAt(time)?.pattern === 'impatience' ? impatientTimeoutMs : Infinity),
     signal,
     firstProcess: waiting.nextProcess,
     onEvent(event) {

@@ -2,7 +2,6 @@ import { expect, test } from 'vitest';
 import { familyOf } from '../../../src/fault/family.ts';
 import { hold } from '../../../src/fault/kinds/hold.ts';
 import { planRun } from '../../../src/index.ts';
-import { catalogueMoves } from '../../../src/orchestrator/applicable/moves.ts';
 import { FakeClock } from '../../fake-clock.ts';
 import { everything, prepare } from '../prepare.ts';
 
@@ -63,12 +62,9 @@ test('an unknown function is rejected', async () => {
   await expect(inject({ function: 'nowhere' })).rejects.toThrow('no function');
 });
 
-test('it is injected only when it is named', async () => {
+test('a run injects it only when it is named', async () => {
   for (const name of ['all', 'crash']) {
     const { plan } = await planRun({ system: 'etcd', nemesis: [name], timeLimit: '10m' });
     expect(plan.schedule.map(({ kind }) => kind)).not.toContain('hold');
   }
-  const planned = await planRun({ system: 'etcd' });
-  expect(catalogueMoves(planned).some(({ kind }) => kind === 'hold')).toBe(!hold.audit.isOptIn);
-  expect(catalogueMoves(planned, ['hold']).map(({ kind }) => kind)).toContain('hold');
 });

@@ -63,6 +63,13 @@ const after = (clock: Clock, ms: number, completion: Completion): Promise<Comple
   sleep(clock, ms).then(() => completion);
 const never = new Promise<never>(() => undefined);
 
+test('an impatient client gives up early, and never waits beyond the timeout', async () => {
+  const { clock, recorder, start } = bench(() => never);
+  const patience = [30, 500];
+  await clock.run(start({ generator: reads(2), threads: 2, patienceMsAt: () => patience.shift() }));
+  expect(recorder.events.filter(({ type }) => type === 'info').map(({ time }) => time / nanosPerMs)).toEqual([30, 100]);
+});
+
 describe('recording', () => {
   test('an invocation is recorded before its request leaves, a completion when the answer arrives', async () => {
     const { clock, recorder, start } = bench(async ({ value }) => {

@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { DataAndLoadSampler } from '../../src/audit/data-and-load.ts';
+import { Planner } from '../../src/audit/planner/planner.ts';
+import { planEpisode, subjectOf } from '../../src/audit/subject.ts';
+import { survey } from '../../src/audit/survey/survey.ts';
+import { Random } from '../../src/base/random.ts';
+import { sum } from '../../src/base/sum.ts';
+
+async function audited(request, options = {}, seed = 1) {
+  const subject = await subjectOf('', { seed: '1', ...request });
+  const { space, faults } = await survey(subject, options);
+  const planner = new Planner(space, Random.fromSeed(seed));
+  const episodes = Array.from({ length: 60 }, () => planner.next());
+  const volleys = episodes.filter(({ moves }) => moves.length > 10 && moves.every(move => move.comesInVolleys));
+  const plannedMs = some => sum(some.map(({ timeLimitMs }) => timeLimitMs));
+  return { subject, faults, episodes, volleys, share: plannedMs(volleys) / plannedMs(episodes) };
+}
+
+test.each([
+  ['etcd', 1],
+  ['postgres', 2],
+  ['nats', 3],
+])(
+  'on %s, volleys of each variant take about a quarter of the time, but not the first episodes',
+  async (system, seed) => {
+    const { episodes, volleys, share } = await audited({ system }, {}, seed);
+    expect(share).toBeGreaterThan(0.2);
+    expect(share).toBeLessThan(0.3);
+    expect(new Set(volleys.map(({ moves }) => moves[0])).size).toBe(3);
+    expect(episodes.indexOf(volleys[0])).toBeGreaterThan(2);
+  },
+);
+
+test('an audit of holds alone consists mostly of volleys', async () => {
+  expect((await audited({ system: 'etcd' }, { faults: ['hold'] })).share).toBeGreaterThan(0.6);
+});
+
+test.each([
+  [{ budgetMs: 299_000 }, 'it needs --for 5m or more, or --fault hold'],
+  [{ budgetMs: 299_000, named: ['hold'] }, null],
+  [{ budgetMs: 300_000 }, null],
+])('with %j, holds are unavailable because: %s', async (options, unavailable) => {
+  const asked = [];
+  const capabilitiesOf = async (planned, { traces = false } = {}) => {
+    asked.push(traces);
+    return planned.system.atBest(planned.plan);
+  };
+  const { faults } = await audited({ system: 'etcd' }, { ...options, capabilitiesOf });
+  expect(faults.find(({ kind }) => kind === 'hold')).toMatchObject({ unavailable });
+  expect(asked[0]).toBe(unavailable === null);
+});
+
+test.each([
+  [{}, true],
+  [{ load: ['none'] }, false],
+])('with %j, clients are impatient in a volley of long holds: %s', async (limits, isImpatient) => {
+  const { subject, episodes } = await audited({ system: 'etcd', ...limits });
+  const sampler = new DataAndLoadSampler(subject);
+  for (const [at, episode] of episodes.slice(0, 20).entries()) {
+    const { plan } = await planEpisode(subject, episode, { seed: `1-${at}` });
+    const { load = [] } = sampler.addTo(plan, episode.pattern);
+    expect(load.includes('impatience')).toBe(isImpatient && episode.pattern === 'impatience');
+  }
+  expect(episodes.slice(0, 20).map(({ pattern }) => pattern)).toContain('impatience');
+});
