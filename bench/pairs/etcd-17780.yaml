@@ -1,6 +1,6 @@
 # https://github.com/etcd-io/etcd/issues/17780
 # A compaction removes the newest revision, a deletion, before it marks itself as finished. After a crash, that revision is used again.
-x-pair: {group: development, unconfirmed: not yet run}
+x-pair: {group: development}
 system: etcd
 nodes: 1
 concurrency: 2

@@ -5,7 +5,8 @@
  * - `group: development`, for a bug that audits have missed, and by which changes to the search are measured;
  * - `message`, a regular expression for the finding's text, where the anomaly says too little, as for a crash;
  * - `crash-state`, the parameters of the crash state to aim at, because no nemesis can have that fault;
- * - `unconfirmed`, why the pair is not known to reproduce its bug. Only such a pair may lack the case `fixed`.
+ * - `unconfirmed`, why the pair is not known to reproduce its bug;
+ * - `no-fix`, why it lacks the case `fixed`.
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -27,9 +28,9 @@ export function allPairs() {
 function pairIn(name) {
   const file = fileURLToPath(new URL(name, folder));
   const { cases = [], 'x-pair': about = {}, ...common } = parse(readFileSync(file, 'utf8'), { schema: 'failsafe' });
-  const { group = 'pairs', message = '', 'crash-state': crashAim, unconfirmed } = about;
+  const { group = 'pairs', message = '', 'crash-state': crashAim, unconfirmed, 'no-fix': noFix } = about;
   const [buggy, fixed] = ['buggy', 'fixed'].map(side => cases.find(each => each.name === side));
-  if (!(fixed || unconfirmed) || !buggy?.expect?.anomaly)
+  if (!(fixed || noFix) || !buggy?.expect?.anomaly)
     throw new Error(`${file} needs the cases buggy, with an expected anomaly, and fixed`);
   const anomaly = [buggy.expect.anomaly].flat();
   const isPublished = problem =>

@@ -4,6 +4,8 @@ x-pair: {group: development, unconfirmed: one run passed with only 208 transacti
 system: postgres
 workload: insert-skew
 rate: 300
+# More transactions would abort each other by further conflicts.
+concurrency: 2
 nemesis: nemesis/late-predicate-lock.yaml
 time-limit: 20s
 cases:

@@ -3,7 +3,8 @@
 x-pair: {group: development, unconfirmed: one run passed at an eighth of its rate}
 system: postgres
 workload: lin-kv
-rate: 600
+# Only full pages are pruned.
+rate: 2000
 nemesis: nemesis/slow-reindex.yaml
 time-limit: 20s
 cases:

@@ -41,7 +41,7 @@ async function rowOf(pair) {
   const needed = pair.hasFix && buggy.some(shows) ? buggy.filter(isDecided).length : 0;
   while (fixed.filter(isDecided).length < needed && fixed.length < needed + attempts)
     fixed.push(await run(pair, 'fixed', fixed.length));
-  const isReproduced = needed > 0 && fixed.filter(isDecided).length === needed && !fixed.some(shows);
+  const isReproduced = buggy.some(shows) && fixed.filter(isDecided).length === needed && !fixed.some(shows);
   if (!isReproduced && !pair.unconfirmed) process.exitCode = 1;
   const answer = `${isReproduced ? 'yes' : 'no'}${pair.unconfirmed ? ` (unconfirmed: ${pair.unconfirmed})` : ''}`;
   return `| ${[pair.name, answer, buggy.find(shows)?.finding ?? '', tally(buggy), tally(fixed)].join(' | ')} |`;
