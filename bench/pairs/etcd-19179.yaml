@@ -1,6 +1,6 @@
 # https://github.com/etcd-io/etcd/issues/19179
 # A compaction that is resumed after a crash removes a deletion at its own revision, although a watch may still start there.
-x-pair: {group: development, unconfirmed: not yet run}
+x-pair: {group: development}
 system: etcd
 nodes: 1
 concurrency: 8
