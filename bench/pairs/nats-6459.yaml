@@ -1,6 +1,7 @@
 # https://github.com/nats-io/nats-server/pull/6459
 # A follower that quits while it catches up from a snapshot still applies a later entry, and never fetches what it has skipped.
-x-pair: {group: development, unconfirmed: not yet run}
+# The entry after the snapshot must apply without the missing messages, as a purge does. Here it is nearly always an addition.
+x-pair: {group: development, unconfirmed: no divergence in 14 snapshot transfers}
 system: nats
 workload: g-set
 nemesis: nemesis/quit-during-catch-up.yaml

@@ -12,4 +12,6 @@ cases:
     expect: {verdict: fail, anomaly: stale-read}
   - name: good
     settings: {version: 2.15.3, reads: confirmed}
+    # A deposed leader may take minutes to catch up; see docs/evidence/bugs.
+    converge-within: 200s
     expect: pass
