@@ -63,7 +63,9 @@ export const stores = {
   }),
 
   audit: onEtcd(async ({ ordeal, job }) => {
-    const audit = 'audit ordeal.yaml --set reads=serializable --for 10m --seed 1 --bail';
+    // This release of etcd has bugs in both, at which the audit would stop.
+    const without = '--exclude-workload watch --exclude-workload lease';
+    const audit = `audit ordeal.yaml --set reads=serializable --for 10m --seed 1 --bail ${without}`;
     assert.match(await ordeal(audit, 1), /stale read/i);
     assert.match(await job(audit, 1), /stale read/i);
   }),
