@@ -26,9 +26,14 @@ interface Phantom {
 
 export function addPhantom<K extends string>(anomalies: Anomalies<K>, kind: K, phantom: Phantom): void {
   const { read, did, key = null, failed } = phantom;
-  if (failed && failed.call < read.return)
+  if (failed && followsFailure(read, failed))
     anomalies.add(kind, () => ({ ...dirtyRead(read, did, failed), key }), 'dirty-read');
   else anomalies.add(kind, () => unwritten(phantom));
+}
+
+/** Whether the read may have seen the failed write. That is another anomaly, so a checker that reports a value once reports both. */
+export function followsFailure(read: Operation, failed: Operation | null | undefined): boolean {
+  return (failed?.call ?? Infinity) < read.return;
 }
 
 function unwritten({ read, did, key, written, write }: Phantom): AnomalyDetails {

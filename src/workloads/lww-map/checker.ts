@@ -30,7 +30,7 @@ import type { NodeName } from '../../base/names.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
-import { addPhantom } from '../../checker/anomalies/answers.ts';
+import { addPhantom, followsFailure } from '../../checker/anomalies/answers.ts';
 import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { acknowledged, atNode, showKey, showRequest } from '../../checker/anomalies/words.ts';
 import { keyedDataReadBack } from '../../checker/verified/keyed-data.ts';
@@ -114,9 +114,10 @@ function forgettingOf(history: History): ForgettingOf {
 
 /** Reports each value once. */
 function findPhantoms({ key, puts, failed, gets }: Register, anomalies: OverwrittenAnomalies): void {
-  const reported = new Set<number>();
+  const [unwritten, dirty] = [new Set<number>(), new Set<number>()];
   for (const { operation, value } of gets) {
     const put = puts.get(value)?.[0] ?? null;
+    const reported = followsFailure(operation, failed.get(value)) ? dirty : unwritten;
     if (reported.has(value) || (put !== null && put.call < operation.return)) continue;
     reported.add(value);
     const did = `responded to get ${showKey(key)} with ${showValue(operation.output)}`;

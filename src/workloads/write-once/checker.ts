@@ -118,14 +118,16 @@ interface Register {
   readonly responses: readonly Operation[];
 }
 
-/** Reports each value once, and returns all reads of such values. */
+/** Reports each value once for each way in which it is wrong, and returns all reads of such values. */
 function findWrongValues({ key, writes, responses }: Register, anomalies: ReadBackAnomalies): readonly Operation[] {
   const wrong = responses.filter(
     read =>
       (read.output ?? null) !== null &&
       !writes.some(write => write.outcome !== 'fail' && write.call < read.return && shows(read, write)),
   );
-  for (const read of new Map(wrong.toReversed().map(each => [valueKey(each.output), each])).values()) {
+  const isDirty = (read: Operation): boolean => writes.some(write => write.call < read.return && shows(read, write));
+  const firstReads = new Map(wrong.toReversed().map(each => [`${isDirty(each)} ${valueKey(each.output)}`, each]));
+  for (const read of firstReads.values()) {
     const did = `responded to read ${showKey(key)} with ${showValue(read.output)}`;
     const same = writes.filter(write => shows(read, write));
     const original = writes.findLast(each => each.f === 'write' && each.outcome === 'ok' && each.return < read.call);
