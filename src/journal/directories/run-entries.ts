@@ -30,7 +30,8 @@ export function recoveredEntry(
     seconds: (stored?.history.durationMs ?? 0) / 1000,
   });
   // Before format 4, the record had no observations.
-  return { ...start, ...entry, type: 'run', operations: stored?.history.operations ?? 0, ...stored?.answered };
+  const operations = record?.observations?.operations ?? stored?.history.operations ?? 0;
+  return { ...start, ...entry, type: 'run', operations, ...stored?.answered };
 }
 
 /** The run itself, and then the other cases that checked its history. Only `cases.json` says what its invocation made of it. */
