@@ -1,11 +1,11 @@
 # https://github.com/etcd-io/etcd/issues/17529
 # A watcher that a compaction has passed is moved on without notice, if its channel is full at that moment.
-x-pair: {group: development, unconfirmed: not yet run}
+x-pair: {group: development, unconfirmed: two runs showed only the bugs 18089 and 20221}
 system: etcd
 nodes: 1
-concurrency: 4
+concurrency: 2
 workload: watch
-rate: 400
+rate: 600
 nemesis: [nemesis/slow-watch-stream.yaml, nemesis/compact-often.yaml]
 time-limit: 20s
 timeout: 3s

@@ -1,4 +1,4 @@
 hypothesis: An index that is built slowly still has every row.
 steps:
   - wait: 500ms
-  - {fault: hold, target: one, task: reindex, function: heap_beginscan, nth: 1, count: 1000, hold: 500ms, for: 18s}
+  - {fault: hold, target: one, task: reindex, function: heap_beginscan, nth: 1, count: 1000, hold: 300ms, for: 43s}
