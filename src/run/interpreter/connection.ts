@@ -64,6 +64,10 @@ export class Connection {
     this.options = options;
   }
 
+  get isOpen(): boolean {
+    return this.client !== null && !this.isSpent();
+  }
+
   /** Whether the next operation would have to wait for a program. */
   get needsStart(): boolean {
     return (

@@ -40,7 +40,7 @@ export interface InterpreterOptions extends ConnectionOptions {
   readonly recorder: OperationRecorder;
   /** The time from the invocation to the answer, including the time to connect, but not to start a program. */
   readonly operationTimeoutMs: number;
-  /** Shortens the timeout of an operation that begins at this time. @default it has the whole timeout */
+  /** Shortens the timeout of an operation that begins at this time, unless it has to connect first. @default it has the whole timeout */
   readonly patienceMsAt?: (time: Nanos) => number;
   /** When aborted, no operation begins any more; those in flight end by their deadlines at the latest. */
   readonly signal?: AbortSignal | undefined;
@@ -204,7 +204,8 @@ class Interpretation {
     const { f, key, value } = invocation;
     const event = recorder.invoke({ process: thread.process, node: thread.node, f, key, value });
     const begun = clock.now();
-    const timeoutMs = Math.min(operationTimeoutMs, patienceMsAt?.(begun) ?? Infinity);
+    const patienceMs = thread.connection.isOpen ? patienceMsAt?.(begun) : undefined;
+    const timeoutMs = Math.min(operationTimeoutMs, patienceMs ?? Infinity);
     const deadline = begun + timeoutMs * nanosPerMs;
     const context = new OperationContext();
     const { process } = thread;

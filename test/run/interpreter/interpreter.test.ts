@@ -63,11 +63,14 @@ const after = (clock: Clock, ms: number, completion: Completion): Promise<Comple
   sleep(clock, ms).then(() => completion);
 const never = new Promise<never>(() => undefined);
 
-test('an impatient client gives up early, and never waits beyond the timeout', async () => {
-  const { clock, recorder, start } = bench(() => never);
-  const patience = [30, 500];
-  await clock.run(start({ generator: reads(2), threads: 2, patienceMsAt: () => patience.shift() }));
-  expect(recorder.events.filter(({ type }) => type === 'info').map(({ time }) => time / nanosPerMs)).toEqual([30, 100]);
+test.each([
+  [30, [30, 100]],
+  [500, [100, 100]],
+])('with a patience of %i ms, a connected client and then a new one give up after %j ms', async (patience, waits) => {
+  const { clock, recorder, start } = bench(async ({ value }) => (value === 0 ? { type: 'ok' } : await never));
+  await clock.run(start({ generator: limit(3, numbered), patienceMsAt: () => patience }));
+  const [, , ...times] = recorder.events.map(({ time }) => time / nanosPerMs);
+  expect([times[1] - times[0], times[3] - times[2]]).toEqual(waits);
 });
 
 describe('recording', () => {
