@@ -98,6 +98,7 @@ const walParameters: Readonly<Record<Settings['wal'], Readonly<Record<string, st
 function pod({
   node,
   nodes,
+  needs,
   settings: { image, version, standby, lock, buffers, wal, maintenance, 'synchronous-commit': synchronous },
 }: PodContext<Settings>): NodeSpec {
   const [first] = nodes;
@@ -119,6 +120,8 @@ function pod({
       synchronous_commit: synchronous,
       shared_buffers: buffers,
       ...walParameters[wal],
+      // Otherwise the server would recover from the crash of a process by itself, and nobody would know of it.
+      ...(needs?.has('functions') && { restart_after_crash: 'off' }),
       ...(maintenance === 'frequent' && frequentVacuum),
     },
   });
