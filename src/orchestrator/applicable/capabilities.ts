@@ -58,7 +58,16 @@ export async function hostCapabilities(
       return open.cluster;
     });
   } catch (error) {
-    if (reported) return reported;
-    throw error;
+    if (!reported) throw error;
+    return traces && reported.capabilities.has('functions') ? withoutTracing(reported, error) : reported;
   }
+}
+
+function withoutTracing(available: Available, error: unknown): Available {
+  const [cause] = (error as Error).message.split('\n');
+  return {
+    ...available,
+    capabilities: new Set([...available.capabilities].filter(each => each !== 'functions')),
+    missing: new Map(available.missing).set('functions', `the nodes did not start while they were traced: ${cause}`),
+  };
 }
