@@ -18,7 +18,8 @@ import type { Plan, PlannedRun } from '../run/plan.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import { readCoverage } from '../runtime/functions.ts';
 import { readPoints } from '../runtime/points.ts';
-import { type CaseOutcome, suspectsOf } from '../orchestrator/case.ts';
+import type { CaseOutcome } from '../orchestrator/case.ts';
+import { suspectsOf } from '../orchestrator/suspects.ts';
 import type { Shard } from '../orchestrator/episodes/draw.ts';
 import { type EpisodeSource, type EpisodesOptions, runEpisodes } from '../orchestrator/episodes/episodes.ts';
 import type { JournalWriter } from '../orchestrator/journal/writer.ts';
@@ -177,7 +178,8 @@ export class Audit implements EpisodeSource {
       noteLeader(outcome);
       this.failoverTimes.push(execution);
       const found = feedback.take(execution);
-      const leads = found ? [{ ...found, execution, planned, suspects: suspectsOf(outcome, found.signature) }] : [];
+      const suspects = (found && suspectsOf(outcome, found.signature)) ?? [];
+      const leads = found ? [{ ...found, execution, planned, suspects }] : [];
       queue.add(leads, { hasBreadth: this.planner.stage !== 'singles' });
     };
     try {

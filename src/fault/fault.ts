@@ -73,6 +73,8 @@ export interface FaultKind extends Importable {
   readonly isOptIn?: boolean;
   /** For a fault that instruments a node: the parameters that keep the instruments and have no effect. A crash is confirmed against them. */
   readonly control?: (parameters: Parameters) => Parameters;
+  /** With `control`: the faults that do what it does besides, such as a restart, without instruments. @default none */
+  readonly withoutInstruments?: (parameters: Parameters) => readonly Pick<ScheduledFault, 'kind' | 'parameters'>[];
   /** How `ordeal audit` uses the fault. */
   readonly audit?: FaultAuditTraits;
   /** How `ordeal doctor` tries the fault, where the default parameters would not show an effect within 0.7 s. */

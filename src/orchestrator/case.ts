@@ -24,8 +24,3 @@ export interface CaseOutcome extends Attempt {
   /** For one of those, the directory of the plan's own run. */
   readonly alongside?: string | null;
 }
-
-/** The ids of the faults that the diagnosis names. */
-export function suspectsOf({ run }: CaseOutcome, signature: string): readonly number[] {
-  return run?.judgement.diagnosis.findings.find(each => each.signature === signature)?.cases[0].faults ?? [];
-}

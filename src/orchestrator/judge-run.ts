@@ -76,6 +76,14 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     ...window,
     fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
   }));
+  // A crash ends the run, but may be noticed only after the next fault has begun.
+  const lastFaults =
+    found.crashed === null
+      ? []
+      : faults
+          .slice(-2)
+          .map(({ fault }) => fault)
+          .toReversed();
   const blamesCrash = found.crashState !== undefined && isCrashToBlame(judged);
   const suspected = blamesCrash ? faults.filter(({ fault }) => fault.kind === crashState.name) : faults;
   const scope = scopeOf(planned, suspected, found.dataKinds);
@@ -92,6 +100,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     const facts = {
       ...found,
       ...(notes.length > 0 && { notes }),
+      ...(lastFaults.length > 0 && { lastFaults }),
       ...(hasHostFailed && { crashed: null, stalled: false, stuck: false, hostDelay: undefined }),
     };
     const checked = withoutFailedControl(recordOf({ ...judged, results, faultsBefore }, facts, thresholds), facts);

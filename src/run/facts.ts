@@ -16,6 +16,8 @@ export interface RunFacts {
   readonly unended?: readonly FaultRecord[];
   /** Set when a node died and no fault had killed it; says which, with the last lines of its log. */
   readonly crashed: string | null;
+  /** With `crashed`: the faults that began last, the latest first. */
+  readonly lastFaults?: readonly FaultRecord[];
   /** Events that may have been failures of the store, such as an exit with an unknown cause. */
   readonly doubts?: readonly string[];
   readonly interrupted: boolean;

@@ -12,6 +12,7 @@ import { dependsOnTime, guaranteeOf, nodeDied } from '../checker/violations.ts';
 import type { Finding } from '../diagnosis/finding.ts';
 import { signaturesOf } from '../diagnosis/signature.ts';
 import type { Judgement } from '../check-runner/judging.ts';
+import { type FaultRecord, nameFault } from '../history/event.ts';
 import type { RunFacts } from '../run/facts.ts';
 import { abortedBy, harnessProblem, type Problem, type RunRecord, type ViolationProblem } from './record.ts';
 import { crossedThresholds, type Threshold } from './thresholds.ts';
@@ -33,7 +34,7 @@ export function recordOf(
   return {
     problems: [
       ...diagnosis.findings.map(finding => violationOf(finding, checked, facts)),
-      ...(crashed ? [crashOf(crashed, checked.header)] : []),
+      ...(crashed ? [crashOf(crashed, checked.header, facts.lastFaults)] : []),
       ...undiagnosed(checked),
       ...errors.map(message => internalError('RUNNER', message)),
       ...falseAlarm(results, endedEarly),
@@ -96,10 +97,23 @@ export const outOfTime: RunRecord = {
   ],
 };
 
-export function crashOf(message: string, { workload }: { readonly workload: string }): ViolationProblem {
+export function crashOf(
+  message: string,
+  { workload }: { readonly workload: string },
+  lastFaults: readonly FaultRecord[] = [],
+): ViolationProblem {
   const { name: id, title } = nodeDied;
   const signature = `${id}:${workload}`;
-  return { kind: 'violation', id, signature, aliases: [], isTimeDependent: false, title, messages: [message] };
+  const faults = lastFaults.length > 0 ? [`it followed ${lastFaults.map(nameFault).join(', and ')}`] : [];
+  return {
+    kind: 'violation',
+    id,
+    signature,
+    aliases: [],
+    isTimeDependent: false,
+    title,
+    messages: [message, ...faults],
+  };
 }
 
 function violationOf(finding: Finding, checked: Checked, { stalled, stuck }: Partial<RunFacts>): Problem {

@@ -87,7 +87,8 @@ const cases = {
   },
 
   async 'a crash that needs the hold is a failure'(workplace: Workplace) {
-    const { exit } = await run(workplace, { variant: 'impatient' }, { ...atPublish, for: '2500ms' });
+    const { exit, stdout } = await run(workplace, { variant: 'impatient' }, { ...atPublish, for: '2500ms' });
+    expect(stdout).toContain('at publish');
     expect(workplace.json('verdict.json').facts.crashed).toContain('code 134');
     expect(exit).toBe(1);
   },

@@ -16,6 +16,7 @@ import type { Checker } from '../../checker/checker.ts';
 import { policyOf } from '../../config/policy.ts';
 import { storePromises } from '../../config/store-promises.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
+import { suspectsIn } from '../../orchestrator/suspects.ts';
 import { waivedSignatures } from '../../verdict/quarantine.ts';
 import { runAgain } from '../../report/commands.ts';
 import { showHours } from '../../report/many-runs/show.ts';
@@ -111,7 +112,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
 
   const { runs = 10 } = flags;
   using trials = temporaryFolder('minimise');
-  const suspects = diagnosis.findings.find(each => signaturesOf(each).includes(signature))?.cases[0].faults ?? [];
+  const suspects = suspectsIn({ diagnosis, facts }, signature) ?? [];
   const budgetMs = flags.budget - historyBudgetMs(flags.budget);
   const minimal = await shownSteps(planned, {
     ...flags,

@@ -10,14 +10,16 @@ import type { NodeName } from '../../base/names.ts';
 import { countOf } from '../../base/text.ts';
 import { repeatUntil } from '../../base/time.ts';
 import type { HeldThreads, ThreadHold } from '../../runtime/functions.ts';
+import { anyTask } from '../../runtime/maintenance.ts';
 import type { Phase } from '../../runtime/points.ts';
-import type { Effect, Fault, FaultContext, FaultKind, FaultVariant } from '../fault.ts';
+import type { Effect, Fault, FaultContext, FaultKind, FaultVariant, Parameters, ScheduledFault } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { killNode, revive } from '../node-state.ts';
 import { globPattern, missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
 import { chooseFunction } from '../points/function-choice.ts';
 import { stayIn, tasksFor } from '../points/phases.ts';
 import { phaseWords } from '../points/words.ts';
+import { maintenance } from './maintenance.ts';
 
 /** Outlasts any fault. */
 const longestMs = 1_000_000;
@@ -31,11 +33,13 @@ const schema = pointFilter.pick({ phase: true, task: true, nth: true }).extend({
   count: z.number().int().min(1).max(mostCalls).optional(),
   /** 0 stops the thread and releases it at once. */
   holdMs: z.number().int().min(0).max(longestMs).optional(),
-  /** Whether the node is killed at the end, if a thread is held then. */
+  /** Whether the node is watched first, and its task run once. @default only if the function has to be chosen */
+  watch: z.boolean().optional(),
+  /** Whether the node is killed at the end. */
   kill: z.boolean().default(false),
 });
 type Settings = z.output<typeof schema>;
-type Choice = ThreadHold & Phase;
+type Choice = ThreadHold & Phase & { readonly watch: boolean };
 
 const restarts = ({ kill, phase }: Readonly<Record<string, unknown>>): boolean => kill === true || phase === 'recovery';
 
@@ -71,8 +75,18 @@ export const hold: FaultKind = {
   contradiction: pointContradiction,
   unavailable: missingTask,
   control: parameters => ({ ...parameters, holdMs: 0 }),
+  withoutInstruments,
   prepare: (context, parameters) => holdFault(context, schema.parse(parameters)),
 };
+
+function withoutInstruments(parameters: Parameters): readonly Pick<ScheduledFault, 'kind' | 'parameters'>[] {
+  const { phase, task } = schema.parse(parameters);
+  const tasks = { kind: maintenance.name, parameters: { task: task ?? anyTask, everyMs: 300 } };
+  return [
+    ...(phase === 'maintenance' || task !== undefined ? [tasks] : []),
+    ...(restarts(parameters) ? [{ kind: 'kill', parameters: {} }] : []),
+  ];
+}
 
 /** A slow start or task may outlast the fault's planned time by so much. */
 const phaseMs = 20_000;
@@ -105,9 +119,11 @@ function holdFault(context: FaultContext, settings: Settings): Fault {
     async measure(node, { now }) {
       const held = await functions.held(node);
       // A node that has died by itself must count as crashed.
-      const isKilled = settings.kill && held.thread !== null && now.status === 'running';
+      const isKilled = settings.kill && now.status === 'running';
       if (isKilled) await kill(node);
-      return effectOf(held, isKilled);
+      const effect = effectOf(held, isKilled);
+      if (effect.tookEffect || !killed.has(node)) return effect;
+      return { tookEffect: true, actedAs: 'kill', evidence: `was killed, but ${effect.evidence}` };
     },
     async undo(node) {
       await functions.release(node);
@@ -140,12 +156,17 @@ async function choose(context: FaultContext, settings: Settings, signal: AbortSi
   const during = { phase, ...(phase === 'maintenance' && { task: random.pick(tasksFor(context, settings)) }) };
   const node = present(context.targets[0]);
   // The names of Go's methods contain an asterisk themselves.
-  const isExact = (await present(context.cluster.functions).names(node)).includes(wanted);
+  const names = await present(context.cluster.functions).names(node);
+  const isExact = names.includes(wanted);
   const pattern = globPattern(wanted);
-  const allows = (name: string): boolean => pattern.test(name);
+  const allows = (name: string): boolean => (isExact ? name === wanted : pattern.test(name));
+  const matches = [...new Set(names.filter(allows))];
+  // A replay and a control must do all that the first run did.
+  const watch = matches.length !== 1 || settings.watch === true;
   return {
     ...during,
-    function: isExact ? wanted : await chooseFunction(context, { ...during, node, allows, signal }),
+    function: watch ? await chooseFunction(context, { ...during, node, allows, signal }) : present(matches[0]),
+    watch,
     nth: settings.nth ?? random.fork('nth').pick(phase === 'running' ? [1, 1, 1, 2, 3] : [1, 1, 1, 1, 2]),
     count: settings.count ?? random.fork('count').pick([1, 8, mostCalls, mostCalls]),
     holdMs: settings.holdMs ?? (settings.kill ? longestMs : random.fork('ms').pick([1, 5, 20, 100, 300, longestMs])),

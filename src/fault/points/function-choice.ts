@@ -42,7 +42,6 @@ export async function chooseFunction(context: FaultContext, choosing: Choosing):
   const routine = await routineOf(context, choosing);
   const allowed = [...new Set((await functions.names(node)).filter(allows))];
   if (allowed.length === 0) throw new Error('no function of its program has such a name');
-  if (allowed.length === 1) return present(allowed[0]);
   const ofPhase = await (choosing.phase === 'recovery'
     ? functions.calledAtStart(node)
     : calledByTask(context, choosing));

@@ -9,10 +9,10 @@
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { type Clock, nanosPerMs, signalAfter, systemClock } from '../../base/time.ts';
-import { signaturesOf } from '../../diagnosis/signature.ts';
 import { shows } from '../../verdict/run.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome } from '../case.ts';
+import { suspectsOf } from '../suspects.ts';
 import type { Pool } from '../pool/pool.ts';
 import { type Counts, repeat } from '../pool/repeat.ts';
 import { neededKinds } from './needed-kinds.ts';
@@ -105,7 +105,7 @@ async function takeSteps(planned: PlannedRun, options: StepOptions): Promise<Omi
     return false;
   };
   const now = (): PlannedRun => ({ ...planned, plan: best.plan });
-  const suspects = (): readonly number[] => suspectsIn(best.example, signature) ?? options.suspects;
+  const suspects = (): readonly number[] => suspectsOf(best.example, signature) ?? options.suspects;
 
   // Repeating a long plan costs most. Nobody needs its rate if a much smaller one fails every time.
   const [alone = planned] = fewerWorkloads(planned);
@@ -193,9 +193,4 @@ async function countFailures(
   const tried = { plan: planned.plan, counts, example };
   options.onCounted(tried);
   return tried;
-}
-
-function suspectsIn(outcome: CaseOutcome | null, signature: string): readonly number[] | undefined {
-  return outcome?.run?.judgement.diagnosis.findings.find(found => signaturesOf(found).includes(signature))?.cases[0]
-    .faults;
 }

@@ -58,11 +58,12 @@ export async function attemptMix(planned: PlannedRun, given: MixOptions): Promis
   return { ...present(first), ...(others.length > 0 && { others }) };
 }
 
-function controlFor(planned: PlannedRun, { signal }: MixOptions): CrashControl {
-  return crashControl(planned, async (schedule, out) => {
+function controlFor(planned: PlannedRun, { signal, onProgress }: MixOptions): CrashControl {
+  return crashControl(planned, async (timetable, out) => {
+    onProgress?.('a node has crashed; running a control, to see whether tracing it was the cause');
     // Earlier runs would bring their own faults.
     const { earlier: _, ...plan } = planned.plan;
-    const control = withPlan(planned, { ...plan, schedule });
+    const control = withPlan(planned, { ...plan, ...timetable });
     const own = await attemptMix(control, { out, isTrial: true, keep: 'failures', ...(signal && { signal }) });
     const all = [own, ...(own.others ?? [])];
     if (all.some(({ run }) => run?.facts.crashed)) return true;

@@ -50,13 +50,21 @@ test.each([1, 2, 3, 4])(
   },
 );
 
-test('a function that is not called is no effect, and no reason to kill', async () => {
-  expect(await inject({ function: '*.unu?ed', kill: true })).toMatchObject({
+test('a function that is not called is no effect', async () => {
+  expect(await inject({ function: '*.unu?ed' })).toMatchObject({
     tookEffect: false,
     wasRestarted: false,
-    parameters: { function: 'main.unused' },
+    parameters: { function: 'main.unused', watch: false },
   });
 });
+
+test.each([{ kill: true }, { phase: 'recovery' }])(
+  'with %j and no call, it counts as the kill that it was',
+  async given => {
+    const effect = await inject({ ...given, function: 'main.unused' });
+    expect(effect).toMatchObject({ tookEffect: true, actedAs: 'kill', wasRestarted: true });
+  },
+);
 
 test('an unknown function is rejected', async () => {
   await expect(inject({ function: 'nowhere' })).rejects.toThrow('no function');
