@@ -100,6 +100,17 @@ const possible = (history: History, f: string) =>
   [...history.operations].filter(operation => operation.f === f && operation.outcome !== 'fail');
 const distinct = (items: Iterable<unknown>) => new Set([...items].map(item => JSON.stringify(item))).size;
 
+/** Whether the read may have seen a failed write of the value. That counts apart from an earlier read of it. */
+const isDirty = (history: History, read: Operation, value: unknown) =>
+  [...history.operations].some(
+    ({ f, key, input, outcome, call }) =>
+      ['add', 'broadcast', 'put', 'send', 'enqueue'].includes(f) &&
+      outcome === 'fail' &&
+      (read.key === null || key === read.key) &&
+      input === value &&
+      call < read.return,
+  );
+
 function forgot(history: History, node: string | null, from: number, to: number): boolean {
   return history.faults.some(
     ({ fault, begin, end }) =>
@@ -160,7 +171,7 @@ function setRules(history: History) {
     return times > allowed;
   });
   return {
-    'phantom-element': distinct(phantoms.map(({ element }) => element)),
+    'phantom-element': distinct(phantoms.map(({ read, element }) => [element, isDirty(history, read, element)])),
     'lost-element': lost.length - unreplicated.length,
     'unreplicated-element': unreplicated.length,
     'vanished-element':
@@ -265,7 +276,10 @@ function overwrittenRules(history: History) {
     );
   });
   const total = distinct(back.map(({ key, node, output }) => [key, node, output]));
-  return { both: total, 'phantom-value': distinct(phantoms.map(({ key, output }) => [key, output])) };
+  return {
+    both: total,
+    'phantom-value': distinct(phantoms.map(get => [get.key, get.output, isDirty(history, get, get.output)])),
+  };
 }
 
 function drawMap(random: Random): Draw {
@@ -305,7 +319,9 @@ function logRules(history: History) {
     }),
   );
   const phantoms = polls.flatMap(({ poll, entries }) =>
-    entries.filter(([, message]) => !sends.some(({ input, call }) => input === message && call < poll.return)),
+    entries
+      .filter(([, message]) => !sends.some(({ input, call }) => input === message && call < poll.return))
+      .map(([, message]) => [message, isDirty(history, poll, message)]),
   );
   const backwards = acknowledged.filter((send, index) => {
     const before = acknowledged.slice(0, index).findLast(({ process }) => process === send.process);
@@ -314,7 +330,7 @@ function logRules(history: History) {
   const messages = [...new Set(places.map(([, message]) => message))];
   return {
     skips,
-    'phantom-message': distinct(phantoms.map(([, message]) => message)),
+    'phantom-message': distinct(phantoms),
     'inconsistent-offset': [...new Set(places.map(([offset]) => offset))].filter(
       offset => places.filter(([other]) => other === offset).length > 1,
     ).length,
@@ -399,7 +415,7 @@ function deliveryRules(history: History) {
   );
   return {
     'lost-message': Math.max(0, absent.length - unanswered),
-    'phantom-message': distinct(phantoms.map(({ output }) => output)),
+    'phantom-message': distinct(phantoms.map(taken => [taken.output, isDirty(history, taken, taken.output)])),
   };
 }
 

@@ -26,14 +26,23 @@ interface Phantom {
 
 export function addPhantom<K extends string>(anomalies: Anomalies<K>, kind: K, phantom: Phantom): void {
   const { read, did, key = null, failed } = phantom;
-  if (failed && followsFailure(read, failed))
+  if (failed && failed.call < read.return)
     anomalies.add(kind, () => ({ ...dirtyRead(read, did, failed), key }), 'dirty-read');
   else anomalies.add(kind, () => unwritten(phantom));
 }
 
-/** Whether the read may have seen the failed write. That is another anomaly, so a checker that reports a value once reports both. */
-export function followsFailure(read: Operation, failed: Operation | null | undefined): boolean {
-  return (failed?.call ?? Infinity) < read.return;
+/**
+ * For checkers that report a value only once: tells whether a read is the first to show it in its way. A read that may have seen a
+ * failed write is another anomaly than one that came before, and a quarantine entry for one must not hide the other.
+ */
+export function firstSightings(): (value: unknown, sighting: Pick<Phantom, 'read' | 'failed'>) => boolean {
+  const [unwrittenValues, dirtyValues] = [new Set<unknown>(), new Set<unknown>()];
+  return (value, { read, failed }) => {
+    const seen = failed && failed.call < read.return ? dirtyValues : unwrittenValues;
+    if (seen.has(value)) return false;
+    seen.add(value);
+    return true;
+  };
 }
 
 function unwritten({ read, did, key, written, write }: Phantom): AnomalyDetails {

@@ -15,7 +15,7 @@
 import { present } from '../../base/assert.ts';
 import { countOf, enumerate, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
-import { addPhantom, followsFailure } from '../../checker/anomalies/answers.ts';
+import { addPhantom, firstSightings } from '../../checker/anomalies/answers.ts';
 import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { acknowledged, atNode, finalReads } from '../../checker/anomalies/words.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
@@ -97,15 +97,13 @@ export function finalSetReads(history: History, seen: SetObservations): readonly
 
 /** Reports each element once, with the first read that returned it. */
 function findPhantoms(seen: SetObservations, anomalies: SetAnomalies): void {
-  const [unwritten, dirty] = [new Set<number>(), new Set<number>()];
+  const isFirst = firstSightings();
   for (const { operation, elements } of seen.reads) {
     for (const id of elements) {
       const element = seen.elements[id];
       if (element === undefined) continue;
       if (element.addition !== null && element.addition.call < operation.return) continue;
-      const reported = followsFailure(operation, element.failed) ? dirty : unwritten;
-      if (reported.has(id)) continue;
-      reported.add(id);
+      if (!isFirst(id, { read: operation, failed: element.failed })) continue;
       const { value, addition, failed } = element;
       const did = `responded to a read with ${showValue(value)} among the elements`;
       addPhantom(anomalies, 'phantom-element', { read: operation, did, written: 'added', write: addition, failed });

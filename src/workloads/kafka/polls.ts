@@ -2,7 +2,7 @@
  * The answer to a poll has increasing offsets, not below the one that was asked for, and only messages that were sent.
  */
 import { showValue } from '../../base/text.ts';
-import { addPhantom, wrongAnswer } from '../../checker/anomalies/answers.ts';
+import { addPhantom, firstSightings, wrongAnswer } from '../../checker/anomalies/answers.ts';
 import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { showKey } from '../../checker/anomalies/words.ts';
 import type { Log } from './observations.ts';
@@ -27,12 +27,12 @@ export function judgeOrder(log: Log, anomalies: Anomalies<PollKind>): void {
 
 /** Reports each message once, with the first poll that returned it. */
 export function judgePhantoms(log: Log, anomalies: Anomalies<PollKind>): void {
-  const reported = new Set<number>();
+  const isFirst = firstSightings();
   for (const poll of log.polls) {
     for (const { message } of poll.entries) {
       const send = log.sends.get(message)?.[0] ?? null;
-      if (reported.has(message) || (send !== null && send.call < poll.operation.return)) continue;
-      reported.add(message);
+      if (send !== null && send.call < poll.operation.return) continue;
+      if (!isFirst(message, { read: poll.operation, failed: log.failed.get(message) })) continue;
       const did = `responded to a poll of the log ${showKey(log.key)} with ${showValue(log.messages[message])}`;
       const writes = { key: log.key, written: 'sent', write: send, failed: log.failed.get(message) };
       addPhantom(anomalies, 'phantom-message', { read: poll.operation, did, ...writes });

@@ -30,7 +30,7 @@ import type { NodeName } from '../../base/names.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { lastAnswers } from '../../checker/convergence/final-reads.ts';
-import { addPhantom, followsFailure } from '../../checker/anomalies/answers.ts';
+import { addPhantom, firstSightings } from '../../checker/anomalies/answers.ts';
 import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { acknowledged, atNode, showKey, showRequest } from '../../checker/anomalies/words.ts';
 import { keyedDataReadBack } from '../../checker/verified/keyed-data.ts';
@@ -114,12 +114,11 @@ function forgettingOf(history: History): ForgettingOf {
 
 /** Reports each value once. */
 function findPhantoms({ key, puts, failed, gets }: Register, anomalies: OverwrittenAnomalies): void {
-  const [unwritten, dirty] = [new Set<number>(), new Set<number>()];
+  const isFirst = firstSightings();
   for (const { operation, value } of gets) {
     const put = puts.get(value)?.[0] ?? null;
-    const reported = followsFailure(operation, failed.get(value)) ? dirty : unwritten;
-    if (reported.has(value) || (put !== null && put.call < operation.return)) continue;
-    reported.add(value);
+    if (put !== null && put.call < operation.return) continue;
+    if (!isFirst(value, { read: operation, failed: failed.get(value) })) continue;
     const did = `responded to get ${showKey(key)} with ${showValue(operation.output)}`;
     const writes = { key, written: 'put', write: put, failed: failed.get(value) };
     addPhantom(anomalies, 'phantom-value', { read: operation, did, ...writes });

@@ -4,7 +4,7 @@
  * A `dequeue` returns one message, or null. A `drain`, as Jepsen has it, returns the list of all that were left.
  */
 import { showValue } from '../../base/text.ts';
-import { addPhantom } from '../../checker/anomalies/answers.ts';
+import { addPhantom, firstSightings } from '../../checker/anomalies/answers.ts';
 import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import type { History } from '../../history/history.ts';
@@ -68,8 +68,11 @@ export const phantomKind = { 'phantom-message': { noun: 'phantom message', viola
 export function findPhantom(message: Message, anomalies: Anomalies<keyof typeof phantomKind>): void {
   const { value, attempts, failed, deliveries } = message;
   const [write] = attempts;
-  const early = deliveries.find(delivery => write === undefined || write.call > delivery.return);
-  if (early === undefined) return;
-  const did = `responded to a ${early.f} with ${showValue(value)}`;
-  addPhantom(anomalies, 'phantom-message', { read: early, did, written: 'enqueued', write, failed });
+  const early = deliveries.filter(delivery => write === undefined || write.call > delivery.return);
+  if (early.length === 0) return;
+  const isFirst = firstSightings();
+  for (const read of early.filter(each => isFirst(value, { read: each, failed }))) {
+    const did = `responded to a ${read.f} with ${showValue(value)}`;
+    addPhantom(anomalies, 'phantom-message', { read, did, written: 'enqueued', write, failed });
+  }
 }

@@ -9,7 +9,7 @@ import type { Key } from '../../base/names.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import { withoutFollowers } from '../../checker/convergence/followers.ts';
-import { addPhantom } from '../../checker/anomalies/answers.ts';
+import { addPhantom, firstSightings } from '../../checker/anomalies/answers.ts';
 import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { acknowledged, atNode, showKey } from '../../checker/anomalies/words.ts';
 import { keyedDataReadBack } from '../../checker/verified/keyed-data.ts';
@@ -118,18 +118,19 @@ interface Register {
   readonly responses: readonly Operation[];
 }
 
-/** Reports each value once for each way in which it is wrong, and returns all reads of such values. */
+/** Reports each value once, and returns all reads of such values. */
 function findWrongValues({ key, writes, responses }: Register, anomalies: ReadBackAnomalies): readonly Operation[] {
   const wrong = responses.filter(
     read =>
       (read.output ?? null) !== null &&
       !writes.some(write => write.outcome !== 'fail' && write.call < read.return && shows(read, write)),
   );
-  const isDirty = (read: Operation): boolean => writes.some(write => write.call < read.return && shows(read, write));
-  const firstReads = new Map(wrong.toReversed().map(each => [`${isDirty(each)} ${valueKey(each.output)}`, each]));
-  for (const read of firstReads.values()) {
-    const did = `responded to read ${showKey(key)} with ${showValue(read.output)}`;
+  const isFirst = firstSightings();
+  for (const read of wrong) {
     const same = writes.filter(write => shows(read, write));
+    const [write, failed] = [same.find(each => each.outcome !== 'fail'), same.find(each => each.outcome === 'fail')];
+    if (!isFirst(valueKey(read.output), { read, failed })) continue;
+    const did = `responded to read ${showKey(key)} with ${showValue(read.output)}`;
     const original = writes.findLast(each => each.f === 'write' && each.outcome === 'ok' && each.return < read.call);
     if (same.length === 0 && original) {
       anomalies.add('wrong-value', () => ({
@@ -139,7 +140,6 @@ function findWrongValues({ key, writes, responses }: Register, anomalies: ReadBa
       }));
       continue;
     }
-    const [write, failed] = [same.find(each => each.outcome !== 'fail'), same.find(each => each.outcome === 'fail')];
     addPhantom(anomalies, 'wrong-value', { read, did, key, written: 'written', write, failed });
   }
   return wrong;
