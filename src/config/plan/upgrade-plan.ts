@@ -19,8 +19,19 @@ const formerConstants = new Map<unknown, JsonObject>([
 
 /** Takes a plan that has not been validated yet, and leaves whatever is malformed to the schema. */
 export function upgradePlan(plan: unknown): unknown {
-  if (!isJsonObject(plan) || plan['version'] !== 1) return withFormerTransactions(allowingFull(plan));
-  return updateAt(plan, ['system'], upgradeSystem);
+  const restarting = withFormerRestarts(plan);
+  if (!isJsonObject(plan) || plan['version'] !== 1) return withFormerTransactions(allowingFull(restarting));
+  return updateAt(restarting, ['system'], upgradeSystem);
+}
+
+/** Before format 4, PostgreSQL replaced its crashed processes by itself. */
+function withFormerRestarts(plan: unknown): unknown {
+  if (!isJsonObject(plan) || !(Number(plan['version']) < 4)) return plan;
+  return updateAt(plan, ['system'], system =>
+    system['name'] === 'postgres'
+      ? updateAt({ settings: {}, ...system }, ['settings'], stored => ({ 'restart-after-crash': 'on', ...stored }))
+      : system,
+  );
 }
 
 /** Plans of format 2 ran on a shared store however full it was. */

@@ -24,6 +24,10 @@ const settings = postgresProtocol.settings.extend({
     .enum(['on', 'off'])
     .default('on')
     .describe('whether a transaction is in the log on disk before it is acknowledged (synchronous_commit)'),
+  'restart-after-crash': z
+    .enum(['off', 'on'])
+    .default('off')
+    .describe('on: the server recovers from the crash of one of its processes by itself, so that no run sees it'),
   buffers: z.enum(['16MB', '1MB', '128MB']).default('16MB').describe('the size of the page cache (shared_buffers)'),
   wal: z
     .enum(['default', 'compressed', 'small', 'unrecycled'])
@@ -95,12 +99,8 @@ const walParameters: Readonly<Record<Settings['wal'], Readonly<Record<string, st
   unrecycled: { wal_recycle: 'off', wal_init_zero: 'off' },
 };
 
-function pod({
-  node,
-  nodes,
-  needs,
-  settings: { image, version, standby, lock, buffers, wal, maintenance, 'synchronous-commit': synchronous },
-}: PodContext<Settings>): NodeSpec {
+function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec {
+  const { image, version, standby, lock, buffers, wal, maintenance } = chosen;
   const [first] = nodes;
   const expected = standby === 'on' ? 2 : 1;
   if (first === undefined || nodes.length !== expected) {
@@ -117,11 +117,10 @@ function pod({
     version,
     primary: node.name === first.name ? '' : first.peerAddress,
     parameters: {
-      synchronous_commit: synchronous,
+      synchronous_commit: chosen['synchronous-commit'],
       shared_buffers: buffers,
       ...walParameters[wal],
-      // Otherwise the server would recover from the crash of a process by itself, and nobody would know of it.
-      ...(needs?.has('functions') && { restart_after_crash: 'off' }),
+      ...(chosen['restart-after-crash'] === 'off' && { restart_after_crash: 'off' }),
       ...(maintenance === 'frequent' && frequentVacuum),
     },
   });
