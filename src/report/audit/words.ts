@@ -30,13 +30,14 @@ function labelOf({ status, isGuess }: AuditFinding): string {
   }[status];
 }
 
-/** `lost-write:lin-kv, under kill; fails in 2 of 3 replays`. The signature is what a quarantine needs. */
+/** `lost-write:lin-kv, under kill; fails in 2 of 3 runs`. The signature is what a quarantine needs. */
 export function factsOfFinding(finding: AuditFinding): string {
   return `${finding.signature}, ${faultsOfFinding(finding)}; ${frequencyOf(finding)}`;
 }
 
+/** If no replay failed, the rate counts the first run too. */
 function frequencyOf({ rate, episodes }: AuditFinding): string {
-  return rate ? `fails in ${rate.failed} of ${countOf(rate.runs, 'replay')}` : `found ${times(episodes)}`;
+  return rate ? `fails in ${rate.failed} of ${countOf(rate.runs, 'run')}` : `found ${times(episodes)}`;
 }
 
 /** Its other workloads and its other symptoms. */
