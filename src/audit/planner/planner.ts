@@ -7,7 +7,7 @@
  * 3. `focus`: half of the episodes vary one that showed rare behaviour; the others go on covering pairs.
  *
  * In every stage, a share of the episodes goes through the variants that earlier ones have discovered. Another share overlaps pairs of
- * faults, once the most revealing ones have been tried alone. A third goes to `volleys.ts`.
+ * faults, once the most revealing ones have been tried alone. Brief faults have a share too; see `volleys.ts`.
  */
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
