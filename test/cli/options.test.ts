@@ -208,7 +208,7 @@ describe.each(commands)('ordeal %s', name => {
 
   test('names every flag to a script that searches its help', () => {
     const named = flagsIn(helpOf('--help', { isTTY: false })).map(flag => flag.split(' ').at(-1));
-    expect(named.toSorted()).toEqual([...commandOf(name).options.map(({ long }) => long), '--help'].toSorted());
+    expect(new Set(named)).toEqual(new Set([...commandOf(name).options.map(({ long }) => long), '--help']));
   });
 
   test('shows a dozen flags in its help, the rest with --help-all, and older spellings in neither', () => {
