@@ -43,7 +43,7 @@ export function crashControl({ plan, faults }: PlannedRun, crashes: Crashes): Cr
   async function conclude(facts: RunFacts, directory: RunDirectory): Promise<Conclusion> {
     // The saved plan has what the faults chose while they ran.
     const saved = orElse(() => loadPlan({ plan: directory.plan }), plan);
-    // Its mere presence in the plan instruments the nodes.
+    // One such fault must stay, even if it never began: the nodes are instrumented only if the plan has one.
     const first = saved.schedule.find(controlOf);
     const hasBegun = ({ id }: ScheduledFault): boolean => !facts.skipped.some(each => each.id === id);
     const { schedule, timeLimitMs } = cutShort(saved, each => each === first || hasBegun(each));

@@ -32,8 +32,8 @@ export function addPhantom<K extends string>(anomalies: Anomalies<K>, kind: K, p
 }
 
 /**
- * For checkers that report a value only once: tells whether a read is the first to show it in its way. A read that may have seen a
- * failed write is another anomaly than one that came before, and a quarantine entry for one must not hide the other.
+ * For checkers that report a value only once: tells whether a read should be reported. The first read before a failed write of the
+ * value and the first one after it are different anomalies, and a quarantine entry for one must not hide the other.
  */
 export function firstSightings(): (value: unknown, sighting: Pick<Phantom, 'read' | 'failed'>) => boolean {
   const [unwrittenValues, dirtyValues] = [new Set<unknown>(), new Set<unknown>()];

@@ -63,7 +63,7 @@ export class PodFaults {
         if (attempts === 1 || driver.kubeletStops === before) throw error;
         await start(name, attempts - 1);
       });
-      // The status lags, so the container that was taken for the new one may have ended, and its successor have responded.
+      // Pod status lags: the adopted container may have ended already, while its successor answered the readiness probe.
       if (attempts > 1 && driver.life?.isOver) await start(name, attempts - 1);
       if (driver.life !== this.paused.get(name)) this.paused.delete(name);
     };
