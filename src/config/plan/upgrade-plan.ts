@@ -28,7 +28,7 @@ export function upgradePlan(plan: unknown): unknown {
 function withFormerRestarts(plan: unknown): unknown {
   if (!isJsonObject(plan) || !(Number(plan['version']) < 4)) return plan;
   return updateAt(plan, ['system'], system =>
-    system['name'] === 'postgres'
+    system['name'] === 'postgres' || system['name'] === 'postgres-two-phase'
       ? updateAt({ settings: {}, ...system }, ['settings'], stored => ({ 'restart-after-crash': 'on', ...stored }))
       : system,
   );

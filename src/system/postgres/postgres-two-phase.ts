@@ -16,7 +16,7 @@ import { postgresPort, postgresProtocol } from '../../client/postgres/postgres.t
 import { atFirstNode, type ClusterContext, portOf } from '../../client/protocol.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { operations } from './coordinator-client.ts';
-import { server } from './server.ts';
+import { restartAfterCrash, server } from './server.ts';
 
 const settings = z.strictObject({
   decisions: z
@@ -36,6 +36,7 @@ const settings = z.strictObject({
     .regex(/^\d{1,4}$/, 'must be a number of milliseconds, such as 200')
     .default('200')
     .describe('delay in milliseconds between the commits of the servers, so that faults can hit in between'),
+  'restart-after-crash': restartAfterCrash,
 });
 type Settings = z.output<typeof settings>;
 
@@ -92,7 +93,8 @@ function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec 
       `postgres-two-phase needs a coordinator and at least two servers, not ${nodes.length} nodes`,
     );
   }
-  if (node.name !== first.name) return server({ parameters: { max_prepared_transactions: 100 } });
+  const parameters = { max_prepared_transactions: 100, restart_after_crash: chosen['restart-after-crash'] };
+  if (node.name !== first.name) return server({ parameters });
   return {
     image: { name: 'postgres-coordinator', build: { directory: packageFile('src/system/postgres/coordinator') } },
     environment: {

@@ -15,7 +15,7 @@ import { tableModes } from '../../client/postgres/varied-tables.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { imageSetting } from '../docker/version.ts';
 import { maintenanceSetting, maintenanceTuning } from '../docker/maintenance-setting.ts';
-import { server } from './server.ts';
+import { restartAfterCrash, server } from './server.ts';
 import { versionSetting } from './versions.ts';
 
 const settings = postgresProtocol.settings.extend({
@@ -24,10 +24,7 @@ const settings = postgresProtocol.settings.extend({
     .enum(['on', 'off'])
     .default('on')
     .describe('whether a transaction is in the log on disk before it is acknowledged (synchronous_commit)'),
-  'restart-after-crash': z
-    .enum(['off', 'on'])
-    .default('off')
-    .describe('on: the server recovers from the crash of one of its processes by itself, so that no run sees it'),
+  'restart-after-crash': restartAfterCrash,
   buffers: z.enum(['16MB', '1MB', '128MB']).default('16MB').describe('the size of the page cache (shared_buffers)'),
   wal: z
     .enum(['default', 'compressed', 'small', 'unrecycled'])
@@ -120,7 +117,7 @@ function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec 
       synchronous_commit: chosen['synchronous-commit'],
       shared_buffers: buffers,
       ...walParameters[wal],
-      ...(chosen['restart-after-crash'] === 'off' && { restart_after_crash: 'off' }),
+      restart_after_crash: chosen['restart-after-crash'],
       ...(maintenance === 'frequent' && frequentVacuum),
     },
   });

@@ -2,6 +2,7 @@
  * How a PostgreSQL server is started. A new one copies the database of its primary, or else the empty one of our image. In another image it
  * creates one.
  */
+import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
 import type { NodeSpec } from '../docker/description.ts';
 import { builtInImage, imageVersion } from '../docker/version.ts';
@@ -69,3 +70,8 @@ export function server({
     data: { path: '/data' },
   };
 }
+
+export const restartAfterCrash = z
+  .enum(['off', 'on'])
+  .default('off')
+  .describe('on: the server recovers from the crash of one of its processes by itself, so that no run sees it');
