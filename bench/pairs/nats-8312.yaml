@@ -1,6 +1,6 @@
 # https://github.com/nats-io/nats-server/pull/8312
 # A purge that rewrites a large compressed block leaves it corrupt, which shows when the block is loaded again.
-x-pair: {group: development}
+x-pair: {group: development, fault: maintenance}
 system: nats
 nodes: 1
 workload: g-set

@@ -4,6 +4,7 @@
  *
  * - `group: development`, for a bug that audits have missed, and by which changes to the search are measured;
  * - `message`, a regular expression for the finding's text, where the anomaly says too little, as for a crash;
+ * - `fault`, a kind that the run must have had, where other bugs of that version show the same anomaly;
  * - `crash-state`, the parameters of the crash state to aim at, because no nemesis can have that fault;
  * - `unconfirmed`, why the pair is not known to reproduce its bug;
  * - `no-fix`, why it lacks the case `fixed`.
@@ -28,7 +29,7 @@ export function allPairs() {
 function pairIn(name) {
   const file = fileURLToPath(new URL(name, folder));
   const { cases = [], 'x-pair': about = {}, ...common } = parse(readFileSync(file, 'utf8'), { schema: 'failsafe' });
-  const { group = 'pairs', message = '', 'crash-state': crashAim, unconfirmed, 'no-fix': noFix } = about;
+  const { group = 'pairs', message = '', fault, 'crash-state': crashAim, unconfirmed, 'no-fix': noFix } = about;
   const [buggy, fixed] = ['buggy', 'fixed'].map(side => cases.find(each => each.name === side));
   if (!(fixed || noFix) || !buggy?.expect?.anomaly)
     throw new Error(`${file} needs the cases buggy, with an expected anomaly, and fixed`);
@@ -56,6 +57,9 @@ function pairIn(name) {
       return ['--plan', plan];
     },
     /** The published finding in a verdict.json, if it has it. */
-    findingIn: ({ verdict, record }) => (verdict === 'fail' ? record.problems.find(isPublished) : undefined),
+    findingIn({ verdict, record }) {
+      const hadFault = fault === undefined || record.scope?.faults.some(({ kind }) => kind === fault);
+      return verdict === 'fail' && hadFault ? record.problems.find(isPublished) : undefined;
+    },
   };
 }

@@ -1,6 +1,6 @@
 # https://github.com/apache/zookeeper/pull/2268
 # A member whose log sync has failed rejoins from memory. If it restarts before its next snapshot, it lacks what it never logged.
-x-pair: {group: development, no-fix: no release is known to have it}
+x-pair: {group: development, fault: io-error, no-fix: no release is known to have it}
 system: zookeeper
 workload: g-set
 rate: 300
