@@ -7,9 +7,10 @@
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { randomTuning, usualSetup } from './candidates.ts';
+import { withLastRestart } from './last-restart.ts';
 import { layOut } from './layout.ts';
 import { hasMixes, peersOf, withLargestMix } from './mixes.ts';
-import { chunksOf, inTurns, kindsIn, type Opening, revealingSetup, workloadFor } from './opening.ts';
+import { boldestTuning, chunksOf, inTurns, kindsIn, type Opening, revealingSetup, workloadFor } from './opening.ts';
 import { canMix, fits, type Move, type Space } from './space.ts';
 import { withStorm } from './storm.ts';
 
@@ -65,6 +66,8 @@ export function faultSingles(space: Space): readonly Opening[] {
 /** `turn` rotates the workloads among the fault kinds. */
 function faultSingle(kinds: readonly (readonly Move[])[], turn: number): Opening {
   const { rank, family, isExclusive, needsFreshCluster } = present(kinds[0]?.[0]);
+  // Tasks rewrite the most at the boldest settings, and what they wrote may be read only after a restart.
+  const rewritesFiles = family === 'maintenance' && rank === 1;
   return {
     rank,
     episode(context) {
@@ -82,7 +85,8 @@ function faultSingle(kinds: readonly (readonly Move[])[], turn: number): Opening
           workloadFor(kinds.flat(), { space, nodes, turn });
         if (!workload) continue;
         // Other settings cost nothing where a cluster must start anyway.
-        const tuning = needsFreshCluster ? randomTuning(space, random.fork('tuning')) : {};
+        const varied = needsFreshCluster ? randomTuning(space, random.fork('tuning')) : {};
+        const tuning = rewritesFiles ? boldestTuning(space) : varied;
         const revealing = revealingSetup(space, workload);
         const usual = usualSetup(space, workload);
         // On slow links, the usual number of clients would mostly wait.
@@ -90,7 +94,8 @@ function faultSingle(kinds: readonly (readonly Move[])[], turn: number): Opening
         const setup = { ...(rank === 1 ? revealing : minor), nodes, tuning };
         const possible = kindsIn(kinds.flat().filter(move => fits(move, setup)));
         const moves = inTurns(possible, isExclusive || kinds.length > 1 ? 1 : 4 - rank);
-        return withStorm(layOut(setup, moves, { space, random, atOnce: 1, keepsAll: kinds.length > 1 }), context);
+        const episode = layOut(setup, moves, { space, random, atOnce: 1, keepsAll: kinds.length > 1 });
+        return withStorm(rewritesFiles ? withLastRestart(episode, context) : episode, context);
       }
       return null;
     },
