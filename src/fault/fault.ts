@@ -75,10 +75,19 @@ export interface FaultKind extends Importable {
   readonly control?: (parameters: Parameters) => Parameters;
   /** With `control`: the faults that do what it does besides, such as a restart, without instruments. @default none */
   readonly withoutInstruments?: (parameters: Parameters) => readonly Pick<ScheduledFault, 'kind' | 'parameters'>[];
+  /** Parameters with which it does only a part of what it did. Shrinking tries them in order. @default none */
+  readonly narrower?: (parameters: Parameters) => readonly Narrower[];
   /** How `ordeal audit` uses the fault. */
   readonly audit?: FaultAuditTraits;
   /** How `ordeal doctor` tries the fault, where the default parameters would not show an effect within 0.7 s. */
   readonly trial?: { readonly parameters?: Parameters; readonly forMs?: number };
+}
+
+/** One way to shrink a fault. */
+export interface Narrower {
+  /** Follows the name of the fault: `holds 8 functions instead of 16`. */
+  readonly words: string;
+  readonly parameters: Parameters;
 }
 
 /** A kind that declares none of this is audited with its defaults. */
@@ -115,7 +124,7 @@ export interface FaultVariant {
   readonly when?: AwaitedState;
   /** How often a discovered variant is injected. More than once if it is promising, but needs luck in its timing. @default 1 */
   readonly tries?: number;
-  /** Whether it is brief and chooses among very many places, so that it gets episodes of dozens in a row. @default false */
+  /** Whether it goes through very many places, so that it gets episodes of several in a row. @default false */
   readonly comesInVolleys?: boolean;
   /** The pattern of load in its volleys. @default as in any episode */
   readonly load?: LoadPattern;

@@ -6,11 +6,11 @@ import type { NodeName } from '../base/names.ts';
 import { orElse } from '../base/or-else.ts';
 
 export interface ThreadHold {
-  /** The whole name. */
-  readonly function: string;
+  /** Whole names, or none for all functions. They are held in turn, in random order. */
+  readonly functions: readonly string[];
   /** The first call that is held. Calls of all threads and processes count, from 1. */
   readonly nth: number;
-  /** How many calls are held, one after the other. Those that arrive meanwhile pass. */
+  /** How many calls are held, in all. Those that arrive while a thread is held at their function pass. */
   readonly count: number;
   readonly holdMs: number;
 }
@@ -20,8 +20,10 @@ export interface HeldThreads {
   readonly calls: number;
   /** The measured time of those that were released. */
   readonly totalMs: number;
-  /** The id, in its container, of the thread that is held now. */
-  readonly thread: number | null;
+  /** The ids, in their container, of the threads that are held now. */
+  readonly threads: readonly number[];
+  /** Where calls were held, the latest first. */
+  readonly functions: readonly string[];
 }
 
 /** By Go package, or else by program. */
@@ -45,7 +47,7 @@ export interface FunctionControl {
   hold(node: NodeName, hold: ThreadHold): Promise<void>;
   /** What the last hold has done so far. */
   held(node: NodeName): Promise<HeldThreads>;
-  /** Ends the hold, and waits until its thread runs or is dead. Idempotent. */
+  /** Ends the hold, and waits until its threads run or are dead. Idempotent. */
   release(node: NodeName): Promise<void>;
   /** Of all nodes, since the cluster started. */
   coverage(): Promise<FunctionCoverage>;

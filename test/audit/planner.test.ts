@@ -20,6 +20,7 @@ import type { Episode } from '../../src/audit/planner/space.ts';
 import { planEpisode, subjectOf } from '../../src/audit/subject.ts';
 import { survey, type SurveyOptions } from '../../src/audit/survey/survey.ts';
 import { listSystems } from '../../src/system/catalogue.ts';
+import { isVolley } from './is-volley.ts';
 
 async function surveyed(request: RunRequest, options: SurveyOptions = {}) {
   const subject = await subjectOf('', { seed: '1', ...request });
@@ -53,7 +54,7 @@ test.each([1, 3])('with %i shards, the first stage tries every workload and faul
   ).flat();
   // Each shard adds overlaps and volleys of its own.
   const isAdded = ({ background, moves }: Episode) =>
-    background || moves.some(move => move.alignment) || (moves.length > 10 && moves.every(move => move.comesInVolleys));
+    background || moves.some(move => move.alignment) || isVolley(moves);
   const divided = (all: Episode[]) => all.filter(each => !isAdded(each));
   expect(divided(episodes)).toHaveLength(divided(opening).length);
   expect(new Set(episodes.flatMap(kindsOf))).toEqual(etcdKinds);
@@ -362,3 +363,16 @@ test('a mix leaves a third of the 100 connections of PostgreSQL to clients that 
     );
   }
 });
+
+test.each(['etcd', 'nats', 'postgres'])(
+  'on %s, the first maintenance has the boldest tuning and is followed by a restart of all nodes',
+  async system => {
+    const { space } = await survey(await subjectOf('', { seed: '1', system }), {});
+    const planner = new Planner(space, Random.fromSeed(1));
+    const { tuning, schedule } = Array.from({ length: 20 }, () => planner.next()).find(
+      ({ moves }) => moves[0]?.kind === 'maintenance',
+    );
+    expect(tuning).toEqual(Object.fromEntries(Object.entries(space.tuning).map(([name, [first]]) => [name, first])));
+    expect(schedule.find(({ kind }) => kind !== 'maintenance')).toMatchObject({ kind: 'kill', target: 'all' });
+  },
+);

@@ -5,13 +5,14 @@ import { planEpisode, subjectOf } from '../../src/audit/subject.ts';
 import { survey } from '../../src/audit/survey/survey.ts';
 import { Random } from '../../src/base/random.ts';
 import { sum } from '../../src/base/sum.ts';
+import { isVolley } from './is-volley.ts';
 
 async function audited(request, options = {}, seed = 1) {
   const subject = await subjectOf('', { seed: '1', ...request });
   const { space, faults } = await survey(subject, options);
   const planner = new Planner(space, Random.fromSeed(seed));
   const episodes = Array.from({ length: 60 }, () => planner.next());
-  const volleys = episodes.filter(({ moves }) => moves.length > 10 && moves.every(move => move.comesInVolleys));
+  const volleys = episodes.filter(({ moves }) => isVolley(moves));
   const plannedMs = some => sum(some.map(({ timeLimitMs }) => timeLimitMs));
   return { subject, faults, episodes, volleys, share: plannedMs(volleys) / plannedMs(episodes) };
 }
@@ -26,10 +27,22 @@ test.each([
     const { episodes, volleys, share } = await audited({ system }, {}, seed);
     expect(share).toBeGreaterThan(0.2);
     expect(share).toBeLessThan(0.3);
-    expect(new Set(volleys.map(({ moves }) => moves[0])).size).toBe(3);
+    expect(new Set(volleys.map(({ moves }) => moves[0].aim)).size).toBe(3);
     expect(episodes.indexOf(volleys[0])).toBeGreaterThan(2);
   },
 );
+
+test.each([1, 2, 3])('a partition begins and ends within some sweeps: seed %i', async seed => {
+  const { volleys } = await audited({ system: 'nats' }, {}, seed);
+  const disturbed = volleys.filter(({ moves }) => moves[0].during);
+  expect(disturbed.length).toBeGreaterThan(volleys.length / 3);
+  for (const { schedule } of disturbed) {
+    const [sweep, partition] = schedule;
+    expect(partition.kind).not.toBe('hold');
+    expect(partition.beginMs).toBeGreaterThan(sweep.beginMs);
+    expect(partition.endMs).toBeLessThan(sweep.endMs);
+  }
+});
 
 test('an audit of holds alone consists mostly of volleys', async () => {
   expect((await audited({ system: 'etcd' }, { faults: ['hold'] })).share).toBeGreaterThan(0.6);

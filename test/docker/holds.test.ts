@@ -68,6 +68,15 @@ const cases = {
     expect(schedule).toMatchObject([{ kind: 'hold', parameters: { function: 'publish' } }]);
   },
 
+  async 'a sweep finds the race, and shrinking reduces it to one function'(workplace: Workplace) {
+    const { exit } = await run(workplace, { seconds: 3 }, { fault: 'hold', sweep: true, hold: '100ms', for: '2500ms' });
+    expect(exit).toBe(1);
+    const held = workplace.json('plan.json').schedule[0].parameters.function.split('\n');
+    expect(held).toEqual(expect.arrayContaining(['publish', 'respond']));
+    await workplace.ordeal('minimise', workplace.latest(''), '--runs', '1', '--jobs', '1', '--budget', '60s');
+    expect(workplace.json('minimal-plan.json').schedule).toMatchObject([{ parameters: { function: 'publish' } }]);
+  },
+
   async 'a partition begins and ends while a thread of etcd is held'(workplace: Workplace) {
     const held = { ...atPublish, function: '*.(*storeTxnWrite).Put', target: 'n1', for: '4s' };
     const holding = nemesisOf(workplace, 'holding', [{ wait: '1s' }, held, { wait: '1m' }]);

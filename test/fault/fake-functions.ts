@@ -12,8 +12,9 @@ export function fakeFunctions(holds = new Map<string, ThreadHold>()): FunctionCo
     calledAtStart: async () => atStart,
     hold: async (node, hold) => void holds.set(node, hold),
     async held(node) {
-      const isReached = atStart.includes(holds.get(node)?.function ?? '');
-      return { calls: Number(isReached), totalMs: 0, thread: isReached ? 33 : null };
+      const wanted = holds.get(node)?.functions;
+      const functions = atStart.filter(name => wanted?.length === 0 || wanted?.includes(name)).toReversed();
+      return { calls: functions.length, totalMs: 0, threads: functions.length > 0 ? [33] : [], functions };
     },
     release: async node => void holds.delete(node),
     coverage: async () => ({}),

@@ -1,5 +1,6 @@
 /**
  * Holds one thread at the entry of a function while the others run. A scheduler may do the same, so this excuses only slowness.
+ * A sweep does that at many functions in turn.
  *
  * What the parameters leave open is chosen when the fault begins, so the effect carries the final description and parameters.
  */
@@ -7,6 +8,7 @@ import { z } from 'zod';
 import { present } from '../../base/assert.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import type { NodeName } from '../../base/names.ts';
+import type { Random } from '../../base/random.ts';
 import { countOf } from '../../base/text.ts';
 import { repeatUntil } from '../../base/time.ts';
 import type { HeldThreads, ThreadHold } from '../../runtime/functions.ts';
@@ -15,9 +17,10 @@ import type { Phase } from '../../runtime/points.ts';
 import type { Effect, Fault, FaultContext, FaultKind, FaultVariant, Parameters, ScheduledFault } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { killNode, revive } from '../node-state.ts';
-import { globPattern, missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
-import { chooseFunction } from '../points/function-choice.ts';
+import { missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
+import { chooseFunction, functionsNamed, watchCalls } from '../points/function-choice.ts';
 import { stayIn, tasksFor } from '../points/phases.ts';
+import { narrowerSweeps, sweptFunctions } from '../points/sweep.ts';
 import { phaseWords } from '../points/words.ts';
 import { maintenance } from './maintenance.ts';
 
@@ -28,22 +31,27 @@ const mostCalls = 1_000_000;
 const schema = pointFilter.pick({ phase: true, task: true, nth: true }).extend({
   function: z
     .string()
-    .regex(/^[!-~][ -~]{0,999}$/, 'must be the name of a function, or a glob such as *compact*')
+    .regex(
+      /^([!-~][ -~]{0,999}(\n|$))+$/,
+      'must be the name of a function or a glob such as *compact*, or one per line',
+    )
     .optional(),
+  /** Whether all these functions are held in turn, and not one of them. */
+  sweep: z.boolean().default(false),
   count: z.number().int().min(1).max(mostCalls).optional(),
   /** 0 stops the thread and releases it at once. */
   holdMs: z.number().int().min(0).max(longestMs).optional(),
-  /** Whether the node is watched first, and its task run once. @default only if the function has to be chosen */
+  /** Whether the node is watched first, and its task run once. @default unless one function is named */
   watch: z.boolean().optional(),
   /** Whether the node is killed at the end. */
   kill: z.boolean().default(false),
 });
 type Settings = z.output<typeof schema>;
-type Choice = ThreadHold & Phase & { readonly watch: boolean };
+type Choice = ThreadHold & Phase & { readonly function: string; readonly watch: boolean };
 
 const restarts = ({ kill, phase }: Readonly<Record<string, unknown>>): boolean => kill === true || phase === 'recovery';
 
-const inVolleys: FaultVariant = { target: 'all', forMs: 500, comesInVolleys: true };
+const inVolleys: FaultVariant = { target: 'all', forMs: 4_000, comesInVolleys: true };
 
 export const hold: FaultKind = {
   name: 'hold',
@@ -56,9 +64,9 @@ export const hold: FaultKind = {
     variants: [
       { target: 'primaries' },
       // Beyond the timeout of impatient clients, and yet seldom long enough for a garbage collector to stop the process.
-      { ...inVolleys, parameters: { count: mostCalls, holdMs: 250 }, load: 'impatience' },
-      { ...inVolleys, target: 'primaries', parameters: { count: mostCalls, phase: 'maintenance' }, forMs: 1_000 },
-      { ...inVolleys, parameters: { count: mostCalls, holdMs: 10 } },
+      { ...inVolleys, parameters: { sweep: true, holdMs: 250 }, load: 'impatience' },
+      { ...inVolleys, parameters: { sweep: true, holdMs: 10 } },
+      { ...inVolleys, parameters: { sweep: true, holdMs: 40, phase: 'maintenance' } },
       { target: 'one', forMs: 3_000 },
       { target: 'one', parameters: { phase: 'recovery' }, forMs: 2_000 },
       { target: 'primaries', parameters: { kill: true }, forMs: 1_000 },
@@ -76,6 +84,7 @@ export const hold: FaultKind = {
   unavailable: missingTask,
   control: parameters => ({ ...parameters, holdMs: 0 }),
   withoutInstruments,
+  narrower: narrowerSweeps,
   prepare: (context, parameters) => holdFault(context, schema.parse(parameters)),
 };
 
@@ -99,6 +108,7 @@ function holdFault(context: FaultContext, settings: Settings): Fault {
   const { signal } = over;
   const inPhase = new Set<NodeName>();
   const killed = new Set<NodeName>();
+  const measured: (HeldThreads & { readonly hasDied: boolean })[] = [];
   let choosing: Promise<Choice> | undefined;
   const chosen = (): Promise<Choice> => (choosing ??= choose(context, settings, signal));
   const kill = (node: NodeName): Promise<void> => {
@@ -118,10 +128,11 @@ function holdFault(context: FaultContext, settings: Settings): Fault {
     },
     async measure(node, { now }) {
       const held = await functions.held(node);
+      measured.push({ ...held, hasDied: now.status === 'dead' });
       // A node that has died by itself must count as crashed.
       const isKilled = settings.kill && now.status === 'running';
       if (isKilled) await kill(node);
-      const effect = effectOf(held, isKilled);
+      const effect = effectOf(held, { isKilled, sweeps: settings.sweep });
       if (effect.tookEffect || !killed.has(node)) return effect;
       return { tookEffect: true, actedAs: 'kill', evidence: `was killed, but ${effect.evidence}` };
     },
@@ -139,9 +150,11 @@ function holdFault(context: FaultContext, settings: Settings): Fault {
       await Promise.all([...inPhase].map(node => repeatUntil(limits, () => isSettled(node), Boolean)));
       // A kill would wait for a start that is held.
       if (settings.kill) over.abort();
-      const choice = await chosen();
-      const description = `${targets.join(' ')} at ${choice.function}${phaseWords(choice)}`;
-      return { ...(await fault.effect()), description, parameters: { ...choice } };
+      const { functions: _, ...choice } = await chosen();
+      const effect = await fault.effect();
+      const swept = settings.sweep ? sweptFunctions(measured) : null;
+      const description = `${targets.join(' ')} at ${swept?.words ?? choice.function}${phaseWords(choice)}`;
+      return { ...effect, description, parameters: { ...choice, ...swept?.parameters } };
     },
     end() {
       over.abort();
@@ -155,30 +168,42 @@ async function choose(context: FaultContext, settings: Settings, signal: AbortSi
   const { phase = settings.task === undefined ? 'running' : 'maintenance', function: wanted = '*' } = settings;
   const during = { phase, ...(phase === 'maintenance' && { task: random.pick(tasksFor(context, settings)) }) };
   const node = present(context.targets[0]);
-  // The names of Go's methods contain an asterisk themselves.
-  const names = await present(context.cluster.functions).names(node);
-  const isExact = names.includes(wanted);
-  const pattern = globPattern(wanted);
-  const allows = (name: string): boolean => (isExact ? name === wanted : pattern.test(name));
-  const matches = [...new Set(names.filter(allows))];
+  const matches = functionsNamed(wanted, await present(context.cluster.functions).names(node));
+  if (matches.length === 0) throw new Error('no function of its program has such a name');
   // A replay and a control must do all that the first run did.
   const watch = matches.length !== 1 || settings.watch === true;
+  const common = { ...during, watch, holdMs: settings.holdMs ?? lengthFor(settings, random.fork('ms')) };
+  if (settings.sweep) {
+    // Afterwards, the wrappers know which functions are rare.
+    if (watch) await watchCalls(context, context.targets, signal);
+    const { nth = 1, count = mostCalls } = settings;
+    return { ...common, function: wanted, functions: wanted === '*' ? [] : matches, nth, count };
+  }
+  const name = watch ? await chooseFunction(context, { ...during, node, matches, signal }) : present(matches[0]);
   return {
-    ...during,
-    function: watch ? await chooseFunction(context, { ...during, node, allows, signal }) : present(matches[0]),
-    watch,
+    ...common,
+    function: name,
+    functions: [name],
     nth: settings.nth ?? random.fork('nth').pick(phase === 'running' ? [1, 1, 1, 2, 3] : [1, 1, 1, 1, 2]),
     count: settings.count ?? random.fork('count').pick([1, 8, mostCalls, mostCalls]),
-    holdMs: settings.holdMs ?? (settings.kill ? longestMs : random.fork('ms').pick([1, 5, 20, 100, 300, longestMs])),
   };
 }
 
-function effectOf({ calls, totalMs, thread }: HeldThreads, isKilled: boolean): Effect {
+function lengthFor({ kill, sweep }: Settings, random: Random): number {
+  const briefMs = [1, 5, 20, 100, 300];
+  if (sweep) return random.pick(briefMs);
+  return kill ? longestMs : random.pick([...briefMs, longestMs]);
+}
+
+function effectOf(held: HeldThreads, { isKilled, sweeps }: Record<'isKilled' | 'sweeps', boolean>): Effect {
+  const { calls, totalMs, threads, functions } = held;
   if (calls === 0) return { tookEffect: false, evidence: 'the call was not reached' };
-  const released = thread === null ? calls : calls - 1;
+  const released = calls - threads.length;
+  const until = isKilled ? 'the node was killed' : 'the end';
   const parts = [
     ...(released > 0 ? [`held ${countOf(released, 'call')} for ${formatDurationMs(Math.round(totalMs))} in all`] : []),
-    ...(thread === null ? [] : [`thread ${thread} was held until ${isKilled ? 'the node was killed' : 'the end'}`]),
+    ...threads.map(thread => `thread ${thread} was held until ${until}`),
   ];
-  return { tookEffect: true, evidence: parts.join(', and ') };
+  const last = sweeps && functions[0] !== undefined ? `; last at ${functions[0]}` : '';
+  return { tookEffect: true, evidence: parts.join(', and ') + last };
 }

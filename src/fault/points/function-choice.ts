@@ -5,64 +5,59 @@
  * and in recovery or maintenance those that normal operation did not call.
  */
 import { present } from '../../base/assert.ts';
-import type { Nanos, NodeName } from '../../base/names.ts';
+import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
-import { nanosPerMs, sleep, withDeadline } from '../../base/time.ts';
-import type { FunctionControl } from '../../runtime/functions.ts';
+import { sleep, withDeadline } from '../../base/time.ts';
 import type { Phase } from '../../runtime/points.ts';
 import type { FaultContext } from '../fault.ts';
+import { globPattern } from './choice.ts';
 import { goThrough } from './phases.ts';
 
 interface Choosing extends Phase {
   readonly node: NodeName;
-  /** Selects among the names. */
-  readonly allows: (name: string) => boolean;
+  /** The functions to choose from. Never empty. */
+  readonly matches: readonly string[];
   readonly signal: AbortSignal;
 }
 
-interface Routine {
-  readonly node: NodeName;
-  readonly at: Nanos;
-  readonly names: readonly string[];
-}
-
 const watchMs = 300;
-/** Watching slows the node down, so faults in quick succession use what the first of them saw. */
-const freshMs = 4_000;
-const lastSeen = new WeakMap<FunctionControl, Routine>();
 const taskMs = 20_000;
 /** Go's generated message code and package initialisers share no state with other threads. */
 const dull = /^[^(]*pb\.|\.init(\.|$)/;
 
-/** Rejects if the node has no function that is allowed. */
+/** `wanted` has a name or a glob on each line. */
+export function functionsNamed(wanted: string, names: readonly string[]): readonly string[] {
+  const all = new Set(names);
+  const lines = wanted.trim().split('\n');
+  // The names of Go's methods contain an asterisk themselves.
+  const exact = new Set(lines.filter(line => all.has(line)));
+  const patterns = lines.filter(line => !exact.has(line)).map(globPattern);
+  return [...all].filter(name => exact.has(name) || patterns.some(pattern => pattern.test(name)));
+}
+
 export async function chooseFunction(context: FaultContext, choosing: Choosing): Promise<string> {
-  const { node, allows } = choosing;
+  const { node, matches, signal } = choosing;
   const functions = present(context.cluster.functions);
   const random = context.random.fork('function');
-  const routine = await routineOf(context, choosing);
-  const allowed = [...new Set((await functions.names(node)).filter(allows))];
-  if (allowed.length === 0) throw new Error('no function of its program has such a name');
+  await watchCalls(context, [node], signal);
+  const routine = await functions.called(node);
   const ofPhase = await (choosing.phase === 'recovery'
     ? functions.calledAtStart(node)
     : calledByTask(context, choosing));
-  const isRoutine = new Set(routine);
-  const special = ofPhase.filter(name => allows(name) && !isRoutine.has(name));
-  return pickLate(special, random) ?? pickLate(routine.filter(allows), random) ?? random.pick(allowed);
+  const [allowed, isRoutine] = [new Set(matches), new Set(routine)];
+  const special = ofPhase.filter(name => allowed.has(name) && !isRoutine.has(name));
+  const usual = routine.filter(name => allowed.has(name));
+  return pickLate(special, random) ?? pickLate(usual, random) ?? random.pick(matches);
 }
 
-/** What the node calls in normal operation. */
-async function routineOf(
+/** Lets the nodes show what they call in normal operation. */
+export async function watchCalls(
   { cluster, clock }: FaultContext,
-  { node, phase, signal }: Choosing,
-): Promise<readonly string[]> {
-  const functions = present(cluster.functions);
-  const last = lastSeen.get(functions);
-  if (phase === 'running' && last?.node === node && clock.now() - last.at < freshMs * nanosPerMs) return last.names;
-  await functions.watch(node);
+  nodes: readonly NodeName[],
+  signal: AbortSignal,
+): Promise<void> {
+  await Promise.all(nodes.map(node => present(cluster.functions).watch(node)));
   await sleep(clock, watchMs, signal);
-  const names = await functions.called(node);
-  lastSeen.set(functions, { node, at: clock.now(), names });
-  return names;
 }
 
 async function calledByTask(context: FaultContext, choosing: Choosing): Promise<readonly string[]> {

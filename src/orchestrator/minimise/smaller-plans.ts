@@ -25,6 +25,7 @@ export const reductions: readonly Reduction[] = [
   shorterPast,
   plainerData,
   fewerFaults,
+  narrowerFaults,
   fewerNodes,
   shorter,
   fewerClients,
@@ -99,6 +100,15 @@ export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): r
   ];
   const none = { words: 'no faults', plan: { ...plan, schedule: [], nemesis: [] } };
   return suspects.length === 0 ? [none, ...steps] : [...steps, none];
+}
+
+function narrowerFaults({ plan, faults }: PlannedRun): readonly PlanStep[] {
+  return plan.schedule.flatMap(fault =>
+    (faultKind(fault.kind, faults).narrower?.(fault.parameters) ?? []).map(({ words, parameters }) => ({
+      words: `fault #${fault.id} ${words}`,
+      plan: { ...plan, schedule: plan.schedule.map(other => (other === fault ? { ...fault, parameters } : other)) },
+    })),
+  );
 }
 
 const manyClientsPerNode = 6;

@@ -37,7 +37,7 @@ static void add(long element) {
   pthread_mutex_unlock(&lock);
 }
 
-static void respond(int connection, const char *request) {
+OPAQUE void respond(int connection, const char *request) {
   char *body;
   size_t length;
   long element;

@@ -1,3 +1,4 @@
+import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { familyOf } from '../../../src/fault/family.ts';
 import { hold } from '../../../src/fault/kinds/hold.ts';
@@ -20,7 +21,7 @@ async function inject(parameters, seed = 1) {
   const effect = await injecting;
   const after = await cluster.processes.inspect('n2');
   expect(after.status).toBe('running');
-  expect((await cluster.functions.held('n2')).thread).toBeNull();
+  expect((await cluster.functions.held('n2')).threads).toEqual([]);
   return { ...effect, forgets: fault.forgets, wasRestarted: after.pid !== pid };
 }
 
@@ -65,6 +66,31 @@ test.each([{ kill: true }, { phase: 'recovery' }])(
     expect(effect).toMatchObject({ tookEffect: true, actedAs: 'kill', wasRestarted: true });
   },
 );
+
+test('a sweep saves the functions that it held, the latest first, and a replay holds the same', async () => {
+  const { description, parameters } = await inject({ sweep: true });
+  expect(description).toBe('n2 at 3 functions, last at main.(*Log).serve');
+  expect(parameters.function).toBe('main.(*Log).serve\nmain.replay\nmain.init');
+  expect((await inject({ sweep: true, ...parameters }, 2)).parameters).toEqual(parameters);
+});
+
+test('a sweep takes a name or a glob on each line', async () => {
+  const { parameters } = await inject({ sweep: true, function: 'main.re*\nmain.init\nmain.unused\n' });
+  expect(parameters.function).toBe('main.replay\nmain.init');
+});
+
+test('shrinking can narrow a sweep to any one of its functions in a few steps', () => {
+  const property = fc.property(fc.integer({ min: 1, max: 600 }), fc.nat(), (length, index) => {
+    const names = Array.from({ length }, (_, at) => `f${at}`);
+    const culprit = names[index % length];
+    let parameters = { sweep: true, function: names.join('\n') };
+    for (let step = 0; step < Math.ceil(Math.log2(length)) && parameters.function !== culprit; step++)
+      ({ parameters } = hold.narrower(parameters).find(each => each.parameters.function.split('\n').includes(culprit)));
+    expect(parameters).toEqual({ sweep: true, function: culprit });
+    expect(hold.narrower(parameters)).toEqual([]);
+  });
+  fc.assert(property, { seed: 68 });
+});
 
 test('an unknown function is rejected', async () => {
   await expect(inject({ function: 'nowhere' })).rejects.toThrow('no function');

@@ -62,14 +62,17 @@ export class DockerFunctions implements FunctionControl {
   }
 
   async held(node: NodeName): Promise<HeldThreads> {
-    return (await this.current(node)).held;
+    const tracer = await this.current(node);
+    const { heldCalls, releasedMs, threads } = tracer;
+    const functions = tracer.namesOf(new Set(heldCalls.toReversed()));
+    return { calls: heldCalls.length, totalMs: releasedMs, threads: [...threads], functions };
   }
 
   async release(node: NodeName): Promise<void> {
     const { pod, tracer } = this.node(node);
     await tracer.setHold(null);
-    const isFree = async (): Promise<boolean> => tracer.held.thread === null || (await pod.inspect()).status === 'dead';
-    if (!(await tracer.readUntil(isFree))) throw new Error(`thread ${tracer.held.thread} is still held`);
+    const isFree = async (): Promise<boolean> => tracer.threads.size === 0 || (await pod.inspect()).status === 'dead';
+    if (!(await tracer.readUntil(isFree))) throw new Error(`thread ${[...tracer.threads].join(', ')} is still held`);
   }
 
   async coverage(): Promise<FunctionCoverage> {

@@ -5,7 +5,7 @@
 import { shellWord } from '../../../base/text.ts';
 import { type Clock, repeatUntil } from '../../../base/time.ts';
 import { turns } from '../../../base/turns.ts';
-import type { HeldThreads, ThreadHold } from '../../functions.ts';
+import type { ThreadHold } from '../../functions.ts';
 import type { HolderShell } from '../pod/holder-shell.ts';
 import { controlFolder } from './channel.ts';
 
@@ -20,7 +20,7 @@ export interface Program {
 type Call = string;
 
 const log = `${controlFolder}/function-log`;
-const noneHeld: HeldThreads = { calls: 0, totalMs: 0, thread: null };
+const selection = `${controlFolder}/function-selection`;
 const answering = { withinMs: 5_000, everyMs: 10 };
 
 export class Tracer {
@@ -29,7 +29,10 @@ export class Tracer {
   /** Why the wrapper cannot trace at all. */
   refusal: string | null = null;
   hasStarted = false;
-  held = noneHeld;
+  /** Of the last hold: its calls in order, the time of those that were released, and the threads that it holds now. */
+  heldCalls: Call[] = [];
+  releasedMs = 0;
+  readonly threads = new Set<number>();
   readonly everCalled = new Set<Call>();
   called: Call[] = [];
   calledAtStart: Call[] = [];
@@ -62,8 +65,11 @@ export class Tracer {
 
   async setHold(hold: ThreadHold | null): Promise<void> {
     if (hold) {
+      await this.shell.run(`cat >${selection}`, undefined, Buffer.from(`${hold.functions.join('\n')}\n`));
       this.holdId++;
-      this.held = noneHeld;
+      this.heldCalls = [];
+      this.releasedMs = 0;
+      this.threads.clear();
     }
     this.hold = hold;
     await this.send();
@@ -102,7 +108,7 @@ export class Tracer {
     this.programs.set(key, { name, obstacle, functions: obstacle ? [] : names.split('\n') });
   }
 
-  private take(type: string | undefined, [first = '', second = '']: readonly string[]): void {
+  private take(type: string | undefined, [first = '', second = '', ...rest]: readonly string[]): void {
     if (type === 'reached') {
       this.called.push(`${first}\t${second}`);
       this.everCalled.add(`${first}\t${second}`);
@@ -115,9 +121,11 @@ export class Tracer {
     } else if (Number(first) !== this.holdId) {
       return;
     } else if (type === 'held') {
-      this.held = { ...this.held, calls: this.held.calls + 1, thread: Number(second) };
+      this.heldCalls.push(rest.join('\t'));
+      this.threads.add(Number(second));
     } else {
-      this.held = { ...this.held, totalMs: this.held.totalMs + Number(second) / 1000, thread: null };
+      this.releasedMs += Number(rest[0]) / 1000;
+      this.threads.delete(Number(second));
     }
   }
 
@@ -125,12 +133,12 @@ export class Tracer {
     this.hasStarted = true;
     // The same list, which grows until the next round.
     this.calledAtStart = this.called;
-    this.held = { ...this.held, thread: null };
+    this.threads.clear();
   }
 
   private async send(): Promise<void> {
     const { hold } = this;
-    const words = hold ? [this.holdId, hold.nth, hold.count, hold.holdMs, hold.function] : [];
+    const words = hold ? [this.holdId, hold.nth, hold.count, hold.holdMs] : [];
     await this.shell.run(`ln -sfn ${shellWord([this.round, ...words].join(' '))} ${controlFolder}/function-orders`);
   }
 }

@@ -6,22 +6,13 @@
 #include <elf.h>
 
 int function_log;
-static struct program *programs;
+struct program *programs;
 static struct process *processes;
-static char trapped_name[LONGEST_NAME + 1];
-static bool is_trap_enabled;
-
-#define EACH_FUNCTION(function, program) \
-  for (struct function *function = (program)->functions; function < (program)->functions + (program)->count; function++)
 
 static int open_of(pid_t pid, const char *name, int flags) {
   char path[64];
   sprintf(path, "/proc/%d/%s", pid, name);
   return open(path, flags | O_CLOEXEC);
-}
-
-static void mark_trapped(struct program *program) {
-  EACH_FUNCTION(function, program) function->is_trapped = !strcmp(function->name, trapped_name);
 }
 
 // Each executable is read once.
@@ -41,7 +32,7 @@ static struct program *program_in(int file) {
   snprintf(program->name, sizeof program->name, "%s", basename(path));
   for (char *sign = program->name; *sign; sign++) if (*sign < ' ' || *sign > '~') *sign = '?';
   read_functions(file, program);
-  mark_trapped(program);
+  select_in(program);
   program->next = programs;
   return programs = program;
 }
@@ -61,8 +52,7 @@ bool write_code(const struct process *process, const struct function *function, 
 }
 
 bool update_breakpoint(const struct process *process, const struct function *function) {
-  bool is_set = function->is_watched || (function->is_trapped && is_trap_enabled);
-  return write_code(process, function, is_set ? BREAKPOINT : function->code);
+  return write_code(process, function, function->is_watched || function->is_armed ? BREAKPOINT : function->code);
 }
 
 static void update_everywhere(const struct program *program, const struct function *function) {
@@ -82,7 +72,7 @@ struct process *process_of(pid_t pid) {
   unsigned long entry = entry_of(pid);
   int memory = entry && program->count ? open_of(pid, "mem", O_RDWR) : -1;
   *process = (struct process){processes, pid, memory, program, entry - program->entry};
-  EACH_FUNCTION(function, program) if (function->is_trapped) update_breakpoint(process, function);
+  EACH_FUNCTION(function, program) if (function->is_armed && !function->is_watched) update_breakpoint(process, function);
   return processes = process;
 }
 
@@ -137,16 +127,8 @@ void watch_again(int control) {
   }
 }
 
-void enable_trap(bool is_enabled) {
-  is_trap_enabled = is_enabled;
-  for (struct program *program = programs; program; program = program->next) {
-    EACH_FUNCTION(function, program) if (function->is_trapped) update_everywhere(program, function);
-  }
-}
-
-// Several functions may have the name. The trap starts disabled.
-void trap_function(const char *name) {
-  enable_trap(false);
-  strcpy(trapped_name, name);
-  for (struct program *program = programs; program; program = program->next) mark_trapped(program);
+void set_armed(const struct program *program, struct function *function, bool is_armed) {
+  if (function->is_armed == is_armed) return;
+  function->is_armed = is_armed;
+  if (!function->is_watched) update_everywhere(program, function);
 }

@@ -12,8 +12,8 @@ struct function {
   const char *name;
   // The byte that a breakpoint replaces.
   unsigned char code;
-  // Whether its next call is reported, and whether it may be held.
-  bool is_watched, is_trapped;
+  // Whether its next call is reported, and whether that call is held.
+  bool is_watched, is_armed;
 };
 
 struct program {
@@ -37,12 +37,16 @@ struct process {
   unsigned long shift;
 };
 
+#define EACH_FUNCTION(function, program) \
+  for (struct function *function = (program)->functions; function < (program)->functions + (program)->count; function++)
+
 // symbols.c
 void read_functions(int file, struct program *program);
 struct function *function_at(const struct program *program, unsigned long address);
 
 // breakpoints.c
 extern int function_log;
+extern struct program *programs;
 struct process *process_of(pid_t pid);
 void forget_process(pid_t pid);
 void enter_program(pid_t pid);
@@ -50,5 +54,10 @@ bool write_code(const struct process *process, const struct function *function, 
 bool update_breakpoint(const struct process *process, const struct function *function);
 void note_call(const struct program *program, struct function *function);
 void watch_again(int control);
-void trap_function(const char *name);
-void enable_trap(bool is_enabled);
+void set_armed(const struct program *program, struct function *function, bool is_armed);
+
+// selection.c
+void select_functions(int control, int hold_ms);
+void select_in(struct program *program);
+void select_none(void);
+void arm_next(void);

@@ -1,4 +1,4 @@
-// Follows the threads of the traced program, and holds one of them at a function as the harness orders.
+// Follows the threads of the traced program, and holds them at functions as the harness orders.
 //
 // Only descendants of the wrapper are traced. A stop is classified by its signal and address alone, because a thread may
 // report a breakpoint that has been removed since.
@@ -10,17 +10,20 @@
 #include <time.h>
 
 #define ORDERS_EVERY_US 5000
+#define ARMING_EVERY_US 1000
+#define MOST_HELD 8
 #define MOST_PIDS (4 << 20)
 #define BIT(signal) (1UL << ((signal) - 1))
 // The kernel resets the handler of such a signal if it is raised while it is blocked.
 #define SYNCHRONOUS_SIGNALS (BIT(SIGTRAP) | BIT(SIGSEGV) | BIT(SIGBUS) | BIT(SIGILL) | BIT(SIGFPE))
 
 // `hold` is 0 while none is ordered. A new `round` makes the wrapper report each function once more.
-static struct orders { int round, hold, nth, count, hold_ms; char name[LONGEST_NAME + 1]; } orders;
+static struct orders { int round, hold, nth, count, hold_ms; } orders;
 // By id. `stepped` is the function whose first instruction it executes, and `mask` its own signal mask meanwhile.
 static struct thread { pid_t pid; struct function *stepped; unsigned long mask; } *threads;
-static struct { pid_t thread; struct function *function; long since_us; } held;
-static int control, calls, holds;
+// In order of arrival.
+static struct held { pid_t thread; struct function *function; long since_us; } held[MOST_HELD];
+static int control, calls, holds, held_count;
 
 static long now_us(void) {
   struct timespec now;
@@ -29,10 +32,10 @@ static long now_us(void) {
 }
 
 static bool read_orders(struct orders *into) {
-  char text[2 * LONGEST_NAME] = "";
+  char text[100] = "";
   *into = (struct orders){0};
   return readlinkat(control, "function-orders", text, sizeof text - 1) > 0 &&
-    sscanf(text, "%d %d %d %d %d %1000[^\n]", &into->round, &into->hold, &into->nth, &into->count, &into->hold_ms, into->name) > 0;
+    sscanf(text, "%d %d %d %d %d", &into->round, &into->hold, &into->nth, &into->count, &into->hold_ms) > 0;
 }
 
 static bool refuse(const char *reason) {
@@ -85,32 +88,35 @@ static void finish_step(pid_t thread) {
   state->stepped = NULL;
 }
 
-static void end_hold(void) {
-  dprintf(function_log, "released\t%d\t%ld\n", orders.hold, now_us() - held.since_us);
-  held.thread = 0;
-  enable_trap(holds < orders.count);
+static void end_hold(int at) {
+  dprintf(function_log, "released\t%d\t%d\t%ld\n", orders.hold, held[at].thread, now_us() - held[at].since_us);
+  memmove(&held[at], &held[at + 1], (--held_count - at) * sizeof *held);
+  if (!held_count) arm_next();
 }
 
-static void release(void) {
-  pid_t thread = held.thread;
-  end_hold();
-  step_over(thread, held.function);
+static void release_first(void) {
+  struct held first = held[0];
+  end_hold(0);
+  step_over(first.thread, first.function);
 }
 
-// Other threads pass the function freely while one is held, and their calls are not counted.
+static void hold(pid_t thread, const struct program *program, struct function *function) {
+  held[held_count++] = (struct held){thread, function, now_us()};
+  set_armed(program, function, false);
+  if (++holds >= orders.count) select_none();
+  dprintf(function_log, "held\t%d\t%d\t%s\t%td\n", orders.hold, thread, program->key, function - program->functions);
+}
+
+// Other threads pass a function freely while one is held there, and their calls are not counted.
 static void enter_function(pid_t thread, struct function *function, bool is_same_call) {
   const struct process *process = process_with(thread);
   note_call(process->program, function);
-  if (!function->is_trapped || held.thread || holds >= orders.count) {
+  if (held_count == MOST_HELD) set_armed(process->program, function, false);
+  if (!function->is_armed) {
     update_breakpoint(process, function);
     ptrace(PTRACE_CONT, thread, 0, 0);
   } else if (is_same_call || ++calls < orders.nth) step_over(thread, function);
-  else {
-    holds++;
-    held = (typeof(held)){thread, function, now_us()};
-    enable_trap(false);
-    dprintf(function_log, "held\t%d\t%d\n", orders.hold, thread);
-  }
+  else hold(thread, process->program, function);
 }
 
 // If the thread has executed one of our breakpoints, moves it back to the start of the instruction.
@@ -152,15 +158,15 @@ static void handle_stop(pid_t thread, int status) {
 
 static void start_hold(void) {
   calls = holds = 0;
-  trap_function(orders.name);
-  enable_trap(orders.hold != 0);
+  select_none();
+  if (orders.hold) select_functions(control, orders.hold_ms);
 }
 
 static void follow_orders(void) {
   struct orders next;
   if (!read_orders(&next)) return;
   bool is_new_hold = next.hold != orders.hold, is_new_round = next.round != orders.round;
-  if (is_new_hold && held.thread) release();
+  while (is_new_hold && held_count) release_first();
   orders = next;
   if (is_new_hold) start_hold();
   if (is_new_round) {
@@ -199,23 +205,27 @@ void follow_functions(pid_t program) {
   raise_file_limit();
   start_hold();
   seize(program);
-  for (long orders_due_us = 0;;) {
+  for (long orders_due_us = 0, arming_due_us = 0;;) {
     if (now_us() >= orders_due_us) {
       follow_orders();
       // Under load there is always another stop to handle.
       receive_signal(program, false, 0);
       orders_due_us = now_us() + ORDERS_EVERY_US;
     }
-    long release_due_us = held.thread ? held.since_us + 1000L * orders.hold_ms : LONG_MAX;
-    if (now_us() >= release_due_us) release();
+    if (!held_count && now_us() >= arming_due_us) {
+      arm_next();
+      arming_due_us = now_us() + (orders.hold ? ARMING_EVERY_US : ORDERS_EVERY_US);
+    }
+    long due_us = held_count ? held[0].since_us + 1000L * orders.hold_ms : arming_due_us;
+    if (held_count && now_us() >= due_us) release_first();
     int status;
     pid_t thread = waitpid(-1, &status, WNOHANG | __WALL);
     if (thread <= 0) {
-      receive_signal(program, true, MIN(orders_due_us, release_due_us) - now_us());
+      receive_signal(program, true, MIN(orders_due_us, due_us) - now_us());
       continue;
     }
     // Only its death, or an exec by another thread, wakes a thread that is held.
-    if (thread == held.thread) end_hold();
+    for (int at = 0; at < held_count; at++) if (held[at].thread == thread) end_hold(at);
     if (WIFSTOPPED(status)) handle_stop(thread, status);
     else if (thread == program) end_with_program(status);
     else {

@@ -1,0 +1,73 @@
+// The functions that a hold may stop at, and the order in which they are armed.
+//
+// An armed function holds its next caller, and then waits for its next turn. Only a few are armed at a time, so the threads that
+// are not held run at full speed. Those that nobody calls stay armed, and meet the rare call when it comes.
+#include "functions.h"
+#include <time.h>
+
+#define ARMED_AT_ONCE 4
+// A rare path can have hundreds of functions. The longer each hold is, the fewer of them are armed from the start.
+#define BRIEF_HOLD_MS 20
+
+// Sorted. None stands for all functions.
+static char **names;
+static size_t name_count;
+// In random order.
+static struct selected { struct program *program; struct function *function; } *selected;
+static size_t selected_count, turn;
+static bool is_selecting;
+static int each_hold_ms;
+
+static int compare_names(const void *one, const void *other) {
+  return strcmp(*(char *const *)one, *(char *const *)other);
+}
+
+static void read_names(int control) {
+  while (name_count) free(names[--name_count]);
+  FILE *file = fdopen(openat(control, "function-selection", O_RDONLY | O_CLOEXEC), "r");
+  if (!file) fail("function-selection");
+  for (char name[LONGEST_NAME + 1]; fscanf(file, " %1000[^\n]", name) == 1;) {
+    if (!(names = reallocarray(names, name_count + 1, sizeof *names))) fail("realloc");
+    if (!(names[name_count++] = strdup(name))) fail("strdup");
+  }
+  fclose(file);
+  if (name_count) qsort(names, name_count, sizeof *names, compare_names);
+}
+
+// Several functions may have the same name.
+void select_in(struct program *program) {
+  if (!is_selecting || !program->count) return;
+  if (!(selected = reallocarray(selected, selected_count + program->count, sizeof *selected))) fail("realloc");
+  EACH_FUNCTION(function, program) {
+    if (name_count && !bsearch(&function->name, names, name_count, sizeof *names, compare_names)) continue;
+    size_t place = random() % (selected_count + 1);
+    selected[selected_count++] = selected[place];
+    selected[place] = (struct selected){program, function};
+    bool is_rare = function->is_watched && random() % (each_hold_ms + 1) <= BRIEF_HOLD_MS;
+    if (is_rare || name_count == 1) set_armed(program, function, true);
+  }
+}
+
+void select_none(void) {
+  for (size_t at = 0; at < selected_count; at++) set_armed(selected[at].program, selected[at].function, false);
+  selected_count = 0;
+  is_selecting = false;
+}
+
+// As the harness has listed them.
+void select_functions(int control, int hold_ms) {
+  struct timespec now;
+  clock_gettime(CLOCK_MONOTONIC, &now);
+  srandom(now.tv_nsec);
+  read_names(control);
+  each_hold_ms = hold_ms;
+  is_selecting = true;
+  for (struct program *program = programs; program; program = program->next) select_in(program);
+}
+
+void arm_next(void) {
+  for (size_t done = 0; done < MIN(ARMED_AT_ONCE, selected_count); done++) {
+    const struct selected *next = &selected[turn++ % selected_count];
+    set_armed(next->program, next->function, true);
+  }
+}
