@@ -1,8 +1,8 @@
 /**
  * The blind benchmark: time to the first finding, given only a system, its settings, its claims and a budget.
  *
- *     npm run build && node bench/audit/blind.mjs [planted] [rare] [toggles] [pairs] [development] [fixed] [healthy]
- *         [CASE...] [--seeds 3] [--ways audit,run] [--seconds BUDGET] [--jobs N] [--out .ordeal/blind] [--table]
+ *     npm run build && node bench/audit/blind.mjs [planted] [rare] [toggles] [pairs] [development] [fixed] [unseen]
+ *         [healthy] [CASE...] [--seeds 3] [--ways audit,run] [--seconds BUDGET] [--jobs N] [--out .ordeal/blind] [--table]
  *
  * Results are appended to results.jsonl, and measurements that it already has are skipped. --table only prints them.
  * Wall time includes image builds, so build the images first.

@@ -43,13 +43,13 @@ export async function allCases() {
 }
 
 /** Only the published finding counts. Pairs that are not a version of a built-in store have no blind form. */
-function pair({ name, group, system, version, fixedVersion, unconfirmed, findingIn }) {
-  if (typeof system !== 'string' || version === undefined) return [];
-  const buggy = { group, name, seconds: 1800, configuration: { system, settings: { version } }, findingIn };
-  if (group !== 'development') return [buggy];
+function pair({ name, group, system, release, fixedRelease, unconfirmed, findingIn }) {
+  if (typeof system !== 'string' || release === undefined) return [];
+  const buggy = { group, name, seconds: 1800, configuration: { system, settings: release }, findingIn };
+  if (group === 'pairs') return [buggy];
   const audited = { ...buggy, seconds: 600, isAuditOnly: true, isConfirmed: !unconfirmed };
-  if (fixedVersion === undefined) return [audited];
-  const configuration = { system, settings: { version: fixedVersion } };
+  if (group === 'unseen' || fixedRelease === undefined) return [audited];
+  const configuration = { system, settings: fixedRelease };
   return [audited, { ...audited, group: 'fixed', name: `${name}-fixed`, configuration, isCorrect: true }];
 }
 

@@ -3,6 +3,7 @@
  * `buggy` and `fixed`; the anomaly that `buggy` expects is the published finding. Its key `x-pair` may have:
  *
  * - `group: development`, for a bug that audits have missed, and by which changes to the search are measured;
+ * - `group: unseen`, for a bug that was chosen after the search was frozen;
  * - `message`, a regular expression for the finding's text, where the anomaly says too little, as for a crash;
  * - `fault`, a kind that the run must have had, where other bugs of that version show the same anomaly;
  * - `crash-state`, the parameters of the crash state to aim at, because no nemesis can have that fault;
@@ -26,6 +27,12 @@ export function allPairs() {
     .map(pairIn);
 }
 
+/** The setting that selects the release, if there is one. */
+function releaseOf({ settings: { version, image } = {} }) {
+  if (version !== undefined) return { version };
+  return image === undefined ? undefined : { image };
+}
+
 function pairIn(name) {
   const file = fileURLToPath(new URL(name, folder));
   const { cases = [], 'x-pair': about = {}, ...common } = parse(readFileSync(file, 'utf8'), { schema: 'failsafe' });
@@ -44,8 +51,8 @@ function pairIn(name) {
     unconfirmed,
     hasFix: fixed !== undefined,
     system: buggy.system ?? common.system,
-    version: buggy.settings?.version,
-    fixedVersion: fixed?.settings?.version,
+    release: releaseOf(buggy),
+    fixedRelease: fixed && releaseOf(fixed),
     /** The arguments of `ordeal run` for one side. It may write a plan to the folder `out`. */
     async argumentsFor(side, { seed, out }) {
       if (!crashAim) return [file, '--case', side, '--seed', seed];

@@ -1,0 +1,16 @@
+# https://github.com/etcd-io/etcd/pull/15069
+# A log whose last record is only partly on disk is not repaired, and the member cannot start.
+x-pair: {group: unseen, unconfirmed: not tried yet, message: max entry size limit exceeded}
+system: etcd
+nodes: 1
+workload: g-set
+rate: 300
+nemesis: torn-write
+time-limit: 30s
+cases:
+  - name: buggy
+    settings: {version: 3.5.5}
+    expect: {verdict: fail, anomaly: node-died}
+  - name: fixed
+    settings: {version: 3.5.7}
+    expect: pass

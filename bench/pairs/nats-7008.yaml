@@ -1,0 +1,16 @@
+# https://github.com/nats-io/nats-server/pull/7008
+# After a restart, a write that precedes the first read of an encrypted block is stored as plain text, and corrupts the block.
+x-pair: {group: unseen, unconfirmed: not tried yet}
+system: nats
+nodes: 1
+workload: g-set
+nemesis: terminate
+slower: 1
+time-limit: 15s
+cases:
+  - name: buggy
+    settings: {version: 2.11.5, replicas: 1, encryption: aes}
+    expect: {verdict: fail, anomaly: [lost-write, not-converged, no-answer]}
+  - name: fixed
+    settings: {version: 2.11.6, replicas: 1, encryption: aes}
+    expect: pass

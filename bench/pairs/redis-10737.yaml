@@ -1,0 +1,15 @@
+# https://github.com/redis/redis/pull/10737
+# The rename of the log's manifest is not synced. If a power loss undoes it, the writes in the new log are lost.
+# bench/pairs/images.sh makes the images.
+x-pair: {group: unseen, unconfirmed: not tried yet, fault: crash-state}
+system: redis
+workload: g-set
+nemesis: none
+time-limit: 6s
+cases:
+  - name: buggy
+    settings: {image: 'older/redis:7.0.0'}
+    expect: {verdict: fail, anomaly: lost-write}
+  - name: fixed
+    settings: {image: 'older/redis:7.0.4'}
+    expect: pass
