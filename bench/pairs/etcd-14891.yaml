@@ -1,6 +1,6 @@
 # https://github.com/etcd-io/etcd/issues/14891
 # A read-only transaction that is cancelled during a range has no response. If it was slow, logging it panics.
-x-pair: {group: development, message: 'nil pointer dereference[^]*_KV_Txn_Handler'}
+x-pair: {group: development, message: warnOfExpensiveReadOnlyTxnRequest}
 system: etcd
 nodes: 1
 workload: list-append

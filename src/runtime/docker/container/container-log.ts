@@ -17,6 +17,7 @@ import { containerMeter } from './container-usage.ts';
 
 const keptLines = 100;
 const shownLines = 10;
+const linesAfterGap = 2;
 const longestLine = 500;
 
 export class ContainerLog implements AsyncDisposable {
@@ -122,10 +123,11 @@ export class ContainerLog implements AsyncDisposable {
   }
 }
 
-/** A program that is called wrongly prints an error and then its usage, so an error just before the last lines is shown too. */
+/** The usage or a stack trace may follow an error, so an error before the last lines is shown too, with the top of that trace. */
 export function lastWordsOf(lines: readonly string[]): string {
   if (lines.length <= 1) return lines[0] ?? 'it printed nothing';
   const at = lines.findLastIndex(line => /^(error|fatal|panic)\b/i.test(line));
-  const error = at >= 0 && at < lines.length - shownLines ? [lines[at], '...'] : [];
-  return `the last lines of its log:\n${[...error, ...lines.slice(-shownLines)].join('\n')}`;
+  const rest = at < 0 ? [] : lines.slice(at);
+  const shortened = [...rest.slice(0, shownLines - linesAfterGap), '...', ...rest.slice(-linesAfterGap)];
+  return `the last lines of its log:\n${(rest.length > shownLines ? shortened : lines.slice(-shownLines)).join('\n')}`;
 }
