@@ -27,20 +27,33 @@ const catchUp = { withinMs: 500, everyMs: 25 };
  * shows lost, extra and misnumbered messages, but not changed ones.
  */
 export async function replica(context: NodeContext<unknown>): Promise<JsonObject | null> {
-  const stateOf = async (node: NodeName): Promise<StreamState | undefined> =>
-    (await ownReplica({ ...context, node }).catch(() => undefined))?.['state'] as StreamState | undefined;
+  const copyOf = async (node: NodeName): Promise<StreamCopy | undefined> =>
+    (await ownReplica({ ...context, node }).catch(() => undefined)) as StreamCopy | undefined;
   const others = context.nodes.filter(node => node !== context.node);
   const limit = { ...context, deadlineMs: catchUp.withinMs, what: 'the other replicas' };
-  const states = await withDeadline(limit, () => Promise.all(others.map(stateOf))).catch(() => []);
-  const newest = Math.max(0, ...states.map(state => state?.last_seq ?? 0));
-  const isFinal = (state: StreamState | undefined): boolean => !state || state.last_seq >= newest;
-  const own = await repeatUntil({ ...context, ...catchUp }, () => stateOf(context.node), isFinal);
-  return own ? { stream: `${countOf(own.messages, 'message')} up to sequence ${own.last_seq}` } : null;
+  const copies = await withDeadline(limit, () => Promise.all(others.map(copyOf))).catch(() => []);
+  const newest = Math.max(0, ...copies.map(copy => copy?.state.last_seq ?? 0));
+  const isFinal = (copy: StreamCopy | undefined): boolean => !copy || copy.state.last_seq >= newest;
+  const own = await repeatUntil({ ...context, ...catchUp }, () => copyOf(context.node), isFinal);
+  if (own) return { stream: `${countOf(own.state.messages, 'message')} up to sequence ${own.state.last_seq}` };
+  return (await hasLostStream(context, copies).catch(() => false)) ? { stream: 'missing' } : null;
 }
 
-interface StreamState {
-  readonly messages: number;
-  readonly last_seq: number;
+interface StreamCopy {
+  readonly state: { readonly messages: number; readonly last_seq: number };
+  /** `replicas` are the other members of the stream's group. */
+  readonly cluster?: { readonly replicas?: readonly { readonly name: string }[] };
+}
+
+/** A stream may have fewer replicas than there are servers, so it is lost only on one that all its holders count as a member. */
+async function hasLostStream(
+  context: NodeContext<unknown>,
+  others: readonly (StreamCopy | undefined)[],
+): Promise<boolean> {
+  const { server_name: own } = await monitored(context, '/varz');
+  const groups = others.flatMap(copy => (copy ? [copy.cluster?.replicas ?? []] : []));
+  const isMember = groups.length > 0 && groups.every(members => members.some(({ name }) => name === own));
+  return isMember && (await ownReplica(context)) === undefined;
 }
 
 /** The stream as this server has it, if it has a replica. */
