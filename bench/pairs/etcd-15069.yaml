@@ -1,11 +1,14 @@
 # https://github.com/etcd-io/etcd/pull/15069
 # A log whose last record is only partly on disk is not repaired, and the member cannot start.
-x-pair: {group: unseen, unconfirmed: not tried yet, message: max entry size limit exceeded}
+x-pair: {group: unseen, unconfirmed: no run filled a log file, message: max entry size limit exceeded}
 system: etcd
 nodes: 1
-workload: g-set
-rate: 300
-nemesis: torn-write
+workload: lin-kv
+# A log file has 64 MB.
+data-kinds: large
+max-value-bytes: 1000000
+rate: 1000
+nemesis: nemesis/tear-full-log.yaml
 time-limit: 30s
 cases:
   - name: buggy

@@ -1,10 +1,13 @@
 # https://github.com/nats-io/nats-server/pull/7008
 # After a restart, a write that precedes the first read of an encrypted block is stored as plain text, and corrupts the block.
-x-pair: {group: unseen, unconfirmed: not tried yet}
+x-pair: {group: unseen, unconfirmed: the first write precedes every fault, fault: terminate}
 system: nats
 nodes: 1
 workload: g-set
-nemesis: terminate
+# The block must still be empty at the first restart.
+rate: 3
+concurrency: 1
+nemesis: nemesis/stop-at-once.yaml
 slower: 1
 time-limit: 15s
 cases:

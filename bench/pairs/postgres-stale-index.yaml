@@ -1,15 +1,16 @@
 # https://www.postgresql.org/docs/release/13.5/
 # A backend that is loading an index into its cache misses that REINDEX CONCURRENTLY has made it ready, and adds no rows to it.
-x-pair: {group: unseen, unconfirmed: not tried yet}
+x-pair: {group: unseen, unconfirmed: four runs passed}
 system: postgres
-workload: lin-kv
-nemesis: [maintenance, hold]
-time-limit: 60s
+workload: list-append
+rate: 300
+nemesis: nemesis/stale-index.yaml
+time-limit: 40s
 cases:
   - name: buggy
-    settings: {version: '13.2'}
+    settings: {version: '13.2', tables: varied}
     expect: {verdict: fail, anomaly: [lost-write, stale-read, stale-or-lost]}
   - name: fixed
     # Debian's PostgreSQL 15.
-    settings: {version: image}
+    settings: {version: image, tables: varied}
     expect: pass

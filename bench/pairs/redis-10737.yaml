@@ -1,7 +1,12 @@
 # https://github.com/redis/redis/pull/10737
 # The rename of the log's manifest is not synced. If a power loss undoes it, the writes in the new log are lost.
 # bench/pairs/images.sh makes the images.
-x-pair: {group: unseen, unconfirmed: not tried yet, fault: crash-state}
+x-pair:
+  group: unseen
+  fault: crash-state
+  crash-state:
+    model: directory
+    group: 'directory: rename appendonlydir/temp-appendonly.aof.manifest to appendonlydir/appendonly.aof.manifest, syncs since: many (maintenance)'
 system: redis
 workload: g-set
 nemesis: none
