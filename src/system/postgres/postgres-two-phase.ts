@@ -16,7 +16,7 @@ import { postgresPort, postgresProtocol } from '../../client/postgres/postgres.t
 import { atFirstNode, type ClusterContext, portOf } from '../../client/protocol.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { operations } from './coordinator-client.ts';
-import { restartAfterCrash, server } from './server.ts';
+import { restartAfterCrash, restartParameters, server } from './server.ts';
 
 const settings = z.strictObject({
   decisions: z
@@ -93,7 +93,7 @@ function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec 
       `postgres-two-phase needs a coordinator and at least two servers, not ${nodes.length} nodes`,
     );
   }
-  const parameters = { max_prepared_transactions: 100, restart_after_crash: chosen['restart-after-crash'] };
+  const parameters = { max_prepared_transactions: 100, ...restartParameters(chosen['restart-after-crash']) };
   if (node.name !== first.name) return server({ parameters });
   return {
     image: { name: 'postgres-coordinator', build: { directory: packageFile('src/system/postgres/coordinator') } },

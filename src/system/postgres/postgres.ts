@@ -15,7 +15,7 @@ import { tableModes } from '../../client/postgres/varied-tables.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { imageSetting } from '../docker/version.ts';
 import { maintenanceSetting, maintenanceTuning } from '../docker/maintenance-setting.ts';
-import { restartAfterCrash, server } from './server.ts';
+import { restartAfterCrash, restartParameters, server } from './server.ts';
 import { versionSetting } from './versions.ts';
 
 const settings = postgresProtocol.settings.extend({
@@ -117,7 +117,7 @@ function pod({ node, nodes, settings: chosen }: PodContext<Settings>): NodeSpec 
       synchronous_commit: chosen['synchronous-commit'],
       shared_buffers: buffers,
       ...walParameters[wal],
-      restart_after_crash: chosen['restart-after-crash'],
+      ...restartParameters(chosen['restart-after-crash']),
       ...(maintenance === 'frequent' && frequentVacuum),
     },
   });

@@ -75,3 +75,8 @@ export const restartAfterCrash = z
   .enum(['off', 'on'])
   .default('off')
   .describe('on: the server recovers from the crash of one of its processes by itself, so that no run sees it');
+
+/** `on` is the server's default, with which older plans ran. */
+export function restartParameters(restart: z.output<typeof restartAfterCrash>): Readonly<Record<string, string>> {
+  return restart === 'off' ? { restart_after_crash: 'off' } : {};
+}
