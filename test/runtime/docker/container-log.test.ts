@@ -7,9 +7,7 @@ test('an error is shown although the usage of the program has followed it', () =
   expect(withSnapshot(lastWordsOf(['starting', 'Error: no such address', ...usage]).split('\n'))).toEqual([
     anyMessage,
     'Error: no such address',
-    ...usage.slice(0, 7),
-    '...',
-    ...usage.slice(-2),
+    ...usage,
   ]);
   expect(withSnapshot(lastWordsOf(['Error: no such address', 'bye']))).toEqual(mentioning('no such address', 'bye'));
 });
@@ -19,6 +17,7 @@ test('a panic is shown with the function that caused it, however deep the stack 
     const callers = Array.from({ length: depth }, (_, at) => `main.caller${at}()`);
     const lines = ['ready', 'panic: nil pointer', '', 'goroutine 1 [running]:', 'main.culprit()', ...callers];
     expect(lastWordsOf(lines)).toContain(lines.slice(1, 5).join('\n'));
-    expect(lastWordsOf(lines).split('\n').at(-1)).toBe(lines.at(-1));
+    expect(lastWordsOf(lines).endsWith(lines.slice(-10).join('\n'))).toBe(true);
+    expect(lastWordsOf(lines).includes('\n...\n')).toBe(depth > 14);
   }
 });

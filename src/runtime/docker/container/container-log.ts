@@ -17,7 +17,7 @@ import { containerMeter } from './container-usage.ts';
 
 const keptLines = 100;
 const shownLines = 10;
-const linesAfterGap = 2;
+const linesFromError = 8;
 const longestLine = 500;
 
 export class ContainerLog implements AsyncDisposable {
@@ -127,7 +127,8 @@ export class ContainerLog implements AsyncDisposable {
 export function lastWordsOf(lines: readonly string[]): string {
   if (lines.length <= 1) return lines[0] ?? 'it printed nothing';
   const at = lines.findLastIndex(line => /^(error|fatal|panic)\b/i.test(line));
-  const rest = at < 0 ? [] : lines.slice(at);
-  const shortened = [...rest.slice(0, shownLines - linesAfterGap), '...', ...rest.slice(-linesAfterGap)];
-  return `the last lines of its log:\n${(rest.length > shownLines ? shortened : lines.slice(-shownLines)).join('\n')}`;
+  const lastFrom = Math.max(0, lines.length - shownLines);
+  const error = at < 0 ? [] : lines.slice(at, Math.min(at + linesFromError, lastFrom));
+  const gap = error.length > 0 && at + error.length < lastFrom ? ['...'] : [];
+  return `the last lines of its log:\n${[...error, ...gap, ...lines.slice(lastFrom)].join('\n')}`;
 }
