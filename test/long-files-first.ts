@@ -11,7 +11,6 @@ const longFiles = [
   'broken-stores/matrix.e2e',
   'audit/gate.e2e',
   'audit/evidence.e2e',
-  'audit/evidence.e2e',
   'package/package.e2e',
   'docker/systems',
   'docker/toggles',
