@@ -23,9 +23,8 @@ import { answers, hasAddress } from './network/reach.ts';
 import { createRunNetwork, type RunNetwork } from './network/run-network.ts';
 import { addressesIn, overlayAddress } from './network/subnet.ts';
 import { createOwnVolume, type OwnContainer } from './ownership.ts';
-import { clockFile } from './pod/controls.ts';
-import { withFaketimeFound } from './pod/faketime.ts';
-import { type Holder, holderClock, startHolder } from './pod/holder.ts';
+import { faketimeEnvironment, prepareClocks, withFaketimeFound } from './pod/faketime.ts';
+import { type Holder, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
 import type { PodParts } from './pod/pod.ts';
 import type { RealDisk } from './pod/real-disk.ts';
@@ -47,6 +46,8 @@ export interface AssemblyOptions extends NetworkWishes {
   readonly disks: RealDisk[];
   /** Whether the nodes must be able to change their version. */
   readonly upgrades: boolean;
+  /** Whether nodes load their libfaketime, which slows down every reading of the time. */
+  readonly skewsClocks: boolean;
   /** Whether nodes with a data folder run under the seccomp wrapper. */
   readonly wraps: boolean;
   /** How clients reach the nodes. `auto`: by the containers' own addresses if this machine can. @default 'auto' */
@@ -118,6 +119,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   const common = { ...options, docker, network: network.name, images, copies, inOwnGroup };
   const nodes = await Promise.all(held.map(node => createNode(node, common)));
   const noWrapper = await installWrapper(nodes, common);
+  if (options.skewsClocks) await prepareClocks(nodes, common);
   const support = await Promise.all(
     supporting.map(([name, spec]) =>
       createSupport({
@@ -209,7 +211,7 @@ async function createNode(
   { node, spec: given, volumes, holder }: HeldNode,
   options: AssemblyOptions & { readonly images: Images; readonly copies: Copies; readonly inOwnGroup: boolean },
 ): Promise<PodParts> {
-  const { engine, run, directory, images, copies, inOwnGroup, upgrades } = options;
+  const { engine, run, directory, images, copies, inOwnGroup, upgrades, skewsClocks } = options;
   const { docker } = engine;
   const { name } = node;
   const data = await handOver(volumes, holder);
@@ -218,7 +220,8 @@ async function createNode(
   const system = {
     ...common,
     belonging: { run, role: 'system', node: name },
-    ...(spec.faketimeLibrary === undefined ? {} : { environment: await fakeTime(spec.faketimeLibrary, holder) }),
+    ...(skewsClocks &&
+      spec.faketimeLibrary !== undefined && { environment: faketimeEnvironment(spec.faketimeLibrary) }),
   } as const;
   const isWrapped = options.wraps && spec.data !== undefined;
   const startedFrom = async (wanted: ImageSpec) => {
@@ -265,10 +268,4 @@ async function requireVolume(node: NodeName, container: Docker.Container): Promi
     code: 'UPGRADE_WITHOUT_VOLUME',
     hint: 'declare its data directory: data: /path',
   });
-}
-
-/** The environment with which libfaketime reads the offset from a file. */
-async function fakeTime(library: string, holder: Holder): Promise<Readonly<Record<string, string>>> {
-  await holder.shell.run(`echo '+0' >${holderClock}/${clockFile}`);
-  return { LD_PRELOAD: library, FAKETIME_TIMESTAMP_FILE: `${holderClock}/${clockFile}`, FAKETIME_NO_CACHE: '1' };
 }

@@ -58,13 +58,14 @@ export async function launch<Started>(
     if (options.fixedAddresses) await cleanedUp;
     const realDisks = onRealDisk.some(name => options.needs?.has(name)) && canMount(engine);
     const upgrades = options.needs?.has('upgrade') ?? false;
+    const skewsClocks = options.needs?.has('clock') ?? true;
     const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, disks, upgrades };
     const tried = options.attach === undefined ? await tryEngine(common) : null;
     const wantsWrapper = options.needs?.has('points') && options.attach === undefined;
     const noWrapper = wantsWrapper ? await whyNoWrapper(common) : undefined;
     const parts =
       options.attach === undefined
-        ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null })
+        ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null, skewsClocks })
         : await attach(options.attach, common);
     if (options.network === 'overlay') overlay = await startOverlay(parts, options);
     if (options.needs?.has('slow-clients')) {

@@ -46,8 +46,7 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
     isReusable: !description.hasOwnTests,
     hasNamespaces: description.mixesWorkloads ?? false,
     ignoresWorkload: description.ignoresWorkload ?? false,
-    // A user's nodes load libfaketime only for runs with clock faults.
-    preparesFor: [...preparedAtStart, ...(description.isCustom ? (['clock'] as const) : [])],
+    preparesFor: preparedAtStart,
     ...(description.dataKinds && { dataKinds: description.dataKinds }),
     ...(description.clientFeatures && { clientFeatures: description.clientFeatures }),
     runsSideBySide: description.networkWishes?.fixedAddresses === undefined,
@@ -82,6 +81,7 @@ const preparedAtStart = [
   'snapshot-transfer',
   'spares',
   'slow-clients',
+  'clock',
 ] as const;
 
 const neverAborted = new AbortController().signal;
