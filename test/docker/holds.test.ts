@@ -22,6 +22,7 @@ function run(workplace: Workplace, { variant = 'race', program = '/store', secon
   const text = readFileSync(join(fixture, 'ordeal.yaml'), 'utf8')
     .replace('build: .', `build: ${fixture}`)
     .replace('VARIANT: race', `VARIANT: ${variant}`)
+    .replace('nodes: 1', variant === 'private' ? '$&\n  user: nobody' : '$&')
     .replace('[/store]', `[${program}]`);
   writeFileSync(file, text);
   const name = typeof fault === 'string' ? fault : nemesisOf(workplace, 'nemesis', [{ wait: '300ms' }, fault].flat());
@@ -104,6 +105,12 @@ const cases = {
 
   async 'a crash that the breakpoints cause is no failure'(workplace: Workplace) {
     const { exit } = await run(workplace, { variant: 'checksum' }, { ...atPublish, hold: '1ms', for: '1s' });
+    expect(workplace.json('verdict.json').facts).toMatchObject({ crashed: null, doubts: [expect.any(String)] });
+    expect(exit).toBe(2);
+  },
+
+  async 'a store is not blamed for a child that dies of an inherited breakpoint'(workplace: Workplace) {
+    const { exit } = await run(workplace, { variant: 'private' }, { ...atPublish, hold: '1ms', for: '1s' });
     expect(workplace.json('verdict.json').facts).toMatchObject({ crashed: null, doubts: [expect.any(String)] });
     expect(exit).toBe(2);
   },

@@ -20,7 +20,7 @@ import { killNode, revive } from '../node-state.ts';
 import { missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
 import { chooseFunction, functionsNamed, watchCalls } from '../points/function-choice.ts';
 import { stayIn, tasksFor } from '../points/phases.ts';
-import { narrowerSweeps, sweptFunctions } from '../points/sweep.ts';
+import { listWords, narrowerSweeps, sweptFunctions } from '../points/sweep.ts';
 import { phaseWords } from '../points/words.ts';
 import { maintenance } from './maintenance.ts';
 
@@ -47,7 +47,8 @@ const schema = pointFilter.pick({ phase: true, task: true, nth: true }).extend({
   kill: z.boolean().default(false),
 });
 type Settings = z.output<typeof schema>;
-type Choice = ThreadHold & Phase & { readonly function: string; readonly watch: boolean };
+type Choice = ThreadHold &
+  Phase & { readonly function: string; readonly watch: boolean; readonly unknown: readonly string[] };
 
 const restarts = ({ kill, phase }: Readonly<Record<string, unknown>>): boolean => kill === true || phase === 'recovery';
 
@@ -150,11 +151,13 @@ function holdFault(context: FaultContext, settings: Settings): Fault {
       await Promise.all([...inPhase].map(node => repeatUntil(limits, () => isSettled(node), Boolean)));
       // A kill would wait for a start that is held.
       if (settings.kill) over.abort();
-      const { functions: _, ...choice } = await chosen();
+      const { functions: _, unknown, ...choice } = await chosen();
       const effect = await fault.effect();
       const swept = settings.sweep ? sweptFunctions(measured) : null;
-      const description = `${targets.join(' ')} at ${swept?.words ?? choice.function}${phaseWords(choice)}`;
-      return { ...effect, description, parameters: { ...choice, ...swept?.parameters } };
+      const description = `${targets.join(' ')} at ${swept?.words ?? listWords(choice.function)}${phaseWords(choice)}`;
+      const evidence =
+        effect.evidence + (unknown.length > 0 ? `; no function matches ${listWords(unknown.join('\n'))}` : '');
+      return { ...effect, evidence, description, parameters: { ...choice, ...swept?.parameters } };
     },
     end() {
       over.abort();
@@ -168,18 +171,20 @@ async function choose(context: FaultContext, settings: Settings, signal: AbortSi
   const { phase = settings.task === undefined ? 'running' : 'maintenance', function: wanted = '*' } = settings;
   const during = { phase, ...(phase === 'maintenance' && { task: random.pick(tasksFor(context, settings)) }) };
   const node = present(context.targets[0]);
-  const matches = functionsNamed(wanted, await present(context.cluster.functions).names(node));
+  const { matches, unknown } = functionsNamed(wanted, await present(context.cluster.functions).names(node));
   if (matches.length === 0) throw new Error('no function of its program has such a name');
   // A replay and a control must do all that the first run did.
-  const watch = matches.length !== 1 || settings.watch === true;
-  const common = { ...during, watch, holdMs: settings.holdMs ?? lengthFor(settings, random.fork('ms')) };
+  const watch = settings.watch ?? matches.length !== 1;
+  const common = { ...during, watch, unknown, holdMs: settings.holdMs ?? lengthFor(settings, random.fork('ms')) };
   if (settings.sweep) {
     // Afterwards, the wrappers know which functions are rare.
     if (watch) await watchCalls(context, context.targets, signal);
     const { nth = 1, count = mostCalls } = settings;
     return { ...common, function: wanted, functions: wanted === '*' ? [] : matches, nth, count };
   }
-  const name = watch ? await chooseFunction(context, { ...during, node, matches, signal }) : present(matches[0]);
+  const name = watch
+    ? await chooseFunction(context, { ...during, node, matches, signal })
+    : random.fork('function').pick(matches);
   return {
     ...common,
     function: name,

@@ -25,14 +25,19 @@ const taskMs = 20_000;
 /** Go's generated message code and package initialisers share no state with other threads. */
 const dull = /^[^(]*pb\.|\.init(\.|$)/;
 
-/** `wanted` has a name or a glob on each line. */
-export function functionsNamed(wanted: string, names: readonly string[]): readonly string[] {
+/** `wanted` has a name or a glob on each line. `unknown` has the lines that match nothing. */
+export function functionsNamed(
+  wanted: string,
+  names: readonly string[],
+): Record<'matches' | 'unknown', readonly string[]> {
   const all = new Set(names);
   const lines = wanted.trim().split('\n');
   // The names of Go's methods contain an asterisk themselves.
   const exact = new Set(lines.filter(line => all.has(line)));
-  const patterns = lines.filter(line => !exact.has(line)).map(globPattern);
-  return [...all].filter(name => exact.has(name) || patterns.some(pattern => pattern.test(name)));
+  const globs = lines.filter(line => !exact.has(line)).map(line => ({ line, pattern: globPattern(line) }));
+  const matches = [...all].filter(name => exact.has(name) || globs.some(({ pattern }) => pattern.test(name)));
+  const unknown = globs.filter(({ pattern }) => !matches.some(name => pattern.test(name))).map(({ line }) => line);
+  return { matches, unknown };
 }
 
 export async function chooseFunction(context: FaultContext, choosing: Choosing): Promise<string> {

@@ -23,6 +23,12 @@ export function sweptFunctions(
   return { words, parameters: { function: names.join('\n') } };
 }
 
+/** Puts a list with a function on each line on one short line. */
+export function listWords(listed: string): string {
+  const [first = '', ...others] = listed.trim().split('\n');
+  return others.length === 0 ? first : `${first} and ${others.length} more`;
+}
+
 /** Some of its functions. Each is then held more often in the same time. */
 export function narrowerSweeps(parameters: Parameters): readonly Narrower[] {
   const { sweep, function: listed } = parameters;

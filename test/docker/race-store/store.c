@@ -3,12 +3,15 @@
 //   race       An add reads the size and publishes it a few instructions later, without a lock between the two.
 //   impatient  The process aborts if those instructions take long.
 //   checksum   The process aborts if its code changes, so it cannot bear breakpoints.
+//   private    Later adds need a child. It refuses tracers, so it cannot lose a breakpoint that it has inherited.
 #include <netinet/in.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
+#include <sys/prctl.h>
+#include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
 
@@ -28,7 +31,18 @@ OPAQUE void never_called(void) {
   puts("unreachable");
 }
 
+OPAQUE void in_child(void) {
+  _exit(0);
+}
+
 static void add(long element) {
+  if (!strcmp(variant, "private") && size > 30) {
+    int status;
+    prctl(PR_SET_DUMPABLE, 0);
+    pid_t child = fork();
+    if (!child) in_child();
+    if (waitpid(child, &status, 0) < 0 || status) return;
+  }
   if (!strcmp(variant, "race")) return publish(size, element);
   pthread_mutex_lock(&lock);
   time_t since = time(NULL);

@@ -79,6 +79,19 @@ test('a sweep takes a name or a glob on each line', async () => {
   expect(parameters.function).toBe('main.replay\nmain.init');
 });
 
+test('lines that match no function are named, and a long list stays on one line', async () => {
+  const { evidence, description } = await inject({ sweep: true, function: 'main.unused\nmain.tpyo\n*nowhere' });
+  expect(evidence).toContain('no function matches main.tpyo and 1 more');
+  expect(description).toBe('n2 at main.unused and 2 more');
+});
+
+test.each([true, false].flatMap(watch => [true, false].map(sweep => ({ watch, sweep }))))(
+  'it watches as it is told: %j',
+  async given => {
+    expect((await inject({ ...given, function: 'main.*' })).parameters).toMatchObject({ watch: given.watch });
+  },
+);
+
 test('shrinking can narrow a sweep to any one of its functions in a few steps', () => {
   const property = fc.property(fc.integer({ min: 1, max: 600 }), fc.nat(), (length, index) => {
     const names = Array.from({ length }, (_, at) => `f${at}`);

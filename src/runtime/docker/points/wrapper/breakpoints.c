@@ -71,7 +71,8 @@ struct process *process_of(pid_t pid) {
   close(file);
   unsigned long entry = entry_of(pid);
   int memory = entry && program->count ? open_of(pid, "mem", O_RDWR) : -1;
-  *process = (struct process){processes, pid, memory, program, entry - program->entry};
+  bool is_closed = !entry || (program->count && memory < 0);
+  *process = (struct process){processes, pid, memory, is_closed, program, entry - program->entry};
   EACH_FUNCTION(function, program) if (function->is_armed && !function->is_watched) update_breakpoint(process, function);
   return processes = process;
 }

@@ -33,6 +33,8 @@ struct process {
   pid_t pid;
   // Open on the address space, so it reaches no other program after an exec or the reuse of a pid.
   int memory;
+  // Whether the kernel has refused to show its memory. It may have inherited breakpoints all the same.
+  bool is_closed;
   struct program *program;
   unsigned long shift;
 };

@@ -133,6 +133,12 @@ static struct function *rewind_to_function(pid_t thread) {
 #endif
 }
 
+// The breakpoint would kill this process alone, and the store would be blamed. A crash of the whole node gets a control.
+static void give_up(pid_t thread) {
+  fprintf(stderr, "ordeal-wrapper: cannot remove a breakpoint from process %d, which lets no tracer change its memory\n", thread);
+  end_container(126);
+}
+
 static void handle_exec(pid_t pid) {
   unsigned long former = pid;
   ptrace(PTRACE_GETEVENTMSG, pid, 0, &former);
@@ -151,6 +157,7 @@ static void handle_stop(pid_t thread, int status) {
   if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) return (void)ptrace(PTRACE_LISTEN, thread, 0, 0);
   siginfo_t cause = {0};
   if (!event && signal == SIGTRAP) ptrace(PTRACE_GETSIGINFO, thread, 0, &cause);
+  if (cause.si_code == SI_KERNEL && process_with(thread)->is_closed) give_up(thread);
   struct function *function = cause.si_code == SI_KERNEL ? rewind_to_function(thread) : NULL;
   if (function) enter_function(thread, function, function == stepped);
   else ptrace(PTRACE_CONT, thread, 0, event || cause.si_code == TRAP_TRACE ? 0 : signal);

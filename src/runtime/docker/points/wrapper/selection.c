@@ -6,7 +6,8 @@
 #include <time.h>
 
 #define ARMED_AT_ONCE 4
-// A rare path can have hundreds of functions. The longer each hold is, the fewer of them are armed from the start.
+// A rare path can have hundreds of functions. Unless they are named, the longer each hold is, the fewer of them are armed
+// from the start.
 #define BRIEF_HOLD_MS 20
 
 // Sorted. None stands for all functions.
@@ -43,7 +44,7 @@ void select_in(struct program *program) {
     size_t place = random() % (selected_count + 1);
     selected[selected_count++] = selected[place];
     selected[place] = (struct selected){program, function};
-    bool is_rare = function->is_watched && random() % (each_hold_ms + 1) <= BRIEF_HOLD_MS;
+    bool is_rare = function->is_watched && (name_count || random() % (each_hold_ms + 1) <= BRIEF_HOLD_MS);
     if (is_rare || name_count == 1) set_armed(program, function, true);
   }
 }
