@@ -21,8 +21,6 @@ export async function role(context: NodeContext<unknown>): Promise<Role> {
 
 /** Final reads may write, and a follower applies that a moment after its leader. */
 const catchUp = { withinMs: 500, everyMs: 25 };
-/** How long a server without a copy waits to learn whether it should have one. */
-const slowServerMs = 10_000;
 
 /**
  * No request reads the messages of a chosen server: a direct get goes to any replica. So copies are compared by their extent, which
@@ -32,18 +30,14 @@ export async function replica(context: NodeContext<unknown>): Promise<JsonObject
   const copyOf = async (node: NodeName): Promise<StreamCopy | undefined> =>
     (await ownReplica({ ...context, node }).catch(() => undefined)) as StreamCopy | undefined;
   const others = context.nodes.filter(node => node !== context.node);
-  const copiesWithin = (deadlineMs: number): Promise<readonly (StreamCopy | undefined)[]> =>
-    Promise.all(
-      others.map(node =>
-        withDeadline({ ...context, deadlineMs, what: node }, () => copyOf(node)).catch(() => undefined),
-      ),
-    );
-  const copies = await copiesWithin(catchUp.withinMs);
+  const limit = { ...context, deadlineMs: catchUp.withinMs, what: 'another replica' };
+  const copies = await Promise.all(others.map(node => withDeadline(limit, () => copyOf(node)).catch(() => undefined)));
   const newest = Math.max(0, ...copies.map(copy => copy?.state.last_seq ?? 0));
   const isFinal = (copy: StreamCopy | undefined): boolean => !copy || copy.state.last_seq >= newest;
   const own = await repeatUntil({ ...context, ...catchUp }, () => copyOf(context.node), isFinal);
   if (own) return { stream: `${countOf(own.state.messages, 'message')} up to sequence ${own.state.last_seq}` };
-  const known = copies.some(Boolean) ? copies : await copiesWithin(slowServerMs);
+  // Only the others know whether it should have a copy, so it waits for them if all were slow.
+  const known = copies.some(Boolean) ? copies : await Promise.all(others.map(copyOf));
   return (await hasLostStream(context, known).catch(() => false)) ? { stream: 'missing' } : null;
 }
 
