@@ -218,7 +218,7 @@ const keys = {
       'keys that some episodes write first and read back at the end (default: 20000 with a built-in client or any data kind)',
   }),
   load: key('load', some(text), {
-    help: `patterns that interrupt the even rate: all, none, or some of ${loadPatterns.join(', ')} (default: none; in an audit, varied)`,
+    help: `patterns that interrupt the even rate: none, or some of ${loadPatterns.join(', ')}; all omits impatience (default: none; in an audit, varied)`,
     flag: '--load <patterns>',
     run: 'workload',
     audit: 'search',

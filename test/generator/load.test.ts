@@ -45,3 +45,8 @@ test.each([
 ])('%j is rejected', (request, code) => {
   expect(() => makePlan(request)).toThrow(expect.objectContaining({ code }));
 });
+
+test('`all` makes no client give up early, so the thresholds of existing files still hold', () => {
+  expect(makePlan({ load: ['all'] }).load).toEqual(['bursts', 'silence', 'slow-readers']);
+  expect(makePlan({ load: ['all', 'impatience'] }).load).toContain('impatience');
+});

@@ -8,7 +8,10 @@ import { atPlace, type RunRequest } from '../request.ts';
 export function dataAndLoad(request: RunRequest): DataAndLoad {
   const { dataKinds: kinds, load, maxValueBytes, coldKeys, idle, thresholds = [] } = request;
   const patterns =
-    load && atPlace(request, 'load', () => chosen(load, loadPatterns, { kind: 'load', code: 'UNKNOWN_LOAD' }));
+    load &&
+    atPlace(request, 'load', () =>
+      chosen(load, loadPatterns, { kind: 'load', code: 'UNKNOWN_LOAD', optIn: ['impatience'] }),
+    );
   if (patterns?.includes('silence') && thresholds.some(text => /^\s*recovery\b/.test(text)))
     throw conflict(
       'recovery cannot be measured while the clients are silent',
@@ -27,11 +30,11 @@ export function dataAndLoad(request: RunRequest): DataAndLoad {
   };
 }
 
-/** Each entry is `all`, `none`, or names with commas between them. */
+/** Each entry is `all`, `none`, or names with commas between them. `all` omits the words in `optIn`. */
 function chosen<W extends string>(
   given: readonly string[],
   words: readonly W[],
-  { kind, code }: Readonly<Record<'kind' | 'code', string>>,
+  { kind, code, optIn = [] }: Readonly<Record<'kind' | 'code', string>> & { readonly optIn?: readonly W[] },
 ): readonly W[] {
   const known = ['all', 'none', ...words];
   const names = given.flatMap(text => text.split(',')).map(name => name.trim());
@@ -40,7 +43,7 @@ function chosen<W extends string>(
     throw new OrdealError(`there is no ${kind} "${unknown}"`, { code, hint: suggestion(unknown, known) });
   if (names.includes('none') && names.some(name => name !== 'none'))
     throw conflict(`none cannot be combined with another ${kind}`, 'omit none');
-  return words.filter(word => names.includes(word) || names.includes('all'));
+  return words.filter(word => names.includes(word) || (names.includes('all') && !optIn.includes(word)));
 }
 
 function idleMs(text: string): number {
