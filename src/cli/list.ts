@@ -14,7 +14,7 @@ import { protocols } from '../client/catalogue.ts';
 import { settingLines } from '../client/protocol.ts';
 import { familyOf } from '../fault/family.ts';
 import type { FaultKind } from '../fault/fault.ts';
-import { faultKinds } from '../fault/kinds/catalogue.ts';
+import { auditedKinds } from '../fault/kinds/catalogue.ts';
 import { metricsOf } from '../verdict/thresholds.ts';
 import { workloads } from '../workloads/catalogue.ts';
 import { models } from '../model/catalogue.ts';
@@ -49,7 +49,7 @@ const topics: Readonly<Record<string, (own: readonly Importable[]) => readonly E
   workloads: own => [...workloads, ...ofType('workload', own)],
   nemeses: listNemeses,
   faults: own =>
-    [...faultKinds, ...ofType<FaultKind>('fault', own)]
+    [...auditedKinds, ...ofType<FaultKind>('fault', own)]
       .map(kind => ({ name: kind.name, group: familyOf(kind), summary: kind.summary }))
       .toSorted((one, other) => faultFamilies.indexOf(one.group) - faultFamilies.indexOf(other.group)),
   consistencies: () => [

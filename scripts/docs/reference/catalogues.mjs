@@ -5,7 +5,7 @@ import { consistencies } from '../../../build/checker/consistency/levels.js';
 import { staleOrLost, violations } from '../../../build/checker/violations.js';
 import { storePromises } from '../../../build/config/store-promises.js';
 import { nemesisByName, nemesisNames } from '../../../build/config/nemesis/nemesis.js';
-import { faultKinds } from '../../../build/fault/kinds/catalogue.js';
+import { auditedKinds } from '../../../build/fault/kinds/catalogue.js';
 import { metricsOf } from '../../../build/verdict/thresholds.js';
 import { models } from '../../../build/model/catalogue.js';
 import { simulatedFaults } from '../../../build/simulation/episode.js';
@@ -108,7 +108,7 @@ function faultsPage() {
     'A [nemesis step](../guides/faults.md) takes `fault`, `for`, `target`, `when` and the parameters below.',
     table(
       ['Fault', 'Description', 'May erase', 'Parameters'],
-      faultKinds.map(({ name, summary, forgets, schema }) => [
+      auditedKinds.map(({ name, summary, forgets, schema }) => [
         code(name),
         prose(summary),
         forgets,

@@ -29,7 +29,7 @@ import { type Checkup, type TrialOptions, tryFaults } from './doctor-trial.ts';
 
 export const subcommand = new Command('doctor')
   .description(
-    'Tries every fault on a small cluster (processes, and containers if Docker is available), and lists resources left by killed runs.',
+    'Tries each fault, except holds and crash states, on a small cluster (processes, and containers if Docker is available), and lists resources left by killed runs.',
   )
   .argument(
     '[config]',

@@ -8,6 +8,7 @@ import { faultFamilies } from '../../base/claims.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import type { FaultKind } from '../../fault/fault.ts';
+import { crashState } from '../../fault/kinds/crash-state.ts';
 import type { Nemesis } from '../../fault/schedule.ts';
 import type { AvailableFaults } from '../../runtime/cluster.ts';
 import { commandNemesis } from '../../system/endpoints/command-fault.ts';
@@ -64,6 +65,8 @@ export function selectableFaults({ ownKinds = [], declared = [] }: OwnFaults = {
 /** `run` and `audit` were released with different codes for this. */
 export function unknownFault(name: string, own: OwnFaults, code: 'UNKNOWN_NEMESIS' | 'UNKNOWN_FAULT'): OrdealError {
   const meant = nearest(name, selectableFaults(own));
+  if (name === crashState.name)
+    return new OrdealError('only an audit tries crash states', { code, hint: `use ordeal audit --fault ${name}` });
   const families = faultFamilies.filter(family => family !== 'custom').join(', ');
   const choices = `name a family (${families}), a kind (ordeal list faults), a nemesis (ordeal list nemeses) or a .yaml file`;
   const hint = meant === null ? choices : `did you mean "${meant}"?`;

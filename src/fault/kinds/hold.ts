@@ -56,7 +56,7 @@ const inVolleys: FaultVariant = { target: 'all', forMs: 4_000, comesInVolleys: t
 
 export const hold: FaultKind = {
   name: 'hold',
-  summary: 'holds one thread at the entry of a function while the others run; `all` omits it',
+  summary: 'holds one thread at the entry of a function while the others run; in `run`, `all` omits it',
   isOptIn: true,
   audit: {
     family: parameters => (restarts(parameters) ? 'crash' : 'pause'),

@@ -142,3 +142,11 @@ test('a misspelt name of any sort gets a suggestion, and a place', async () => {
   }
   await expect(audited('fault: kil')).rejects.toMatchObject({ code: 'UNKNOWN_FAULT', place: { key: 'fault' } });
 });
+
+test('no name that is offered is rejected with a suggestion of itself', async () => {
+  for (const name of selectableFaults()) {
+    const { hint = '' } = await planOf(`fault: ${name}`).catch((thrown: unknown) => thrown);
+    expect(hint, name).not.toContain(`"${name}"?`);
+  }
+  await expect(planOf('fault: crash-state')).rejects.toMatchObject({ hint: expect.stringContaining('ordeal audit') });
+});
