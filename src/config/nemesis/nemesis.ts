@@ -64,9 +64,9 @@ export function selectableFaults({ ownKinds = [], declared = [] }: OwnFaults = {
 
 /** `run` and `audit` were released with different codes for this. */
 export function unknownFault(name: string, own: OwnFaults, code: 'UNKNOWN_NEMESIS' | 'UNKNOWN_FAULT'): OrdealError {
-  const meant = nearest(name, selectableFaults(own));
   if (name === crashState.name)
     return new OrdealError('only an audit tries crash states', { code, hint: `use ordeal audit --fault ${name}` });
+  const meant = nearest(name, selectableFaults(own));
   const families = faultFamilies.filter(family => family !== 'custom').join(', ');
   const choices = `name a family (${families}), a kind (ordeal list faults), a nemesis (ordeal list nemeses) or a .yaml file`;
   const hint = meant === null ? choices : `did you mean "${meant}"?`;
