@@ -3,6 +3,7 @@
  * Messages and titles are for display; no decision reads them.
  */
 import { type ExitCode, exitCode, OrdealError } from '../base/errors.ts';
+import type { Fingerprint } from '../base/fingerprint.ts';
 import type { HostDelay } from '../run/facts.ts';
 import type { Observations } from './observations.ts';
 import type { RunScope } from './scope.ts';
@@ -46,6 +47,8 @@ export interface ViolationProblem {
   readonly isTimeDependent: boolean;
   /** The fault kinds that had begun when it first showed, if that was before a fault with an exception. @default any of the run */
   readonly faultsBefore?: readonly string[];
+  /** Set for a crash, and for a violation after a crash state or a hold. Different crashes of one run share their signature. */
+  readonly fingerprint?: Fingerprint;
   readonly title: string;
   readonly messages: readonly string[];
 }

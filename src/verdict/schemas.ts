@@ -4,6 +4,7 @@
 import { z } from 'zod';
 import { type Claims, faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { exitCode } from '../base/errors.ts';
+import { fingerprintSchema } from '../base/fingerprint.ts';
 import type { Observations } from './observations.ts';
 import type { Policy } from './policy.ts';
 import { checkProblemKinds, endings, type RunRecord } from './record.ts';
@@ -19,6 +20,7 @@ const violation = {
   aliases: texts,
   isTimeDependent: z.boolean(),
   faultsBefore: texts.exactOptional(),
+  fingerprint: fingerprintSchema.exactOptional(),
 };
 
 export const exitSchema = z.literal(Object.values(exitCode));
