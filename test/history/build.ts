@@ -54,7 +54,7 @@ export function events(text: string): HistoryEvent[] {
 
 export function testHeader(header: Partial<HistoryHeader> = {}): HistoryHeader {
   return {
-    ordeal: 4,
+    ordeal: 5,
     system: 'test',
     workload: 'test',
     model: null,
