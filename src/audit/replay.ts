@@ -2,6 +2,7 @@
  * Replays the failing plans of the baseline before the search. A plan names the system as it was then, so only its load and its
  * faults are taken, and applied to the system under audit.
  */
+import type { Guarantee } from '../base/claims.ts';
 import { OrdealError } from '../base/errors.ts';
 import { orElse } from '../base/or-else.ts';
 import { signalAfter, systemClock } from '../base/time.ts';
@@ -13,6 +14,8 @@ import { mostReplays } from '../journal/obligations/obligations.ts';
 import type { EarlierFinding, ReplaySetup } from '../journal/audit-schema.ts';
 import type { Journal } from '../journal/schema.ts';
 import type { PlannedRun } from '../run/plan.ts';
+import { fieldsWith } from '../run/plan-fields.ts';
+import { mayCheckLess, onTodaysStore } from '../run/replay-plan.ts';
 import type { EpisodesOptions } from '../orchestrator/episodes/episodes.ts';
 import { everyOutcome } from '../orchestrator/mix/outcomes.ts';
 import type { PooledCase } from '../orchestrator/pool/pooled-case.ts';
@@ -72,43 +75,25 @@ function isWithin({ workloads, faults }: Survey, { plan }: PlannedRun): boolean 
 export function setupIn(planFile: string, subject: Subject): ReplaySetup | null {
   const plan = orElse(() => loadPlan({ plan: planFile }), null);
   if (!plan) return null;
-  const { seed, schedule, network, rate, concurrency, batchSize, activeKeys, valueBytes, timeLimitMs, isElastic } =
-    plan;
-  const { dataKinds, maxValueBytes, coldKeys, load, idleMs, isIncompressible } = plan;
-  const data = { dataKinds, maxValueBytes, coldKeys, load, idleMs, isIncompressible };
-  const fields = {
-    seed,
-    schedule,
-    network,
-    rate,
-    concurrency,
-    batchSize,
-    activeKeys,
-    valueBytes,
-    timeLimitMs,
-    isElastic,
-  };
-  return {
-    nodes: plan.nodes.length,
-    tuning: tuningIn(plan, subject),
-    plan: JSON.parse(
-      JSON.stringify({ ...fields, ...data, alongside: plan.alongside, earlier: plan.earlier }),
-    ) as ReplaySetup['plan'],
-  };
+  return { nodes: plan.nodes.length, tuning: tuningIn(plan, subject), plan: fieldsWith(plan, 'saved', 'promise') };
 }
 
-/** Null if the system no longer accepts it. */
+/** Null if the system no longer accepts it, or if less of `guarantee` is checked today, so that a clean run would prove nothing. */
 export async function planReplay(
   subject: Subject,
-  { workload, setup }: Pick<EarlierFinding, 'workload' | 'setup'>,
+  { workload, setup, guarantee }: Pick<EarlierFinding, 'workload' | 'setup'> & { readonly guarantee?: Guarantee },
 ): Promise<PlannedRun | null> {
   if (!setup) return null;
   const { nodes, tuning } = setup;
   try {
     const over = { ...tuned(subject, tuning), ...(nodes !== subject.base.plan.nodes.length && { nodes }) };
-    const planned = await planFor(subject, workload, over);
-    const plan = planSchema.safeParse({ ...planned.plan, ...setup.plan }).data;
-    return plan ? { ...planned, plan: { ...plan, system: withoutTuningInName(planned.plan.system, tuning) } } : null;
+    const { plan: today } = await planFor(subject, workload, over);
+    // Up to format 4, a setup had only some fields of its plan, and never the workload.
+    const missing = 'workload' in setup.plan ? fieldsWith(today, 'store') : today;
+    const saved = planSchema.safeParse({ ...missing, ...setup.plan }).data;
+    if (!saved || (guarantee && mayCheckLess({ saved, today }, guarantee))) return null;
+    const planned = await onTodaysStore(saved, name => planFor(subject, name, over));
+    return { ...planned, plan: { ...planned.plan, system: withoutTuningInName(today.system, tuning) } };
   } catch (error) {
     if (error instanceof OrdealError) return null;
     throw error;

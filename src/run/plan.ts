@@ -22,6 +22,7 @@ import type { DescribedChoice } from '../system/described/described.ts';
 import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System, SystemChoice } from '../system/system.ts';
 import type { CrashTrial, SavedState } from './crash-states/trial.ts';
+import type { FieldWith } from './plan-fields.ts';
 
 export interface Plan extends DataAndLoad {
   readonly version: FormatVersion;
@@ -98,38 +99,10 @@ export interface Plan extends DataAndLoad {
   readonly failure?: KnownFailure;
 }
 
-/** What all runs on a cluster have in common, and what only describes the plan as a whole. */
-export const clusterFields = {
-  version: true,
-  system: true,
-  nodes: true,
-  groups: true,
-  latency: true,
-  network: true,
-  attach: true,
-  imports: true,
-  claims: true,
-  evidence: true,
-  episode: true,
-  failure: true,
-  earlier: true,
-} as const;
-
-/** What the runs of a mix have in common besides. */
-export const mixFields = {
-  seed: true,
-  nemesis: true,
-  schedule: true,
-  timeLimitMs: true,
-  isElastic: true,
-  slower: true,
-  alongside: true,
-} as const;
-
 /** A run on the same cluster as the plan that lists it. */
-export interface EarlierPlan extends Omit<Plan, keyof typeof clusterFields> {}
+export interface EarlierPlan extends Omit<Plan, FieldWith<'cluster' | 'plan'>> {}
 /** A workload under the same faults as the plan that lists it. */
-export interface WorkloadPlan extends Omit<EarlierPlan, keyof typeof mixFields> {}
+export interface WorkloadPlan extends Omit<EarlierPlan, FieldWith<'mix'>> {}
 
 /** A finding, and how often a plan has shown it. */
 export interface KnownFailure {

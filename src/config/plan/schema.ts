@@ -9,7 +9,8 @@ import { crashModels, tearShapes } from '../../fault/kinds/crash-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
 import { livenessModes, quorumModes } from '../../history/liveness.ts';
 import { claimsSchema } from '../../verdict/schemas.ts';
-import { clusterFields, mixFields, type Plan } from '../../run/plan.ts';
+import type { Plan } from '../../run/plan.ts';
+import { fieldsWith } from '../../run/plan-fields.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
 import { describedSchema } from '../described/schema.ts';
@@ -18,7 +19,7 @@ import { commandName } from '../evidence.ts';
 const milliseconds = z.number().nonnegative();
 const names = z.array(z.string().min(1));
 
-const oneRun = z.strictObject({
+const oneRun = {
   version: z.literal(formatVersions),
   seed: z.string(),
   system: z.union([
@@ -153,10 +154,9 @@ const oneRun = z.strictObject({
     })
     .refine(({ failed, runs }) => failed <= runs, 'failed must not be more than runs')
     .exactOptional(),
-});
+} satisfies Record<Exclude<keyof Plan, 'alongside' | 'earlier'>, z.ZodType>;
 
-const { earlier: _earlier, ...ofCluster } = clusterFields;
-const { alongside: _alongside, ...ofMix } = mixFields;
-const mix = oneRun.extend({ alongside: z.array(oneRun.omit({ ...ofCluster, ...ofMix })).exactOptional() });
+const mix = { ...oneRun, alongside: z.array(z.strictObject(fieldsWith(oneRun, 'workload'))).exactOptional() };
+const earlier = z.array(z.strictObject(fieldsWith(mix, 'mix', 'workload'))).exactOptional();
 
-export const planSchema: z.ZodType<Plan> = mix.extend({ earlier: z.array(mix.omit(ofCluster)).exactOptional() });
+export const planSchema: z.ZodType<Plan> = z.strictObject({ ...mix, earlier });
