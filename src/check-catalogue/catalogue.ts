@@ -3,12 +3,14 @@
  */
 import { byName } from '../base/by-name.ts';
 import { OrdealError } from '../base/errors.ts';
-import { workloadCheckers } from '../workloads/catalogue.ts';
+import type { ListOrder } from '../checker/convergence/compare-answers.ts';
+import type { AnswerKind } from '../history/event.ts';
+import { answersFor, workloadCheckers } from '../workloads/catalogue.ts';
 import { application } from '../checker/application/application.ts';
 import type { Checker } from '../checker/checker.ts';
 import { consistent, type ConsistentOptions } from './consistent.ts';
 import { consistencyModels, isConsistency } from '../checker/consistency/levels.ts';
-import { convergence } from './convergence/convergence.ts';
+import { convergence, convergenceOf } from './convergence/convergence.ts';
 import { etcdRobustness } from '../checker/etcd/etcd.ts';
 import { liveness } from '../checker/liveness.ts';
 import { availability } from './measure/availability.ts';
@@ -19,6 +21,10 @@ import { properties, propertiesChecker } from '../checker/properties/properties.
 /** What some checkers must know besides the history. */
 export interface CheckerOptions extends ConsistentOptions {
   readonly expectation?: Expectation;
+  /** The names of all checkers that run. */
+  readonly checkers?: readonly string[] | null;
+  /** @default as the other checkers or the model imply */
+  readonly lists?: ListOrder | undefined;
 }
 
 /** The checkers that always run come first; then from the general to the particular. */
@@ -40,6 +46,8 @@ export function checkerByName(name: string, options: CheckerOptions = {}): Check
   if (isConsistency(name)) return consistent(name.split(','), options);
   if (name === 'coverage' && options.expectation) return coverageChecker(options.expectation);
   if (name === 'properties' && options.expectation?.otherRuns) return propertiesChecker(options.expectation.otherRuns);
+  const answers = name === 'convergence' && declaredAnswers(options);
+  if (answers) return convergenceOf(answers);
   const checker = byName(checkers, { kind: 'checker', name });
   // To these, it does not matter what the data holds at first.
   if (options.initial === undefined || [availability, coverage, convergence, liveness].includes(checker))
@@ -48,4 +56,9 @@ export function checkerByName(name: string, options: CheckerOptions = {}): Check
     code: 'NO_SUCH_BEGINNING',
     hint: 'omit the initial value, or check against a model alone: --model NAME --checker linearizable',
   });
+}
+
+function declaredAnswers({ lists, checkers: names, model }: CheckerOptions): AnswerKind | undefined {
+  if (lists) return lists === 'ordered' ? 'other' : 'set';
+  return answersFor([...(names ?? []), ...(typeof model === 'string' ? [model] : [])]);
 }

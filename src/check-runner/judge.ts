@@ -43,6 +43,8 @@ export interface JudgeRequest {
   /** Levels that must all hold, besides one of `consistency`. */
   readonly required?: readonly string[];
   readonly bank?: BankRules;
+  /** How `convergence` compares lists, if the history does not say. @default as the other checkers or the model imply */
+  readonly lists?: 'ordered' | 'unordered' | undefined;
   /**
    * Checkers or their names. A custom checker replaces a built-in one of the same name.
    * @default those of the history's workload
@@ -98,6 +100,7 @@ export function taskOf(request: JudgeRequest): { readonly task: JudgeTask; reado
     initial,
     consistency,
     required: request.required ?? [],
+    lists: request.lists,
     bank: request.bank ?? {},
     checkers: checkers?.map(nameOf) ?? null,
     bail: bail && excused.length === 0,

@@ -2,6 +2,7 @@
 import type { Import } from '../base/imports.ts';
 import type { Budget, CheckResult } from '../checker/checker.ts';
 import type { Expectation } from '../check-catalogue/measure/coverage.ts';
+import type { ListOrder } from '../checker/convergence/compare-answers.ts';
 import type { OperationChange } from '../history/columns/changes.ts';
 import type { Operation } from '../history/operation.ts';
 import type { ReadOptions } from '../history/read/read.ts';
@@ -20,6 +21,7 @@ export interface JudgeTask {
   /** Levels that must all hold. */
   readonly required?: readonly string[];
   readonly bank?: BankRules;
+  readonly lists?: ListOrder | undefined;
   /** Whether an adapter chose the model without knowing its initial value. */
   readonly guessesInitial?: boolean;
   /** The writes whose responses were taken for previous values, and what the file calls them. */

@@ -54,6 +54,7 @@ export interface RunRequest {
   readonly timeout?: string;
   readonly latency?: string;
   readonly convergeWithin?: string;
+  readonly stableFor?: string;
   /** Whether the store must accept and show a new write after healing. @default 'required' */
   readonly liveness?: LivenessMode;
   /** Kinds of key and value besides small integers, or `all` or `none`. */

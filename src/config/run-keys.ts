@@ -244,8 +244,14 @@ const keys = {
     run: 'faults',
   }),
   'converge-within': key('convergeWithin', text, {
-    help: 'how long the replicas may take to converge after healing, once all of them respond; "never" does not require convergence (default: 10s)',
+    help: 'how long the replicas may take to converge after healing, once all of them respond; "never" does not require convergence (default: 10s, but replicas that still differ or are silent get 1m)',
     flag: '--converge-within <duration>',
+    run: 'checks',
+    audit: 'checks',
+  }),
+  'stable-for': key('stableFor', text, {
+    help: 'how long the replicas must keep agreeing, so that timers and repairs can run (default: 6s for an eventually consistent store, otherwise 0s)',
+    flag: '--stable-for <duration>',
     run: 'checks',
     audit: 'checks',
   }),

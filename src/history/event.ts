@@ -227,6 +227,8 @@ export interface HistoryHeader {
   readonly answers?: AnswerKind;
   /** The required levels, of which at least one must hold: `snapshot-isolation`. @default the strongest */
   readonly consistency?: string;
+  /** How long replicas that differ were waited for. Missing before format 5, and in histories of other tools. */
+  readonly convergeWithinMs?: number;
   readonly seed: string;
   readonly nodes: readonly NodeName[];
   /** ISO 8601. */

@@ -104,7 +104,10 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
       ...(hasHostFailed && { crashed: null, stalled: false, stuck: false, hostDelay: undefined }),
     };
     const checked = withoutFailedControl(recordOf({ ...judged, results, faultsBefore }, facts, thresholds), facts);
-    const overdue = facts.interrupted && !plan.mayDiverge ? overdueProblems(judged, plan.convergenceDeadlineMs) : [];
+    const overdue =
+      facts.interrupted && !plan.mayDiverge
+        ? overdueProblems(judged, plan.convergenceDeadlineMs + (plan.stableForMs ?? 0))
+        : [];
     const own = {
       ...checked,
       problems: [...checked.problems, ...overdue],

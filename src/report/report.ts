@@ -57,7 +57,7 @@ export function historyReport(source: ReportSource): Report {
     roles: roles.map(({ node, leads, term = null, index, time }) => ({ node, leads, term, index, time: time * span })),
     availability: availabilityOf(history),
     coverage: coverageOf(history, source.expectation),
-    divergence: stretched(divergenceOf(history), span),
+    divergence: stretched(divergenceOf(history, results), span),
     staleness: stalenessOf(history),
     run,
     logs,

@@ -75,6 +75,12 @@ export interface Plan extends DataAndLoad {
   readonly operationTimeoutMs: number;
   /** Time for replicas to converge after healing, once all respond. A silent replica gets three times as long. */
   readonly convergenceDeadlineMs: number;
+  /** Set if nobody chose that deadline. Replicas that differ or are silent are then watched for this long. */
+  readonly lateDeadlineMs?: number;
+  /** How long agreement must last. @default a few seconds for a store that is eventually consistent, otherwise 0 */
+  readonly stableForMs?: number;
+  /** Whether the user declared the store eventually consistent. */
+  readonly isEventual?: boolean;
   /** Whether the system does not promise that its replicas converge. */
   readonly mayDiverge?: boolean;
   /** Whether the store must still work after healing. @default 'required' */

@@ -2,10 +2,7 @@
  * The final reads of runs and simulations: after healing, every node is asked for everything, in rounds, until all give the same answers. Each round is
  * recorded; the convergence checker judges it.
  *
- * When does the run give up? A store that is slow must not be taken for one that is silent or does not converge. So the
- * patience is counted from the last time that a node answered something for the first time: whoever comes back late has as
- * long as the others to catch up. While an answer is missing altogether, the patience is three times as long, which costs
- * nothing where every node answers. And a round that took long counts only in part, because this machine may have been slow.
+ * `convergence-deadline.ts` decides when to stop. A round that took long counts only in part, because this machine may have been slow.
  *
  * An answer that comes in parts is read to its end (`Workload.readOn`), but a round does so only as long as the run waits for a silent node.
  *
@@ -30,14 +27,13 @@ import { done } from '../generator/step.ts';
 import { eachThread } from '../generator/threads.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { Invocation, InvokeEvent, PhaseName } from '../history/event.ts';
+import { ConvergenceDeadline, type DeadlineOptions, type FinalReadsEnd, forTheSilent } from './convergence-deadline.ts';
 import { isSilent } from './interpreter/backoff.ts';
 import type { GraceMs } from './late-timers.ts';
-import type { Plan } from './plan.ts';
 import { askClients, type ClientStage } from './stage.ts';
-import { StallWatch } from './stall-watch.ts';
 
-export interface FinalReadsOptions extends ClientStage {
-  readonly plan: ClientStage['plan'] & Pick<Plan, 'convergenceDeadlineMs' | 'mayDiverge'>;
+export interface FinalReadsOptions extends ClientStage, DeadlineOptions {
+  readonly plan: ClientStage['plan'] & DeadlineOptions['plan'];
   readonly workload: Pick<Workload, 'finalReads' | 'readOn' | 'answers'>;
   readonly recorder: ClientStage['recorder'] & { phase(name: PhaseName): unknown };
   /** @default never aborted */
@@ -53,8 +49,6 @@ export interface FinalReadsOptions extends ClientStage {
   readonly excusedNodes?: (isOverdue: boolean) => Promise<readonly NodeName[]>;
   /** Sees every recorded event. @default no node may leave a read to a leader */
   readonly leadership?: Leadership;
-  /** Returns evidence that the host is overloaded, or null. Replicas that differ then get more time. */
-  readonly starvation?: () => string | null;
   /** @default the deadlines start at once */
   readonly graceMs?: GraceMs;
   /** @default those for real time */
@@ -68,12 +62,9 @@ export interface RoundLimits {
   readonly maxFailures: number;
   /** How many further parts of one response a round reads. A simulated node can return parts for ever without taking any time. */
   readonly maxParts: number;
-  /** A round that ends at this time or later is the last, whatever the progress. */
+  /** A round that ends at this time or later is the last, unless the replicas agree and must keep doing so. */
   readonly endsAt: Nanos;
 }
-
-/** `stalled`: the replicas differ, and not for lack of CPU time; see `stall-watch.ts`. */
-export type FinalReadsEnd = 'agreed' | 'stalled' | 'gave-up';
 
 const realTimeLimits: RoundLimits = {
   firstPauseMs: 0,
@@ -82,10 +73,6 @@ const realTimeLimits: RoundLimits = {
   maxParts: Infinity,
   endsAt: Infinity,
 };
-/** How much longer the run waits while an answer is missing altogether. */
-const forTheSilent = 3;
-/** The same while replicas differ on an overloaded host. */
-const forTheStarved = 4;
 
 /** Each node is asked for everything by a client of its own; then the copies are compared; then the next round begins. */
 export async function readUntilAgreed(options: FinalReadsOptions): Promise<FinalReadsEnd> {
@@ -99,20 +86,18 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
     reads,
     defers: (node, read) => options.leadership?.defers(node, read) ?? false,
   };
-  const longestRoundMs = limits.maxFailures * plan.operationTimeoutMs + limits.pauseMs;
   const lastAnswers = createLastAnswers(options.workload.answers);
-  const stall = new StallWatch(plan.convergenceDeadlineMs);
+  const deadline = new ConvergenceDeadline(options, lastAnswers);
   let { firstProcess } = options;
-  let missing = unansweredReads(lastAnswers, wanted);
-  let waitedMs = 0;
-  let isStarved = false;
+  let { pauseMs } = limits;
   let lookedAt = clock.now();
   for (let round = 0; !signal?.aborted; round++) {
     // A node that failed is asked for other reads first, so that in the end it was asked for all of them.
     const first = (round * limits.maxFailures) % reads.length;
     const inOrder = [...reads.slice(first), ...reads.slice(0, first)];
     const unfinished = new Set<NodeName>();
-    const isLate = () => clock.now() - lookedAt >= plan.convergenceDeadlineMs * forTheSilent * nanosPerMs;
+    const begunAt = clock.now();
+    const isLate = () => clock.now() - begunAt >= plan.convergenceDeadlineMs * forTheSilent * nanosPerMs;
     const asked = await askEveryNode(options, {
       reads: inOrder,
       lastAnswers,
@@ -124,27 +109,21 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
     firstProcess = asked.nextProcess;
     const copies = await options.recordCopies?.();
     if (copies) lastAnswers.take({ time: clock.now(), copies });
-    const excused = await options.excusedNodes?.(waitedMs >= plan.convergenceDeadlineMs);
+    const excused = await options.excusedNodes?.(deadline.isOverdue);
     if (excused) wanted = { ...wanted, nodes: wanted.nodes.filter(node => !excused.includes(node)) };
-    if (unfinished.size === 0 && haveAgreed(lastAnswers, wanted) && isAccountedFor(lastAnswers, options))
-      return 'agreed';
+    const isAgreed = unfinished.size === 0 && haveAgreed(lastAnswers, wanted) && isAccountedFor(lastAnswers, options);
     if (unfinished.size > 0 && isLate()) break;
-    if (clock.now() >= limits.endsAt) break;
-    const missingBefore = missing;
-    missing = unansweredReads(lastAnswers, wanted);
+    if (!isAgreed && clock.now() >= limits.endsAt) break;
+    const missing = unansweredReads(lastAnswers, wanted);
     const isEarly = (options.graceMs?.() ?? 0) > 0 && (missing > 0 || !plan.mayDiverge);
-    const roundMs = isEarly ? 0 : Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
-    waitedMs = missing < missingBefore ? 0 : waitedMs + roundMs;
+    const longestRoundMs = limits.maxFailures * plan.operationTimeoutMs + pauseMs;
+    const durationMs = isEarly ? 0 : Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
+    const slowestMs = missing + unfinished.size > 0 ? Infinity : asked.slowestMs;
     lookedAt = clock.now();
-    stall.see(lastAnswers, {
-      durationMs: roundMs,
-      slowestMs: missing + unfinished.size > 0 ? Infinity : asked.slowestMs,
-    });
-    if (stall.isStalled) return 'stalled';
-    if (waitedMs >= plan.convergenceDeadlineMs) isStarved ||= Boolean(options.starvation?.());
-    const patience = missing > 0 ? forTheSilent : stall.isSplit && isStarved ? forTheStarved : 1;
-    if (waitedMs >= plan.convergenceDeadlineMs * patience) break;
-    await sleep(clock, limits.pauseMs, signal).catch(() => undefined);
+    const end = deadline.after({ time: lookedAt, durationMs, slowestMs, missing, isAgreed });
+    if (end !== null) return end;
+    pauseMs = Math.max(limits.pauseMs, deadline.leastPauseMs);
+    await sleep(clock, pauseMs, signal).catch(() => undefined);
   }
   return 'gave-up';
 }

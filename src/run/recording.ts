@@ -64,6 +64,7 @@ function headerOf({ plan, workload, system, startedAt }: RunOptions): HistoryHea
     model: workload.model?.name ?? null,
     answers: workload.answers,
     ...(plan.consistency !== undefined && { consistency: plan.consistency }),
+    convergeWithinMs: Math.ceil(plan.lateDeadlineMs ?? plan.convergenceDeadlineMs),
     seed: plan.seed,
     nodes: plan.nodes,
     startedAt: startedAt ?? wallTime(),

@@ -55,6 +55,10 @@ export function mayCheckLess(
     consistency: isLevel && saved.consistency !== today.consistency,
     isConsistencyChosen: isLevel && saved.isConsistencyChosen === true && !today.isConsistencyChosen,
     convergenceDeadlineMs: hasDeadline && today.convergenceDeadlineMs > saved.convergenceDeadlineMs,
+    // Replicas that agree within it were late, which was no violation.
+    lateDeadlineMs: false,
+    stableForMs: guarantee === 'convergence' && (today.stableForMs ?? 0) < (saved.stableForMs ?? 0),
+    isEventual: isLevel && today.isEventual === true && !saved.isEventual,
     mayDiverge: guarantee === 'convergence' && today.mayDiverge === true && !saved.mayDiverge,
     liveness: guarantee === 'recovery' && today.liveness === 'waived' && saved.liveness !== 'waived',
     // These change the verdict, but hide no violation.

@@ -178,5 +178,5 @@ export function systemDefaults(choice: SystemChoice, nodes?: number): SystemDefa
     return { workload: 'lin-kv', nemesis, firstNode: 0, operationTimeoutMs: 5_000 };
   }
   const [bug] = choice.bugs;
-  return toyBugs.find(known => known.name === bug) ?? toyDefault;
+  return { convergenceDeadlineMs: 10_000, ...(toyBugs.find(known => known.name === bug) ?? toyDefault) };
 }

@@ -101,6 +101,14 @@ export function answersOf({ header, operations }: History): AnswerKind {
   return workload?.answers ?? 'other';
 }
 
+/** What reads return according to these checkers and models. Undefined if none of them says. */
+export function answersFor(names: readonly string[]): AnswerKind | undefined {
+  const isNamed = (part?: { readonly name: string } | null): boolean => names.some(name => name === part?.name);
+  const owners = workloads.filter(({ ownCheckers = [], model }) => [...ownCheckers, model].some(isNamed));
+  const kind = owners[0]?.answers;
+  return kind === 'messages' ? 'set' : kind;
+}
+
 /** The first that has all these operations. */
 export function workloadWith(names: readonly string[]): Workload | undefined {
   return clientWorkloads.find(({ functions }) => names.every(name => functions.includes(name)));

@@ -49,6 +49,7 @@ const samples: Record<string, [value: unknown, context?: object]> = {
   timeout: ['7s'],
   latency: ['constant:7ms'],
   'converge-within': ['7s'],
+  'stable-for': ['3s'],
   liveness: ['waived'],
   quorum: ['required'],
   thresholds: ['recovery < 7s'],

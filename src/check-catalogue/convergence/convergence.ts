@@ -13,14 +13,12 @@
  * is that of the last difference that was *seen*, and nobody looks between two rounds of reads.
  */
 import { present } from '../../base/assert.ts';
+import { formatDurationMs } from '../../base/duration.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { NodeName } from '../../base/names.ts';
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
 import { formatNanos } from '../../base/time.ts';
-import { answersOf } from '../../workloads/catalogue.ts';
-import { damagedNodes } from '../../history/damaged.ts';
-import { hidesResult } from '../../history/error-code.ts';
 import type { AnswerKind } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -28,12 +26,11 @@ import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { collectAnomalies, type AnomalyDetails } from '../../checker/anomalies/anomalies.ts';
 import { atNode, moment, showKey } from '../../checker/anomalies/words.ts';
 import { lackingElements } from '../../checker/convergence/compare-answers.ts';
-import { finalOperations, finalStatements, lastAnswers } from '../../checker/convergence/final-reads.ts';
-import { confirmedFollowers, leadershipIn } from '../../checker/convergence/followers.ts';
+import { hasMarks, lastAnswers } from '../../checker/convergence/final-reads.ts';
 import type { Verified } from '../../checker/verified/verified.ts';
-import { findSilence, type Silence, type Unreadable } from './silence.ts';
+import { compareReplicas, type Comparison } from './comparison.ts';
+import type { Silence, Unreadable } from './silence.ts';
 import {
-  createLastAnswers,
   type Side,
   type ReplicaValues,
   type LastAnswers,
@@ -60,37 +57,26 @@ export const convergence: Checker = {
     },
   },
   anomalies: Object.keys(kinds),
-  check,
+  check: history => check(history, undefined),
   verified,
 };
 
-function check(history: History): CheckResult {
+/** For a history whose header may not say what its reads return. */
+export function convergenceOf(declared: AnswerKind): Checker {
+  return { ...convergence, check: history => check(history, declared) };
+}
+
+function check(history: History, declared: AnswerKind | undefined): CheckResult {
   const anomalies = collectAnomalies('convergence', kinds);
-  const leadership = leadershipIn(history);
-  const followers = confirmedFollowers(history, leadership);
-  const kind = answersOf(history);
-  const latest = createLastAnswers(kind);
-  const statements = finalStatements(history);
-  for (const statement of statements) latest.take(statement);
-  const differing = [...latest.subjects.values()].filter(({ isSplit }) => isSplit);
-  const damaged = damagedNodes(history);
-  const absent = damaged.filter(node => ![...latest.subjects.values()].some(({ said }) => said.has(node)));
-  const nodes = history.header.nodes.filter(node => !followers.includes(node) && !absent.includes(node));
-  const asked = finalOperations(history).filter(
-    ({ node, outcome, errorCode }) =>
-      node !== null &&
-      !followers.includes(node) &&
-      (!damaged.includes(node) || outcome === 'ok' || hidesResult(errorCode)),
-  );
-  const { silent, unreadable, untested } = findSilence(history, asked, { ...latest, leadership });
+  const comparison = compareReplicas(history, declared);
+  const { kind, nodes, followers, absent, asked, latest, differing, silent, unreadable, copies } = comparison;
   const isCutShort = history.truncated !== null && differing.length + silent.length + unreadable.length > 0;
   if (!isCutShort) {
-    if (differing.length > 0) anomalies.add('not-converged', () => disagreement(differing, nodes, kind));
-    for (const silence of silent) anomalies.add('never-answered', () => silenceInWords(silence));
-    for (const key of unreadable) anomalies.add('unreadable', () => unreadableInWords(key));
+    const overdue = (details: AnomalyDetails): AnomalyDetails => withDeadline(details, history, asked);
+    if (differing.length > 0) anomalies.add('not-converged', () => overdue(disagreement(comparison)));
+    for (const silence of silent) anomalies.add('never-answered', () => overdue(silenceInWords(silence)));
+    for (const key of unreadable) anomalies.add('unreadable', () => overdue(unreadableInWords(key)));
   }
-  const last = statements.at(-1);
-  const copies = last && 'copies' in last ? last.copies.size : 0;
   const { when, notes, afterMs } = timeOfAgreement(history, asked, latest);
   const compared = Math.max(copies, mostServers(history));
   const isPartial = compared > 0 && compared < history.header.nodes.length - absent.length;
@@ -101,12 +87,13 @@ function check(history: History): CheckResult {
       copies,
       ...(isPartial && { compared }),
       differences: differing.length,
+      ...(hasMarks(history) && { answers: kind }),
       ...afterMs,
     },
     summary: [
       followers.length > 0
         ? `only ${enumerate(nodes)} serves reads, so no reads of ${enumerate(followers)} were compared`
-        : asked.some(read => leadership.defers(read.node, read))
+        : asked.some(read => comparison.leadership.defers(read.node, read))
           ? 'only the leader of a key serves it, so not all replicas were compared'
           : nodes.length === 1
             ? 'the only replica responded'
@@ -116,20 +103,23 @@ function check(history: History): CheckResult {
       ...(absent.length > 0 ? [`${enumerate(absent)} had damaged files and served no final read`] : []),
       ...notes,
     ].join('; '),
-    missing: isCutShort
-      ? 'the history ends before the replicas converged'
-      : untested.length > 0
-        ? untested.join('; ')
-        : notAsked(
-            nodes.filter(node => !damaged.includes(node)),
-            asked,
-            copies,
-          ),
+    missing: isCutShort ? 'the history ends before the replicas converged' : (comparison.doubt ?? comparison.missing),
   });
+  if (result.validity === 'unknown' && comparison.doubt) return { ...result, reason: 'unclear' };
   if (result.validity !== 'invalid' || differing.length === 0) return result;
   const count = elementsOrKeys(differing, asked.every(({ key }) => key === null) ? kind : 'other');
   const others = silent.length === 0 ? '' : `, and ${countOf(silent.length, 'silent replica')}`;
   return { ...result, summary: `the replicas disagree${count === null ? '' : ` on ${count}`}${others}` };
+}
+
+function withDeadline(details: AnomalyDetails, history: History, asked: readonly Operation[]): AnomalyDetails {
+  const { convergeWithinMs } = history.header;
+  if (convergeWithinMs === undefined) return details;
+  const [healed, last] = [phaseStart(history, 'heal'), asked.at(-1)];
+  const waited =
+    healed && last ? `, and the last read was ${formatNanos(last.callTime - healed.time)} after healing` : '';
+  const sentence = `The deadline was ${formatDurationMs(convergeWithinMs)}${waited}. If the store only needs longer, raise converge-within.`;
+  return { ...details, explanation: `${details.explanation}\n${sentence}` };
 }
 
 /** A single replica has nothing to agree with. */
@@ -163,25 +153,10 @@ function elementsOrKeys(differing: readonly ReplicaValues[], kind: AnswerKind): 
   return count === 0 ? null : countOf(count, kind === 'set' || kind === 'messages' ? 'element' : 'key');
 }
 
-/** A sentence when too little was asked to speak of agreement. */
-function notAsked(nodes: readonly NodeName[], asked: readonly Operation[], copies: number): string | null {
-  if (asked.length === 0) return copies > 1 ? null : 'no final read was attempted';
-  const subjects = new Set(asked.map(subjectName)).size;
-  const reads = groupBy(asked, ({ node }) => node);
-  const left = nodes.filter(node => new Set(reads.get(node)?.map(subjectName)).size < subjects);
-  return left.length === 0
-    ? null
-    : `${enumerate(left)} ${left.length === 1 ? 'was' : 'were'} not sent every final read`;
-}
-
 const shownSubjects = 5;
 
 /** Says what differs where, the shortest answers first, and cites one read of each side of the first. */
-function disagreement(
-  differing: readonly ReplicaValues[],
-  nodes: readonly NodeName[],
-  kind: AnswerKind,
-): AnomalyDetails {
+function disagreement({ differing, nodes, kind, agreedAt }: Comparison): AnomalyDetails {
   const read = new Set(differing.filter(each => !isCopy(each)).map(({ key }) => key?.toString()));
   // The own copy of a key that was read says the same again.
   const distinct = differing.filter(each => !isCopy(each) || each.key === null || !read.has(each.key.toString()));
@@ -195,7 +170,9 @@ function disagreement(
   return {
     key: differing.length === 1 ? (differing[0]?.key ?? null) : null,
     explanation: [
-      'The final states of the replicas differ:',
+      agreedAt === null
+        ? 'The final states of the replicas differ:'
+        : `The replicas agreed at ${formatNanos(agreedAt)}, but then diverged:`,
       ...shown.map(({ values, sides }) => `- ${subjectWords(values)}: ${sidesInWords(sides, kind)}`),
       ...(more > 0 ? [`- and ${more} more`] : []),
     ].join('\n'),
@@ -273,7 +250,8 @@ function timeOfAgreement(
   { subjects }: LastAnswers,
 ): { readonly when: string; readonly notes: readonly string[]; readonly afterMs: Readonly<Record<string, number>> } {
   const healed = phaseStart(history, 'heal');
-  if (healed === null) return { when: '', notes: ['the history has no heal phase'], afterMs: {} };
+  if (healed === null)
+    return { when: '', notes: history.phases.length > 0 ? ['the history has no heal phase'] : [], afterMs: {} };
   const late = lastInVain(asked);
   const notes =
     late === null

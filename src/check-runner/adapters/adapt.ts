@@ -1,6 +1,9 @@
 /** The step between reading another tool's history and checking it: recognise the workload, translate it, and choose its checks. */
+import { groupBy } from '../../base/group-by.ts';
 import { enumerate, showValue } from '../../base/text.ts';
 import { consistenciesIn, isConsistency } from '../../checker/consistency/levels.ts';
+import { finalQuestions, hasMarks } from '../../checker/convergence/final-reads.ts';
+import { subjectName } from '../../checker/convergence/last-answers.ts';
 import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
@@ -54,7 +57,7 @@ function translate(read: History, requested: JudgeTask): Prepared {
   const adapted = adapter.adapt(given, { ...logged, ...asked.bank, names, levels });
   const { history = given, note } = adapted;
   const task = isOpen
-    ? chosen(asked, adapted, defaults)
+    ? withConvergence(chosen(asked, adapted, defaults), history)
     : { ...asked, model: adapted.replacesModel ? (adapted.model ?? model) : model };
   const remarks = [...(isOpen ? [`checked with ${flagsOf(task)}`] : []), ...(note ? [note] : [])];
   if (remarks.length === 0 && history === given) return { history, task };
@@ -83,6 +86,20 @@ function chosen(task: JudgeTask, { model, checkers, level }: Adapted, logged: Te
     ...begun,
     required: (logged.levels ?? []).map(fromElle).flatMap(name => (isConsistency(name) ? name : consistenciesIn(name))),
   };
+}
+
+/** Marked reads of several replicas are there to be compared. A check of linearizability covers them already. */
+function withConvergence(task: JudgeTask, history: History): JudgeTask {
+  const checkers = task.checkers ?? [];
+  const isWeak = checkers.length > 0 || levelsOf(task).length > 0;
+  if (!isWeak || !hasMarks(history) || checkers.includes('convergence')) return task;
+  const reads = finalQuestions(history);
+  // Polls and dequeues consume what they return.
+  if (reads.some(({ f }) => f !== 'read' && f !== 'get')) return task;
+  const isShared = [...groupBy(reads, subjectName).values()].some(same =>
+    same.some(({ node }) => node !== same[0]?.node),
+  );
+  return isShared ? { ...task, checkers: [...checkers, 'convergence'] } : task;
 }
 
 function flagsOf({ model, checkers, consistency, required = [], initial }: JudgeTask): string {

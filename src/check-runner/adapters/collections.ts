@@ -1,4 +1,5 @@
 /** Jepsen's set, set-full, counter and queue, and Maelstrom's broadcast, g-set, g-counter and pn-counter. */
+import { hasMarks } from '../../checker/convergence/final-reads.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -7,7 +8,6 @@ import { changeOf, counter as counterModel } from '../../model/counter.ts';
 import { type Adapter, reads, some, uses, usesOnly } from '../../workloads/shared/adapter.ts';
 
 const isNumber = (value: unknown): boolean => typeof value === 'number';
-const hasFinalReads = ({ header }: History): boolean => Boolean(header.imported?.finals?.length);
 
 export const set: Adapter = {
   workload: 'a growing set',
@@ -37,7 +37,7 @@ export const set: Adapter = {
         );
     const repeats = 'a read repeats a message, which Maelstrom allows; passing --checker set yourself forbids it';
     const choice = { history, model: 'set', checkers: ['set'], ...(hasRepeats && { note: repeats }) };
-    if (names.includes('set') || hasFinalReads(history) || history.truncated !== null) return choice;
+    if (names.includes('set') || hasMarks(history) || history.truncated !== null) return choice;
     const finals = lastReadsAmidWrites(history);
     if (finals.length === 0) return choice;
     const header = { ...history.header, imported: { ...history.header.imported, finals } };
@@ -72,9 +72,9 @@ export const counter: Adapter = {
   adapt: (history, { levels }) => ({
     model: 'counter',
     // Only Maelstrom marks final reads, and only its counters may be stale before them.
-    ...(usesOnly(history, 'add', 'read') && { checkers: [hasFinalReads(history) ? 'counter' : 'counter-bounds'] }),
+    ...(usesOnly(history, 'add', 'read') && { checkers: [hasMarks(history) ? 'counter' : 'counter-bounds'] }),
     ...(reads(history, output => output === null) && {
-      history: withAbsentAsZero(history, hasFinalReads(history) || levels.some(level => level !== 'linearizable')),
+      history: withAbsentAsZero(history, hasMarks(history) || levels.some(level => level !== 'linearizable')),
       note: 'a counter that does not exist yet counts as 0',
     }),
   }),

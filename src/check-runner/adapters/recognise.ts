@@ -61,7 +61,7 @@ export function recognise(read: History, wanted: Wanted): Recognised {
 
 /** The names of the model come first, or without one those of the file. */
 function underSomeNames(history: History, wanted: Wanted): Recognised {
-  const { functions = [] } = models.find(({ name }) => name === wanted.model) ?? {};
+  const functions = models.find(({ name }) => name === wanted.model)?.functions ?? checkedFunctions(wanted);
   const first = underNames(history, functions, wanted);
   if (first.adapter || !adapters.some(adapter => isEligible(adapter, wanted))) return first;
   for (const vocabulary of vocabularies) {
@@ -69,6 +69,13 @@ function underSomeNames(history: History, wanted: Wanted): Recognised {
     if (other.adapter) return other;
   }
   return first;
+}
+
+/** The operations of the workloads of the named checkers, unless an adapter translates for those. */
+function checkedFunctions(wanted: Wanted): readonly string[] {
+  if (adapters.some(adapter => isEligible(adapter, wanted))) return [];
+  const owners = workloads.filter(({ ownCheckers }) => ownCheckers?.some(({ name }) => wanted.names.includes(name)));
+  return owners.flatMap(({ functions }) => functions);
 }
 
 function underNames(original: History, vocabulary: readonly string[], wanted: Wanted): Recognised {

@@ -6,6 +6,9 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import { isJsonObject } from '../../base/json-object.ts';
 import type { AnswerKind } from '../../history/event.ts';
 
+/** Whether two lists with the same elements in a different order are different states. */
+export type ListOrder = 'ordered' | 'unordered';
+
 /** Two answers are the same exactly when these texts are. */
 export function answerText(value: unknown, kind: AnswerKind): string {
   if (isSet(value, kind)) return `{${[...new Set(value.map(canonicalJson))].toSorted().join(',')}}`;

@@ -1,39 +1,109 @@
 /**
- * What the nodes were asked after everything was healed, and what they said.
+ * Which reads are final, for every checker. The first rule that applies to a history decides:
  *
- * Only operations that were *invoked* after the phase began count: a late answer to an earlier question says nothing about
- * what a replica holds in the end.
+ * 1. The operations that another tool marked, as Maelstrom does with `:final?`.
+ * 2. Those invoked in the phase `final-reads` of a run or simulation. A late response to an earlier request does not count.
+ * 3. In another tool's history without marks or phases, the reads that began after the last change.
+ *
+ * If a replica repeats a read, its last response counts.
+ *
+ * How it can mislead: under rule 3, nothing tells whether the replicas had time to catch up. Only the very last read then proves a
+ * loss, as in Jepsen's checkers, and a difference between replicas proves nothing.
  */
 import { countWhile } from '../../base/bisect.ts';
 import { groupBy } from '../../base/group-by.ts';
-import type { PhaseName } from '../../history/event.ts';
+import { isForeign, type PhaseName } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
+import { importedQuestions, replicaName } from './imported-reads.ts';
 import { type Answer, type Copies, subjectName } from './last-answers.ts';
 
-/** In order of invocation; empty when the phase was never reached. A drain that follows is not part of it. */
-export function finalOperations(history: History): readonly Operation[] {
+/** In order of invocation. Rule 3 needs `reads`, the functions that show the data; all others change it. */
+export function finalOperations(history: History, reads?: readonly string[]): readonly Operation[] {
   const { operations } = history;
-  const countBefore = (phase: PhaseName): number => {
-    const begin = phaseStart(history, phase)?.index ?? Infinity;
-    return countWhile(operations.length, id => operations.get(id).call < begin);
-  };
-  const first = countBefore('final-reads');
-  return Array.from({ length: Math.max(0, countBefore('liveness') - first) }, (_, at) => operations.get(first + at));
+  const marked = markedFinal(history).filter(({ f }) => reads?.includes(f) ?? true);
+  if (marked.length > 0) return marked;
+  if (reads && isUnmarked(history)) {
+    const begin = finalsBegin(history, f => !reads.includes(f));
+    const later: Operation[] = [];
+    // The history may be a view of one key, which only iteration respects.
+    for (const operation of operations) if (operation.call > begin) later.push(operation);
+    return later;
+  }
+  const countBefore = (index: number): number => countWhile(operations.length, id => operations.get(id).call <= index);
+  const startOf = (phase: PhaseName): number => phaseStart(history, phase)?.index ?? Infinity;
+  const first = countBefore(startOf('final-reads'));
+  const length = Math.max(0, countBefore(startOf('liveness')) - first);
+  return Array.from({ length }, (_, at) => operations.get(first + at));
 }
 
-/** For each node and each final read, the last operation that was answered as `counts` asks. */
+/** For each replica and each final read, the last operation that was answered as `counts` asks. */
 export function lastAnswers(history: History, counts: (operation: Operation) => boolean): readonly Operation[] {
-  const answers = finalOperations(history).filter(one => one.outcome === 'ok' && counts(one));
-  return [...new Map(answers.map(one => [JSON.stringify([subjectName(one), one.node]), one])).values()];
+  return lastOfEach(
+    history,
+    finalOperations(history).filter(one => one.outcome === 'ok' && counts(one)),
+  );
+}
+
+/** The responses that prove what the store holds in the end. `counts`: whether a response has the right form. */
+export function finalAnswers(
+  history: History,
+  reads: readonly string[],
+  counts: (read: Operation) => boolean = () => true,
+): readonly Operation[] {
+  const finals = finalOperations(history, reads).filter(({ f }) => reads.includes(f));
+  const answers = finals.filter(read => read.outcome === 'ok' && counts(read));
+  const isGuess = isUnmarked(history) && !markedFinal(history).some(({ f }) => reads.includes(f));
+  return isGuess ? answers.slice(-1) : lastOfEach(history, answers);
+}
+
+/** Another tool may name what it reads in the argument, and may record no nodes. */
+function lastOfEach(history: History, answers: readonly Operation[]): readonly Operation[] {
+  const nameOf = (read: Operation): string =>
+    JSON.stringify([subjectName(read), hasMarks(history) ? [replicaName(read), read.input] : read.node]);
+  return [...new Map(answers.map(read => [nameOf(read), read])).values()];
+}
+
+export function hasMarks({ header }: History): boolean {
+  return Boolean(header.imported?.finals?.length);
+}
+
+/** The operations that another tool marked as final. */
+export function markedFinal({ header, operations }: History): readonly Operation[] {
+  const marks = new Set(header.imported?.finals);
+  return marks.size === 0 ? [] : [...operations].filter(one => marks.has(one.call) || marks.has(one.return));
+}
+
+/** The index of the event after which reads are final; `Infinity` when the history ends before. */
+export function finalsBegin(history: History, isChange: (f: string) => boolean): number {
+  if (!isUnmarked(history)) return phaseStart(history, 'final-reads')?.index ?? Number.POSITIVE_INFINITY;
+  let changedUntil = -1;
+  for (const { f, outcome, call, return: end } of history.operations) {
+    if (isChange(f)) changedUntil = Math.max(changedUntil, outcome === 'ok' ? end : call);
+  }
+  return changedUntil;
+}
+
+/** Whether it is another tool's whole history, without phases. A file that was cut off has lost its end, whoever wrote it. */
+export function isUnmarked({ header, phases, truncated }: History): boolean {
+  return isForeign(header) && phases.length === 0 && truncated === null;
+}
+
+/** The final reads in the form in which replicas are compared: each names its replica and one subject. */
+export function finalQuestions(history: History, reads?: readonly string[]): readonly Operation[] {
+  if (hasMarks(history)) return finalOperations(history).flatMap(importedQuestions);
+  const finals = finalOperations(history, reads);
+  return isUnmarked(history) ? finals.flatMap(importedQuestions) : finals;
 }
 
 /**
  * Everything that the replicas said after healing, in the order in which it was recorded. It ends with an empty round of
  * copies where the last ones were shown before the last final reads were asked: a replica may have caught up since.
  */
-export function finalStatements(history: History): readonly (Answer | Copies)[] {
-  const asked = finalOperations(history);
+export function finalStatements(
+  history: History,
+  asked: readonly Operation[] = finalQuestions(history),
+): readonly (Answer | Copies)[] {
   const answers = asked.flatMap(({ id, outcome, node, f, key, input, output, return: index, returnTime: time }) =>
     outcome === 'ok' && node !== null
       ? [{ index, time, node, f, key, input, value: output ?? null, operation: id }]

@@ -32,6 +32,7 @@ export interface CheckFlags extends ReadingFlags, BankRules {
   readonly model?: string;
   readonly consistency?: string;
   readonly require?: readonly string[];
+  readonly lists?: 'ordered' | 'unordered';
   readonly merge?: boolean;
   readonly initial?: string;
   readonly checker: readonly string[];
@@ -75,9 +76,9 @@ export async function checkSession(
     // A pipe can be read only once, so these two need a copy of it.
     using copy = (page || flags.bail) && isPipe(name) ? temporaryFolder('check') : null;
     const file = copy ? join(copy.path, 'history') : (recording?.keptIn ?? name);
-    const { bail = false, model, consistency } = flags;
+    const { bail = false, model, consistency, lists } = flags;
     const checkers = checker.length === 0 ? {} : { checkers: checker };
-    const request = { file, reading, budget, bail, initial, model, consistency, ...rulesOf(flags), ...checkers };
+    const request = { file, reading, budget, bail, initial, model, consistency, lists, ...rulesOf(flags), ...checkers };
     const options = { signal: interrupt.signal, mayBlock: true, wholeBytes: page ? Infinity : wholeBytes, onNotice };
     const judging = copy
       ? judgeStream(chunksOf(name, interrupt.signal), request, options)

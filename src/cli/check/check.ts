@@ -61,6 +61,12 @@ export const subcommand = new Command('check')
   .option('--bail', 'stop at the first key that is not linearizable; a pipe is checked as it arrives')
   .option('--total <amount>', "the sum of all balances in another tool's bank history", wholeAmount)
   .option('--allow-negative', "accept negative balances in another tool's bank history")
+  .addOption(
+    new Option(
+      '--lists <order>',
+      "whether order matters when convergence compares another tool's lists (default: as the other checkers imply)",
+    ).choices(['ordered', 'unordered']),
+  )
   .addOption(new Option('--merge', 'the files are logs of one run: merge their events by time').conflicts('order'))
   .addOption(formatOption())
   .addOption(independentOption())

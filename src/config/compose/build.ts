@@ -48,6 +48,11 @@ export function unsupportedBuildKey(key: string, field: Field): OrdealError | fa
 
 function contextOf(field: Field, directory: string): string {
   const path = read(text, field);
-  if (/^([a-z+]+:\/\/|git@)/.test(path)) throw invalidValue(field, 'must be a local folder, not a URL');
+  if (/^([a-z+]+:\/\/|git@)/.test(path))
+    throw invalidValue(
+      field,
+      'must be a local folder, not a URL',
+      'clone the repository and name its folder, or build the image yourself and write image: NAME in place of build',
+    );
   return resolve(directory, path);
 }

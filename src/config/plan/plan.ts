@@ -111,7 +111,8 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
     timeLimitMs,
     ...(request.slower === undefined ? {} : { slower }),
     operationTimeoutMs: duration(request, 'timeout', defaults.operationTimeoutMs ?? 1_000),
-    ...convergenceOf(request, defaults.convergenceDeadlineMs ?? 10_000),
+    ...convergenceOf(request, defaults),
+    ...(request.stableFor !== undefined && { stableForMs: duration(request, 'stableFor', 0) }),
     ...(request.liveness === undefined ? {} : { liveness: request.liveness }),
     ...(request.quorum && { quorum: request.quorum }),
   };
@@ -131,7 +132,13 @@ function isElastic({ system, schedule: faults }: Plan): boolean {
 }
 
 /** Replicas that need not converge are still waited for, because other checkers judge their final reads. */
-function convergenceOf(request: RunRequest, usualMs: number): Pick<Plan, 'convergenceDeadlineMs' | 'mayDiverge'> {
+function convergenceOf(
+  request: RunRequest,
+  { convergenceDeadlineMs: declaredMs }: SystemDefaults,
+): Pick<Plan, 'convergenceDeadlineMs' | 'lateDeadlineMs' | 'mayDiverge'> {
+  const usualMs = declaredMs ?? 10_000;
+  if (request.convergeWithin === undefined && declaredMs === undefined)
+    return { convergenceDeadlineMs: usualMs, lateDeadlineMs: 60_000 };
   if (request.convergeWithin === 'never') return { convergenceDeadlineMs: usualMs, mayDiverge: true };
   return { convergenceDeadlineMs: duration(request, 'convergeWithin', usualMs) };
 }
@@ -251,13 +258,18 @@ function requireChecker({ name, judgedBy }: FaultKind, workload: Workload): void
   );
 }
 
-const durationFlags = { timeLimit: 'time-limit', timeout: 'timeout', convergeWithin: 'converge-within' } as const;
+const durationFlags = {
+  timeLimit: 'time-limit',
+  timeout: 'timeout',
+  convergeWithin: 'converge-within',
+  stableFor: 'stable-for',
+} as const;
 
 function duration(request: RunRequest, choice: keyof typeof durationFlags, usualMs: number): number {
   const text = request[choice];
   if (text === undefined) return usualMs;
   const value = parseDurationMs(text);
-  if (value !== null && value > 0) return value;
+  if (value !== null && (value > 0 || choice === 'stableFor')) return value;
   throw new OrdealError(`${durationFlags[choice]}: "${text}" ${whyNoDuration(text)}`, {
     code: 'BAD_DURATION',
     hint: 'use a number and a unit: 500ms, 15s, 2m',

@@ -1,10 +1,12 @@
 /** Final reads: every node is read until the replicas agree. A test template runs its last command. */
 import type { NodeName } from '../../base/names.ts';
 import type { Copies } from '../../checker/convergence/last-answers.ts';
+import { crashAimOf } from '../../fault/kinds/crash-state.ts';
+import type { FinalReadsEnd } from '../convergence-deadline.ts';
 import { damagedIn, stoppedByDamage } from '../damaged.ts';
 import { deadlines } from '../nemesis/heal.ts';
 import { readBack } from '../read-back.ts';
-import { type FinalReadsEnd, readUntilAgreed } from '../read-until-agreed.ts';
+import { readUntilAgreed } from '../read-until-agreed.ts';
 import { replicaOf, type ReplicaState } from '../replica.ts';
 import type { Healed } from './heal.ts';
 import type { LoadedData } from './load-data.ts';
@@ -44,8 +46,12 @@ async function readEveryNode(run: StartedRun, { data, workload, healed }: Inputs
     nextProcess: workload?.nextProcess ?? data.nextProcess,
   });
   const damaged = damagedIn(run);
+  const { checkers } = run.workload;
   return await readUntilAgreed({
     ...run,
+    // A search tries hundreds of crash states.
+    plan: crashAimOf(run) ? { stableForMs: 0, ...run.plan } : run.plan,
+    mayBeEventual: !run.system.hasNoBacklog && checkers.includes('convergence') && !checkers.includes('linearizable'),
     keys,
     accounts: workload?.accounts ?? null,
     firstProcess: nextProcess,

@@ -67,7 +67,7 @@ export async function awaitSettled(
 
 /** For a system that had not settled before its final reads: a sentence if it does not after them either. */
 export async function neverSettled(run: Stage, graceMs: GraceMs): Promise<readonly string[]> {
-  const withinMs = graceMs() + secondChance * run.plan.convergenceDeadlineMs;
+  const withinMs = graceMs() + Math.max(secondChance * run.plan.convergenceDeadlineMs, run.plan.lateDeadlineMs ?? 0);
   const missing = await awaitSettled(run, withinMs, damagedIn(run));
   if (missing === null) return [];
   return [

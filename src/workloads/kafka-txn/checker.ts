@@ -2,12 +2,13 @@
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
 import type { Anomalies, Kind } from '../../checker/anomalies/anomalies.ts';
+import { finalAnswers, isUnmarked } from '../../checker/convergence/final-reads.ts';
 import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import { everyResponse, type Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { consumerFunctions, messagesByLog } from '../kafka/operations.ts';
-import { finalAnswers, isUnmarked, nothingWritten } from '../shared/ending.ts';
+import { nothingWritten } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { type AtomicityKind, judgeAtomicity } from './atomicity.ts';
 import { type BacklogKind, drainingIn, judgeBacklog } from './backlog.ts';

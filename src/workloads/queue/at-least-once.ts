@@ -15,6 +15,7 @@
  */
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
+import { finalAnswers, isUnmarked } from '../../checker/convergence/final-reads.ts';
 import { confirmedFollowers } from '../../checker/convergence/followers.ts';
 import type { AnomalyDetails, Anomalies } from '../../checker/anomalies/anomalies.ts';
 import { acknowledged, atNode } from '../../checker/anomalies/words.ts';
@@ -22,7 +23,7 @@ import { valuesReadBack } from '../../checker/verified/read-back.ts';
 import type { Verified } from '../../checker/verified/verified.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { finalAnswers, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
+import { nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
 import { operationTypes } from './operations.ts';

@@ -3,12 +3,12 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { enumerate } from '../../base/text.ts';
-import { finalOperations } from '../../checker/convergence/final-reads.ts';
+import { finalsBegin, isUnmarked, markedFinal, finalOperations } from '../../checker/convergence/final-reads.ts';
 import { withoutFollowers } from '../../checker/convergence/followers.ts';
 import { atNode } from '../../checker/anomalies/words.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { finalsBegin, isUnmarked, markedFinal, silentNodes } from './ending.ts';
+import { silentNodes } from './ending.ts';
 import type { OperationTypes } from './operation-types.ts';
 
 /** Says which replicas left a final read unanswered. Null if none did, or if the history has no such phase. */

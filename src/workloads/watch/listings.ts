@@ -4,10 +4,10 @@
  */
 import { groupBy } from '../../base/group-by.ts';
 import { atNode } from '../../checker/anomalies/words.ts';
+import { finalsBegin } from '../../checker/convergence/final-reads.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import type { Listing } from '../../history/watch.ts';
-import { finalsBegin } from '../shared/ending.ts';
 import { greatestBefore } from '../shared/given-numbers.ts';
 import { unexcused } from '../shared/outside-faults.ts';
 import { type Change, changeLog, showChange } from './changes.ts';

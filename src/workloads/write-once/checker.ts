@@ -8,6 +8,7 @@ import { addTo } from '../../base/group-by.ts';
 import type { Key } from '../../base/names.ts';
 import { countOf, showValue } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
+import { finalsBegin, isUnmarked } from '../../checker/convergence/final-reads.ts';
 import { withoutFollowers } from '../../checker/convergence/followers.ts';
 import { addPhantom, firstSightings } from '../../checker/anomalies/answers.ts';
 import type { Anomalies } from '../../checker/anomalies/anomalies.ts';
@@ -17,7 +18,7 @@ import { bulkDeletedKeys } from '../../history/bulk-delete.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
-import { finalsBegin, isUnmarked, nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
+import { nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { requireMember } from '../shared/shape.ts';
 

@@ -11,11 +11,12 @@
  */
 import type { Key, Nanos, NodeName } from '../../../base/names.ts';
 import { showValue } from '../../../base/text.ts';
+import type { CheckResult } from '../../../checker/checker.ts';
 import { answersOf } from '../../../workloads/catalogue.ts';
-import type { AnswerKind } from '../../../history/event.ts';
+import { type AnswerKind, answerKinds } from '../../../history/event.ts';
 import { type History, phaseStart } from '../../../history/history.ts';
 import { lackingElements } from '../../../checker/convergence/compare-answers.ts';
-import { finalStatements } from '../../../checker/convergence/final-reads.ts';
+import { finalStatements, hasMarks } from '../../../checker/convergence/final-reads.ts';
 import { createLastAnswers, type ReplicaValues, sidesOf } from '../../../checker/convergence/last-answers.ts';
 import { thinned } from './thinned.ts';
 
@@ -69,13 +70,15 @@ const mostPoints = 2000;
 const mostSubjects = 200;
 const longestAnswer = 200;
 
-/** Null when nobody said anything after healing. */
-export function divergenceOf(history: History): Divergence | null {
+/** Null when nobody said anything after healing. Another tool's reads are drawn only if `results` say how they were compared. */
+export function divergenceOf(history: History, results: readonly CheckResult[] = []): Divergence | null {
+  const compared = results.find(({ checker }) => checker === 'convergence')?.stats['answers'];
+  const kind = hasMarks(history) ? answerKinds.find(each => each === compared) : answersOf(history);
+  if (kind === undefined) return null;
   const statements = finalStatements(history);
   if (statements.length === 0) return null;
   const speakers = statements.flatMap(said => ('copies' in said ? [...said.copies.keys()] : [said.node]));
   const nodes = [...new Set([...history.header.nodes, ...speakers])];
-  const kind = answersOf(history);
   const lastAnswers = createLastAnswers(kind);
   const [inReads, inCopies] = [new Map<NodeName, number>(), new Map<NodeName, number>()];
   const outliers = new Map<ReplicaValues, readonly NodeName[]>();

@@ -30,7 +30,7 @@ const aliases = {
   output: ['output.value'],
   call: ['start', 'calltime', 'starttime'],
   return: ['end', 'returntime', 'endtime'],
-  final: ['final?'],
+  final: ['final?', 'finalread?', 'finalread'],
   rewind: ['seektobeginning?'],
 } as const satisfies Record<string, readonly string[]>;
 

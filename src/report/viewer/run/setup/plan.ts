@@ -28,7 +28,7 @@ export function planBlock(plan: Plan): HTMLElement | null {
       ['rate', plan.rate === 0 ? 'unlimited' : `${plan.rate} operations/s`],
       ['time limit', showMs(plan.timeLimitMs)],
       ['operation timeout', showMs(plan.operationTimeoutMs)],
-      ['convergence timeout', showMs(plan.convergenceDeadlineMs)],
+      ['convergence timeout', showMs(plan.lateDeadlineMs ?? plan.convergenceDeadlineMs)],
       ['thresholds', plan.thresholds?.join(', ')],
       ['network latency', meanMs === 0 ? 'none' : `${distribution}, ${showMs(meanMs)} on average`],
       ['network', plan.network],

@@ -1,0 +1,104 @@
+/**
+ * When the final reads of a run or simulation end.
+ *
+ * A slow store must not be taken for one that is silent or does not converge. So the wait is counted from the last time that a node
+ * responded to a read for the first time: a node that returns late has as long as the others to catch up. Rounds in which the
+ * replicas agree count too, so replicas that keep diverging again reach the deadline.
+ */
+import type { Nanos } from '../base/names.ts';
+import { nanosPerMs } from '../base/time.ts';
+import type { LastAnswers } from '../checker/convergence/last-answers.ts';
+import type { Plan } from './plan.ts';
+import { StallWatch, type WatchedRound } from './stall-watch.ts';
+
+export interface DeadlineOptions {
+  readonly plan: Pick<Plan, 'convergenceDeadlineMs' | 'lateDeadlineMs' | 'stableForMs' | 'isEventual' | 'mayDiverge'>;
+  /** Whether final reads that differ show the store to be eventually consistent. @default false */
+  readonly mayBeEventual?: boolean;
+  /** Returns evidence that the host is overloaded, or null. Replicas that differ then get more time. */
+  readonly starvation?: () => string | null;
+  /** Once it is aborted, the first agreement is enough. */
+  readonly wrapUp?: AbortSignal | undefined;
+}
+
+/** `stalled`: the replicas differ, and not for lack of CPU time; see `stall-watch.ts`. */
+export type FinalReadsEnd = 'agreed' | 'stalled' | 'gave-up';
+
+interface EndedRound extends WatchedRound {
+  readonly time: Nanos;
+  /** How many reads have never had a response, over all nodes. */
+  readonly missing: number;
+  readonly isAgreed: boolean;
+}
+
+/** How much longer the run waits while a response is missing altogether. */
+export const forTheSilent = 3;
+/** The same while replicas differ on an overloaded host. */
+const forTheStarved = 4;
+const usualStableMs = 6_000;
+const readsWhileStable = 10;
+/** Keeps the history of a long wait small. */
+const overduePauseMs = 1_000;
+
+export class ConvergenceDeadline {
+  private readonly options: DeadlineOptions;
+  private readonly answers: LastAnswers;
+  private readonly stall: StallWatch;
+  private missing = Infinity;
+  private waitedMs = 0;
+  private isStarved = false;
+  private agreedAt: Nanos | null = null;
+  private lastRoundAt: Nanos = 0;
+
+  constructor(options: DeadlineOptions, answers: LastAnswers) {
+    this.options = options;
+    this.answers = answers;
+    this.stall = new StallWatch(options.plan.convergenceDeadlineMs);
+  }
+
+  get isOverdue(): boolean {
+    return this.waitedMs >= this.options.plan.convergenceDeadlineMs;
+  }
+
+  /** Before the next round. */
+  get leastPauseMs(): number {
+    if (this.agreedAt !== null) return this.stableForMs() / readsWhileStable;
+    return this.isOverdue && this.options.plan.lateDeadlineMs ? overduePauseMs : 0;
+  }
+
+  /** Null if another round must follow. */
+  after(round: EndedRound): FinalReadsEnd | null {
+    const begunAt = this.lastRoundAt + this.leastPauseMs * nanosPerMs;
+    this.lastRoundAt = round.time;
+    this.waitedMs = round.missing < this.missing ? 0 : this.waitedMs + round.durationMs;
+    this.missing = round.missing;
+    this.stall.see(this.answers, round);
+    this.agreedAt = round.isAgreed ? (this.agreedAt ?? round.time) : null;
+    if (this.agreedAt === null) return this.endOfPatience();
+    // The whole last round must follow the wait, or its first keys were read too early.
+    const lastedMs = Math.max(0, begunAt - this.agreedAt) / nanosPerMs;
+    return lastedMs >= this.stableForMs() ? 'agreed' : null;
+  }
+
+  private endOfPatience(): FinalReadsEnd | null {
+    const { plan, starvation } = this.options;
+    if (this.isOverdue) this.isStarved ||= Boolean(starvation?.());
+    // Other stores have lost a write if all their replicas lack it.
+    const mayBeLate = this.missing > 0 || this.stall.isSplit || plan.isEventual;
+    if (mayBeLate && this.waitedMs < (plan.lateDeadlineMs ?? 0)) return null;
+    if (this.stall.isStalled) return 'stalled';
+    const patience = this.missing > 0 ? forTheSilent : this.stall.isSplit && this.isStarved ? forTheStarved : 1;
+    return this.waitedMs >= plan.convergenceDeadlineMs * patience ? 'gave-up' : null;
+  }
+
+  private stableForMs(): number {
+    const { plan, mayBeEventual, wrapUp } = this.options;
+    if (wrapUp?.aborted) return 0;
+    if (plan.stableForMs !== undefined) return plan.stableForMs;
+    if (plan.isEventual) return usualStableMs;
+    const hasLagged = [...this.answers.subjects.values()].some(
+      ({ f, lastSplit }) => f !== 'replica' && lastSplit !== null,
+    );
+    return mayBeEventual && hasLagged ? Math.min(usualStableMs, plan.convergenceDeadlineMs) : 0;
+  }
+}
