@@ -4,7 +4,7 @@ import { isLong } from './test/fuzz-runs.ts';
 import { LongFilesFirst } from './test/long-files-first.ts';
 
 const source = fileURLToPath(new URL('src', import.meta.url));
-const ownProjects = ['test/promises/**', 'test/docker/**', 'test/page/**'];
+const ownProjects = ['test/canaries/**', 'test/promises/**', 'test/docker/**', 'test/page/**'];
 
 export default defineConfig({
   // As in tsconfig.json: examples import the package by its name.
@@ -33,8 +33,31 @@ export default defineConfig({
           env: { ORDEAL_COMPOSE: 'builtin' },
           testTimeout: isLong ? 600_000 : 60_000,
           include: ['test/**/*.test.ts'],
-          exclude: ['**/*.e2e.test.ts', ...ownProjects],
+          exclude: ['**/*.{e2e,slow}.test.ts', ...ownProjects],
           sequence: { groupOrder: 0 },
+        },
+      },
+      {
+        extends: true,
+        // Unit tests that compute for seconds.
+        test: {
+          name: 'slow',
+          env: { ORDEAL_COMPOSE: 'builtin' },
+          testTimeout: 600_000,
+          include: ['test/**/*.slow.test.ts'],
+          exclude: ownProjects,
+          sequence: { groupOrder: 0 },
+        },
+      },
+      {
+        extends: true,
+        // Broken stores and their correct twins. Needs a Docker Engine.
+        test: {
+          name: 'canaries',
+          include: ['test/canaries/**/*.test.ts'],
+          testTimeout: 420_000,
+          maxConcurrency: 3,
+          sequence: { groupOrder: 5 },
         },
       },
       {

@@ -1,0 +1,80 @@
+/** The canaries as real clusters. Each gets `ordeal audit`, which is told the fault and chooses the workloads. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { test } from 'vitest';
+import { Workplace } from '../promises/ordeal.ts';
+import { canaries, type Subject, twinsOf } from './table.ts';
+
+const store = join(import.meta.dirname, 'store');
+
+function post(body: object, rules: object = {}) {
+  return { request: { method: 'POST', path: '/', body }, ok: 200, fail: 503, ...rules };
+}
+
+const returnsValue = { ok: { status: 200, value: '$.value' } };
+const httpFunctions = {
+  keys: {
+    read: post({ f: 'read', key: '{key}' }, returnsValue),
+    write: post({ f: 'write', key: '{key}', value: '{value}' }),
+    cas: post({ f: 'cas', key: '{key}', value: ['{from}', '{to}'] }, { refused: 409 }),
+    create: post({ f: 'cas', key: '{key}', value: [null, '{value}'] }, { refused: 409 }),
+    delete: post({ f: 'delete', key: '{key}' }),
+  },
+  set: { read: post({ f: 'read' }, returnsValue), add: post({ f: 'add', value: '{value}' }) },
+  transactions: { txn: post({ f: 'txn', value: '{value}' }, returnsValue) },
+};
+
+/** This list is how a client program declares its operations. */
+const implemented = { keys: ['lin-kv', 'recreate'], set: ['g-set'], transactions: ['list-append'] };
+
+function inDocker({ kind, bug }: Subject, client: object) {
+  const command = ['node', '/store/server.mjs', kind, bug, '{node}', '{nodes:{node}={peer},,}'];
+  return { system: { name: 'canary', build: store, command, data: '/data', ports: [8080], ready: '/', ...client } };
+}
+
+const configurations = {
+  'HTTP in YAML': (subject: Subject) =>
+    inDocker(subject, { client: { port: 8080, functions: httpFunctions[subject.kind] } }),
+  'a client program': (subject: Subject) =>
+    inDocker(subject, {
+      client: { command: ['python3', '-S', join(store, 'client.py')] },
+      workloads: implemented[subject.kind],
+    }),
+  '--bin': ({ kind, bug }: Subject) => ({ bin: `node '${join(store, 'maelstrom.mjs')}' ${kind} ${bug}` }),
+};
+
+async function audit(configuration: object, { fault }: Subject, episodes: number) {
+  using place = new Workplace();
+  writeFileSync(join(place.out, 'ordeal.yaml'), JSON.stringify({ ...configuration, 'converge-within': '2s' }));
+  const budget = ['--episodes', String(episodes), '--for', '5m', '--jobs', '1', '--bail'];
+  const cluster = ['--nodes', '2', '--rate', '100', '--fault', fault];
+  const { exit, stdout, stderr } = await place.ordeal('audit', ...cluster, ...budget, '--seed', '1', '--json');
+  if (process.env.KEEP) writeFileSync(`/tmp/try/${Date.now()}.json`, stdout + stderr);
+  return { exit, result: JSON.parse(stdout), output: stderr };
+}
+
+/** The diagonal takes the ways in turn, so it has each row and each column. */
+export function auditCanaries(part: 'the diagonal' | 'the other cells'): void {
+  const ways = Object.entries(configurations);
+  for (const [column, [way, configure]] of ways.entries()) {
+    const diagonal = canaries.filter((_, row) => row % ways.length === column);
+    const others = canaries.filter(canary => !diagonal.includes(canary));
+    const otherTwins = twinsOf([...diagonal, ...others]).slice(twinsOf(diagonal).length);
+    const twins = part === 'the diagonal' ? twinsOf(diagonal) : otherTwins;
+    const broken = part === 'the diagonal' ? diagonal : others;
+
+    test.concurrent.for(twins)(`${way}: a correct store of $kind passes $fault`, async (twin, { expect }) => {
+      const { exit, result, output } = await audit(configure(twin), twin, 2);
+      expect(exit, output).toBe(0);
+      const underFaults = result.audits[0].cells.filter(({ family }) => family !== 'none');
+      expect(underFaults, output).toContainEqual(expect.objectContaining({ state: 'held' }));
+    });
+
+    test.concurrent.for(broken)(`${way}: a store that breaks $breaks fails`, async (canary, { expect }) => {
+      const { exit, result, output } = await audit(configure(canary), canary, 12);
+      expect(exit, output).toBe(1);
+      const found = result.runs.flatMap(({ findings }) => findings.map(({ signature }) => signature.split(':')[0]));
+      expect(found, output).toContainEqual(expect.toBeOneOf(canary.findings));
+    });
+  }
+}

@@ -1,0 +1,122 @@
+/**
+ * A replicated store with switchable bugs. n1 executes every request and logs the changes, and the other nodes forward to it.
+ * It does all I/O through a `Machine` of the simulator, which `server.mjs` and `maelstrom.mjs` provide for real processes.
+ */
+const ok = value => ({ type: 'ok', value: structuredClone(value) });
+const refused = { type: 'fail', value: 'refused' };
+const synonyms = { get: 'read', put: 'write', remove: 'delete' };
+
+/** The operations of each kind of store. `strikes(bug)` says whether that bug affects this request. */
+const interfaces = {
+  keys: {
+    read: ({ get, previous, strikes }, key) => ok(strikes('outdated-read') ? previous(key) : get(key)),
+    write: ({ set, strikes }, key, value) => ok(strikes('dropped-write') ? undefined : set(key, value)),
+    delete: ({ set, strikes }, key) => ok(strikes('ignored-delete') ? undefined : set(key, null)),
+    cas({ get, set, strikes }, key, [from, to]) {
+      const matches = JSON.stringify(get(key)) === JSON.stringify(from);
+      if (!matches && !strikes('unconditional-cas')) return refused;
+      return ok(from === null && strikes('dropped-create') ? undefined : set(key, to));
+    },
+  },
+  set: {
+    read: ({ keys }) => ok(keys()),
+    add: ({ set, strikes }, _, element) => ok(strikes('dropped-add') ? undefined : set(element, true)),
+  },
+  transactions: {
+    txn({ get, set, strikes }, _, steps) {
+      const results = steps.map(([f, key, value], at) => {
+        if (f === 'r') return [f, key, get(key)];
+        if (at === 0 || !strikes('partial-commit')) set(key, [...(get(key) ?? []), value]);
+        return [f, key, value];
+      });
+      return ok(results);
+    },
+  },
+};
+
+export class Store {
+  values = new Map();
+  previousValues = new Map();
+  /** On the other nodes: the last response to a read of each key. */
+  cache = new Map();
+  waiting = new Map();
+  chances = 0;
+
+  constructor(machine, { kind, bug }) {
+    this.machine = machine;
+    this.operations = interfaces[kind];
+    this.bug = bug;
+    const log = machine.disk.read();
+    this.hasRestarted = log.length > 0;
+    this.recover(log.flat());
+    machine.disk.append([]);
+    machine.disk.flush();
+  }
+
+  recover(changes) {
+    if (this.bug === 'forgotten-log') return;
+    for (const [key, value] of changes) {
+      const isGarbled = this.bug === 'garbled-log' && typeof value === 'number';
+      this.values.set(key, isGarbled ? value + 777_000 : value);
+    }
+  }
+
+  async request({ f: name, key, value }) {
+    const f = synonyms[name] ?? name;
+    const request = { f, key, value };
+    const hasOtherSteps = f === 'txn' && value.some(([step]) => step !== 'r' && step !== 'append');
+    if (!this.operations[f] || hasOtherSteps)
+      return { type: 'fail', errorCode: 'not-supported', error: 'no such operation' };
+    if (this.machine.id === 'n1') return this.execute(request);
+    if (this.bug === 'detached-replica' && this.hasRestarted && f === 'read') return this.execute(request);
+
+    const response = await this.forward(request);
+    if (f === 'read') this.cache.set(key, response);
+    return response;
+  }
+
+  forward(request) {
+    const id = this.machine.random();
+    this.machine.send('n1', { id, request });
+    return new Promise(resolve => {
+      this.waiting.set(id, resolve);
+      const usesCache = this.bug === 'cached-reads' && request.f === 'read';
+      // Responding soon keeps the clients of an isolated node busy.
+      this.machine.after(300, () => {
+        this.waiting.delete(id);
+        resolve(usesCache ? (this.cache.get(request.key) ?? ok(null)) : { type: 'info', error: 'n1 is silent' });
+      });
+    });
+  }
+
+  receive(from, { id, request, response }) {
+    if (response) this.waiting.get(id)?.(response);
+    else this.machine.send(from, { id, response: this.execute(request) });
+  }
+
+  execute({ f, key, value }) {
+    if (this.bug === 'read-only' && this.hasRestarted && f !== 'read') return { type: 'fail', error: 'read-only' };
+    const changes = [];
+    const get = name => this.values.get(name) ?? null;
+    const data = {
+      get,
+      keys: () => [...this.values.keys()],
+      previous: name => (this.previousValues.has(name) ? this.previousValues.get(name) : get(name)),
+      set: (name, next) => {
+        this.previousValues.set(name, get(name));
+        this.values.set(name, next);
+        changes.push([name, next]);
+      },
+      // Before the first fault, ordeal rightly takes a wrong response for a mistake in the description of the client.
+      strikes: bug => bug === this.bug && this.hasRestarted && ++this.chances % 2 === 1,
+    };
+    const response = this.operations[f](data, key, value);
+    // Only the first read after a write may be outdated, so that no value looks lost.
+    if (f === 'read') this.previousValues.delete(key);
+    if (changes.length > 0) {
+      this.machine.disk.append(changes);
+      this.machine.disk.flush();
+    }
+    return response;
+  }
+}

@@ -1,0 +1,46 @@
+/**
+ * The canaries: for each guarantee and each operation that a user can declare, a bug of `store/store.mjs` that breaks it.
+ * Every way in must report the finding, and must pass the same store without the bug.
+ */
+export interface Subject {
+  readonly kind: 'keys' | 'set' | 'transactions';
+  readonly bug: string;
+  /** The bug shows only under this fault. */
+  readonly fault: 'kill' | 'partition';
+}
+
+export interface Canary extends Subject {
+  readonly breaks: string;
+  /** One of them must be reported. There are several where the symptom depends on the workload that meets the bug first. */
+  readonly findings: readonly string[];
+}
+
+const lost = ['lost-write', 'stale-or-lost'];
+const stale = ['stale-read', 'stale-or-lost', 'old-value'];
+
+export const canaries: readonly Canary[] = [
+  { breaks: 'durability', kind: 'keys', bug: 'forgotten-log', fault: 'kill', findings: lost },
+  { breaks: 'consistency', kind: 'keys', bug: 'cached-reads', fault: 'partition', findings: stale },
+  { breaks: 'integrity', kind: 'keys', bug: 'garbled-log', fault: 'kill', findings: ['phantom'] },
+  { breaks: 'convergence', kind: 'set', bug: 'detached-replica', fault: 'kill', findings: ['not-converged'] },
+  { breaks: 'recovery', kind: 'set', bug: 'read-only', fault: 'kill', findings: ['writes-unavailable'] },
+  { breaks: 'read', kind: 'keys', bug: 'outdated-read', fault: 'kill', findings: stale },
+  { breaks: 'delete', kind: 'keys', bug: 'ignored-delete', fault: 'kill', findings: [...lost, 'old-value'] },
+  { breaks: 'write', kind: 'keys', bug: 'dropped-write', fault: 'kill', findings: lost },
+  { breaks: 'cas', kind: 'keys', bug: 'unconditional-cas', fault: 'kill', findings: [...lost, 'lost-update'] },
+  { breaks: 'create', kind: 'keys', bug: 'dropped-create', fault: 'kill', findings: [...lost, 'lost-update'] },
+  {
+    breaks: 'txn',
+    kind: 'transactions',
+    bug: 'partial-commit',
+    fault: 'kill',
+    findings: ['torn-transaction', 'lost-write', 'dirty-write'],
+  },
+  { breaks: 'add', kind: 'set', bug: 'dropped-add', fault: 'kill', findings: ['lost-write'] },
+];
+
+/** The same stores under the same faults, without their bugs. Canaries that differ only in the bug share a twin. */
+export function twinsOf(broken: readonly Canary[]): readonly Subject[] {
+  const twins = new Map(broken.map(({ kind, fault }) => [`${kind} ${fault}`, { kind, fault, bug: 'none' }]));
+  return [...twins.values()];
+}

@@ -1,0 +1,13 @@
+/** Audits the crash states of a variant of `crash-store`. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Workplace } from '../promises/ordeal.ts';
+
+const fixture = join(import.meta.dirname, 'crash-store');
+
+export function audit(workplace: Workplace, variant: string) {
+  const file = join(workplace.out, 'store.yaml');
+  const text = readFileSync(join(fixture, 'ordeal.yaml'), 'utf8');
+  writeFileSync(file, text.replace('build: .', `build: ${fixture}`).replace('VARIANT: correct', `VARIANT: ${variant}`));
+  return workplace.ordeal('audit', file, '--fault', 'crash-state', '--episodes', '6', '--jobs', '1', '--seed', '1');
+}
