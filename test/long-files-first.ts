@@ -5,6 +5,7 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const longFiles = [
+  'broken-stores/operation-kinds.e2e',
   'compat/programs.e2e',
   'audit/audit.e2e',
   'system/toy/episodes.e2e',
@@ -12,7 +13,9 @@ const longFiles = [
   'audit/gate.e2e',
   'audit/evidence.e2e',
   'package/package.e2e',
+  'docker/test-templates/test-templates',
   'docker/systems',
+  'docker/holds',
   'docker/toggles',
   'docker/cluster',
   'docker/engine',

@@ -1,4 +1,4 @@
-# Runs every test, of which ci.yml runs only a sample per commit: once a week, on request, and for a release.
+# Runs every test, of which ci.yml runs those that a change affects: once a week, on request, and for a release.
 name: all-tests
 on:
   schedule:
@@ -22,6 +22,6 @@ jobs:
         with:
           node-version: '24'
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo env "PATH=$PATH" CI=true ORDEAL_SAMPLE=all bash .ci/run "$SHARD"
+      - run: sudo env "PATH=$PATH" CI=true ORDEAL_TESTS=all bash .ci/run "$SHARD"
         env:
           SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}

@@ -8,10 +8,13 @@ jobs:
       matrix:
         node: ['20.19', '22', '24']
     runs-on: ubuntu-latest
-    # .ci/run takes about 40 minutes, and longer when the commit samples a store with a large image.
-    timeout-minutes: 90
+    # A change to several stores builds their images.
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
+        with:
+          # The tests are chosen by comparing with an earlier commit.
+          fetch-depth: 0
       - uses: actions/setup-node@v5
         with:
           node-version: ${{ matrix.node }}

@@ -1,12 +1,14 @@
 /**
  * Every kind of operation of every workload, broken in each way while the others work. In CI, the commit chooses one defect
  * for each kind. `ORDEAL_MATRIX_SEEDS` sets the number of seeds.
+ *
+ * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
+ * @covers src/check-catalogue src/check-runner src/model
  */
 import { describe, expect, test } from 'vitest';
 import { decisiveIn } from '../../src/checker/anomalies.ts';
 import type { BuiltInWorkload } from '../../src/workloads/built-in.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
-import { sampled } from '../sampled.ts';
 import { afterFault, defects, kindsOf, underLoad } from './operation-kinds.ts';
 import { runStore } from './run-store.ts';
 
@@ -41,9 +43,7 @@ const rows = workloads.flatMap(workload => kindsOf(workload).map(kind => ({ work
 
 describe.each(rows)('$workload.name: $kind', row => {
   const { workload, kind } = row;
-  const cells = columns.map((_, position) => ({ workload: workload.name, kind, position }));
-  for (const { position } of sampled(1, cells)) {
-    const column = columns[position];
+  for (const column of columns) {
     const { defect, store, when } = column;
     const reason = exemption({ ...row, ...column });
     const title = `${defect} ${when === afterFault ? 'after a fault' : 'under load'}`;

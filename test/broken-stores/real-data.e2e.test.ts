@@ -1,10 +1,15 @@
-/** Stores that work for a few small integers at an even rate, and nothing else. */
+/**
+ * Stores that work for a few small integers at an even rate, and nothing else.
+ *
+ * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
+ * @covers src/check-catalogue src/check-runner src/model
+ */
 import { expect, test } from 'vitest';
 import { bulkDeletedKeys } from '../../src/history/bulk-delete.ts';
 import type { Invocation } from '../../src/history/event.ts';
 import type { EntryWrite } from '../../src/history/watch.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
-import { runsEverything } from '../sampled.ts';
+import { runsEverything } from '../requested.ts';
 import { runStore } from './run-store.ts';
 import { except, healthy, healthyStores, type Request, type Store } from './stores.ts';
 

@@ -1,4 +1,8 @@
-/** Each template runs as it is written, and keeps the rules of the protocol once its calls are filled in. */
+/**
+ * Each template runs as it is written, and keeps the rules of the protocol once its calls are filled in.
+ *
+ * @covers src/cli/init src/client/* src/client/conformance examples/client-templates
+ */
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';
@@ -8,7 +12,6 @@ import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { type LanguageName, languageNames, languages } from '../../src/cli/init/client-program/languages.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { sampled } from '../sampled.ts';
 
 /** A store whose requests are `F KEY VALUE...` and whose responses are a value, `-` for none, or `!CODE`. */
 async function lineStore() {
@@ -119,7 +122,7 @@ function fillIn(path: string, language: LanguageName): void {
   );
 }
 
-test.each(sampled(1, languageNames))('the template in %s', { timeout: 180_000 }, async language => {
+test.each(languageNames)('the template in %s', { timeout: 180_000 }, async language => {
   using workplace = new Workplace();
   using store = await lineStore();
   const { files, command, build = 'true' } = languages[language];

@@ -1,4 +1,8 @@
-/** A restore has nothing but the backup. The pair t31 of `test/toggles` shows one that works. */
+/**
+ * A restore has nothing but the backup. The pair t31 of `test/toggles` shows one that works.
+ *
+ * @covers src/runtime/docker/pod src/fault/kinds/backup.ts src/workloads/restored-set
+ */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,5 +1,7 @@
 /**
  * The engine is reached in every way that the Docker command line supports, and images are built and pulled through it.
+ *
+ * @covers src/runtime/docker/* src/runtime/docker/engine src/runtime/docker/container src/runtime/docker/network
  */
 import { randomBytes } from 'node:crypto';
 import {
@@ -29,7 +31,6 @@ import { connectEngine } from '../../src/runtime/docker/engine/engine.ts';
 import { ensureImage } from '../../src/runtime/docker/engine/image.ts';
 import { holderImage } from '../../src/runtime/docker/pod/holder-image.ts';
 import { mentioning } from '../messages.ts';
-import { sampled } from '../sampled.ts';
 import { ownAddress, Ways } from './engine-ways.ts';
 import { FakeRegistry } from './fake-registry.ts';
 import { textCluster } from './text-cluster.ts';
@@ -136,20 +137,17 @@ describe('a cluster runs on an engine that is reached', () => {
     },
   };
 
-  test.each(sampled(1, Object.entries(setUps)))('%s', async (_, setUp) => {
+  test.each(Object.entries(setUps))('%s', async (_, setUp) => {
     await setUp();
     await live();
   });
 
-  test.each(sampled(1, ['auto', 'published'] as const))(
-    'by an address of this machine that looks remote (%s)',
-    async reach => {
-      const Host = `tcp://${ownAddress}:${await ways.tls({ bind: ownAddress })}`;
-      environment({ DOCKER_CONFIG: ways.context({ Host }, { tls: true }) });
-      expect((await connectEngine(clock)).local).toBe(false);
-      await live({ reach });
-    },
-  );
+  test.each(['auto', 'published'] as const)('by an address of this machine that looks remote (%s)', async reach => {
+    const Host = `tcp://${ownAddress}:${await ways.tls({ bind: ownAddress })}`;
+    environment({ DOCKER_CONFIG: ways.context({ Host }, { tls: true }) });
+    expect((await connectEngine(clock)).local).toBe(false);
+    await live({ reach });
+  });
 
   test('by ssh, with connections that are reused and may be lost', async () => {
     const ssh = ways.ssh();
@@ -282,7 +280,7 @@ describe('a Dockerfile that needs BuildKit', () => {
   });
 });
 
-describe.each(sampled(1, ['BuildKit', 'classic']))('an image that is built (%s)', builder => {
+describe.each(['BuildKit', 'classic'])('an image that is built (%s)', builder => {
   beforeEach(() => useBuilder(builder));
 
   test('reports each step in a sentence, is built only once, and has a label by which it can be removed', async () => {

@@ -1,5 +1,8 @@
 /**
  * What faults do to nodes in Docker, measured on the nodes themselves: by their kernel, their clock and their disk.
+ *
+ * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
+ * @covers src/runtime/docker/network src/runtime/docker/storage src/fault
  */
 import { execFileSync } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,33 +1,17 @@
-/** Holds on a small threaded store with planted defects, and where they are unavailable. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/**
+ * Holds on a small threaded store with planted defects, and where they are unavailable.
+ *
+ * @covers src/runtime/docker/points src/runtime/* src/fault/* src/fault/kinds/hold.ts src/run/* src/run/nemesis
+ * @covers src/orchestrator/* src/orchestrator/minimise
+ */
+import { readFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
 import Docker from 'dockerode';
 import { pack } from 'tar-stream';
 import { expect, test } from 'vitest';
 import { Workplace } from '../promises/ordeal.ts';
-import { sampled } from '../sampled.ts';
+import { nemesisOf, run } from './run-race-store.ts';
 import { textCluster } from './text-cluster.ts';
-
-const fixture = join(import.meta.dirname, 'race-store');
-
-function nemesisOf(workplace: Workplace, name: string, steps: readonly object[]): string {
-  const file = join(workplace.out, `${name}.yaml`);
-  writeFileSync(file, JSON.stringify({ hypothesis: 'It holds.', steps }));
-  return file;
-}
-
-function run(workplace: Workplace, { variant = 'race', program = '/store', seconds = 4 }, fault: string | object) {
-  const file = join(workplace.out, 'store.yaml');
-  const text = readFileSync(join(fixture, 'ordeal.yaml'), 'utf8')
-    .replace('build: .', `build: ${fixture}`)
-    .replace('VARIANT: race', `VARIANT: ${variant}`)
-    .replace('nodes: 1', variant === 'private' ? '$&\n  user: nobody' : '$&')
-    .replace('[/store]', `[${program}]`);
-  writeFileSync(file, text);
-  const name = typeof fault === 'string' ? fault : nemesisOf(workplace, 'nemesis', [{ wait: '300ms' }, fault].flat());
-  return workplace.ordeal('run', file, '--fault', name, '--time-limit', `${seconds}s`, '--seed', '1');
-}
 
 const atPublish = { fault: 'hold', function: 'publish', nth: 1, count: 1, hold: '1m' };
 
@@ -40,26 +24,6 @@ exec '/opt/ordeal-wrapper', @ARGV;
 `;
 
 const cases = {
-  async 'holds find a race that a plain run misses, and the plan replays them by name'(workplace: Workplace) {
-    expect((await run(workplace, { seconds: 2 }, 'none')).exit).toBe(0);
-    const { exit, stdout } = await run(workplace, { seconds: 6 }, { fault: 'hold', for: '700ms', hold: '100ms' });
-    expect(stdout).toContain('at publish');
-    expect(exit).toBe(1);
-    expect(workplace.json('plan.json').schedule.map(({ parameters }) => parameters.function)).toContain('publish');
-    expect(workplace.json('functions.json').packages.store).toMatchObject({
-      reached: expect.arrayContaining(['main', 'publish']),
-      unreached: expect.arrayContaining(['never_called']),
-    });
-
-    const plan = workplace.json('plan.json');
-    const schedule = plan.schedule.filter(({ parameters }) => parameters.function === 'publish');
-    const file = join(workplace.out, 'replay.json');
-    writeFileSync(file, JSON.stringify({ ...plan, seed: 'another', schedule }));
-    const replay = await workplace.ordeal('run', '--plan', file);
-    expect(workplace.json('plan.json').schedule).toEqual(schedule);
-    expect(replay.exit).toBe(1);
-  },
-
   async 'shrinking reduces to the hold that matters'(workplace: Workplace) {
     const harmless = { ...atPublish, function: 'never_called', for: '300ms' };
     await run(workplace, { seconds: 2 }, [harmless, { ...atPublish, for: '1s' }]);
@@ -150,7 +114,7 @@ const cases = {
   },
 };
 
-test.each(sampled(1, Object.keys(cases)))('%s', async name => {
+test.each(Object.keys(cases))('%s', async name => {
   using workplace = new Workplace();
   await cases[name](workplace);
 });

@@ -1,5 +1,8 @@
 /**
  * Whatever happens to the harness, nothing of it stays in Docker, and nothing else is touched.
+ *
+ * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
+ * @covers src/runtime/processes src/cli/* src/run/phases
  */
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';

@@ -1,4 +1,8 @@
-/** Maintenance on real stores. `ORDEAL_MAINTENANCE=all` adds the slower cases. */
+/**
+ * Maintenance on real stores. `ORDEAL_MAINTENANCE=all` adds the slower cases.
+ *
+ * @covers src/fault src/system src/run/crossings.ts
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
@@ -6,7 +10,7 @@ import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../../src/history/event.ts';
 import type { RunFacts } from '../../src/run/facts.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { requested, sampled } from '../sampled.ts';
+import { requested } from '../requested.ts';
 
 const configured = {
   build: fileURLToPath(new URL('../../src/system/redis/image', import.meta.url)),
@@ -69,26 +73,22 @@ const slow = [
   },
 ];
 
-const taken = sampled(
-  1,
-  quick.map(({ name }) => name),
+test.each<Case>(requested('ORDEAL_MAINTENANCE') === 'all' ? [...quick, ...slow] : quick)(
+  '$name passes $nemesis, which takes effect',
+  async ({ name, kinds, ...run }) => {
+    using workplace = new Workplace();
+    const file = join(workplace.out, 'ordeal.yaml');
+    writeFileSync(file, JSON.stringify(run));
+    const { exit, stdout, stderr } = await workplace.ordeal('run', file);
+    expect(exit, stdout.slice(-900) + stderr.slice(-600)).toBe(0);
+    const effective = readFileSync(workplace.latest('history.jsonl'), 'utf8')
+      .trim()
+      .split('\n')
+      .map(line => JSON.parse(line) as HistoryEvent)
+      .flatMap(event => (event.type === 'fault' && event.fault.tookEffect ? [event.fault.kind] : []));
+    expect(new Set(effective)).toEqual(new Set(kinds ?? run.nemesis));
+    const { crossings } = (workplace.json('verdict.json') as { facts: RunFacts }).facts;
+    // In other stores, the tasks can keep a threshold from being reached.
+    if (quick.some(each => each.name === name)) expect(Object.values(crossings ?? {}).map(Math.sign)).toEqual([1]);
+  },
 );
-
-test.each<Case>(
-  requested('ORDEAL_MAINTENANCE') === 'all' ? [...quick, ...slow] : quick.filter(({ name }) => taken.includes(name)),
-)('$name passes $nemesis, which takes effect', async ({ name, kinds, ...run }) => {
-  using workplace = new Workplace();
-  const file = join(workplace.out, 'ordeal.yaml');
-  writeFileSync(file, JSON.stringify(run));
-  const { exit, stdout, stderr } = await workplace.ordeal('run', file);
-  expect(exit, stdout.slice(-900) + stderr.slice(-600)).toBe(0);
-  const effective = readFileSync(workplace.latest('history.jsonl'), 'utf8')
-    .trim()
-    .split('\n')
-    .map(line => JSON.parse(line) as HistoryEvent)
-    .flatMap(event => (event.type === 'fault' && event.fault.tookEffect ? [event.fault.kind] : []));
-  expect(new Set(effective)).toEqual(new Set(kinds ?? run.nemesis));
-  const { crossings } = (workplace.json('verdict.json') as { facts: RunFacts }).facts;
-  // In other stores, the tasks can keep a threshold from being reached.
-  if (quick.some(each => each.name === name)) expect(Object.values(crossings ?? {}).map(Math.sign)).toEqual([1]);
-});

@@ -1,10 +1,13 @@
-/** `examples/ordeal-beanstalkd`, installed from its tarball. */
+/**
+ * `examples/ordeal-beanstalkd`, installed from its tarball.
+ *
+ * @covers src/* src/config scripts examples/ordeal-beanstalkd
+ */
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { Workplace } from '../promises/ordeal.ts';
-import { sampled } from '../sampled.ts';
 
 const repository = resolve(import.meta.dirname, '../..');
 const example = join(repository, 'examples/ordeal-beanstalkd');
@@ -14,7 +17,7 @@ test('the example package has fewer than 300 lines', () => {
   expect(files.flatMap(name => readFileSync(join(example, name), 'utf8').split('\n')).length).toBeLessThan(300);
 });
 
-test.each(sampled(1, ['audit', 'list', 'plan']))('its store, workload, fault and reporter work: %s', async command => {
+test.each(['audit', 'list', 'plan'])('its store, workload, fault and reporter work: %s', async command => {
   using workplace = new Workplace();
   const cwd = join(workplace.out, 'project');
   mkdirSync(cwd);

@@ -1,4 +1,8 @@
-/** The example cluster with TLS and a password, through the command line. `ORDEAL_CONNECTIONS=all` adds the mistakes. */
+/**
+ * The example cluster with TLS and a password, through the command line. `ORDEAL_CONNECTIONS=all` adds the mistakes.
+ *
+ * @covers src/client src/config/described examples/secured-cluster
+ */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -7,7 +11,7 @@ import { afterAll, beforeAll, expect, test, vi } from 'vitest';
 import { parse } from 'yaml';
 import { Workplace } from '../promises/ordeal.ts';
 import { tells } from '../tells.ts';
-import { requested, sampled } from '../sampled.ts';
+import { requested } from '../requested.ts';
 
 const parent = mkdtempSync(join(tmpdir(), 'ordeal-secured-'));
 /** The image is named after this folder. */
@@ -41,7 +45,7 @@ function run(workplace: Workplace, changes: object, login = {}): ReturnType<Work
   );
 }
 
-const clients = sampled(1, ['the built-in client', 'a client program']);
+const clients = ['the built-in client', 'a client program'];
 
 test.each(clients)('%s logs in, follows redirects and leaks no secret', { timeout: 600_000 }, async client => {
   using workplace = new Workplace();

@@ -1,12 +1,14 @@
 /**
  * Stores of the catalogue keep the contract of a store. `ORDEAL_STORES=all`, or names such as `etcd,nats`, takes these instead of those that
- * are drawn.
+ * were changed.
+ *
+ * @covers src/system src/client src/workloads
  */
 import { expect, test } from 'vitest';
 import { planRun, runAndJudge } from '../../src/index.ts';
 import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
-import { requested } from '../sampled.ts';
-import { drawn, isCompiled, sourceOf } from './drawn.ts';
+import { requested } from '../requested.ts';
+import { chosen, isCompiled, sourceOf } from './changed-stores.ts';
 import { storeContract } from './store-contract.ts';
 
 const stores = listSystems().flatMap(({ name }) => descriptionOf({ name, bugs: [] }) ?? []);
@@ -14,10 +16,10 @@ const named = requested('ORDEAL_STORES');
 const candidates = stores
   .filter(store => named !== undefined || !isCompiled(store))
   .map(({ name }) => ({ name, source: sourceOf(name) }));
-const taken = drawn(candidates, { count: 2, named });
+const taken = chosen(candidates, { usual: 'redis', named });
 for (const store of stores) if (taken.includes(store.name)) storeContract(store);
 
-// Only in Kafka's turn, because its image takes minutes to build.
+// Only with Kafka's contract, because its image takes minutes to build.
 if (taken.includes('kafka')) {
   test('a real broker passes kafka-txn, and its consumer group is drained', { timeout: 600_000 }, async () => {
     const request = { system: 'kafka', workload: 'kafka-txn', nodes: 1, nemesis: [], seed: '1', concurrency: '4' };

@@ -1,5 +1,9 @@
 /**
  * Real stores, run through the command line: each starts, is subjected to faults, and keeps its promises.
+ *
+ * @covers src/system src/client src/run src/fault src/config/described src/config/compose src/runtime/docker/*
+ * @covers src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes src/runtime/docker/network nemesis
+ * @covers examples/compose-store examples/grpc-store examples/couchdb examples/clients
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -7,7 +11,6 @@ import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
 import { mentioning } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { sampled } from '../sampled.ts';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 
@@ -30,7 +33,7 @@ const stores = [
   ['redis-sentinel', ['--nemesis', 'partition-follower', '--set', 'down-after=10000']],
 ] as const;
 
-test.each(sampled(2, stores))('%s keeps its promises under %j', async (system, flags) => {
+test.each(stores)('%s keeps its promises under %j', async (system, flags) => {
   using workplace = new Workplace();
   const { exit, stdout, stderr } = await workplace.ordeal('run', system, '--time-limit', '8s', ...flags);
   expect(exit, stdout + stderr).toBe(0);
@@ -48,7 +51,7 @@ const described = [
   ['late-join/ordeal.yaml', []],
 ] as const;
 
-test.each(sampled(2, described))('the store that %s describes passes under faults', async (file, flags) => {
+test.each(described)('the store that %s describes passes under faults', async (file, flags) => {
   using workplace = new Workplace();
   const { exit, stdout, stderr } = await workplace.ordeal('run', here(file), ...flags);
   expect(exit, stdout + stderr).toBe(0);

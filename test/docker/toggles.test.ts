@@ -2,12 +2,14 @@
  * One setting changes the verdict: each file of `test/toggles` has a case that must fail with a certain anomaly, and one that must
  * pass.
  *
- * A run of the tests takes one of them. `ORDEAL_TOGGLES=all`, or names such as `t1,t7`, takes these instead. `npx ordeal run test/toggles`
+ * A run of the tests takes those of changed stores. `ORDEAL_TOGGLES=all`, or names such as `t1,t7`, takes these instead. `npx ordeal run test/toggles`
  * reproduces all as well.
  *
  * A failing case must not need a busy host. Hold its window open with a fault (see `toggle-faults/`), or let clients overlap with `rate: 0`.
- * If neither is possible, give the reason in a line `# Probabilistic: ...`. Such a toggle is never drawn. It may miss its finding,
+ * If neither is possible, give the reason in a line `# Probabilistic: ...`. Such a toggle runs only on request. It may miss its finding,
  * which is printed; its safe case must pass all the same.
+ *
+ * @covers src/system src/client src/workloads src/fault test/toggles
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,8 +19,8 @@ import { parse } from 'yaml';
 import { present } from '../../src/base/assert.ts';
 import { descriptionOf } from '../../src/system/catalogue.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { requested } from '../sampled.ts';
-import { type Candidate, drawn, isCompiled, sourceOf } from './drawn.ts';
+import { requested } from '../requested.ts';
+import { type Candidate, chosen, isCompiled, sourceOf } from './changed-stores.ts';
 
 const folder = fileURLToPath(new URL('../toggles', import.meta.url));
 const named = requested('ORDEAL_TOGGLES');
@@ -39,16 +41,13 @@ const toggles = readdirSync(folder).flatMap((file): readonly Candidate[] => {
   const compiles = ({ system = common.system, settings }: Case): boolean =>
     isCompiled(present(descriptionOf({ name: present(system), bugs: [] })), { ...common.settings, ...settings });
   if (named === undefined && (isProbabilistic(file) || cases.some(compiles))) return [];
-  const source = all.flatMap(({ system, workload }) => [
-    ...(system === undefined ? [] : sourceOf(system)),
-    ...(workload === undefined ? [] : [`src/workloads/${workload}/`]),
-  ]);
+  const source = all.flatMap(({ system }) => (system === undefined ? [] : sourceOf(system)));
   return [{ name: file, source: [`test/toggles/${file}`, ...source] }];
 });
 
 const longestMs = 600_000;
 
-test.each(drawn(toggles, { count: 1, named }))('%s', { timeout: longestMs }, async file => {
+test.each(chosen(toggles, { usual: 't1-redis-persistence.yaml', named }))('%s', { timeout: longestMs }, async file => {
   using workplace = new Workplace();
   const { exit, stdout, stderr } = await workplace.ordeal('run', join(folder, file), '--json');
   const surprises = JSON.parse(stdout).runs.filter(({ asExpected }) => !asExpected);

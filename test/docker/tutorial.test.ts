@@ -4,6 +4,8 @@
  *
  * By default the build is linked and long steps are shortened. With `ORDEAL_TUTORIAL` set to a tarball or a Git URL, that is
  * installed, and all chapters run as written.
+ *
+ * @covers src/cli src/audit src/journal src/verdict src/diagnosis src/orchestrator docs/getting-started examples/tutorial
  */
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,7 +1,10 @@
-/** The `watch` and `lease` clients against single real servers. `bench/pairs` has the runs with faults. */
+/**
+ * The `watch` and `lease` clients against single real servers. `bench/pairs` has the runs with faults.
+ *
+ * @covers src/client src/workloads/watch src/workloads/lease
+ */
 import { expect, test } from 'vitest';
 import { planRun, runAndJudge } from '../../src/index.ts';
-import { sampled } from '../sampled.ts';
 import { etcdProgressBugs, problemsBesides } from './known-bugs.ts';
 
 const options = { timeout: 600_000 };
@@ -37,6 +40,6 @@ const current = [
   ['etcd', 'lease', 'none'],
 ] as const;
 
-test.for(sampled(1, current))('%s passes %s', options, async ([system, workload, load]) => {
+test.for(current)('%s passes %s', options, async ([system, workload, load]) => {
   expect(problemsBesides([], await run(system, workload, {}, load))).toEqual([]);
 });

@@ -1,4 +1,8 @@
-/** Private registries, other platforms, and ordeal inside a container. */
+/**
+ * Private registries, other platforms, and ordeal inside a container.
+ *
+ * @covers src/runtime/docker/* src/runtime/docker/engine
+ */
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';
 import { delimiter, join } from 'node:path';

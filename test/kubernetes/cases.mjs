@@ -2,7 +2,6 @@
  * Runs the cases that `.ci/kubernetes` names, each in a namespace of its own.
  */
 import assert from 'node:assert/strict';
-import { createHash } from 'node:crypto';
 import { mkdtempSync } from 'node:fs';
 import { join } from 'node:path';
 import { execa } from 'execa';
@@ -15,15 +14,8 @@ const cases = { ...stores, services, ...nights };
 const [scratch, ...asked] = process.argv.slice(2);
 const all = Object.keys(cases);
 const names =
-  asked.length === 0 ? [...sampledStores(), 'night-pass'] : asked.flatMap(name => (name === 'all' ? all : name));
+  asked.length === 0 ? ['etcd', 'services', 'night-pass'] : asked.flatMap(name => (name === 'all' ? all : name));
 for (const name of names) assert.ok(all.includes(name), `unknown case ${name}; choose from ${all.join(', ')}`);
-
-/** One for each commit; see `test/sampled.ts`. */
-function sampledStores() {
-  const both = ['etcd', 'services'];
-  const seed = process.env.ORDEAL_SAMPLE ?? 'all';
-  return seed === 'all' ? both : [both[createHash('sha256').update(seed).digest()[0] % both.length]];
-}
 
 let failures = 0;
 async function runCase(name) {

@@ -1,5 +1,7 @@
 /**
  * The package as a user installs it: packed from `dist/`, installed without a network, used from a folder of its own.
+ *
+ * @covers src/* src/legacy src/cli/* scripts docs examples README.md
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';

@@ -2,11 +2,14 @@
  * A harness must find bugs: every planted bug is caught, and the correct stores pass.
  *
  * These runs mostly wait, so several of them share the machine: `maxConcurrency` in `vitest.config.ts`.
+ *
+ * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
+ * @covers src/check-catalogue src/check-runner src/model src/fault src/system/toy src/runtime/stdio src/runtime/link
+ * @covers src/runtime/nodes nemesis
  */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
 import { toyBugs } from '../../src/system/toy/bugs.ts';
-import { sampled } from '../sampled.ts';
 import { Workplace } from './ordeal.ts';
 
 /** A seed may miss a bug. Three seeds have never missed one. */
@@ -14,7 +17,7 @@ const seeds = ['1', '2', '3'];
 const bugs = toyBugs.flatMap(({ name, needs }) => (needs ? [] : [name]));
 
 describe.concurrent('planted bugs', () => {
-  test.each(sampled(4, bugs))('%s is caught, with a small counterexample in words', async name => {
+  test.each(bugs)('%s is caught, with a small counterexample in words', async name => {
     using workplace = new Workplace();
     for (const seed of seeds) {
       const { exit, stdout } = await workplace.ordeal('run', 'toy', '--bug', name, '--seed', seed);

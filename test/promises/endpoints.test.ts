@@ -1,8 +1,13 @@
-/** However a run on an existing store ends, its faults are undone, its data is removed, and other data is unchanged. */
+/**
+ * However a run on an existing store ends, its faults are undone, its data is removed, and other data is unchanged.
+ *
+ * @covers src/system/* src/system/endpoints src/system/shared src/system/external src/client/* src/runtime/processes src/run/*
+ * @covers src/run/phases src/cli/* src/cli/doctor
+ */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { describe, expect, test, vi } from 'vitest';
-import { requested } from '../sampled.ts';
+import { requested } from '../requested.ts';
 import { existing, functions, outage, secrets, sharedStore } from './shared-store.ts';
 
 type Store = Awaited<ReturnType<typeof sharedStore>>;

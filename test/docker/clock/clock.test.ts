@@ -1,4 +1,8 @@
-/** Clock offsets, as a process in the node sees them. */
+/**
+ * Clock offsets, as a process in the node sees them.
+ *
+ * @covers src/runtime/docker/pod src/runtime/docker/trials src/fault/kinds/clock.ts
+ */
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import type { Capability } from '../../../src/runtime/cluster.ts';

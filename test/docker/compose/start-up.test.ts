@@ -1,4 +1,9 @@
-/** Health conditions and restart policies, on nodes that are shell scripts. */
+/**
+ * Health conditions and restart policies, on nodes that are shell scripts.
+ *
+ * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
+ * @covers src/config/compose src/system/described
+ */
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { systemClock } from '../../../src/base/time.ts';

@@ -4,6 +4,8 @@
  *     ORDEAL_CONFORMANCE=all npm run test:docker -- conformance
  *
  * The variable also takes clients, profiles or cells: `etcd,kafka/tiny,mysql/tiny/g-set`. Runs are kept in `.ordeal/conformance`.
+ *
+ * @covers src/client src/system src/workloads
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import { groupBy } from '../../../src/base/group-by.ts';
@@ -12,7 +14,7 @@ import type { HistoryEvent } from '../../../src/history/event.ts';
 import { planRun, type RunRequest, runAndJudge } from '../../../src/index.ts';
 import { WarmCluster } from '../../../src/orchestrator/pool/warm-cluster.ts';
 import { workloadByName } from '../../../src/workloads/catalogue.ts';
-import { requested, sampled } from '../../sampled.ts';
+import { requested } from '../../requested.ts';
 import { problemsBesides } from '../known-bugs.ts';
 import { type Cell, cells } from './matrix.ts';
 
@@ -20,7 +22,7 @@ const quick =
   'etcd/quota,nats/defaults/g-set,postgres/defaults/cas-counter,postgres/defaults/range-txn,etcd/defaults/range-txn,mysql/tiny/g-set';
 const out = '.ordeal/conformance';
 
-const selected = (requested('ORDEAL_CONFORMANCE')?.split(',') ?? sampled(3, quick.split(','))).flatMap(prefix => {
+const selected = (requested('ORDEAL_CONFORMANCE')?.split(',') ?? quick.split(',')).flatMap(prefix => {
   const found = cells.filter(({ name }) => prefix === 'all' || `${name}/`.startsWith(`${prefix}/`));
   if (found.length === 0) throw new Error(`ORDEAL_CONFORMANCE: no cell matches "${prefix}"`);
   return found;

@@ -5,6 +5,8 @@
  *
  * The variable also takes clients or cells: `etcd,redis/mutual`. Each cell starts one server. A run with the right settings must
  * pass, and one with any single mistake must end with `LOGIN_REJECTED`.
+ *
+ * @covers src/client src/system/docker src/config/described
  */
 import { readdirSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
@@ -19,7 +21,7 @@ import type { DockerDescription } from '../../../src/system/docker/description.t
 import { dockerSystem } from '../../../src/system/docker/docker.ts';
 import type { OpenOptions, OpenSystem } from '../../../src/system/system.ts';
 import { makeCertificates, serverName } from '../../client/certificates.ts';
-import { requested } from '../../sampled.ts';
+import { requested } from '../../requested.ts';
 import { problemsBesides } from '../known-bugs.ts';
 import { type Mode, modes, password, pem, type SecuredServer, type Security, user } from './secured-server.ts';
 

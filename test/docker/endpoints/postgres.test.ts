@@ -1,4 +1,8 @@
-/** Runs examples/endpoints. The container only supplies PostgreSQL's programs; ordeal sees two servers on loopback. */
+/**
+ * Runs examples/endpoints. The container only supplies PostgreSQL's programs; ordeal sees two servers on loopback.
+ *
+ * @covers src/system/endpoints src/system/shared src/system/external src/client/postgres src/client/sql examples/endpoints
+ */
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { type AddressInfo, createServer } from 'node:net';

@@ -11,7 +11,7 @@ import type { DockerDescription } from '../../../src/system/docker/description.t
 import { dockerSystem } from '../../../src/system/docker/docker.ts';
 import type { OpenSystem, System } from '../../../src/system/system.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { requested } from '../../sampled.ts';
+import { requested } from '../../requested.ts';
 import type { Profile } from '../conformance/server.ts';
 
 const wanted = (requested('ORDEAL_ENDPOINTS') ?? 'redis').split(',');

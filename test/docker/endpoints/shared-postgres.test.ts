@@ -1,4 +1,8 @@
-/** Runs on a PostgreSQL that other applications use: through PgBouncer, and next to a logical subscriber. */
+/**
+ * Runs on a PostgreSQL that other applications use: through PgBouncer, and next to a logical subscriber.
+ *
+ * @covers src/system/endpoints src/system/shared src/system/external src/client/postgres src/client/sql
+ */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { packageFile } from '../../../src/base/package-files.ts';

@@ -2,6 +2,8 @@
  * Real clusters with node groups. By default only the first case runs.
  *
  *     ORDEAL_GROUPS=all npm run test:docker -- groups
+ *
+ * @covers src/system/described src/system/docker src/config/described src/fault/* src/run/nemesis
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -10,7 +12,7 @@ import { expect, test } from 'vitest';
 import type { HistoryEvent } from '../../../src/history/event.ts';
 import type { RunRecord } from '../../../src/verdict/record.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { requested } from '../../sampled.ts';
+import { requested } from '../../requested.ts';
 
 const compose = fileURLToPath(new URL('compose.yaml', import.meta.url));
 const meta = { nodes: ['meta1', 'meta2', 'meta3'], clients: false, protocol: 'etcd', data: '/data' };

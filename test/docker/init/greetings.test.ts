@@ -2,6 +2,8 @@
  * A real server is recognised by its answer alone. By default only etcd is started.
  *
  *     ORDEAL_GREETINGS=all npm run test:docker -- greetings
+ *
+ * @covers src/cli/init src/client
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -12,7 +14,7 @@ import { temporaryFolder } from '../../../src/cli/temporary-folder.ts';
 import { identify } from '../../../src/client/greet.ts';
 import { signatures } from '../../../src/client/signatures.ts';
 import { DockerCluster } from '../../../src/runtime/docker/cluster.ts';
-import { requested } from '../../sampled.ts';
+import { requested } from '../../requested.ts';
 import { cells } from '../conformance/matrix.ts';
 
 const wanted = (requested('ORDEAL_GREETINGS') ?? 'etcd').split(',');

@@ -1,11 +1,15 @@
-/** `ordeal init --observe` finds what the compose file does not reveal, and reports a configuration that does not work. */
+/**
+ * `ordeal init --observe` finds what the compose file does not reveal, and reports a configuration that does not work.
+ *
+ * @covers src/cli/init src/config/compose src/survey
+ */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { packageFile } from '../../../src/base/package-files.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { requested } from '../../sampled.ts';
+import { requested } from '../../requested.ts';
 
 const build = packageFile('src/system/redis/image');
 /** Neither the program nor its port can be read from this. */

@@ -1,11 +1,14 @@
-/** A store with a protocol of its own, in which two of three nodes redirect to the leader. */
+/**
+ * A store with a protocol of its own, in which two of three nodes redirect to the leader.
+ *
+ * @covers src/cli/init src/client/* src/survey examples/client-templates
+ */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { packageFile } from '../../../src/base/package-files.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { sampled } from '../../sampled.ts';
 
 const server = `
 import json, os, socketserver
@@ -73,7 +76,7 @@ const cases = {
   },
 };
 
-test.each(sampled(1, Object.keys(cases)))('%s', { timeout: 300_000 }, async title => {
+test.each(Object.keys(cases))('%s', { timeout: 300_000 }, async title => {
   using workplace = new Workplace();
   writeProject(workplace);
   await cases[title as keyof typeof cases](workplace);

@@ -1,6 +1,8 @@
 /**
  * Folders that were prepared for Antithesis run as they are: with commands of all kinds, and with a workload that runs by itself.
  * With a planted bug, the assertion that it breaks is the title.
+ *
+ * @covers src/system/own-tests src/run/own-tests.ts src/run/phases src/checker/properties src/config src/runtime/docker/*
  */
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -8,7 +10,6 @@ import { expect, test } from 'vitest';
 import type { ReportedAssertion } from '../../../src/history/own-tests/assertions.ts';
 import { readHistory } from '../../../src/history/read/read.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { sampled } from '../../sampled.ts';
 
 /** The two share their images. With a bug, the primary acknowledges what its backup does not have. */
 function prepared(workplace: Workplace, name: string, { loses = '' } = {}): string {
@@ -40,7 +41,7 @@ test('commands run by the rules of their names, and both ends take turns', async
   // The images and the library of the SDKs may have to be built first.
 }, 400_000);
 
-test.each(sampled(1, ['commands', 'workload']))('a bug that an assertion of %s finds is named by it', async name => {
+test.each(['commands', 'workload'])('a bug that an assertion of %s finds is named by it', async name => {
   using workplace = new Workplace();
   const folder = prepared(workplace, name, { loses: 'writes' });
   const { exit, stdout, stderr } = await workplace.ordeal('run', folder, '--seed', 'a');

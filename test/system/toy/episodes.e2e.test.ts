@@ -1,5 +1,7 @@
 /**
  * The toy stores in many simulated episodes: the correct ones pass them all, and each bug is found and made small.
+ *
+ * @covers src/system/toy src/simulation src/* src/runtime/stdio src/checker src/workloads
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
@@ -10,7 +12,6 @@ import { fuzzRuns } from '../../fuzz-runs.ts';
 import { toyEpisodes } from './episodes.ts';
 import { Laws } from './laws.ts';
 import { toyNode, type ToyWorkload } from '../../../src/simulation/toy-store.ts';
-import { sampled } from '../../sampled.ts';
 
 const checkers: Readonly<Record<Exclude<ToyWorkload, 'rw-kv' | 'lin-kv'>, string>> = {
   'lww-map': 'overwritten',
@@ -60,18 +61,8 @@ function propertyWith({ name, workload }: (typeof toyBugs)[number]) {
 
 describe('the bug', () => {
   const bugs = toyBugs.filter(({ needs }) => !needs);
-  const shrunk = sampled(2, bugs);
 
-  test.each(bugs.filter(bug => !shrunk.includes(bug)))(
-    '$name is found within 2000 episodes',
-    { timeout },
-    async bug => {
-      const { counterexample } = await fc.check(propertyWith(bug), { numRuns: 2000, seed: 1, endOnFailure: true });
-      expect(counterexample).not.toBeNull();
-    },
-  );
-
-  test.each(shrunk)(
+  test.each(bugs)(
     '$name is found within 2000 episodes, shrunk to a few faults and operations, and fails again from its seed',
     async bug => {
       const property = propertyWith(bug);

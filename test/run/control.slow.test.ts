@@ -4,7 +4,6 @@ import type { Completion, Invocation } from '../../src/history/event.ts';
 import { phaseStart } from '../../src/history/history.ts';
 import { readHistory } from '../../src/history/read/read.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
-import { sampled } from '../sampled.ts';
 import { runStore } from '../broken-stores/run-store.ts';
 import { brokenStores, except, healthy, type Store, unavailable, wrongNode } from '../broken-stores/stores.ts';
 
@@ -137,7 +136,7 @@ describe('an operation that never works, even on the fresh store', () => {
     return runStore(store, { workload, clientIsKnown, timeLimit: '600ms' }).catch(ofSelfTest);
   };
 
-  test.each(sampled(16, rows))('neither passes nor fails %s: %s %s (known client: %s)', async (...row) => {
+  test.each(rows)('neither passes nor fails %s: %s %s (known client: %s)', async (...row) => {
     const { exit, violations } = await runWithout(...row);
     expect([[2, 3, 64].includes(exit), violations]).toEqual([true, []]);
   });
