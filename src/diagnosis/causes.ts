@@ -4,17 +4,14 @@
  * A violation has two moments: when something was promised (a write was acknowledged), and when the promise was broken (a read
  * did not show it). A fault that was active at one of them comes first, and among these one that had not ended yet, and one that
  * kept nodes apart. Next come faults in between that may have made a node forget, and then all others in between. Without any of
- * these, all that came before.
+ * these, all that came before. A fault that the value is known to have survived is never named.
  *
  * How it can mislead: that a fault was active does not prove that it was the cause.
  */
+import { nanosPerSecond } from '../base/time.ts';
 import type { FaultWindow, History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
-
-export interface Moments {
-  readonly promised: Operation;
-  readonly broken: Operation;
-}
+import { type Moments, type Survival, survivalOf } from './survival.ts';
 
 export interface Causes {
   readonly faults: readonly FaultWindow[];
@@ -28,8 +25,12 @@ export function causesOf(history: History, { promised, broken }: Moments): Cause
   const crashes = faults.filter(({ fault }) => fault.kind === 'crash-state');
   if (crashes.length > 0) return { faults: crashes, during: null };
   const near = faults.filter(({ fault, end }) => end > promised.call || fault.damaged);
-  if (near.length === 0) return { faults, during: null };
+  const survival = faults.length > 0 ? survivalOf(history, { promised, broken }) : null;
+  const suspects = survival ? notSurvived(near.length > 0 ? near : faults, survival) : near;
+  if (near.length === 0) return { faults: survival ? suspects : faults, during: null };
   const weightOf = (window: FaultWindow): number => {
+    // The value was missing before, but this fault may have made the loss permanent.
+    if (survival && window.begin > endOf(survival.firstBad)) return 0;
     const kind = window.fault.groups ? 1 : 0;
     if (isActive(window, promised)) return 8 + kind + (window.end > endOf(promised) ? 2 : 0);
     if (isActive(window, broken)) return 4 + kind + (window.end > endOf(broken) ? 2 : 0);
@@ -37,10 +38,23 @@ export function causesOf(history: History, { promised, broken }: Moments): Cause
     if (window.fault.damaged) return 3;
     return window.fault.forgets === 'nothing' ? 1 : 2;
   };
-  const inOrder = near.toSorted((one, other) => weightOf(other) - weightOf(one));
+  const inOrder = suspects.toSorted((one, other) => weightOf(other) - weightOf(one));
   const [first] = inOrder;
   const during = first && isActive(first, promised) ? 'promised' : first && isActive(first, broken) ? 'broken' : null;
   return { faults: inOrder, during };
+}
+
+/** A deposed leader may serve a doomed value for a while after its fault. Once all nodes have shown it, little time is left for that. */
+const aftermath = { somewhere: 10 * nanosPerSecond, everywhere: nanosPerSecond / 2 };
+
+function notSurvived(faults: readonly FaultWindow[], survival: Survival): readonly FaultWindow[] {
+  const { lastGood, firstBad, everywhere } = survival;
+  const open = faults.filter(({ fault, end }) => end > lastGood.call || fault.damaged);
+  if (open.some(({ begin }) => begin < endOf(firstBad))) return open;
+  const isRecent = ({ endTime }: FaultWindow): boolean =>
+    lastGood.callTime - endTime < aftermath.somewhere &&
+    (everywhere === null || everywhere.callTime - endTime < aftermath.everywhere);
+  return faults.filter(window => open.includes(window) || isRecent(window));
 }
 
 function isActive({ begin, end }: FaultWindow, operation: Operation): boolean {
