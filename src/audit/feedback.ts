@@ -40,6 +40,10 @@ export class Feedback {
     if (isWrongGuess && !execution.isOptionalSize) this.planner.avoid({ workload });
     else if (execution.alongside === undefined) this.noteTrouble(execution);
     else if (execution.end === 'not-started' && this.hasLastStarted) this.strike({ workload }, execution);
+    const effective = execution.begun.filter(each => each.effective > 0).map(each => each.plannedAs ?? each.kind);
+    if (execution.contradicted.includes('recovery')) this.planner.noteNoRecovery(effective);
+    else if (effective.length > 0 && execution.held.length > 0 && execution.violations.length === 0)
+      this.planner.triggers.notePass();
     const news: Sighting[] = [];
     for (const sighting of execution.violations.filter(({ status }) => status !== 'observed')) {
       const seen = { symptom: symptomOf({ ...sighting, workload }), kinds: sighting.suspects.map(({ kind }) => kind) };

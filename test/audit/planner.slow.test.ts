@@ -376,3 +376,27 @@ test.each(['etcd', 'nats', 'postgres'])(
     expect(schedule.find(({ kind }) => kind !== 'maintenance')).toMatchObject({ kind: 'kill', target: 'all' });
   },
 );
+
+test.each(['kill', 'power-loss'])(
+  'after a failed recovery from %s, restarts wait for a result and then resume',
+  kind => {
+    const planner = new Planner(etcd.space, seeded);
+    const restarts = ({ moves }: Episode) => moves.some(({ crashes }) => crashes);
+    expect(opening.slice(1, 4).some(restarts)).toBe(true);
+    draw(planner, 1);
+    planner.noteNoRecovery(['partition', kind]);
+    const detours = draw(planner, 3);
+    expect(detours.some(restarts)).toBe(false);
+    expect(detours.flatMap(kindsOf)).toContain('partition');
+    expect(new Set([...detours, ...firstStage(planner)].flatMap(kindsOf))).toEqual(etcdKinds);
+  },
+);
+
+test.each(['kill', 'pause', 'partition'])('most early episodes avoid %s if it sets off a known bug', kind => {
+  const planner = new Planner(etcd.space, seeded);
+  planner.triggers.addKinds([kind]);
+  const early = draw(planner, 8).map(episode => kindsOf(episode).includes(kind));
+  expect(early.slice(0, 3)).not.toContain(true);
+  expect(early.filter(Boolean).length).toBeLessThanOrEqual(2);
+  expect(firstStage(planner).flatMap(kindsOf)).toContain(kind);
+});

@@ -8,6 +8,7 @@
  *
  * In every stage, a share of the episodes goes through the variants that earlier ones have discovered. Another share overlaps pairs of
  * faults, once the most revealing ones have been tried alone. Brief faults have a share too; see `volleys.ts`.
+ * The faults that set off known bugs come later and less often; see `triggers.ts`.
  */
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
@@ -28,6 +29,7 @@ import { faultSingles, workloadSingles } from './singles.ts';
 import { type Episode, hasOwnFaults, type Move, type Space } from './space.ts';
 import { firstStorm } from './storm.ts';
 import { orderedForTime, topicsOf, withoutClosingStorm } from './tour.ts';
+import { Triggers } from './triggers.ts';
 import { Volleys } from './volleys.ts';
 
 export type Stage = 'singles' | 'pairs' | 'focus';
@@ -41,6 +43,8 @@ const mostDraws = 50;
 const longShare = 0.15;
 /** After the first stage, this share of the episodes keeps away from known findings. */
 const elsewhereShare = 0.5;
+/** While fault families are untried, only one opening in so many may have the trigger of a known bug. */
+const triggerEvery = 4;
 /** This share of the swarms keeps the size and tuning of the last episode, so that its cluster grows old. */
 const sameClusterShare = 0.75;
 /** Of the episodes that are no openings. Those of discovered variants aim at files, and so have it more often. */
@@ -62,6 +66,7 @@ export class Planner {
   /** Of the first stage in all shards. */
   private readonly length: number;
   readonly discoveries = new Discoveries();
+  readonly triggers = new Triggers();
   private readonly coverage = new Coverage();
   private readonly novelty = new Novelty();
   private readonly overlaps = new Overlaps();
@@ -124,17 +129,20 @@ export class Planner {
     this.opening = undefined;
     this.passesOverFindings = this.stage !== 'singles' && random.fork('findings').chance(elsewhereShare);
     const context = this.contextWith(random);
+    const detour = this.triggers.isUrgent ? this.nextDetour(context) : null;
+    if (detour) return this.mixed(detour, context);
     const volley = this.last && this.volleys.next(context, this.last.nodes);
     if (volley) return this.mixed(volley, context);
     const discovered = this.drawn % (this.stage === 'singles' ? 5 : 3) === 0 ? this.discoveries.next(context) : null;
     const episode =
       discovered ??
       this.nextOverlap(context) ??
+      (this.drawn % triggerEvery === 0 ? null : this.nextDetour(context)) ??
       this.nextOpening(context) ??
       this.nextVariation(random) ??
       this.nextSwarm(random);
     // Only the places of known findings are left.
-    if (!episode && this.passesOverFindings && this.findings.size > 0) return this.next();
+    if (!episode && this.passesOverFindings && (this.findings.size > 0 || !this.triggers.isEmpty)) return this.next();
     if (!episode) return null;
     this.volleys.earn(episode, this.space);
     const share = lastRestartShares[discovered ? 'discovered' : 'usual'];
@@ -160,6 +168,7 @@ export class Planner {
    * to others, which can tell what a fault did.
    */
   noteFinding(region: Region): void {
+    if (!this.failingAnyway.has(region.workload)) this.triggers.addKinds(region.kinds ?? []);
     if (region.kinds?.length) return void this.findings.set(JSON.stringify(region), region);
     this.failingAnyway.add(region.workload);
     const { space } = this;
@@ -167,6 +176,14 @@ export class Planner {
       each.name === region.workload ? { ...each, rank: Math.max(each.rank, hasOwnFaults(each, space) ? 2 : 3) } : each,
     );
     this.space = { ...space, workloads };
+  }
+
+  /** A store that does not come back from one kind of restart seldom does from another. */
+  noteNoRecovery(kinds: readonly string[]): void {
+    const restarts = ({ crashes = false }: Move): boolean => crashes;
+    const hasRestarted = this.space.moves.some(move => restarts(move) && kinds.includes(move.kind));
+    if (hasRestarted) this.triggers.add('any restart', [restarts]);
+    else this.triggers.addKinds(kinds);
   }
 
   /** For an opening that did not pass. This shows what its own faults do, long before shrinking does. */
@@ -196,7 +213,10 @@ export class Planner {
       random,
       // What is tried only once is not given up for a known finding.
       allows: episode => !isAmong(this.avoided, episode),
-      suitsStorm: ({ kind }) => this.takesStorms && !troubled.some(({ kinds }) => kinds?.includes(kind)),
+      suitsStorm: move =>
+        this.takesStorms &&
+        !this.triggers.areIn({ moves: [move] }) &&
+        !troubled.some(({ kinds }) => kinds?.includes(move.kind)),
     };
   }
 
@@ -209,6 +229,24 @@ export class Planner {
     this.coverage.add(this.last);
     for (const topic of topicsOf(episode, space)) this.topics.add(topic);
     return this.last;
+  }
+
+  /** An opening without a trigger. It overtakes those with one only for a result that is still missing. */
+  private nextDetour(context: OpeningContext): Episode | null {
+    const { triggers, topics, space } = this;
+    let isBlocked = false;
+    for (const opening of triggers.isEmpty ? [] : this.openings) {
+      const episode = opening.episode(context);
+      if (!episode) continue;
+      if (triggers.areIn(episode)) isBlocked = true;
+      else if (triggers.isUrgent || !isBlocked || topicsOf(episode, space).some(topic => !topics.has(topic))) {
+        this.openings = this.openings.filter(other => other !== opening);
+        this.opening = opening.position;
+        triggers.noteDetour();
+        return episode;
+      }
+    }
+    return null;
   }
 
   private nextOpening(context: OpeningContext): Episode | null {
@@ -269,6 +307,7 @@ export class Planner {
   }
 
   private allows(episode: Episode): boolean {
+    if (this.passesOverFindings && this.triggers.areIn(episode)) return false;
     return !isAmong([...this.avoided, ...(this.passesOverFindings ? this.findings.values() : [])], episode);
   }
 }
