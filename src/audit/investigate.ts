@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { present } from '../base/assert.ts';
 import { orElse } from '../base/or-else.ts';
 import { loadPlan } from '../config/plan/load-plan.ts';
+import type { Identified } from '../diagnosis/signature.ts';
 import type { Execution } from '../journal/execution.ts';
 import { planSize } from '../journal/plan-size.ts';
 import type { PlannedRun } from '../run/plan.ts';
@@ -15,10 +16,9 @@ import { type MinimiseOptions, minimisePlan } from '../orchestrator/minimise/min
 import type { FailingPlan } from '../orchestrator/keep-plan.ts';
 import { shrunkPlan } from '../orchestrator/minimise/shrunk-plan.ts';
 
-export interface Lead {
+export interface Lead extends Identified {
   readonly planned: PlannedRun;
   readonly execution: Execution;
-  readonly signature: string;
   readonly title: string;
   /** The ids of the faults that the diagnosis names. */
   readonly suspects: readonly number[];
@@ -26,7 +26,7 @@ export interface Lead {
 
 /** Saves the result beside the plan of the episode, and in the journal. Null if there was no time for a repetition. */
 export async function investigate(
-  { planned, execution, signature, title, suspects }: Lead,
+  { planned, execution, signature, fingerprint, title, suspects }: Lead,
   options: Pick<MinimiseOptions, 'pool' | 'budget' | 'budgetMs' | 'signal'> & { readonly journal: JournalWriter },
 ): Promise<FailingPlan | null> {
   const { journal, pool, budget } = options;
@@ -48,6 +48,7 @@ export async function investigate(
     ...options,
     ...quiet,
     signature,
+    fingerprint,
     runs: 3,
     suspects,
     pool: { run: (each, unwanted) => pool.run({ ...each, ...trial }, unwanted) },

@@ -5,11 +5,7 @@
  * Until a finding is shrunk, the faults that it needs are unknown, so the same defect is found again under others. Of those with one
  * signature, only the first gets a turn. The others stay in the audit's record, unshrunk.
  */
-import { signaturesOf } from '../diagnosis/signature.ts';
-
-export interface Queued {
-  readonly signature: string;
-}
+import { type Identified, identityOf, signaturesOf } from '../diagnosis/signature.ts';
 
 export interface Budget {
   readonly leftMs: () => number;
@@ -22,7 +18,7 @@ const longestShrinkMs = 300_000;
 /** The last runs must end in time. */
 const usableShare = 0.9;
 
-export class ShrinkQueue<T extends Queued> {
+export class ShrinkQueue<T extends Identified> {
   private readonly budget: Budget;
   private readonly shrink: (item: T, budgetMs: number) => Promise<void>;
   private readonly held: T[] = [];
@@ -40,8 +36,8 @@ export class ShrinkQueue<T extends Queued> {
   /** Called after every episode. `hasBreadth`: every workload and fault kind has had its turn. */
   add(items: readonly T[], { hasBreadth }: { readonly hasBreadth: boolean }): void {
     for (const item of items) {
-      if (signaturesOf(item).some(signature => this.open.has(signature))) continue;
-      this.open.add(item.signature);
+      if (signaturesOf(item).some(signature => this.open.has(identityOf({ ...item, signature })))) continue;
+      this.open.add(identityOf(item));
       this.held.push(item);
     }
     if (hasBreadth || this.isLate()) this.release();
@@ -59,7 +55,7 @@ export class ShrinkQueue<T extends Queued> {
       this.done = this.done.then(async () => {
         const share = Math.min(usableShare / this.waiting--, this.isLate() ? 1 : shrinkShare);
         await this.shrink(item, Math.min(longestShrinkMs, share * this.budget.leftMs()));
-        this.open.delete(item.signature);
+        this.open.delete(identityOf(item));
       });
     }
   }

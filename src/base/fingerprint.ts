@@ -4,7 +4,6 @@
  *
  * How it can mislead: crashes that print nothing differ only in how they exit, and two bugs that end in one assertion look alike.
  */
-import { z } from 'zod';
 
 export interface Fingerprint {
   /** `code 2` or `SIGSEGV`. Missing for a child process, whose exit only its parent sees. */
@@ -18,17 +17,6 @@ export interface Fingerprint {
   /** The functions at which threads were held. Shrinking narrows them to one. */
   readonly held?: readonly string[];
 }
-
-const text = z.string().min(1);
-const texts = z.array(text).min(1);
-
-export const fingerprintSchema: z.ZodType<Fingerprint> = z.strictObject({
-  exit: text.exactOptional(),
-  message: text.exactOptional(),
-  frames: texts.exactOptional(),
-  lost: texts.exactOptional(),
-  held: texts.exactOptional(),
-});
 
 /**
  * Whether `seen` may be the bug that `known` describes. A crash matches only the same crash. Of lost calls and held functions, any may
@@ -48,6 +36,15 @@ export function matchesFingerprint({
  */
 export function crashKey({ exit, message, frames }: Fingerprint = {}): string {
   return [frames ? undefined : exit, message, ...(frames ?? [])].filter(part => part !== undefined).join('\n');
+}
+
+/** Crashes share their title, so a list of findings adds what each one printed. */
+export function distinctTitle(found: {
+  readonly title: string;
+  readonly fingerprint?: Fingerprint | undefined;
+}): string {
+  const { title, fingerprint = {} } = found;
+  return crashKey(fingerprint) ? `${title} (${describeFingerprint(fingerprint)})` : title;
 }
 
 /** `KeyError: # in rebuild_index`, for titles and lists. */

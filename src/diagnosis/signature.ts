@@ -2,6 +2,7 @@
  * Signatures: `ID:SUBJECT`, such as `lost-write:lin-kv`. Users store them in quarantine and regression files, so they are built from
  * stable ids and from names that the user chose, never from our wording.
  */
+import { crashKey, type Fingerprint } from '../base/fingerprint.ts';
 import { findingIds, staleOrLost } from '../checker/violations.ts';
 import type { History } from '../history/history.ts';
 import type { Finding, FoundCase } from './finding.ts';
@@ -28,7 +29,18 @@ export function severityOf(signature: string): number {
 }
 
 /** What is left of a signature without its workload. One bug usually has the same symptom under every workload. */
-export function symptomOf({ signature, workload }: { readonly signature: string; readonly workload: string }): string {
+export function symptomOf({ signature, workload, fingerprint }: Identified & { readonly workload: string }): string {
   const [usual = signature] = signaturesOf({ signature });
-  return usual.endsWith(`:${workload}`) ? usual.slice(0, -workload.length - 1) : usual;
+  const symptom = usual.endsWith(`:${workload}`) ? usual.slice(0, -workload.length - 1) : usual;
+  return identityOf({ signature: symptom, fingerprint });
+}
+
+export interface Identified {
+  readonly signature: string;
+  readonly fingerprint?: Fingerprint | undefined;
+}
+
+/** All crashes under a workload have one signature. This tells them apart. */
+export function identityOf({ signature, fingerprint }: Identified): string {
+  return [signature, crashKey(fingerprint)].filter(Boolean).join('\n');
 }

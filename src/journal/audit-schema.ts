@@ -3,6 +3,7 @@
  */
 import { z } from 'zod';
 import { faultFamilies, guaranteeNames } from '../base/claims.ts';
+import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 import { adviceSchema } from './advice.ts';
 import { findingStatuses } from './execution.ts';
 import { claimsSchema } from '../verdict/schemas.ts';
@@ -58,6 +59,7 @@ const listedAppearance = appearance.extend({
 
 export const findingSchema = appearance.extend({
   title: text,
+  fingerprint: fingerprintSchema.exactOptional().describe('what tells it from other bugs with this symptom'),
   sentences: z.array(text).exactOptional().describe('what happened in its run'),
   status: z.enum(findingStatuses).describe('observed: outside the claims'),
   guarantee: place.guarantee,

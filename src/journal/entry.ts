@@ -3,6 +3,7 @@
  * when it ended, so a kill or a full disk changes no result.
  */
 import type { Claims, Guarantee } from '../base/claims.ts';
+import { crashKey } from '../base/fingerprint.ts';
 import { withoutUndefined } from '../base/json-object.ts';
 import { dependsOnTime, guaranteeOf, violations } from '../checker/violations.ts';
 import { ambiguities, guaranteeAtStake, unclaimedProblems } from '../verdict/claims.ts';
@@ -100,6 +101,7 @@ function isNotSetUp({ record }: EndedRun): boolean {
 function resultOf(run: EndedRun): RunResult {
   const { name, system, plan, expect, decision, record, warnings = [] } = run;
   const { title, reasons, cause, scope } = decision.verdict;
+  const fingerprint = decision.blocking[0]?.fingerprint;
   const findings = run.findings.map(finding => ({
     signature: finding.signature,
     title: finding.title,
@@ -118,6 +120,7 @@ function resultOf(run: EndedRun): RunResult {
     title,
     reasons: [...reasons],
     cause,
+    ...(fingerprint && { fingerprint }),
     asExpected: decision.asExpected,
     exit: decision.exit,
     ...(scope && { scope: [...scope] }),
@@ -142,12 +145,14 @@ function plannedFaults({ plan, record, decision, isCutShort }: EndedRun): Execut
 }
 
 function sightingOf(problem: ViolationProblem, status: Sighting['status'], record: RunRecord | undefined): Sighting {
-  const { id, signature, title, faultsBefore } = problem;
+  const { id, signature, title, faultsBefore, fingerprint } = problem;
   const possible = (record?.scope?.faults ?? []).filter(({ kind }) => faultsBefore?.includes(kind) ?? true);
   const suspected = possible.filter(fault => record?.observations?.suspects[signature]?.includes(plannedKind(fault)));
   return {
     signature,
     title,
+    ...(fingerprint && { fingerprint }),
+    ...(crashKey(fingerprint) && { sentences: [...problem.messages] }),
     status,
     guarantee: guaranteeOf(id),
     isWrongResponse: violations.some(({ name }) => name === id && !dependsOnTime(name)),

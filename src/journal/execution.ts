@@ -3,6 +3,7 @@
  */
 import { z } from 'zod';
 import { faultFamilies, guaranteeNames } from '../base/claims.ts';
+import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 import { endings } from '../verdict/record.ts';
 import { resultSchema } from './result.ts';
 import type { Guess } from './survey-schema.ts';
@@ -46,6 +47,9 @@ const sighting = z.object({
   guarantee,
   /** False for a crash or a missed deadline. */
   isWrongResponse: z.boolean(),
+  fingerprint: fingerprintSchema.optional(),
+  /** Set for a crash, which has no diagnosis. */
+  sentences: z.array(text).optional(),
   /** The faults that may have caused it. */
   suspects: z.array(faultNamesSchema),
 });

@@ -1,14 +1,13 @@
 /**
  * Groups violations into findings, for every report and for the lines that a running command prints.
  *
- * How it can mislead: two bugs with one symptom are one finding, and one bug whose symptoms show apart is several.
+ * How it can mislead: two bugs with one symptom are one finding unless they are crashes, and one bug whose symptoms show apart is several.
  */
 import { groupBy } from '../base/group-by.ts';
-import { symptomOf } from '../diagnosis/signature.ts';
+import { type Identified, identityOf, symptomOf } from '../diagnosis/signature.ts';
 
-export interface Seen {
+export interface Seen extends Identified {
   readonly system: string;
-  readonly signature: string;
   readonly workload: string;
   /** An audit shows one bug under many workloads. Elsewhere the user chose the workloads, and each has findings of its own. */
   readonly isAudit: boolean;
@@ -16,7 +15,7 @@ export interface Seen {
 
 /** The same for the violations of one finding. */
 export function findingKey(seen: Seen): string {
-  return `${seen.system}\n${seen.isAudit ? symptomOf(seen) : seen.signature}`;
+  return `${seen.system}\n${seen.isAudit ? symptomOf(seen) : identityOf(seen)}`;
 }
 
 /** In the order in which they first showed. */

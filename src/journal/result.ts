@@ -2,6 +2,7 @@
  * The result of one run, as the journal keeps it and as `--json` publishes it.
  */
 import { z } from 'zod';
+import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 import { scopeSchema } from '../verdict/schemas.ts';
 import { runVerdicts } from '../verdict/verdict.ts';
 
@@ -48,6 +49,8 @@ export const resultSchema = z.object({
   ...publishedRunSchema.omit({ directory: true }).shape,
   /** The signature of the finding that fails the run. */
   cause: z.string().optional(),
+  /** That of the cause. */
+  fingerprint: fingerprintSchema.optional(),
   /** Missing if the run came to no result. */
   tested: z
     .object({ scope: scopeSchema.exactOptional(), untouched: z.array(z.string()).readonly().exactOptional() })

@@ -132,5 +132,5 @@ function sizeKey({ result, nodes }: Execution): string {
 function symptomKeys({ result, violations }: Execution): readonly string[] {
   return violations
     .filter(({ status }) => status === 'violated')
-    .map(({ signature }) => `${result.name}\n${symptomOf({ signature, workload: result.workload })}`);
+    .map(seen => `${result.name}\n${symptomOf({ ...seen, workload: result.workload })}`);
 }

@@ -1,6 +1,7 @@
 /** What a run hands to the outcome and the reports. These fields are stored, so they must stay compatible. */
 import type { FaultRecord } from '../history/event.ts';
 import type { SkippedFault } from '../history/skipped-fault.ts';
+import type { Crash } from '../runtime/crashes/crash.ts';
 import type { Crossings } from '../runtime/maintenance.ts';
 import type { Traffic } from '../system/system.ts';
 import type { Hit } from './hits.ts';
@@ -16,6 +17,10 @@ export interface RunFacts {
   readonly unended?: readonly FaultRecord[];
   /** Set when a node died and no fault had killed it; says which, with the last lines of its log. */
   readonly crashed: string | null;
+  /** With `crashed`: each different crash. Missing before format 5, and in a runtime that cannot tell. */
+  readonly crashes?: readonly Crash[];
+  /** By the id of a hold, the functions at which it held threads. */
+  readonly held?: Readonly<Record<number, readonly string[]>>;
   /** With `crashed`: the faults that began last, the latest first. */
   readonly lastFaults?: readonly FaultRecord[];
   /** Events that may have been failures of the store, such as an exit with an unknown cause. */

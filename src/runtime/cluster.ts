@@ -7,6 +7,7 @@ import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { CommandControl } from './command-result.ts';
 import type { CrashStateControl } from './crash-states.ts';
+import type { Crash } from './crashes/crash.ts';
 import type { FunctionControl } from './functions.ts';
 import type { Hold } from './holds.ts';
 import type { MaintenanceControl } from './maintenance.ts';
@@ -412,4 +413,6 @@ export interface Cluster extends AsyncDisposable {
    * lines>`. Never rejects.
    */
   readonly crashed: Promise<string>;
+  /** The crashes so far, one for each fingerprint. */
+  readonly crashes?: () => Promise<readonly Crash[]>;
 }

@@ -3,6 +3,7 @@
  */
 import { formatDurationMs } from '../base/duration.ts';
 import { exitCode, formatPlace, OrdealError } from '../base/errors.ts';
+import type { Fingerprint } from '../base/fingerprint.ts';
 import { sum } from '../base/sum.ts';
 import { countOf, showCount } from '../base/text.ts';
 import { decisiveIn } from '../checker/anomalies.ts';
@@ -30,11 +31,11 @@ export function recordOf(
   thresholds: readonly Threshold[] = [],
 ): RunRecord {
   const { results, diagnosis } = checked;
-  const { crashed, errors = [], notReady = [], doubts = [], interrupted, endedEarly, starved, traffic } = facts;
+  const { errors = [], notReady = [], doubts = [], interrupted, endedEarly, starved, traffic } = facts;
   return {
     problems: [
       ...diagnosis.findings.map(finding => violationOf(finding, checked, facts)),
-      ...(crashed ? [crashOf(crashed, checked.header, facts.lastFaults)] : []),
+      ...crashesOf(facts, checked.header),
       ...undiagnosed(checked),
       ...errors.map(message => internalError('RUNNER', message)),
       ...falseAlarm(results, endedEarly),
@@ -66,8 +67,8 @@ export function failedStart(error: Error): RunRecord {
 
 /** A run whose history could not be checked. A crash still counts, unless the host is to blame. */
 export function uncheckedRun(error: Error, facts: RunFacts | null, plan: { readonly workload: string }): RunRecord {
-  const crashed = harnessProblem(error).exit !== exitCode.unavailable && facts?.crashed;
-  return abortedBy(error, { problems: crashed ? [crashOf(crashed, plan)] : [], end: 'aborted' });
+  const counts = harnessProblem(error).exit !== exitCode.unavailable && facts !== null;
+  return abortedBy(error, { problems: counts ? crashesOf(facts, plan) : [], end: 'aborted' });
 }
 
 /** An interruption tends to hit a store that hangs, before the deadline that would prove it. */
@@ -97,6 +98,27 @@ export const outOfTime: RunRecord = {
   ],
 };
 
+function crashesOf(facts: Partial<RunFacts>, run: { readonly workload: string }): readonly ViolationProblem[] {
+  const { crashed, crashes, lastFaults = [] } = facts;
+  if (!crashed) return [];
+  if (!crashes) return [crashOf(crashed, run, lastFaults)];
+  const circumstances = fingerprintOfFaults(
+    facts,
+    lastFaults.map(({ id }) => id),
+  );
+  return crashes.map(({ sentence, fingerprint }) => ({
+    ...crashOf(sentence, run, lastFaults),
+    // Several faults may lead to one crash, so they are part of it only if it is silent.
+    fingerprint: fingerprint.message || fingerprint.frames ? fingerprint : { ...fingerprint, ...circumstances },
+  }));
+}
+
+function fingerprintOfFaults({ crashState, held = {} }: Partial<RunFacts>, ids: readonly number[]): Fingerprint | null {
+  if (crashState?.lost?.length) return { lost: crashState.lost };
+  const functions = new Set([...new Set(ids)].flatMap(id => held[id] ?? []));
+  return functions.size > 0 ? { held: [...functions] } : null;
+}
+
 export function crashOf(
   message: string,
   { workload }: { readonly workload: string },
@@ -116,7 +138,12 @@ export function crashOf(
   };
 }
 
-function violationOf(finding: Finding, checked: Checked, { stalled, stuck }: Partial<RunFacts>): Problem {
+function violationOf(finding: Finding, checked: Checked, facts: Partial<RunFacts>): Problem {
+  const { stalled, stuck } = facts;
+  const fingerprint = fingerprintOfFaults(
+    facts,
+    finding.cases.flatMap(({ faults }) => faults),
+  );
   const { violation: id, signature, title, checker } = finding;
   const { results, diagnosis } = checked;
   const faultsBefore = checked.faultsBefore?.get(signature);
@@ -134,6 +161,7 @@ function violationOf(finding: Finding, checked: Checked, { stalled, stuck }: Par
     isTimeDependent:
       dependsOnTime(id) && !(stalled && id === 'not-converged') && !(stuck && guaranteeOf(id) === 'recovery'),
     ...(faultsBefore && { faultsBefore }),
+    ...(fingerprint && { fingerprint }),
     title,
     messages: own.map(summaryOf),
   };

@@ -6,6 +6,7 @@
  */
 import type { ClaimException } from '../base/claims.ts';
 import { type ExitCode, exitCode } from '../base/errors.ts';
+import { crashKey, type Fingerprint } from '../base/fingerprint.ts';
 import { ambiguities, unclaimedProblems } from './claims.ts';
 import { explainedByHost } from './host-delay.ts';
 import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
@@ -93,8 +94,10 @@ export function leavesClusterUsable(runs: readonly Decision[]): boolean {
 }
 
 /** Whether the run showed this finding, in quarantine or not. */
-export function shows({ blocking, waived }: Decision, signature: string): boolean {
-  return [...blocking, ...waived].some(found => found.signature === signature || found.aliases.includes(signature));
+export function shows({ blocking, waived }: Decision, signature: string, fingerprint?: Fingerprint): boolean {
+  return [...blocking, ...waived]
+    .filter(found => !fingerprint || crashKey(found.fingerprint) === crashKey(fingerprint))
+    .some(found => found.signature === signature || found.aliases.includes(signature));
 }
 
 /** A wrong response stays wrong on a slow machine, but a missed deadline may prove nothing there. */

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { type Claims, faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { exitCode } from '../base/errors.ts';
-import { fingerprintSchema } from '../base/fingerprint.ts';
+import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 import type { Observations } from './observations.ts';
 import type { Policy } from './policy.ts';
 import { checkProblemKinds, endings, type RunRecord } from './record.ts';

@@ -3,6 +3,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { sleep } from '../../src/base/time.ts';
 import type { ProcessState } from '../../src/runtime/cluster.ts';
+import { RecentOutput } from '../../src/runtime/crashes/recent-output.ts';
 import type { Exit, Launched, NodeDriver } from '../../src/runtime/nodes/driver.ts';
 import { Supervisor } from '../../src/runtime/nodes/supervisor.ts';
 import { FakeClock } from '../fake-clock.ts';
@@ -14,6 +15,7 @@ class Driver implements NodeDriver {
   readonly clock = new FakeClock();
   readonly supervisor = new Supervisor(this.clock);
   readonly restartsItself: boolean;
+  readonly output = new RecentOutput();
   crash: string | null = null;
   pid = 1;
   connectedTo = 0;
@@ -120,4 +122,23 @@ test('an exit while the cluster closes is no crash, and no replacement is adopte
   node.exit();
   await node.after();
   expect(node).toMatchObject({ crash: null, connectedTo: 1 });
+});
+
+test.each<[string, number, (node: Driver) => unknown, (node: Driver) => unknown]>([
+  ['while the node runs on', 1, () => null, () => null],
+  ['just before a kill', 1, () => null, node => node.after('kill')],
+  ['with the node itself', 1, () => null, node => node.exit({ code: 2 })],
+  ['on a full disk', 0, node => node.supervisor.node('n1').excuse('disk', true), () => null],
+  ['during a shutdown', 0, node => node.after('kill'), () => null],
+])('a process that panics %s counts %i times', async (_, count, before, after) => {
+  const node = new Driver({});
+  await node.after('start');
+  await before(node);
+  node.output.add('panic: no leader on n1\n\ngoroutine 7 [running]:\nmain.elect()\n');
+  await after(node);
+  await node.after();
+  expect(node.crash !== null).toBe(count > 0);
+  expect(await node.supervisor.crashes()).toMatchObject(
+    Array(count).fill({ fingerprint: { message: 'no leader on #', frames: ['main.elect'] } }),
+  );
 });

@@ -154,7 +154,7 @@ function worstOf({ blocking, waived, observed }: CaseOutcome): string | undefine
   return [...blocking, ...waived, ...observed][0]?.signature;
 }
 
-function symptomIn(outcome: CaseOutcome): string | undefined {
-  const signature = worstOf(outcome);
-  return signature && symptomOf({ signature, workload: outcome.plan.workload });
+function symptomIn({ blocking, waived, observed, plan }: CaseOutcome): string | undefined {
+  const [worst] = [...blocking, ...waived, ...observed];
+  return worst && symptomOf({ ...worst, workload: plan.workload });
 }

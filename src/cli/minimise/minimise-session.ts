@@ -107,7 +107,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const out = writable(flags.out ?? directory.path);
   const regressions = flags.regressions === undefined ? null : writable(flags.regressions);
   const planned = await planRun({ plan: directory.plan });
-  const { signature, title } = present(decision?.blocking[0]);
+  const { signature, fingerprint, title } = present(decision?.blocking[0]);
   process.stderr.write(`${title}\n${planLine(planned.plan)}\n`);
 
   const { runs = 10 } = flags;
@@ -121,6 +121,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     runs,
     out: trials.path,
     signature,
+    fingerprint,
     suspects,
   });
   const { before, after, example, elapsedMs } = minimal;

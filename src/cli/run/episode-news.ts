@@ -25,6 +25,7 @@ export function episodeNews(shown: ShownPool, context: WorkContext): EpisodeNews
       const seen = {
         system: describeSystem(plan),
         workload: plan.workload,
+        fingerprint: outcome.blocking[0]?.fingerprint,
         isAudit: plan.nemesis.includes(auditNemesis),
       };
       const key = verdict.cause ? findingKey({ ...seen, signature: verdict.cause }) : `${name} ${got}`;

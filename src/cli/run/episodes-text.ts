@@ -4,6 +4,7 @@
 import { existsSync } from 'node:fs';
 import { present } from '../../base/assert.ts';
 import { formatDurationMs } from '../../base/duration.ts';
+import { distinctTitle } from '../../base/fingerprint.ts';
 import { countEach, groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf, showCount } from '../../base/text.ts';
@@ -44,7 +45,7 @@ export function statusLines(runs: readonly CallRun[], drawing: Drawing, leftMs: 
 function byCause(runs: readonly CallRun[]): readonly (readonly [words: string, runs: readonly CallRun[]])[] {
   const failed = runs.filter(({ cause }) => cause !== undefined);
   const findings = groupFindings(failed, run => ({ ...run, signature: present(run.cause), isAudit: false }));
-  return findings.map(own => [`${own[0]?.title} on ${own[0]?.system}`, own]);
+  return findings.map(own => [`${distinctTitle(present(own[0]))} on ${own[0]?.system}`, own]);
 }
 
 /** `quarantined until 2027-03-31: Stale reads on etcd, in 3 episodes` */

@@ -89,6 +89,19 @@ export const hold: FaultKind = {
   prepare: (context, parameters) => holdFault(context, schema.parse(parameters)),
 };
 
+/** By the id of each hold, given what the faults chose while they ran. Null if there was none. */
+export function heldFunctions(
+  schedule: readonly ScheduledFault[],
+  chosen: ReadonlyMap<number, Parameters>,
+): Readonly<Record<number, readonly string[]>> | null {
+  const entries = schedule.flatMap(({ id, kind }) => {
+    const { function: listed } = chosen.get(id) ?? {};
+    const isNamed = kind === hold.name && typeof listed === 'string' && listed !== '*';
+    return isNamed ? [[id, listed.trim().split('\n')] as const] : [];
+  });
+  return entries.length > 0 ? Object.fromEntries(entries) : null;
+}
+
 function withoutInstruments(parameters: Parameters): readonly Pick<ScheduledFault, 'kind' | 'parameters'>[] {
   const { phase, task } = schema.parse(parameters);
   const tasks = { kind: maintenance.name, parameters: { task: task ?? anyTask, everyMs: 300 } };

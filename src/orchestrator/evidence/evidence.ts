@@ -13,7 +13,7 @@ import {
 import { formatVersion } from '../../base/format-version.ts';
 import { reasonOf } from '../../base/host-error.ts';
 import { orElse } from '../../base/or-else.ts';
-import { symptomOf } from '../../diagnosis/signature.ts';
+import { type Identified, symptomOf } from '../../diagnosis/signature.ts';
 import type { Decision } from '../../verdict/run.ts';
 import type { RunFacts } from '../../run/facts.ts';
 import { makeFolder } from '../../run/make-folder.ts';
@@ -115,7 +115,7 @@ export class EvidenceKeeper implements AsyncDisposable {
     for (const line of lines) onNotice?.(line);
   }
 
-  private async collect(path: string, { signature }: { readonly signature: string }): Promise<KeptEvidence> {
+  private async collect(path: string, worst: Identified): Promise<KeptEvidence> {
     const { plan } = this.planned;
     const { signal, onProgress } = this.options;
     if (!this.hold)
@@ -126,7 +126,7 @@ export class EvidenceKeeper implements AsyncDisposable {
     const finding = JSON.stringify([
       dirname(path),
       describeSystem(plan),
-      symptomOf({ signature, workload: plan.workload }),
+      symptomOf({ ...worst, workload: plan.workload }),
     ]);
     const earlier = runsByFinding.get(finding) ?? 0;
     runsByFinding.set(finding, earlier + 1);

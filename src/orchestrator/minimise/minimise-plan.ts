@@ -9,6 +9,7 @@
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { type Clock, nanosPerMs, signalAfter, systemClock } from '../../base/time.ts';
+import type { Identified } from '../../diagnosis/signature.ts';
 import { shows } from '../../verdict/run.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { CaseOutcome } from '../case.ts';
@@ -18,9 +19,8 @@ import { type Counts, repeat } from '../pool/repeat.ts';
 import { neededKinds } from './needed-kinds.ts';
 import { fewerFaults, fewerWorkloads, largerAgain, reductions, type PlanStep, surerPlans } from './smaller-plans.ts';
 
-export interface MinimiseOptions {
+export interface MinimiseOptions extends Identified {
   readonly pool: Pick<Pool, 'run'>;
-  readonly signature: string;
   /** The faults that the diagnosis of the first failure names. */
   readonly suspects: readonly number[];
   /** Repetitions for each step. */
@@ -187,7 +187,7 @@ async function countFailures(
   const error = outcomes[0]?.error;
   // A step may make a plan that the store cannot run, such as one with a single node.
   if (needed === 0 && error && outcomes.every(({ end }) => end === 'not-started')) throw error;
-  const failures = outcomes.filter(outcome => shows(outcome, signature));
+  const failures = outcomes.filter(outcome => shows(outcome, signature, options.fingerprint));
   const sizeOf = ({ run }: CaseOutcome): number => run?.judgement.operationCount ?? 0;
   const [example = null] = failures.toSorted((left, right) => sizeOf(left) - sizeOf(right));
   const tried = { plan: planned.plan, counts, example };

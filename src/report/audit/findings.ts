@@ -48,11 +48,12 @@ function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk)
     const isFirst = all.find(other => other.status === status && other.symptom === symptom) === seen;
     // A crash has no diagnosis.
     const diagnosed = execution.result.findings.find(each => each.signature === signature);
-    const sentences = diagnosed?.sentences ?? execution.result.reasons.slice(0, mostReasons);
+    const sentences = diagnosed?.sentences ?? seen.sentences ?? execution.result.reasons.slice(0, mostReasons);
     const state = execution.crashState?.explanation;
     return {
       ...appearance,
       title,
+      ...(seen.fingerprint && { fingerprint: seen.fingerprint }),
       sentences: state === undefined ? sentences : [state, ...sentences],
       status,
       guarantee,

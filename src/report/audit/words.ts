@@ -1,6 +1,7 @@
 /**
  * The wording that the terminal, Markdown and the page share for an audit.
  */
+import { distinctTitle } from '../../base/fingerprint.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { countOf, enumerate, times } from '../../base/text.ts';
 import { showHours, showMinute } from '../many-runs/show.ts';
@@ -15,11 +16,11 @@ export function auditHeadline({ name, episodes, seconds, seed }: AuditReport): s
 }
 
 export function findingInWords(finding: AuditFinding): string {
-  return `${finding.title}: ${finding.workload}, ${faultsOfFinding(finding)}${labelOf(finding)}`;
+  return `${distinctTitle(finding)}: ${finding.workload}, ${faultsOfFinding(finding)}${labelOf(finding)}`;
 }
 
 export function titleOfFinding(finding: AuditFinding): string {
-  return finding.title + labelOf(finding);
+  return distinctTitle(finding) + labelOf(finding);
 }
 
 function labelOf({ status, isGuess }: AuditFinding): string {

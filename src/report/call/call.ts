@@ -51,7 +51,12 @@ export type CallResult = Omit<z.infer<typeof callSchema>, 'runs'> & {
 };
 
 export function published({ summary: _summary, ...call }: CallResult): z.infer<typeof callSchema> {
-  return { ...call, runs: call.runs.map(({ group: _group, cause: _cause, tested: _tested, ...fields }) => fields) };
+  return {
+    ...call,
+    runs: call.runs.map(
+      ({ group: _group, cause: _cause, fingerprint: _fingerprint, tested: _tested, ...fields }) => fields,
+    ),
+  };
 }
 
 /** The runs and the problems, and one more entry if none of them explains the exit code, as after a signal between two runs. */

@@ -25,9 +25,10 @@ export interface PlacedRun {
 /** `runs` are in order of time. The most newsworthy first, then the gravest, then those that were seen last. */
 export function findingsOf(runs: readonly PlacedRun[], nightCount: number): readonly IndexFinding[] {
   const sightings = runs.flatMap(({ run }, at) => run.findings.map(found => ({ found, at, about: run.about })));
-  const alike = groupFindings(sightings, ({ found: { signature }, about }) => ({
+  const alike = groupFindings(sightings, ({ found: { signature, fingerprint }, about }) => ({
     system: about.system,
     signature,
+    fingerprint,
     workload: about.workload.split(', ')[0] ?? '',
     isAudit: about.nemesis === auditNemesis,
   }));

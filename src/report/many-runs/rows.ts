@@ -5,8 +5,10 @@ import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { exitCode } from '../../base/errors.ts';
+import { distinctTitle } from '../../base/fingerprint.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { cut } from '../../base/text.ts';
+import { type Identified, identityOf } from '../../diagnosis/signature.ts';
 import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
 import { isTrial } from '../../journal/execution.ts';
 import { jobsOf } from '../../journal/jobs.ts';
@@ -36,10 +38,9 @@ export interface ReadRun extends Result, Measured, Omit<RunDetails, 'measured' |
   readonly alongside?: readonly Scoped[];
 }
 
-export interface ReadFinding {
+export interface ReadFinding extends Identified {
   readonly checker: string;
   readonly title: string;
-  readonly signature: string;
   readonly quarantinedUntil?: string;
   /** The sentences of its clearest case. */
   readonly example?: string;
@@ -184,10 +185,8 @@ function findingsOf(
     }));
   const others = violations
     .filter(({ status }) => status !== 'observed')
-    .map(({ signature, title }) => ({ signature, title }));
-  const distinct = [...groupBy([...diagnosed, ...others], ({ signature }) => signature).values()].flatMap(same =>
-    same.slice(0, 1),
-  );
+    .map(seen => ({ signature: seen.signature, fingerprint: seen.fingerprint, title: distinctTitle(seen) }));
+  const distinct = [...groupBy([...diagnosed, ...others], identityOf).values()].flatMap(same => same.slice(0, 1));
   return distinct.map(found => ({
     ...found,
     checker: checkers.get(found.signature) ?? theRun,

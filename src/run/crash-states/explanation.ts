@@ -6,6 +6,7 @@ import type { Nanos, NodeName } from '../../base/names.ts';
 import { countOf, enumerate, showCount } from '../../base/text.ts';
 import type { CrashModel } from '../../fault/kinds/crash-state.ts';
 import { type Call, changesName } from './calls.ts';
+import { lostCalls } from './lost-calls.ts';
 import { type CrashState, fileSystemsOf } from './models.ts';
 import { type CrashRecording, instantOf, logOf, type NodeState, nodeStates } from './recording.ts';
 import { candidateFor } from './states.ts';
@@ -14,6 +15,8 @@ import { candidateFor } from './states.ts';
 export interface ExplainedState {
   readonly model: CrashModel;
   readonly group: string;
+  /** See `Fingerprint.lost`. Missing before format 5. */
+  readonly lost?: readonly string[];
   readonly node: NodeName;
   readonly time: Nanos;
   /** What was lost, in a few words. */
@@ -73,6 +76,7 @@ export function explain(recording: CrashRecording, state: CrashState): Explained
   return {
     model,
     group: candidateFor(recording, state).group,
+    lost: lostCalls(recording, state),
     node,
     time: instantOf(recording, state) + recording.offset.least,
     ...lossInWords(state, calls, files),

@@ -1,4 +1,5 @@
 /** Heal: undoes every fault, and lets the remaining spares join. One run does this for all of a mix. */
+import { heldFunctions } from '../../fault/kinds/hold.ts';
 import type { RunFacts } from '../facts.ts';
 import { type GraceMs, graceForLateTimers } from '../late-timers.ts';
 import type { RunningNemesis } from '../nemesis/nemesis.ts';
@@ -26,10 +27,11 @@ export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise
   const notes = unended.map(fault => `fault #${fault.id} (${fault.kind}): ${fault.description} (${fault.evidence})`);
   const pointNotes = await savePoints(run, nemesis.chosen);
   notes.push(...pointNotes);
+  const held = heldFunctions(run.plan.schedule, nemesis.chosen);
   return {
     isHealed: errors.length === 0 && notReady.length === 0,
     graceMs,
-    facts: { errors, notReady, skipped, notes, ...(unended.length > 0 && { unended }) },
+    facts: { errors, notReady, skipped, notes, ...(unended.length > 0 && { unended }), ...(held && { held }) },
   };
 }
 

@@ -31,7 +31,9 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   all.push({ notes: await closingNotes(run, inputs) });
   const doubts = open.takeDoubts?.() ?? [];
   if (doubts.length > 0) all.push({ doubts });
-  if (crashSignal.aborted) all.push({ crashed: (crashSignal.reason as Error).message });
+  const crashes = (await open.cluster.crashes?.()) ?? [];
+  if (crashes[0]) all.push({ crashed: crashes[0].sentence, crashes });
+  else if (crashSignal.aborted) all.push({ crashed: (crashSignal.reason as Error).message });
 
   // No fault or role may be recorded after the stop, and the other runs of a mix must not wait for this one.
   await inputs.faults[Symbol.asyncDispose]();

@@ -31,6 +31,7 @@ import { type GroupedOptions, groupedCapabilities } from './capabilities.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { ContainerFiles } from './container/container-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from './container/give-file.ts';
+import { namingDeaths } from './early-deaths.ts';
 import { watchAvailableMemory } from './engine/available-memory.ts';
 import { lossOf } from './engine/engine.ts';
 import { collectEvidence } from './evidence/collect.ts';
@@ -92,6 +93,7 @@ export class DockerCluster implements Cluster {
   missing: ReadonlyMap<Capability, string>;
   readonly readyDeadlineMs: number;
   readonly crashed: Promise<string>;
+  readonly crashes: Supervisor['crashes'] = () => this.supervisor.crashes();
   /** Identifies this run in the labels of everything that it creates. */
   readonly run: string;
   readonly environment: RuntimeEnvironment;
@@ -101,6 +103,8 @@ export class DockerCluster implements Cluster {
   private readonly supervisor: Supervisor;
   private readonly holds: Holds;
   private readonly available: (untraced?: GroupedOptions['untraced']) => ReturnType<typeof groupedCapabilities>;
+  /** Of supporting containers. */
+  private readonly deaths: string[] = [];
   private isLeftRunning = false;
   private memoryWatch?: Disposable;
 
@@ -223,9 +227,10 @@ export class DockerCluster implements Cluster {
     return giveFile(file, { ...options, docker: this.launched.engine.docker, run: this.run, containers });
   }
 
-  /** Describes what restart policies have done since the last call. */
+  /** Describes what restart policies have done since the last call, and the supporting containers that are dead. */
   takeNotes(): readonly string[] {
-    return [...this.pods.values(), ...this.launched.parts.support].flatMap(({ restarts }) => restarts.takeNotes());
+    const all = [...this.pods.values(), ...this.launched.parts.support];
+    return [...all.flatMap(({ restarts }) => restarts.takeNotes()), ...this.deaths];
   }
 
   /** Reports each line that the node prints, across restarts. */
@@ -300,13 +305,15 @@ export class DockerCluster implements Cluster {
       .map(pod => firstStart(pod, this.supervisor.node(pod.name), { ...options, signal }));
     const first = [...this.launched.parts.support, ...nodes];
     requireIndependent(first, spares);
-    await startInOrder(first);
     const { support, nodes: parts } = this.launched.parts;
+    const watched = { ...options, support, crashed: this.crashed };
+    await namingDeaths(startInOrder(first), { ...watched, onProgress: undefined });
     // Nodes may not get ready until a job has joined them.
-    await Promise.all(nodes.map(node => node.ready())).catch(async (error: unknown) =>
+    await namingDeaths(Promise.all(nodes.map(node => node.ready())), watched).catch(async (error: unknown) =>
       throwWithNotes(await describeJobs(support), error),
     );
     await awaitJobs(support, { ...options, signal, commands: this.commands, neighbour: parts[0]?.holder.shell });
+    for (const { job, died } of support) if (job === undefined) void died.then(sentence => this.deaths.push(sentence));
     // Only now are the addresses of supporting containers known, so that the rules do not take them for clients.
     await this.network.apply([]);
   }

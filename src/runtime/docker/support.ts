@@ -40,6 +40,8 @@ export interface SupportContainer extends Startable {
   readonly job: SupportContainerSpec['job'];
   /** Whether its restart policy will start it again if it has failed. */
   readonly mayRestart: boolean;
+  /** Resolves with a sentence when it has failed, and its restart policy leaves it down. */
+  readonly died: Promise<string>;
   /** Its addresses. Null before it was started, and when it ended at once. */
   peer: Peer | null;
 }
@@ -64,6 +66,15 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
   const log = new ContainerLog(join(options.directory, 'nodes', `${name}.log`));
   let mayRestart = spec.restart !== undefined;
   let isNamed = false;
+  let onDeath: (sentence: string) => void = () => undefined;
+  const watch = async (): Promise<void> => {
+    if (mayRestart) await restartOnFailure(support, options);
+    mayRestart = false;
+    const { StatusCode } = (await container.wait({ condition: 'not-running' })) as { StatusCode: number };
+    await log.ended();
+    if (StatusCode !== 0)
+      onDeath(`${name} exited with code ${StatusCode}${support.restarts.suffix}: ${log.lastWords()}`);
+  };
   const support: SupportContainer = {
     name,
     dependsOn: spec.dependsOn ?? {},
@@ -74,13 +85,15 @@ export async function createSupport(options: SupportOptions): Promise<SupportCon
     get mayRestart() {
       return mayRestart;
     },
+    died: new Promise(resolve => (onDeath = resolve)),
     peer: null,
     async start() {
       await log.follow(container);
       await unless([304], container.start());
       await runPostStart({ ...options, container });
       support.peer = peerIn(network, name, await container.inspect());
-      if (mayRestart) void restartOnFailure(support, options).then(() => (mayRestart = false));
+      // The run may remove it first.
+      watch().catch(() => undefined);
     },
     async reached(condition) {
       if (condition === 'completed' && !isNamed) options.onProgress?.(`waiting for the setup job ${name}`);

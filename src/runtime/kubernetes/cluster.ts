@@ -87,6 +87,7 @@ export class PodCluster implements AsyncDisposable {
       kubernetes: this.faults.podControl(),
       readyDeadlineMs: returnsWithinMs + options.readyDeadlineMs,
       crashed: supervisor.crashed,
+      crashes: () => supervisor.crashes(),
       [Symbol.asyncDispose]: () => this[Symbol.asyncDispose](),
     };
   }
@@ -133,9 +134,9 @@ export class PodCluster implements AsyncDisposable {
     const driver = new PodDriver({ ...common, link, seesProcesses: () => false, mayReplace: () => false });
     this.observer.add(name, driver);
     for (;;) {
-      const { isExcused, sentence } = await (await driver.launch()).exited;
+      const { isExcused, sentence, code } = await (await driver.launch()).exited;
       if (common.closing.aborted) return;
-      if (!(await isExcused)) return this.supervisor.reportCrash(sentence);
+      if (!(await isExcused)) return this.supervisor.reportCrash(sentence, { code, lines: driver.output.lines() });
     }
   }
 

@@ -9,6 +9,7 @@ import { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
 import { repeatUntil, sleep } from '../../base/time.ts';
 import type { PodRemoval, ProcessState } from '../cluster.ts';
+import type { RecentOutput } from '../crashes/recent-output.ts';
 import type { Exit, Launched, NodeDriver, Readiness } from '../nodes/driver.ts';
 import { Restarts } from '../nodes/restarts.ts';
 import { type Circumstances, ContainerLife, isBackingOff } from './container-life.ts';
@@ -42,6 +43,7 @@ export class PodDriver implements NodeDriver {
   readonly restartsItself = true;
   readonly restarts: Restarts;
   readonly readiness: Readiness;
+  readonly output: RecentOutput;
   life: ContainerLife | null = null;
   /** How many of its containers Kubernetes has ended. */
   kubeletStops = 0;
@@ -56,6 +58,7 @@ export class PodDriver implements NodeDriver {
     this.options = options;
     this.container = pods.container(name);
     this.restarts = new Restarts(name, { always: true, attempts: 3 });
+    this.output = log.file.recent;
     this.readiness = {
       deadlineMs: readyDeadlineMs,
       log: log.file,

@@ -8,6 +8,7 @@
  */
 import type { Nanos, NodeName } from '../../base/names.ts';
 import type { ProcessState } from '../cluster.ts';
+import type { RecentOutput } from '../crashes/recent-output.ts';
 import type { Restarts } from './restarts.ts';
 
 export interface NodeDriver {
@@ -21,6 +22,11 @@ export interface NodeDriver {
    * started, which adopts the replacement. After an excused exit, the replacement is adopted at once.
    */
   readonly restartsItself?: boolean;
+  readonly output?: RecentOutput;
+  /** Set when `launch` has rejected because the process ended by itself. */
+  readonly earlyExit?: Exit | null;
+  /** Whether an injected kill or I/O error explains the death of one of its processes. */
+  readonly wasTrapped?: (() => Promise<boolean>) | null;
   /** Starts the process, or adopts the one that runs or that the platform is about to start. */
   launch(signal?: AbortSignal): Promise<Launched>;
   /** Follows the node to its current address, and restores its network rules. Called after every launch and start. Idempotent. */
@@ -41,6 +47,7 @@ export interface Launched {
 
 export interface Exit {
   readonly code: number | null;
+  readonly signal?: string | null;
   /** `n2 exited with code 1: <last log lines>` */
   readonly sentence: string;
   /** When the driver noticed it. @default now */

@@ -9,13 +9,14 @@ import type { Nanos, NodeName } from '../../base/names.ts';
 import { type Clock, nanosPerMs, repeatUntil, sleep, withDeadline } from '../../base/time.ts';
 import { turns } from '../../base/turns.ts';
 import type { ProcessState } from '../cluster.ts';
+import { type Death, lastWordsOf } from '../crashes/crash.ts';
 import type { Exit, NodeDriver, Readiness } from './driver.ts';
 
 export interface Supervision {
   readonly clock: Clock;
   /** Aborted when the cluster begins to close. */
   readonly closing: AbortSignal;
-  readonly onCrash: (sentence: string) => void;
+  readonly onCrash: (sentence: string, death: Death) => void;
   /** Called when the first start takes long, with what is missing. */
   readonly onLate: (sentence: string) => void;
 }
@@ -36,6 +37,8 @@ const probeEveryMs = 25;
 const probeDeadlineMs = 1_000;
 const lateMs = 5_000;
 const noticedWithinMs = 8_000;
+/** In this time, a crashing process has printed its report, and a node that dies with it has exited. */
+const reportMs = 1_000;
 const lingersMs = 2_000;
 /** Many nodes open their port, fail to join and exit, so a restart policy still applies this long after they seemed ready. */
 const joinsWithinMs = 2_000;
@@ -52,11 +55,15 @@ export class SupervisedNode {
   private readonly excuses = new Map<string, (() => void) | null>();
   /** Null until the node has been ready. */
   private slowestStartMs: number | null = null;
+  private hasRun = false;
+  /** Set while a sign of a crash waits to be checked. */
+  private cancelCheck: (() => void) | null = null;
 
   constructor(driver: NodeDriver, supervision: Supervision) {
     this.name = driver.name;
     this.driver = driver;
     this.supervision = supervision;
+    if (driver.output) driver.output.onSignOfCrash = () => this.noteSignOfCrash();
   }
 
   /** See `ProcessControl.start`. */
@@ -91,6 +98,7 @@ export class SupervisedNode {
   /** Runs an action that resolves when it has ended the process. If it rejects, it may still take effect. */
   endBy(action: () => Promise<void>): Promise<void> {
     return this.inTurn(async () => {
+      void this.checkChildren();
       this.life.isKilled = true;
       await action();
       this.life.isOver = true;
@@ -142,6 +150,25 @@ export class SupervisedNode {
     this.excuse(reason, false);
   }
 
+  /** Reports a process that has crashed while the node runs on. */
+  async checkChildren(): Promise<void> {
+    if (!this.cancelCheck) return;
+    this.cancelCheck();
+    this.cancelCheck = null;
+    const death = this.life.isOver ? null : this.driver.output?.takeCrash();
+    if (!death || this.supervision.closing.aborted || (await this.driver.wasTrapped?.().catch(() => true))) return;
+    this.supervision.onCrash(`a process of ${this.name} crashed: ${lastWordsOf(death.lines ?? [])}`, death);
+  }
+
+  /** Until a node is ready, its start script may retry a program that fails. */
+  private noteSignOfCrash(): void {
+    if (this.cancelCheck) return;
+    const { isKilled, isOver, readyAt } = this.life;
+    const isExcused = isKilled || isOver || readyAt === undefined || this.isDamaged || this.excuses.size > 0;
+    if (isExcused) this.driver.output?.skip();
+    else this.cancelCheck = this.supervision.clock.schedule(reportMs, () => void this.checkChildren());
+  }
+
   private get awaitsAdoption(): boolean {
     return this.driver.restartsItself === true && this.life.isOver;
   }
@@ -149,7 +176,12 @@ export class SupervisedNode {
   private async launchNow(signal?: AbortSignal): Promise<void> {
     const life: Life = { isKilled: false, isOver: true };
     this.life = life;
-    const { exited } = await this.driver.launch(signal);
+    const { exited } = await this.driver.launch(signal).catch(async (error: unknown) => {
+      // At the first start, that is a mistake in the setup.
+      if (this.hasRun && this.driver.earlyExit) await this.classify(life, this.driver.earlyExit);
+      throw error;
+    });
+    this.hasRun = true;
     life.isOver = false;
     void exited.then(
       exit => this.classify(life, exit),
@@ -163,16 +195,19 @@ export class SupervisedNode {
     life.isOver = true;
     const wasStarting = at < (life.readyAt ?? Infinity) + joinsWithinMs * nanosPerMs;
     const wasKilled = (life.isKilled || closing.aborted) && !exit.isSpontaneous;
+    const death = { ...exit, lines: wasKilled ? [] : (this.driver.output?.lines() ?? []) };
     if (wasKilled || this.isDamaged || this.excuses.size > 0 || (await exit.isExcused)) {
       // If no replacement comes, the node stays dead, and the start that heals it reports why.
       if (this.driver.restartsItself) this.inTurn(() => this.adoptAfter(life)).catch(() => undefined);
     } else if (wasStarting && code !== null && this.driver.restarts?.allows(code)) {
       life.restartsAfter = code;
       this.inTurn(() => this.restartAfter(life, closing)).catch((error: Error) => {
-        if (!closing.aborted) onCrash(error.message);
+        if (!closing.aborted) onCrash(error.message, death);
       });
-    } else onCrash(sentence);
+    } else onCrash(sentence, death);
     life.ending = sentence;
+    // The replacement writes to the same log.
+    if (this.driver.restartsItself) this.driver.output?.clear();
   }
 
   /** False if the node was killed or started after this process had ended. */

@@ -5,10 +5,12 @@
  * changes or depends on the state of a node is passed through the method of its name, which adds the bookkeeping.
  */
 import { present } from '../../base/assert.ts';
+import { crashKey } from '../../base/fingerprint.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Clock } from '../../base/time.ts';
 import { turns } from '../../base/turns.ts';
 import type { DiskControl, MemberControl, ProcessControl, ResourceControl, VersionControl } from '../cluster.ts';
+import { type Crash, type Death, fingerprintOf } from '../crashes/crash.ts';
 import { type SpareControl, spareControl } from '../spares.ts';
 import type { DamageControl } from '../storage.ts';
 import type { NodeDriver } from './driver.ts';
@@ -26,12 +28,19 @@ export class Supervisor {
   /** See `Cluster.crashed`. */
   readonly crashed: Promise<string>;
   private readonly nodes = new Map<NodeName, SupervisedNode>();
+  private readonly seen = new Map<string, Crash>();
   private readonly closing = new AbortController();
   private readonly supervision: Supervision;
 
   constructor(clock: Clock, onLate: Supervision['onLate'] = () => undefined) {
-    let onCrash: Supervision['onCrash'] = () => undefined;
-    this.crashed = new Promise(resolve => (onCrash = resolve));
+    let announce: (sentence: string) => void = () => undefined;
+    this.crashed = new Promise(resolve => (announce = resolve));
+    const onCrash: Supervision['onCrash'] = (sentence, death) => {
+      const fingerprint = fingerprintOf(death, [...this.nodes.keys()]);
+      const key = crashKey(fingerprint);
+      if (!this.seen.has(key)) this.seen.set(key, { sentence, fingerprint });
+      announce(sentence);
+    };
     this.supervision = { clock, closing: this.closing.signal, onCrash, onLate };
   }
 
@@ -45,8 +54,14 @@ export class Supervisor {
   }
 
   /** Resolves `crashed` for a failure that is not an exit. */
-  reportCrash(sentence: string): void {
-    this.supervision.onCrash(sentence);
+  reportCrash(sentence: string, death: Death = { lines: [sentence] }): void {
+    this.supervision.onCrash(sentence, death);
+  }
+
+  /** See `Cluster.crashes`. */
+  async crashes(): Promise<readonly Crash[]> {
+    await Promise.all(Array.from(this.nodes.values(), node => node.checkChildren()));
+    return [...this.seen.values()];
   }
 
   /** Call before removing the nodes: from now on, exits are expected and nothing is restarted. */

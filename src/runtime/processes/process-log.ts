@@ -10,6 +10,7 @@
 import { closeSync, fstatSync, mkdirSync, openSync, readSync, writeSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { ifStillRunning, wallTime } from '../../base/time.ts';
+import { keptCharacters, RecentOutput } from '../crashes/recent-output.ts';
 import { watchLogSize } from '../log-limit.ts';
 import { Arrivals } from '../node-records.ts';
 
@@ -21,6 +22,8 @@ export class ProcessLog implements Disposable {
   readonly path: string;
   /** The open file, for the process to write to. */
   readonly descriptor: number;
+  /** Empty unless arrivals are recorded. */
+  private readonly output = new RecentOutput();
   /** The line of the harness after which the output since the last start begins. */
   private begin = '';
   /** Where that output ends, once the process has ended. */
@@ -42,6 +45,7 @@ export class ProcessLog implements Disposable {
   /** Adds a line of the harness, before the process starts or after it has ended. */
   mark(text: string, kind: 'begin' | 'end'): void {
     if (this.closed) return;
+    this.noteArrival();
     const size = this.size();
     this.end = kind === 'end' ? size : null;
     const partial = size > 0 && this.read(size - 1, 1) !== '\n';
@@ -51,8 +55,15 @@ export class ProcessLog implements Disposable {
     } catch {
       // The disk is full. The run will report that where it matters.
     }
-    this.noteArrival();
-    if (kind === 'begin') this.begin = line;
+    this.noteArrival({ isOurs: true });
+    if (kind !== 'begin') return;
+    this.begin = line;
+    this.output.clear();
+  }
+
+  get recent(): RecentOutput {
+    if (!this.closed) this.noteArrival();
+    return this.output;
   }
 
   /** The last lines that the process has written since it was last started. */
@@ -80,10 +91,12 @@ export class ProcessLog implements Disposable {
     ifStillRunning(pollEveryMs, () => this.poll());
   }
 
-  private noteArrival(): void {
+  private noteArrival({ isOurs = false } = {}): void {
     const size = this.size();
     this.arrivals?.add(size - this.arrivedBytes);
+    const from = Math.max(size < this.arrivedBytes ? 0 : this.arrivedBytes, size - keptCharacters);
     this.arrivedBytes = size;
+    if (this.arrivals && !isOurs && size > from) this.output.add(this.read(from, size - from));
   }
 
   private size(): number {

@@ -70,6 +70,7 @@ export class StdioCluster implements Cluster {
   readonly capabilities = stdioCapabilities.capabilities;
   readonly missing = stdioCapabilities.missing;
   readonly crashed: Promise<string>;
+  readonly crashes: Supervisor['crashes'] = () => this.supervisor.crashes();
   /** How many messages were sent between nodes, and between nodes and services. */
   messagesBetweenMembers = 0;
   private readonly members = new Map<NodeName, StdioNode>();

@@ -75,3 +75,18 @@ test('nodes and jobs that fail while starting are restarted, a bounded number of
   await expect(killAndStart()).rejects.toMatchObject({ code: 'NODE_NOT_READY' });
   expect(await cluster.crashed).toContain('after 2 restarts');
 });
+
+test.each(['node', 'support'])('the death of a %s is named before a node that waits for it', async role => {
+  using folder = temporaryFolder('start-up');
+  const monitor = script('sleep 1; echo 12:00:00 FATAL no such role; exit 5');
+  const starting = start(
+    folder.path,
+    { a: script('sleep 99'), ...(role === 'node' && { monitor }) },
+    {
+      ...(role === 'support' && { support: { monitor } }),
+      readyDeadlineMs: role === 'node' ? 600_000 : 8_000,
+      ready: async node => (node === 'a' ? 'it waits for its monitor' : null),
+    },
+  );
+  await expect(starting).rejects.toThrow(/^monitor exited with code 5.*no such role/);
+});

@@ -11,25 +11,22 @@ import type Docker from 'dockerode';
 import { orElse } from '../../../base/or-else.ts';
 import { HiddenLines } from '../../../base/secrets/hidden-lines.ts';
 import { wallTime } from '../../../base/time.ts';
+import { lastWordsOf } from '../../crashes/crash.ts';
+import { RecentOutput } from '../../crashes/recent-output.ts';
 import { watchLogSize } from '../../log-limit.ts';
 import { Arrivals, watchUsage } from '../../node-records.ts';
 import { containerMeter } from './container-usage.ts';
-
-const keptLines = 100;
-const shownLines = 10;
-const linesFromError = 8;
-const longestLine = 500;
 
 export class ContainerLog implements AsyncDisposable {
   readonly path: string;
   /** Called with every line that the container prints. */
   readonly listeners: ((line: string) => void)[] = [];
+  readonly recent = new RecentOutput();
   /** Null once it is closed. */
   private file: number | null;
   private readonly arrivals: Arrivals;
   private pending = '';
   private readonly sizeWatch: Disposable;
-  private lines: readonly string[] = [];
   private end: () => void = () => undefined;
   private following: Promise<void> = Promise.resolve();
 
@@ -49,7 +46,7 @@ export class ContainerLog implements AsyncDisposable {
   /** Records what the container prints from now on until it ends. Must be called before the container is started. */
   async follow(container: Docker.Container): Promise<void> {
     await this.following;
-    this.lines = [];
+    this.recent.clear();
     const stream = await container.attach({ stream: true, stdout: true, stderr: true });
     const outputs = [this.output(), this.output()] as const;
     container.modem.demuxStream(stream, ...outputs);
@@ -84,8 +81,7 @@ export class ContainerLog implements AsyncDisposable {
     this.write(text);
     const printed = text.trimEnd().split(/\r?\n/);
     for (const listener of this.listeners) for (const line of printed) listener(line);
-    const last = printed.slice(-keptLines);
-    this.lines = [...this.lines, ...last.map(line => line.slice(0, longestLine))].slice(-keptLines);
+    this.recent.add(text.endsWith('\n') ? text : `${text}\n`);
   }
 
   /** What arrives together is written together. */
@@ -109,7 +105,7 @@ export class ContainerLog implements AsyncDisposable {
 
   /** The last lines since the last start, as the end of a sentence. */
   lastWords(): string {
-    return lastWordsOf(this.lines);
+    return lastWordsOf(this.recent.lines());
   }
 
   async [Symbol.asyncDispose](): Promise<void> {
@@ -121,14 +117,4 @@ export class ContainerLog implements AsyncDisposable {
     this.arrivals[Symbol.dispose]();
     this.sizeWatch[Symbol.dispose]();
   }
-}
-
-/** The usage or a stack trace may follow an error, so an error before the last lines is shown too, with the top of that trace. */
-export function lastWordsOf(lines: readonly string[]): string {
-  if (lines.length <= 1) return lines[0] ?? 'it printed nothing';
-  const at = lines.findLastIndex(line => /^(error|fatal|panic)\b/i.test(line));
-  const lastFrom = Math.max(0, lines.length - shownLines);
-  const error = at < 0 ? [] : lines.slice(at, Math.min(at + linesFromError, lastFrom));
-  const gap = error.length > 0 && at + error.length < lastFrom ? ['...'] : [];
-  return `the last lines of its log:\n${[...error, ...gap, ...lines.slice(lastFrom)].join('\n')}`;
 }

@@ -9,6 +9,7 @@ import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { type Clock, repeatUntil, withDeadline } from '../../../base/time.ts';
 import type { ProcessState } from '../../cluster.ts';
+import type { RecentOutput } from '../../crashes/recent-output.ts';
 import type { Exit, Launched, NodeDriver, Readiness } from '../../nodes/driver.ts';
 import { Restarts } from '../../nodes/restarts.ts';
 import { freeze } from '../container/freezer.ts';
@@ -55,6 +56,7 @@ export class Pod implements NodeDriver, Disposable {
   readonly parts: PodParts;
   readonly restarts: Restarts;
   readonly readiness: Readiness;
+  readonly output: RecentOutput;
   /** Asked after an unexpected death: whether an injected kill or I/O error explains it. */
   wasTrapped: (() => Promise<boolean>) | null = null;
   /** Set while the node is recorded: asks its wrapper to end between two file calls. */
@@ -77,6 +79,7 @@ export class Pod implements NodeDriver, Disposable {
     this.name = options.node.name;
     this.parts = options;
     this.restarts = new Restarts(this.name, options.spec.restart);
+    this.output = options.log.recent;
     this.readiness = {
       deadlineMs: options.readyDeadlineMs,
       log: options.log,

@@ -5,6 +5,7 @@
 import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { showValue } from '../../../base/text.ts';
+import { lastWordsOf } from '../../crashes/crash.ts';
 import { describeEnding } from '../../processes/child.ts';
 import type { ProcessLog } from '../../processes/process-log.ts';
 import { whyNotStarted } from '../../processes/why-not-started.ts';
@@ -75,7 +76,7 @@ export function endedSentence({ name, log }: Subject, ending: Ending, when = '')
 }
 
 function lastLogLines(log: ProcessLog): string {
-  const lines = log.tail(shownLines);
-  if (lines === '') return ': it wrote nothing to stderr';
-  return lines.includes('\n') ? `; the last lines of its log:\n${lines}` : `: ${lines}`;
+  const lines = log.recent.lines();
+  if (lines.length === 0) return ': it wrote nothing to stderr';
+  return `${lines.length > 1 ? ';' : ':'} ${lastWordsOf(lines)}`;
 }

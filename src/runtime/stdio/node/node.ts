@@ -13,6 +13,7 @@ import { hide } from '../../../base/secrets/secrets.ts';
 import { countOf } from '../../../base/text.ts';
 import { type Clock, DeadlineError, repeatUntil, withDeadline } from '../../../base/time.ts';
 import type { ProcessState } from '../../cluster.ts';
+import type { RecentOutput } from '../../crashes/recent-output.ts';
 import type { Exit, Launched, NodeDriver } from '../../nodes/driver.ts';
 import { describeEnding } from '../../processes/child.ts';
 import { type GroupSignal, processState } from '../../processes/process-group.ts';
@@ -50,6 +51,7 @@ export class StdioNode implements NodeDriver {
   readonly name: NodeName;
   readonly command: readonly string[];
   readonly log: ProcessLog;
+  earlyExit: Exit | null = null;
   private readonly options: NodeOptions;
   private child: NodeProcess | null = null;
   private ready = false;
@@ -68,6 +70,10 @@ export class StdioNode implements NodeDriver {
     this.command = options.command;
     this.log = new ProcessLog(options.logPath, { recordsArrivals: true });
     this.options = options;
+  }
+
+  get output(): RecentOutput {
+    return this.log.recent;
   }
 
   get status(): 'up' | 'starting' | 'down' {
@@ -152,6 +158,7 @@ export class StdioNode implements NodeDriver {
     });
     failed.catch(() => undefined);
     this.log.mark(`${name} starts: ${hide(this.command.join(' '))}`, 'begin');
+    this.earlyExit = null;
     const child = this.spawn();
     const exited = child.gone.then(ending => this.gone(child, ending));
     const deadline = { clock: options.clock, deadlineMs: options.readyDeadlineMs, what: name };
@@ -232,7 +239,9 @@ export class StdioNode implements NodeDriver {
     const sentence = endedSentence(this, ending);
     this.log.mark(`${this.name} ${child.killed ? 'was killed' : describeEnding(ending)}`, 'end');
     this.options.onGone(this.name, `${this.name} died before it responded`);
-    return { code: ending.exitCode, sentence, isSpontaneous: !child.killed };
+    const exit = { code: ending.exitCode, signal: ending.signal, sentence, isSpontaneous: !child.killed };
+    if (!child.killed && !ending.cause && !this.misuse) this.earlyExit = exit;
+    return exit;
   }
 
   /** Sends a signal and waits until it took effect. Does nothing when the process is dead. */

@@ -1,0 +1,53 @@
+/** The crash of a process: its fingerprint, and the lines of its log that explain it. */
+import { constants } from 'node:os';
+import type { Fingerprint } from '../../base/fingerprint.ts';
+import type { NodeName } from '../../base/names.ts';
+import { lastErrorIn } from './last-error.ts';
+import { stableText } from './log-line.ts';
+
+export interface Crash {
+  /** `n2 exited with code 1: <last log lines>` */
+  readonly sentence: string;
+  readonly fingerprint: Fingerprint;
+}
+
+export interface Death {
+  readonly code?: number | null;
+  readonly signal?: string | null;
+  /** What the process printed last, without secrets. */
+  readonly lines?: readonly string[];
+}
+
+/** More would make two bugs of one that is reached in two ways. */
+const keptFrames = 2;
+const longestFrame = 120;
+/** Functions that only report the error of their caller. */
+const reporter = /(^|\.|::)_*(\w*assert\w*|panic[fw]?|fatal[fw]?|abort|raise|die|must|check|invariant)$/i;
+const abruptSignals: readonly string[] = ['SIGSEGV', 'SIGBUS', 'SIGILL', 'SIGFPE', 'SIGKILL', 'SIGPIPE', 'SIGTERM'];
+
+export function fingerprintOf({ code = null, signal, lines = [] }: Death, nodes: readonly NodeName[]): Fingerprint {
+  // Shells and container engines report a signal as 128 plus its number.
+  const named = signal ?? Object.entries(constants.signals).find(([, number]) => number + 128 === code)?.[0];
+  const exit = named ?? (code === null ? '' : `code ${code}`);
+  const error = lastErrorIn(lines, { isAbrupt: abruptSignals.includes(exit) });
+  const message = stableText(error?.message ?? '', nodes);
+  const frames = [...new Set(error?.frames)]
+    .filter(frame => frame !== '' && !reporter.test(frame))
+    .slice(0, keptFrames)
+    .map(frame => frame.slice(0, longestFrame));
+  if (!exit && !message && frames.length === 0) return { exit: 'unknown' };
+  return { ...(exit && { exit }), ...(message && { message }), ...(frames.length > 0 && { frames }) };
+}
+
+const shownLines = 10;
+const linesFromError = 8;
+
+/** The end of a sentence. The usage or a stack trace may follow an error, so an error before the last lines is shown too. */
+export function lastWordsOf(lines: readonly string[]): string {
+  if (lines.length <= 1) return lines[0] ?? 'it printed nothing';
+  const lastFrom = Math.max(0, lines.length - shownLines);
+  const at = lastErrorIn(lines)?.at ?? lastFrom;
+  const error = lines.slice(at, Math.min(at + linesFromError, lastFrom));
+  const gap = error.length > 0 && at + error.length < lastFrom ? ['...'] : [];
+  return `the last lines of its log:\n${[...error, ...gap, ...lines.slice(lastFrom)].join('\n')}`;
+}

@@ -1,0 +1,91 @@
+/**
+ * Finds the error that ended a process, in what it printed.
+ *
+ * How it can mislead: stores also log errors that they survive. If one of those comes just before a silent exit, it is taken for the
+ * cause.
+ */
+import { assertionIn, severityOfLine, withoutPrefix } from './log-line.ts';
+import { nativeFrame, type Trace, traceReaders } from './traces.ts';
+
+export interface LastError extends Pick<Trace, 'message' | 'frames'> {
+  /** The line with the message. */
+  readonly at: number;
+}
+
+/** What the runtime of a language prints only when it ends the process. A dump of any length may follow. */
+export const fatalReport =
+  /^(?:panic: |fatal error: |SIG(?:SEGV|ABRT|BUS|ILL|FPE): |Fatal Python error: |==\d+==ERROR: (?!Leak)|terminate called |# {2}SIG[A-Z]+ \(|fatal runtime error: |FATAL ERROR: .*out of memory|\S+: \S+:\d+: .*: Assertion [`'].*' failed)/m;
+
+/** So many lines may follow an error while the program shuts down. */
+const nearEnd = 30;
+const longestTrace = 1_200;
+
+/** `isAbrupt`: a signal ended the process, so an ordinary error before that is not the cause. */
+export function lastErrorIn(lines: readonly string[], { isAbrupt = false } = {}): LastError | null {
+  const reportAt = lines.findLastIndex(line => fatalReport.test(line));
+  const reported = reportAt < 0 ? null : traceAt(lines, reportAt);
+  if (reported) return reported;
+  if (reportAt >= 0 && reportAt >= lines.length - longestTrace) return errorAt(lines, reportAt);
+  const framesAt = nativeTraceIn(lines);
+  const from = Math.max(0, (framesAt ?? lines.length) - nearEnd);
+  const severities = lines.slice(from, framesAt ?? undefined).map(severityOfLine);
+  const last = (severity: string): number | null => {
+    const at = severities.findLastIndex(each => each === severity);
+    return at < 0 ? null : from + at;
+  };
+  const fatal = last('fatal');
+  // The signal says what happened, and the lines of its handler differ with the address.
+  if (isAbrupt && framesAt !== null) return { ...errorAt(lines, framesAt), message: '', at: Math.max(0, framesAt - 3) };
+  if (isAbrupt) return fatal === null ? null : errorAt(lines, fatal);
+  const trace = lastTrace(lines);
+  if (trace && trace.end > (fatal ?? -1)) return trace;
+  const at = fatal ?? last('error') ?? (severities.at(-1) === 'unknown' ? last('unknown') : null);
+  if (at !== null) return errorAt(lines, at);
+  return framesAt === null ? null : { ...errorAt(lines, framesAt), message: '' };
+}
+
+interface PlacedTrace extends LastError {
+  readonly end: number;
+}
+
+function traceAt(lines: readonly string[], from: number): PlacedTrace | null {
+  const rest = lines.slice(from, from + longestTrace);
+  for (const read of traceReaders) {
+    const trace = read(rest);
+    if (trace) return { ...trace, at: from + (trace.messageAt ?? 0), end: from + trace.length };
+  }
+  return null;
+}
+
+/** Omits those that were logged as warnings, and the panics with which other threads react to the first. */
+export function lastTrace(lines: readonly string[]): PlacedTrace | null {
+  let last: PlacedTrace | null = null;
+  for (let at = Math.max(0, lines.length - longestTrace); at < lines.length; at++) {
+    const trace = traceAt(lines, at);
+    if (!trace) continue;
+    const isLogged = /^(\w+\.)+[A-Z]/.test(lines[at] ?? '') && /\b(WARN|INFO|DEBUG)/.test(lines[at - 1] ?? '');
+    const isReaction = last !== null && /PoisonError|JoinError|Any \{ \.\. \}|cannot unwind/.test(trace.message);
+    if (!isLogged && !isReaction && trace.end >= lines.length - nearEnd) last = trace;
+    at = trace.end - 1;
+  }
+  return last;
+}
+
+/** Where the last frames of C or C++ begin. Registers and memory maps may follow them. */
+function nativeTraceIn(lines: readonly string[]): number | null {
+  const end = lines.findLastIndex((line, at) => at >= lines.length - nearEnd && nativeFrame(line) !== null);
+  return end < 0 ? null : lines.findLastIndex((line, at) => at < end && nativeFrame(line) === null) + 1;
+}
+
+/** An error on one line, with the first frames of C or C++ that follow it. */
+function errorAt(lines: readonly string[], at: number): LastError {
+  const [line = '', next = ''] = lines.slice(at, at + 2);
+  const assertion = assertionIn(line);
+  if (assertion) return { at, message: assertion.message, frames: [assertion.frame] };
+  const following = lines.slice(at, at + 2 * nearEnd).map(nativeFrame);
+  const stack = [...following.slice(following.findIndex(frame => frame !== null)), null];
+  const frames = stack.slice(0, stack.indexOf(null)).flatMap(frame => frame || []);
+  const thrown = /^terminate called .* of '(.*)'/.exec(line)?.[1];
+  if (thrown) return { at, frames, message: thrown + (/^\s+what\(\)(:.*)/.exec(next)?.[1] ?? '') };
+  return { at, frames, message: /\w+Sanitizer: (?:attempting )?\S+/.exec(line)?.[0] ?? withoutPrefix(line) };
+}
