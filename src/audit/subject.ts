@@ -12,8 +12,10 @@ import type { RunRequest } from '../config/request.ts';
 import { storePromises } from '../config/store-promises.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { auditNemesis } from '../verdict/quarantine.ts';
+import { asSentBy } from '../run/carried-out.ts';
 import { mixOf } from '../run/mix/mix-plan.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
+import type { StoreFacts } from '../survey/facts.ts';
 import { descriptionOf } from '../system/catalogue.ts';
 import { consistencyOf } from '../config/consistency.ts';
 import { workloadByName } from '../workloads/catalogue.ts';
@@ -30,6 +32,8 @@ export interface Subject {
   readonly claims: Claims;
   readonly tuning: Tuning;
   readonly slower: number;
+  /** Set once the store has been surveyed. */
+  readonly facts?: StoreFacts | undefined;
 }
 
 export async function subjectOf(name: string, asked: RunRequest): Promise<Subject> {
@@ -77,7 +81,7 @@ function withWorkloadAsPart(request: RunRequest): RunRequest {
 
 /** A plan without faults. Options that the user chose for one workload carry over only where they make sense. */
 export async function planFor(
-  { request, base, claims }: Subject,
+  { request, base, claims, facts }: Subject,
   name: string,
   over: RunRequest = {},
 ): Promise<PlannedRun> {
@@ -93,10 +97,12 @@ export async function planFor(
     nemesis: [],
     ...over,
   });
+  const way = withoutUndefined({ sentAs: facts?.workloads.find(each => each.name === name)?.sentAs });
   return {
     ...planned,
+    workload: asSentBy(way, planned.workload),
     isExploratory: true,
-    plan: { ...withoutDataAndLoad(planned.plan), claims, nemesis: [auditNemesis] },
+    plan: { ...withoutDataAndLoad(planned.plan), ...way, claims, nemesis: [auditNemesis] },
   };
 }
 

@@ -1,5 +1,5 @@
 /**
- * A custom workload is often made by spreading a built-in one. With the same operations, model and checkers it keeps everything that it
+ * A custom workload is often made by spreading a built-in one. With the same generator, functions, model and checkers it keeps everything that it
  * has inherited. If it replaces any of these, the inherited members that depend on them no longer hold, and are dropped.
  */
 import { isDeepStrictEqual } from 'node:util';
@@ -24,8 +24,8 @@ export function withValidInheritance(workload: AnyWorkload): AnyWorkload {
   const copy = boundCopy(workload);
   for (const member of [...ownObjects, 'hasStreams', 'mustSucceed'] as const) {
     const has = (source: Workload): boolean => source[member] === workload[member];
-    // Another generator may ask for what fails by design.
-    const holds = member !== 'mustSucceed' && alike.some(has);
+    // Another generator may ask for what fails by design, or avoid an operation that the probe sends.
+    const holds = member !== 'mustSucceed' && member !== 'probe' && alike.some(has);
     if (sources.some(has) && !holds) Reflect.deleteProperty(copy, member);
   }
   return copy;

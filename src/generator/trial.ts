@@ -18,6 +18,8 @@ export interface Trial {
   readonly otherwise: string;
   /** Whether a correct store may lack this ability. A miss then shows that the workload does not apply, rather than a bug. */
   readonly isOptional?: boolean;
+  /** Whether this response does not fit, but shows that the client works. The store is then to blame, which a run reports. */
+  isViolation?(completion: Completion): boolean;
   /** What to change when it is not the client that is wrong then. */
   readonly hint?: string;
   /** Whether a node that answers this knows nothing of the change that another node has accepted before. */
@@ -81,6 +83,15 @@ export function notFound({ f, key }: { readonly f: string; readonly key: Key }):
     invocation: { f, key, value: null },
     fits: isNothing,
     otherwise: `the key ${key} was never written, but ${f} never returns null for it`,
+  };
+}
+
+/** A read after an acknowledged delete. `values` are those that the key has had. */
+export function deleted({ f, key }: { readonly f: string; readonly key: Key }, values: readonly unknown[]): Trial {
+  return {
+    ...notFound({ f, key }),
+    otherwise: `a key was deleted, but ${f} never returns null for it`,
+    isViolation: ({ type, value }) => type === 'ok' && values.includes(value),
   };
 }
 

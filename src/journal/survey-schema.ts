@@ -5,7 +5,7 @@ import { abilities } from '../generator/ability.ts';
 const text = z.string();
 const evidence = z.array(text).readonly().describe('the requests and responses that show it');
 const answer = z.enum(['works', 'unsupported', 'rejected', 'unavailable', 'unanswered', 'wrong']);
-const result = { answer, reason: text.nullable(), evidence };
+const result = { answer, reason: text.nullable(), evidence, isViolation: z.boolean().exactOptional() };
 
 export const surveySchema = z.object({
   startMs: z.number(),
@@ -14,7 +14,7 @@ export const surveySchema = z.object({
     .array(z.object({ name: text, role: z.enum(['serves', 'separate', 'rejects', 'silent']), evidence }))
     .readonly(),
   operations: z.array(z.object({ name: z.enum(abilities), of: text, ...result })).readonly(),
-  workloads: z.array(z.object({ name: text, ...result })).readonly(),
+  workloads: z.array(z.object({ name: text, ...result, sentAs: text.exactOptional() })).readonly(),
 });
 
 /** A workload that nobody named, and what the survey made of it. */

@@ -9,6 +9,7 @@ import { type CarryOut, unchanged, type Workload } from '../generator/workload.t
 import { workloads } from '../workloads/catalogue.ts';
 import type { OpenSystem, System } from '../system/system.ts';
 import { outcomeOf } from './interpreter/connection.ts';
+import type { Plan } from './plan.ts';
 
 export interface AskedOperations {
   /** The workload that the system knows by this name. */
@@ -29,6 +30,11 @@ export function askedOperations(workload: Workload, system: Pick<System, 'name' 
     code: 'WORKLOAD_NOT_SUPPORTED',
     hint: `${name} needs ${enumerate(workload.functions)}; it can run: ${runnableWith(system.workloads).join(', ')}`,
   });
+}
+
+/** The workload as a run of this plan sends it. */
+export function asSentBy({ sentAs }: Pick<Plan, 'sentAs'>, workload: Workload): Workload {
+  return sentAs === undefined ? workload : { ...workload, through: { [sentAs]: unchanged } };
 }
 
 /** The workloads that clients know, and then the built-in and `custom` ones that can be done by these. */

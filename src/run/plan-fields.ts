@@ -43,6 +43,7 @@ export const planFields = {
   slower: { scope: 'mix', replay: 'saved' },
   alongside: { scope: 'mix', replay: 'saved' },
   workload: { scope: 'workload', replay: 'saved' },
+  sentAs: { scope: 'workload', replay: 'saved' },
   topology: { scope: 'workload', replay: 'saved' },
   concurrency: { scope: 'workload', replay: 'saved' },
   batchSize: { scope: 'workload', replay: 'saved' },

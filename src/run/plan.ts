@@ -33,6 +33,8 @@ export interface Plan extends DataAndLoad {
   /** All nodes by role, including those without clients. Omitted when the system declares no groups. */
   readonly groups?: readonly NodeGroup[];
   readonly workload: string;
+  /** Set if a survey has found that the client of this other workload takes the operations unchanged. */
+  readonly sentAs?: string;
   /** Checkers in addition to the workload's. */
   readonly checkers?: readonly string[];
   /** The objects among these that do not come with ordeal, and the modules that export them. */

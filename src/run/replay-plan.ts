@@ -5,6 +5,7 @@
  */
 import { present } from '../base/assert.ts';
 import type { Guarantee } from '../base/claims.ts';
+import { asSentBy } from './carried-out.ts';
 import type { EarlierPlan, Plan, PlannedRun, WorkloadPlan } from './plan.ts';
 import { type FieldWith, fieldsWith } from './plan-fields.ts';
 
@@ -40,7 +41,7 @@ export async function onTodaysStore(
     ...replayMix(saved),
     ...(saved.earlier && { earlier: saved.earlier.map(replayMix) }),
   };
-  return { ...planned, plan };
+  return { ...planned, plan, workload: asSentBy(plan, planned.workload) };
 }
 
 /** Whether today's plan may accept a violation of this guarantee that the saved plan reported. */

@@ -73,7 +73,8 @@ export class Answers {
       dialect.questions.flatMap(question => {
         const { about } = question;
         if (!('workload' in about)) return [];
-        return { name: about.workload, ...this.withMeaning(dialect, present(this.resultOf(question))) };
+        const { workload: name, ...way } = about;
+        return { name, ...way, ...this.withMeaning(dialect, present(this.resultOf(question))) };
       }),
     );
   }

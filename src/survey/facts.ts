@@ -19,6 +19,8 @@ export interface Result {
   readonly reason: string | null;
   /** The requests and responses that show why not. */
   readonly evidence: readonly string[];
+  /** With `wrong`: the store cannot mean something else, as when it keeps a value whose delete it has acknowledged. */
+  readonly isViolation?: boolean;
 }
 
 export interface OperationFact extends Result {
@@ -29,6 +31,8 @@ export interface OperationFact extends Result {
 
 export interface WorkloadFact extends Result {
   readonly name: string;
+  /** See `Plan`. */
+  readonly sentAs?: string;
 }
 
 export interface NodeFact extends Pick<Result, 'evidence'> {

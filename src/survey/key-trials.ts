@@ -1,7 +1,7 @@
 /** The trials by which each ability of a key-value store shows. Each begins with a plain write, which is the control for the rest. */
 import type { Key } from '../base/names.ts';
 import type { Ability } from '../generator/ability.ts';
-import { accepted, notFound, refused, returned, type Trial, unusedNumber } from '../generator/trial.ts';
+import { accepted, deleted, notFound, refused, returned, type Trial, unusedNumber } from '../generator/trial.ts';
 import type { Workload } from '../generator/workload.ts';
 
 /** What a client calls its operations on keys. */
@@ -66,10 +66,7 @@ function creating({ read, cas, key }: On<'cas'>): readonly Trial[] {
 }
 
 function deleting({ read, remove, key }: On<'remove'>): readonly Trial[] {
-  return [
-    accepted({ f: remove, key, value: null }),
-    { ...notFound({ f: read, key }), otherwise: `a key was deleted, but ${read} never returns null for it` },
-  ];
+  return [accepted({ f: remove, key, value: null }), deleted({ f: read, key }, [101])];
 }
 
 function optional(trial: Trial): Trial {

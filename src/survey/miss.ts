@@ -20,6 +20,8 @@ export interface MissOptions {
   readonly otherwise: string;
   /** See `Trial`. */
   readonly isOptional: boolean;
+  /** See `Trial`. @default false */
+  readonly isViolation?: boolean;
 }
 
 export class Miss extends Error {
@@ -28,19 +30,22 @@ export class Miss extends Error {
   readonly before: Attempt | null;
   readonly answer: Answer;
   readonly outlook: Outlook;
+  private readonly isViolation: boolean;
 
   constructor(options: MissOptions) {
     super(options.otherwise);
     this.attempt = options.attempt;
     this.before = options.before;
     [this.answer, this.outlook] = meaningOf(options);
+    this.isViolation = this.answer === 'wrong' && options.isViolation === true;
   }
 
   /** `subject` is the ability that was asked for, if any. */
   result(subject: string | null): Result {
-    const { answer, attempt, before } = this;
+    const { answer, attempt, before, isViolation } = this;
     const related = before && answer === 'wrong' ? [before, attempt] : [attempt];
-    return { answer, reason: this.reason(subject), evidence: hideIn(related).flatMap(attemptInWords) };
+    const evidence = hideIn(related).flatMap(attemptInWords);
+    return { answer, reason: this.reason(subject), evidence, ...(isViolation && { isViolation }) };
   }
 
   private reason(subject: string | null): string {

@@ -17,6 +17,7 @@ import type { System } from '../system/system.ts';
 import { workloads as builtIn } from '../workloads/catalogue.ts';
 import { type KeyOperations, keyOperationsOf, trialsOf } from './key-trials.ts';
 import type { Round } from './round.ts';
+import { confirmMiss } from './undeclared-delete.ts';
 
 export interface Dialect {
   /** The first of the workloads that use it. */
@@ -29,7 +30,7 @@ export interface Dialect {
 }
 
 export interface Question {
-  readonly about: { readonly ability: Ability } | { readonly workload: string };
+  readonly about: { readonly ability: Ability } | { readonly workload: string; readonly sentAs?: string };
   /** It is asked only if these work. */
   readonly needs: readonly Question[];
   /** Whether the first wrong response is the answer. Otherwise the store gets time to catch up, and further rounds. */
@@ -38,24 +39,34 @@ export interface Question {
   ask(round: Round): Promise<void>;
 }
 
-/** In the order of the workloads. */
-export function dialectsOf(system: System, workloads: readonly Workload[]): readonly Dialect[] {
-  const byDialect = groupBy(workloads, workload => askedOperations(workload, system).of);
+/** In the order of the workloads. `undeclared` are further ways to send some of them. */
+export function dialectsOf(
+  system: System,
+  workloads: readonly Workload[],
+  undeclared: readonly Workload[],
+): readonly Dialect[] {
+  const byDialect = groupBy([...workloads, ...undeclared], workload => askedOperations(workload, system).of);
   return Array.from(byDialect, ([of, users]) => {
     const user = present(users[0]);
     const spoken = builtIn.find(({ name }) => name === of) ?? user;
     const keys = keyOperationsOf(spoken);
-    const questions = keys ? keyQuestions(keys, users, system) : plainQuestions(spoken, users, system);
+    const questions = keys ? keyQuestions(keys, users, { system, undeclared }) : plainQuestions(spoken, users, system);
     return { user, spoken, keys, questions };
   });
 }
 
-function keyQuestions(keys: KeyOperations, users: readonly Workload[], system: System): readonly Question[] {
-  const able = abilityQuestions(keys);
+function keyQuestions(
+  keys: KeyOperations,
+  users: readonly Workload[],
+  { system, undeclared }: { readonly system: System; readonly undeclared: readonly Workload[] },
+): readonly Question[] {
+  const able = abilityQuestions(keys, { guessesDelete: users.some(each => undeclared.includes(each)) });
   const own = users.map(workload => {
     const needed: readonly Ability[] = ['write', 'missing-key', ...(workload.audit?.needs ?? [])];
     const needs = needed.flatMap(ability => able.get(ability) ?? []);
-    return workloadQuestion(workload, system, { needs, hasKeys: true });
+    const question = workloadQuestion(workload, system, { needs, hasKeys: true });
+    if (!undeclared.includes(workload)) return question;
+    return { ...question, about: { ...question.about, sentAs: askedOperations(workload, system).of } };
   });
   return [...able.values(), ...own];
 }
@@ -69,17 +80,21 @@ function plainQuestions(spoken: Workload, users: readonly Workload[], system: Sy
   return [...lenders, ...borrowers];
 }
 
-function abilityQuestions(keys: KeyOperations): ReadonlyMap<Ability, Question> {
+function abilityQuestions(
+  keys: KeyOperations,
+  { guessesDelete }: { readonly guessesDelete: boolean },
+): ReadonlyMap<Ability, Question> {
   const questions = new Map<Ability, Question>();
   for (const ability of abilities) {
-    const trials = trialsOf(ability, keys);
+    const isGuess = guessesDelete && ability === 'delete';
+    const trials = trialsOf(ability, isGuess ? { ...keys, delete: 'delete' } : keys);
     if (trials === null) continue;
     const control = questions.get(ability === 'create' ? 'compare-and-set' : 'write');
     questions.set(ability, {
       about: { ability },
       needs: control ? [control] : [],
       isStrict: ability === 'fresh-read',
-      ask: round => expectAll(trials, round),
+      ask: round => expectAll(trials, round).catch(isGuess ? (miss: unknown) => confirmMiss(miss, round) : null),
     });
   }
   return questions;

@@ -59,7 +59,10 @@ export class Round {
     const first = present(this.last);
     const isFinal = first.isLate || completion.errorCode === 'not-supported';
     if (isRead && !isFinal && !trial.fits(completion)) completion = await this.readAgain(trial, completion);
-    if (!trial.fits(completion)) throw new Miss({ attempt: first, before: this.before, otherwise, isOptional });
+    if (!trial.fits(completion)) {
+      const isViolation = trial.isViolation?.(completion) ?? false;
+      throw new Miss({ attempt: first, before: this.before, otherwise, isOptional, isViolation });
+    }
     this.before = this.last;
     return completion;
   }

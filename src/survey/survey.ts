@@ -16,6 +16,7 @@ import type { StoreFacts } from './facts.ts';
 import { Patience } from './patience.ts';
 import { type Dialect, dialectsOf } from './questions.ts';
 import { type RunningStore, runningStore, type Store, type StoreOptions, startStore } from './store.ts';
+import { undeclaredWays, withBestWays } from './undeclared-delete.ts';
 import { visit } from './visit.ts';
 
 export interface SurveyOptions extends Omit<StoreOptions, 'clock'> {
@@ -32,7 +33,7 @@ export interface SurveyOptions extends Omit<StoreOptions, 'clock'> {
 /** Rejects if the store or its client does not start, if the login is rejected, and after the abort. */
 export async function surveyStore(planned: PlannedRun, options: SurveyOptions): Promise<StoreFacts> {
   const { clock = systemClock(), running, signal } = options;
-  const dialects = dialectsOf(planned.system, options.workloads);
+  const dialects = dialectsOf(planned.system, options.workloads, undeclaredWays(planned, options.workloads));
   const answers = new Answers(dialects);
   const patience = new Patience(clock, options.warmUpMs);
   let number = 0;
@@ -71,7 +72,7 @@ export async function surveyStore(planned: PlannedRun, options: SurveyOptions): 
     firstAnswerMs,
     nodes: answers.nodes,
     operations: answers.operations(),
-    workloads: answers.workloads(),
+    workloads: withBestWays(answers.workloads()),
   };
 }
 

@@ -16,7 +16,7 @@ export interface BuiltInWorkload extends Workload {
   readonly kindsOf?: (operation: Operation) => readonly string[];
   /** The function that a healthy store accepts whatever it holds. A simulation probes liveness with it. */
   readonly unconditionalWrite?: string;
-  /** Whether custom clients run it by `through` unless they list it, so that they need not know its name. @default false */
+  /** Whether custom clients run it by `through` unless they list it or declare its functions, so that they need not know its name. @default false */
   readonly isDerived?: boolean;
   /** Translates what other tools record for it. Adapters that span workloads are in `check-runner/adapters`. */
   readonly adapter?: Adapter;

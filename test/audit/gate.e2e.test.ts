@@ -56,21 +56,20 @@ async function serve(place, bug, system = {}) {
   );
 }
 
-test.each([
-  ['cas-always', 'lin-kv'],
-  ['delete-ignored', 'lww-map'],
-])(
-  'a survey that shows %s leads to a finding, with its history and what to do about %s',
-  async (bug, workload) => {
-    using place = new Workplace();
-    const { exit, audits, texts } = await audit(place, ...node(bug), ...among('rw-kv', workload));
-    const [finding] = audits[0].findings;
-    expect([exit, finding]).toMatchObject([2, { workload, isGuess: true }]);
-    expect(existsSync(join(place.out, '.ordeal/runs', finding.run, 'history.jsonl'))).toBe(true);
-    for (const text of texts) expect(text).toContain(`--exclude-workload ${workload}`);
-  },
-  180_000,
-);
+test('a survey that shows a wrong cas leads to a finding, with its history and what to do about lin-kv', async () => {
+  using place = new Workplace();
+  const { exit, audits, texts } = await audit(place, ...node('cas-always'), ...among('rw-kv', 'lin-kv'));
+  const [finding] = audits[0].findings;
+  expect([exit, finding]).toMatchObject([2, { workload: 'lin-kv', isGuess: true }]);
+  expect(existsSync(join(place.out, '.ordeal/runs', finding.run, 'history.jsonl'))).toBe(true);
+  for (const text of texts) expect(text).toContain('--exclude-workload lin-kv');
+}, 180_000);
+
+test('a node that acknowledges deletes and ignores them fails, although nobody named a workload', async () => {
+  using place = new Workplace();
+  const { exit, audits } = await audit(place, ...node('delete-ignored'), ...among('rw-kv', 'lww-map'), '--bail');
+  expect([exit, audits[0].findings[0].workload]).toEqual([1, 'lww-map']);
+}, 180_000);
 
 const usableIn = ({ workloads: all }) => all.flatMap(({ name, unavailable }) => (unavailable ? [] : name)).toSorted();
 

@@ -61,6 +61,12 @@ test.each([{ functions: ['read', 'add'] }, { checkers: ['convergence'] }, { mode
   },
 );
 
+test.each(workloads.map(({ name }) => name))('a copy of %s with its own generator inherits no probe', async name => {
+  const original = workloadByName(name);
+  const copy = { ...original, name: copyName, main: options => original.main(options) };
+  expect((await planRun({ bin: 'node', workload: copy })).workload.probe).toBeUndefined();
+});
+
 describe.each(faultKinds.map(({ name }) => name))('a renamed copy of the fault %s', name => {
   const faults = [{ ...faultKinds.find(kind => kind.name === name), name: copyName }];
 

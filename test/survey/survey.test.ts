@@ -37,7 +37,7 @@ function serve(data, { f, key, value }) {
 }
 
 /** `quirk` may respond in place of a correct key-value store. */
-async function surveyed(quirk, names = keyed) {
+async function surveyed(quirk, names = keyed, subject = planned) {
   const clock = new FakeClock();
   const data = new Map();
   const requests = [];
@@ -51,7 +51,7 @@ async function surveyed(quirk, names = keyed) {
   const running = { nodes: ['a', 'b', 'c'], connect };
   const { signal } = new AbortController();
   const workloads = names.map(name => workloadByName(name));
-  const facts = await clock.run(surveyStore(planned, { workloads, running, clock, signal, directory: '' }));
+  const facts = await clock.run(surveyStore(subject, { workloads, running, clock, signal, directory: '' }));
   const answers = Object.fromEntries(facts.workloads.map(({ name, answer }) => [name, answer]));
   const usable = names.filter(name => answers[name] === 'works');
   return { ...facts, answers, usable, requests, tookMs: clock.now() / 1e6 };
@@ -133,6 +133,21 @@ test.each([
 ])('a wrong %s is told from a missing one', async (ability, workload, quirk) => {
   const facts = await surveyed(quirk);
   expect([answerTo(facts, ability), facts.answers[workload]]).toEqual(['wrong', 'wrong']);
+});
+
+test.each([
+  ['executes it', ({ f, key, data }) => f === 'delete' && data.delete(key), ['works', 'rw-kv', undefined]],
+  ['ignores it', ({ f }) => f === 'delete', ['wrong', 'rw-kv', true]],
+  ['lacks it', () => false, ['unsupported', undefined, undefined]],
+  ['says ok to anything', ({ f }) => f !== 'read' && f !== 'write', ['unsupported', undefined, undefined]],
+])('an undeclared delete is tried on a program that %s', async (_, saysOk, expected) => {
+  const program = { ...planned, plan: { ...planned.plan, system: { described: { client: { type: 'command' } } } } };
+  const quirk = request => {
+    if (request.f === 'put') throw coded('not-supported');
+    return saysOk(request) ? { type: 'ok' } : undefined;
+  };
+  const { workloads } = await surveyed(quirk, ['recreate'], program);
+  expect(workloads.map(({ answer, sentAs, isViolation }) => [answer, sentAs, isViolation])).toEqual([expected]);
 });
 
 test('a store whose writes show late works, but has no fresh reads', async () => {

@@ -29,10 +29,11 @@ function mayLackCommands({ plan: { system }, workload }: PlannedRun): boolean {
 }
 
 export function guessOf({ workload, system }: PlannedRun, facts: StoreFacts): Guess {
-  const { answer, reason, evidence } = present(facts.workloads.find(({ name }) => name === workload.name));
+  const { answer, reason, evidence, isViolation } = present(facts.workloads.find(({ name }) => name === workload.name));
   // The Maelstrom protocol says which operations are linearizable. A custom client says nothing of the kind.
   const needsFreshReads = !system.clientIsKnown && (workload.audit?.needsConsistency ?? workload.model !== null);
-  const isDoubted = answer === 'wrong' || (needsFreshReads && answerTo(facts, 'fresh-read') === 'wrong');
+  const isDoubted =
+    (answer === 'wrong' && !isViolation) || (needsFreshReads && answerTo(facts, 'fresh-read') === 'wrong');
   const shown = answer === 'wrong' ? `${reason} (${evidence.join('; ')})` : reason;
   return { workload: workload.name, answer, reason: shown, isDoubted };
 }
@@ -41,7 +42,8 @@ export function guessOf({ workload, system }: PlannedRun, facts: StoreFacts): Gu
  * Null if it stays in the search. One that was temporarily unavailable may yet work. One that responds wrongly gets a history that
  * shows it, unless the self-test of its client would end every run first.
  */
-export function whyLeftOut({ answer, reason }: Guess, { system }: PlannedRun): string | null {
-  if (answer === 'works' || answer === 'unavailable' || (answer === 'wrong' && system.clientIsKnown)) return null;
+export function whyLeftOut({ answer, reason, isDoubted }: Guess, { system }: PlannedRun): string | null {
+  if (answer === 'works' || answer === 'unavailable') return null;
+  if (answer === 'wrong' && (system.clientIsKnown || !isDoubted)) return null;
   return answer === 'unsupported' || answer === 'wrong' ? reason : `it never worked: ${reason}`;
 }

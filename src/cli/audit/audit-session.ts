@@ -104,10 +104,11 @@ export async function planAudits(
     return {
       ...{ subject, baseline: baselines[at] ?? null, namedFaults, namedWorkloads },
       async start(host) {
-        const found = await survey(subject, { ...only, ...host });
+        const surveyed = { ...subject, facts: host.facts };
+        const found = await survey(surveyed, { ...only, ...host });
         const { slower } = subject;
         const { faults, facts } = found;
-        return new Audit(subject, found, withCrashShare(share, { faults, facts, namedFaults, slower }));
+        return new Audit(surveyed, found, withCrashShare(share, { faults, facts, namedFaults, slower }));
       },
     };
   });

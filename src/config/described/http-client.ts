@@ -25,6 +25,7 @@ import { hide } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import { type HttpOutcome, isHttpRead, looksAtBody, statusName } from '../../client/http-answer.ts';
 import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
+import { unchanged } from '../../generator/workload.ts';
 import { lifecycleFunctions } from '../../system/described/shared-requests.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { read } from '../schema/read.ts';
@@ -142,12 +143,16 @@ export function requestsOf(
   return { port: written.port, functions: Object.fromEntries(functions) };
 }
 
-/** The workloads whose operations the client supports, those with the most operations first. */
+/** The workloads whose operations the client supports, those with the most operations first. A derived one is never the default. */
 export function workloadsFor(functions: readonly string[]): readonly string[] {
-  return workloads
-    .filter(workload => !workload.isDerived && workload.functions.every(name => functions.includes(name)))
-    .toSorted((left, right) => right.functions.length - left.functions.length)
-    .map(({ name }) => name);
+  const supported = workloads.filter(workload => workload.functions.every(name => functions.includes(name)));
+  const direct = supported
+    .filter(({ isDerived }) => !isDerived)
+    .toSorted((left, right) => right.functions.length - left.functions.length);
+  const unreached = supported.filter(
+    ({ isDerived, through }) => isDerived && !direct.some(({ name }) => through?.[name] === unchanged),
+  );
+  return [...direct, ...unreached].map(({ name }) => name);
 }
 
 function stepsOf(steps: readonly WrittenStep[], field: Field, name: string, finish: FinishStep): readonly HttpStep[] {

@@ -16,7 +16,7 @@ import { offerPassword } from '../../run/saved-password.ts';
 import { commandKind, declaredFaults } from '../../system/endpoints/command-fault.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
 import { checkersAmong } from '../../check-runner/own.ts';
-import { askedOperations } from '../../run/carried-out.ts';
+import { askedOperations, asSentBy } from '../../run/carried-out.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { descriptionOf, systemFor } from '../../system/catalogue.ts';
 import { oldReleaseNotices } from '../../system/docker/old-release.ts';
@@ -86,7 +86,7 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
     workloadByName(name, ownWorkloads);
   return {
     plan,
-    workload: judged,
+    workload: asSentBy(plan, judged),
     ...(own.length > 0 && { parts: own }),
     ...(ownWorkloads.length > 0 && { ownWorkloads }),
     system:
@@ -112,7 +112,8 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
 /** Another run that the plan lists, or a variant of the plan. */
 export function withPlan(planned: PlannedRun, plan: Plan): PlannedRun {
   if (plan.workload === planned.plan.workload) return { ...planned, plan };
-  return { ...planned, plan, workload: judgedAs(plan, workloadByName(plan.workload, planned.ownWorkloads)) };
+  const judged = judgedAs(plan, workloadByName(plan.workload, planned.ownWorkloads));
+  return { ...planned, plan, workload: asSentBy(plan, judged) };
 }
 
 function releaseNotices({ system, attach }: Plan, own: readonly Importable[]): readonly string[] {

@@ -65,6 +65,7 @@ const oneRun = {
     )
     .exactOptional(),
   workload: z.string(),
+  sentAs: z.string().exactOptional(),
   checkers: names.exactOptional(),
   imports: z
     .array(

@@ -11,7 +11,7 @@ import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { askedOperations, runnableWith } from '../../run/carried-out.ts';
 import type { PlannedRun } from '../../run/plan.ts';
-import { workloads } from '../../workloads/catalogue.ts';
+import { clientWorkloads, workloads } from '../../workloads/catalogue.ts';
 import { bestCapabilities } from './capabilities.ts';
 import type { Move } from './move.ts';
 import { rejectionOf } from './rejection.ts';
@@ -29,7 +29,7 @@ export function candidateWorkloads(planned: PlannedRun, isChosen: boolean): read
     workload.functions.filter(name => !workload.readFunctions?.includes(name));
   const reinterprets = (name: string): boolean =>
     name !== (own.operationsOf ?? own.name) &&
-    workloads.some(other => other.name === name && writes(other).some(f => own.functions.includes(f)));
+    clientWorkloads.some(other => other.name === name && writes(other).some(f => own.functions.includes(f)));
   const known =
     isChosen && areWorkloadsGuessed(planned) ? system.workloads.filter(name => !reinterprets(name)) : system.workloads;
   const custom = (planned.ownWorkloads ?? []).filter(({ name }) => name !== own.name);
@@ -77,7 +77,8 @@ export function areWorkloadsGuessed({ plan: { system } }: PlannedRun): boolean {
   if (client.type === 'built-in') return false;
   const functions = workloads.filter(({ name }) => listed.includes(name)).flatMap(each => each.functions);
   // A list that the user wrote leaves out some of the workloads that have these functions.
-  return workloadsFor(functions).every(name => listed.includes(name));
+  const possible = workloadsFor(functions);
+  return clientWorkloads.every(({ name }) => !possible.includes(name) || listed.includes(name));
 }
 
 export function rankOf({ audit, operationsOf, through }: Workload): number {

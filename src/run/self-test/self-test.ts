@@ -100,7 +100,7 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
       const until = Math.min(deadline, clock.now() + (patience.othersMs / 2) * nanosPerMs);
       const attempt = await askAll({ ...options, nodes: nodesFor(trial, writer, options.nodes), asker, trial, until });
       if (attempt.isNonsense) return { trial, attempt, before };
-      if (!trial.fits(attempt.completion) || (isSilence(attempt) && clock.now() < warmUpEnd)) {
+      if (!isUnderstood(trial, attempt) || (isSilence(attempt) && clock.now() < warmUpEnd)) {
         missed.set(position, { trial, attempt, before });
         // Some stores accept one write and then stall, while their other parts are still starting.
         if (hasWritten ? isSilence(attempt) : isUnavailable(attempt))
@@ -186,13 +186,17 @@ async function askAll({ asker, trial, until, nodes, clock, signal }: Question): 
   let best: Attempt | null = null;
   for (let turn = 0; ; turn++) {
     const attempt = await asker.ask(nodes[turn % nodes.length] as NodeName, trial.invocation);
-    if (attempt.isNonsense || trial.fits(attempt.completion)) return attempt;
+    if (attempt.isNonsense || isUnderstood(trial, attempt)) return attempt;
     if (best === null || weight(attempt) >= weight(best)) best = attempt;
     if (clock.now() >= until || signal.aborted) return best;
     if ((turn + 1) % nodes.length > 0) continue;
     if (changes(trial)) return best;
     await sleep(clock, pauseMs, signal).catch(() => undefined);
   }
+}
+
+function isUnderstood(trial: Trial, { completion }: Attempt): boolean {
+  return trial.fits(completion) || trial.isViolation?.(completion) === true;
 }
 
 const weights: Readonly<Record<Outcome, number>> = { fail: 1, info: 2, ok: 3 };

@@ -9,7 +9,7 @@ import { assert } from '../../base/assert.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { singleKeys } from '../../generator/key-access.ts';
 import { eachThread } from '../../generator/threads.ts';
-import { accepted, notFound, returned, type Trial } from '../../generator/trial.ts';
+import { accepted, deleted, notFound, returned, type Trial } from '../../generator/trial.ts';
 import { generate } from '../../generator/values.ts';
 import type { WorkloadOptions } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
@@ -51,7 +51,8 @@ function trials(round: number): readonly Trial[] {
     accepted({ f: 'put', key, value: 101 }),
     returned({ f: 'get', key }, 101),
     accepted({ f: 'remove', key, value: null }),
-    notFound({ f: 'get', key }),
+    deleted({ f: 'get', key }, [101]),
+    notFound({ f: 'get', key: `${key}-missing` }),
   ];
 }
 

@@ -7,7 +7,7 @@
 import type { Random } from '../../base/random.ts';
 import type { Generator } from '../../generator/generator.ts';
 import { eachThread } from '../../generator/threads.ts';
-import { accepted, notFound, type Trial, unusedNumber } from '../../generator/trial.ts';
+import { accepted, deleted, type Trial, unusedNumber } from '../../generator/trial.ts';
 import type { WorkloadOptions } from '../../generator/workload.ts';
 import { bulkDeletedKeys } from '../../history/bulk-delete.ts';
 import type { Invocation } from '../../history/event.ts';
@@ -25,6 +25,8 @@ export const recreate: BuiltInWorkload = {
   audit: { rank: 2, needs: ['delete'] },
   functions: ['read', 'write', 'delete'],
   through: { 'lww-map': throughMap },
+  // A client program may have only `put` and `remove`. The survey finds out whether it has `delete`.
+  isDerived: true,
   main: options => eachThread(thread => rounds(round => lives(options, { thread, round }))),
   kindsOf: ({ f, key, input: value }) => [bulkDeletedKeys({ f, key, value }) ? 'bulk delete' : f],
   selfTest: { isRecorded: false, trials: round => [...trials(round, () => []), ...deleting(unusedNumber + 2 * round)] },
@@ -41,10 +43,7 @@ export const recreate: BuiltInWorkload = {
 };
 
 function deleting(key: number): readonly Trial[] {
-  return [
-    accepted({ f: 'delete', key, value: null }),
-    { ...notFound({ f: 'read', key }), otherwise: `the key ${key} was deleted, but read never returns null for it` },
-  ];
+  return [accepted({ f: 'delete', key, value: null }), deleted({ f: 'read', key }, [101, 105])];
 }
 
 const roundsPerCycle = 8;
