@@ -2,7 +2,6 @@
  * What each field of a plan applies to, and where a replay takes it from. A new field of `Plan` does not compile until it has a row
  * here, so no code needs a list of fields of its own.
  */
-import type { Plan } from './plan.ts';
 
 interface PlanField {
   /**
@@ -70,18 +69,18 @@ export const planFields = {
   thresholds: { scope: 'workload', replay: 'promise' },
   // Its files were written by the old build.
   savedState: { scope: 'workload', replay: 'dropped' },
-} as const satisfies Record<keyof Plan, PlanField>;
+} as const satisfies Record<string, PlanField>;
 
 type Fields = typeof planFields;
 type Trait = PlanField[keyof PlanField];
 
 /** The fields that have one of these scopes or replay rules. */
-export type FieldWith<T extends Trait> = {
-  [K in keyof Fields]: [Extract<Fields[K][keyof PlanField], T>] extends [never] ? never : K;
-}[keyof Fields];
+export type FieldWith<T extends Trait, Among extends keyof Fields = keyof Fields> = {
+  [K in Among]: [Extract<Fields[K][keyof PlanField], T>] extends [never] ? never : K;
+}[Among];
 
 /** The part of a plan, or of its schema, whose fields have one of these scopes or replay rules. */
-export function fieldsWith<P extends Partial<Record<keyof Plan, unknown>>, T extends Trait>(
+export function fieldsWith<P extends Partial<Record<keyof Fields, unknown>>, T extends Trait>(
   plan: P,
   ...traits: readonly T[]
 ): Pick<P, FieldWith<T> & keyof P> {

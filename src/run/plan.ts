@@ -108,7 +108,7 @@ export interface Plan extends DataAndLoad {
 }
 
 /** A run on the same cluster as the plan that lists it. */
-export interface EarlierPlan extends Omit<Plan, FieldWith<'cluster' | 'plan'>> {}
+export interface EarlierPlan extends Omit<Plan, FieldWith<'cluster' | 'plan', keyof Plan>> {}
 /** A workload under the same faults as the plan that lists it. */
 export interface WorkloadPlan extends Omit<EarlierPlan, FieldWith<'mix'>> {}
 
