@@ -2,60 +2,72 @@
 
 # Faults
 - name: crash-states-lose-nothing
+  first: [test/canaries/crash-state]
   file: src/run/crash-states/restart.ts
   from: 'folderAt(log, cut, loss)'
   to: 'folderAt(log, cut, { ...loss, calls: new Set() })'
 - name: holds-end-at-once
+  first: [test/canaries/race]
   file: src/runtime/docker/points/tracer.ts
   from: 'hold.count, hold.holdMs]'
   to: 'hold.count, 0]'
 - name: partitions-count-but-pass
+  first: [test/runtime/docker/network/direct, test/docker/faults]
   file: src/runtime/docker/network/direct/rules.ts
   from: 'return [...lines, `${match} ${counted} ${drop}`]'
   to: 'return [...lines, `${match} ${counted} accept`]'
 - name: power-loss-flushes-first
+  first: [test/docker/faults, test/docker/crash-models]
   file: src/runtime/docker/pod/power-loss.ts
   from: 'pack("L", 2)'
   to: 'pack("L", 0)'
 
 # Recorder
 - name: missing-values-are-not-recorded
+  first: [test/history/record, test/broken-stores/get-and-put]
   file: src/history/record/recorder.ts
   from: 'const { type, value, error } = completion;'
   to: "const { type, value, error } = completion.type === 'ok' && completion.value === null ? { ...completion, type: 'fail' as const } : completion;"
 
 # Workloads
 - name: deleted-keys-are-always-rewritten
+  first: [test/workloads/workloads, test/broken-stores/real-data, test/canaries/diagonal]
   file: src/workloads/recreate/workload.ts
   from: 'keys.filter(() => random.chance(0.5))'
   to: 'keys.filter(() => random.chance(1))'
 - name: cas-never-changes-a-value
+  first: [test/workloads/workloads, test/canaries/diagonal]
   file: src/workloads/lin-kv/workload.ts
   from: 'value: [seen ?? written, values]'
   to: 'value: [seen ?? written, seen ?? written]'
 
 # Survey
 - name: survey-overlooks-delete
+  first: [test/survey, test/canaries/diagonal]
   file: src/survey/key-trials.ts
   from: "named('delete', 'remove')"
   to: "named('remove')"
 - name: wrong-responses-count-as-unsupported
+  first: [test/survey, test/audit/gate]
   file: src/survey/answers.ts
   from: "if (!rival || result.answer === 'works' || result.answer === 'unavailable') return result;"
   to: "if (!rival || result.answer === 'works' || result.answer === 'unavailable') return result.answer === 'wrong' ? { ...result, answer: 'unsupported' } : result;"
 
 # Checkers
 - name: any-read-shows-a-delete
+  first: [test/canaries/simulated]
   file: src/workloads/write-once/checker.ts
   from: "f === 'delete' ? output === null :"
   to: "f === 'delete' ? true :"
 - name: refusals-observe-nothing
+  first: [test/model, test/checker/linearizable]
   file: src/model/register.ts
   from: "operation.output === 'refused'"
   to: "operation.output === 'rejected'"
 
 # Exit code
 - name: audit-drops-its-exit-code
+  first: [test/canaries/crash-state]
   file: src/cli/audit/audit.ts
   from: 'process.exitCode = await auditSession('
   to: 'await auditSession('
