@@ -1,5 +1,5 @@
 /**
- * Measures gates with known bugs: node bench/known-bugs/run.mjs OUT [PART...] [--gates 5] [--parallel 4] [--minutes N]
+ * Measures gates with known bugs: node bench/known-bugs/run.mjs OUT [PART...] [--gates 5] [--runs 10] [--parallel 4] [--minutes N]
  *
  * alone      how often the second bug of each pair fails a gate by itself
  * pairs      the same, and gates with the first bug accepted; needs Python and Go
@@ -16,7 +16,7 @@ import { parseArgs } from 'node:util';
 import { parse } from 'yaml';
 import { filesIn, root, share, stepsIn } from './steps.mjs';
 
-const defaults = { gates: '5', parallel: '4', minutes: '1440' };
+const defaults = { gates: '5', runs: '10', parallel: '4', minutes: '1440' };
 const options = Object.fromEntries(
   Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }]),
 );
@@ -69,7 +69,7 @@ function accepted(store, bug) {
     for (let number = 1; number <= mostTries; number++) {
       const name = `first/${bug}/${number}`;
       const result = await gate(name, { store, bugs: [bug], seed: `first-${number}` });
-      if (result?.exit === 1) return (await accept(name, known, ['--jobs', '3'])) && known;
+      if (result?.exit === 1) return (await accept(name, known, ['--jobs', '3', '--runs', values.runs])) && known;
     }
     return null;
   };
@@ -87,7 +87,7 @@ async function alone() {
 }
 
 async function pairs() {
-  const byItself = await alone();
+  const byItself = alone();
   const rows = await Promise.all(
     listed.map(async ({ store, first, second }) => {
       const known = await accepted(store, first);
@@ -97,7 +97,7 @@ async function pairs() {
         gates(`unchanged/${name}`, { store, known, bugs: [first], seeds: second }),
         gates(`both/${name}`, { store, known, bugs: [first, second], seeds: 'second' }),
       ]);
-      return { name, unchanged, both, single: byItself.get(second).filter((_, at) => both[at]) };
+      return { name, unchanged, both, single: (await byItself).get(second).filter((_, at) => both[at]) };
     }),
   );
   const all = field => rows.flatMap(row => row[field]);

@@ -11,7 +11,7 @@ import { fatalReport, lastErrorIn, lastTrace } from './last-error.ts';
 
 /** Go prints all goroutines after the one that failed. */
 export const keptCharacters = 1 << 20;
-const longestLine = 500;
+const longestLine = 1_000;
 
 const child = String.raw`\b(?:worker|child|(?:sub)?process|exited:)(?!\w).{0,80}?`;
 /** Parents send the other signals themselves. */

@@ -15,6 +15,7 @@ import { watchLogSize } from '../log-limit.ts';
 import { Arrivals } from '../node-records.ts';
 
 const tailBytes = 8_192;
+const comparedBytes = 32;
 /** The precision of arrival times. */
 const pollEveryMs = 20;
 
@@ -32,6 +33,8 @@ export class ProcessLog implements Disposable {
   private readonly sizeWatch: Disposable;
   private readonly arrivals: Arrivals | null;
   private arrivedBytes = 0;
+  /** The end of what has arrived. If it is no longer in its place, the file was emptied. */
+  private lastText = '';
 
   constructor(path: string, { recordsArrivals = false } = {}) {
     mkdirSync(dirname(path), { recursive: true });
@@ -94,9 +97,18 @@ export class ProcessLog implements Disposable {
   private noteArrival({ isOurs = false } = {}): void {
     const size = this.size();
     this.arrivals?.add(size - this.arrivedBytes);
-    const from = Math.max(size < this.arrivedBytes ? 0 : this.arrivedBytes, size - keptCharacters);
+    const before = this.arrivedBytes;
     this.arrivedBytes = size;
-    if (this.arrivals && !isOurs && size > from) this.output.add(this.read(from, size - from));
+    if (!this.arrivals || size === before) return;
+    const wasEmptied = this.textBefore(before) !== this.lastText;
+    this.lastText = this.textBefore(size);
+    const from = Math.max(wasEmptied ? 0 : before, size - keptCharacters);
+    if (!isOurs && size > from) this.output.add(this.read(from, size - from));
+  }
+
+  private textBefore(position: number): string {
+    const bytes = Math.min(position, comparedBytes);
+    return this.read(position - bytes, bytes);
   }
 
   private size(): number {

@@ -145,6 +145,8 @@ describe('a file that is replaced, and a log that is emptied afterwards', () => 
     const { files, remedy } = explain(recording, failing[0]);
     expect(files[0].calls.at(-1)).toMatchObject({ text: 'rename new to data', fate: 'lost' });
     expect(remedy).toContain('directory');
+    for (const state of failing.filter(({ model }) => model === 'directory'))
+      expect(explain(recording, state).lost).toContain('rename new to data');
   });
 });
 
