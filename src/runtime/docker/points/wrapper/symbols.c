@@ -23,7 +23,13 @@ static const char *const foreign_prefixes[] = {
 // On these hosts, the second element of an import path names the owner.
 static const char *const forges[] = {"github.com/", "gitlab.com/", "bitbucket.org/", "codeberg.org/"};
 
-struct go_table {
+// The kernel runs a program whatever the offsets of its tables are, so they may not be aligned.
+typedef Elf64_Shdr elf_section __attribute__((aligned(1)));
+typedef Elf64_Sym elf_symbol __attribute__((aligned(1)));
+typedef __u32 file_u32 __attribute__((aligned(1)));
+typedef __u64 file_u64 __attribute__((aligned(1)));
+
+struct __attribute__((packed)) go_table {
   __u32 magic, sizes;
   __u64 count, file_count, text, names, units, files, values, functions;
 };
@@ -36,7 +42,7 @@ struct go_table {
 static const char *image;
 static size_t image_bytes;
 static const Elf64_Ehdr *header;
-static const Elf64_Shdr *sections, *text;
+static const elf_section *sections, *text;
 
 // NULL unless the file has all these bytes.
 static const void *bytes_at(size_t offset, size_t length) {
@@ -56,8 +62,8 @@ static bool starts_with(const char *name, const char *prefix) {
   return !strncmp(name, prefix, strlen(prefix));
 }
 
-static const Elf64_Shdr *section_named(const char *name) {
-  for (const Elf64_Shdr *section = sections; section < sections + header->e_shnum; section++) {
+static const elf_section *section_named(const char *name) {
+  for (const elf_section *section = sections; section < sections + header->e_shnum; section++) {
     bool is_named = !strcmp(name_at(sections[header->e_shstrndx].sh_offset + section->sh_name), name);
     if (is_named && bytes_at(section->sh_offset, section->sh_size)) return section;
   }
@@ -93,7 +99,7 @@ static size_t stack_check_bytes(unsigned long address) {
 }
 
 // What the import paths of the main package's owner begin with: `go.etcd.io`, `github.com/nats-io`.
-static void read_go_owner(const Elf64_Shdr *build, char owner[256]) {
+static void read_go_owner(const elf_section *build, char owner[256]) {
   const char *start = image + build->sh_offset, *line = memmem(start, build->sh_size, "path\t", 5);
   size_t length = 0, slashes = 1;
   if (line) snprintf(owner, 256, "%.*s", (int)(start + build->sh_size - line - 5), line + 5);
@@ -107,21 +113,21 @@ static bool is_own_go_function(const char *name, const char *owner) {
   return *owner && starts_with(name, owner) && strchr("/.", name[strlen(owner)]) && !strstr(name, "/vendor/");
 }
 
-static const char *read_go_functions(struct program *program, const Elf64_Shdr *build) {
-  const Elf64_Shdr *lines = section_named(".gopclntab") ?: section_named(".data.rel.ro.gopclntab");
+static const char *read_go_functions(struct program *program, const elf_section *build) {
+  const elf_section *lines = section_named(".gopclntab") ?: section_named(".data.rel.ro.gopclntab");
   const struct go_table *table = lines ? bytes_at(lines->sh_offset, sizeof *table) : NULL;
   if (!table || (table->magic != GO_1_18 && table->magic != GO_1_20)) return "has no line table of Go 1.18 or later";
   size_t first = lines->sh_offset + table->functions;
-  const struct { __u32 entry, details; } *rows = bytes_at(first, MIN(table->count, image_bytes) * sizeof *rows);
-  const Elf64_Shdr *module = section_named(".go.module");
-  const __u64 *module_text = module ? bytes_at(module->sh_offset + 8 * MODULE_TEXT_WORD, 8) : NULL;
+  const struct { file_u32 entry, details; } *rows = bytes_at(first, MIN(table->count, image_bytes) * sizeof *rows);
+  const elf_section *module = section_named(".go.module");
+  const file_u64 *module_text = module ? bytes_at(module->sh_offset + 8 * MODULE_TEXT_WORD, 8) : NULL;
   unsigned long start = table->text ?: module_text && *module_text ? *module_text : text->sh_addr;
   char owner[256] = "";
   read_go_owner(build, owner);
   size_t count = rows ? table->count : 0, checks = 0;
   make_room(program, count);
   for (size_t at = 0; at < count; at++) {
-    const __u32 *name_offset = bytes_at(first + rows[at].details + 4, 4);
+    const file_u32 *name_offset = bytes_at(first + rows[at].details + 4, 4);
     const char *name = name_offset ? name_at(lines->sh_offset + table->names + *name_offset) : "";
     size_t skipped = stack_check_bytes(start + rows[at].entry);
     checks += skipped > 0;
@@ -130,18 +136,18 @@ static const char *read_go_functions(struct program *program, const Elf64_Shdr *
   return checks > count / 2 ? NULL : "has a Go line table that does not match its code";
 }
 
-static bool is_own_symbol(const Elf64_Sym *symbol, const char *name) {
+static bool is_own_symbol(const elf_symbol *symbol, const char *name) {
   for (size_t at = 0; at < COUNT(foreign_prefixes); at++) if (starts_with(name, foreign_prefixes[at])) return false;
   return ELF64_ST_TYPE(symbol->st_info) == STT_FUNC && symbol->st_shndx && symbol->st_size && !strstr(name, ".cold");
 }
 
 static const char *read_symbols(struct program *program) {
-  const Elf64_Shdr *table = section_named(".symtab") ?: section_named(".dynsym");
+  const elf_section *table = section_named(".symtab") ?: section_named(".dynsym");
   if (!table || table->sh_link >= header->e_shnum) return NULL;
-  const Elf64_Sym *symbols = bytes_at(table->sh_offset, table->sh_size);
+  const elf_symbol *symbols = bytes_at(table->sh_offset, table->sh_size);
   size_t count = table->sh_size / sizeof *symbols;
   make_room(program, count);
-  for (const Elf64_Sym *symbol = symbols; symbol < symbols + count; symbol++) {
+  for (const elf_symbol *symbol = symbols; symbol < symbols + count; symbol++) {
     const char *name = name_at(sections[table->sh_link].sh_offset + symbol->st_name);
     for (size_t at = 0; at < COUNT(runtimes); at++) if (!strcmp(name, runtimes[at].symbol)) return runtimes[at].obstacle;
     if (is_own_symbol(symbol, name)) add_function(program, symbol->st_value, name);
@@ -159,7 +165,7 @@ static const char *read_image(struct program *program) {
   program->entry = header->e_entry;
   sections = bytes_at(header->e_shoff, header->e_shnum * sizeof *sections);
   if (!sections || header->e_shstrndx >= header->e_shnum || !(text = section_named(".text"))) return NULL;
-  const Elf64_Shdr *build = section_named(".go.buildinfo");
+  const elf_section *build = section_named(".go.buildinfo");
   return build ? read_go_functions(program, build) : read_symbols(program);
 }
 
