@@ -5,7 +5,7 @@
  * @covers src/runtime/docker/storage src/runtime/docker/engine src/runtime/docker/trials
  */
 import { execFileSync } from 'node:child_process';
-import { randomBytes } from 'node:crypto';
+import { createHash, randomBytes } from 'node:crypto';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import Docker from 'dockerode';
@@ -99,6 +99,42 @@ test('where the mounts of the engine are hidden, disk faults are refused', async
   }
   expect(calls()).not.toContain(decoy.folder);
   expect(await hidden.leftovers()).toEqual([]);
+});
+
+test.each([
+  ['other disks', ['wipe'], 0],
+  ['other disks', ['stall', 'power'], 0],
+  ['only one of our disks', ['stall'], 1],
+  ['no such devices', ['stall'], 0],
+])('an engine that has %s under the names of ours mounts none, for %j', async (has, needs, shared) => {
+  await using foreign = await createDisk(0);
+  const contents = () => createHash('sha1').update(readFileSync(foreign.device)).digest('hex');
+  const before = contents();
+  const named = new Set();
+  function translate(device) {
+    if ([...named.add(device)].indexOf(device) < shared) return device;
+    return has === 'no such devices' ? join(decoy.folder, 'missing') : foreign.device;
+  }
+  const [, volumes] = ['createContainer', 'createVolume'].map(method => {
+    const original = Docker.prototype[method];
+    const spy = vi.spyOn(Docker.prototype, method).mockImplementation(function (request) {
+      return original.call(this, JSON.parse(JSON.stringify(request).replaceAll(/\/dev\/loop\d+/g, translate)));
+    });
+    onTestFinished(() => spy.mockRestore());
+    return spy;
+  });
+  const pod = () => ({ ...textPod, data: { path: '/data', ...(needs.includes('wipe') && { on: 'disk' }) } });
+  using forwarded = await textCluster({ nodes: ['n1', 'n2'].slice(0, shared + 1), pod, needs: new Set(needs) });
+  {
+    await using cluster = forwarded.cluster;
+    expect(['wipe', 'stall', 'power'].filter(name => cluster.capabilities.has(name))).toEqual(['wipe']);
+    await cluster.processes.kill('n1');
+    await cluster.disks.wipe('n1');
+  }
+  expect(named.size).toBe(shared + 1);
+  expect(JSON.stringify(volumes.mock.calls)).not.toContain('/dev/');
+  expect(contents()).toBe(before);
+  expect(await forwarded.leftovers()).toEqual([]);
 });
 
 test('a stall is proven in any language', async () => {

@@ -26,6 +26,7 @@ import { createOwnVolume, type OwnContainer } from './ownership.ts';
 import { faketimeEnvironment, prepareClocks, withFaketimeFound } from './pod/faketime.ts';
 import { type Holder, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
+import { createOwnDisks } from './pod/own-disks.ts';
 import type { PodParts } from './pod/pod.ts';
 import type { RealDisk } from './pod/real-disk.ts';
 import { createVolumes, handOver, type Volume } from './pod/volumes.ts';
@@ -108,8 +109,13 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   for (const name of namedVolumes(run, containers)) {
     await createOwnVolume(docker, { run, role: 'data' }, { Name: name });
   }
+  const disks = await createOwnDisks(described, options);
   const planned = await Promise.all(
-    described.map(async ({ node, spec }) => ({ node, spec, volumes: await createVolumes(node.name, spec, options) })),
+    described.map(async ({ node, spec }) => ({
+      node,
+      spec,
+      volumes: await createVolumes(node.name, spec, { ...options, disk: disks.get(node.name) ?? null }),
+    })),
   );
   const { held, direct } = await startHolders(planned, { ...options, network, gateway, image: holderNamed });
   const copies = await copyForRun(containers, { ...options, docker, inside: engine.inside, image: holderNamed });

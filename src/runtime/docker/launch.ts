@@ -85,7 +85,7 @@ export async function launch<Started>(
       ...(noWrapper && { points: noWrapper }),
       ...(options.isRecorded && { functions: 'the nodes are being recorded for crash states' }),
       ...unlimitedDisks(parts),
-      ...(await hiddenDisks(parts)),
+      ...(realDisks && (await hiddenDisks(parts))),
     };
     const hints = tried?.directIo && parts.nodes.some(hasDataInMemory) ? [tried.directIo] : [];
     const launched = { engine, run, reaper, parts, overlay, relay, kernel, realDisks, disks, without };
@@ -121,9 +121,12 @@ function unlimitedDisks({ nodes }: Parts): LaunchedCluster['without'] {
 }
 
 async function hiddenDisks({ nodes }: Parts): Promise<LaunchedCluster['without']> {
-  const reason = "ordeal cannot see the engine's mounts, as with Docker from a Snap package or in a virtual machine";
+  const without = (reason: string): LaunchedCluster['without'] =>
+    Object.fromEntries(onRealDisk.map(name => [name, reason]));
+  if (nodes.some(({ data }) => data?.disk === null))
+    return without("the engine cannot read this machine's loop devices, as behind a forwarded socket");
   return await Promise.all(nodes.flatMap(({ data }) => data?.disk ?? []).map(requireVisible)).then(
     () => ({}),
-    () => Object.fromEntries(onRealDisk.map(name => [name, reason])),
+    () => without("ordeal cannot see the engine's mounts, as with Docker from a Snap package or in a virtual machine"),
   );
 }

@@ -5,11 +5,12 @@ import { createOwnVolume, type OwnVolume } from '../ownership.ts';
 import { controlFolder } from '../points/channel.ts';
 import type { PodSpec } from '../spec.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData } from './holder.ts';
-import { canMount, createDisk, type MountedDisk, mountOptions, type RealDisk } from './real-disk.ts';
+import type { OwnDisk } from './own-disks.ts';
+import { type MountedDisk, mountOptions } from './real-disk.ts';
 
 export interface Volume extends OwnVolume {
   /** Null for one in memory or on the engine's own disk. */
-  readonly disk: RealDisk | null;
+  readonly disk: OwnDisk | null;
   /** Of the data volume, if it has a limit. */
   readonly sizeBytes?: number;
   readonly inHolder: string;
@@ -26,11 +27,11 @@ export interface OwnData {
   readonly sizeBytes: number | null;
 }
 
-interface Run {
+interface VolumeOptions {
   readonly engine: Engine;
   readonly run: string;
-  /** Collects the disks, which the caller disposes of after it has removed their volumes. */
-  readonly disks: RealDisk[];
+  readonly disk: OwnDisk | null;
+  readonly wraps: boolean;
 }
 
 const clockBytes = 64 * 1024;
@@ -44,7 +45,7 @@ const journalBytes = 512 * 1024 * 1024;
 export async function createVolumes(
   node: NodeName,
   { data, faketimeLibrary }: PodSpec,
-  { engine, run, disks, realDisks, wraps }: Run & { readonly realDisks: boolean; readonly wraps: boolean },
+  { engine, run, disk, wraps }: VolumeOptions,
 ): Promise<readonly Volume[]> {
   const create = (kind: string, DriverOpts: DriverOptions): Promise<OwnVolume> =>
     createOwnVolume(
@@ -54,9 +55,6 @@ export async function createVolumes(
     );
   const volumes: Volume[] = [];
   if (data) {
-    const wantsDisk = realDisks || (data.on === 'disk' && canMount(engine));
-    const disk = wantsDisk ? await diskFor(data, { isRequired: realDisks }) : null;
-    if (disk) disks.push(disk);
     const { options, ...size } = storageOf(data, disk);
     volumes.push({ ...(await create('data', options)), ...size, disk, inHolder: holderData, inSystem: data.path });
   }
@@ -74,17 +72,7 @@ export async function createVolumes(
 type Data = NonNullable<PodSpec['data']>;
 type DriverOptions = Readonly<Record<string, string>>;
 
-/** Null if there can be none and no fault needs it: then the engine's own disk serves. */
-async function diskFor(data: Data, { isRequired }: { readonly isRequired: boolean }): Promise<RealDisk | null> {
-  try {
-    return await createDisk(data.sizeBytes ?? defaultDataBytes);
-  } catch (error) {
-    if (isRequired) throw error;
-    return null;
-  }
-}
-
-function storageOf(data: Data, disk: RealDisk | null): Pick<Volume, 'sizeBytes'> & { readonly options: DriverOptions } {
+function storageOf(data: Data, disk: OwnDisk | null): Pick<Volume, 'sizeBytes'> & { readonly options: DriverOptions } {
   if (disk) return { options: { type: 'ext4', device: disk.device, o: mountOptions }, sizeBytes: disk.sizeBytes };
   if (data.on === 'disk') return { options: {} };
   const { sizeBytes = defaultDataBytes } = data;

@@ -1,0 +1,72 @@
+/**
+ * Creates the disks of a cluster, and proves that the engine means the same devices by their names.
+ *
+ * A socket on this machine may be forwarded to another one, whose `/dev/loop3` is somebody else's disk. So a container reads the
+ * random id of each file system from the device. It mounts nothing, because even a read-only mount may replay a journal.
+ */
+import type { NodeName } from '../../../base/names.ts';
+import { statusOf } from '../engine/engine.ts';
+import type { NodeAddress, PodSpec } from '../spec.ts';
+import { type TrialOptions, withTrialContainer } from '../trials/trials.ts';
+import { defaultDataBytes } from './holder.ts';
+import { HolderShell } from './holder-shell.ts';
+import { canMount, createDisk, type RealDisk } from './real-disk.ts';
+
+declare const proven: unique symbol;
+
+/** A disk that the engine may be told to mount. */
+export type OwnDisk = RealDisk & { readonly [proven]: true };
+
+interface DiskOptions extends TrialOptions {
+  /** Whether a fault needs them. */
+  readonly realDisks: boolean;
+  /** Collects the disks, which the caller disposes of after it has removed their volumes. */
+  readonly disks: RealDisk[];
+}
+
+/** Where the superblock of ext4 has the UUID. */
+const idOffset = 1024 + 0x68;
+const idBytes = 16;
+
+/** Empty unless the engine sees them all. A node without a disk keeps its data in memory, or on the engine's own disk. */
+export async function createOwnDisks(
+  nodes: readonly { readonly node: NodeAddress; readonly spec: PodSpec }[],
+  options: DiskOptions,
+): Promise<ReadonlyMap<NodeName, OwnDisk>> {
+  const { engine, realDisks, disks } = options;
+  const created = new Map<NodeName, RealDisk>();
+  const attempts = await Promise.allSettled(
+    nodes.map(async ({ node, spec: { data } }) => {
+      if (data && (realDisks || (data.on === 'disk' && canMount(engine))))
+        created.set(node.name, await createDisk(data.sizeBytes ?? defaultDataBytes));
+    }),
+  );
+  disks.push(...created.values());
+  for (const attempt of attempts) if (attempt.status === 'rejected' && realDisks) throw attempt.reason;
+  if (created.size === 0 || !(await engineSees([...created.values()], options))) return new Map();
+  return created as Map<NodeName, OwnDisk>;
+}
+
+async function engineSees(disks: readonly RealDisk[], options: TrialOptions): Promise<boolean> {
+  const Devices = disks.map(({ device }, at) => ({
+    PathOnHost: device,
+    PathInContainer: `/dev/disk${at}`,
+    CgroupPermissions: 'r',
+  }));
+  try {
+    return await withTrialContainer({ HostConfig: { Devices } }, options, async container => {
+      await container.start();
+      using shell = await HolderShell.open({ container, name: 'a trial', clock: options.clock });
+      for (const [at, { medium }] of disks.entries()) {
+        const { buffer: id } = await medium.read(Buffer.alloc(idBytes), 0, idBytes, idOffset);
+        const seen = await shell.run(`od -An -tx1 -j${idOffset} -N${idBytes} /dev/disk${at} || true`);
+        if (seen.replaceAll(/\s/g, '') !== id.toString('hex')) return false;
+      }
+      return true;
+    });
+  } catch (error) {
+    // The engine has no such device, or may not pass it on.
+    if (statusOf(error) !== null) return false;
+    throw error;
+  }
+}
