@@ -132,15 +132,19 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
       const parts = { ...options.parts, ...declared.parts, [namespacePlaceholder]: ownName(options) };
       const { completion, isMissing } = await carryOutAll(declared.steps, { f, parts, signal });
       const create = isMissing && (f === 'write' || f === 'put') && spec.functions['create'];
-      if (!create) return completion;
+      if (!create) return declared.steps === spec.functions['create'] ? asCreated(completion) : completion;
       const created = (await carryOutAll(create, { f, parts, signal })).completion;
       // Another client created the key first. Only a cas is refused; a write just fails.
       const { value: _, ...plain } = created;
-      return created.type === 'fail' ? plain : created;
+      return created.type === 'fail' ? plain : asCreated(created);
     },
     transcript: () => last && transcriptOf(last, spec),
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
   };
+}
+
+function asCreated(completion: Completion): Completion {
+  return completion.type === 'ok' ? { ...completion, servedAs: 'create' } : completion;
 }
 
 /** Many stores have a separate request for writing a key that does not exist yet. */

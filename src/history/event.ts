@@ -35,6 +35,8 @@ export interface Completion<O = unknown> {
   readonly redirect?: string;
   /** With `ok`: the node that executed the operation, if the client was sent on to another than its own. */
   readonly servedBy?: NodeName;
+  /** With `ok`: the function that the client used instead of the one that it was asked for. Not recorded. */
+  readonly servedAs?: string;
 }
 
 /**

@@ -6,7 +6,7 @@ import { basename } from 'node:path';
 import { exitCode } from '../base/errors.ts';
 import { groupBy } from '../base/group-by.ts';
 import { countOf } from '../base/text.ts';
-import type { Scoped } from '../verdict/scope.ts';
+import { type Scoped, untestedFunctionsInWords } from '../verdict/scope.ts';
 import { decideSuite, type SuiteDecision, type SuiteEnding, type SuiteProblem } from '../verdict/suite.ts';
 import { type Advice, adviceFrom } from './advice.ts';
 import { type Execution, onePerEpisode } from './execution.ts';
@@ -22,6 +22,7 @@ export interface JobDecision extends SuiteDecision<Standing<PlacedExecution>> {
   readonly obligations: readonly Settled[];
   readonly ending: Required<SuiteEnding>;
   readonly advice: readonly Advice[];
+  readonly isAudit: boolean;
 }
 
 /** `journals` are in order of time. Of several attempts at a shard all runs count, and the last one says whether it is finished. */
@@ -39,7 +40,8 @@ export function decideJob(journals: readonly Journal[]): JobDecision {
   const problems = [...shown.map(problemOf), ...deadClusters(standings), ...journals.flatMap(unreadableParts)];
   const ending = { interrupted, isIncomplete, problems };
   const advice = adviceOf(facts);
-  return { ...decideSuite(standings, ending), standings, obligations, ending, advice };
+  const isAudit = facts.some(({ audits }) => audits.length > 0);
+  return { ...decideSuite(standings, ending), isAudit, standings, obligations, ending, advice };
 }
 
 function adviceOf(journals: readonly Facts[]): readonly Advice[] {
@@ -98,7 +100,7 @@ function unreadableParts(journal: Journal): readonly SuiteProblem[] {
 }
 
 /** What a pass must say besides its scope: what is still open, which episodes it ignored, and how it could test more. */
-export function gapsOf({ obligations, standings, counted, advice }: JobDecision): readonly string[] {
+export function gapsOf({ obligations, standings, counted, isAudit, advice }: JobDecision): readonly string[] {
   const counts = new Set(counted);
   const kept = standings.filter(({ excuse }) => excuse === null);
   const ignored = [...groupBy(kept, ({ execution }) => execution.alongside ?? execution.path).values()]
@@ -107,7 +109,8 @@ export function gapsOf({ obligations, standings, counted, advice }: JobDecision)
   const vacuous =
     ignored.length === 0 ? [] : [`${countOf(ignored.length, 'episode')} tested too little to count: ${ignored[0]}`];
   const unfollowed = advice.filter(({ isFollowed }) => !isFollowed).map(({ text }) => `advice: ${text}`);
-  return [...gapsInWords(obligations), ...vacuous, ...unfollowed];
+  const tested = isAudit ? counted.flatMap(({ execution }) => execution.result.tested ?? []) : [];
+  return [...untestedFunctionsInWords(tested), ...gapsInWords(obligations), ...vacuous, ...unfollowed];
 }
 
 /** What a run tested. Its system has the workloads that are still open too, though the run may not have known that they apply. */

@@ -28,6 +28,7 @@ import type { PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/facts.ts';
 import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { isCrashToBlame, observedState, withoutFailedControl } from './crash-state-blame.ts';
+import { functionScope } from './declared-functions.ts';
 import { earlyViolations } from './early-violations.ts';
 import { observationsOf } from './observations.ts';
 import { scopeOf } from './run-scope.ts';
@@ -86,7 +87,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
           .toReversed();
   const blamesCrash = found.crashState !== undefined && isCrashToBlame(judged);
   const suspected = blamesCrash ? faults.filter(({ fault }) => fault.kind === crashState.name) : faults;
-  const scope = scopeOf(planned, suspected, found.dataKinds);
+  const scope = { ...scopeOf(planned, suspected, found.dataKinds), ...functionScope(planned, found, judged.coverage) };
   const observations = observationsOf(planned, judged, found.skipped);
   const faultsBefore = await earlyViolations(
     { plan, workload, request, judged: { ...judged, faults }, scope },

@@ -40,6 +40,8 @@ export interface RunFacts {
   readonly skipped: readonly SkippedFault[];
   /** Services that got neither a request nor a fault that took effect. */
   readonly untouched?: readonly string[];
+  /** The functions of a custom client that succeeded after its self-test. */
+  readonly servedFunctions?: readonly string[];
   /** How often the store crossed each of its maintenance thresholds. Missing if it declares none. */
   readonly crossings?: Crossings;
   /** The kinds of data that the store accepted, and `cold-keys` if it got most of them. */

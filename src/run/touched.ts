@@ -3,6 +3,8 @@ import type { NodeName } from '../base/names.ts';
 import type { HistoryEvent } from '../history/event.ts';
 
 export class Touched {
+  /** See `RunFacts.servedFunctions`. */
+  readonly functions = new Set<string>();
   private readonly nodes = new Set<NodeName | null | undefined>();
 
   see(event: HistoryEvent): void {

@@ -110,7 +110,10 @@ function workloadsInWords({ workloads, operations }: StoreFacts): readonly strin
       const names = same.map(({ name }) => name);
       // A store that merely lacks a workload needs no example, and the operations have shown theirs.
       const isShown = same[0]?.answer === 'wrong' && !operations.some(each => each.reason === reason);
-      return [`not ${enumerate(names, 6)}: ${reason}`, ...(isShown ? indented(same[0]?.evidence ?? []) : [])];
+      return [
+        `${same[0]?.isViolation ? 'suspect' : 'not'} ${enumerate(names, 6)}: ${reason}`,
+        ...(isShown ? indented(same[0]?.evidence ?? []) : []),
+      ];
     },
   );
   return [...listed('workloads', workloads, 'works'), ...failures.flat()];

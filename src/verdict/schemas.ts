@@ -52,6 +52,10 @@ export const scopeSchema: z.ZodType<RunScope> = z.object({
     }),
   ),
   applicable: z.object({ workloads: texts, faults: z.array(fault) }),
+  functions: z
+    .object({ declared: texts, tested: texts })
+    .exactOptional()
+    .describe('the functions of a custom client or workload, and those that succeeded'),
   untriedData: texts.exactOptional(),
   command: text.nullable(),
 });

@@ -33,6 +33,8 @@ export interface RunScope {
   readonly applicable: { readonly workloads: readonly string[]; readonly faults: readonly NamedFault[] };
   /** The kinds of data, and `cold-keys`, that the store did not get or rejected. Omitted if none of its workloads has keys. */
   readonly untriedData?: readonly string[];
+  /** The functions of a custom client or workload, and those that succeeded. Omitted if the user declared none. */
+  readonly functions?: { readonly declared: readonly string[]; readonly tested: readonly string[] };
   /** Audits the system. Null if it cannot be audited from the command line. */
   readonly command: string | null;
 }
@@ -58,6 +60,7 @@ export function scopeInWords(runs: readonly Scoped[], { isAudit } = { isAudit: f
       own.every(run => run.untriedData?.includes(kind) ?? true),
     );
     const gaps = [
+      ...listed('declared functions', isAudit ? [] : untestedFunctions(own), Infinity),
       ...listed(
         'faults',
         untriedFaults(
@@ -79,6 +82,21 @@ export function scopeInWords(runs: readonly Scoped[], { isAudit } = { isAudit: f
       ...(gaps.length === 0 ? [] : [`not tested${on}: ${gaps.join('; ')}${command}`]),
     ];
   });
+}
+
+/** An audit names these with its other gaps, which it shows even when it omits its scope. */
+export function untestedFunctionsInWords(runs: readonly Scoped[]): readonly string[] {
+  const scopes = runs.flatMap(({ scope }) => scope ?? []);
+  const bySystem = groupBy(scopes, ({ system }) => system);
+  return [...bySystem].flatMap(([system, own]) => {
+    const on = bySystem.size > 1 ? ` on ${system}` : '';
+    return listed(`not tested${on}: declared functions`, untestedFunctions(own), Infinity);
+  });
+}
+
+function untestedFunctions(scopes: readonly RunScope[]): readonly string[] {
+  const tested = new Set(scopes.flatMap(({ functions }) => functions?.tested ?? []));
+  return unique(scopes.flatMap(({ functions }) => functions?.declared ?? [])).filter(name => !tested.has(name));
 }
 
 /** Whole families first, then single kinds. */

@@ -39,7 +39,7 @@ async function audit(place, ...flags) {
 
 const node = bug => ['--bin', `node ${store} node ${bug}`, '--nodes', '1', '--fault', 'none', '--episodes', '1'];
 
-async function serve(place, bug, system = {}) {
+async function serve(place, bug, system = {}, more = []) {
   const server = execa(process.execPath, [store, 'server', bug], { reject: false });
   onTestFinished(() => void server.kill());
   const [port] = await once(server.stdout, 'data');
@@ -48,6 +48,7 @@ async function serve(place, bug, system = {}) {
     read: { request: request('read'), ok: { status: 200, value: '$.value' } },
     write: { request: request('write', { value: '{value}' }), ok: 200 },
     cas: { request: request('cas', { from: '{from}', to: '{to}' }), ok: 200, refused: 409 },
+    ...Object.fromEntries(more.map(f => [f, { request: request(f === 'delete' ? 'remove' : f), ok: 200 }])),
   };
   const endpoints = { a: `127.0.0.1:${Number(String(port))}` };
   writeFileSync(
@@ -69,6 +70,20 @@ test('a node that acknowledges deletes and ignores them fails, although nobody n
   using place = new Workplace();
   const { exit, audits } = await audit(place, ...node('delete-ignored'), ...among('rw-kv', 'lww-map'), '--bail');
   expect([exit, audits[0].findings[0].workload]).toEqual([1, 'lww-map']);
+}, 180_000);
+
+test('a pass names each declared function that it did not exercise', async () => {
+  using place = new Workplace();
+  await serve(place, 'none', {}, ['delete', 'release']);
+  // This workload reaches the store as read and cas.
+  const run = await place.ordeal('run', '-w', 'cas-counter', '--time-limit', '1s');
+  expect([run.exit, run.stdout], run.stderr).toEqual([
+    0,
+    expect.stringContaining('functions (write, delete and release)'),
+  ]);
+  const { exit, scope, texts } = await audit(place, '--episodes', '2', ...among('lin-kv', 'recreate'));
+  expect(exit, texts[0]).toBe(0);
+  for (const text of [scope.join('\n'), ...texts]) expect(text).toContain('not tested: declared functions (release)');
 }, 180_000);
 
 const usableIn = ({ workloads: all }) => all.flatMap(({ name, unavailable }) => (unavailable ? [] : name)).toSorted();

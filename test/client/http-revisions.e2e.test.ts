@@ -94,7 +94,8 @@ function learn(send: Send, example = '') {
 
 async function expectUpserts({ invoke }: Awaited<ReturnType<typeof clientFor>>) {
   for (const value of [1, 2, 3]) {
-    expect(await invoke('write', value)).toEqual({ type: 'ok' });
+    const created = value === 1 ? [{ type: 'ok', servedAs: 'create' }] : [];
+    expect([{ type: 'ok' }, ...created]).toContainEqual(await invoke('write', value));
     expect(await invoke('read')).toEqual({ type: 'ok', value });
   }
 }
@@ -132,7 +133,7 @@ describe('a write that reads the revision first', () => {
     const functions = `write: [{request: 'GET /other', ok: 200, not-found: 404}, {request: 'PUT /other', ok: 200}]
       create: {request: {method: PUT, path: '/kv/{key}', body: {title: '{value}'}}, ok: 201, refused: 409}`;
     const { invoke } = await clientFor(described(functions), storeWith(null));
-    expect(await invoke('write', 1)).toEqual({ type: 'ok' });
+    expect(await invoke('write', 1)).toEqual({ type: 'ok', servedAs: 'create' });
     expect(await invoke('write', 2)).toEqual({ type: 'fail', error: expect.any(String) });
   });
 

@@ -194,7 +194,7 @@ describe.each([
 
   test('from null creates the key, once', async () => {
     await using client = await clientFor(descriptions[name], (await store(face)).port);
-    expect(await ending(client, cas(null, 7))).toEqual({ type: 'ok' });
+    expect(await ending(client, cas(null, 7))).toEqual({ type: 'ok', servedAs: 'create' });
     expect(await ending(client, cas(null, 8))).toMatchObject({ type: 'fail', value: 'refused' });
     expect(await ending(client, read)).toEqual({ type: 'ok', value: 7 });
   });

@@ -4,6 +4,7 @@ import type { Invocation } from '../../history/event.ts';
 import { askedOperations, carryOutBy } from '../carried-out.ts';
 import { type ColdData, writeColdData } from '../cold-data.ts';
 import { padValues } from '../padded-values.ts';
+import { noteServedFunctions } from '../served-functions.ts';
 import type { Control } from './control.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 
@@ -32,7 +33,8 @@ export async function loadData(run: StartedRun, control: Control): Promise<Loade
 }
 
 /** From here on, clients pad values and translate the workload's operations. The client check needed them as they are. */
-function wrapClients({ plan, workload, system, open }: StartedRun): void {
+function wrapClients({ plan, workload, system, open, touched }: StartedRun): void {
+  if (!system.clientIsKnown) noteServedFunctions(open, touched.functions);
   if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes, plan);
   const { carryOut } = askedOperations(workload, system);
   if (carryOut) carryOutBy(carryOut, open);

@@ -46,6 +46,7 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   if (open.documentedLevels && !plan.isConsistencyChosen) facts.documentedLevels = open.documentedLevels;
   const untouched = run.touched.untouched(services);
   if (untouched.length > 0) facts.untouched = untouched;
+  if (run.touched.functions.size > 0) facts.servedFunctions = [...run.touched.functions].toSorted();
   facts.reach = reachOf(run);
   if (enough?.aborted) facts.endedEarly = (enough.reason as Error).message;
   return { facts, recorded: open.tests?.recorded() ?? [] };

@@ -1,0 +1,37 @@
+/**
+ * Every function that a user declares is either exercised or named as untested. This compares the declarations with what succeeded in
+ * a run, so it does not depend on how workloads are chosen.
+ */
+import type { Coverage } from '../check-catalogue/measure/coverage.ts';
+import type { RunFacts } from '../run/facts.ts';
+import type { PlannedRun } from '../run/plan.ts';
+import { lifecycleFunctions } from '../system/described/shared-requests.ts';
+import type { RunScope } from '../verdict/scope.ts';
+import { clientWorkloads, workloads } from '../workloads/catalogue.ts';
+
+export function functionScope(
+  planned: PlannedRun,
+  { servedFunctions: served = [] }: Pick<RunFacts, 'servedFunctions'>,
+  { functions: recorded }: Pick<Coverage, 'functions'>,
+): Pick<RunScope, 'functions'> {
+  const ofWorkloads = (planned.ownWorkloads ?? []).flatMap(({ functions }) => functions);
+  const ofClient = clientFunctions(planned);
+  const declared = [...new Set([...ofClient, ...ofWorkloads])];
+  if (declared.length === 0) return {};
+  const tested = declared.filter(f => (ofClient.includes(f) ? served.includes(f) : (recorded[f]?.ok ?? 0) > 0));
+  return { functions: { declared, tested } };
+}
+
+/** Requests in a configuration declare themselves. Any other client declares the functions of the workloads that it lists. */
+function clientFunctions({ plan, system }: PlannedRun): readonly string[] {
+  if (system.clientIsKnown) return [];
+  if (!('described' in plan.system)) return functionsOf(system.workloads);
+  const { client, workloads: listed } = plan.system.described;
+  if (client.type === 'http') return Object.keys(client.http.functions).filter(f => !lifecycleFunctions.includes(f));
+  // A program that lists no workloads is offered all of them.
+  return clientWorkloads.every(({ name }) => listed.includes(name)) ? [] : functionsOf(listed);
+}
+
+function functionsOf(names: readonly string[]): readonly string[] {
+  return workloads.filter(({ name }) => names.includes(name)).flatMap(({ functions }) => functions);
+}
