@@ -28,6 +28,7 @@ import type { PlannedRun } from '../run/plan.ts';
 import type { RunFacts } from '../run/facts.ts';
 import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { isCrashToBlame, observedState, withoutFailedControl } from './crash-state-blame.ts';
+import type { FaultWindow } from '../history/history.ts';
 import { functionScope } from './declared-functions.ts';
 import { earlyViolations } from './early-violations.ts';
 import { observationsOf } from './observations.ts';
@@ -77,14 +78,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     ...window,
     fault: found.unended?.find(({ id }) => id === window.fault.id) ?? window.fault,
   }));
-  // A crash ends the run, but may be noticed only after the next fault has begun.
-  const lastFaults =
-    found.crashed === null
-      ? []
-      : faults
-          .slice(-2)
-          .map(({ fault }) => fault)
-          .toReversed();
+  const lastFaults = found.crashed === null ? [] : faultsBeforeCrash(faults);
   const blamesCrash = found.crashState !== undefined && isCrashToBlame(judged);
   const suspected = blamesCrash ? faults.filter(({ fault }) => fault.kind === crashState.name) : faults;
   const scope = { ...scopeOf(planned, suspected, found.dataKinds), ...functionScope(planned, found, judged.coverage) };
@@ -203,4 +197,12 @@ export async function judgeKilledRun(directory: RunDirectory, { isKnownDead = fa
   const policy = saved ?? policyOf(planned);
   if (!saved) writePolicy(directory, policy);
   writeVerdict(directory.verdict, (await judgeRun({ ...planned, directory, facts, policy }))());
+}
+
+/** A crash ends the run, but may be noticed only after the next fault has begun. The latest comes first. */
+function faultsBeforeCrash(faults: readonly FaultWindow[]): readonly FaultWindow['fault'][] {
+  return faults
+    .slice(-2)
+    .map(({ fault }) => fault)
+    .toReversed();
 }

@@ -109,14 +109,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   for (const name of namedVolumes(run, containers)) {
     await createOwnVolume(docker, { run, role: 'data' }, { Name: name });
   }
-  const disks = await createOwnDisks(described, options);
-  const planned = await Promise.all(
-    described.map(async ({ node, spec }) => ({
-      node,
-      spec,
-      volumes: await createVolumes(node.name, spec, { ...options, disk: disks.get(node.name) ?? null }),
-    })),
-  );
+  const planned = await withVolumes(described, options);
   const { held, direct } = await startHolders(planned, { ...options, network, gateway, image: holderNamed });
   const copies = await copyForRun(containers, { ...options, docker, inside: engine.inside, image: holderNamed });
   const upgradeTo = options.upgrades ? specs.flatMap(spec => spec.upgradeTo ?? []) : [];
@@ -187,6 +180,20 @@ interface PlannedNode {
   readonly node: NodeAddress;
   readonly spec: PodSpec;
   readonly volumes: readonly Volume[];
+}
+
+async function withVolumes(
+  described: readonly Omit<PlannedNode, 'volumes'>[],
+  options: AssemblyOptions,
+): Promise<readonly PlannedNode[]> {
+  const disks = await createOwnDisks(described, options);
+  return await Promise.all(
+    described.map(async ({ node, spec }) => ({
+      node,
+      spec,
+      volumes: await createVolumes(node.name, spec, { ...options, disk: disks.get(node.name) ?? null }),
+    })),
+  );
 }
 
 type HeldNode = PlannedNode & { readonly holder: Holder };
