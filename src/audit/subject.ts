@@ -137,7 +137,7 @@ export async function planEpisode(subject: Subject, episode: Episode, over: RunR
       };
     }),
   );
-  return { ...own, plan: mixOf([own.plan, ...others]) };
+  return { ...own, tuning: episode.tuning, plan: mixOf([own.plan, ...others]) };
 }
 
 async function planWorkload(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {

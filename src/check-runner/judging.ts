@@ -109,10 +109,13 @@ export function* judgingHistory(
       result: present(results[at]),
       repeat: (rest: History, timeMs: number) => resultOf(checker, rest, { ...task, budget: { ...budget, timeMs } }),
     }));
-    yield diagnosisStep(history, {
-      ...diagnosis,
-      ...diagnoseRemainder(history, checks, { excused, timeMs: budget.timeMs }),
-    });
+    const rest = diagnoseRemainder(history, checks, { excused, timeMs: budget.timeMs });
+    // An extent must not depend on what is excused.
+    const findings = rest.findings.map(finding => ({
+      ...finding,
+      extent: diagnosis.findings.find(({ signature }) => signature === finding.signature)?.extent ?? 1,
+    }));
+    yield diagnosisStep(history, { ...diagnosis, ...rest, findings });
   } catch (error) {
     yield { kind: 'result', result: withoutVerdict('diagnosis', failureOf(error)), operations: [] };
   }

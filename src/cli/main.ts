@@ -31,6 +31,14 @@ const commands: Readonly<Record<string, CommandEntry>> = {
     summary: 'shrink a failure to a small plan and a minimal history',
     load: () => import('./minimise/minimise.ts'),
   },
+  accept: {
+    summary: 'record a failure as a known bug, so that only new bugs fail the gate',
+    load: () => import('./bugs/accept.ts'),
+  },
+  close: {
+    summary: 'confirm that a known bug is fixed, so that its return fails the gate',
+    load: () => import('./bugs/close.ts'),
+  },
   bundle: { summary: 'pack a failed run into one archive for a bug report', load: () => import('./bundle.ts') },
   prune: { summary: 'delete old runs, except those that a baseline needs', load: () => import('./prune.ts') },
   replay: { summary: 'replay the recorded messages of one node, for debugging', load: () => import('./replay.ts') },

@@ -30,6 +30,7 @@ import { followLatest } from './follow-latest.ts';
 import { journalsIn, lastInvocation } from './report-sources.ts';
 import { textWidth, usesColour } from './screen.ts';
 import { describeError } from './failure.ts';
+import { bugsText } from '../report/known-bugs.ts';
 
 const examples = `
 Examples:
@@ -162,8 +163,11 @@ async function reportMany(
   });
   const { summary } = index;
   const screen = { colour: usesColour(), width: textWidth(), verbose: flags.verbose === true, page: null };
-  const text = summary ? summaryText(summary, { ...screen, scope: index.scope }) : indexText(index, screen);
-  const texts = { markdown: index.markdown, text, html: `${text}${shownPath(path)}\n` };
+  const { bugsInReport } = await import('./bugs/evidence.ts');
+  const bugs = bugsInReport(journals);
+  const text =
+    bugsText(bugs) + (summary ? summaryText(summary, { ...screen, scope: index.scope }) : indexText(index, screen));
+  const texts = { markdown: index.markdown + bugsText(bugs, '- '), text, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
   if (flags.open) await show(path);
   const ending = { isIncomplete: index.missingShards.length > 0, problems: index.problems ?? [] };

@@ -76,7 +76,7 @@ const keys = {
     perShard: true,
   }),
   regressions: key(text, {
-    help: 'run the regression plans in this folder first, and save a plan there for each new finding',
+    help: 'run the regression plans in this folder first, and save a plan there for each new finding; superseded by ordeal accept',
     flag: '--regressions <folder>',
     is: 'path',
     run: 'episodes',
@@ -84,7 +84,7 @@ const keys = {
     conflicts: ['watch'],
   }),
   bail: key(boolean, {
-    help: 'stop the run at the first linearizability violation (lin-kv only, without a quarantine)',
+    help: 'stop the run at the first linearizability violation (lin-kv only, without known bugs)',
     flag: '--bail',
     run: 'checks',
     audit: 'budget',

@@ -5,16 +5,17 @@ import { existsSync } from 'node:fs';
 import { dirname } from 'node:path';
 import { OrdealError } from '../base/errors.ts';
 import { rejectNewerFormat } from '../base/format-version.ts';
-import { parseJsonObject } from '../base/json-object.ts';
+import { parseJsonObject, withoutUndefined } from '../base/json-object.ts';
 import { wallTime } from '../base/time.ts';
-import type { Policy } from '../verdict/policy.ts';
+import { expectsPass, type Policy } from '../verdict/policy.ts';
 import { resolveQuarantine } from '../verdict/quarantine.ts';
-import { policySchema } from '../verdict/schemas.ts';
+import { knownBugSchema, policySchema } from '../verdict/schemas.ts';
 import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { runDirectory } from '../run/run-directory.ts';
 import { coversEpisode } from './audit-quarantine.ts';
 import { loadQuarantine } from './quarantine.ts';
 import { readText } from './yaml/document.ts';
+import { placeOfStore } from '../run/bug-place.ts';
 
 export function policyOf(
   planned: PlannedRun,
@@ -32,6 +33,23 @@ export function policyOf(
     bail,
     ...(plan.claims && { claims: plan.claims }),
     ...(isExploratory && { isExploratory }),
+    // A case that is expected to fail must still do so.
+    ...(expectsPass(expect) && bugPolicy(planned)),
+  };
+}
+
+function bugPolicy(planned: PlannedRun): Pick<Policy, 'bugs' | 'replayOf' | 'skipsControls' | 'filing'> {
+  const { plan, known, savedBugs = [], replayOf, skipsControls, tuning, isExploratory } = planned;
+  const own = (known?.bugs ?? []).map(({ extent, ...bug }) => {
+    const isAlike = bug.plan.workload === plan.workload && bug.plan.nodes === plan.nodes.length;
+    // Episodes vary their load.
+    const isComparable = isAlike && !isExploratory && plan.episode === undefined;
+    return knownBugSchema.parse(isComparable ? { ...bug, extent } : bug);
+  });
+  const bugs = [...own, ...savedBugs];
+  return {
+    ...(bugs.length > 0 && { bugs, ...withoutUndefined({ replayOf, skipsControls }) }),
+    ...(known && { filing: { folder: known.folder, ...placeOfStore(planned), ...(tuning && { tuning }) } }),
   };
 }
 

@@ -120,7 +120,7 @@ function requireNemesis(field: Field, declared: Declared): void {
     withPlace(placeOf(field), () => nemesisByName(name, [], declared));
 }
 
-function isDay(written: string): boolean {
+export function isDay(written: string): boolean {
   const day = new Date(`${written}T00:00:00Z`);
   return /^\d{4}-\d\d-\d\d$/.test(written) && !Number.isNaN(day.getTime()) && day.toISOString().startsWith(written);
 }

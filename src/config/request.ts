@@ -14,6 +14,7 @@ import type { System } from '../system/system.ts';
 import type { Described } from './described/described.ts';
 import { withPlace } from './yaml/field.ts';
 import type { EvidenceWishes } from '../base/evidence.ts';
+import type { KnownBugs } from '../run/plan.ts';
 
 export type Settings = Readonly<Record<string, string>>;
 
@@ -71,6 +72,10 @@ export interface RunRequest {
   readonly thresholds?: readonly string[];
   /** The path of a YAML file with findings that are known and do not fail the run. */
   readonly quarantine?: string;
+  /** The folder of the bug files, or `none`. @default none; on the command line, `ordeal-bugs` */
+  readonly knownBugs?: string;
+  /** Those files, if they have been read already. */
+  readonly known?: KnownBugs;
   /** What to copy from the nodes if the run fails. */
   readonly evidence?: EvidenceWishes;
   /** Whether the first cluster that fails outlives this process. */

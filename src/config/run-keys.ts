@@ -273,8 +273,15 @@ const keys = {
     audit: 'checks',
     run: 'checks',
   }),
+  'known-bugs': key('knownBugs', text, {
+    help: 'the folder of the files that ordeal accept writes, or none to ignore them (default: ordeal-bugs beside the configuration)',
+    flag: '--known-bugs <folder>',
+    run: 'checks',
+    audit: 'checks',
+    paths: /^(?!none$)/,
+  }),
   quarantine: key('quarantine', text, {
-    help: 'a YAML file of known findings that do not fail the run (docs/guides/regressions.md#quarantine)',
+    help: 'a YAML file of findings that do not fail the run; superseded by ordeal accept',
     flag: '--quarantine <file>',
     run: 'checks',
     audit: 'checks',

@@ -97,7 +97,7 @@ function casesOf(
   history: History,
   found: readonly CheckedCase[],
   count: number | null,
-): Pick<Finding, 'checker' | 'cases' | 'leftOut' | 'counts'> {
+): Pick<Finding, 'checker' | 'cases' | 'leftOut' | 'counts' | 'extent'> {
   const cases = firstOfEachKey(history, found);
   const [first, ...others] = cases.slice(0, mostCases).map(each => asCase(history, each));
   const { checker, key } = present(cases[0]);
@@ -108,6 +108,10 @@ function casesOf(
     checker,
     cases: [present(first), ...others],
     leftOut: (areUnexplained ? count : cases.length) - others.length - 1,
+    extent: Math.max(
+      count ?? 0,
+      found.reduce((total, { extent = 1 }) => total + extent, 0),
+    ),
     ...(counts === null || key === null ? {} : { counts }),
   };
 }

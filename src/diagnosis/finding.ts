@@ -4,6 +4,7 @@
 import type { Key, Nanos } from '../base/names.ts';
 import type { CheckResult } from '../checker/checker.ts';
 import type { Violation } from '../checker/violations.ts';
+import type { BugMark } from './known-bug.ts';
 
 /** One kind of violation, wherever it was seen in the run. */
 export interface Finding {
@@ -25,6 +26,10 @@ export interface Finding {
   readonly counts?: 'cases' | 'nothing';
   /** How many other keys are wrong only in ways that it explains. They have no case. */
   readonly symptomKeys?: number;
+  /** How much damage it shows: on registers the writes that responses missed, and otherwise its cases. Missing before format 5. */
+  readonly extent?: number;
+  /** The bug on file that it resembles, if any. */
+  readonly bug?: BugMark;
   /** The quarantine entry for this finding, if any. */
   readonly quarantine?: Quarantine;
   /** Where the same finding has a quarantine, when it has none here. */
@@ -104,6 +109,8 @@ export interface FoundCase extends Case {
   readonly doubt?: 'overwritten' | 'unresolved' | undefined;
   /** For a stale read: how long its value had been out of date. */
   readonly age?: Nanos | undefined;
+  /** See `Finding`. @default 1 */
+  readonly extent?: number;
   /** Whether it is a consequence of another case, and not listed. */
   readonly isSymptom?: boolean;
   /** What to remove from the history if the case is excused as this violation. */

@@ -16,6 +16,7 @@ import { settleObligations } from './obligations/obligations.ts';
 import { gapsInWords, problemOf } from './obligations/words.ts';
 import { entriesOfType, type Journal } from './schema.ts';
 import { type Standing, standingsOf } from './standing.ts';
+import { frequentBugs } from './bugs.ts';
 
 export interface JobDecision extends SuiteDecision<Standing<PlacedExecution>> {
   readonly standings: readonly Standing<PlacedExecution>[];
@@ -37,7 +38,12 @@ export function decideJob(journals: readonly Journal[]): JobDecision {
   const unmet = interrupted || isIncomplete ? [] : blocking(obligations, standings);
   const hasBailed = journals.some(({ header }) => header.flags?.['bail'] === true) && standings.some(isFailure);
   const shown = hasBailed ? unmet.map(endedByBail) : unmet;
-  const problems = [...shown.map(problemOf), ...deadClusters(standings), ...journals.flatMap(unreadableParts)];
+  const problems = [
+    ...shown.map(problemOf),
+    ...deadClusters(standings),
+    ...frequentBugs(journals),
+    ...journals.flatMap(unreadableParts),
+  ];
   const ending = { interrupted, isIncomplete, problems };
   const advice = adviceOf(facts);
   const isAudit = facts.some(({ audits }) => audits.length > 0);

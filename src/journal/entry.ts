@@ -8,7 +8,6 @@ import { withoutUndefined } from '../base/json-object.ts';
 import { dependsOnTime, guaranteeOf, violations } from '../checker/violations.ts';
 import { ambiguities, guaranteeAtStake, unclaimedProblems } from '../verdict/claims.ts';
 import { type CaseExpectation, expectationInWords } from '../verdict/policy.ts';
-import { isNew } from '../verdict/quarantine.ts';
 import type { RunRecord, ViolationProblem } from '../verdict/record.ts';
 import type { Decision } from '../verdict/run.ts';
 import { plannedKind } from '../verdict/scope.ts';
@@ -108,7 +107,10 @@ function resultOf(run: EndedRun): RunResult {
     cases: finding.cases.length + (finding.leftOut ?? 0),
     sentences: [...(finding.cases[0]?.sentences ?? [])],
     ...(decision.observed.some(({ signature }) => signature === finding.signature) && { claimed: false as const }),
-    ...(finding.quarantine && !isNew(finding) && { quarantinedUntil: finding.quarantine.expires }),
+    ...withoutUndefined({
+      knownBug: decision.waived.find(({ signature }) => signature === finding.signature)?.bug?.name,
+    }),
+    ...(finding.quarantine?.isOver === false && { quarantinedUntil: finding.quarantine.expires }),
   }));
   return {
     name,
@@ -154,6 +156,7 @@ function sightingOf(problem: ViolationProblem, status: Sighting['status'], recor
     ...(fingerprint && { fingerprint }),
     ...(crashKey(fingerprint) && { sentences: [...problem.messages] }),
     status,
+    ...(problem.bug && { bug: problem.bug.name, bugState: problem.bug.state }),
     guarantee: guaranteeOf(id),
     isWrongResponse: violations.some(({ name }) => name === id && !dependsOnTime(name)),
     suspects: (suspected.length > 0 ? suspected : possible).map(({ kind, family }) => ({ kind, family })),

@@ -7,6 +7,7 @@ import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 import { endings } from '../verdict/record.ts';
 import { resultSchema } from './result.ts';
 import type { Guess } from './survey-schema.ts';
+import { markStates } from '../diagnosis/known-bug.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
@@ -15,16 +16,31 @@ const flag = z.boolean().optional();
 const guarantee = z.enum(guaranteeNames);
 export const faultNamesSchema = z.object({ kind: text, family: z.enum(faultFamilies) });
 
-/** `replay`: a failing plan of the baseline. `skipped`: stands for runs that never began. `probe`: see `old-probes.ts`. */
-export const roles = ['case', 'regression', 'episode', 'probe', 'replay', 'shrink', 'skipped'] as const;
+/**
+ * `replay`: a failing plan of the baseline. `skipped`: stands for runs that never began. `probe`: see `old-probes.ts`. `bug`: the plan of
+ * a bug on file. `control`: tests whether the violation of another run is a known bug.
+ */
+export const roles = [
+  'case',
+  'regression',
+  'episode',
+  'probe',
+  'replay',
+  'shrink',
+  'skipped',
+  'bug',
+  'control',
+] as const;
 
 /** Why a plan is executed. */
 export const purposeSchema = z.object({
   role: z.enum(roles),
   /** Its position in the first pass of an audit. */
   opening: count.optional(),
-  /** The run of the baseline that it replays. */
+  /** The run of the baseline that it replays, or the digest of a bug's plan. */
   replayOf: text.optional(),
+  /** Whether it is only the beginning of a bug's plan. */
+  isPartial: flag,
   /** Whether the audit chose the cluster size, which the system need not support. */
   isOptionalSize: flag,
   /** Whether a storm follows the faults that the opening is about. */
@@ -44,6 +60,9 @@ const sighting = z.object({
   signature: text,
   title: text,
   status: z.enum(findingStatuses),
+  /** The bug on file that it resembles; see `BugMark`. A known one has the status `quarantined`. */
+  bug: text.optional(),
+  bugState: z.enum(markStates).optional(),
   guarantee,
   /** False for a crash or a missed deadline. */
   isWrongResponse: z.boolean(),
@@ -54,6 +73,10 @@ const sighting = z.object({
   suspects: z.array(faultNamesSchema),
 });
 export type Sighting = z.infer<typeof sighting>;
+
+export function knownBugOf({ bug, bugState }: Sighting): string | undefined {
+  return bugState === 'known' ? bug : undefined;
+}
 
 export const executionSchema = purposeSchema.extend({
   /** The directory, relative to the output directory. Null if there is none. */
@@ -111,9 +134,9 @@ export interface Execution extends z.infer<typeof executionSchema> {
   readonly guess?: Guess | undefined;
 }
 
-/** Shrinking runs and old probes, which count only if they show something. */
+/** Shrinking runs, controls, the plans of bugs and old probes, which count only if they show something. */
 export function isTrial({ role }: Purpose): boolean {
-  return role === 'probe' || role === 'shrink';
+  return role === 'probe' || role === 'shrink' || role === 'bug' || role === 'control';
 }
 
 /** Whether it recorded its store for crash states, or tried one. */

@@ -9,12 +9,15 @@ import { type Identified, identityOf, symptomOf } from '../diagnosis/signature.t
 export interface Seen extends Identified {
   readonly system: string;
   readonly workload: string;
+  /** All symptoms of a known bug are one finding. */
+  readonly knownBug?: string | undefined;
   /** An audit shows one bug under many workloads. Elsewhere the user chose the workloads, and each has findings of its own. */
   readonly isAudit: boolean;
 }
 
 /** The same for the violations of one finding. */
 export function findingKey(seen: Seen): string {
+  if (seen.knownBug !== undefined) return `${seen.system}\nbug ${seen.knownBug}`;
   return `${seen.system}\n${seen.isAudit ? symptomOf(seen) : identityOf(seen)}`;
 }
 

@@ -15,6 +15,7 @@ const finding = z.strictObject({
     .literal(false)
     .exactOptional()
     .describe('the system does not claim this guarantee, so the finding does not fail the run'),
+  knownBug: z.string().exactOptional().describe('the name of the known bug that excuses the finding'),
   quarantinedUntil: z
     .string()
     .exactOptional()

@@ -8,6 +8,7 @@ import { traceShape } from './leads-schema.ts';
 import { obligationSchema } from './obligations/obligation.ts';
 import { shardRecordSchema } from './obligations/shard-record.ts';
 import { guessSchema, surveySchema } from './survey-schema.ts';
+import { bugStatuses } from '../diagnosis/known-bug.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
@@ -29,10 +30,25 @@ export const journalHeaderSchema = z.object({
   selection: text.optional(),
 });
 
+/** A bug that was on file when the invocation began. */
+const listedBug = z.object({
+  name: text,
+  title: text,
+  status: z.enum(bugStatuses),
+  rate: rateSchema,
+  /** A digest of its plan and causes, which survives a renaming. */
+  plan: text,
+  /** The clean replays of earlier invocations. */
+  cleanBefore: z.int(),
+  /** Why its plan cannot run. */
+  obstacle: text.optional(),
+});
+
 const entries = {
   start: purposeSchema.extend({ type: z.literal('start'), ...stamp, name: text, path: text }),
   run: executionSchema.extend({ type: z.literal('run'), ...stamp, ...traceShape }),
   obligations: z.object({ type: z.literal('obligations'), ...stamp, obligations: z.array(obligationSchema) }),
+  bugs: z.object({ type: z.literal('bugs'), ...stamp, bugs: z.array(listedBug) }),
   /** Written when a shard begins, and again when it ends. */
   shard: z.object({ type: z.literal('shard'), ...stamp, record: shardRecordSchema }),
   audit: auditRecordSchema.pick({ name: true, claims: true, workloads: true, faults: true, baseline: true }).extend({

@@ -72,7 +72,7 @@ export function standingsOf<E extends Execution>(executions: readonly E[]): read
     if (mayHaveHung(each)) return null;
     if (wasStopped(each) || (role === 'skipped' && each.isBeforeResume)) return 'stopped';
     if (role === 'probe') return isDoubt(each) || result.verdict === 'error' ? null : 'trial';
-    if (role === 'shrink') return 'trial';
+    if (isTrial(each)) return 'trial';
     return each.isOptionalSize && !startedSizes.has(sizeKey(each)) ? 'unsupported-size' : null;
   }
 

@@ -5,7 +5,6 @@
 import { createReadStream, createWriteStream, rmSync } from 'node:fs';
 import { createInterface } from 'node:readline';
 import { pipeline } from 'node:stream/promises';
-import type { Claims } from '../base/claims.ts';
 import { groupBy } from '../base/group-by.ts';
 import { nanosPerMs } from '../base/time.ts';
 import { dependsOnTime, guaranteeOf } from '../checker/violations.ts';
@@ -17,8 +16,11 @@ import { readHistory } from '../history/read/read.ts';
 import { judge, type JudgeRequest } from '../check-runner/judge.ts';
 import type { Judgement } from '../check-runner/judging.ts';
 import { exceptionFor, isExcepted } from '../verdict/claims.ts';
-import type { RunScope } from '../verdict/scope.ts';
+import type { RunScope, TriedFault } from '../verdict/scope.ts';
 import type { PlannedRun } from '../run/plan.ts';
+import { isTrigger, symptomsOf, withoutWorkload } from '../diagnosis/known-bug.ts';
+import type { Policy } from '../verdict/policy.ts';
+import { waivedSignatures } from '../verdict/quarantine.ts';
 
 interface CheckedRun extends Pick<PlannedRun, 'plan' | 'workload'> {
   readonly request: JudgeRequest;
@@ -29,23 +31,32 @@ interface CheckedRun extends Pick<PlannedRun, 'plan' | 'workload'> {
 /** By signature, the fault kinds that had begun when the violation first showed. Other violations may follow from any fault. */
 export async function earlyViolations(
   run: CheckedRun,
-  claims: Claims | undefined,
+  policy: Policy,
 ): Promise<ReadonlyMap<string, readonly string[]>> {
   const { request, judged, scope } = run;
   const dated = new Map<string, readonly string[]>();
-  const excusable = judged.diagnosis.findings.filter(
-    ({ violation }) => claims && exceptionFor(claims, guaranteeOf(violation), scope)?.under !== undefined,
-  );
+  const { claims, bugs = [] } = policy;
+  const triggersOf = ({ signature }: Finding): readonly string[] =>
+    bugs
+      .flatMap(({ causes }) => causes)
+      .filter(cause => symptomsOf(cause).includes(withoutWorkload(signature, scope.workload)))
+      .flatMap(({ trigger }) => trigger);
+  const isUnclaimed = ({ violation }: Finding): boolean =>
+    claims !== undefined && exceptionFor(claims, guaranteeOf(violation), scope)?.under !== undefined;
+  const excusable = judged.diagnosis.findings.filter(each => isUnclaimed(each) || triggersOf(each).length > 0);
+  const mayExcuse = (fault: TriedFault): boolean =>
+    isExcepted(fault, claims) || excusable.flatMap(triggersOf).some(word => isTrigger(word, fault));
+  const earlyRun = { ...run, request: { ...request, excused: waivedSignatures(policy) } };
   const begun: string[] = [];
   for (const { fault, begin } of excusable.length === 0 ? [] : judged.faults) {
     const kind = actualKind(fault);
     if (begun.includes(kind)) continue;
-    if (scope.faults.some(each => each.kind === kind && isExcepted(each, claims))) {
+    if (scope.faults.some(each => each.kind === kind && mayExcuse(each))) {
       const file = `${request.file}.before-fault`;
       try {
         await pipeline(linesBefore(begin, request.file), createWriteStream(file));
         const lost = begun.length === 0 && hasOverdueWrites(file, run) ? excusable.filter(isLoss) : [];
-        for (const { signature } of [...(await findingsShownBy(file, run)), ...lost])
+        for (const { signature } of [...(await findingsShownBy(file, earlyRun)), ...lost])
           if (!dated.has(signature)) dated.set(signature, [...begun]);
       } finally {
         rmSync(file, { force: true });

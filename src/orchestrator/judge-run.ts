@@ -16,8 +16,8 @@ import type { Judgement } from '../check-runner/judging.ts';
 import { isOwn } from '../check-runner/own.ts';
 import type { Policy } from '../verdict/policy.ts';
 import { overdueProblems, recordOf } from '../verdict/problems.ts';
-import { waivedSignatures, withQuarantine } from '../verdict/quarantine.ts';
-import { abortedBy } from '../verdict/record.ts';
+import { withQuarantine } from '../verdict/quarantine.ts';
+import { abortedBy, type Control, withControls } from '../verdict/record.ts';
 import { decideRun, type Decision } from '../verdict/run.ts';
 import { parseThreshold } from '../verdict/thresholds.ts';
 import { crashState } from '../fault/kinds/crash-state.ts';
@@ -35,6 +35,7 @@ import { observationsOf } from './observations.ts';
 import { scopeOf } from './run-scope.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
 import { type JudgedRun, writePolicy, writeVerdict } from './write-verdict.ts';
+import { excusedSignatures } from '../verdict/bugs/matches.ts';
 
 /** Judging needs no system. */
 type JudgedPlan = Omit<PlannedRun, 'system'>;
@@ -51,8 +52,10 @@ export interface DecidedRun extends JudgedRun {
   readonly error: Error | null;
 }
 
-/** Checks the history once. The returned function decides the run, given the error that ended it, if any. */
-export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) => DecidedRun> {
+/** Checks the history once. The returned function decides the run, given the error that ended it, if any, and its controls. */
+export async function judgeRun(
+  ended: EndedRun,
+): Promise<(error?: Error | null, controls?: readonly Control[]) => DecidedRun> {
   const { directory, policy, facts: given, ...planned } = ended;
   const found = given ?? { errors: faultsLeft(directory), crashed: null, interrupted: false, skipped: [] };
   const { plan, workload } = planned;
@@ -60,7 +63,7 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
     file: directory.history,
     model: workload.model ?? undefined,
     checkers: checkersFor(planned, given ?? { interrupted: true }),
-    excused: waivedSignatures(policy),
+    excused: excusedSignatures(policy, plan.workload),
     listsVerified: policy.isExploratory === true,
     expectation: {
       functions: workload.functions,
@@ -83,11 +86,8 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
   const suspected = blamesCrash ? faults.filter(({ fault }) => fault.kind === crashState.name) : faults;
   const scope = { ...scopeOf(planned, suspected, found.dataKinds), ...functionScope(planned, found, judged.coverage) };
   const observations = observationsOf(planned, judged, found.skipped);
-  const faultsBefore = await earlyViolations(
-    { plan, workload, request, judged: { ...judged, faults }, scope },
-    policy.claims,
-  );
-  return cause => {
+  const faultsBefore = await earlyViolations({ plan, workload, request, judged: { ...judged, faults }, scope }, policy);
+  return (cause, controls = []) => {
     const error = cause ?? rejection;
     // Nodes die and go silent when the host fails under them. What they returned before still counts.
     const isLost = error instanceof OrdealError && error.code === 'DOCKER_LOST';
@@ -110,10 +110,14 @@ export async function judgeRun(ended: EndedRun): Promise<(error?: Error | null) 
       observations: blamesCrash ? { ...observations, crashState: observedState(facts, checked) } : observations,
       ...(hasHostFailed && { disturbed: error.message }),
     };
-    const record = error ? abortedBy(error, own) : own;
+    const record = withControls(error ? abortedBy(error, own) : own, controls);
     const decision = decideRun(record, policy);
-    const { verdict } = decision;
-    const judgement = { ...judged, results, diagnosis: withQuarantine(judged.diagnosis, policy, verdict.cause) };
+    const { verdict, blocking, waived } = decision;
+    const judgement = {
+      ...judged,
+      results,
+      diagnosis: withQuarantine(judged.diagnosis, policy, verdict.cause, [...blocking, ...waived]),
+    };
     const errors = error ? [error.message, ...facts.errors] : facts.errors;
     return { facts: { ...facts, errors }, judgement, verdict, record, decision, error };
   };

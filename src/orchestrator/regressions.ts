@@ -28,9 +28,14 @@ export interface Regression {
  * In the order in which they run: those that are not fixed, then the quick ones, then the old ones. None if there is no such folder.
  * Errors: `CANNOT_READ_CONFIGURATION`, `MALFORMED_PLAN`, and those of a plan.
  */
-export async function loadRegressions(folder: string): Promise<readonly Regression[]> {
+export async function loadRegressions(
+  folder: string,
+  plan: (file: string) => Promise<PlannedRun> = file => planRun({ plan: file }),
+): Promise<readonly Regression[]> {
   const files = filesIn(folder).filter(name => name.endsWith('.json'));
-  const all = await Promise.all(files.toSorted().map(name => load(join(folder, name))));
+  const all = await Promise.all(
+    files.toSorted().map(async name => regressionOf(join(folder, name), await plan(join(folder, name)))),
+  );
   return all.toSorted(
     (left, right) =>
       Number(isFixed(left.failure)) - Number(isFixed(right.failure)) ||
@@ -51,8 +56,7 @@ function filesIn(folder: string): readonly string[] {
   }
 }
 
-async function load(file: string): Promise<Regression> {
-  const planned = await planRun({ plan: file });
+function regressionOf(file: string, planned: PlannedRun): Regression {
   const { failure } = planned.plan;
   if (failure) return { file, name: `regression ${parse(file).name}`, planned, failure };
   throw new OrdealError('this plan does not record a finding', {
@@ -62,9 +66,10 @@ async function load(file: string): Promise<Regression> {
   });
 }
 
-/** It must run at least once, and as often as it takes to call it fixed. */
-export function obligationOf({ name, failure }: Regression): Obligation {
-  const runs = Math.max(1, cleanRunsNeeded(failure) - failure.clean);
+/** It must run at least once, and as often as it takes to call it fixed, as far as its share of the time allows. */
+export function obligationOf({ name, failure, planned }: Regression, shareMs = Infinity): Obligation {
+  const fitting = Math.floor(shareMs / planned.plan.timeLimitMs);
+  const runs = Math.max(1, Math.min(fitting, cleanRunsNeeded(failure) - failure.clean));
   return { kind: 'regression', name, subject: failure.signature, isNamed: true, runs };
 }
 

@@ -8,7 +8,7 @@ import type { HistoryEvent } from '../history/event.ts';
 import type { Origin } from '../journal/execution.ts';
 import { defaultPolicy, type Policy } from '../verdict/policy.ts';
 import { failedStart, uncheckedRun } from '../verdict/problems.ts';
-import type { RunRecord } from '../verdict/record.ts';
+import type { Control, RunRecord } from '../verdict/record.ts';
 import type { Decision } from '../verdict/run.ts';
 import type { Trace } from '../report/leads/trace.ts';
 import { performTask } from '../report/live/run-thread.ts';
@@ -27,6 +27,7 @@ import { saveCrashState } from './save-crash-state.ts';
 import { asError, interruption, type Recorded, supervise } from './supervision.ts';
 import { writeReport } from './write-report.ts';
 import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
+import type { BugControl } from './bugs/controls.ts';
 
 export interface SessionOptions {
   /** The output directory, in which each run gets a subdirectory. @default '.ordeal' */
@@ -84,6 +85,8 @@ export interface AttemptOptions
   readonly isAlone?: () => boolean;
   /** Decides whether a crash counts. @default it does */
   readonly crashControl?: CrashControl | undefined;
+  /** Runs a control for a known bug. @default the run stays undecided */
+  readonly bugControl?: BugControl;
   /** Called after a run that was starved. */
   readonly hostDelay?: () => HostDelay;
   /** Called with the decision before it is saved. A rejection is added to the record as an error at teardown. */
@@ -139,8 +142,9 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     const first = decide(recorded.error).decision;
     const unremoved = await evidence.finish(first, directory, recorded.facts).catch(asError);
     const late = (await options.release?.(first).catch(asError)) ?? unremoved;
-    const { decision, error, ...judged } = decide(recorded.error ?? late ?? null);
-    const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error);
+    const controls = await runControls(first, planned.plan, options);
+    const { decision, error, ...judged } = decide(recorded.error ?? late ?? null, controls);
+    const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error, controls);
     if (!decision.isClean) savePast(directory, judged.judgement, options.past?.() ?? []);
     if (!decision.isClean) saveCrashState(crashTrial, { ...options, plan: planned.plan, directory });
     options.onProgress?.('writing the report');
@@ -161,6 +165,16 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     const decision = decideWithoutHistory(problems, { directory, policy, error });
     return { ...decision, run: null, record: problems, directory: directory?.path ?? null, error };
   }
+}
+
+/** They can only help a run that has no new violation. Its cluster is gone by now, since some systems cannot have two. */
+async function runControls(
+  { due = [], blocking, end }: Decision,
+  { workload }: Plan,
+  { bugControl }: AttemptOptions,
+): Promise<readonly Control[]> {
+  if (!bugControl || blocking.length > 0 || end !== 'complete') return [];
+  return await Promise.all(due.map(request => bugControl(request, workload)));
 }
 
 async function traceOf(

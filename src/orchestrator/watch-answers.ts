@@ -9,7 +9,7 @@ import { showKey } from '../checker/anomalies/words.ts';
 import { LiveCheck } from '../checker/linearizable/live/live.ts';
 import { models } from '../model/catalogue.ts';
 import type { Policy } from '../verdict/policy.ts';
-import { waivedSignatures } from '../verdict/quarantine.ts';
+import { excusedSignatures } from '../verdict/bugs/matches.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { plannedCheckers } from './judge-run.ts';
 
@@ -28,8 +28,9 @@ export function watchAnswers({ clock, enough, onNotice = () => {}, ...planned }:
     onNotice(`--bail has no effect: ${name} can only be checked at the end`);
     return null;
   }
-  if (waivedSignatures(planned.policy).length > 0) {
-    onNotice('--bail has no effect: with a quarantine, a known finding must not end the run');
+  if (excusedSignatures(planned.policy, name).length > 0) {
+    const why = planned.policy.bugs ? 'a known bug' : 'with a quarantine, a known finding';
+    onNotice(`--bail has no effect: ${why} must not end the run`);
     return null;
   }
   return new LiveCheck({

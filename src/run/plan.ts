@@ -23,6 +23,7 @@ import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System, SystemChoice } from '../system/system.ts';
 import type { CrashTrial, SavedState } from './crash-states/trial.ts';
 import type { FieldWith } from './plan-fields.ts';
+import type { BugPlace, KnownBug } from '../diagnosis/known-bug.ts';
 
 export interface Plan extends DataAndLoad {
   readonly version: FormatVersion;
@@ -125,6 +126,28 @@ export interface KnownFailure {
   readonly foundOn: string;
 }
 
+/** The content of a bug file. */
+export interface BugRecord extends KnownBug, BugPlace {
+  readonly file: string;
+  /** How often its plan showed it when it was accepted. */
+  readonly rate: { readonly failed: number; readonly runs: number };
+  readonly plan: BugPlan;
+}
+
+/** A plan without its store, and so without its secrets. */
+export interface BugPlan extends Pick<Plan, FieldWith<'saved' | 'promise'>> {
+  readonly nodes: number;
+  /** The settings that an audit chose. */
+  readonly tuning?: Readonly<Record<string, string>>;
+}
+
+export interface KnownBugs {
+  readonly folder: string;
+  readonly bugs: readonly BugRecord[];
+  /** See `BugPlace`. */
+  readonly case?: string;
+}
+
 /** A plan and the objects that it names. */
 export interface PlannedRun {
   readonly plan: Plan;
@@ -150,6 +173,16 @@ export interface PlannedRun {
   readonly leaveRunning?: boolean;
   /** See `Policy`. */
   readonly isExploratory?: boolean;
+  /** The bug files of its store. */
+  readonly known?: KnownBugs;
+  /** The known bugs of the run that this one repeats. */
+  readonly savedBugs?: readonly KnownBug[];
+  /** See `Policy`. */
+  readonly replayOf?: string;
+  /** See `Policy`. */
+  readonly skipsControls?: boolean;
+  /** The settings that an audit chose. */
+  readonly tuning?: Readonly<Record<string, string>>;
   /** Files that list findings which do not fail the run. */
   readonly quarantines?: readonly string[];
   /** The quarantine of the run that this one repeats. */

@@ -19,3 +19,19 @@ export function cleanRunsNeeded({ failed, runs }: Pick<KnownFailure, 'failed' | 
 export function isFixed(failure: Pick<KnownFailure, 'failed' | 'runs' | 'clean'>): boolean {
   return failure.clean >= cleanRunsNeeded(failure);
 }
+
+const falseAlarmChance = 0.002;
+const longestStreak = 8;
+
+/**
+ * So many failures in a row show that a rare failure has become frequent: 5 at 1 of 10. `Infinity` if it was not rare. The measured
+ * rate is itself uncertain, so each failure makes the next more likely (Laplace's rule of succession).
+ */
+export function failuresToBeWorse({ failed, runs }: Pick<KnownFailure, 'failed' | 'runs'>): number {
+  let chance = 1;
+  for (let streak = 1; streak <= longestStreak; streak++) {
+    chance *= (failed + streak) / (runs + 1 + streak);
+    if (chance < falseAlarmChance) return streak;
+  }
+  return Infinity;
+}

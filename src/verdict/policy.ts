@@ -7,6 +7,8 @@ import type { KnownFinding } from '../diagnosis/finding.ts';
 import { abbreviates } from './old-names.ts';
 import type { ViolationProblem } from './record.ts';
 import type { RunVerdict } from './verdict.ts';
+import type { BugPlace, KnownBug } from '../diagnosis/known-bug.ts';
+import type { BugPlan } from '../run/plan.ts';
 
 export interface Policy {
   /** The day of the run, against which quarantine entries expire: `2027-01-31`. */
@@ -23,6 +25,19 @@ export interface Policy {
   readonly claims?: Claims;
   /** Set for audit episodes, which overload the host on purpose and may try faults that have no effect. */
   readonly isExploratory?: boolean;
+  /** The bugs on file for its store. One has an extent only if the run can be compared with its plan. */
+  readonly bugs?: readonly KnownBug[];
+  /** The bug whose plan this is. */
+  readonly replayOf?: string;
+  /** Set for experiments, which vary their faults themselves, and in which a known bug needs no control. */
+  readonly skipsControls?: boolean;
+  /** For `ordeal accept`. */
+  readonly filing?: Filing;
+}
+
+/** Where a failure of the run would be put on file. */
+export interface Filing extends BugPlace, Pick<BugPlan, 'tuning'> {
+  readonly folder: string;
 }
 
 export interface CaseExpectation {

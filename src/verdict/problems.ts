@@ -164,6 +164,7 @@ function violationOf(finding: Finding, checked: Checked, facts: Partial<RunFacts
     ...(fingerprint && { fingerprint }),
     title,
     messages: own.map(summaryOf),
+    ...(finding.extent !== undefined && { extent: finding.extent }),
   };
 }
 

@@ -8,7 +8,7 @@ import type { Diagnosis } from '../diagnosis/diagnosis.ts';
 import type { Finding, KnownFinding } from '../diagnosis/finding.ts';
 import type { Policy } from './policy.ts';
 
-type Mark = Pick<Finding, 'quarantine' | 'knownElsewhere'>;
+type Mark = Pick<Finding, 'quarantine' | 'knownElsewhere' | 'bug'>;
 
 /** Stands for the nemesis of an audit in plans, reports and quarantine entries. */
 export const auditNemesis = 'audit';
@@ -44,21 +44,33 @@ export function quarantineMark(signature: string, policy: Policy): Mark {
 }
 
 /** Marks the findings for reports, with the cause of the verdict first and quarantined findings last. */
-export function withQuarantine(diagnosis: Diagnosis, policy: Policy, cause?: string): Diagnosis {
-  const findings = diagnosis.findings.map(finding => ({ ...finding, ...quarantineMark(finding.signature, policy) }));
+export function withQuarantine(
+  diagnosis: Diagnosis,
+  policy: Policy,
+  cause?: string,
+  decided: readonly Pick<Finding, 'signature' | 'bug'>[] = [],
+): Diagnosis {
+  const findings = diagnosis.findings.map(finding => {
+    const bug = decided.find(({ signature }) => signature === finding.signature)?.bug;
+    return { ...finding, ...quarantineMark(finding.signature, policy), ...(bug && { bug }) };
+  });
   const rank = (finding: Finding): number => (finding.signature === cause ? 0 : isNew(finding) ? 1 : 2);
   return { ...diagnosis, findings: findings.toSorted((one, other) => rank(one) - rank(other)) };
 }
 
-export function isNew({ quarantine }: { readonly quarantine?: { readonly isOver: boolean } | undefined }): boolean {
-  return quarantine === undefined || quarantine.isOver;
+export function isNew({
+  quarantine,
+  bug,
+}: Pick<Finding, 'bug'> & { readonly quarantine?: { readonly isOver: boolean } | undefined }): boolean {
+  return bug?.state !== 'known' && (quarantine === undefined || quarantine.isOver);
 }
 
 /** A sentence for each finding with an entry: `quarantined until 2027-01-31: Stale reads, reads are local (@storage, #12)`. */
 export function quarantineInWords(
   findings: readonly (Mark & Pick<Finding, 'signature' | 'title'>)[],
 ): readonly string[] {
-  return findings.flatMap(({ quarantine, knownElsewhere, signature, title }) => {
+  const sentences = findings.flatMap(({ quarantine, knownElsewhere, signature, title, bug }) => {
+    if (bug) return [bug.sentence];
     if (!quarantine) {
       const places = knownElsewhere?.map(({ system, nemesis }) => `${system} under the nemesis ${nemesis.join(', ')}`);
       return places ? [`not quarantined here: ${signature}, only for ${places.join('; ')}`] : [];
@@ -67,4 +79,5 @@ export function quarantineInWords(
     const state = isOver ? `the quarantine ended on ${expires}` : `quarantined until ${expires}`;
     return [`${state}: ${title}, ${reason} (${owner}, ${issue})`];
   });
+  return [...new Set(sentences)];
 }

@@ -7,6 +7,8 @@ import type { Fingerprint } from '../base/fingerprint.ts';
 import type { HostDelay } from '../run/facts.ts';
 import type { Observations } from './observations.ts';
 import type { RunScope } from './scope.ts';
+import type { BugMark, Symptom } from '../diagnosis/known-bug.ts';
+import type { Status } from './verdict.ts';
 
 export interface RunRecord {
   readonly problems: readonly Problem[];
@@ -27,6 +29,21 @@ export interface RunRecord {
   readonly untouched?: readonly string[];
   /** Observations that may explain a problem. */
   readonly remarks?: readonly string[];
+  /** The further runs that tested whether its violations are known bugs. */
+  readonly controls?: readonly Control[];
+}
+
+/** The plan of the run without some fault kinds, or the plan of a bug. */
+export type ControlRequest = { readonly without: readonly string[] } | { readonly planOf: string };
+
+export interface Control {
+  readonly request: ControlRequest;
+  readonly got: Status;
+  readonly title: string;
+  /** Without a trigger, its new violations. For the plan of a bug, the known ones. */
+  readonly found: readonly (Symptom & Pick<ViolationProblem, 'extent'>)[];
+  /** Its directory, unless it was clean. */
+  readonly path?: string;
 }
 
 /** `bailed`: stopped by `--bail`. `aborted`: stopped by an error. */
@@ -51,6 +68,10 @@ export interface ViolationProblem {
   readonly fingerprint?: Fingerprint;
   readonly title: string;
   readonly messages: readonly string[];
+  /** See `Finding`. */
+  readonly extent?: number;
+  /** Set by the decision, and never stored. */
+  readonly bug?: BugMark;
 }
 
 /** An error of ordeal, the host or the configuration. It says nothing about the system. */
@@ -71,6 +92,12 @@ export interface CheckProblem {
   readonly code: string;
   readonly title?: string;
   readonly messages: readonly string[];
+}
+
+/** A run is not over until its controls are. */
+export function withControls(record: RunRecord, controls: readonly Control[]): RunRecord {
+  if (controls.length === 0) return record;
+  return { ...record, controls, end: controls.some(({ got }) => got === 'interrupted') ? 'interrupted' : record.end };
 }
 
 /** Adds the error that ended a run. */

@@ -11,9 +11,11 @@ import { ambiguities, unclaimedProblems } from './claims.ts';
 import { explainedByHost } from './host-delay.ts';
 import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
 import { quarantineInWords, quarantineMark, waivedSignatures } from './quarantine.ts';
-import type { Ending, Problem, RunRecord, ViolationProblem } from './record.ts';
+import type { ControlRequest, Ending, Problem, RunRecord, ViolationProblem } from './record.ts';
 import { scopeInWords } from './scope.ts';
 import { exitOf, labelOf, type RunVerdict, type Status, type Verdict } from './verdict.ts';
+import { excuseKnownBugs } from './bugs/excuse.ts';
+import { nodeDied } from '../checker/violations.ts';
 
 export interface Decision {
   readonly verdict: Verdict;
@@ -25,14 +27,16 @@ export interface Decision {
   readonly exit: ExitCode;
   /** The violations that fail the run, most severe first. */
   readonly blocking: readonly ViolationProblem[];
-  /** The violations in quarantine. */
+  /** The violations that are known bugs, or in quarantine. */
   readonly waived: readonly ViolationProblem[];
   /** The violations of guarantees that the store does not claim. */
   readonly observed: readonly ViolationProblem[];
   /** The id of the expected violation, or else of the one that explains the verdict. */
   readonly anomaly: string | null;
-  /** Whether the run passed without relying on its claims: it counts towards a fix, and its cluster can be reused. */
+  /** Whether the run passed without relying on its claims or a known bug: it counts towards a fix, and its cluster can be reused. */
   readonly isClean: boolean;
+  /** The controls that must run before a known bug lets it pass. */
+  readonly due?: readonly ControlRequest[];
   /** Why another attempt may replace this run: an error of the harness, or a busy machine. Null: it must count. */
   readonly retry: 'harness' | 'disturbed' | null;
 }
@@ -54,8 +58,13 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
     ...record.problems.filter(problem => !unclaimed.has(problem)),
     ...ambiguities(record, policy.claims),
   ];
-  const waived = claimed.filter(isViolation).filter(each => waivedSignatures(policy).includes(each.signature));
-  const problems = problemsThatCount({ ...record, problems: claimed }, waived, policy);
+  const {
+    problems: open,
+    known,
+    due,
+  } = excuseKnownBugs({ ...record, problems: claimed.filter(each => !isQuarantined(each, policy)) }, policy);
+  const waived = [...claimed.filter(isViolation).filter(each => isQuarantined(each, policy)), ...known];
+  const problems = problemsThatCount({ ...record, problems: open }, policy);
   const verdict = withScope(verdictOf({ ...record, problems }, waived, policy), record, unclaimed);
   const blocking = problems.filter(isViolation);
   const { expect } = policy;
@@ -64,7 +73,7 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
   const hasUnexpectedError = verdict.verdict !== 'error' && problems.some(({ kind }) => kind === 'harness');
   const asExpected = isMatch && !hasUnexpectedError && (end === 'complete' || end === 'bailed');
   const exit = asExpected ? exitCode.pass : expect === null ? verdict.exit : unexpectedExit(record, verdict, isMatch);
-  const isClean = verdict.verdict === 'pass' && unclaimed.size === 0;
+  const passesClaims = verdict.verdict === 'pass' && unclaimed.size === 0;
   return {
     verdict,
     got: end === 'not-started' && verdict.verdict !== 'fail' ? 'not run' : labelOf(verdict),
@@ -74,11 +83,10 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
     blocking,
     waived,
     observed: [...unclaimed.keys()].filter(isViolation),
-    anomaly: (named ?? blocking[0] ?? (isClean ? waived[0] : undefined))?.id ?? null,
-    isClean,
-    retry: asExpected
-      ? null
-      : retryOf(verdict, { ...record, problems: claimed.filter(problem => !waived.some(each => each === problem)) }),
+    anomaly: (named ?? blocking[0] ?? (passesClaims ? waived[0] : undefined))?.id ?? null,
+    isClean: passesClaims && known.length === 0,
+    ...(due.length > 0 && { due }),
+    retry: asExpected ? null : retryOf(verdict, { ...record, problems: open }),
   };
 }
 
@@ -89,7 +97,8 @@ export function mayRetry(own: Decision, rechecks: readonly Decision[]): boolean 
 
 /** Only a pass shows that every fault was undone and that the replicas agree. A workload that tested too little does not contradict it. */
 export function leavesClusterUsable(runs: readonly Decision[]): boolean {
-  const isIdle = ({ got, observed }: Decision): boolean => got === 'vacuous' && observed.length === 0;
+  const isIdle = ({ got, observed, waived }: Decision): boolean =>
+    got === 'vacuous' && observed.length === 0 && !waived.some(({ bug }) => bug);
   return runs.some(({ isClean }) => isClean) && runs.every(each => each.isClean || isIdle(each));
 }
 
@@ -101,13 +110,8 @@ export function shows({ blocking, waived }: Decision, signature: string, fingerp
 }
 
 /** A wrong response stays wrong on a slow machine, but a missed deadline may prove nothing there. */
-function problemsThatCount(
-  { problems, disturbed, hostDelay, end }: RunRecord,
-  waived: readonly Problem[],
-  policy: Policy,
-): readonly Problem[] {
-  const open = problems.filter(problem => !waived.includes(problem));
-  const counted = open.map((problem): Problem => {
+function problemsThatCount({ problems, disturbed, hostDelay, end }: RunRecord, policy: Policy): readonly Problem[] {
+  const counted = problems.map((problem): Problem => {
     if (disturbed === undefined || !dependsOnTime(problem)) return problem;
     if (isViolation(problem) && hostDelay && explainedByHost(hostDelay) === 'none') return problem;
     if (policy.isExploratory && problem.kind === 'untested') return problem;
@@ -132,8 +136,16 @@ function verdictOf(record: RunRecord, waived: readonly ViolationProblem[], polic
   const severity = Object.keys(kinds);
   const [cause] = problems.toSorted((one, other) => severity.indexOf(one.kind) - severity.indexOf(other.kind));
   if (!cause) {
+    // Reports take the other known bugs from the diagnosis, which has no crashes.
+    const crashes = quarantineOf(waived.filter(({ id }) => id === nodeDied.name));
     const title = waived.length === 0 ? 'No violation found' : 'Only known findings';
-    return { verdict: 'pass', exit: exitCode.pass, title, reasons: [...passed, ...quarantineOf(waived)] };
+    return {
+      verdict: 'pass',
+      exit: exitCode.pass,
+      title,
+      reasons: [...passed, ...quarantineOf(waived)],
+      ...(crashes.length > 0 && { scope: crashes }),
+    };
   }
   const { verdict, title } = kinds[cause.kind];
   const shown = [cause.kind, 'harness'].flatMap(kind => problems.filter(problem => problem.kind === kind));
@@ -155,7 +167,7 @@ function withScope(verdict: Verdict, record: RunRecord, unclaimed: ReadonlyMap<P
     ([{ title, messages }, { reason }]) => `observed, not claimed: ${title ?? messages[0]} (${reason})`,
   );
   const title = unclaimed.size > 0 ? 'No claim was violated' : verdict.title;
-  return { ...verdict, title, scope: [...observed, ...scopeInWords([record])] };
+  return { ...verdict, title, scope: [...(verdict.scope ?? []), ...observed, ...scopeInWords([record])] };
 }
 
 /** The last error is the one that ended the run; a lost engine, for example, explains the errors before it. */
@@ -179,6 +191,10 @@ function retryOf({ verdict, exit }: Verdict, { problems, disturbed, hostDelay }:
     return problems.filter(isViolation).every(isHostToBlame) ? 'harness' : null;
   const isDisturbed = verdict === 'unknown' && exit === exitCode.unknown && disturbed !== undefined;
   return isDisturbed && problems.every(isHostToBlame) ? 'disturbed' : null;
+}
+
+function isQuarantined(problem: Problem, policy: Policy): boolean {
+  return isViolation(problem) && waivedSignatures(policy).includes(problem.signature);
 }
 
 function isViolation(problem: Problem): problem is ViolationProblem {

@@ -7,9 +7,10 @@ import { exitCode } from '../base/errors.ts';
 import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 import type { Observations } from './observations.ts';
 import type { Policy } from './policy.ts';
-import { checkProblemKinds, endings, type RunRecord } from './record.ts';
+import { type Control, checkProblemKinds, endings, type RunRecord } from './record.ts';
 import type { RunScope } from './scope.ts';
 import { runVerdicts } from './verdict.ts';
+import { bugStatuses, type KnownBug } from '../diagnosis/known-bug.ts';
 
 const text = z.string();
 const texts = z.array(text);
@@ -17,6 +18,7 @@ const problem = { code: text, title: text.exactOptional(), messages: texts };
 const violation = {
   id: text,
   signature: text,
+  extent: z.number().exactOptional(),
   aliases: texts,
   isTimeDependent: z.boolean(),
   faultsBefore: texts.exactOptional(),
@@ -77,6 +79,14 @@ const observationsSchema: z.ZodType<Observations> = z.object({
   verified: z.array(z.object({ guarantee: z.enum(guaranteeNames), count, family: z.enum(faultFamilies).optional() })),
 });
 
+const controlSchema: z.ZodType<Control> = z.object({
+  request: z.union([z.object({ without: texts }), z.object({ planOf: text })]),
+  got: z.enum([...runVerdicts, 'interrupted', 'not run']),
+  title: text,
+  found: z.array(z.object({ symptom: text, fingerprint: fingerprintSchema.optional(), extent: count.exactOptional() })),
+  path: text.exactOptional(),
+});
+
 export const recordSchema: z.ZodType<RunRecord> = z.object({
   problems: z.array(
     z.discriminatedUnion('kind', [
@@ -96,11 +106,27 @@ export const recordSchema: z.ZodType<RunRecord> = z.object({
   passed: texts.exactOptional(),
   untouched: texts.exactOptional(),
   remarks: texts.exactOptional(),
+  controls: z.array(controlSchema).exactOptional(),
 });
 
 const entries = z.array(
   z.object({ signature: text, system: text, nemesis: texts, reason: text, issue: text, owner: text, expires: text }),
 );
+
+const note = text.exactOptional();
+
+/** It drops the other fields of a bug's file. */
+export const knownBugSchema: z.ZodType<KnownBug> = z.object({
+  name: text,
+  title: text,
+  status: z.enum(bugStatuses),
+  causes: z.array(z.object({ trigger: texts, symptoms: texts, fingerprint: fingerprintSchema.exactOptional() })),
+  extent: z.record(text, count).exactOptional(),
+  reason: note,
+  issue: note,
+  owner: note,
+  expires: note,
+});
 
 export const policySchema: z.ZodType<Policy> = z.object({
   date: text,
@@ -111,4 +137,16 @@ export const policySchema: z.ZodType<Policy> = z.object({
   bail: z.boolean(),
   claims: claimsSchema.exactOptional(),
   isExploratory: z.boolean().exactOptional(),
+  bugs: z.array(knownBugSchema).exactOptional(),
+  replayOf: note,
+  skipsControls: z.boolean().exactOptional(),
+  filing: z
+    .object({
+      folder: text,
+      system: text,
+      configuration: note,
+      case: note,
+      tuning: z.record(text, text).exactOptional(),
+    })
+    .exactOptional(),
 });

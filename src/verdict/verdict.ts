@@ -46,6 +46,10 @@ export function labelOfExit(exit: number): Label {
 /** How a run is listed among the runs of a command. */
 export type Status = Label | 'not run';
 
+export function isFailure(status: Status): boolean {
+  return status === 'fail';
+}
+
 /** Whether the run tested the system and reached a result. */
 export function isConclusive(status: string): boolean {
   return status === 'pass' || status === 'fail' || status === 'limit';

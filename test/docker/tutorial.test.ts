@@ -7,14 +7,15 @@
  *
  * @covers src/cli src/audit src/journal src/verdict src/diagnosis src/orchestrator docs/getting-started examples/tutorial
  */
-import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
 import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { present } from '../../src/base/assert.ts';
-import { cleanRunsNeeded, isFixed } from '../../src/verdict/fixed.ts';
-import type { KnownFailure, Plan } from '../../src/run/plan.ts';
+import { loadBugs } from '../../src/config/bugs/read-bug.ts';
+import { writeBug } from '../../src/config/bugs/write-bug.ts';
+import type { Plan } from '../../src/run/plan.ts';
 import { Workplace } from '../promises/ordeal.ts';
 
 const repository = resolve(import.meta.dirname, '../..');
@@ -28,10 +29,9 @@ function blocks(chapter: string, language: string): readonly string[] {
   );
 }
 
-/** With this budget, `minimise` tries no smaller plan, and runs the given one once. */
 function shortened(command: string): string {
   return command
-    .replace(/--budget \w+/, '--budget 400ms')
+    .replace(/--budget \w+/, '--runs 1 --jobs 2 .ordeal/latest')
     .replace('ordeal run', '$& --time-limit 3s --seed 1')
     .replace('npx ordeal', 'node_modules/ordeal/ordeal.cjs');
 }
@@ -75,23 +75,18 @@ test('the tutorial leads from a lost write to a passing gate', { timeout: 1_800_
   expect(clues).toMatch(/exit code 137.*recovered 0 keys/s);
   expect(clues).toMatch(/ 0 .*\blog$/m);
 
-  const [shrink, ...confirm] = blocks('5-fix', 'sh');
+  const [accept, ...confirm] = blocks('5-fix', 'sh');
   if (!source) keepFirstFault(join(project, '.ordeal/latest/plan.json'));
-  await follow([present(shrink)]);
-  const regression = join(project, 'regressions', present(readdirSync(join(project, 'regressions'))[0]));
-  const plan = () => JSON.parse(read(regression)) as { readonly failure: KnownFailure };
-  const { failure } = plan();
-  expect(failure.signature).toMatch(/^lost-write:/);
-  if (!source) {
-    // A plan that was tried only once needs dozens of passes. Leave the last one to do.
-    const clean = cleanRunsNeeded(failure) - 1;
-    writeFileSync(regression, JSON.stringify({ ...plan(), failure: { ...failure, clean } }));
-  }
+  await follow([present(accept)]);
+  const bug = () => present(loadBugs(join(project, 'ordeal-bugs')).find(({ name }) => name === 'lost-log'));
+  expect(bug().causes[0]?.symptoms).toContain('lost-write');
+  // A plan that was tried only once needs dozens of passes.
+  if (!source) writeBug(bug().file, { rate: { failed: 10, runs: 10 } });
   const [buggy, fixed] = ['4-debug', '5-fix'].map(chapter => blocks(chapter, 'python')[0]);
   writeFileSync(join(project, 'store.py'), read(project, 'store.py').replace(present(buggy), present(fixed)));
   await follow(confirm);
-  expect(isFixed(plan().failure)).toBe(true);
+  expect(bug().status).toBe('fixed');
 
-  await follow(blocks('6-ci', 'sh'));
-  expect(read(project, 'results.xml')).toContain('regression kv-lost-write');
+  expect(await follow(blocks('6-ci', 'sh'))).toContain('lost-log');
+  expect(read(project, 'results.xml')).toContain('<testcase');
 });

@@ -58,7 +58,7 @@ export function cataloguePages() {
     ],
     'findings.md': [
       '# Findings',
-      'Most severe first. Use these ids in [expectations](../concepts/verdicts.md#expectations) and [quarantine signatures](../guides/regressions.md#quarantine). A node that exits without being killed by a fault is reported as `node-died`.',
+      'Most severe first. Use these ids in [expectations](../concepts/verdicts.md#expectations) and [bug files](../guides/known-bugs.md). A node that exits without being killed by a fault is reported as `node-died`.',
       table(
         ['Id', 'Title', 'Meaning'],
         violations

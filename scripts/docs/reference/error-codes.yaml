@@ -16,12 +16,14 @@ BUG_OF_ANOTHER_STORE: The planted bug does not apply to this workload. Omit `--w
 BUNDLE_TOO_LARGE: The project files that the plan uses exceed 256 MiB. Pass `--no-project`, or extend `.dockerignore`.
 CANNOT_COPY: A writable bind mount could not be copied for the run. Mount it with `:ro`.
 CANNOT_IMPORT: A custom module failed to load or lacks the required export. TypeScript needs Node 22.18.
+CANNOT_READ_BUGS: The folder of bug files, or a file in it, is unreadable.
 CANNOT_READ_COMPOSE: The Compose file is missing or unreadable. Its path is relative to the configuration.
 CANNOT_READ_CONFIGURATION: A configuration file, or a directory of configurations or regression plans, is missing or unreadable.
 CANNOT_READ_HISTORY: The history file is missing or unreadable.
 CANNOT_READ_QUARANTINE: The quarantine file is missing or unreadable.
 CANNOT_START: The command given to `record` or `replay` could not be executed. Put it after `--`.
 CANNOT_WRITE: "`ordeal init` could not write the configuration. Check the directory's permissions."
+CANNOT_WRITE_BUG: A bug file could not be saved. Check the folder's permissions.
 CANNOT_WRITE_BUNDLE: A file for the bundle could not be read, or the archive could not be saved.
 CANNOT_WRITE_HISTORY: Recording or converting a history failed. Check free space and the output path.
 CANNOT_WRITE_REPORT: The HTML report could not be saved. Check free space and the output path.
@@ -57,13 +59,14 @@ IMAGE_UNAVAILABLE: The image is not local and could not be pulled. Check its nam
 INPUT_TOO_LARGE: A file, line or value exceeds a size or nesting [limit](../limitations.md#input-limits).
 INTERNAL: Recorded in `verdict.json` for an unexpected exception in ordeal or a custom module. See the printed stack.
 INTERRUPTED: The run was interrupted before it recorded anything to check.
+INVALID_BUG: A [bug file](../guides/known-bugs.md) is incomplete, has a merge conflict, or has an invalid field.
 INVALID_COMPOSE: The Compose file is invalid or uses an [unsupported feature](../guides/docker.md#compose-support).
 INVALID_CONFIGURATION: A [configuration key](configuration.md) is unknown, missing or has an invalid value.
 INVALID_CURL: A [`curl` example](../guides/configuration.md#http-stores) cannot be parsed, or uses an unset variable, or an option or shell construct that is not supported. The message names it.
 INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
 INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step, or a fault that needs parameters was selected without one.
 INVALID_PROTO: A `.proto` file of a [gRPC client](../guides/http-clients.md#grpc-clients) is unreadable, has a syntax error or uses an undefined type.
-INVALID_QUARANTINE: A [quarantine entry](../guides/regressions.md#quarantine) has a missing or invalid field.
+INVALID_QUARANTINE: A [quarantine entry](../guides/known-bugs.md#older-files) has a missing or invalid field.
 INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
 INVALID_TLS_FILE: A certificate or key is unreadable, not PEM, encrypted, or does not match its counterpart.
 INVALID_YAML: A YAML file could not be parsed. The error gives the position.
@@ -87,6 +90,7 @@ NODE_PROTOCOL: A Maelstrom node wrote an invalid message to standard output. Sen
 NODE_SURVIVES: A node process survived a kill, probably because it is blocked in the kernel.
 NOTHING_ANSWERED: No simulated read succeeded after healing. Check that nodes wait only on their `Machine`.
 NOTHING_RECORDED: "`ordeal record` saw no transactions. Only queries through the `pg` package are recorded."
+NOTHING_TO_ACCEPT: The result given to `ordeal accept` has no new violation or crash.
 NOTHING_TO_JUDGE: No checker applies. Pass `--model` or `--checker`, or add `checkers` to the workload.
 NOTHING_TO_MINIMISE: The run or history has no failing finding to shrink.
 NOT_AN_ANSWER: A simulated node's response needs a `type` of `ok`, `fail` or `info`, and any `error` must be a string.
@@ -110,6 +114,7 @@ NO_READY_SIGNAL: No container of the test template called `setup_complete` in ti
 NO_RUNS: The directories given to `ordeal report` contain no runs.
 NO_SUBNET: Docker could not allocate the run's network. Another run may be using the same fixed subnet, or all private ranges are in use.
 NO_SUCH_BEGINNING: The model or checker does not accept this initial value. Change or omit `--initial`.
+NO_SUCH_BUG: No bug file has the name given to `ordeal close`.
 NO_SUCH_DIRECTORY: A path given to `ordeal report` or `ordeal prune` is missing or is not a directory.
 NO_SUCH_NODE: A simulated episode refers to a node outside its cluster.
 NO_SUCH_PEER: A simulated node sent a message to a name that is not one of its peers.

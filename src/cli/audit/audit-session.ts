@@ -33,6 +33,7 @@ import { casesOrOnlyRun, type ShownPlan } from '../run/work.ts';
 import { auditWork } from './audit-work.ts';
 import { baselinesFor } from './baselines.ts';
 import type { PendingAudit } from './begin-audit.ts';
+import { replaysOf } from '../bugs/replays.ts';
 
 export interface AuditFlags extends Omit<RunFlags, 'workload' | 'claims'> {
   readonly workload?: readonly string[];
@@ -62,6 +63,7 @@ export async function auditSession(target: string | undefined, asked: AuditFlags
   if (flags.dryRun) return exitCode.pass;
   using session = await Session.open(planned, request);
   const context = await session.startBudget();
+  await session.replayBugs('before', context);
   for (const work of planned.works) await work.run(context);
   return await session.finish();
 }
@@ -118,9 +120,10 @@ export async function planAudits(
   const first =
     flags.regressions === undefined
       ? []
-      : [await regressionsOf(flags.regressions, shard, file.quarantines, flags.resumed)];
+      : [await regressionsOf(flags.regressions, shard, { ...file, mainMs: budgetMs / 4 }, flags.resumed)];
   const main = { plans: plans.flat(), ...auditWork(pending, flags) };
-  return { works: [...first, main], isSingle: false, seed, configuration: file.written };
+  const replays = await replaysOf(file, kind => flags.fault?.includes(kind) ?? false);
+  return { works: [...first, main], replays, isSingle: false, seed, configuration: file.written };
 }
 
 interface SubjectOptions {

@@ -13,6 +13,7 @@ import type { RunCase } from '../../config/run-cases.ts';
 import { loadRunFile, type RunFile, type RunFileOptions } from '../../config/run-file.ts';
 import { isRunFolder, loadRunFolder } from '../../config/run-folder.ts';
 import { importRunFile } from '../../config/run-module.ts';
+import { withKnownBugs } from '../../config/bugs/known-bugs.ts';
 
 export interface Overrides {
   readonly over: RunRequest;
@@ -24,6 +25,8 @@ export interface Overrides {
 export interface Asked extends RunFile {
   /** The quarantine files of the configuration and of all its cases, also of those that are not chosen. */
   readonly quarantines: readonly string[];
+  /** The request of each of those cases. */
+  readonly everyRequest: readonly RunRequest[];
 }
 
 /** What the configuration says, if there is one, overridden by the flags. */
@@ -34,19 +37,19 @@ export async function readRequest(target: string | undefined, { over, profile, n
   if (file === null) {
     const flag = profile !== undefined ? 'profile' : names.length > 0 ? 'case' : null;
     if (flag !== null) throw nothingToChoose(flag, `--${flag} requires a configuration file`);
-    return {
-      request: { ...over, ...(target === undefined ? {} : { system: target }) },
-      cases: null,
-      written: [],
-      quarantines,
-    };
+    const request = withKnownBugs({ ...over, ...(target === undefined ? {} : { system: target }) }, null, []);
+    return { request, cases: null, written: [], quarantines, everyRequest: [request] };
   }
   const { request, cases } = file;
   if (cases === null && names.length > 0) throw nothingToChoose('case', `${target} has no cases`);
+  const everyCase = (cases ?? []).map(each => ({ ...each, request: override(each.request, over) }));
+  const withBugs = (own: RunRequest): RunRequest => withKnownBugs(own, target ?? null, everyCase);
+  const top = withBugs(override(request, over));
   return {
     ...file,
-    request: override(request, over),
-    cases: cases && overridden(chosen(cases, names), over),
+    request: top,
+    cases: cases && overridden(chosen(cases, names), over).map(each => ({ ...each, request: withBugs(each.request) })),
+    everyRequest: cases ? everyCase.map(each => withBugs(each.request)) : [top],
     quarantines,
   };
 }

@@ -22,17 +22,28 @@ import { loadRegressions, obligationOf, type Regression, retry } from '../../orc
 import { shownPool } from '../shown-pool.ts';
 import { caseText } from './run-text.ts';
 import type { Work, WorkContext } from './work.ts';
+import { regressionOn, storesOf } from '../bugs/todays-store.ts';
+import type { Asked } from './read-request.ts';
+
+/** However short the invocation is, this is enough for a shrunk plan to show a fix. */
+const leastRepeatMs = 30_000;
+
+interface Today extends Pick<Asked, 'quarantines' | 'everyRequest'> {
+  /** The repetitions of all plans together should take about this long. */
+  readonly mainMs: number;
+}
 
 /** A plan does not know its case, so all `quarantines` hold for it. Each entry says which system and nemeses it is for. */
 export async function regressionsOf(
   folder: string,
   { index, count }: Shard,
-  quarantines: readonly string[],
+  { quarantines, everyRequest, mainMs }: Today,
   resumed?: Journal,
 ): Promise<Work> {
   // A mistake in one must show before the runs, not after.
   for (const file of quarantines) loadQuarantine(file, null);
-  const all = (await loadRegressions(folder)).map(each => ({ ...each, planned: { ...each.planned, quarantines } }));
+  const stores = await storesOf(everyRequest);
+  const all = await loadRegressions(folder, async file => ({ ...(await regressionOn(stores, file)), quarantines }));
   if (!existsSync(folder))
     process.stderr.write(`the folder ${folder} does not exist yet; it will be created for the first regression plan\n`);
   // By its name alone, because another shard may have added a plan.
@@ -40,7 +51,7 @@ export async function regressionsOf(
   const own = resumed ? askedOf(resumed, dealt) : dealt;
   return {
     plans: own.map(({ name, planned }) => ({ name, planned, expect: null, sameHistoryAs: null })),
-    obligations: own.map(obligationOf),
+    obligations: own.map(each => obligationOf(each, Math.max(leastRepeatMs, mainMs) / own.length)),
     async run(context) {
       // A resumed audit has finished some of them.
       const open = own.filter(each => runsLeft(each, context.journal) > 0);

@@ -18,6 +18,9 @@ import { roundsOf } from './cases.ts';
 import { Session } from './session.ts';
 import type { SessionFlags } from './session-flags.ts';
 import type { PlannedWork } from './work.ts';
+import { sum } from '../../base/sum.ts';
+import { kindsIn } from '../../orchestrator/bugs/faults.ts';
+import { replaysOf } from '../bugs/replays.ts';
 
 /** Flags that choose something about the run. Most are named like the members of `RunRequest`. */
 interface ChoiceFlags
@@ -51,7 +54,9 @@ export async function runSession(
   if (flags.dryRun) return exitCode.pass;
   using session = await Session.open(planned, { ...flags, target, onOutcome });
   const context = await session.startBudget();
+  await session.replayBugs('before', context);
   for (const work of planned.works) await work.run(context);
+  await session.replayBugs('after', context);
   return await session.finish();
 }
 
@@ -75,10 +80,12 @@ export async function planWork(
   }
   const main = hasEpisodes ? await episodesOf(file, flags) : await roundsOf(file, runs);
   const { seed } = file.request;
+  const mainMs = forMs === undefined ? sum(main.plans.map(({ planned }) => planned.plan.timeLimitMs)) : forMs / 4;
   const first =
-    regressions === undefined ? [] : [await regressionsOf(regressions, shard ?? onlyShard, file.quarantines)];
+    regressions === undefined ? [] : [await regressionsOf(regressions, shard ?? onlyShard, { ...file, mainMs })];
   return {
     works: [...first, main],
+    replays: await replaysOf(file, kind => main.plans.some(({ planned }) => kindsIn(planned.plan).includes(kind))),
     isSingle:
       !hasEpisodes && file.cases === null && runs === 1 && main.plans.every(({ planned }) => isOneRun(planned.plan)),
     seed,

@@ -28,11 +28,16 @@ import { warningsText } from './run-text.ts';
 import type { CommandLine, SessionRequest } from './session-flags.ts';
 import { skipUnstarted } from './unstarted.ts';
 import type { PlannedWork, WorkContext } from './work.ts';
+import { acceptHint, bugsText } from '../../report/known-bugs.ts';
+import { gateBudget, replayBugs } from '../bugs/replays.ts';
+import { enterBugs } from '../bugs/evidence.ts';
 
 interface Opened {
   readonly journal: JournalWriter;
   readonly endShard: ReturnType<typeof beginShard> | undefined;
 }
+
+const replayShare = 1 / 3;
 
 export class Session implements Disposable {
   private readonly planned: AnnouncedWork;
@@ -61,6 +66,7 @@ export class Session implements Disposable {
     const journal = await openJournal(header, request);
     const obligations = works.flatMap(work => work.obligations);
     appendObligations(journal, obligations);
+    enterBugs(journal, planned.replays ?? []);
     const endShard = shard && beginShard(journal, { seed: present(seed), ...present(identity), ...shard });
     return new Session(planned, request, { journal, endShard });
   }
@@ -111,6 +117,15 @@ export class Session implements Disposable {
     return { ...untimed, timeIsUp: AbortSignal.any([budget.signal, untimed.signal]), discard: overtime.signal };
   }
 
+  /** With `--for`, the plans of bugs get a share of it first. A gate replays them last, when its own duration is known. */
+  async replayBugs(moment: 'before' | 'after', context: WorkContext): Promise<void> {
+    const { replays = [] } = this.planned;
+    const leftMs = context.leftMs();
+    if (moment === 'before' && leftMs !== undefined)
+      await replayBugs(replays, { ms: replayShare * leftMs, isGate: false }, context);
+    if (moment === 'after' && leftMs === undefined) await replayBugs(replays, gateBudget(context.journal), context);
+  }
+
   /** Ends the journal, calls the reporters and prints the result. */
   async finish(): Promise<ExitCode> {
     this.endJournal();
@@ -121,6 +136,7 @@ export class Session implements Disposable {
     if (!isOnlyRun(this.planned)) pointLatestAtWorst(journal, call.audits);
     for (const work of works) work.conclude?.(call, this.untimed);
     if (!isSingle) stream.write(warningsText(runs));
+    stream.write(bugsText(call.bugs ?? []) + acceptHint(journal));
     await reportCall(call, [...reporters, ...works.flatMap(work => work.reporters ?? [])], journal);
     const suite = decideJob([journal]);
     const remarks = [...problems.map(problemInWords), ...(isSingle ? [] : scope)];
@@ -145,9 +161,9 @@ export class Session implements Disposable {
   }
 }
 
-/** Whether the command is one run, with no regression plans before it. */
-function isOnlyRun({ isSingle, works }: PlannedWork): boolean {
-  return isSingle && works.length === 1;
+/** Whether the command is one run, with no saved plans besides. */
+function isOnlyRun({ isSingle, works, replays = [] }: PlannedWork): boolean {
+  return isSingle && works.length === 1 && replays.length === 0;
 }
 
 export function identityOf(

@@ -13,6 +13,7 @@ import { mixNotices } from '../../orchestrator/mix/mix.ts';
 import type { PoolOptions } from '../../orchestrator/pool/pool.ts';
 import type { RunRequest } from '../../config/request.ts';
 import type { ChosenReporter } from './reporters.ts';
+import type { Replay } from '../bugs/evidence.ts';
 
 export interface Work {
   /** For `--dry-run`, and so that a mistake shows before the first run. */
@@ -35,6 +36,8 @@ export interface Work {
 
 export interface PlannedWork extends Pick<WrittenJob, 'configuration'> {
   readonly works: readonly Work[];
+  /** The bugs on file. */
+  readonly replays?: readonly Replay[];
   /** Whether the call is one run. */
   readonly isSingle: boolean;
   /** Shards always have one. */

@@ -31,12 +31,19 @@ import { faultKeyNotices, systemKeyNotices } from './idle-keys.ts';
 import { makeMixPlan } from './mix.ts';
 import type { PlanRequest } from './plan.ts';
 import { withCredentials } from './replay-credentials.ts';
+import { knownBugsIn, withOwnBugs } from '../bugs/known-bugs.ts';
 
 /**
  * Plans a run, or rejects with an `OrdealError` for an invalid option. With `toRun` false, the plan is only used to check
  * a recorded run: its secrets need not be set, and no code is loaded for it.
  */
 export async function planRun(choices: CompatibleRequest, { toRun = true } = {}): Promise<PlannedRun> {
+  const { knownBugs, known = knownBugsIn(knownBugs), ...others } = choices;
+  const { savedBugs, ...planned } = await planChoices(others, toRun);
+  return withOwnBugs(savedBugs && knownBugs === undefined ? { ...planned, savedBugs } : planned, known);
+}
+
+async function planChoices(choices: CompatibleRequest, toRun: boolean): Promise<PlannedRun> {
   const { quarantine, leaveRunning, ...request } = await withExtensions(choices);
   const asked = await attachedRequest(request);
   const options = { request, quarantine, leaveRunning, toRun, notices: faultKeyNotices(choices as RunRequest) };
@@ -99,6 +106,7 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
     ...(leaveRunning && { leaveRunning }),
     quarantines: quarantine === undefined ? [] : [quarantine],
     ...(saved && { savedQuarantine: saved.quarantine }),
+    ...(saved?.bugs && { savedBugs: saved.bugs }),
     notices: [
       ...notices,
       ...systemKeyNotices(request, plan, own),

@@ -9,7 +9,7 @@ import { crashModels, tearShapes } from '../../fault/kinds/crash-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
 import { livenessModes, quorumModes } from '../../history/liveness.ts';
 import { claimsSchema } from '../../verdict/schemas.ts';
-import type { Plan } from '../../run/plan.ts';
+import type { BugPlan, Plan } from '../../run/plan.ts';
 import { fieldsWith } from '../../run/plan-fields.ts';
 import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
@@ -164,3 +164,9 @@ const mix = { ...oneRun, alongside: z.array(z.strictObject(fieldsWith(oneRun, 'w
 const earlier = z.array(z.strictObject(fieldsWith(mix, 'mix', 'workload'))).exactOptional();
 
 export const planSchema: z.ZodType<Plan> = z.strictObject({ ...mix, earlier });
+
+export const bugPlanSchema: z.ZodType<BugPlan> = z.strictObject({
+  nodes: z.int().positive(),
+  tuning: z.record(z.string(), z.string()).exactOptional(),
+  ...fieldsWith({ ...mix, earlier }, 'saved', 'promise'),
+});

@@ -22,6 +22,7 @@ import { type ValueAnomaly, type KeyContext, anomaliesIn, isNewerFoundLater } fr
 import { responsesBehind } from './responses.ts';
 import { promisedIn, storyOf } from './story.ts';
 import { type Versions, versionsOf } from './versions.ts';
+import { countWhile } from '../../base/bisect.ts';
 
 /** So many operations are looked at, so that the diagnosis of a long history takes no longer than that of a usual one. */
 const mostOperations = 150_000;
@@ -106,6 +107,7 @@ function caseOf(history: History, { anomalies, versions, settled, sides }: KeyAn
     shownAs: mayBeLost ? staleOrLost.title : isCas ? foundByCas : undefined,
     key: anomaly.operation.key,
     age: ageOf(anomaly),
+    extent: missedWrites(anomalies, versions),
     isLate: anomaly.violation === 'stale-read' && !mayBeLost,
     doubt: mayBeLost
       ? endsStale(history, stepsOn(history, { ...anomaly, key: anomaly.operation.key }))
@@ -126,6 +128,23 @@ function caseOf(history: History, { anomalies, versions, settled, sides }: KeyAn
     actual,
     operations: operations.map(cited => ({ ...cited, remark: remarks[cited.part] })),
   };
+}
+
+/** How many acknowledged writes came between a value and a response that still had it. At least 1. */
+function missedWrites(anomalies: readonly ValueAnomaly[], { all }: Versions): number {
+  const acknowledgements = all
+    .flatMap(({ writes }) => writes.filter(({ outcome }) => outcome === 'ok').map(write => write.return))
+    .toSorted((one, other) => one - other);
+  const upTo = (index: number): number =>
+    countWhile(acknowledgements.length, at => present(acknowledgements[at]) <= index);
+  const spans = anomalies.map(({ version, operation }) => ({ from: upTo(version.until), to: upTo(operation.call) }));
+  let missed = 0;
+  let counted = 0;
+  for (const { from, to } of spans.toSorted((one, other) => one.from - other.from)) {
+    missed += Math.max(0, to - Math.max(from, counted));
+    counted = Math.max(counted, to);
+  }
+  return Math.max(1, missed);
 }
 
 /** A read became stale when the first newer value was there; anything else goes wrong with what was promised last. */

@@ -154,6 +154,11 @@ function together(one: Counts, other: Counts): Counts {
   return { failed: one.failed + other.failed, passed: one.passed + other.passed, runs: one.runs + other.runs };
 }
 
+/** Shrinking a new bug must not end at a known one with the same symptom. */
+function withoutKnownBugs(outcome: CaseOutcome | null): CaseOutcome | null {
+  return outcome && { ...outcome, waived: outcome.waived.filter(({ bug }) => !bug) };
+}
+
 interface Limits {
   /** The repetitions end when so many failures cannot be reached any more. */
   readonly needed: number;
@@ -171,7 +176,7 @@ async function countFailures(
   const counts = await repeat(
     {
       name: planned.plan.system.name,
-      planned,
+      planned: { ...planned, skipsControls: true },
       expect: null,
       sameHistoryAs: null,
       noRetryAfter: options.timeIsUp,
@@ -179,6 +184,7 @@ async function countFailures(
     },
     {
       ...options,
+      pool: { run: (each, unwanted) => options.pool.run(each, unwanted).then(withoutKnownBugs) },
       atMost: runs,
       isEnough: ({ failed, runs: ended }, { end }) => end === 'not-started' || failed + runs - ended < needed,
       onOutcome: outcome => outcomes.push(outcome),

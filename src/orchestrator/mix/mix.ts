@@ -4,7 +4,7 @@
  */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { noticeSignals, systemClock } from '../../base/time.ts';
+import { nanosPerSecond, noticeSignals, systemClock } from '../../base/time.ts';
 import { withPlan } from '../../config/plan/plan-run.ts';
 import { leavesClusterUsable } from '../../verdict/run.ts';
 import { Barrier } from '../../run/mix/barrier.ts';
@@ -17,10 +17,16 @@ import { changesCluster, mixKind, mustRunAlone } from '../pool/cluster-kind.ts';
 import { WarmCluster } from '../pool/warm-cluster.ts';
 import { type Attempt, type AttemptOptions, attemptRun } from '../session.ts';
 import { onOneCluster } from './one-cluster.ts';
+import { withoutUndefined } from '../../base/json-object.ts';
+import { type BugControl, bugControl } from '../bugs/controls.ts';
 
 export interface MixOptions extends Omit<AttemptOptions, 'mix' | 'release' | 'beforeCheck' | 'past'> {
   /** Keeps the cluster for further runs. @default it is removed at the end */
   readonly cluster?: WarmCluster;
+  /** Called with the runs of each control for a known bug, and the time that they added. */
+  readonly onControl?: ((attempts: readonly PlannedAttempt[], seconds: number) => void) | undefined;
+  /** Whether it is such a control. @default false */
+  readonly isControl?: boolean;
 }
 
 export interface PlannedAttempt extends Attempt {
@@ -37,7 +43,8 @@ export async function attemptMix(planned: PlannedRun, given: MixOptions): Promis
   const { plan } = planned;
   // A trial repeats a crash that has had its control.
   const options = { ...given, crashControl: given.isTrial ? undefined : controlFor(planned, given) };
-  if (!options.cluster && isOneRun(plan)) return await attemptRun(planned, options);
+  if (!options.cluster && isOneRun(plan))
+    return await attemptRun(planned, { ...options, bugControl: bugControlFor(planned, given) });
   const { out = '.ordeal', clock = systemClock(), cluster = new WarmCluster({ out, clock }) } = options;
   const groups = [...earlierPlans(plan), plan].flatMap(each => groupsIn(withPlan(planned, each)));
   const main = groups.at(-groupsIn(planned).length);
@@ -63,12 +70,31 @@ function controlFor(planned: PlannedRun, { signal, onProgress }: MixOptions): Cr
     onProgress?.('a node has crashed; running a control, to see whether tracing it was the cause');
     // Earlier runs would bring their own faults.
     const { earlier: _, ...plan } = planned.plan;
-    const control = withPlan(planned, { ...plan, ...timetable });
+    const control = withPlan({ ...planned, skipsControls: true }, { ...plan, ...timetable });
     const own = await attemptMix(control, { out, isTrial: true, keep: 'failures', ...(signal && { signal }) });
     const all = [own, ...(own.others ?? [])];
     if (all.some(({ run }) => run?.facts.crashed)) return true;
     return all.every(({ end }) => end === 'complete') ? false : null;
   });
+}
+
+function bugControlFor(planned: PlannedRun, options: MixOptions): BugControl {
+  const { out = '.ordeal', signal, onProgress, onControl, isAlone, isControl: isNested = false } = options;
+  const shared = { out, onControl, ...withoutUndefined({ signal, isAlone }) };
+  async function attempt(control: PlannedRun): Promise<readonly PlannedAttempt[]> {
+    const clock = systemClock();
+    const { others = [], ...own } = await attemptMix(control, {
+      ...shared,
+      isTrial: true,
+      isControl: true,
+      keep: 'failures',
+    });
+    const attempts = [{ ...own, plan: control.plan }, ...others];
+    // The time of a nested control is part of the outer one's.
+    onControl?.(attempts, isNested ? 0 : clock.now() / nanosPerSecond);
+    return attempts;
+  }
+  return bugControl(planned, { attempt, isNested, onProgress });
 }
 
 /** Says which workloads must take turns. Throws if the system cannot run one of them. */
@@ -103,6 +129,7 @@ async function attemptTogether(
   const checks = new Barrier();
   const separate = cluster.systemsFor(runs);
   const systems = runs.length > 1 && !runs[0]?.system.isReusable ? onOneCluster(separate) : separate;
+  const control = bugControlFor(present(runs[0]), options);
   const told = new Set<string>();
   const onNotice = (sentence: string): void => {
     if (!told.has(sentence)) options.onNotice?.(sentence);
@@ -116,7 +143,7 @@ async function attemptTogether(
         { ...planned, system: present(systems[at]) },
         {
           ...(at === 0 ? options : ofOthers(options)),
-          ...{ clock, mix, onNotice, earlierData: cluster.data },
+          ...{ clock, mix, onNotice, earlierData: cluster.data, bugControl: control },
           // A plan that lists its past needs no second file.
           past: () => (planned.plan.earlier ? [] : cluster.past),
           // Node warns of more than ten listeners on one signal.

@@ -90,6 +90,19 @@ async function settingOf(each: PooledCase, round: Round, place: Place): Promise<
     isTrial: isTrial(purpose),
     origin: journal && { ...start, journal: basename(journal.file) },
     onPath: path => journal?.append({ type: 'start', ...start, path: journal.pathOf(path) }),
+    onControl(attempts, seconds) {
+      const control = { ...each, purpose: { role: 'control' } } as const;
+      for (const [at, attempt] of attempts.entries()) {
+        const outcome = {
+          ...attempt,
+          name: each.name,
+          expect: null,
+          seconds,
+          ...(at > 0 && { alongside: attempts[0]?.directory ?? null }),
+        };
+        enter(outcome, { each: control, round: { ...round, replaces: [] }, place, isCutShort: false });
+      }
+    },
   };
   if (each.sameHistoryAs !== null) return { options };
   if (purpose.role !== 'case') return await onJob(each, round, { options, place });

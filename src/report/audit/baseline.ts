@@ -19,7 +19,8 @@ export function baselineOf(
   setupOf: (appearance: Pick<Appearance, 'run' | 'signature'>) => EarlierFinding['setup'] = () => null,
 ): Baseline {
   const own = findings
-    .filter(({ status }) => status !== 'observed')
+    // A known bug has a plan of its own.
+    .filter(({ status, knownBug }) => status !== 'observed' && knownBug === undefined)
     .flatMap(finding =>
       appearancesOf(finding).map((each): EarlierFinding => {
         const { signature, workload, kinds, families, run, rate } = each;

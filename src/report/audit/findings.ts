@@ -7,7 +7,7 @@ import type { FaultFamily, FaultNames } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { severityOf, symptomOf } from '../../diagnosis/signature.ts';
-import { findingStatuses, type Sighting } from '../../journal/execution.ts';
+import { findingStatuses, knownBugOf, type Sighting } from '../../journal/execution.ts';
 import { groupFindings } from '../../journal/findings.ts';
 import type { Standing } from '../../journal/standing.ts';
 import type { PlacedExecution } from '../../journal/journal.ts';
@@ -45,7 +45,10 @@ function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk)
     const { signature, title, status, guarantee, symptom, execution } = seen;
     const [worse] = all.filter(other => isWorseOfIncident(other, seen)).toSorted(bySeverity);
     const appearance = appearanceOf(seen, shrunk);
-    const isFirst = all.find(other => other.status === status && other.symptom === symptom) === seen;
+    const knownBug = knownBugOf(seen);
+    const isFirst =
+      all.find(other => other.status === status && (knownBugOf(other) ?? other.symptom) === (knownBug ?? symptom)) ===
+      seen;
     // A crash has no diagnosis.
     const diagnosed = execution.result.findings.find(each => each.signature === signature);
     const sentences = diagnosed?.sentences ?? seen.sentences ?? execution.result.reasons.slice(0, mostReasons);
@@ -54,6 +57,7 @@ function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk)
       ...appearance,
       title,
       ...(seen.fingerprint && { fingerprint: seen.fingerprint }),
+      ...(knownBug !== undefined && { knownBug }),
       sentences: state === undefined ? sentences : [state, ...sentences],
       status,
       guarantee,
@@ -141,6 +145,7 @@ export function mergeFindings<F extends AuditFinding>(findings: readonly F[]): F
     const [example] = same.toSorted(
       (one, other) =>
         Number(one.isGuess ?? 0) - Number(other.isGuess ?? 0) ||
+        (one.knownBug === undefined ? 0 : bySeverity(one, other)) ||
         bySimplicity(one, other) ||
         frequency(other) - frequency(one) ||
         openingLength(one) - openingLength(other),

@@ -50,7 +50,11 @@ export function countsInWords({ audits }: Pick<AuditSummary, 'audits'>): string 
   const findings = audits.flatMap(each => each.findings);
   const counts = [
     { label: 'finding', count: findings.filter(({ status }) => status === 'violated').length },
-    { label: 'quarantined finding', count: findings.filter(({ status }) => status === 'quarantined').length },
+    { label: 'known bug', count: findings.filter(({ knownBug }) => knownBug).length },
+    {
+      label: 'quarantined finding',
+      count: findings.filter(({ status, knownBug }) => status === 'quarantined' && !knownBug).length,
+    },
     { label: 'unclaimed finding', count: findings.filter(({ status }) => status === 'observed').length },
   ];
   const episodes = countOf(sum(audits.map(each => each.episodes)), 'episode');

@@ -19,7 +19,8 @@ import type { Obstacle } from './summary.ts';
 /** One for the runs that ended alike. */
 export function obstaclesIn(counted: JobDecision['counted']): readonly Obstacle[] {
   const unexplained = counted.filter(({ exit, isDead, execution: { role, violations } }) => {
-    const hasFinding = role !== 'regression' && violations.some(({ status }) => status === 'violated');
+    const hasFinding =
+      role !== 'regression' && role !== 'bug' && violations.some(({ status }) => status === 'violated');
     return exit !== exitCode.pass && exit !== exitCode.interrupted && !hasFinding && !isDead;
   });
   const alike = groupBy(unexplained, ({ execution: { result } }) => `${result.name}\n${result.title}`);

@@ -75,7 +75,9 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
       relevant.flatMap(({ excuse, execution }) => (excuse === 'replaced' ? [] : contradictedCells(execution))),
     ).map(own => ({ ...tally(own), workloads: [...new Set(own.map(({ each }) => each.result.workload))] })),
     ...findingsIn(
-      relevant.filter(({ excuse, execution }) => excuse === null || execution.role !== 'shrink'),
+      relevant.filter(
+        ({ excuse, execution }) => excuse === null || (execution.role !== 'shrink' && execution.role !== 'control'),
+      ),
       entriesOfType(journal, 'shrunk'),
     ),
     inconclusive: standings

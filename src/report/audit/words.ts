@@ -23,10 +23,10 @@ export function titleOfFinding(finding: AuditFinding): string {
   return distinctTitle(finding) + labelOf(finding);
 }
 
-function labelOf({ status, isGuess }: AuditFinding): string {
+function labelOf({ status, isGuess, knownBug }: AuditFinding): string {
   return {
     violated: isGuess ? ' (guessed workload)' : '',
-    quarantined: ' (quarantined)',
+    quarantined: knownBug === undefined ? ' (quarantined)' : ` (known bug ${knownBug})`,
     observed: ' (observed, not claimed)',
   }[status];
 }

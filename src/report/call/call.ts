@@ -14,6 +14,7 @@ import { labelOfExit } from '../../verdict/verdict.ts';
 import { auditReportSchema } from '../audit/schema.ts';
 import { untestedClaims } from '../audit/gaps.ts';
 import type { AuditSummary } from '../audit/summary.ts';
+import { bugStateSchema } from '../../journal/bugs.ts';
 
 export const callSchema = z.strictObject({
   version: z.literal(1),
@@ -39,6 +40,7 @@ export const callSchema = z.strictObject({
     )
     .exactOptional()
     .describe('shrinking runs, replaced attempts and other runs that did not pass, and do not count'),
+  bugs: z.array(bugStateSchema).readonly().exactOptional().describe('the bugs on file, and what became of each'),
   audits: z.array(auditReportSchema).exactOptional().describe('from ordeal audit: one entry per audited system'),
 });
 

@@ -14,6 +14,7 @@ import { auditRecordsOf } from '../audit/record.ts';
 import { type CallResult, type CallRun, callResult } from './call.ts';
 import { factsOf, type PlacedExecution } from '../../journal/journal.ts';
 import { entriesOfType, type Journal } from '../../journal/schema.ts';
+import { bugStates } from '../../journal/bugs.ts';
 
 export function journalResult(journal: Journal): CallResult {
   const { startedAt, command } = journal.header;
@@ -27,12 +28,14 @@ export function journalResult(journal: Journal): CallResult {
   const runs = standings
     .filter(({ excuse }) => excuse === null)
     .map(each => ({ ...listedRun(each), tested: testedBy(each.execution, obligations) }));
-  const call = callResult(runs, {
+  const bugs = bugStates([journal]);
+  const result = callResult(runs, {
     gaps: gapsOf(decision),
     ...{ startedAt, seconds: sum(entriesOfType(journal, 'end').map(({ seconds }) => seconds)), ...ending },
     ...(uncounted.length > 0 && { uncounted }),
     ...(command === 'audit' && { audits: latestAudits(auditRecordsOf(journal)) }),
   });
+  const call = bugs.length > 0 ? { ...result, bugs } : result;
   if (!call.audits) return call;
   const obstacles = [...obstaclesIn(decision.counted), ...ending.problems, ...unfinishedJob([journal], decision)];
   const words = hideInOwnWords({ obstacles, remarks: gapsOf(decision) });

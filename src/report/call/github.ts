@@ -37,8 +37,10 @@ function annotationsOf({ name, asExpected, title, reasons, findings, cause }: Ca
     const until = finding.quarantinedUntil;
     return {
       level:
-        until === undefined && finding.claimed !== false && cause !== undefined && !asExpected ? 'error' : 'notice',
-      title: `${finding.title}${finding.claimed === false ? ', not claimed' : ''}${until === undefined ? '' : `, quarantined until ${until}`}`,
+        until === undefined && !finding.knownBug && finding.claimed !== false && cause !== undefined && !asExpected
+          ? 'error'
+          : 'notice',
+      title: `${finding.title}${finding.claimed === false ? ', not claimed' : ''}${finding.knownBug ? `, known bug ${finding.knownBug}` : ''}${until === undefined ? '' : `, quarantined until ${until}`}`,
       message: [name, ...finding.sentences].join('\n'),
     };
   });

@@ -63,6 +63,7 @@ function testCase(run: CallRun, name: string, result: Result | null): readonly s
     `verdict: ${verdict}`,
     `seed: ${seed}`,
     ...(run.scope ?? []),
+    ...findings.flatMap(({ title, knownBug }) => (knownBug ? `known bug ${knownBug}: ${title}` : [])),
     ...known.map(({ title, quarantinedUntil }) => `quarantined until ${quarantinedUntil}: ${title}`),
     ...(directory === null ? [] : [`files: ${directory}`]),
   ];

@@ -10,12 +10,13 @@ import { summaryMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import type { CallResult, CallRun } from './call.ts';
+import { bugLine } from '../known-bugs.ts';
 
 const mostRows = 100;
 
 /** `summaryOf`: the Markdown that a run has left in its directory; null when there is none. */
 export function callMarkdown(
-  { runs, exit, scope = [], summary, problems = [] }: CallResult,
+  { runs, exit, scope = [], summary, problems = [], bugs = [] }: CallResult,
   summaryOf: (run: CallRun) => string | null,
 ): string {
   const bad = runs.filter(({ asExpected }) => !asExpected);
@@ -32,7 +33,7 @@ export function callMarkdown(
   return [
     `## ${label.toUpperCase()}: ${good} of ${countOf(runs.length, 'run')} as expected`,
     '',
-    ...[...problems.map(problemInWords), ...scope].flatMap(line => [markdownLine(line), '']),
+    ...[...problems.map(problemInWords), ...scope, ...bugs.map(bugLine)].flatMap(line => [markdownLine(line), '']),
     '| | run | expected | got | |',
     '| --- | --- | --- | --- | --- |',
     ...(isLong ? examples : runs).map(row),

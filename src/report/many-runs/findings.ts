@@ -25,7 +25,8 @@ export interface PlacedRun {
 /** `runs` are in order of time. The most newsworthy first, then the gravest, then those that were seen last. */
 export function findingsOf(runs: readonly PlacedRun[], nightCount: number): readonly IndexFinding[] {
   const sightings = runs.flatMap(({ run }, at) => run.findings.map(found => ({ found, at, about: run.about })));
-  const alike = groupFindings(sightings, ({ found: { signature, fingerprint }, about }) => ({
+  const alike = groupFindings(sightings, ({ found: { signature, fingerprint, knownBug }, about }) => ({
+    knownBug,
     system: about.system,
     signature,
     fingerprint,
@@ -61,7 +62,9 @@ function findingOf(
     tested: tested.filter(at => nightOf(at) === night).length,
   }));
   const since = tested.filter(at => at > last);
-  const status = statusOf(nights);
+  const trend = statusOf(nights);
+  // A known bug is no news, however rarely it shows.
+  const status = sightings[0]?.found.knownBug && ['new', 'back', 'first-look'].includes(trend) ? 'still' : trend;
   const isFixedIn = (combination: number): boolean => {
     // The episodes of audits differ, so only a replay of the baseline can show a fix.
     if (runs[first]?.run.about.nemesis === auditNemesis) return false;
@@ -72,13 +75,14 @@ function findingOf(
     const clean = own(since).filter(at => lengthMs(runs[at]!.run) >= 0.9 * medianMs).length;
     return isFixed({ failed: own(seen).length, runs: own(tested).length - own(since).length, clean });
   };
+  const knownBug = sightings[0]?.found.knownBug;
   const plans = sightings.flatMap(({ found }) => found.plan ?? []);
   const latest = sightings.filter(({ at }) => nightOf(at) === nightOf(last)).map(({ found }) => found.quarantinedUntil);
   const quarantinedUntil = latest.includes(undefined) ? undefined : latest.at(-1);
   return {
     system,
     planted,
-    title,
+    title: knownBug === undefined ? title : `${title} (known bug ${knownBug})`,
     signature,
     ...(quarantinedUntil !== undefined && { quarantinedUntil }),
     ...(example === undefined ? {} : { example }),

@@ -10,7 +10,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { cut } from '../../base/text.ts';
 import { type Identified, identityOf } from '../../diagnosis/signature.ts';
 import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
-import { isTrial } from '../../journal/execution.ts';
+import { isTrial, knownBugOf } from '../../journal/execution.ts';
 import { jobsOf } from '../../journal/jobs.ts';
 import { factsOf, lastActivity, type PlacedExecution } from '../../journal/journal.ts';
 import { guessInWords } from '../../journal/survey-schema.ts';
@@ -42,6 +42,7 @@ export interface ReadFinding extends Identified {
   readonly checker: string;
   readonly title: string;
   readonly quarantinedUntil?: string;
+  readonly knownBug?: string | undefined;
   /** The sentences of its clearest case. */
   readonly example?: string;
   /** See `findingPlan`. */
@@ -177,7 +178,8 @@ function findingsOf(
 ): readonly ReadFinding[] {
   const diagnosed = result.findings
     .filter(({ claimed }) => claimed !== false)
-    .map(({ signature, title, sentences, quarantinedUntil }) => ({
+    .map(({ signature, title, sentences, quarantinedUntil, knownBug }) => ({
+      knownBug,
       signature,
       title,
       ...(sentences.length > 0 && { example: cut(sentences.join(' '), longestReason) }),
@@ -185,8 +187,15 @@ function findingsOf(
     }));
   const others = violations
     .filter(({ status }) => status !== 'observed')
-    .map(seen => ({ signature: seen.signature, fingerprint: seen.fingerprint, title: distinctTitle(seen) }));
-  const distinct = [...groupBy([...diagnosed, ...others], identityOf).values()].flatMap(same => same.slice(0, 1));
+    .map(seen => ({
+      signature: seen.signature,
+      fingerprint: seen.fingerprint,
+      title: distinctTitle(seen),
+      knownBug: knownBugOf(seen),
+    }));
+  const distinct = [...groupBy([...diagnosed, ...others], each => each.knownBug ?? identityOf(each)).values()].flatMap(
+    same => same.slice(0, 1),
+  );
   return distinct.map(found => ({
     ...found,
     checker: checkers.get(found.signature) ?? theRun,

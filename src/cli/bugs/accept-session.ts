@@ -1,0 +1,192 @@
+/**
+ * What `ordeal accept` does. It takes the most severe failure that no bug explains, finds its cause and puts that on file. It then runs
+ * the plan without the trigger, as the next gate will, and goes on with whatever is still unexplained.
+ */
+import { formatDurationMs } from '../../base/duration.ts';
+import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { withoutUndefined } from '../../base/json-object.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { countOf, enumerate } from '../../base/text.ts';
+import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
+import { planRun, withPlan } from '../../config/plan/plan-run.ts';
+import { isDay } from '../../config/quarantine.ts';
+import { causeInWords } from '../../diagnosis/known-bug.ts';
+import { kindsIn, withoutTrigger } from '../../orchestrator/bugs/faults.ts';
+import { bugPlanOf, bugsOnFile, type Filed, fileBug, type Notes } from '../../orchestrator/bugs/file-bug.ts';
+import { type ExperimentOptions, findCause, type Measured, runExperiment } from '../../orchestrator/bugs/find-cause.ts';
+import type { CaseOutcome } from '../../orchestrator/case.ts';
+import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
+import { loadPlan } from '../../config/plan/load-plan.ts';
+import { showHours } from '../../report/many-runs/show.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { defaultPolicy } from '../../verdict/policy.ts';
+import { decideRun } from '../../verdict/run.ts';
+import { onInterrupt } from '../interrupt.ts';
+import { readRequest } from '../run/read-request.ts';
+import { casesOrOnlyRun } from '../run/work.ts';
+import { type ShownPool, shownPool } from '../shown-pool.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { inOrder, kindsBefore, type Lead, leadsAt } from './failures.ts';
+import { replayOn, storesOf } from './todays-store.ts';
+
+export interface AcceptFlags extends Notes {
+  /** In milliseconds. */
+  readonly budget: number;
+  readonly runs: number;
+  readonly jobs?: number;
+  readonly config?: string;
+  readonly knownBugs?: string;
+}
+
+/** Of the time that is left, one failure may take this much. */
+const failureShare = 0.6;
+/** Runs of the plan without the trigger. */
+const controlRuns = 3;
+
+export async function acceptSession(path: string, flags: AcceptFlags): Promise<ExitCode> {
+  const { expires, knownBugs: folder } = flags;
+  if (expires !== undefined && (!isDay(expires) || expires < today()))
+    throw conflict(`--expires ${expires} is not a date in the future`, `write it like ${today()}`);
+  const found = (await leadsAt(path)).map(lead => (folder ? { ...lead, filing: { ...lead.filing, folder } } : lead));
+  if (found.length === 0)
+    throw new OrdealError(`there is no new failure in ${shownPath(path)}`, {
+      code: 'NOTHING_TO_ACCEPT',
+      hint: 'name a run that found a violation or a crash; npx ordeal report .ordeal lists them',
+    });
+  using interrupt = onInterrupt(() => process.stderr.write('interrupted: the bugs accepted so far stay on file\n'));
+  const left = await acceptAll(found, flags, interrupt.signal);
+  if (interrupt.signal.aborted) return exitCode.interrupted;
+  if (left.length === 0) return exitCode.pass;
+  const signatures = enumerate([...new Set(left.map(({ violation }) => violation.signature))]);
+  process.stdout.write(
+    `\nNot accepted, because the budget ran out: ${signatures}. Run this again, or increase --budget.\n`,
+  );
+  return exitCode.unknown;
+}
+
+/** Returns the failures for which there was no time. */
+async function acceptAll(found: readonly Lead[], flags: AcceptFlags, signal: AbortSignal): Promise<readonly Lead[]> {
+  const filed: Filed[] = [];
+  let open = found.filter(lead => !isExplained(lead, filed));
+  if (open.length === 0) {
+    process.stdout.write('Every failure of this result is on file already.\n');
+    return [];
+  }
+  using trials = temporaryFolder('accept');
+  using budget = signalAfter(systemClock(), flags.budget);
+  const leftMs = (): number => Math.max(0, flags.budget - shown.elapsedMs());
+  const status = (): readonly string[] => [`${countOf(filed.length, 'cause')} found, ${showHours(leftMs())} left`];
+  await using shown: ShownPool = shownPool({
+    out: trials.path,
+    jobs: flags.jobs,
+    signal,
+    discard: budget.signal,
+    quiet: false,
+    status,
+  });
+  shown.notice(
+    `Replaying with fewer faults to find the cause, for at most ${formatDurationMs(flags.budget)} (--budget).`,
+  );
+  const timeIsUp = AbortSignal.any([signal, budget.signal]);
+  for (let [lead] = open; lead && !timeIsUp.aborted; [lead] = open) {
+    // A name is for the first bug only.
+    const { name: _, ...unnamed } = flags;
+    const result = await acceptOne(lead, filed.length === 0 ? flags : unnamed, { shown, signal, timeIsUp, leftMs });
+    if (!result) break;
+    filed.push(result.filed);
+    open = inOrder([...open.slice(1), ...result.uncovered]).filter(each => !isExplained(each, filed));
+  }
+  const folders = [...new Set(found.map(({ filing }) => filing.folder))];
+  if (filed.length > 0) shown.write(`\nReview and commit ${enumerate(folders)}.\n`, process.stdout);
+  return open;
+}
+
+interface Bench extends Record<'signal' | 'timeIsUp', AbortSignal> {
+  readonly shown: ShownPool;
+  readonly leftMs: () => number;
+}
+
+async function acceptOne(
+  lead: Lead,
+  flags: AcceptFlags,
+  { shown, signal, timeIsUp, leftMs }: Bench,
+): Promise<{ readonly filed: Filed; readonly uncovered: readonly Lead[] } | null> {
+  const { violation, filing } = lead;
+  const planned = await plannedOf(lead, flags.config);
+  const uncovered: Lead[] = [];
+  const options: ExperimentOptions = {
+    pool: shown.pool,
+    runs: flags.runs,
+    timeIsUp,
+    onStep: sentence => shown.write(`  ${sentence}\n`),
+    onOutcome: outcome => void uncovered.push(...everyOutcome(outcome).flatMap(each => leadsIn(each, lead, planned))),
+  };
+  shown.write(`\n${violation.title} (${violation.signature})\n`);
+  using share = signalAfter(systemClock(), failureShare * leftMs());
+  const kinds = kindsBefore(lead).filter(kind => kindsIn(planned.plan).includes(kind));
+  const measured = await findCause(
+    { planned, violation, kinds },
+    { ...options, timeIsUp: AbortSignal.any([timeIsUp, share.signal]) },
+  );
+  if (!measured || signal.aborted) return null;
+  const { name, reason, issue, owner, expires } = flags;
+  const filed = fileBug(
+    { ...measured, title: violation.title },
+    filing,
+    withoutUndefined({ name, reason, issue, owner, expires }),
+  );
+  shown.write(filedText(filed, measured), process.stdout);
+  const rest = withoutTrigger(planned, measured.cause.trigger);
+  const hasRest = rest.schedule.length > 0 && rest.schedule.length < planned.plan.schedule.length;
+  const length = hasRest ? Math.min(controlRuns, Math.ceil(flags.runs / 2)) : 0;
+  await Promise.all(Array.from({ length }, () => runExperiment({ ...planned, plan: rest }, options)));
+  return { filed, uncovered };
+}
+
+async function plannedOf({ source, filing }: Lead, config: string | undefined): Promise<PlannedRun> {
+  if (typeof source !== 'string') return source;
+  if (config === undefined) return { ...(await planRun({ plan: source })), savedQuarantine: [], savedBugs: [] };
+  const file = await readRequest(config, { over: {}, profile: undefined, names: filing.case ? [filing.case] : [] });
+  const [store] = await storesOf(casesOrOnlyRun(file).map(({ request }) => request));
+  const today = store ?? { request: file.request, base: await planRun(file.request) };
+  return { ...(await replayOn(today, bugPlanOf(loadPlan({ plan: source }), filing.tuning))), quarantines: [] };
+}
+
+function leadsIn(
+  { blocking, waived, record, plan }: CaseOutcome,
+  { filing }: Lead,
+  planned: PlannedRun,
+): readonly Lead[] {
+  if (!record) return [];
+  return [...blocking, ...waived].map(violation => ({ violation, record, filing, source: withPlan(planned, plan) }));
+}
+
+/** A bug that has become worse explains its failure only once it has been measured again. */
+function isExplained({ violation, record, filing }: Lead, filed: readonly Filed[]): boolean {
+  const { bug: mark, signature, fingerprint } = violation;
+  if (mark?.state === 'worse' && !filed.some(({ bug }) => bug.name === mark.name)) return false;
+  const policy = { ...defaultPolicy, date: today(), bugs: bugsOnFile(filing), skipsControls: true };
+  const { blocking } = decideRun({ ...record, controls: [] }, policy);
+  return !blocking.some(each => each.signature === signature && each.fingerprint === fingerprint);
+}
+
+function today(): string {
+  return wallTime().slice(0, 'yyyy-mm-dd'.length);
+}
+
+function filedText({ bug, change }: Filed, { cause, rate, isConfirmed }: Measured): string {
+  const what = cause.fingerprint
+    ? 'trigger and fingerprint'
+    : 'trigger and a related symptom, unless it does far more damage';
+  const lines = [
+    `${change}: ${shownPath(bug.file)}`,
+    `  It excuses ${causeInWords(cause)}, and showed in ${rate.failed} of ${countOf(rate.runs, 'run')}.`,
+    cause.trigger.length === 0 && !cause.fingerprint
+      ? '  It needs no fault, so it hides every bug with a related symptom, under any fault. Fix it soon.'
+      : `  It cannot be told from another bug with the same ${what}.`,
+    ...(isConfirmed
+      ? []
+      : ['  The trigger is not confirmed, so the bug may show again as new. More --runs or --budget may help.']),
+  ];
+  return `${lines.join('\n')}\n`;
+}

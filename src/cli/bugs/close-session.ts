@@ -1,0 +1,106 @@
+/** What `ordeal close` does: it completes the evidence for a fix, and then changes the status in the bug's file. */
+import { basename, dirname } from 'node:path';
+import { present } from '../../base/assert.ts';
+import { suggestion } from '../../base/by-name.ts';
+import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { countOf } from '../../base/text.ts';
+import { wallTime } from '../../base/time.ts';
+import { usualBugFolder } from '../../config/bugs/known-bugs.ts';
+import { loadBugs } from '../../config/bugs/read-bug.ts';
+import { writeBug } from '../../config/bugs/write-bug.ts';
+import { bugStates } from '../../journal/bugs.ts';
+import { findRecords } from '../../journal/directories/find-runs.ts';
+import { journalsFolder } from '../../journal/file.ts';
+import { factsOf } from '../../journal/journal.ts';
+import type { Journal } from '../../journal/schema.ts';
+import { onlyShard } from '../../orchestrator/episodes/draw.ts';
+import { bugLine } from '../../report/known-bugs.ts';
+import { runDirectory } from '../../run/run-directory.ts';
+import { onInterrupt } from '../interrupt.ts';
+import { openJournal } from '../run/open-journal.ts';
+import { configurationHere } from '../run/run.ts';
+import { readAsked, type RunFlags } from '../run/run-session.ts';
+import { replayBugs, replaysOf } from './replays.ts';
+import { enterBugs, type Replay } from './evidence.ts';
+import type { BugRecord } from '../../run/plan.ts';
+import { exitOf, isFailure } from '../../verdict/verdict.ts';
+
+export interface CloseFlags extends Pick<RunFlags, 'out' | 'jobs' | 'profile' | 'bin' | 'set' | 'knownBugs'> {
+  /** In milliseconds. */
+  readonly budget: number;
+  readonly from?: readonly string[];
+}
+
+interface Named {
+  readonly bug: string;
+  readonly target: string | undefined;
+}
+
+export async function closeSession(named: Named, flags: CloseFlags): Promise<ExitCode> {
+  const replay = await replayOf(named, flags);
+  const { out, jobs, from = [] } = flags;
+  const outs = [out, ...findRecords(from, name => name === journalsFolder).map(dirname)];
+  if (from.length > 0 && outs.length === 1)
+    throw new OrdealError(`there is no result in ${from.join(', ')}`, {
+      code: 'NO_RUNS',
+      hint: 'name an output directory',
+    });
+  using interrupt = onInterrupt(() =>
+    process.stderr.write('interrupted: the clean replays so far will count next time\n'),
+  );
+  const { signal } = interrupt;
+  const journal = await openJournal({ startedAt: wallTime(), command: 'close', shard: onlyShard }, { out });
+  enterBugs(journal, [replay], outs);
+  journal.startBudget();
+  process.stderr.write(`replaying the plan of ${replay.bug.name}\n`);
+  const context = { journal, out, jobs, signal, quiet: false, stream: process.stdout, onShown: () => undefined };
+  await replayBugs([replay], { ms: flags.budget, isGate: false }, context);
+  journal.append({ type: 'end', interrupted: signal.aborted, seconds: journal.spentMs() / 1000 });
+  return signal.aborted ? exitCode.interrupted : conclude(replay.bug, journal);
+}
+
+async function replayOf({ bug, target }: Named, flags: CloseFlags): Promise<Replay> {
+  const name = basename(bug).replace(/\.ya?ml$/i, '');
+  const knownBugs = flags.knownBugs ?? (bug.includes('/') ? dirname(bug) : undefined);
+  const onFile = loadBugs(knownBugs ?? usualBugFolder).find(each => each.name === name);
+  const usual =
+    flags.bin === undefined ? (onFile?.configuration ?? configurationHere({}) ?? onFile?.system) : undefined;
+  const file = await readAsked(target ?? usual, { ...flags, ...(knownBugs && { knownBugs }) });
+  const replays = await replaysOf(file, () => true);
+  const replay = replays.find(each => each.bug.name === name);
+  if (!replay) {
+    const names = replays.map(each => each.bug.name);
+    const hint =
+      names.length > 0 ? suggestion(name, names) : 'name its configuration too, or its folder with --known-bugs';
+    throw new OrdealError(`no bug "${name}" is on file`, { code: 'NO_SUCH_BUG', hint });
+  }
+  if (typeof replay.planned !== 'string') return replay;
+  throw conflict(
+    `${name} cannot be replayed, because ${replay.planned}`,
+    `name the store as for ordeal run, or write "status: fixed" in ${shownPath(replay.bug.file)}`,
+  );
+}
+
+function conclude({ name, file }: BugRecord, journal: Journal): ExitCode {
+  const now = present(bugStates([journal])[0]);
+  const failure = factsOf(journal).executions.find(
+    ({ result, violations }) => isFailure(result.verdict) || violations.some(({ bug }) => bug === name),
+  );
+  if (failure) {
+    const report = shownPath(runDirectory(failure.directory ?? '').report);
+    process.stdout.write(`✗ ${name} was not closed, because its plan still fails: ${report}\n`);
+    return exitOf.fail;
+  }
+  if (now.state === 'looks fixed') {
+    writeBug(file, { status: 'fixed' });
+    process.stdout.write(
+      `✓ ${name} is closed after ${countOf(now.clean, 'clean replay')}. Commit ${shownPath(file)}.\n`,
+    );
+    return exitCode.pass;
+  }
+  process.stdout.write(`${bugLine(now)}\n`);
+  if (now.state === 'still fixed') return exitCode.pass;
+  process.stdout.write('It stays open. Clean replays add up: run this again, or increase --budget.\n');
+  return exitCode.unknown;
+}

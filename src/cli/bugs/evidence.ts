@@ -1,0 +1,75 @@
+/** Joins the bug files with what journals have shown about them. */
+import { createHash } from 'node:crypto';
+import { canonicalJson } from '../../base/canonical-json.ts';
+import { usualBugFolder } from '../../config/bugs/known-bugs.ts';
+import { loadBugs } from '../../config/bugs/read-bug.ts';
+import { type BugState, type ListedBug, listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
+import { journalFiles, readJournal } from '../../journal/file.ts';
+import { jobsOf } from '../../journal/jobs.ts';
+import { entriesOfType, type Journal } from '../../journal/schema.ts';
+import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
+import type { BugRecord, PlannedRun } from '../../run/plan.ts';
+
+export interface Replay {
+  readonly bug: BugRecord;
+  /** Its plan on today's store, or why that cannot run. */
+  readonly planned: PlannedRun | string;
+}
+
+export function planId({ plan, causes }: BugRecord): string {
+  return createHash('sha256')
+    .update(canonicalJson([plan, causes]))
+    .digest('hex')
+    .slice(0, 12);
+}
+
+function listed(bug: BugRecord): ListedBug {
+  const { name, title, status, rate } = bug;
+  return { name, title, status, rate, plan: planId(bug), cleanBefore: 0 };
+}
+
+/** Each journal carries on the count of those before it. */
+const journalsRead = 20;
+
+/** Lists the bugs in the journal, with the clean replays that the journals in `outs` have gathered. */
+export function enterBugs(journal: JournalWriter, replays: readonly Replay[], outs = [journal.out]): void {
+  if (replays.length === 0 || entriesOfType(journal, 'bugs').length > 0) return;
+  const files = outs.flatMap(out => journalFiles(out).slice(-journalsRead));
+  const read = files.flatMap(file => readJournal(file, () => undefined) ?? []);
+  // Copies of one journal count once.
+  const earlier = [...new Map(read.map(each => [canonicalJson(each.header), each])).values()];
+  const bugs = replays.map(({ bug, planned }) => ({
+    ...listed(bug),
+    cleanBefore: cleanReplaysIn(earlier, listed(bug)),
+    ...(typeof planned === 'string' && { obstacle: planned }),
+  }));
+  journal.append({ type: 'bugs', bugs });
+}
+
+function cleanReplaysIn(journals: readonly Journal[], bug: ListedBug): number {
+  const oldest = journals
+    .flatMap(journal => entriesOfType(journal, 'bugs'))
+    .toSorted((one, other) => one.at.localeCompare(other.at))
+    .flatMap(({ bugs }) => bugs)
+    .find(({ plan }) => plan === bug.plan);
+  return stateOf({ ...bug, cleanBefore: oldest?.cleanBefore ?? 0 }, runsInOrder(journals)).clean;
+}
+
+/**
+ * As the last job found them, with the clean replays of all jobs. The files in the current folder add the bugs that were accepted
+ * since, but change no verdict.
+ */
+export function bugsInReport(journals: readonly Journal[]): readonly BugState[] {
+  const listing = journals.filter(each => entriesOfType(each, 'bugs').length > 0);
+  const last = listing.toSorted((one, other) => one.header.startedAt.localeCompare(other.header.startedAt)).at(-1);
+  const job = jobsOf(listing).find(each => last !== undefined && each.includes(last)) ?? [];
+  const earlier = listing.filter(each => !job.includes(each));
+  const entered = listedBugs(job);
+  const later = loadBugs(usualBugFolder)
+    .map(bug => ({ ...listed(bug), obstacle: 'it was not on file for these runs' }))
+    .filter(({ name, plan }) => !entered.some(each => each.name === name || each.plan === plan));
+  const runs = runsInOrder(job);
+  return [...entered, ...later].map(bug =>
+    stateOf({ ...bug, cleanBefore: Math.max(bug.cleanBefore, cleanReplaysIn(earlier, bug)) }, runs),
+  );
+}

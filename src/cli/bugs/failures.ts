@@ -1,0 +1,90 @@
+/** The failures that `ordeal accept` investigates: those of a stored result, and those that its experiments uncover. */
+import { existsSync } from 'node:fs';
+import { dirname, join } from 'node:path';
+import { OrdealError } from '../../base/errors.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { usualBugFolder } from '../../config/bugs/known-bugs.ts';
+import { loadPlan } from '../../config/plan/load-plan.ts';
+import { severityOf } from '../../diagnosis/signature.ts';
+import { decideJob } from '../../journal/decision.ts';
+import { findRecords } from '../../journal/directories/find-runs.ts';
+import { readOutcome } from '../../journal/directories/read-outcome.ts';
+import { journalsFolder } from '../../journal/file.ts';
+import { findingPlan } from '../../journal/finding-plan.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { runDirectory } from '../../run/run-directory.ts';
+import { faultsBefore } from '../../verdict/bugs/matches.ts';
+import type { Filing } from '../../verdict/policy.ts';
+import type { RunRecord, ViolationProblem } from '../../verdict/record.ts';
+import { plannedKind } from '../../verdict/scope.ts';
+import { followLatest } from '../follow-latest.ts';
+import { lastInvocation } from '../report-sources.ts';
+import { placeOfStore } from '../../run/bug-place.ts';
+import { isFailure } from '../../verdict/verdict.ts';
+
+export interface Lead {
+  readonly violation: ViolationProblem;
+  readonly record: RunRecord;
+  /** Its plan, or the file that has it. */
+  readonly source: PlannedRun | string;
+  readonly filing: Filing;
+}
+
+/** `path` is a run, an output directory, or a folder with those of shards. */
+export async function leadsAt(path: string): Promise<readonly Lead[]> {
+  const target = followLatest(path);
+  const runs = existsSync(runDirectory(target).plan) ? [target] : await lastRunsUnder(target);
+  return inOrder(runs.flatMap(leadsOfRun));
+}
+
+async function lastRunsUnder(path: string): Promise<readonly string[]> {
+  const found = existsSync(path) ? findRecords([path], name => name === journalsFolder).map(dirname) : [];
+  if (found.length === 0 && !existsSync(join(path, 'latest')))
+    throw new OrdealError(`there is no result in ${shownPath(path)}`, {
+      code: 'NO_RUNS',
+      hint: 'run ordeal run or ordeal audit first, or name a run directory',
+    });
+  const runs: string[] = [];
+  for (const out of found.length > 0 ? found : [path]) {
+    const journals = await lastInvocation(out);
+    if (!journals) runs.push(followLatest(join(out, 'latest')));
+    for (const { execution, isGuess } of journals ? decideJob(journals).counted : [])
+      if (execution.directory && execution.violations.length > 0 && !isGuess) runs.push(execution.directory);
+  }
+  return runs;
+}
+
+/** Quarantined violations are included, which converts their entries. A control has a new bug without the known one. */
+function leadsOfRun(path: string): readonly Lead[] {
+  const directory = runDirectory(path);
+  const { decision, stored, policy } = readOutcome(directory);
+  const record = stored?.record;
+  if (!decision || !record || (decision.asExpected && decision.blocking.length > 0)) return [];
+  const filing = policy?.filing ?? {
+    folder: usualBugFolder,
+    ...placeOfStore({ plan: loadPlan({ plan: directory.plan }) }),
+  };
+  const own = [...decision.blocking, ...decision.waived]
+    .filter(({ bug }) => bug?.state !== 'known' && bug?.state !== 'different')
+    .map(violation => ({ violation, record, filing, source: findingPlan(directory, violation.signature) }));
+  const controls = (record.controls ?? []).flatMap(control => (isFailure(control.got) ? (control.path ?? []) : []));
+  return [...own, ...controls.flatMap(leadsOfRun)];
+}
+
+/** Those that are likeliest to explain the others come first: the severe ones, and those after a plain kill. */
+export function inOrder(leads: readonly Lead[]): readonly Lead[] {
+  const lacksKill = (lead: Lead): number => Number(kindsBefore(lead).length > 0 && !kindsBefore(lead).includes('kill'));
+  return leads.toSorted(
+    (one, other) =>
+      severityOf(one.violation.signature) - severityOf(other.violation.signature) ||
+      lacksKill(one) - lacksKill(other) ||
+      kindsBefore(one).length - kindsBefore(other).length,
+  );
+}
+
+/** The likeliest cause first. A crash ends its run, so that is the last fault. */
+export function kindsBefore({ record, violation }: Lead): readonly string[] {
+  const kinds = faultsBefore(record, violation).map(plannedKind).toReversed();
+  const suspects = record.observations?.suspects[violation.signature] ?? [];
+  return [...new Set([...suspects.filter(kind => kinds.includes(kind)), ...kinds])];
+}

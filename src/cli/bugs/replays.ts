@@ -1,0 +1,148 @@
+/**
+ * Replays the plans of bug files within a share of an invocation's time. A replay fails the invocation if a fixed bug returns or a known
+ * one is much worse. It never makes it pass, and one without a turn is only named.
+ */
+import { OrdealError } from '../../base/errors.ts';
+import { Random } from '../../base/random.ts';
+import { sum } from '../../base/sum.ts';
+import { signalAfter, systemClock } from '../../base/time.ts';
+import { guaranteeOf } from '../../checker/violations.ts';
+import { loadBugs } from '../../config/bugs/read-bug.ts';
+import type { RunFile } from '../../config/run-file.ts';
+import { type BugState, bugStates } from '../../journal/bugs.ts';
+import { entriesOfType, type Journal } from '../../journal/schema.ts';
+import { isExistingStore } from '../../orchestrator/bugs/controls.ts';
+import { cutTo, kindsIn, shortestMs } from '../../orchestrator/bugs/faults.ts';
+import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
+import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
+import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
+import type { BugRecord, PlannedRun } from '../../run/plan.ts';
+import { mayCheckLess } from '../../run/replay-plan.ts';
+import { failuresToBeWorse } from '../../verdict/fixed.ts';
+import { expectsPass } from '../../verdict/policy.ts';
+import { caseText } from '../run/run-text.ts';
+import { casesOrOnlyRun, type WorkContext } from '../run/work.ts';
+import { shownPool } from '../shown-pool.ts';
+import { orRejection, replayOn, type Store, storesOf } from './todays-store.ts';
+import { planId, type Replay } from './evidence.ts';
+import { isFailure } from '../../verdict/verdict.ts';
+
+/** `mayInject` says which fault kinds a store may get that ordeal has not started. */
+export async function replaysOf(file: RunFile, mayInject: (kind: string) => boolean): Promise<readonly Replay[]> {
+  const cases = casesOrOnlyRun(file).filter(({ expect }) => expectsPass(expect));
+  const requests = cases.map(({ request }) => request).filter(({ plan }) => plan === undefined);
+  const bugs = [...new Set(requests.flatMap(({ known }) => known?.folder ?? []))].flatMap(loadBugs);
+  const stores = bugs.length === 0 ? [] : await storesOf(requests);
+  const replayOf = async (bug: BugRecord): Promise<Replay> => {
+    const store = stores.find(({ base }) => base.known?.bugs.some(({ name }) => name === bug.name));
+    if (!store) return { bug, planned: `it is on file for ${bug.case ? `the case ${bug.case}` : bug.system}` };
+    const isAllowed = !isExistingStore(store.base) || kindsIn(bug.plan).every(mayInject);
+    return { bug, planned: isAllowed ? await planOn(store, bug) : 'its faults were not chosen for this running store' };
+  };
+  return await Promise.all(bugs.map(replayOf));
+}
+
+async function planOn(store: Store, bug: BugRecord): Promise<Replay['planned']> {
+  const planned = await orRejection(replayOn(store, bug.plan));
+  if (planned instanceof OrdealError) return planned.message;
+  const guarantees = bug.causes.flatMap(({ symptoms }) => symptoms.map(guaranteeOf));
+  const isWeaker = guarantees.some(each => mayCheckLess({ saved: bug.plan, today: planned.plan }, each));
+  return isWeaker ? 'less is checked today than when it was accepted' : { ...planned, replayOf: bug.name };
+}
+
+export interface ReplayBudget {
+  readonly ms: number;
+  /** A gate runs each plan at most once, and only its beginning if time is short. Otherwise plans repeat until they show a fix. */
+  readonly isGate: boolean;
+}
+
+/** As long as the gate's own runs took, less what their controls took beyond half of that. */
+export function gateBudget(journal: JournalWriter): ReplayBudget {
+  const controls = entriesOfType(journal, 'run').filter(({ role, alongside }) => role === 'control' && !alongside);
+  const spentMs = journal.spentMs();
+  const ownMs = spentMs - 1000 * sum(controls.map(({ result }) => result.seconds));
+  return { ms: Math.min(ownMs, 2.5 * ownMs - spentMs), isGate: true };
+}
+
+/** Of the time that is left, a plan may take this much. The rest is for starting the store and checking it. */
+const mainPhaseShare = 0.7;
+/** A replay that is under way when its budget ends is stopped this much later. */
+const overtimeShare = 0.5;
+
+type Context = Pick<WorkContext, 'journal' | 'out' | 'signal' | 'jobs' | 'quiet' | 'stream' | 'onShown'>;
+type Runnable = Pick<Replay, 'bug'> & { readonly planned: PlannedRun };
+
+export async function replayBugs(replays: readonly Replay[], budget: ReplayBudget, context: Context): Promise<void> {
+  const { journal, signal } = context;
+  const runnable = inTurn(replays, journal);
+  if (runnable.length === 0 || budget.ms <= 0) return;
+  using overtime = signalAfter(systemClock(), budget.ms * (1 + overtimeShare));
+  await using shown = shownPool({ ...context, bail: false, status: () => ['replaying the plans of known bugs'] });
+  context.onShown(shown.notice);
+  while (!signal.aborted) {
+    const roomMs = mainPhaseShare * (budget.ms - shown.elapsedMs());
+    const due = dueReplays(runnable, journal, budget).filter(({ planned }) => shortestMs(planned.plan) <= roomMs);
+    if (due.length === 0) return;
+    const batch = due.slice(0, Math.max(1, shown.pool.freeJobs));
+    const shareMs = budget.isGate ? (roomMs * batch.length) / due.length : roomMs;
+    const limits = { discard: overtime.signal, noRetryAfter: AbortSignal.abort() };
+    const outcomes = await Promise.all(
+      batch.map(each => shown.pool.run({ ...caseOf(each, shareMs), ...limits }, signal)),
+    );
+    for (const outcome of outcomes.flatMap(each => (each ? everyOutcome(each) : [])))
+      if (isFailure(outcome.got)) shown.write(caseText(outcome), context.stream);
+  }
+}
+
+/** Fixed bugs come first. The order within differs between invocations, so that no bug is always left out. */
+function inTurn(replays: readonly Replay[], { header }: Journal): readonly Runnable[] {
+  const { index, count } = header.shard;
+  const rankOf = ({ bug }: Replay): number =>
+    (bug.status === 'fixed' ? 0 : 1e6) + Random.fromSeed(`${header.startedAt} ${bug.name}`).integer(1, 1e6);
+  return replays
+    .filter((each, at): each is Runnable => typeof each.planned !== 'string' && at % count === index - 1)
+    .toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+/** Each plan has one run before any has a second. */
+function dueReplays(replays: readonly Runnable[], journal: Journal, budget: ReplayBudget): readonly Runnable[] {
+  const states = new Map(bugStates([journal]).map(state => [state.name, state]));
+  const countOf = ({ bug }: Replay): number => states.get(bug.name)?.replays ?? 0;
+  const isDue = ({ bug }: Replay): boolean => {
+    const state = states.get(bug.name);
+    return state !== undefined && state.replays < replaysWanted(bug, state, { ...budget, journal });
+  };
+  return replays.filter(isDue).toSorted((one, other) => countOf(one) - countOf(other));
+}
+
+function replaysWanted(
+  bug: BugRecord,
+  now: BugState,
+  { isGate, journal }: ReplayBudget & { readonly journal: Journal },
+): number {
+  if (isGate) {
+    // A run of the same workload has compared its extent already.
+    const isCompared = entriesOfType(journal, 'run').some(
+      ({ role, result, violations }) =>
+        role === 'case' && result.workload === bug.plan.workload && violations.some(each => each.bug === bug.name),
+    );
+    return isCompared ? 0 : 1;
+  }
+  // Some replays come to no result.
+  if (now.state === 'not seen') return 2 * now.needed;
+  if (now.state === 'not replayed') return 2;
+  const streak = failuresToBeWorse(bug.rate);
+  return now.state === 'known' && now.seen >= now.replays && streak < Infinity ? streak : 1;
+}
+
+function caseOf({ bug, planned }: Runnable, atMostMs: number): PooledCase {
+  const plan = cutTo(planned.plan, atMostMs);
+  return {
+    name: bug.name,
+    planned: { ...planned, plan },
+    expect: null,
+    sameHistoryAs: null,
+    needsNewCluster: true,
+    purpose: { role: 'bug', replayOf: planId(bug), isPartial: plan !== planned.plan },
+  };
+}

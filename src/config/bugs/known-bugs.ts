@@ -1,0 +1,60 @@
+/** Finds the bug files of a project, and gives each case and each run those of its store. */
+import { existsSync } from 'node:fs';
+import { basename, dirname, join, parse } from 'node:path';
+import { canonicalJson } from '../../base/canonical-json.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import type { KnownBugs, PlannedRun } from '../../run/plan.ts';
+import type { RunRequest } from '../request.ts';
+import type { RunCase } from '../run-cases.ts';
+import { loadBugs, none } from './read-bug.ts';
+import { isRunFolder } from '../run-folder.ts';
+import { isSameStore, placeOfStore } from '../../run/bug-place.ts';
+
+/** Beside the configuration, or else in the current folder. */
+export const usualBugFolder = 'ordeal-bugs';
+
+export function knownBugsIn(folder: string | undefined): KnownBugs | undefined {
+  return folder === undefined || folder === none ? undefined : { folder: shownPath(folder), bugs: loadBugs(folder) };
+}
+
+/** `cases` are all cases of the configuration, including those that were not chosen. */
+export function withKnownBugs(
+  request: RunRequest,
+  configuration: string | null,
+  cases: readonly RunCase[],
+): RunRequest {
+  const beside = configuration === null || isRunFolder(configuration) ? configuration : dirname(configuration);
+  const usualFolder = join(beside ?? '.', usualBugFolder);
+  // A saved plan is decided as its run was.
+  const known = knownBugsIn(request.knownBugs ?? (request.plan === undefined ? usualFolder : undefined));
+  if (!known) return request;
+  const store = storeKey(request);
+  const alike = cases.filter(each => storeKey(each.request) === store).map(({ name }) => name);
+  // In a folder of configurations, the name of a case begins with that of its file.
+  const file = parse(configuration ?? '').name;
+  const names = [
+    ...(cases.length === 0 ? [file] : []),
+    ...alike.flatMap(name => [name, `${file}/${name}`, basename(name)]),
+  ];
+  const bugs = known.bugs.filter(bug => bug.case === undefined || names.includes(bug.case));
+  const [first] = alike.length < cases.length ? alike : [];
+  return { ...request, known: { ...known, bugs, ...(first !== undefined && { case: first }) } };
+}
+
+/** The same for requests that test one store for the same promise. */
+export function storeKey({ system, described, bin, bug, settings, consistency }: RunRequest): string {
+  const name = typeof system === 'object' ? system.name : system;
+  return canonicalJson([name, described?.choice, bin, bug, settings, consistency].map(part => part ?? null));
+}
+
+export function withOwnBugs(planned: PlannedRun, known: KnownBugs | undefined): PlannedRun {
+  if (!known) return planned;
+  const place = placeOfStore(planned);
+  const isMistyped = !known.folder.endsWith(usualBugFolder) && !existsSync(known.folder);
+  const notices = isMistyped ? [`no bugs are known, because the folder ${known.folder} does not exist`] : [];
+  return {
+    ...planned,
+    known: { ...known, bugs: known.bugs.filter(bug => isSameStore(bug, place)) },
+    notices: [...(planned.notices ?? []), ...notices],
+  };
+}

@@ -1,0 +1,155 @@
+/**
+ * Reads bug files. Damage must never widen an excuse, so whatever narrows one is required, "none" is spelt out, and a key without a
+ * value is an error. A file that was cut off lacks `version`, which is written last.
+ */
+import { existsSync, readdirSync } from 'node:fs';
+import { join, parse } from 'node:path';
+import type { z } from 'zod';
+import { suggestion } from '../../base/by-name.ts';
+import { OrdealError } from '../../base/errors.ts';
+import { crashKey } from '../../base/fingerprint.ts';
+import { fingerprintSchema } from '../../base/fingerprint-schema.ts';
+import { formatVersion, isFormatVersion, rejectNewerFormat } from '../../base/format-version.ts';
+import { exitOf, reasonOf } from '../../base/host-error.ts';
+import { findingIds, nodeDied } from '../../checker/violations.ts';
+import { bugStatuses, type Cause } from '../../diagnosis/known-bug.ts';
+import { bugPlanSchema } from '../plan/schema.ts';
+import { isDay } from '../quarantine.ts';
+import { read } from '../schema/read.ts';
+import { block, converted, deferred, integer, map, nonEmpty, some, text, where, word } from '../schema/schema.ts';
+import { type DocumentPath, parseYaml, readText } from '../yaml/document.ts';
+import { elementsOf, entriesOf, type Field, fieldOf, invalidValue, memberOf } from '../yaml/field.ts';
+import type { BugRecord } from '../../run/plan.ts';
+
+export const none = 'none';
+
+const day = where(text, isDay, '%s is not a date', '2027-03-31');
+const restore = 'restore the file from version control, or delete it and run ordeal accept again';
+
+const causeBlock = block(
+  {
+    trigger: nonEmpty(some(text), 'must not be empty', 'write none if the bug needs no fault'),
+    symptoms: nonEmpty(some(converted(text, symptomOf))),
+    fingerprint: deferred,
+  },
+  { required: { trigger: restore, symptoms: restore, fingerprint: restore }, unknownKeysFirst: true },
+);
+
+const requiredKeys = ['title', 'status', 'system', 'causes', 'rate', 'extent', 'plan', 'version'] as const;
+
+const bugBlock = block(
+  {
+    title: text,
+    status: word(bugStatuses),
+    reason: text,
+    issue: text,
+    owner: text,
+    expires: day,
+    found: day,
+    system: text,
+    configuration: text,
+    case: text,
+    causes: deferred,
+    rate: converted(text, rateOf),
+    extent: map(integer(0, 1e12)),
+    plan: deferred,
+    version: where(deferred, isFormatVersion, 'this is not a format version', `version: ${formatVersion}`),
+  },
+  {
+    required: Object.fromEntries(requiredKeys.map(key => [key, restore])) as Record<
+      (typeof requiredKeys)[number],
+      string
+    >,
+    unknownKeysFirst: true,
+  },
+);
+
+/** By name. None if the folder does not exist. Errors: `CANNOT_READ_BUGS`, and those of `parseBug`. */
+export function loadBugs(folder: string): readonly BugRecord[] {
+  const bugs = filesIn(folder).map(file => parseBug(bugText(file), file));
+  const twin = bugs.find((bug, at) => bugs.findIndex(({ name }) => name === bug.name) < at);
+  if (!twin) return bugs;
+  throw new OrdealError(`two bug files have the name ${twin.name}`, {
+    code: 'INVALID_BUG',
+    place: { file: twin.file },
+    hint: 'rename or delete one of them',
+  });
+}
+
+export function bugText(file: string): string {
+  return readText(file, `the bug file ${file}`, { code: 'CANNOT_READ_BUGS' });
+}
+
+/** Editors keep their locks and copies in hidden files. */
+function filesIn(folder: string): readonly string[] {
+  try {
+    const names = existsSync(folder) ? readdirSync(folder) : [];
+    return names
+      .filter(name => /^[^.].*\.ya?ml$/i.test(name))
+      .toSorted()
+      .map(name => join(folder, name));
+  } catch (error) {
+    throw new OrdealError(`cannot read the bug files in ${folder}: ${reasonOf(error)}`, {
+      code: 'CANNOT_READ_BUGS',
+      hint: 'name a folder with --known-bugs',
+      exit: exitOf(error),
+    });
+  }
+}
+
+/** Errors: `INVALID_BUG`, `INVALID_YAML`, `NEWER_FORMAT`. */
+export function parseBug(content: string, file: string): BugRecord {
+  rejectConflict(content, file);
+  const top = fieldOf(parseYaml(content, file), 'INVALID_BUG');
+  rejectNewerFormat(memberOf(top, 'version').value, { what: 'the bug file', file });
+  for (const member of entriesOf(top).values())
+    if (member.value === null) throw invalidValue(member, 'has no value', 'quote a value that begins with #');
+  const { version: _version, found: _found, ...fields } = read(bugBlock, top);
+  const causes = elementsOf(memberOf(top, 'causes')).map(causeOf);
+  if (causes.length === 0) throw invalidValue(memberOf(top, 'causes'), 'must not be empty', restore);
+  return { ...fields, name: parse(file).name, file, causes, plan: readStored(bugPlanSchema, memberOf(top, 'plan')) };
+}
+
+function rejectConflict(content: string, file: string): void {
+  const line = content.split(/\r\n?|\n/).findIndex(each => /^([<=>|])\1{6}( |$)/.test(each)) + 1;
+  if (line === 0) return;
+  throw new OrdealError('this bug file has an unresolved merge conflict', {
+    code: 'INVALID_BUG',
+    place: { file, line, column: 1 },
+    hint: 'keep the causes of both sides, and the plan, rate and extent of one',
+  });
+}
+
+function causeOf(field: Field): Cause {
+  const { trigger, symptoms } = read(causeBlock, field);
+  if (trigger.includes(none) && trigger.length > 1)
+    throw invalidValue(memberOf(field, 'trigger'), 'none cannot be combined with a fault');
+  const written = memberOf(field, 'fingerprint');
+  const fingerprint = written.value === none ? undefined : readStored(fingerprintSchema, written);
+  if (fingerprint && Object.keys(fingerprint).length === 0) throw invalidValue(written, 'must not be empty', restore);
+  if (symptoms.includes(nodeDied.name) && crashKey(fingerprint) === '')
+    throw invalidValue(written, 'a crash needs its exit, message or frames', restore);
+  return { trigger: trigger.filter(kind => kind !== none), symptoms, ...(fingerprint && { fingerprint }) };
+}
+
+function symptomOf(field: Field<string>): string {
+  const ids = [...findingIds, nodeDied.name];
+  const [id = ''] = field.value.split(':');
+  if (ids.includes(id)) return field.value;
+  throw invalidValue(field, `${JSON.stringify(id)} is not a finding`, suggestion(id, ids));
+}
+
+function rateOf(field: Field<string>): BugRecord['rate'] {
+  const [failed = 0, runs = 0] = /^(\d{1,6}) of (\d{1,6})$/.exec(field.value)?.slice(1).map(Number) ?? [];
+  if (failed >= 1 && failed <= runs) return { failed, runs };
+  throw invalidValue(field, `${JSON.stringify(field.value)} is not a rate`, 'write 7 of 10');
+}
+
+/** For the parts that users do not write. The first mistake is enough. */
+function readStored<T>(schema: z.ZodType<T>, field: Field): T {
+  const result = schema.safeParse(field.value);
+  if (result.success) return result.data;
+  const [issue] = result.error.issues;
+  const path = [...(issue?.path ?? []), ...(issue?.code === 'unrecognized_keys' ? issue.keys.slice(0, 1) : [])];
+  throw invalidValue(memberOf(field, ...(path as DocumentPath)), issue?.message ?? 'is invalid', restore);
+}

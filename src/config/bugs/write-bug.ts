@@ -1,0 +1,71 @@
+/** Writes bug files, for `ordeal accept` and `ordeal close`. An update keeps the comments and the other keys of its file. */
+import { existsSync, renameSync, writeFileSync } from 'node:fs';
+import { dirname } from 'node:path';
+import { Document, isScalar, parseDocument, visit } from 'yaml';
+import { OrdealError } from '../../base/errors.ts';
+import { formatVersion } from '../../base/format-version.ts';
+import { exitOf, reasonOf } from '../../base/host-error.ts';
+import { hideInOwnWords } from '../../base/secrets/secrets.ts';
+import { makeFolder } from '../../run/make-folder.ts';
+import { bugText, none, parseBug } from './read-bug.ts';
+import type { BugRecord } from '../../run/plan.ts';
+
+/** Undefined removes a key. */
+export type BugChanges = {
+  readonly [K in Exclude<keyof BugRecord, 'name' | 'file'>]?: BugRecord[K] | undefined;
+} & { readonly found?: string };
+
+/** Creates or updates the file. Errors: `CANNOT_WRITE_BUG`. */
+export function writeBug(file: string, changes: BugChanges): BugRecord {
+  const content = changedText(existsSync(file) ? bugText(file) : null, changes);
+  const bug = parseBug(content, file);
+  try {
+    makeFolder(dirname(file));
+    writeFileSync(`${file}.part`, content);
+    renameSync(`${file}.part`, file);
+  } catch (error) {
+    throw new OrdealError(`cannot write the bug file: ${reasonOf(error)}`, {
+      code: 'CANNOT_WRITE_BUG',
+      place: { file },
+      exit: exitOf(error),
+    });
+  }
+  return bug;
+}
+
+export function changedText(before: string | null, changes: BugChanges): string {
+  const document: Document = before === null ? new Document({}) : parseDocument(before.replaceAll(/\r\n?/g, '\n'));
+  if (before === null)
+    document.commentBefore = ' A known bug. To rename it, rename this file. See docs/guides/known-bugs.md in ordeal.';
+  document.delete('version');
+  for (const [key, value] of Object.entries(hideInOwnWords(asWritten(changes)))) {
+    if (value === undefined) document.delete(key);
+    else document.set(key, typeof value === 'object' ? compactNode(document, key, value) : value);
+  }
+  document.set('version', formatVersion);
+  return document.toString({ lineWidth: 0, flowCollectionPadding: false });
+}
+
+function asWritten(changes: BugChanges): Readonly<Record<string, object | string | undefined>> {
+  const { rate } = changes;
+  const causes = changes.causes?.map(({ trigger, symptoms, fingerprint }) => ({
+    trigger: trigger.length === 0 ? none : trigger,
+    symptoms,
+    fingerprint: fingerprint ?? none,
+  }));
+  return { ...changes, ...(causes && { causes }), ...(rate && { rate: `${rate.failed} of ${rate.runs}` }) };
+}
+
+/** A trigger, a fingerprint or a fault takes one line, so that a lost line cannot leave a part of it. */
+function compactNode(document: Document, key: string, value: object): unknown {
+  const node = document.createNode(value, { aliasDuplicateObjects: false });
+  visit(node, {
+    Seq(_, list) {
+      list.flow = list.items.every(isScalar);
+    },
+    Map(_, fields, ancestors) {
+      fields.flow = key === 'extent' || ancestors.length > (key === 'causes' ? 1 : 0);
+    },
+  });
+  return node;
+}

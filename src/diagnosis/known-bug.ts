@@ -1,0 +1,127 @@
+/**
+ * A known bug, and which violations may be that bug. It is known by its cause: the faults that it needs, and its fingerprint.
+ *
+ * How it can mislead: without a fingerprint, two bugs with the same trigger and related symptoms differ only in their extent.
+ */
+import type { FaultFamily, FaultNames } from '../base/claims.ts';
+import { describeFingerprint, type Fingerprint, matchesFingerprint } from '../base/fingerprint.ts';
+import type { Violation } from '../checker/violations.ts';
+
+export const bugStatuses = ['open', 'fixed'] as const;
+
+export interface KnownBug {
+  /** That of its file, without the extension. */
+  readonly name: string;
+  readonly title: string;
+  readonly status: (typeof bugStatuses)[number];
+  /** The ways in which it shows. Users merge two bugs by joining these lists. */
+  readonly causes: readonly Cause[];
+  /** By symptom, the largest `Finding.extent` in a run of its plan. */
+  readonly extent?: Readonly<Record<string, number>>;
+  readonly reason?: string;
+  readonly issue?: string;
+  readonly owner?: string;
+  /** The last day on which it excuses anything: `2027-01-31`. */
+  readonly expires?: string;
+}
+
+/** Which store has a bug. */
+export interface BugPlace {
+  /** See `storeName`. */
+  readonly system: string;
+  /** The file that describes a custom store. Its name may be that of the checkout's folder, so either identifies it. */
+  readonly configuration?: string;
+  /** Set if the cases of the configuration have different stores. It stands for all cases with the same store. */
+  readonly case?: string;
+}
+
+export interface Cause {
+  /** Fault kinds, all of which it needs. */
+  readonly trigger: readonly string[];
+  /** Signatures without their workload. */
+  readonly symptoms: readonly string[];
+  readonly fingerprint?: Fingerprint;
+}
+
+/** What a violation looks like, whatever came before it. */
+export interface Symptom {
+  readonly symptom: string;
+  readonly fingerprint?: Fingerprint | undefined;
+}
+
+/** Only `known` excuses a violation. `different`: it looks like the bug, but also shows without its trigger. */
+export const markStates = ['known', 'worse', 'different', 'expired', 'returned'] as const;
+
+/** What a violation has to do with a bug on file. */
+export interface BugMark {
+  readonly name: string;
+  readonly state: (typeof markStates)[number];
+  readonly sentence: string;
+}
+
+type Fault = FaultNames & { readonly plannedAs?: string | undefined };
+
+/** Their faults end a process and start it again, so they do all that a kill does. */
+const restarting: readonly FaultFamily[] = ['crash', 'power-loss', 'data-loss'];
+
+export function isTrigger(word: string, { kind, family, plannedAs }: Fault): boolean {
+  return word === kind || word === plannedAs || (word === 'kill' && restarting.includes(family));
+}
+
+export function isTriggeredBy({ trigger }: Cause, faults: readonly Fault[]): boolean {
+  return trigger.every(word => faults.some(fault => isTrigger(word, fault)));
+}
+
+export function looksLike(cause: Cause, { symptom, fingerprint }: Symptom): boolean {
+  return symptomsOf(cause).includes(symptom) && matchesFingerprint({ known: cause.fingerprint, seen: fingerprint });
+}
+
+export function withoutWorkload(signature: string, workload: string): string {
+  return signature.endsWith(`:${workload}`) ? signature.slice(0, -workload.length - 1) : signature;
+}
+
+type Id = Violation | 'stale-or-lost';
+
+const missedWrite: readonly Id[] = [
+  'stale-read',
+  'stale-or-lost',
+  'old-value',
+  'wrong-refusal',
+  'wrong-answer',
+  'wrong-order',
+];
+const noRecovery: readonly Id[] = ['no-answer', 'writes-unavailable', 'replica-not-recovered', 'write-not-visible'];
+const forgottenWrite: readonly Id[] = [
+  'dirty-read',
+  'lost-update',
+  'wrong-count',
+  'wrong-total',
+  'torn-transaction',
+  'read-skew',
+  'two-holders',
+  'duplicate',
+];
+
+/** What else a symptom is called under another workload or timing. A stale read never stands for a proven loss. */
+const consequences: ReadonlyMap<string, readonly Id[]> = new Map([
+  ['lost-write', [...missedWrite, ...forgottenWrite]],
+  ['stale-read', missedWrite],
+  ['stale-or-lost', missedWrite],
+  ...noRecovery.map(id => [id, noRecovery] as const),
+]);
+
+/** Those that it lists, and their consequences. */
+export function symptomsOf({ symptoms }: Pick<Cause, 'symptoms'>): readonly string[] {
+  return symptoms.flatMap(symptom => [symptom, ...(consequences.get(symptom) ?? [])]);
+}
+
+/** `after kill and pause` */
+export function triggerInWords(trigger: readonly string[]): string {
+  return trigger.length === 0 ? 'without faults' : `after ${trigger.join(' and ')}`;
+}
+
+/** `node-died (KeyError: # in rebuild_index) after kill` */
+export function causeInWords({ symptoms, fingerprint, trigger }: Cause): string {
+  const detail = fingerprint ? ` (${describeFingerprint(fingerprint)})` : '';
+  return `${symptoms.join(' or ')}${detail} ${triggerInWords(trigger)}`;
+}

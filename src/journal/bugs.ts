@@ -1,0 +1,116 @@
+/**
+ * What journals show about known bugs. Bug files are never rewritten by a run, so the evidence for a fix is kept here: the clean
+ * replays of a bug's plan since any run last showed it.
+ */
+import { z } from 'zod';
+import { exitCode } from '../base/errors.ts';
+import { cleanRunsNeeded, failuresToBeWorse } from '../verdict/fixed.ts';
+import type { SuiteProblem } from '../verdict/suite.ts';
+import type { Execution } from './execution.ts';
+import { entriesOfType, type EntryOf, type Journal } from './schema.ts';
+
+export type ListedBug = EntryOf<'bugs'>['bugs'][number];
+
+const states = [
+  'known',
+  'worse',
+  'expired',
+  'returned',
+  'not seen',
+  'looks fixed',
+  'still fixed',
+  'not replayed',
+] as const;
+
+export const bugStateSchema = z.strictObject({
+  name: z.string().describe('of its file, without the extension'),
+  title: z.string(),
+  state: z.enum(states),
+  seen: z.int().describe('how many runs showed it'),
+  replays: z.int().describe('how often its plan was run'),
+  clean: z.int().describe('clean replays of its whole plan since it was last seen, including earlier invocations'),
+  needed: z.int().describe('so many clean replays show that it is fixed'),
+  reason: z.string().exactOptional().describe('why it was not replayed'),
+});
+export type BugState = z.infer<typeof bugStateSchema>;
+
+/** For the journals of one job. */
+export function bugStates(journals: readonly Journal[]): readonly BugState[] {
+  const bugs = listedBugs(journals);
+  const runs = bugs.length === 0 ? [] : runsInOrder(journals);
+  return bugs.map(bug => stateOf(bug, runs));
+}
+
+export function listedBugs(journals: readonly Journal[]): readonly ListedBug[] {
+  const listed = journals.flatMap(journal => entriesOfType(journal, 'bugs')).flatMap(({ bugs }) => bugs);
+  // Shards in one directory count each other's replays as earlier ones.
+  const leastLast = listed.toSorted((one, other) => other.cleanBefore - one.cleanBefore);
+  return [...new Map([...listed, ...leastLast].map(bug => [bug.name, bug])).values()];
+}
+
+export function runsInOrder(journals: readonly Journal[]): readonly Execution[] {
+  return journals.flatMap(each => entriesOfType(each, 'run')).toSorted((one, other) => one.at.localeCompare(other.at));
+}
+
+export function stateOf(bug: ListedBug, runs: readonly Execution[]): BugState {
+  const { name, title, rate, cleanBefore } = bug;
+  const marks = runs.flatMap(run => marksOf(bug, run));
+  const seen = runs.filter(run => marksOf(bug, run).length > 0);
+  const replays = runs.filter(run => isReplay(bug, run));
+  const since = runs.slice(runs.findLastIndex(run => run === seen.at(-1)) + 1);
+  const passed = since.filter(run => isReplay(bug, run) && isClean(run));
+  const clean = passed.filter(({ isPartial }) => !isPartial).length + (seen.length === 0 ? cleanBefore : 0);
+  const facts = { name, title, seen: seen.length, replays: replays.length, clean, needed: cleanRunsNeeded(rate) };
+
+  const alarm = (['returned', 'worse', 'expired'] as const).find(state => marks.includes(state));
+  if (alarm) return { ...facts, state: alarm };
+  if (seen.length > 0) return { ...facts, state: hasBecomeFrequent(bug, runs) ? 'worse' : 'known' };
+  if (passed.length === 0) return { ...facts, state: 'not replayed', reason: whyNotReplayed(bug, replays.at(-1)) };
+  if (bug.status === 'fixed') return { ...facts, state: 'still fixed' };
+  return { ...facts, state: clean >= facts.needed ? 'looks fixed' : 'not seen' };
+}
+
+/** A replay counts under its plan, because its bug may have been renamed since. */
+function marksOf(bug: ListedBug, run: Execution): readonly string[] {
+  const isOwn = (name: string | undefined): boolean =>
+    name === bug.name || (isReplay(bug, run) && name === run.result.name);
+  return run.violations.flatMap(each =>
+    isOwn(each.bug) && each.bugState !== 'different' ? (each.bugState ?? []) : [],
+  );
+}
+
+function isReplay({ plan }: ListedBug, { role, replayOf }: Execution): boolean {
+  return role === 'bug' && replayOf === plan;
+}
+
+/** It passed, and each of its faults took effect. */
+function isClean({ result, planned, violations, isCutShort }: Execution): boolean {
+  const isOtherBug = ({ bugState }: Execution['violations'][number]): boolean => bugState === 'known';
+  return (
+    result.verdict === 'pass' && !isCutShort && violations.every(isOtherBug) && planned.every(({ error }) => !error)
+  );
+}
+
+function whyNotReplayed({ obstacle }: ListedBug, last: Execution | undefined): string {
+  if (!last || last.end === 'interrupted') return obstacle ?? 'no time was left';
+  return `its plan came to no result: ${last.planned.find(({ error }) => error)?.error ?? last.result.title}`;
+}
+
+function hasBecomeFrequent(bug: ListedBug, runs: readonly Execution[]): boolean {
+  const replays = runs.filter(run => isReplay(bug, run) && run.end !== 'interrupted');
+  return replays.length >= failuresToBeWorse(bug.rate) && replays.every(run => marksOf(bug, run).length > 0);
+}
+
+/** No single run shows that a rare bug has become frequent. */
+export function frequentBugs(journals: readonly Journal[]): readonly SuiteProblem[] {
+  const rare = listedBugs(journals).filter(({ rate }) => failuresToBeWorse(rate) < Infinity);
+  const runs = rare.length === 0 ? [] : runsInOrder(journals);
+  return rare
+    .filter(bug => hasBecomeFrequent(bug, runs))
+    .map(({ name, rate }) => ({
+      name,
+      title: 'A known bug has become much more frequent',
+      reason: `every replay showed it, but its file says ${rate.failed} of ${rate.runs}`,
+      exit: exitCode.fail,
+    }));
+}

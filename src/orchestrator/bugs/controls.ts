@@ -1,0 +1,90 @@
+/**
+ * Runs the controls that a known bug needs before it excuses a violation; see `verdict/bugs/matches.ts`. The runs of a mix share them.
+ *
+ * A control may meet another known bug, and then has a control of its own. Each of those is half as long as the one before, which
+ * bounds their time.
+ */
+import { present } from '../../base/assert.ts';
+import { canonicalJson } from '../../base/canonical-json.ts';
+import { orElse } from '../../base/or-else.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { withPlan } from '../../config/plan/plan-run.ts';
+import { withoutWorkload } from '../../diagnosis/known-bug.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import { onTodaysStore } from '../../run/replay-plan.ts';
+import { isShared } from '../../system/shared/access.ts';
+import type { Control, ControlRequest } from '../../verdict/record.ts';
+import { isFailure, isConclusive } from '../../verdict/verdict.ts';
+import type { Decision } from '../../verdict/run.ts';
+import { cutTo, withoutTrigger } from './faults.ts';
+
+export type BugControl = (request: ControlRequest, workload: string) => Promise<Control>;
+
+type Attempts = readonly (Decision & { readonly plan: Plan; readonly directory: string | null })[];
+
+interface ControlOptions {
+  /** Runs a plan on a new cluster. Returns the attempt of each workload. */
+  readonly attempt: (control: PlannedRun) => Promise<Attempts>;
+  readonly isNested: boolean;
+  readonly onProgress: ((sentence: string) => void) | undefined;
+}
+
+export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress }: ControlOptions): BugControl {
+  const begun = new Map<string, Promise<Attempts>>();
+  let previous: Promise<Attempts> = Promise.resolve([]);
+
+  async function planOf(request: ControlRequest): Promise<PlannedRun> {
+    if ('planOf' in request) {
+      onProgress?.(`${request.planOf} looks worse than it was; running its own plan`);
+      return { ...(await ownPlan(planned, request.planOf)), skipsControls: true };
+    }
+    onProgress?.(`a known bug has shown; running a control without ${request.without.join(' and ')}`);
+    const plan = withoutTrigger(planned, request.without);
+    // A fault that only acted as the trigger is still there, and would ask for this control again.
+    const skipsControls = plan.schedule.length === planned.plan.schedule.length;
+    return { ...planned, skipsControls, plan: isNested ? cutTo(plan, plan.timeLimitMs / 2) : plan };
+  }
+
+  async function runControl(request: ControlRequest): Promise<Attempts> {
+    const { crashTrial: _, ...control } = await planOf(request);
+    const first = await attempt(control);
+    const hasResult = first.some(({ got, end }) => isConclusive(got) || end === 'interrupted');
+    return hasResult ? first : await attempt(control);
+  }
+
+  return async (request, workload) => {
+    const key = canonicalJson(request);
+    if (!begun.has(key)) {
+      // Some systems cannot have two clusters at once.
+      previous = previous.then(() => runControl(request));
+      begun.set(key, previous);
+    }
+    return resultOf(request, await present(begun.get(key)), workload);
+  };
+}
+
+/** Whether the store was there before the run. It gets only the faults that the user chose for it. */
+export function isExistingStore({ plan, system }: PlannedRun): boolean {
+  return plan.attach !== undefined || isShared(system);
+}
+
+/** Falls back to the plan of the run, if that of the bug cannot be used. */
+async function ownPlan(planned: PlannedRun, name: string): Promise<PlannedRun> {
+  const bug = planned.known?.bugs.find(each => each.name === name);
+  if (!bug || isExistingStore(planned)) return planned;
+  const planToday = (workload: string): Promise<PlannedRun> =>
+    Promise.resolve(orElse(() => withPlan(planned, { ...planned.plan, workload }), planned));
+  return await onTodaysStore(bug.plan, planToday);
+}
+
+function resultOf(request: ControlRequest, attempts: Attempts, workload: string): Control {
+  const own = attempts.find(({ plan }) => plan.workload === workload) ?? present(attempts[0]);
+  const { got, verdict, directory, blocking, waived, plan, isClean } =
+    attempts.find(each => isFailure(each.got)) ?? own;
+  const found = ('without' in request ? blocking : waived).map(({ signature, fingerprint, extent }) => ({
+    symptom: withoutWorkload(signature, plan.workload),
+    ...(fingerprint && { fingerprint }),
+    ...(extent !== undefined && { extent }),
+  }));
+  return { request, got, title: verdict.title, found, ...(directory && !isClean && { path: shownPath(directory) }) };
+}

@@ -1,0 +1,151 @@
+/**
+ * Finds by experiment which faults a failure needs, and how often its plan shows it.
+ *
+ * A fault leaves the trigger only when the failure has shown without it. So too little time, or bad luck, gives a trigger that is too
+ * long, which excuses less and never more.
+ */
+import { crashKey, type Fingerprint } from '../../base/fingerprint.ts';
+import { type Cause, type KnownBug, looksLike, triggerInWords, withoutWorkload } from '../../diagnosis/known-bug.ts';
+import { crashState } from '../../fault/kinds/crash-state.ts';
+import type { BugRecord, Plan, PlannedRun } from '../../run/plan.ts';
+import type { ViolationProblem } from '../../verdict/record.ts';
+import type { CaseOutcome } from '../case.ts';
+import type { Pool } from '../pool/pool.ts';
+import { kindsIn, withOnlyKinds } from './faults.ts';
+
+export interface Failure {
+  readonly planned: PlannedRun;
+  readonly violation: ViolationProblem;
+  /** The planned kinds of the faults that came before it, the likeliest cause first. */
+  readonly kinds: readonly string[];
+}
+
+export interface Measured extends Required<Pick<BugRecord, 'rate' | 'extent'>> {
+  readonly cause: Cause;
+  readonly plan: Plan;
+  /** Whether it showed again, and every smaller trigger was tried. */
+  readonly isConfirmed: boolean;
+}
+
+export interface ExperimentOptions {
+  readonly pool: Pick<Pool, 'run'>;
+  /** For the rate. */
+  readonly runs: number;
+  /** No run starts after it. */
+  readonly timeIsUp: AbortSignal;
+  readonly onOutcome: (outcome: CaseOutcome) => void;
+  readonly onStep: (sentence: string) => void;
+}
+
+/** Smaller triggers are tried for as long as it takes the best one to fail so often. */
+const confirmations = 3;
+
+/** Null if there was no time for a run. Rejects if the plan cannot start. */
+export async function findCause(failure: Failure, options: ExperimentOptions): Promise<Measured | null> {
+  const { runs, timeIsUp, onStep } = options;
+  const { savedState: _state, ...original } = failure.planned.plan;
+  let best: Trial = { plan: original, kinds: failure.kinds, outcomes: [] };
+  let rounds = 0;
+  const failures = (): number => best.outcomes.filter(each => shows(each, failure)).length;
+  const isSettled = (): boolean => failures() >= Math.min(confirmations, runs) || best.outcomes.length >= runs;
+
+  while (!timeIsUp.aborted && (rounds === 0 || !isSettled())) {
+    const candidates = smallerTrials(best);
+    const found = new AbortController();
+    const unwanted = AbortSignal.any([timeIsUp, found.signal]);
+    const attempt = async (trial: Trial): Promise<void> => {
+      const outcome = await runTrial(trial, failure, { ...options, timeIsUp: unwanted });
+      if (outcome && trial !== best && shows(outcome, failure)) found.abort();
+    };
+    await Promise.all([...candidates, best].map(attempt));
+    const [smaller] = candidates
+      .filter(({ outcomes }) => outcomes.some(each => shows(each, failure)))
+      .toSorted((one, other) => one.kinds.length - other.kinds.length);
+    if (smaller) {
+      best = smaller;
+      rounds = 0;
+      onStep(`it shows ${triggerInWords(best.kinds)}`);
+    } else if (candidates.every(({ outcomes }) => outcomes.length > 0)) rounds++;
+    const unstarted = best.outcomes.find(({ end }) => end === 'not-started');
+    if (unstarted?.error && failures() === 0) throw unstarted.error;
+  }
+  await Promise.all(Array.from({ length: runs - best.outcomes.length }, () => runTrial(best, failure, options)));
+  return best.outcomes.length === 0 ? null : { ...measure(best, failure), isConfirmed: rounds > 0 && failures() > 0 };
+}
+
+interface Trial {
+  readonly plan: Plan;
+  readonly kinds: readonly string[];
+  readonly outcomes: CaseOutcome[];
+}
+
+/** Each kind alone, no fault, all but one kind, and the same faults without the other workloads. */
+function smallerTrials({ plan, kinds }: Trial): readonly Trial[] {
+  // The other faults of its plan belong to the recording.
+  if (kinds.includes(crashState.name)) return [];
+  const { alongside, earlier, ...alone } = plan;
+  const singles = kinds.length > 1 ? kinds.map(kind => [kind]) : [];
+  const allButOne = kinds.length > 2 ? kinds.toReversed().map(kind => kinds.filter(other => other !== kind)) : [];
+  const hasExtras = alongside !== undefined || earlier !== undefined || kindsIn(plan).length > kinds.length;
+  const subsets = [...singles, ...(hasExtras ? [kinds] : []), ...(kinds.length > 0 ? [[]] : []), ...allButOne];
+  return subsets.map(subset => ({ plan: withOnlyKinds(alone, subset), kinds: subset, outcomes: [] }));
+}
+
+async function runTrial(trial: Trial, failure: Failure, options: ExperimentOptions): Promise<CaseOutcome | null> {
+  // The checkers then look behind the failure, as they will once it is on file.
+  const provisional: KnownBug = { name: 'new', title: '', status: 'open', causes: [causeOf(failure, [])] };
+  const outcome = await runExperiment({ ...failure.planned, plan: trial.plan, savedBugs: [provisional] }, options);
+  if (outcome) trial.outcomes.push(outcome);
+  return outcome;
+}
+
+export async function runExperiment(planned: PlannedRun, options: ExperimentOptions): Promise<CaseOutcome | null> {
+  const { known: _, ...own } = planned;
+  const each = { name: 'replay', planned: { ...own, skipsControls: true }, expect: null, sameHistoryAs: null };
+  const { pool, timeIsUp } = options;
+  const outcome = await pool.run({ ...each, needsNewCluster: true, noRetryAfter: timeIsUp }, timeIsUp);
+  if (!outcome || outcome.end === 'interrupted') return null;
+  options.onOutcome(outcome);
+  return outcome;
+}
+
+export function causeOf({ violation, planned }: Failure, trigger: readonly string[]): Cause {
+  const { held, lost, ...crash }: Fingerprint = violation.fingerprint ?? {};
+  const fingerprint = {
+    ...crash,
+    ...(lost && trigger.includes(crashState.name) && { lost }),
+    ...(held && trigger.includes('hold') && { held }),
+  };
+  return {
+    trigger: trigger.toSorted(),
+    symptoms: [withoutWorkload(violation.signature, planned.plan.workload)],
+    ...(Object.keys(fingerprint).length > 0 && { fingerprint }),
+  };
+}
+
+function violationsIn({ blocking, waived, plan }: CaseOutcome): readonly (ViolationProblem & { symptom: string })[] {
+  return [...blocking, ...waived].map(each => ({ ...each, symptom: withoutWorkload(each.signature, plan.workload) }));
+}
+
+/** A mere consequence is not enough: a stale read without faults does not show that a loss needs none. */
+function shows(outcome: CaseOutcome, failure: Failure): boolean {
+  const cause = causeOf(failure, kindsIn(outcome.plan));
+  const isMutual = (symptom: string): boolean =>
+    cause.symptoms.every(own => looksLike({ trigger: [], symptoms: [symptom] }, { symptom: own }));
+  return violationsIn(outcome).some(each => looksLike(cause, each) && isMutual(each.symptom));
+}
+
+function measure({ plan, kinds, outcomes }: Trial, failure: Failure): Omit<Measured, 'isConfirmed'> {
+  const cause = causeOf(failure, kinds);
+  const isCrash = crashKey(cause.fingerprint) !== '';
+  const showing = outcomes.map(violationsIn).filter(all => all.some(each => looksLike(cause, each)));
+  // A crash is a bug of its own. Other symptoms that come with the failure belong to it.
+  const seen = isCrash ? [] : showing.flat().filter(({ fingerprint }) => crashKey(fingerprint) === '');
+  const extent: Record<string, number> = Object.fromEntries(
+    cause.symptoms.map(id => [id, failure.violation.extent ?? 1]),
+  );
+  for (const each of seen) extent[each.symptom] = Math.max(extent[each.symptom] ?? 0, each.extent ?? 1);
+  const rate =
+    showing.length > 0 ? { failed: showing.length, runs: outcomes.length } : { failed: 1, runs: outcomes.length + 1 };
+  return { cause: { ...cause, symptoms: Object.keys(extent) }, plan, rate, extent };
+}

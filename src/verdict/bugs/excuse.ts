@@ -1,0 +1,110 @@
+/**
+ * Applies the known bugs of a policy to the problems of a run. A violation is excused if it matches an open bug, and every control
+ * agrees. A control that is missing or has no result excuses nothing: the run is then undecided.
+ */
+import { canonicalJson } from '../../base/canonical-json.ts';
+import { guaranteeOf, nodeDied } from '../../checker/violations.ts';
+import { type BugMark, type KnownBug, looksLike } from '../../diagnosis/known-bug.ts';
+import type { Policy } from '../policy.ts';
+import type { Control, ControlRequest, Problem, RunRecord, ViolationProblem } from '../record.ts';
+import { activeBugs, controlsFor, isMuchWorse, type Match, matchesIn } from './matches.ts';
+
+export interface Excused {
+  /** What still counts. */
+  readonly problems: readonly Problem[];
+  readonly known: readonly ViolationProblem[];
+  /** The controls that have yet to run. */
+  readonly due: readonly ControlRequest[];
+}
+
+export function excuseKnownBugs(record: RunRecord, policy: Policy): Excused {
+  const { controls = [] } = record;
+  const matches = matchesIn(record, policy.bugs ?? []);
+  const marked = record.problems.map(problem => {
+    const own = matches.filter(({ violation }) => violation === problem);
+    const bug = markOf(own, controls, policy);
+    return bug ? { ...problem, bug } : problem;
+  });
+  const known = marked.filter(isKnown);
+  const due = controlsFor(record, policy).filter(asked => !controls.some(({ request }) => isSame(request, asked)));
+  const isTestedElsewhere = controls.some(({ request }) => 'without' in request);
+  const others = marked.filter(problem => !isKnown(problem) && !isAftermath(problem, known, isTestedElsewhere));
+  const missing = due.map((request): Control => ({ request, got: 'not run', title: 'it did not run', found: [] }));
+  return { problems: [...others, ...[...controls, ...missing].flatMap(problemOf)], known, due };
+}
+
+function isKnown(problem: Problem): problem is ViolationProblem & { readonly bug: BugMark } {
+  return problem.kind === 'violation' && problem.bug?.state === 'known';
+}
+
+function isSame(one: ControlRequest, other: ControlRequest): boolean {
+  return canonicalJson(one) === canonicalJson(other);
+}
+
+/** `matches` are those of one violation. */
+function markOf(matches: readonly Match[], controls: readonly Control[], policy: Policy): BugMark | undefined {
+  const active = activeBugs(policy);
+  const open = matches.filter(({ bug }) => active.includes(bug));
+  const first = open.find(({ bug }) => bug.name === policy.replayOf) ?? open[0] ?? matches[0];
+  if (!first) return undefined;
+  const { name, status, expires } = first.bug;
+  if (open.length === 0)
+    return status === 'fixed'
+      ? { name, state: 'returned', sentence: `the fixed bug ${name} has returned` }
+      : { name, state: 'expired', sentence: `the known bug ${name} was accepted only until ${expires}` };
+  const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match) ?? []));
+  return objection ?? { name, state: 'known', sentence: knownInWords(first.bug) };
+}
+
+function objectionOf({ request, found, path }: Control, match: Match): BugMark | undefined {
+  const { bug, cause, symptom, violation } = match;
+  const { name } = bug;
+  if ('without' in request) {
+    if (!found.some(each => looksLike(cause, each))) return undefined;
+    const sentence = `this is not just the known bug ${name}: it also shows without ${request.without.join(' and ')}, in ${path}`;
+    return { name, state: 'different', sentence };
+  }
+  const again = found.find(each => each.symptom === symptom && isMuchWorse(bug, each));
+  if (request.planOf !== name || !again || !isMuchWorse(bug, { symptom, ...violation })) return undefined;
+  const sentence = `the known bug ${name} has become much worse: the extent of ${symptom} is ${violation.extent} here and ${again.extent} in its own plan, but was at most ${bug.extent?.[symptom] ?? 0}`;
+  return { name, state: 'worse', sentence };
+}
+
+function knownInWords({ name, title, reason, owner, issue, expires }: KnownBug): string {
+  return [`known bug ${name}: ${title}`, reason, owner, issue, expires && `until ${expires}`]
+    .filter(Boolean)
+    .join('; ');
+}
+
+/** Whether the problem follows from the known violations. */
+function isAftermath(problem: Problem, known: readonly ViolationProblem[], isTestedElsewhere: boolean): boolean {
+  const isDown = known.some(({ id }) => guaranteeOf(id) === 'recovery');
+  switch (problem.kind) {
+    case 'violation':
+      return problem.isTimeDependent && known.some(({ id, fingerprint }) => id === nodeDied.name && fingerprint?.exit);
+    case 'undiagnosed':
+      // After a loss, any later response may contradict the earlier ones.
+      return known.some(({ id }) => id === 'lost-write');
+    case 'undecided':
+      return isDown && problem.code === 'not-ready';
+    case 'untested':
+    case 'threshold':
+      return isDown && isTestedElsewhere;
+    default:
+      return false;
+  }
+}
+
+function problemOf({ request, got, title, path }: Control): readonly Problem[] {
+  if (got === 'pass') return [];
+  const what =
+    'without' in request ? `the control without ${request.without.join(' and ')}` : `the plan of ${request.planOf}`;
+  const where = path === undefined ? '' : `; see ${path}`;
+  if (got === 'fail' || got === 'limit') {
+    const kind = got === 'fail' ? 'undiagnosed' : 'threshold';
+    return [{ kind, code: 'control', title, messages: [`a known bug hid this, and ${what} found it${where}`] }];
+  }
+  const messages = [`${what} came to no result: ${title}${where}`];
+  const kind = got === 'vacuous' ? 'untested' : 'undecided';
+  return [{ kind, code: 'control', title: 'A known bug may hide a new one', messages }];
+}

@@ -1,0 +1,100 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { parse, stringify } from 'yaml';
+import { keepSecret } from '../../src/base/secrets/secrets.ts';
+import { parseBug } from '../../src/config/bugs/read-bug.ts';
+import { changedText } from '../../src/config/bugs/write-bug.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
+import { bugPlanOf } from '../../src/orchestrator/bugs/file-bug.ts';
+import { storeName } from '../../src/run/bug-place.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+
+const fields = {
+  title: 'KeyError: # in rebuild',
+  status: 'open',
+  issue: '#12',
+  expires: '2027-03-31',
+  system: 'store',
+  causes: [
+    { trigger: ['kill', 'pause'], symptoms: ['node-died'], fingerprint: { message: 'a: #, [b]', frames: ['f', 'g'] } },
+    { trigger: ['hold'], symptoms: ['lost-write'], fingerprint: { held: ['flush'] } },
+    { trigger: [], symptoms: ['stale-read'] },
+  ],
+  rate: { failed: 7, runs: 10 },
+  extent: { 'lost-write': 12 },
+  plan: bugPlanOf(
+    makePlan({ bin: 'store --password hunter2-literal', seed: '007', timeLimit: '5s', nemesis: ['kill-one'] }),
+  ),
+} as const;
+const text = changedText(null, fields);
+const read = (content: string) => parseBug(content, 'a.yaml');
+
+function expectSameExcuseOrLine(content: string) {
+  let bug;
+  try {
+    bug = read(content);
+  } catch (error) {
+    expect(error).toMatchObject({ exit: 64, place: { file: 'a.yaml', line: expect.any(Number) } });
+    return;
+  }
+  const { causes, status, system, extent, expires } = fields;
+  expect(bug).toMatchObject({ causes, status, system, extent, expires });
+}
+
+test.each([
+  ['as written', text],
+  ['on Windows', `\ufeff${text.replaceAll('\n', '\r\n')}`],
+  ['with sorted keys and block lists', stringify(parse(text), { sortMapEntries: true, indent: 4 })],
+  ['as JSON', JSON.stringify(parse(text))],
+])('a file is read and updated %s', (_, content) => {
+  expect(read(content)).toEqual({ ...fields, name: 'a', file: 'a.yaml' });
+  expect(read(changedText(content, { status: 'fixed' }))).toEqual({ ...read(text), status: 'fixed' });
+});
+
+test('a file that was cut off is rejected with a line', () => {
+  const property = fc.property(fc.nat(text.length - 2), length => {
+    expect(() => read(text.slice(0, length))).toThrow(
+      expect.objectContaining({ exit: 64, place: expect.objectContaining({ line: expect.any(Number) }) }),
+    );
+  });
+  fc.assert(property, { numRuns: fuzzRuns(300) });
+});
+
+test('a line that is lost, doubled, emptied or moved sideways never widens an excuse', () => {
+  const lines = text.split('\n');
+  for (const [at, line] of lines.slice(0, lines.indexOf('plan:')).entries()) {
+    // Deleting the date is how a user lifts it.
+    const lost = line.startsWith('expires') ? [] : [[]];
+    for (const damaged of [...lost, [line, line], [line.replace(/: .*/, ':')], [`  ${line}`], [line.trim()]])
+      expectSameExcuseOrLine(lines.toSpliced(at, 1, ...damaged).join('\n'));
+  }
+});
+
+test.each([
+  ['status: open', '<<<<<<< HEAD\nstatus: open\n=======\nstatus: fixed\n>>>>>>> fix'],
+  ['expires:', 'expire:'],
+  ['2027-03-31', '31/03/2027'],
+  ['[kill, pause]', '[]'],
+  ['[kill, pause]', '[kill, none]'],
+  ['[lost-write]', '[lost]'],
+  ['{held: [flush]}', '{}'],
+  ['{held: [flush]}', '{hold: [flush]}'],
+  ['7 of 10', '0 of 10'],
+])('%s written as %j is rejected at its line', (from, to) => {
+  const line = text.slice(0, text.indexOf(from)).split('\n').length;
+  expect(() => read(text.replace(from, to))).toThrow(
+    expect.objectContaining({ place: expect.objectContaining({ line }) }),
+  );
+});
+
+test('a file holds neither the command of its store nor a secret', () => {
+  using _ = keepSecret('TOKEN', 'hunter2-from-environment');
+  expect(changedText(null, { ...fields, title: 'bad token hunter2-from-environment' })).not.toContain('hunter2');
+});
+
+test.each(['python3 store', 'python3.12 -u src/store --fast', 'env A=b build/41/store'])(
+  '%s is the same store',
+  bin => {
+    expect(storeName(makePlan({ bin }))).toBe('store');
+  },
+);

@@ -1,0 +1,112 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import type { KnownBug } from '../../src/diagnosis/known-bug.ts';
+import { stateOf } from '../../src/journal/bugs.ts';
+import { defaultPolicy } from '../../src/verdict/policy.ts';
+import type { RunRecord } from '../../src/verdict/record.ts';
+import { decideRun } from '../../src/verdict/run.ts';
+import { policySchema, recordSchema } from '../../src/verdict/schemas.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+
+const families = { kill: 'crash', pause: 'pause', partition: 'partition' };
+const kinds = Object.keys(families);
+
+function recordOf(id, more = {}, faults = kinds): RunRecord {
+  const problem = { id, signature: `${id}:w`, aliases: [], isTimeDependent: false, title: id, messages: [], ...more };
+  const tried = faults.map(kind => ({ kind, family: families[kind], effective: 1 }));
+  return {
+    problems: [{ kind: 'violation', ...problem }],
+    end: 'complete',
+    scope: { system: 's', workload: 'w', faults: tried, applicable: { workloads: [], faults: [] }, command: null },
+  };
+}
+
+function policyOf(cause = {}, more: Partial<KnownBug> = {}) {
+  const causes = [{ trigger: ['kill'], symptoms: ['lost-write'], ...cause }];
+  return {
+    ...defaultPolicy,
+    date: '2027-01-02',
+    bugs: [{ name: 'a', title: 'A', status: 'open' as const, causes, ...more }],
+  };
+}
+
+/** With every control that is due, and as read back from a run directory. */
+function decide(record, policy, control = {}) {
+  const { due = [] } = decideRun(record, policy);
+  const controls = due.map(request => ({ request, got: 'pass', title: '', found: [], ...control }));
+  return decideRun(recordSchema.parse({ ...record, controls }), policySchema.parse(policy));
+}
+
+test('a run passes exactly if an open bug has its trigger before it, its fingerprint, and clean controls', () => {
+  const message = fc.constantFrom('a', 'a', 'b');
+  const situation = fc.record({
+    trigger: fc.subarray(kinds, { maxLength: 2 }),
+    before: fc.subarray(kinds),
+    messages: fc.tuple(message, message),
+    status: fc.constantFrom('open', 'open', 'fixed'),
+    expires: fc.constantFrom('2027-01-01', '2027-01-02', '2028-01-01'),
+    got: fc.constantFrom('pass', 'pass', 'fail', 'unknown', 'vacuous', 'error', 'limit', 'interrupted'),
+  });
+  const property = fc.property(situation, ({ trigger, before, messages: [known, seen], got, ...bug }) => {
+    const record = recordOf('node-died', { faultsBefore: before, fingerprint: { message: seen } });
+    const policy = policyOf({ trigger, symptoms: ['node-died'], fingerprint: { message: known } }, bug);
+    const isActive = bug.status === 'open' && bug.expires >= policy.date;
+    const matches = isActive && known === seen && trigger.every(kind => before.includes(kind));
+    expect(decide(record, policy, { got }).got === 'pass').toBe(matches && (got === 'pass' || trigger.length === 0));
+    expect(decideRun(record, policy).got).toBe(!matches ? 'fail' : trigger.length === 0 ? 'pass' : 'unknown');
+  });
+  fc.assert(property, { numRuns: fuzzRuns(3_000) });
+});
+
+test.each([
+  ['lost-write', 'wrong-refusal', 'pass'],
+  ['lost-write', 'phantom', 'fail'],
+  ['lost-write', 'not-converged', 'fail'],
+  ['stale-read', 'lost-write', 'fail'],
+  ['write-skew', 'lost-update', 'fail'],
+])('a known %s and a seen %s: %s', (known, seen, verdict) => {
+  expect(decide(recordOf(seen), policyOf({ symptoms: [known] })).got).toBe(verdict);
+});
+
+test('each part of a trigger is removed in a control of its own', () => {
+  const { due } = decideRun(recordOf('lost-write'), policyOf({ trigger: ['kill', 'pause'] }));
+  expect(due).toEqual([{ without: ['kill'] }, { without: ['pause'] }]);
+});
+
+test.each([
+  [23, 99, 'known'],
+  [24, 23, 'known'],
+  [24, 24, 'worse'],
+])('an extent of 10 that is now %i, and %i in its own plan, is %s', (extent, again, state) => {
+  const record = recordOf('lost-write', { extent });
+  const policy = policyOf({ trigger: [] }, { extent: { 'lost-write': 10 } });
+  const { blocking, waived } = decide(record, policy, { found: [{ symptom: 'lost-write', extent: again }] });
+  expect(state === 'worse' ? blocking : waived).toMatchObject([{ bug: { state } }]);
+});
+
+const clean = { role: 'bug', replayOf: 'p', end: 'complete', result: { verdict: 'pass' }, planned: [], violations: [] };
+const replays = {
+  '.': clean,
+  x: { ...clean, violations: [{ bug: 'a', bugState: 'known' }] },
+  p: { ...clean, isPartial: true },
+  i: { ...clean, planned: [{ kind: 'kill', error: 'it had no effect' }] },
+  e: { ...clean, role: 'episode' },
+};
+
+test.each([
+  ['a rare bug that stays away for a night', 0, '......', 'not seen', 6],
+  ['nights add up', 40, '....', 'looks fixed', 44],
+  ['a sighting begins the count again', 43, '.x.', 'known', 1],
+  ['part of a plan is no evidence', 43, 'p', 'not seen', 43],
+  ['nor is an idle fault or another plan', 43, 'ie', 'not replayed', 43],
+  ['a rare bug that shows four times', 0, 'xxxx', 'known', 0],
+  ['a rare bug that always shows', 0, 'xxxxx', 'worse', 0],
+])('%s', (_, cleanBefore, runs, state, count) => {
+  const bug = { name: 'a', title: '', status: 'open' as const, rate: { failed: 1, runs: 10 }, plan: 'p', cleanBefore };
+  expect(
+    stateOf(
+      bug,
+      Array.from(runs, each => ({ ...replays[each] })),
+    ),
+  ).toMatchObject({ state, clean: count });
+});

@@ -1,0 +1,134 @@
+/**
+ * A team's life with known bugs, through the command line.
+ *
+ * @covers src/cli/bugs src/cli/run src/config/bugs src/orchestrator src/verdict src/journal src/diagnosis
+ */
+import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { describe, expect, test } from 'vitest';
+import { Project } from './project.ts';
+
+const loss = 'lost-write-after-kill';
+const lossFile = `ordeal-bugs/${loss}.yaml`;
+
+async function withKnown(bug: string) {
+  const project = new Project();
+  await project.gate(1, bug);
+  await project.accept();
+  return project;
+}
+
+describe.concurrent('known bugs', { timeout: 400_000 }, () => {
+  test('a known loss excuses neither another loss nor a far larger one', async () => {
+    using project = await withKnown('tail');
+    expect(project.bugs()).toMatchObject([{ name: loss, causes: [{ trigger: ['kill'] }] }]);
+    const written = readFileSync(project.path(lossFile), 'utf8');
+    expect((await project.gate(0, 'tail')).bugs).toMatchObject([{ name: loss, state: 'known' }]);
+    await project.ordeal(0, 'report --exit-code');
+    await project.gate(1, 'tail drop');
+    expect((await project.gate(1, 'tail all')).bugs).toMatchObject([{ state: 'worse' }]);
+    await project.gate(1, 'tail wipe');
+    expect((await project.accept()).map(({ name }) => name)).toEqual([loss, 'lost-write-after-pause']);
+    expect(readFileSync(project.path(lossFile), 'utf8')).toBe(written);
+  });
+
+  test('a second crash is a second bug, and the first does not end the test of other faults', async () => {
+    using project = await withKnown('crash-index');
+    await project.gate(0, 'crash-index');
+    const { runs } = await project.gate(1, 'crash-index crash-lease');
+    expect(JSON.stringify(runs)).toContain('lease expired');
+    expect((await project.accept()).map(({ name, causes }) => [name, causes[0]?.trigger])).toEqual([
+      ['crash-in-rebuild-index', ['kill']],
+      ['crash-in-renew-lease', ['pause']],
+    ]);
+    await project.gate(0, 'crash-index crash-lease');
+  });
+
+  test('nights gather the evidence for a fix, and a flag that brings the bug back fails the gate', async () => {
+    using project = await withKnown('tail');
+    await project.ordeal(1, `close ${loss}`);
+    // As if it had been measured in full.
+    project.edit(lossFile, /^rate: .*/m, 'rate: 10 of 10 # measured');
+    project.plant('');
+    const night = await project.json(0, 'audit -w lin-kv --fault none --episodes 1 --for 5m --seed 1');
+    expect(night.bugs).toMatchObject([{ state: 'looks fixed', clean: 2 }]);
+    renameSync(project.path(lossFile), project.path('ordeal-bugs/tail.yaml'));
+    expect((await project.ordeal(0, 'close tail')).stdout).toContain('3 clean replays');
+    expect(readFileSync(project.path('ordeal-bugs/tail.yaml'), 'utf8')).toMatch(/status: fixed.*# measured/s);
+    project.edit('ordeal.yaml', 'store.py', 'store.py tail');
+    const gate = await project.json(1, 'run --fault none --time-limit 5s');
+    expect(gate.bugs).toMatchObject([{ name: 'tail', state: 'returned' }]);
+    await project.ordeal(1, 'report --exit-code');
+  });
+
+  test('shards and workloads that show one bug give one file, with which the audit passes', async () => {
+    using project = new Project();
+    project.plant('tail');
+    const audit = 'audit -w lin-kv -w rw-kv --fault kill --seed 77 --rate 100';
+    await Promise.all([1, 2].map(i => project.ordeal(1, `${audit} --bail --shard ${i}/2 --out night/${i}`)));
+    expect(await project.accept('night --config ordeal.yaml')).toMatchObject([{ name: loss }]);
+    expect((await project.json(0, `${audit} --episodes 1`)).bugs).toMatchObject([{ state: 'known' }]);
+  });
+
+  test('stale reads after a restart do not excuse stale reads without faults', async () => {
+    using project = new Project();
+    // One node may make a stale read look like a loss, so it needs enough restarts and runs to show both.
+    project.edit('store.py', '< 0.4', '< 0.8');
+    await project.gate(1, 'warm');
+    expect(await project.accept('.ordeal', 8)).toMatchObject([{ causes: [{ trigger: ['kill'] }] }]);
+    await project.gate(0, 'warm');
+    await project.gate(1, 'warm cache');
+  });
+
+  test('the crash of a worker that is replaced can be accepted', async () => {
+    using project = new Project();
+    project.edit('ordeal.yaml', 'store.py', 'supervisor.py');
+    await project.gate(1, 'crash-lease');
+    expect(await project.accept()).toMatchObject([{ name: 'crash-in-renew-lease' }]);
+    await project.gate(0, 'crash-lease');
+  });
+
+  test("a released regression plan runs on today's command, and one for another program as saved", async () => {
+    using project = new Project();
+    project.plant('tail');
+    await project.ordeal(1, 'run --profile gate --regressions old');
+    project.edit(`old/${readdirSync(project.path('old'))[0]}`, '"clean": 0', '"clean": 44');
+    project.plant('');
+    project.edit('ordeal.yaml', 'store.py', 'store.py tail');
+    const calm = 'run --fault none --time-limit 1s --regressions old';
+    expect((await project.ordeal(1, calm)).stdout).toContain('regressed');
+    project.edit('ordeal.yaml', 'store.py tail', 'supervisor.py');
+    expect((await project.ordeal(0, calm)).stderr).toContain('runs as it was saved');
+  });
+
+  test('a quarantine entry is converted, and a gate names the bugs for which it has no time', async () => {
+    using project = new Project();
+    project.plant('tail');
+    const entry = {
+      system: 'python3 store.py',
+      nemesis: 'gate.yaml',
+      reason: 'r',
+      issue: 'i',
+      owner: 'o',
+      expires: '2999-01-01',
+    };
+    const ids = [
+      'lost-write',
+      'wrong-refusal',
+      'stale-read',
+      'stale-or-lost',
+      'lost-update',
+      'dirty-read',
+      'old-value',
+      'wrong-answer',
+    ];
+    writeFileSync(project.path('known.yaml'), JSON.stringify(ids.map(id => ({ ...entry, signature: `${id}:lin-kv` }))));
+    expect((await project.ordeal(0, 'run --profile gate --quarantine known.yaml')).all).toContain('ordeal accept');
+    expect(await project.accept()).toMatchObject([{ name: loss }]);
+    const text = readFileSync(project.path(lossFile), 'utf8');
+    for (let copy = 2; copy <= 20; copy++)
+      writeFileSync(project.path(`ordeal-bugs/copy-${copy}.yaml`), text.replace(/seed: .*/, `seed: copy-${copy}`));
+    const { bugs } = await project.gate(0, '');
+    expect(bugs).toHaveLength(20);
+    expect(bugs.filter(({ state }) => state === 'not replayed').length).toBeGreaterThan(10);
+  });
+});
