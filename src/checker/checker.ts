@@ -51,6 +51,8 @@ export interface Anomaly {
   readonly explanation: string;
   /** The ids of the operations that show it; see `Operation.id`. */
   readonly operations: readonly number[];
+  /** For the diagram: which of `operations` are wrong, and labels such as `lacks 7`. @default inferred from the operations */
+  readonly marks?: readonly { readonly id: number; readonly isWrong: boolean; readonly remark: string | null }[];
   /** For an anomaly that no order explains: the longest partial orders. */
   readonly evidence?: Evidence;
   /** For transactions that depend on each other in a circle: why each comes before the next one, and the last before the first. */
@@ -152,6 +154,8 @@ export interface Checker extends Importable {
    * @default false
    */
   readonly judgesEnd?: boolean;
+  /** A checker of the workload that does not run if this one is requested. @default none */
+  readonly replaces?: string;
   /** The kinds of its anomalies, which `expect` in a configuration may name. */
   readonly anomalies?: readonly Anomaly['kind'][];
   /** By the name that a threshold has: `latency_p99`. */

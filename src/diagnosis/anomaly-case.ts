@@ -117,7 +117,13 @@ function faultSentence(
  * Which operations are wrong: the one that no order gets past, or the last answers of the same kind. Of answers that are lists,
  * those are wrong that lack what was added first, if others have it.
  */
-function partsOf({ evidence }: Anomaly, operations: readonly Operation[]): readonly CitedOperation[] {
+function partsOf({ evidence, marks }: Anomaly, operations: readonly Operation[]): readonly CitedOperation[] {
+  if (marks) {
+    return operations.map(({ id }) => {
+      const mark = marks.find(each => each.id === id);
+      return { id, part: mark?.isWrong ? 'wrong' : 'before', remark: mark?.remark ?? null };
+    });
+  }
   const blocked = evidence?.operations[evidence.blocked[0] ?? -1]?.id;
   if (blocked !== undefined) {
     return operations.map(({ id }) => ({ id, part: id === blocked ? 'wrong' : 'before', remark: null }));

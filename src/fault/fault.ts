@@ -165,6 +165,8 @@ export interface Fault {
   readonly targets: readonly NodeName[];
   /** For partitions: the groups of nodes that can communicate. */
   readonly groups?: FaultRecord['groups'];
+  /** Whether messages still pass between them in one direction. @default false */
+  readonly isOneWay?: boolean;
   /** If it depends on the parameters. @default that of its kind */
   readonly forgets?: Forgettable;
   /** The longest that `begin` and `effect` may take each. @default 10 s, and 5 s */

@@ -47,6 +47,8 @@ export function networkFault(options: NetworkFaultOptions): Fault {
     description,
     targets,
     ...(groups && { groups: withoutFalseMajority(groups, cluster) }),
+    ...(groups &&
+      rules.some(rule => !rules.some(({ from, to }) => from === rule.to && to === rule.from)) && { isOneWay: true }),
     async begin() {
       const wasOpen = cuts.length > 0 ? await network.probe?.(cuts) : [];
       stray = cuts.filter((link, index) => wasOpen?.[index] !== true && hasNoRule(link));

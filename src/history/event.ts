@@ -86,6 +86,8 @@ export interface FaultRecord {
    * histories of other tools.
    */
   readonly groups?: readonly (readonly NodeName[])[];
+  /** Set if messages still passed between the `groups` in one direction. Missing before format 5. */
+  readonly isOneWay?: boolean;
   /**
    * From when to when all these links were certainly cut, since it takes a moment to cut and to restore them. Missing in the
    * `begin` event, and where there are no `groups`.
@@ -206,7 +208,7 @@ export type EventDraft = HistoryEvent extends infer E
  * What the reads of a workload return, which decides how answers are compared and when one is out of date.
  *
  * - `register`: what the last change left there. Every operation but `read` and `cas` writes its argument.
- * - `set`: a list of all elements that were added, in any order. Every operation but `read` adds its argument.
+ * - `set`: a list of elements in any order. If the read is called `read`, every other operation adds its argument.
  * - `messages`: as `set`, but a node returns what it has received itself, each message once for each time it was sent.
  * - `logs`: by log, the messages from an offset on; a log without new messages may be left out.
  * - `other`: JSON of which nothing more is known.

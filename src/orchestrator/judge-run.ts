@@ -2,6 +2,7 @@
  * Judges what a run recorded: which checkers apply, what the run had to do for its verdict to mean something, and what
  * cannot be held against a system whose run was cut short.
  */
+import { workloadCheckers } from '../workloads/catalogue.ts';
 import { statSync } from 'node:fs';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { shownPath } from '../base/shown-path.ts';
@@ -171,7 +172,11 @@ export function plannedCheckers(
   // A checker of the catalogue is passed by its name, as everywhere else.
   const custom = (workload.ownCheckers ?? []).filter(isOwn);
   const own = (name: string): string | Checker => custom.find(each => each.name === name) ?? name;
-  const ofWorkload = workload.checkers.map(name => (name === 'linearizable' ? level : own(name)));
+  const asked = checkers.map(each =>
+    typeof each === 'string' ? workloadCheckers.find(({ name }) => name === each) : each,
+  );
+  const kept = workload.checkers.filter(name => !asked.some(checker => checker?.replaces === name));
+  const ofWorkload = kept.map(name => (name === 'linearizable' ? level : own(name)));
   return [...ofWorkload, ...checkers.filter(checker => typeof checker === 'string' || !ofWorkload.includes(checker))];
 }
 

@@ -25,6 +25,8 @@ import { lockedSet } from './locked-set/workload.ts';
 import { longFork } from './long-fork/workload.ts';
 import { lostUpdate } from './lost-update/workload.ts';
 import { lwwMap } from './lww-map/workload.ts';
+import { mvRegister } from './mv-register/workload.ts';
+import { orSet } from './or-set/workload.ts';
 import { pnCounter } from './pn-counter/workload.ts';
 import { queue } from './queue/workload.ts';
 import { rangeTxn } from './range-txn/workload.ts';
@@ -33,6 +35,7 @@ import { restoredSet } from './restored-set/workload.ts';
 import { rwKv } from './rw-kv/workload.ts';
 import { rwRegister } from './rw-register/workload.ts';
 import { saga } from './saga/workload.ts';
+import { sequence } from './sequence/workload.ts';
 import { shardedSet } from './sharded-set/workload.ts';
 import type { Exchanges } from './shared/maelstrom.ts';
 import { uniqueIds } from './unique-ids/workload.ts';
@@ -74,6 +77,9 @@ export const workloads: readonly BuiltInWorkload[] = [
   bank,
   rangeTxn,
   kafkaTxn,
+  orSet,
+  mvRegister,
+  sequence,
 ];
 
 /** Those that a custom client may be asked for by name. */

@@ -43,6 +43,21 @@ const list: Reference = {
   forge: result => (Array.isArray(result) ? [...(result as unknown[]), invented] : undefined),
 };
 
+const collections: Reference = {
+  create() {
+    const data = new Map<unknown, unknown[]>();
+    return ({ f, key, value }) => {
+      const items = data.get(key) ?? [];
+      if (f.startsWith('read')) return ok(items);
+      const others = f === 'assign' ? [] : items.filter(item => item !== value);
+      if (f === 'insert-item') data.set(key, items.toSpliced(value[0], 0, value[1]));
+      else data.set(key, f.startsWith('remove') ? others : [...others, value]);
+      return ok();
+    };
+  },
+  forge: list.forge,
+};
+
 const counter: Reference = {
   create() {
     let sum = 0;
@@ -148,6 +163,9 @@ const references: Record<string, Reference> = {
   'lww-map': registers,
   'write-once': registers,
   recreate: registers,
+  'or-set': collections,
+  'mv-register': collections,
+  sequence: collections,
   lock: locks,
   watch: directories,
   queue,

@@ -46,6 +46,18 @@ export const set: Adapter = {
   },
 };
 
+/** Only a test of an eventually consistent set marks final reads. Any other may be one of linearizability. */
+export const setWithRemoves: Adapter = {
+  workload: 'a replicated set with removes',
+  serves: [],
+  recognises: history =>
+    hasMarks(history) &&
+    uses(history, 'add') &&
+    usesOnly(history, 'add', 'remove', 'delete', 'read') &&
+    reads(history, Array.isArray),
+  adapt: () => ({ model: 'set', checkers: ['replicated-set'] }),
+};
+
 /** A set test adds each element once. */
 function repeatsAmounts({ operations }: History): boolean {
   const additions = [...operations].filter(({ f, input }) => f === 'add' && isNumber(input));

@@ -5,7 +5,7 @@ import { models } from '../../model/catalogue.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import type { Adapter } from '../../workloads/shared/adapter.ts';
 import type { JudgeTask } from '../task.ts';
-import { counter, queue, set } from './collections.ts';
+import { counter, queue, set, setWithRemoves } from './collections.ts';
 import { withConditionsAsCas } from './conditional-writes.ts';
 import { withChangesAsAdds, withReturnedCounts } from './counts.ts';
 import { withDeclinedAsFailed } from './declined.ts';
@@ -27,6 +27,7 @@ const adapters: readonly Adapter[] = [
   ...workloads.toReversed().flatMap(({ adapter }) => adapter ?? []),
   transactions,
   set,
+  setWithRemoves,
   counter,
   registers,
   keyValueStore,

@@ -190,9 +190,10 @@ export class RunningNemesis implements AsyncDisposable {
     const forgets = fault.forgets ?? kind.forgets;
     const noted = (text: string): string => (note === null ? text : `${text} (${note})`);
     const description = noted(fault.description);
-    const { targets, groups } = fault;
+    const { targets, groups, isOneWay } = fault;
+    const sides = { ...(groups && { groups }), ...(isOneWay && { isOneWay }) };
     const changed = { forgets, ...(holds === 'clock' && { changesClock: true }) };
-    const record = { id, kind: name, targets, description, ...(groups && { groups }), ...changed };
+    const record = { id, kind: name, targets, description, ...sides, ...changed };
     // A node that restarts loses its connections.
     const hasWaitingClients = planned.failoverWithinMs !== undefined && forgets === 'nothing';
     if (hasWaitingClients) await this.connectClients(record);

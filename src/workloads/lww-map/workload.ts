@@ -14,6 +14,7 @@ import { generate } from '../../generator/values.ts';
 import type { WorkloadOptions } from '../../generator/workload.ts';
 import type { Invocation } from '../../history/event.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
+import { mapCheckers } from '../shared/replicated/checkers.ts';
 import { overwritten as checker } from './checker.ts';
 import { maelstrom } from './maelstrom.ts';
 import { probe } from './probe.ts';
@@ -40,7 +41,7 @@ export const lwwMap: BuiltInWorkload = {
   main: options => eachThread(thread => changes(options, thread)),
   selfTest: { isRecorded: false, trials },
   finalReads: used => used.map(key => ({ f: 'get', key, value: null })),
-  ownCheckers: [checker],
+  ownCheckers: [checker, ...mapCheckers],
   maelstrom,
   probe,
 };

@@ -19,13 +19,8 @@ export function batchesIn(operations: readonly Operation[]): readonly Batch[] {
 }
 
 export function checkBatch(batch: Batch, log: ChangeLog, anomalies: WatchAnomalies): void {
-  const { operation, start, name } = batch;
-  const report = (kind: keyof typeof kinds, did: string, change?: Change): void =>
-    anomalies.add(kind, () => ({
-      key: operation.key,
-      explanation: `${showWatch(batch)} ${did}.`,
-      operations: [...new Set([change?.witness.id ?? operation.id, operation.id])],
-    }));
+  const { start, name } = batch;
+  const report = reporterFor(batch, anomalies);
   // A notice does not move the position: the events that an early one overtook would count as a second defect.
   let position = batch.from;
   let announced = 0;
@@ -75,7 +70,20 @@ export function checkBatch(batch: Batch, log: ChangeLog, anomalies: WatchAnomali
   endRevision();
 }
 
-const missed = ({ value }: Change): keyof typeof kinds => (value === null ? 'missed-delete' : 'missed-put');
+export function reporterFor(
+  batch: Batch,
+  anomalies: WatchAnomalies,
+): (kind: keyof typeof kinds, did: string, change?: Change) => void {
+  const { operation } = batch;
+  return (kind, did, change) =>
+    anomalies.add(kind, () => ({
+      key: operation.key,
+      explanation: `${showWatch(batch)} ${did}.`,
+      operations: [...new Set([change?.witness.id ?? operation.id, operation.id])],
+    }));
+}
+
+export const missed = ({ value }: Change): keyof typeof kinds => (value === null ? 'missed-delete' : 'missed-put');
 
 export function showWatch({ operation, start, name }: Batch): string {
   return `A watch${name === undefined ? '' : ` of "${name}"`} from revision ${start} on ${atNode(operation)}`;

@@ -23,6 +23,7 @@ import { kinds, type WatchAnomalies } from './kinds.ts';
 import { checkListings } from './listings.ts';
 import { lacksLiveEvents } from './live-events.ts';
 import { isChange, isListing, operationTypes, partsOf } from './operations.ts';
+import { checkRedelivery } from './redelivery.ts';
 import { checkRevisions } from './revisions.ts';
 import { checkStalls, silentWatches } from './stalls.ts';
 
@@ -32,11 +33,22 @@ export const watch: Checker = workloadChecker({
   judgesEnd: true,
   kinds,
   operations: operationTypes,
-  check,
+  check: (history, anomalies) => check(history, anomalies, 'exactly-once'),
   verified,
 });
 
-function check(history: History, anomalies: WatchAnomalies): Conclusion {
+export const watchAtLeastOnce: Checker = workloadChecker({
+  name: 'watch-at-least-once',
+  summary: 'replaces watch for a feed that may repeat events, and orders them only for each entry',
+  replaces: 'watch',
+  judgesEnd: true,
+  kinds,
+  operations: operationTypes,
+  check: (history, anomalies) => check(history, anomalies, 'at-least-once'),
+  verified,
+});
+
+function check(history: History, anomalies: WatchAnomalies, delivery: 'exactly-once' | 'at-least-once'): Conclusion {
   const finals = finalAnswers(
     history,
     ['list-entries', 'watch'],
@@ -50,7 +62,8 @@ function check(history: History, anomalies: WatchAnomalies): Conclusion {
       const writes = operations.filter(isChange);
       const pending = checkRevisions(log, writes, anomalies);
       checkDeletions(writes, log, anomalies);
-      for (const batch of batches) checkBatch(batch, log, anomalies);
+      if (delivery === 'at-least-once') checkRedelivery(operations, log, anomalies);
+      else for (const batch of batches) checkBatch(batch, log, anomalies);
       checkCompactions(batches, writes, anomalies);
       checkStalls(batches, { log, faults: history.faults }, anomalies);
       checkListings(
@@ -80,7 +93,7 @@ function check(history: History, anomalies: WatchAnomalies): Conclusion {
     stats,
     summary:
       `${countOf(stats.events, 'event')} and ${countOf(stats.notices, 'progress notice')} for ${countOf(stats.writes, 'write')}, ` +
-      `in order and without gaps; ${countOf(stats.compacted, 'stream')} ended by compaction`,
+      `in order${delivery === 'at-least-once' ? ' for each entry' : ''} and without gaps; ${countOf(stats.compacted, 'stream')} ended by compaction`,
     doubt: directories.flatMap(({ silences }) => silences)[0] ?? null,
     missing: stats.events === 0 ? 'no watch delivered an event' : (nothingWritten(stats.writes) ?? notLive),
   };

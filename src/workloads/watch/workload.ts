@@ -2,7 +2,7 @@
 import type { Accounts } from '../../generator/accounts.ts';
 import type { EntryWrite } from '../../history/watch.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
-import { watch as checker } from './checker.ts';
+import { watch as checker, watchAtLeastOnce } from './checker.ts';
 import { generate } from './generate.ts';
 import { isChange, isListing, isRevision, kindOf, operationTypes } from './operations.ts';
 import { probe, selfTest } from './probe.ts';
@@ -24,7 +24,7 @@ export const watch: BuiltInWorkload = {
   finalReads: keys => keys.map(key => ({ f: 'list-entries', key, value: null })),
   accounts,
   kindsOf: operation => [kindOf(operation)],
-  ownCheckers: [checker],
+  ownCheckers: [checker, watchAtLeastOnce],
   probe,
 };
 

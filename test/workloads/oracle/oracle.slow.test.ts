@@ -10,6 +10,7 @@ import { defaultBudget } from '../../../src/checker/checker.ts';
 import type { History } from '../../../src/history/history.ts';
 import { judgeInMemory } from '../../../src/check-runner/judge.ts';
 import { workloadCheckers } from '../../../src/workloads/catalogue.ts';
+import { subjects } from '../../checker/replicated/replica.mjs';
 import { Story } from '../../checker/story.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { echo, lock, saga, uniqueIds } from './coordination.ts';
@@ -71,7 +72,11 @@ function show({ operations }: History): string {
 
 test('every workload checker has a definition', () => {
   const judging = workloadCheckers.filter(checker => !checker.check(new Story('').history(), defaultBudget).isMeasure);
-  expect(new Set(definitions.flatMap(({ checkers }) => checkers))).toEqual(new Set(judging.map(({ name }) => name)));
+  // These have theirs in `checker/replicated` and `redelivery.test.ts`.
+  const elsewhere = [...Object.keys(subjects), 'watch-at-least-once'];
+  expect(new Set([...definitions.flatMap(({ checkers }) => checkers), ...elsewhere])).toEqual(
+    new Set(judging.map(({ name }) => name)),
+  );
 });
 
 test.for(definitions)(

@@ -1,0 +1,171 @@
+/**
+ * A gap is a difference between what a read returned and what its view implies. Links can close it: the read, or an earlier change,
+ * may have seen more than is known so far. Every explanation of the history contains one of the options listed here.
+ */
+import { countWhile } from '../../base/bisect.ts';
+import { addTo } from '../../base/group-by.ts';
+import type { Resolution, ValueId } from './cell.ts';
+import { areSeparated, type Partition } from './partitions.ts';
+import type { Link, Vertex, Views } from './views.ts';
+
+export type Gap = { readonly at: Vertex } & (
+  | /** No newest change wrote this value. */ { readonly kind: 'shown'; readonly value: ValueId }
+  /** The cell is absent, although no newest change is a remove. */
+  | { readonly kind: 'absent'; readonly head: Vertex }
+  /** This change should have won, unless another one had seen it. */
+  | { readonly kind: 'overruled'; readonly head: Vertex }
+  /** The view contains something that cannot have arrived yet. */
+  | { readonly kind: 'impossible' }
+);
+
+export interface Rules {
+  readonly resolution: Resolution;
+  readonly partitions: readonly Partition[];
+}
+
+const [anyRemove, anyWrite] = [Symbol('remove'), Symbol('write')];
+type Effect = ValueId | symbol;
+
+/** Changes with one effect in order of completion: those of one replica, or those that no replica need remember. */
+interface Lane {
+  readonly slot: number | null;
+  readonly changes: Vertex[];
+  /** The earliest call from each position on. */
+  readonly firstCalls: number[];
+}
+
+export class Gaps {
+  private readonly views: Views;
+  private readonly rules: Rules;
+  private readonly lanes = new Map<Effect, Lane[]>();
+
+  constructor(views: Views, rules: Rules) {
+    this.views = views;
+    this.rules = rules;
+    for (const vertex of views.vertices) {
+      const { kind, values } = vertex.step;
+      if (kind !== 'read') this.addToLane(kind === 'remove' ? anyRemove : values[0]!, vertex);
+      if (kind === 'write' && rules.resolution === 'remove-wins') this.addToLane(anyWrite, vertex);
+    }
+  }
+
+  /** The first gap of a step that is not skipped. */
+  find(at: Vertex, skip = 0): Gap | null {
+    const { heads, hidden } = this.views.of(at);
+    const { kind, values } = at.step;
+    let left = skip;
+    if (at.sources.length > 0 && !this.canReach(at, at) && left-- === 0) return { at, kind: 'impossible' };
+    if (kind === 'write') return null;
+    for (const value of values) {
+      const isExplained = heads.some(head => isWrite(head) && head.step.values[0] === value && !hidden.includes(head));
+      if (!isExplained && left-- === 0) return { at, kind: 'shown', value };
+    }
+    if (kind === 'remove') return null;
+    if (values.length === 0 && heads.length > 0 && heads.every(isWrite) && left-- === 0)
+      return { at, kind: 'absent', head: heads[0]! };
+    for (const head of heads)
+      if (this.isOverruled(head, values) && left-- === 0) return { at, kind: 'overruled', head };
+    return null;
+  }
+
+  /** The first `count` ways to close the gap, those that assume the least first. */
+  options(gap: Gap, count: number): readonly (readonly Link[])[] {
+    if (gap.kind === 'impossible') return [];
+    if (gap.kind === 'overruled') return this.replacements(gap, count);
+    const { at } = gap;
+    const sources = this.unseen(at, { effects: [gap.kind === 'shown' ? gap.value : anyRemove], count });
+    return sources.map(source => [[source, at]]);
+  }
+
+  private isOverruled(head: Vertex, shown: readonly ValueId[]): boolean {
+    const { resolution } = this.rules;
+    if (!isWrite(head)) return resolution === 'remove-wins' && shown.length > 0;
+    if (resolution === 'siblings') return !shown.includes(head.step.values[0]!);
+    return resolution === 'add-wins' && shown.length === 0;
+  }
+
+  private replacements({ at, head }: Gap & { kind: 'overruled' }, count: number): readonly (readonly Link[])[] {
+    const { values } = at.step;
+    const inView = this.views
+      .of(at)
+      .heads.filter(other => !this.isOverruled(other, values) && this.canReach(head, other))
+      .toSorted((one, other) => other.call - one.call)
+      .map((other): Link[] => [[head, other]]);
+    if (inView.length >= count) return inView.slice(0, count);
+    const effects = isWrite(head) ? [anyRemove, ...values] : [anyWrite];
+    const others = this.unseen(at, { effects, count: count - inView.length, replaced: head });
+    const linksOf = (other: Vertex): Link[] =>
+      this.views.hasSeen(other, head)
+        ? [[other, at]]
+        : [
+            [head, other],
+            [other, at],
+          ];
+    return [...inView, ...others.map(linksOf)];
+  }
+
+  /** Changes outside the view that can have arrived. One is left out if seeing it implies seeing an earlier candidate. */
+  private unseen(at: Vertex, wanted: Wanted): readonly Vertex[] {
+    const found: Vertex[] = [];
+    const loose: Lane[] = [];
+    for (const effect of wanted.effects) {
+      for (const lane of this.lanes.get(effect) ?? []) {
+        if (lane.slot === null) loose.push(lane);
+        else found.push(...this.unseenIn(lane, at, wanted));
+      }
+    }
+    if (found.length > 1) found.sort((one, other) => one.rank - other.rank);
+    for (const lane of loose) if (found.length < wanted.count) found.push(...this.unseenIn(lane, at, wanted));
+    return found.slice(0, wanted.count);
+  }
+
+  private unseenIn({ slot, changes, firstCalls }: Lane, at: Vertex, { count, replaced }: Wanted): readonly Vertex[] {
+    const { views } = this;
+    const from = Math.max(slot === null ? -1 : views.latest(at, slot), replaced?.call ?? -1);
+    const found: Vertex[] = [];
+    let until = at.return;
+    let index = countWhile(changes.length, each => changes[each]!.return < from);
+    for (; found.length < count && index < changes.length && firstCalls[index]! < until; index++) {
+      const change = changes[index]!;
+      if (change.call > until || views.hasSeen(at, change) || !this.canReach(change, at)) continue;
+      if (views.hasSeen(change, at) || (replaced && !this.canReach(replaced, change))) continue;
+      found.push(change);
+      if (slot !== null && (!replaced || views.hasSeen(change, replaced))) until = Math.min(until, change.return);
+    }
+    return found;
+  }
+
+  /** Whether the source, with all that it has seen, can have arrived before the target completed. */
+  private canReach(source: Vertex, target: Vertex): boolean {
+    const { views, rules } = this;
+    for (let slot = 0; slot < views.replicas.length; slot++) {
+      const call = views.latest(source, slot);
+      if (call > target.return) return false;
+      if (rules.partitions.length === 0 || target.step.isFinal) continue;
+      if (areSeparated(rules.partitions, { node: views.replicas[slot]!.node, call }, target.step.operation))
+        return false;
+    }
+    return true;
+  }
+
+  private addToLane(effect: Effect, change: Vertex): void {
+    const slot = change.isRemembered ? change.slot : null;
+    const lane = this.lanes.get(effect)?.find(each => each.slot === slot);
+    if (!lane) return addTo(this.lanes, effect, { slot, changes: [change], firstCalls: [change.call] });
+    const { changes, firstCalls } = lane;
+    for (let at = firstCalls.length - 1; at >= 0 && firstCalls[at]! > change.call; at--) firstCalls[at] = change.call;
+    firstCalls.push(change.call);
+    changes.push(change);
+  }
+}
+
+interface Wanted {
+  readonly effects: readonly Effect[];
+  readonly count: number;
+  /** A change that each must be able to have seen. */
+  readonly replaced?: Vertex;
+}
+
+function isWrite({ step }: Vertex): boolean {
+  return step.kind === 'write';
+}

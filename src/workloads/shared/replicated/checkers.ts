@@ -1,0 +1,176 @@
+/** The checker of replicated data types, under one name for each type and claim. */
+import { countOf } from '../../../base/text.ts';
+import { onKey } from '../../../checker/anomalies/words.ts';
+import type { Checker } from '../../../checker/checker.ts';
+import { answerText } from '../../../checker/convergence/compare-answers.ts';
+import { finalOperations, hasMarks, isUnmarked } from '../../../checker/convergence/final-reads.ts';
+import { type Access, accessesOf, type DataType, functionsOf, itemsIn } from '../../../checker/replicated/accesses.ts';
+import type { Replica, Resolution } from '../../../checker/replicated/cell.ts';
+import { kinds } from '../../../checker/replicated/kinds.ts';
+import { checkReplicated, type Objects, objectsIn } from '../../../checker/replicated/replicated.ts';
+import { valuesReadBack } from '../../../checker/verified/read-back.ts';
+import { type History, phaseStart } from '../../../history/history.ts';
+import type { Operation } from '../../../history/operation.ts';
+import { nothingWritten, withAdvice } from '../ending.ts';
+import { type Conclusion, workloadChecker } from '../floor.ts';
+import { forgettingSpans, type Span, stretchOf } from '../forgetting.ts';
+import { expecting, type OperationTypes } from '../operation-types.ts';
+
+export const setCheckers: readonly Checker[] = [
+  replicated('set', 'any', {
+    name: 'replicated-set',
+    summary: 'an observed remove stays, and an element that nobody removed survives',
+  }),
+  replicated('set', 'add-wins', {
+    name: 'add-wins-set',
+    summary: 'as replicated-set, and an add survives a concurrent remove',
+  }),
+  replicated('set', 'remove-wins', {
+    name: 'remove-wins-set',
+    summary: 'as replicated-set, and a remove cancels a concurrent add',
+  }),
+];
+
+export const mapCheckers: readonly Checker[] = [
+  replicated('map', 'any', {
+    name: 'replicated-map',
+    summary: 'a key shows one of the newest changes that its replica has seen',
+  }),
+  replicated('map', 'add-wins', {
+    name: 'add-wins-map',
+    summary: 'as replicated-map, and a put survives a concurrent remove',
+  }),
+  replicated('map', 'remove-wins', {
+    name: 'remove-wins-map',
+    summary: 'as replicated-map, and a remove cancels a concurrent put',
+  }),
+];
+
+export const siblingsChecker: Checker = replicated('siblings', 'siblings', {
+  name: 'siblings',
+  summary: 'a register returns all concurrent values, and none that a later write had seen',
+});
+
+export const listChecker: Checker = replicated('list', 'any', {
+  name: 'replicated-list',
+  summary: 'the elements of a list or text survive once until they are deleted, and keep their order',
+});
+
+function replicated(type: DataType, resolution: Resolution, description: Pick<Checker, 'name' | 'summary'>): Checker {
+  const itemsOf = (kind: Access['kind']) => (operation: Operation) =>
+    accessesOf(operation, type, false).flatMap(access =>
+      access.kind === kind ? access.items.map(item => [access.key, item]) : [],
+    );
+  return workloadChecker({
+    ...description,
+    judgesEnd: true,
+    kinds,
+    operations: history => operationTypes(history, type),
+    verified: history => valuesReadBack(history, { written: itemsOf('write'), shown: itemsOf('read') }),
+    check(history, anomalies, budget) {
+      const objects = objectsIn(history, type);
+      const ending = endingOf(history, objects, type);
+      const isFinal = (read: Access): boolean => ending.finals.has(read);
+      checkReplicated(history, objects, {
+        type,
+        resolution,
+        budget,
+        anomalies,
+        replicaOf: replicasIn(history),
+        isFinal,
+      });
+      return conclusion(objects, ending);
+    },
+  });
+}
+
+function operationTypes({ operations }: History, type: DataType): OperationTypes {
+  const { write, remove, read } = functionsOf[type];
+  const form = expecting(type === 'list' ? 'a list or a string' : 'a list', output => itemsIn(output, type) !== null);
+  const shows = operations.byKey().has(null) ? 'all' : 'key';
+  return {
+    ...Object.fromEntries([...write, ...remove].map(f => [f, {}])),
+    ...Object.fromEntries(read.map(f => [f, operations.functions.includes(f) ? { ...form, shows } : form])),
+  };
+}
+
+/** Without node names, each process counts as a replica, since Jepsen binds it to one node. */
+function replicasIn(history: History): (operation: Operation) => Replica {
+  const nodes = new Map<
+    string | number,
+    { readonly spans: readonly Span[]; readonly lives: Map<number | null, Replica> }
+  >();
+  return ({ node, process, call, return: end }) => {
+    let own = nodes.get(node ?? process);
+    if (!own)
+      nodes.set(
+        node ?? process,
+        (own = { spans: forgettingSpans(history, { node, heldIn: 'memory' }), lives: new Map() }),
+      );
+    const stretch = own.spans.length === 0 ? 0 : stretchOf(own.spans, { begin: call, end });
+    let replica = own.lives.get(stretch);
+    if (!replica) own.lives.set(stretch, (replica = { node, remembers: stretch !== null }));
+    return replica;
+  };
+}
+
+interface Ending {
+  readonly finals: ReadonlySet<Access>;
+  /** Why the final reads prove too little, or null. */
+  readonly missing: string | null;
+}
+
+/** Applies the rules of `final-reads.ts` to each object, since a transaction can both read and write. */
+function endingOf(history: History, objects: Objects, type: DataType): Ending {
+  const isGuess = isUnmarked(history) && !hasMarks(history);
+  const marked = new Set(finalOperations(history).map(({ id }) => id));
+  const stateOf = ({ items }: Access): string => answerText(items, type === 'list' ? 'other' : 'set');
+  const finals = new Set<Access>();
+  const changedUntil = new Map(Array.from(objects, ([key, accesses]) => [key, lastChange(accesses)]));
+  const quietFrom = [...changedUntil.values()].reduce((one, other) => Math.max(one, other), -1);
+  let missing: string | null = null;
+  for (const [key, accesses] of objects) {
+    const after = isGuess ? quietFrom : changedUntil.get(key)!;
+    const reads = accesses.filter(
+      ({ kind, operation }) => kind === 'read' && operation.call > after && (isGuess || marked.has(operation.id)),
+    );
+    const latest = [...new Map(reads.map(read => [read.operation.node ?? read.operation.process, read])).values()];
+    if (isGuess && new Set(latest.map(stateOf)).size > 1) {
+      missing ??= `the last reads${onKey(key)} differ, but may be stale; if the replicas had time to converge, mark them with "final?": true`;
+      continue;
+    }
+    for (const read of latest) finals.add(read);
+    // Cold keys reach the final reads only as a sample.
+    if (latest.length === 0 && changedUntil.get(key)! > (phaseStart(history, 'main')?.index ?? -1))
+      missing ??= withAdvice(history, `no final read${onKey(key)} succeeded, so lost writes cannot be found`);
+  }
+  return { finals, missing };
+}
+
+function lastChange(accesses: readonly Access[]): number {
+  let last = -1;
+  for (const { kind, operation } of accesses) {
+    if (kind !== 'read' && operation.outcome !== 'fail')
+      last = Math.max(last, operation.outcome === 'ok' ? operation.return : operation.call);
+  }
+  return last;
+}
+
+function conclusion(objects: Objects, { missing }: Ending): Conclusion {
+  const counts = { write: 0, remove: 0, read: 0 };
+  let doubt: string | null = null;
+  for (const accesses of objects.values()) {
+    for (const { kind, found, operation } of accesses) {
+      if (operation.outcome !== 'ok') continue;
+      counts[kind]++;
+      if (found === 'unknown')
+        doubt ??= `delete #${operation.id} does not say what it deleted; return the deleted text, or a list of the deleted elements`;
+    }
+  }
+  return {
+    stats: { writes: counts.write, removes: counts.remove, reads: counts.read, keys: objects.size },
+    summary: `${countOf(counts.read, 'read')} consistent with ${countOf(counts.write, 'write')} and ${countOf(counts.remove, 'removal')}`,
+    missing: nothingWritten(counts.write) ?? missing,
+    doubt,
+  };
+}
