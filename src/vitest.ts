@@ -22,7 +22,14 @@ import type { Model } from './model/model.ts';
 import { explanation } from './report/terminal/terminal.ts';
 import { storePromises } from './config/store-promises.ts';
 import { asUserMeans } from './orchestrator/judge-file.ts';
-import { isStuckInFinalReads, withExpectedVisibility } from './simulation/expectations.ts';
+import {
+  hasShownNothing,
+  isSimulated,
+  isStuckInFinalReads,
+  withEpisodeAdvice,
+  withExpectedAnswers,
+  withExpectedVisibility,
+} from './simulation/expectations.ts';
 
 interface WithModel {
   readonly model: string | Model;
@@ -73,16 +80,20 @@ function result(recorded: Recorded, asked: Asked, isNot: boolean) {
   const { history, judgement } = judged(recorded, asked);
   const { verdict } = decideRun(recordOf(judgement));
   const explained = explanation(judgement, verdict, width);
-  const message = safeForTerminal(
-    [verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n'),
-  );
+  const text = safeForTerminal([verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n'));
+  const message = (): string => (isSimulated(history) ? withEpisodeAdvice(text, history) : text);
   const { functions, finalReads, writes } = judgement.coverage;
   const isIdle = sum(Object.values(functions).map(({ ok }) => ok)) === finalReads.answered;
   // A store that has worked, and then does not answer its final reads, is itself to blame.
-  if (verdict.verdict === 'vacuous' && (writes.ok === 0 || !isStuckInFinalReads(history))) throw testedNothing(message);
+  if (verdict.verdict === 'vacuous' && (writes.ok === 0 || !isStuckInFinalReads(history)))
+    throw testedNothing(message());
   if (verdict.verdict === 'pass' && isIdle)
     throw testedNothing('Nothing was tested: no operation succeeded before the final reads');
-  return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message: () => message };
+  if (verdict.verdict === 'pass' && asked.checkers.every(name => name === 'convergence') && hasShownNothing(history))
+    throw testedNothing(
+      'Nothing was tested: every read was empty. Name a checker of the data type too, such as replicated-list',
+    );
+  return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message };
 }
 
 /** fast-check knows a failed precondition by this mark. It is not imported, because it need not be installed. */
@@ -93,7 +104,8 @@ function testedNothing(message: string): Error {
 function judged(recorded: Recorded, asked: Asked): { readonly history: History; readonly judgement: Judgement } {
   if (!recorded || recorded instanceof Promise) throw new TypeError('this is not a history: write await simulate(...)');
   try {
-    const history = withExpectedVisibility(wholeHistory(recorded), {
+    const names = [...asked.checkers, ...(typeof asked.model === 'string' ? [asked.model] : [])];
+    const history = withExpectedVisibility(withExpectedAnswers(wholeHistory(recorded), names), {
       isReplicated: asked.checkers.some(name => name === 'convergence' || name === 'linearizable'),
       hasCustomModel: typeof asked.model === 'object',
     });

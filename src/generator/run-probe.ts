@@ -39,6 +39,8 @@ export interface ProbeOptions extends Pick<ProbeObservations, 'visibility'> {
 
 const firstPauseMs = 10;
 const longestPauseMs = 200;
+/** Of the time waited so far, so that a deadline of hours takes few rounds. */
+const latePauseShare = 0.02;
 /** However short the deadline, one lost request does not decide. */
 const minimumRounds = 2;
 
@@ -108,7 +110,7 @@ export async function repeat(options: ProbeOptions, deadlineMs: number, round: (
     if (await round()) return;
     waitedMs += Math.min((clock.now() - start) / nanosPerMs, nodes.length * operationTimeoutMs);
     if (waitedMs >= deadlineMs && count >= minimumRounds) return;
-    const pauseMs = Math.min(longestPauseMs, firstPauseMs * 2 ** (count - 1));
+    const pauseMs = Math.min(Math.max(longestPauseMs, waitedMs * latePauseShare), firstPauseMs * 2 ** (count - 1));
     await sleep(clock, pauseMs, signal).catch(() => undefined);
     waitedMs += pauseMs;
   }

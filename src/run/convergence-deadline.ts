@@ -15,6 +15,8 @@ export interface DeadlineOptions {
   readonly plan: Pick<Plan, 'convergenceDeadlineMs' | 'lateDeadlineMs' | 'stableForMs' | 'isEventual' | 'mayDiverge'>;
   /** Whether final reads that differ show the store to be eventually consistent. @default false */
   readonly mayBeEventual?: boolean;
+  /** How many rounds confirm an agreement. @default 10 */
+  readonly stableRounds?: number;
   /** Returns evidence that the host is overloaded, or null. Replicas that differ then get more time. */
   readonly starvation?: () => string | null;
   /** Once it is aborted, the first agreement is enough. */
@@ -62,7 +64,7 @@ export class ConvergenceDeadline {
 
   /** Before the next round. */
   get leastPauseMs(): number {
-    if (this.agreedAt !== null) return this.stableForMs() / readsWhileStable;
+    if (this.agreedAt !== null) return this.stableForMs() / (this.options.stableRounds ?? readsWhileStable);
     return this.isOverdue && this.options.plan.lateDeadlineMs ? overduePauseMs : 0;
   }
 

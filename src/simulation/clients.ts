@@ -54,9 +54,15 @@ export class Clients {
   }
 
   /** A client that records its operations. */
-  connect(node: NodeName): Client {
+  connect(node: NodeName, onResult: (invocation: Invocation, result: unknown) => void): Client {
     return {
-      invoke: invocation => new Promise(resolve => this.ask(node, invocation, resolve)),
+      invoke: invocation =>
+        new Promise(resolve =>
+          this.ask(node, invocation, completion => {
+            if (completion.type === 'ok') onResult(invocation, completion.value ?? null);
+            resolve(completion);
+          }),
+        ),
       [Symbol.asyncDispose]: async () => undefined,
     };
   }

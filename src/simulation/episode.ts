@@ -4,21 +4,32 @@
  * It is plain data and decides everything. Each operation and each fault has a time of its own, so one can be left out and the
  * others stay as they are; that is how an episode is made smaller.
  */
+import { inspect } from 'node:util';
 import { unknownName } from '../base/by-name.ts';
 import { withHintInMessage } from '../base/errors.ts';
 import type { Key, NodeName } from '../base/names.ts';
 import type { Invocation } from '../history/event.ts';
 import type { LivenessMode } from '../history/liveness.ts';
 
-export interface Episode {
+export interface Episode extends EpisodeSettings {
   /** Decides how long each message takes, and what `Machine.random` returns. */
   readonly seed: number;
   /** How many nodes there are. They are called `n1`, `n2` and so on. */
   readonly nodes: number;
   readonly operations: readonly PlannedOperation[];
   readonly faults: readonly PlannedFault[];
-  /** Reads repeated on every node after healing, until all agree or ten seconds have passed. */
+  /** Reads repeated on every node after healing, until all agree or the deadline has passed. */
   readonly finalReads: readonly ClientRequest[];
+}
+
+/** What the store must do after healing. */
+export interface EpisodeSettings {
+  /** How long the replicas may take to agree, and then to show a new write. @default 60,000; longer in a generated episode with long faults */
+  readonly convergeWithinMs?: number;
+  /** How long their agreement must last. @default 6,000; longer in a generated episode with long faults */
+  readonly stableForMs?: number;
+  /** Whether two reads differ if they have the same elements in another order. @default as the named checkers say, or else 'ordered' */
+  readonly lists?: 'ordered' | 'unordered';
   /** Whether the store must accept and show a new write after the final reads. @default 'required' */
   readonly liveness?: LivenessMode;
 }
@@ -60,8 +71,33 @@ export const simulatedFaults = {
 
 export type FaultName = keyof typeof simulatedFaults;
 
-/** How long the nodes have to agree after healing, and then to accept a write. */
+/** Without `convergeWithinMs`: how long the nodes have to respond after healing, and then to accept a write. */
 export const deadlineMs = 10_000;
+/** The same for replicas that respond, but are behind. */
+export const lateDeadlineMs = 60_000;
+export const usualStableMs = 6_000;
+
+/** Those that are given. Throws a `TypeError` for an invalid one, since test runners do not check types. */
+export function settingsOf({ liveness, convergeWithinMs, stableForMs, lists }: EpisodeSettings): EpisodeSettings {
+  requireDurations({ convergeWithinMs, stableForMs });
+  if (![undefined, 'ordered', 'unordered'].includes(lists))
+    throw new TypeError(`lists must be 'ordered' or 'unordered', not ${inspect(lists)}`);
+  const entries = Object.entries({ liveness, convergeWithinMs, stableForMs, lists });
+  return Object.fromEntries(entries.filter(([, value]) => value !== undefined));
+}
+
+/** A history counts nanoseconds in safe integers, which last for 104 days. An episode adds up several durations. */
+export const longestMs: number = 7 * 24 * 3_600_000;
+
+export function requireDurations(
+  durations: Readonly<Record<string, number | undefined>>,
+  mostMs: number = 3 * longestMs,
+): void {
+  for (const [name, value] of Object.entries(durations)) {
+    if (value !== undefined && !(Number.isFinite(value) && value >= 0 && value <= mostMs))
+      throw new TypeError(`${name} must be a number of milliseconds from 0 to ${mostMs}, not ${inspect(value)}`);
+  }
+}
 
 export function invocationOf({ f, key = null, value = null }: ClientRequest): Invocation {
   return { f, key, value };
@@ -74,7 +110,7 @@ export function requireFault(name: string): void {
 }
 
 /** The episode as an object in JavaScript, with a line for each fault and each operation. */
-export function episodeText({ seed, nodes, faults, operations, finalReads, liveness }: Episode): string {
+export function episodeText({ seed, nodes, faults, operations, finalReads, ...others }: Episode): string {
   const list = (name: string, items: readonly object[]): string =>
     items.length === 0
       ? `  ${name}: [],`
@@ -86,7 +122,7 @@ export function episodeText({ seed, nodes, faults, operations, finalReads, liven
     list('faults', faults),
     list('operations', operations),
     list('finalReads', finalReads),
-    ...(liveness === undefined ? [] : [`  liveness: ${JSON.stringify(liveness)},`]),
+    ...Object.entries(settingsOf(others)).map(([name, value]) => `  ${name}: ${JSON.stringify(value)},`),
     '}',
   ].join('\n');
 }

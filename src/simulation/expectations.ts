@@ -1,8 +1,12 @@
 /** What the matchers must know about a simulated history, which was recorded before the test named its checkers. */
+import { canonicalJson } from '../base/canonical-json.ts';
+import { formatDurationMs } from '../base/duration.ts';
 import { groupBy } from '../base/group-by.ts';
-import { isForeign } from '../history/event.ts';
+import { finalOperations, finalStatements } from '../checker/convergence/final-reads.ts';
+import { createLastAnswers } from '../checker/convergence/last-answers.ts';
+import { type AnswerKind, isForeign } from '../history/event.ts';
 import { type History, phaseStart } from '../history/history.ts';
-import { workloadWith } from '../workloads/catalogue.ts';
+import { answersFor, workloadWith } from '../workloads/catalogue.ts';
 
 /** What a test asserts of a history. */
 export interface Expected {
@@ -35,4 +39,44 @@ export function isStuckInFinalReads(history: History): boolean {
     const last = reads.findLast(({ outcome }) => outcome === 'ok');
     return !last || Boolean(workload?.readOn?.({ f: last.f, key: last.key, value: last.input }, last.output));
   });
+}
+
+export function isSimulated({ header, phases }: History): boolean {
+  return isForeign(header) && phases.length > 0;
+}
+
+/** Unless the episode declares it, the named checkers and model say whether order matters. Only polls of logs are known by name. */
+export function withExpectedAnswers(history: History, names: readonly string[]): History {
+  if (!isSimulated(history) || history.header.answers) return history;
+  const isLogs = workloadWith(history.operations.functions)?.answers === 'logs';
+  return { ...history, header: { ...history.header, answers: answersFor(names) ?? (isLogs ? 'logs' : 'other') } };
+}
+
+/** Whether every read was empty. Replicas that discard all writes agree too. */
+export function hasShownNothing(history: History): boolean {
+  if (!isSimulated(history) || history.liveness?.probe.checks.some(({ result }) => result === 'ok')) return false;
+  const reads = new Set(finalOperations(history).map(({ f }) => f));
+  const empty = ['null', '""', '[]', '{}', '0'];
+  return [...history.operations].every(
+    ({ f, output }) => !reads.has(f) || empty.includes(canonicalJson(output ?? null)),
+  );
+}
+
+/** Checkers name the options of a run, and an episode has its own. */
+export function withEpisodeAdvice(message: string, history: History): string {
+  const differsAs = (kind: AnswerKind): boolean => {
+    const latest = createLastAnswers(kind);
+    for (const statement of finalStatements(history)) latest.take(statement);
+    return [...latest.subjects.values()].some(({ isSplit }) => isSplit);
+  };
+  const { answers = 'other', convergeWithinMs = 0 } = history.header;
+  const parts = [message.replaceAll('converge-within', 'convergeWithinMs')];
+  if (differsAs(answers) && !differsAs('set')) {
+    parts.push("The replicas have the same elements. If order does not matter, set lists: 'unordered' in the episode.");
+  } else if (differsAs(answers) && !message.includes('converge-within')) {
+    parts.push(
+      `The deadline was ${formatDurationMs(convergeWithinMs)}. If the store only needs longer, raise convergeWithinMs.`,
+    );
+  }
+  return parts.join('\n\n');
 }

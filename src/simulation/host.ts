@@ -8,7 +8,7 @@ import { OrdealError } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 import { jsonHindrance } from '../history/json/storable.ts';
-import { copyOf } from './copy.ts';
+import { copyOf, isBytes } from './copy.ts';
 import type { Disk, Machine, SimulatedNode } from './machine.ts';
 import type { Timeline } from './timeline.ts';
 import type { ActiveFaults } from './active-faults.ts';
@@ -156,7 +156,7 @@ export class Host {
       id,
       peers,
       send: (to, message) => {
-        requireJson(message, () => `the message from ${id} to ${to}`);
+        requireJson(message, () => `the message from ${id} to ${to}`, isBytes);
         if (!peers.includes(to)) throw noSuchPeer(id, to, peers);
         if (this.survives(life)) send(id, to, message);
       },
@@ -181,7 +181,7 @@ export class Host {
     return {
       read: () => this.durable.map(copyOf),
       append: record => {
-        requireJson(record, () => `the record that ${this.options.id} appends to its disk`);
+        requireJson(record, () => `the record that ${this.options.id} appends to its disk`, isBytes);
         if (this.life === life) this.staged.push(copyOf(record));
       },
       flush: () => {
@@ -193,12 +193,12 @@ export class Host {
   }
 }
 
-function requireJson(value: unknown, what: () => string): void {
-  const hindrance = jsonHindrance(value, '');
+function requireJson(value: unknown, what: () => string, allows?: (value: object) => boolean): void {
+  const hindrance = jsonHindrance(value, '', 0, allows);
   if (hindrance === null) return;
   throw new OrdealError(`${what()} is not JSON: ${hindrance.trim().replace(/^is /, 'it is ')}`, {
     code: 'NOT_JSON',
-    hint: 'send, store and return only JSON values: null instead of undefined, [...map] instead of a Map, a string for a huge number',
+    hint: 'send, store and return only JSON values: null instead of undefined, [...map] instead of a Map, a string for a huge number. Messages and disk records may also contain a Uint8Array',
   });
 }
 

@@ -40,7 +40,7 @@ export interface Machine {
   readonly id: string;
   /** The other nodes. */
   readonly peers: readonly string[];
-  /** Sends a copy of the message, which must be JSON. It may be dropped silently. */
+  /** Sends a copy of the message, which must be JSON, bytes (`Uint8Array`), or JSON that contains bytes. It may be dropped silently. */
   readonly send: (to: string, message: unknown) => void;
   /** Calls back once, as `setTimeout` does. Returns a function that cancels the call. */
   readonly after: (delayMs: number, callback: () => void | Promise<void>) => () => void;
@@ -57,7 +57,7 @@ export interface Machine {
 export interface Disk {
   /** All records that have survived, the oldest first. */
   readonly read: () => readonly unknown[];
-  /** The record must be JSON. */
+  /** The record must be JSON or bytes, like a message. */
   readonly append: (record: unknown) => void;
   /** When it returns, no crash can lose what was appended before. A crash in between keeps the first few records. */
   readonly flush: () => void;

@@ -9,7 +9,7 @@ import type { PreparedProbe, ProbeStoreOptions } from '../run/liveness/probe-sto
 import { inferReadFunctions, isWrite } from '../workloads/writes.ts';
 import { type Clients, patienceMs } from './clients.ts';
 import type { Cluster } from './cluster.ts';
-import { deadlineMs, type Episode, invocationOf } from './episode.ts';
+import { deadlineMs, type Episode, invocationOf, lateDeadlineMs } from './episode.ts';
 import { conditionalProbe, newKeyProbe, unconditionalProbe } from './probe.ts';
 
 export interface ProbedCluster {
@@ -87,9 +87,9 @@ function prepareProbe(cluster: Cluster, clients: Clients, past: Past): PreparedP
     fresh: () => ++fresh,
     clock: timeline.clock,
     operationTimeoutMs: patienceMs,
-    writeDeadlineMs: deadlineMs,
+    writeDeadlineMs: episode.convergeWithinMs ?? deadlineMs,
     // A write may lose against one whose clock was ahead, so the second follows soon.
-    checkDeadlinesMs: [patienceMs, deadlineMs],
+    checkDeadlinesMs: [patienceMs, episode.convergeWithinMs ?? lateDeadlineMs],
   };
   // Functions without a `rewrite` may block by design.
   return { options, earlierWrites: earlierWrites(probe.rewrite ? past.writes : []) };

@@ -4,43 +4,86 @@
  * An episode names no workload. So the built-in one that has its operations says whether an answer is only a part (`readOn`: a
  * queue is drained, a log is polled to its end), and what the answers must show (`accounts`).
  */
+import type { NodeName } from '../base/names.ts';
 import { nanosPerMs } from '../base/time.ts';
+import { createLastAnswers } from '../checker/convergence/last-answers.ts';
+import type { Client } from '../client/client.ts';
 import type { Accounts } from '../generator/accounts.ts';
 import type { Workload } from '../generator/workload.ts';
-import type { Invocation, Outcome } from '../history/event.ts';
+import type { AnswerKind, Invocation, Outcome } from '../history/event.ts';
 import type { History } from '../history/history.ts';
 import type { FinalReadsOptions } from '../run/read-until-agreed.ts';
 import { workloadByName, workloadWith } from '../workloads/catalogue.ts';
 import { type Clients, patienceMs } from './clients.ts';
 import type { Cluster } from './cluster.ts';
-import { deadlineMs, type Episode, invocationOf } from './episode.ts';
+import { deadlineMs, type Episode, invocationOf, lateDeadlineMs, usualStableMs } from './episode.ts';
 
 const pauseMs = 500;
+/** After the usual deadline, each pause is this share of the time since, so that hours take few rounds. */
+const latePauseShare = 0.25;
 
-export function finalReadsOptions(cluster: Cluster, clients: Clients, episode: Episode): FinalReadsOptions {
+export function declaredAnswers({ lists }: Episode): AnswerKind | undefined {
+  return lists && (lists === 'ordered' ? 'other' : 'set');
+}
+
+export function finalReadsOptions(
+  cluster: Cluster,
+  clients: Clients,
+  episode: Episode,
+): FinalReadsOptions & { readonly deadlineMs: () => number } {
   const { clock } = cluster.timeline;
   const history = clients.history();
   const reads = episode.finalReads.map(invocationOf);
   const workload = workloadWith([...history.operations.functions, ...reads.map(({ f }) => f)]);
+  const answers = declaredAnswers(episode) ?? (workload?.answers === 'logs' ? 'logs' : 'other');
+  const begin = clock.now();
+  // The checkers are named only afterwards. If they may ignore order, a difference in order alone is not worth a long wait.
+  const latest = createLastAnswers(episode.lists || answers === 'logs' ? answers : 'set');
+  let hasDiffered = false;
+  const currentDeadlineMs = (): number => {
+    const isSplit = [...latest.subjects.values()].some(subject => subject.isSplit);
+    hasDiffered ||= isSplit && clock.now() - begin >= deadlineMs * nanosPerMs;
+    return episode.convergeWithinMs ?? (hasDiffered ? lateDeadlineMs : deadlineMs);
+  };
+  const connect = (node: NodeName): Client =>
+    clients.connect(node, ({ f, key, value: input }, value) => {
+      latest.take({ time: clock.now(), node, f, key, input, value, operation: null });
+    });
   return {
+    deadlineMs: currentDeadlineMs,
     // Simulated clients time out by themselves, and no host can be slow, so only `endsAt` limits the wait.
-    plan: { nodes: cluster.nodes, operationTimeoutMs: 2 * patienceMs, convergenceDeadlineMs: Infinity },
+    plan: {
+      nodes: cluster.nodes,
+      operationTimeoutMs: 2 * patienceMs,
+      convergenceDeadlineMs: Infinity,
+      stableForMs: episode.stableForMs ?? usualStableMs,
+    },
     rounds: {
       firstPauseMs: pauseMs,
-      pauseMs,
+      get pauseMs() {
+        const waitedMs = (clock.now() - begin) / nanosPerMs;
+        return Math.max(
+          pauseMs,
+          Math.ceil(Math.min((waitedMs - deadlineMs) * latePauseShare, currentDeadlineMs() - waitedMs)),
+        );
+      },
       maxFailures: reads.length,
       // A healthy node has no more parts than there were operations.
       maxParts: history.operations.length,
-      endsAt: clock.now() + deadlineMs * nanosPerMs,
+      get endsAt() {
+        return begin + currentDeadlineMs() * nanosPerMs;
+      },
     },
     workload: {
       finalReads: () => reads,
       readOn: (read, answer) => workload?.readOn?.(read, answer) ?? null,
-      answers: workload?.answers ?? 'other',
+      answers,
     },
+    // A round costs more than seconds of simulated time.
+    stableRounds: 2,
     keys: [],
     accounts: workload ? accountsOf(workload, history) : null,
-    open: { connect: async node => clients.connect(node) },
+    open: { connect: async node => connect(node) },
     // The simulated clients record their operations and number their processes themselves.
     recorder: {
       phase: name => clients.phase(name),

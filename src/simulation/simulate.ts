@@ -16,10 +16,10 @@ import type { History } from '../history/history.ts';
 import { readUntilAgreed } from '../run/read-until-agreed.ts';
 import { Clients } from './clients.ts';
 import { Cluster } from './cluster.ts';
-import { deadlineMs, type Episode, requireFault } from './episode.ts';
+import { type Episode, requireFault, settingsOf } from './episode.ts';
 import { checkLiveness } from './liveness.ts';
 import type { Machine, SimulatedNode } from './machine.ts';
-import { finalReadsOptions } from './read-options.ts';
+import { declaredAnswers, finalReadsOptions } from './read-options.ts';
 
 /**
  * `start` makes a node. It is called for each of them, and again after each crash.
@@ -39,13 +39,23 @@ export async function simulate(episode: Episode, start: (machine: Machine) => Si
 
 /** The phases of a run. The episode scripts the workload, the faults and their healing; the later phases are those of `run/`. */
 async function run(episode: Episode, start: (machine: Machine) => SimulatedNode): Promise<History> {
+  settingsOf(episode);
   const cluster = startCluster(episode, start);
   const clients = new Clients(cluster);
   await runWorkload(cluster, clients, episode);
-  await finalReads(cluster, clients, episode);
+  const convergeWithinMs = await finalReads(cluster, clients, episode);
   await checkLiveness({ cluster, clients, episode }, () => startCluster(episode, start));
   cluster.stop();
-  return clients.history();
+  const history = clients.history();
+  const answers = declaredAnswers(episode);
+  return {
+    ...history,
+    header: {
+      ...history.header,
+      ...(answers && { answers }),
+      ...(convergeWithinMs !== undefined && { convergeWithinMs }),
+    },
+  };
 }
 
 function startCluster(episode: Episode, start: (machine: Machine) => SimulatedNode): Cluster {
@@ -75,12 +85,15 @@ async function runWorkload(cluster: Cluster, clients: Clients, { operations, fau
   await clients.answered();
 }
 
-async function finalReads(cluster: Cluster, clients: Clients, episode: Episode): Promise<void> {
-  if (episode.finalReads.length === 0) return;
+/** Resolves to the deadline that applied. */
+async function finalReads(cluster: Cluster, clients: Clients, episode: Episode): Promise<number | undefined> {
+  if (episode.finalReads.length === 0) return undefined;
   clients.phase('heal');
   const succeededBefore = clients.succeeded;
-  await cluster.advanceThrough(readUntilAgreed(finalReadsOptions(cluster, clients, episode)));
-  if (clients.succeeded > succeededBefore) return;
+  const options = finalReadsOptions(cluster, clients, episode);
+  await cluster.advanceThrough(readUntilAgreed(options));
+  const deadlineMs = options.deadlineMs();
+  if (clients.succeeded > succeededBefore) return Math.ceil(deadlineMs);
   throw new OrdealError(`no read has succeeded since everything was healed ${deadlineMs / 1000} s ago`, {
     code: 'NOTHING_ANSWERED',
     hint: 'unless the nodes rejected the reads: a simulated node may await only its simulated machine, not real timers, files or sockets',
