@@ -1,7 +1,7 @@
 /** The canaries as real clusters. Each gets `ordeal audit`, which is told the fault and chooses the workloads. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { test } from 'vitest';
+import { beforeAll, test } from 'vitest';
 import { Workplace } from '../promises/ordeal.ts';
 import { canaries, type Subject, twinsOf } from './table.ts';
 
@@ -55,6 +55,13 @@ async function audit(configuration: object, { fault }: Subject, episodes: number
 
 /** The diagonal takes the ways in turn, so it has each row and each column. */
 export function auditCanaries(part: 'the diagonal' | 'the other cells'): void {
+  // Otherwise each of the first audits would build the image at the same time.
+  beforeAll(async () => {
+    using place = new Workplace();
+    writeFileSync(join(place.out, 'ordeal.yaml'), JSON.stringify(configurations['HTTP in YAML'](canaries[0])));
+    await place.ordeal('run', '--nodes', '1', '--fault', 'none', '--time-limit', '1s');
+  }, 600_000);
+
   const ways = Object.entries(configurations);
   for (const [column, [way, configure]] of ways.entries()) {
     const diagonal = canaries.filter((_, row) => row % ways.length === column);
