@@ -6,17 +6,17 @@ system:
   data: /data
   connection: {user: admin, password: relax-example}
   # Two nodes may each accept a write to the same revision, so CouchDB is not linearizable.
-  workloads: [write-once]
+  workloads: [conflicts, write-once]
   client:
     port: 5984
     functions:
       prepare: {request: PUT /albums, ok: [201, 412]}
       read: {request: 'GET /albums/{key}', ok: {status: 200, value: $.title}, not-found: 404}
-      # 202 and 409 stay unlisted: after either, some replicas may have the document.
+      # 202: stored by fewer than a quorum. 409 stays unlisted, because some replicas may have accepted the write.
       write:
         - {request: 'GET /albums/{key}', ok: [200, 404], keep: {revision: $._rev}}
-        - {request: {method: PUT, path: '/albums/{key}', body: {title: '{value}', _rev: '{revision}'}}, ok: 201}
-workload: write-once
+        - {request: {method: PUT, path: '/albums/{key}', body: {title: '{value}', _rev: '{revision}'}}, ok: [201, 202]}
+consistency: eventual
 fault: [partition-random-halves, kill-one]
 rate: 30
 time-limit: 20s

@@ -20,6 +20,7 @@ import { descriptionOf } from '../system/catalogue.ts';
 import { consistencyOf } from '../config/consistency.ts';
 import { workloadByName } from '../workloads/catalogue.ts';
 import { isShared } from '../system/shared/access.ts';
+import { isEventualLevel } from '../workloads/conflicts/checker.ts';
 import { withoutDataAndLoad } from './data-and-load.ts';
 import type { Episode, Load } from './planner/space.ts';
 import { checkTuning, tuned, withoutTuningInName } from './tuning.ts';
@@ -45,7 +46,11 @@ export async function subjectOf(name: string, asked: RunRequest): Promise<Subjec
     );
   const { consistency, ...rest } = request;
   if (consistency !== undefined) consistencyOf(consistency, storePromises());
-  const base = await planRun({ ...(request.workload === undefined ? rest : request), nemesis: [], alongside: [] });
+  const base = await planRun({
+    ...(request.workload === undefined && !isEventualLevel(consistency) ? rest : request),
+    nemesis: [],
+    alongside: [],
+  });
   const { system, workload } = base.plan;
   if (workload === ownTestsWorkload)
     throw conflict('test templates cannot be audited', 'repeat them instead: ordeal run --runs 10');

@@ -21,6 +21,7 @@ import { type History, phaseStart } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { fileName, readHistory } from '../history/read/read.ts';
+import { isEventualLevel } from '../workloads/conflicts/checker.ts';
 import { adapt } from './adapters/adapt.ts';
 import { confirmed, otherReadings, settledHeader } from './adapters/other-readings.ts';
 import { modelHint } from './adapters/vocabulary.ts';
@@ -176,7 +177,9 @@ function chosenCheckers(
   }
   const consistency = asked ?? (model === null ? header.consistency : undefined);
   const isKnown = consistency !== undefined || (model ?? header.model) !== null;
-  return isKnown ? [consistency ?? 'linearizable', ...ofWorkload.filter(name => name !== 'linearizable')] : ofWorkload;
+  return isKnown
+    ? [consistency ?? 'linearizable', ...ofWorkload.filter(name => name !== 'linearizable' && !isEventualLevel(name))]
+    : ofWorkload;
 }
 
 function initialForNobody({ file }: JudgeTask): OrdealError {

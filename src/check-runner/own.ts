@@ -9,6 +9,7 @@ import { isConsistency } from '../checker/consistency/levels.ts';
 import { liveness } from '../checker/liveness.ts';
 import { models } from '../model/catalogue.ts';
 import type { Model } from '../model/model.ts';
+import { eventualLevels } from '../workloads/conflicts/checker.ts';
 import type { CheckerByName } from './judging.ts';
 
 export function isOwn(object: string | Model | Checker): object is Model | Checker {
@@ -23,11 +24,14 @@ function isChecker(object: Importable): object is Checker {
   return 'check' in object;
 }
 
+/** Users may have given their own checkers these names before ordeal had them. */
+const newerCheckers: readonly Checker[] = [liveness, ...eventualLevels];
+
 /** Checkers are found by their names, so the second of a name would never judge. Throws `CONFLICTING_FLAGS`. */
 export function checkersAmong(own: readonly Importable[], { mayReplace = true } = {}): readonly Checker[] {
   const all = [...new Set(own.filter(isChecker))];
   const isBuiltIn = (name: string): boolean =>
-    isConsistency(name) || checkers.some(other => other !== liveness && other.name === name);
+    isConsistency(name) || checkers.some(other => !newerCheckers.includes(other) && other.name === name);
   const second = all.find(
     (one, at) =>
       all.findIndex(({ name }) => name === one.name) < at || (!mayReplace && isOwn(one) && isBuiltIn(one.name)),

@@ -22,6 +22,7 @@ import { runnableWith } from '../run/carried-out.ts';
 import { listSystems } from '../system/catalogue.ts';
 import { type ClientProtocol, completeProtocol } from '../system/store.ts';
 import { toyBugs } from '../system/toy/bugs.ts';
+import { eventualLevels } from '../workloads/conflicts/checker.ts';
 import { customParts } from './custom-parts.ts';
 import { reporters } from './run/reporters.ts';
 import { textWidth } from './screen.ts';
@@ -54,6 +55,7 @@ const topics: Readonly<Record<string, (own: readonly Importable[]) => readonly E
       .toSorted((one, other) => faultFamilies.indexOf(one.group) - faultFamilies.indexOf(other.group)),
   consistencies: () => [
     ...consistencies,
+    ...eventualLevels.map(({ name, summary }) => ({ name, summary })),
     ...storePromises().map(({ name, levels }) => ({
       name,
       summary: `what this store guarantees with this setting: ${levels.join(' or ')}`,

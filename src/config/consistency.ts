@@ -5,7 +5,9 @@
  * isolation.
  */
 import { byName } from '../base/by-name.ts';
+import { conflict } from '../base/errors.ts';
 import { consistenciesIn } from '../checker/consistency/levels.ts';
+import { isEventualLevel } from '../workloads/conflicts/checker.ts';
 
 export interface StorePromise {
   readonly name: string;
@@ -14,6 +16,9 @@ export interface StorePromise {
 
 /** In terms of levels. Throws `UNKNOWN_CONSISTENCY`. */
 export function consistencyOf(text: string, promises: readonly StorePromise[]): string {
+  if (isEventualLevel(text)) return text;
+  const weak = text.split(',').find(name => isEventualLevel(name.trim()));
+  if (weak) throw conflict(`${weak.trim()} cannot be combined with other levels`, 'name it alone');
   const names = text.split(',').flatMap(name => (name.includes(':') ? promised(name.trim(), promises) : [name]));
   return consistenciesIn(names.join(',')).join(',');
 }

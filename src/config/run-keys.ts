@@ -331,7 +331,7 @@ const keys = {
   }),
   // Released programs may pass a value of any type.
   consistency: key<'consistency', unknown>('consistency', text, {
-    help: 'consistency levels, such as sequential or snapshot-isolation; at least one must hold (ordeal list consistencies; default: what the system guarantees)',
+    help: 'consistency levels, such as eventual, sequential or snapshot-isolation; at least one must hold (ordeal list consistencies; default: what the system guarantees)',
     flag: '--consistency <names>',
     run: 'checks',
     audit: 'checks',

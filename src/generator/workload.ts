@@ -132,3 +132,8 @@ export interface WorkloadAuditTraits {
 export function keysOf(workload: Pick<Workload, 'keysOf'>, invocation: Invocation): readonly Key[] {
   return workload.keysOf?.(invocation) ?? (invocation.key === null ? [] : [invocation.key]);
 }
+
+/** Whether an eventually consistent store may fail it. */
+export function needsFreshReads({ audit, model }: Workload): boolean {
+  return audit?.needsConsistency ?? model !== null;
+}

@@ -18,6 +18,8 @@ export interface BuiltInWorkload extends Workload {
   readonly unconditionalWrite?: string;
   /** Whether custom clients run it by `through` unless they list it or declare its functions, so that they need not know its name. @default false */
   readonly isDerived?: boolean;
+  /** Whether its replicas can converge without resolving a conflict. @default false */
+  readonly hasOneWriterPerKey?: boolean;
   /** Translates what other tools record for it. Adapters that span workloads are in `check-runner/adapters`. */
   readonly adapter?: Adapter;
   /** Ignored with `operationsOf`, where the mapping of that workload applies. @default not available over this protocol */

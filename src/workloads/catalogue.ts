@@ -10,6 +10,7 @@ import { bank } from './bank/workload.ts';
 import { broadcast } from './broadcast/workload.ts';
 import type { BuiltInWorkload } from './built-in.ts';
 import { casCounter } from './cas-counter/workload.ts';
+import { conflicts } from './conflicts/workload.ts';
 import { echo } from './echo/workload.ts';
 import { fileRegister } from './file-register/workload.ts';
 import { gCounter } from './g-counter/workload.ts';
@@ -56,6 +57,7 @@ export const workloads: readonly BuiltInWorkload[] = [
   linKv,
   writeOnce,
   recreate,
+  conflicts,
   fileRegister,
   append,
   casCounter,

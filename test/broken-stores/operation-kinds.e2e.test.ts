@@ -18,7 +18,7 @@ const columns = [
 ];
 type Cell = (typeof columns)[number] & { readonly workload: BuiltInWorkload; readonly kind: string };
 
-const mayLag = ['read-back', 'set', 'restore', 'counter', 'bank', 'saga', 'at-least-once', 'kafka'];
+const mayLag = ['read-back', 'eventual', 'set', 'restore', 'counter', 'bank', 'saga', 'at-least-once', 'kafka'];
 
 /** Why the store is correct all the same. Such cells run too and must pass, so none goes stale. */
 function exemption({ workload: { name, checkers }, kind, defect, when }: Cell): string | null {

@@ -166,6 +166,7 @@ const references: Record<string, Reference> = {
   'or-set': collections,
   'mv-register': collections,
   sequence: collections,
+  conflicts: registers,
   lock: locks,
   watch: directories,
   queue,

@@ -139,6 +139,6 @@ test.each([200, 202])('only a store that defers its writes may serve stale reads
     body === null ? answer(data.has(path) ? 200 : 404, data.get(path)) : (data.set(path, body), answer(status));
   const { system, workloads } = learnedClient(await learn('curl h/a -d b\ncurl h/a', [send]), 80);
   expect([workloads, system.includes('guarantees: consistency')]).toEqual(
-    status === 202 ? [['write-once'], true] : [undefined, false],
+    status === 202 ? [['conflicts', 'write-once'], true] : [undefined, false],
   );
 });

@@ -102,8 +102,8 @@ describe("objects of the user's own", () => {
   });
 
   test.each([
-    ['lin-kv', 'lin-kv, rw-kv, write-once, file-register, append, cas-counter, lock'],
-    ['rw-kv', 'rw-kv, write-once, append'],
+    ['lin-kv', 'lin-kv, rw-kv, write-once, conflicts, file-register, append, cas-counter, lock'],
+    ['rw-kv', 'rw-kv, write-once, conflicts, append'],
   ])('a system that knows only %s is said to run all that can be done by it', (known, all) => {
     expect(thrownBy(() => askedOperations(bank, { name: 'kv', workloads: [known] }))).toMatchObject({
       code: 'WORKLOAD_NOT_SUPPORTED',

@@ -5,6 +5,7 @@ import { present } from '../../base/assert.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { includes, isLevel } from '../../checker/transactions/levels.ts';
+import { needsFreshReads } from '../../generator/workload.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';
 import type { Guess } from '../../journal/survey-schema.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -13,6 +14,7 @@ import { separationOf } from '../../orchestrator/pool/cluster-kind.ts';
 import type { StoreFacts } from '../../survey/facts.ts';
 import { isShared } from '../../system/shared/access.ts';
 import { workloadByName } from '../../workloads/catalogue.ts';
+import { isEventualLevel } from '../../workloads/conflicts/checker.ts';
 import { carriesAnyValue } from '../data-and-load.ts';
 import { recipeFaults } from '../planner/recipes.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
@@ -50,6 +52,7 @@ export async function surveyWorkloads(
     request.workload !== undefined && plan.workload === base.plan.workload;
   const reasons = plans.map(planned => {
     if (excluded.includes(planned.plan.workload)) return 'left out by --exclude-workload';
+    if (base.plan.isEventual && needsFreshReads(planned.workload)) return 'it needs more than eventual consistency';
     return only || isChosen(planned) ? null : whyTooWeak(planned, plans);
   });
   const left = (): readonly PlannedRun[] => plans.filter((_, at) => reasons[at] === null);
@@ -105,7 +108,7 @@ export function choiceOf(planned: PlannedRun, { base, request }: Subject): Workl
     faults: [...(workload.audit?.faults ?? []), ...recipeFaults(workload.name)],
     ...(separation && { group: JSON.stringify(separation) }),
     needsFault: faultCheckedBy(workload) !== undefined,
-    keepsEveryWrite: workload.accounts !== undefined,
+    keepsEveryWrite: workload.accounts !== undefined && !workload.checkers.some(isEventualLevel),
     deletes: workload.audit?.needs?.includes('delete') ?? false,
     keyCounts: workload.isKeyed ? [null, 2, 30] : [null],
     valueSizes:

@@ -28,6 +28,7 @@ import { atNode, moment, showKey } from '../../checker/anomalies/words.ts';
 import { lackingElements } from '../../checker/convergence/compare-answers.ts';
 import { hasMarks, lastAnswers } from '../../checker/convergence/final-reads.ts';
 import type { Verified } from '../../checker/verified/verified.ts';
+import { workloads } from '../../workloads/catalogue.ts';
 import { compareReplicas, type Comparison } from './comparison.ts';
 import type { Silence, Unreadable } from './silence.ts';
 import {
@@ -102,6 +103,7 @@ function check(history: History, declared: AnswerKind | undefined): CheckResult 
               : `${nodes.length === 2 ? 'both' : `all ${nodes.length}`} replicas converged${when}`,
       ...(absent.length > 0 ? [`${enumerate(absent)} had damaged files and served no final read`] : []),
       ...notes,
+      ...(nodes.length > 1 && hasNoConflicts(history) ? ['no writes conflicted'] : []),
     ].join('; '),
     missing: isCutShort ? 'the history ends before the replicas converged' : (comparison.doubt ?? comparison.missing),
   });
@@ -110,6 +112,10 @@ function check(history: History, declared: AnswerKind | undefined): CheckResult 
   const count = elementsOrKeys(differing, asked.every(({ key }) => key === null) ? kind : 'other');
   const others = silent.length === 0 ? '' : `, and ${countOf(silent.length, 'silent replica')}`;
   return { ...result, summary: `the replicas disagree${count === null ? '' : ` on ${count}`}${others}` };
+}
+
+function hasNoConflicts({ header }: History): boolean {
+  return workloads.some(({ name, hasOneWriterPerKey }) => name === header.workload && hasOneWriterPerKey);
 }
 
 function withDeadline(details: AnomalyDetails, history: History, asked: readonly Operation[]): AnomalyDetails {

@@ -9,11 +9,13 @@ import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import { fileName } from '../../history/read/read.ts';
 import { type TestOptions, testOptionsOf } from '../../history/read/store-folder.ts';
+import { isEventualLevel } from '../../workloads/conflicts/checker.ts';
 import type { JudgeTask } from '../task.ts';
 import type { Adapted } from '../../workloads/shared/adapter.ts';
 import { hasDoubt, levelsOf, withDoubtsThatMatter } from './doubts.ts';
 import { fromElle } from './elle-levels.ts';
 import { etcdReport } from './etcd.ts';
+import { asEventual } from './eventual.ts';
 import { recognise } from './recognise.ts';
 import { transactions } from './transactions.ts';
 
@@ -24,6 +26,8 @@ export interface Prepared {
 
 /** Throws `UNSUPPORTED_OPERATION`, `AMBIGUOUS_HISTORY`, `UNKNOWN_CONSISTENCY`. */
 export function adapt(history: History, task: JudgeTask): Prepared {
+  const level = [task.consistency, ...(task.required ?? [])].find(isEventualLevel);
+  if (level) return asEventual(history, { level, task }, adapt);
   if (!isForeign(history.header) || history.application) return { history, task };
   try {
     // Phases come from our own recorder, and a user's model gets the operations as they are.

@@ -42,7 +42,7 @@ export const subcommand = new Command('check')
   .option('-m, --model <name>', 'the data model, such as a register, a queue or list transactions (ordeal list models)')
   .option(
     '--consistency <names>',
-    'consistency levels, such as sequential or snapshot-isolation; at least one must hold (ordeal list consistencies; default: the strongest)',
+    'consistency levels, such as eventual, sequential or snapshot-isolation; at least one must hold (ordeal list consistencies; default: the strongest)',
   )
   .option('--require <names>', 'consistency levels that must all hold; repeatable', collect, [])
   .option(

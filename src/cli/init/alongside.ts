@@ -1,6 +1,6 @@
 /** Chooses the workloads that the gate runs beside the configured one. They share its cluster, and ask no more of the store. */
 import { canonicalJson } from '../../base/canonical-json.ts';
-import type { Workload } from '../../generator/workload.ts';
+import { needsFreshReads, type Workload } from '../../generator/workload.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { candidateWorkloads, rankOf } from '../../orchestrator/applicable/workloads.ts';
 import { separationOf } from '../../orchestrator/pool/cluster-kind.ts';
@@ -18,13 +18,12 @@ export function alongsideOf(planned: PlannedRun): readonly string[] {
     // A program may exit on an operation that it does not know.
     if ('command' in plan.system) return workload.functions.every(f => own.functions.includes(f));
     // A store that is tested with get and put may have nothing else.
-    return onlyGetsAndPuts(workload) || !onlyGetsAndPuts(own);
+    return onlyGetsAndPuts(workload) || !(onlyGetsAndPuts(own) || plan.isEventual);
   };
   const isLinearizable = own.checkers.includes('linearizable') && plan.consistency === undefined;
   const isSound = (workload: Workload): boolean => {
     if (workload.audit?.needsIsolation) return false;
-    const needsConsistency = workload.audit?.needsConsistency ?? workload.model !== null;
-    if (!needsConsistency || workload.operationsOf === own.name) return true;
+    if (!needsFreshReads(workload) || workload.operationsOf === own.name) return true;
     // Linearizable keys promise nothing about watches or leases.
     return isLinearizable && workload.checkers.includes('linearizable');
   };

@@ -71,6 +71,7 @@ export function learnedClient({ functions, isDeferred, overwrite }: Learned, por
   const why = overwrite?.hasRevisions
     ? 'add rw-kv if reads and updates are linearizable'
     : 'keys cannot be overwritten';
+  const workloads = overwrite && !overwrite.hasRevisions ? ['write-once'] : ['conflicts', 'write-once'];
   const todo = [
     isDeferred
       ? 'the store responds to writes with 202 Accepted, so reads may be stale, but accepted writes must survive; to test consistency too, give a synchronous write'
@@ -78,13 +79,13 @@ export function learnedClient({ functions, isDeferred, overwrite }: Learned, por
     overwrite ? overwriteAdvice(overwrite) : [],
   ].flat();
   return {
-    system: `${overwrite ? `  workloads: [write-once]  # ${why}\n` : ''}  client:
+    system: `${overwrite ? `  workloads: [${workloads.join(', ')}]  # ${why}\n` : ''}  client:
     port: ${port}
     # From your curl examples. An unlisted response counts as an unknown outcome.
     functions:
 ${lines.join('\n')}
 ${isDeferred ? deferredClaims : ''}`,
-    ...((isDeferred || overwrite) && { workloads: ['write-once'] }),
+    ...((isDeferred || overwrite) && { workloads }),
     found: '; using your curl examples',
     ...(overwrite?.hasRevisions && { facts: [`an update needs the current revision: ${overwrite.rejection}`] }),
     todo: todo.join('\nto do: ') || undefined,
@@ -94,6 +95,6 @@ ${isDeferred ? deferredClaims : ''}`,
 /** Many stores with revisions settle concurrent updates later, so a revision alone is no reason to expect linearizability. */
 function overwriteAdvice({ hasRevisions }: NonNullable<Learned['overwrite']>): string {
   return hasRevisions
-    ? 'write sends the current revision, but only write-once runs; if the store is linearizable, add rw-kv to system.workloads, and list the status of a conflict under fail'
+    ? 'write sends the current revision, but only eventual consistency is tested; if the store is linearizable, add rw-kv to system.workloads, and list the status of a conflict under fail'
     : 'only write-once runs; if an update needs a revision, see docs/guides/http-clients.md#revisions';
 }

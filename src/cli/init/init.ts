@@ -101,6 +101,7 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
     `wrote: ${file}${proof ? ` (${resultOf(proof)})` : ''}`,
     system.facts?.length && 'note:  the file follows from these findings; edit it to overrule one',
     text.includes('# guess:') && `to do: check the lines marked "guess"${canTry ? `, or run ${again}` : ''}`,
+    text.includes(eventualLine) && `to do: ${eventualAdvice}`,
     ...[todo, ...(gate.todo ?? [])].map(each => each && `to do: ${each}`),
     project &&
       proof &&
@@ -173,6 +174,10 @@ function systemIn(folder: string, project: FoundProject | null, language?: Langu
   return found ?? toy;
 }
 
+const eventualLine = 'consistency: eventual  # reads may be stale, but replicas must agree in the end\n';
+const eventualAdvice =
+  'the file allows stale reads; if the store promises fresh ones, remove consistency and set workload: rw-kv';
+
 /** A configuration that can be planned. What the system usually runs stands in it, to be changed. */
 export function initialFile(
   folder: string,
@@ -187,6 +192,7 @@ export function initialFile(
     nemesis,
     nodes,
     groups = [],
+    isEventual,
   } = makePlan({
     ...request,
     ...(chosen ? { workload: chosen } : {}),
@@ -200,7 +206,7 @@ export function initialFile(
   const text = `${schemaLine(folder)}# On every change: npx ordeal run ${file} --profile gate
 # Every night:     ${audit}
 ${found.system}
-workload: ${workload}  # ${doubt}what the clients do (npx ordeal list workloads)
+${isEventual ? eventualLine : ''}workload: ${workload}  # ${doubt}what the clients do (npx ordeal list workloads)
 # fault: ${inYaml(nemesis)}  # the default of a run; setting it also limits an audit (npx ordeal list faults)
 ${dataKindsLine(request, gate?.mangled)}
 

@@ -13,12 +13,14 @@ export interface Proof {
   readonly works: boolean;
   /** Whether exactly one node reported being the leader. */
   readonly hasLeader: boolean;
+  /** Whether a read was stale, in a store whose protocol does not forbid that. */
+  readonly isStale?: boolean;
   /** Why the run did not pass. */
   readonly failure: Error | null;
 }
 
 export function shortRun({ system }: FoundSystem, workload: string): string {
-  return `${system}workload: ${workload}\nnemesis: none\ntime-limit: 2s\n`;
+  return `${system}workload: ${workload}\nnemesis: none\ntime-limit: 2s\nstable-for: 0s\n`;
 }
 
 export function neverStarted({ failure }: Proof): boolean {
@@ -52,19 +54,18 @@ export function watchRun({ plan, system, workload }: PlannedRun): {
         !system.clientIsKnown && !attempt.error && succeeded.size >= Math.min(2, workload.functions.length);
       const proof = { workload: plan.workload, works: attempt.isClean || isUnderstood, hasLeader: leaders.size === 1 };
       if (attempt.isClean || attempt.error) return { ...proof, failure: attempt.error };
-      return { ...proof, failure: failureOf(attempt, isUnderstood ? staleAdvice : '') };
+      const findings = attempt.run?.judgement.diagnosis.findings ?? [];
+      const isStale = isUnderstood && findings.some(({ violation }) => violation === 'stale-read');
+      return { ...proof, isStale, failure: failureOf(attempt) };
     },
   };
 }
 
-const staleAdvice =
-  '; if the store allows stale reads, set workload: write-once, and for audits claims: {except: [{guarantees: consistency, reason: stale reads}]}';
-
-export function failureOf(attempt: Attempt, advice = ''): OrdealError {
+export function failureOf(attempt: Attempt): OrdealError {
   return new OrdealError(`a run without faults did not pass: ${reasonFor(attempt)}`, {
     code: 'SELF_TEST_FAILED',
     exit: attempt.exit,
-    hint: `npx ordeal report ${attempt.directory}${advice}`,
+    hint: `npx ordeal report ${attempt.directory}`,
   });
 }
 

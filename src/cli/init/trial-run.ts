@@ -8,6 +8,8 @@ import { removeIfOwn, uniqueFolder } from '../../base/own-folder.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { systemClock } from '../../base/time.ts';
 import { connectEngine } from '../../runtime/docker/engine/engine.ts';
+import { answerTo } from '../../survey/facts.ts';
+import { conflicts } from '../../workloads/conflicts/workload.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { composeSystem, type FoundProject, withoutSupporters } from './compose-system.ts';
 import { examplesIn } from './curl/examples.ts';
@@ -16,7 +18,7 @@ import type { FoundSystem } from './found-system.ts';
 import { type Gate, type ProvenGate, proveGate } from './gate.ts';
 import { learnStore, variablesOf, withExamples } from './http-store.ts';
 import { type ObserveOptions, observe } from './observe.ts';
-import { neverStarted, type Proof } from './self-test.ts';
+import { neverStarted, plannedFrom, type Proof, shortRun } from './self-test.ts';
 import { supportersAmong, supportersLast } from './supporters.ts';
 import { factLines, type Surveyed, surveySystem } from './survey-system.ts';
 
@@ -106,9 +108,17 @@ async function surveyAndProve(
 }
 
 async function prove(found: FoundSystem, surveyed: Surveyed, options: ObserveOptions): Promise<ProvenGate> {
-  const { workload, failure } = surveyed;
+  const { workload, facts, failure } = surveyed;
   if (failure) return { proof: { workload, works: false, hasLeader: false, failure } };
-  return await proveGate(found, workload, options);
+  const { system } = await plannedFrom(shortRun(found, workload));
+  const mayBeEventual = !system.clientIsKnown && (workload === 'rw-kv' || workload === 'lin-kv');
+  const isStale = facts !== null && answerTo(facts, 'fresh-read') === 'wrong';
+  if (!mayBeEventual || !isStale) {
+    const strict = await proveGate(found, workload, options);
+    if (!mayBeEventual || !strict.proof.isStale) return strict;
+  }
+  options.onProgress('reads are stale, so the store is tested for eventual consistency');
+  return await proveGate(found, conflicts.name, options);
 }
 
 /** Nodes that ran on their own volumes may not start on the small, empty disk that `data` gives them. */

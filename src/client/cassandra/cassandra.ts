@@ -18,6 +18,10 @@ const settings = z.strictObject({
     .enum(['serial', 'quorum', 'one'])
     .default('serial')
     .describe('consistency of reads and writes: lightweight transactions (Paxos), or plain last-write-wins writes'),
+  tombstones: z
+    .enum(['default', 'brief'])
+    .default('default')
+    .describe('brief: they expire after 2 s instead of 10 days (gc_grace_seconds)'),
 });
 type Settings = z.output<typeof settings>;
 
@@ -82,6 +86,7 @@ async function prepare(context: ClusterContext<Settings>): Promise<readonly stri
   using connection = await openConnection(portOf(atFirstNode(context), cassandraPort));
   const size = await expectAgreement(connection, nodes.length);
   const replication = `{'class': 'SimpleStrategy', 'replication_factor': ${Math.min(size, mostReplicas)}}`;
+  const grace = context.settings.tombstones === 'brief' ? ' WITH gc_grace_seconds = 2' : '';
   const keyspace = keyspaceOf(context);
   // Even with IF NOT EXISTS, the statement needs a permission that the user of an existing keyspace may lack.
   if (!(await hasKeyspace(connection, context))) {
@@ -94,7 +99,7 @@ async function prepare(context: ClusterContext<Settings>): Promise<readonly stri
   }
   await ask(
     connection,
-    `CREATE TABLE IF NOT EXISTS ${tableOf(context)} ${workload === 'g-set' ? elements : registers}`,
+    `CREATE TABLE IF NOT EXISTS ${tableOf(context)} ${workload === 'g-set' ? elements : registers}${grace}`,
   );
   await expectAgreement(connection, nodes.length);
   if (context.namespace === undefined) return [];

@@ -1,5 +1,5 @@
 /**
- * A client of Cassandra for `lin-kv` and `rw-kv` (a row for each key) and `g-set` (a row for each element).
+ * A client of Cassandra for `lin-kv`, `rw-kv` and `recreate` (a row for each key) and `g-set` (a row for each element).
  *
  * At the level `serial` every write is a lightweight transaction, because a plain write and a transaction do not see each other.
  * Cassandra has no such write without a condition, so this one has a condition that always holds.
@@ -49,6 +49,15 @@ export const operations: Operations<CassandraClientOptions> = {
     },
   },
   'rw-kv': registers,
+  recreate: {
+    ...registers,
+    async delete({ connection, level, table }, { key }) {
+      // Whether the condition holds or not, the row is gone afterwards.
+      const statement = `DELETE FROM ${table} WHERE key = ?`;
+      await change(connection, { statement, condition: 'IF EXISTS', values: [String(key)], level });
+      return { type: 'ok' };
+    },
+  },
   'g-set': {
     async add({ connection, level, table }, { value }) {
       const statement = `INSERT INTO ${table} (list, element) VALUES (0, ?)`;

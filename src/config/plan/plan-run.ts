@@ -27,6 +27,7 @@ import { atPlace, type RunRequest } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
+import { forEventualStore } from './eventual.ts';
 import { faultKeyNotices, systemKeyNotices } from './idle-keys.ts';
 import { makeMixPlan } from './mix.ts';
 import type { PlanRequest } from './plan.ts';
@@ -91,14 +92,15 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
   }
   for (const { workload: name } of [...earlierPlans(plan), plan].flatMap(plansOfMix))
     workloadByName(name, ownWorkloads);
+  const system =
+    find<System>('open', plan.system.name) ??
+    atPlace(request, 'system', () => systemFor(choice, withoutPassword(plan).system, own));
   return {
     plan,
-    workload: asSentBy(plan, judged),
+    workload: asSentBy(plan, forEventualStore(judged, plan, system)),
     ...(own.length > 0 && { parts: own }),
     ...(ownWorkloads.length > 0 && { ownWorkloads }),
-    system:
-      find<System>('open', plan.system.name) ??
-      atPlace(request, 'system', () => systemFor(choice, withoutPassword(plan).system, own)),
+    system,
     faults: [...declaredFaults(plan.system).map(commandKind), ...ofType<FaultKind>('fault', own)],
     checkers: (plan.checkers ?? []).map(name => ownCheckers.find(checker => checker.name === name) ?? name),
     ...(place && { configuration: place.file }),
@@ -121,7 +123,7 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
 export function withPlan(planned: PlannedRun, plan: Plan): PlannedRun {
   if (plan.workload === planned.plan.workload) return { ...planned, plan };
   const judged = judgedAs(plan, workloadByName(plan.workload, planned.ownWorkloads));
-  return { ...planned, plan, workload: asSentBy(plan, judged) };
+  return { ...planned, plan, workload: asSentBy(plan, forEventualStore(judged, plan, planned.system)) };
 }
 
 function releaseNotices({ system, attach }: Plan, own: readonly Importable[]): readonly string[] {

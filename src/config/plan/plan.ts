@@ -36,6 +36,7 @@ import { nemesisByName } from '../nemesis/nemesis.ts';
 import { atPlace, type RunRequest } from '../request.ts';
 import { type ChosenSystem, chooseSystem } from './choose-system.ts';
 import { dataAndLoad } from './data-and-load.ts';
+import { eventualConsistency, workloadFor } from './eventual.ts';
 import { loadPlan } from './load-plan.ts';
 
 export interface PlanRequest extends RunRequest {
@@ -52,7 +53,7 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
   const { system, defaults, inDocker, promises, groupsFor } = chooseSystem(request, stores);
   const nodes = atPlace(request, 'nodes', () => chooseNodes(request, defaults));
   const groups = atPlace(request, 'described', () => groupsFor?.(nodes));
-  const named = request.workload ?? defaults.workload;
+  const named = workloadFor(request, defaults.workload);
   const ownWorkloads = ofType<Workload>('workload', request.parts);
   const workload = atPlace(request, 'workload', () =>
     typeof named === 'object' ? named : workloadByName(named, ownWorkloads),
@@ -100,7 +101,11 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
     ...atPlace(request, 'network', () => network(request, inDocker)),
     ...(request.attach === undefined ? {} : { attach: request.attach }),
     ...atPlace(request, 'topology', () => topology(request, workload)),
-    ...atPlace(request, 'consistency', () => consistency(request, workload, promises)),
+    ...atPlace(
+      request,
+      'consistency',
+      () => eventualConsistency(request, workload) ?? consistency(request, workload, promises),
+    ),
     ...(request.consistency !== undefined &&
       request.described?.choice.described.client.type === 'built-in' && { isConsistencyChosen: true }),
     concurrency: atPlace(request, 'concurrency', () =>

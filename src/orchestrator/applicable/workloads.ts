@@ -6,12 +6,14 @@
  */
 import { orElse } from '../../base/or-else.ts';
 import { workloadsFor } from '../../config/described/http-client.ts';
+import { allowsStaleReads } from '../../config/plan/eventual.ts';
 import type { FaultKind } from '../../fault/fault.ts';
 import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { askedOperations, runnableWith } from '../../run/carried-out.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { clientWorkloads, workloads } from '../../workloads/catalogue.ts';
+import { conflicts } from '../../workloads/conflicts/workload.ts';
 import { bestCapabilities } from './capabilities.ts';
 import type { Move } from './move.ts';
 import { rejectionOf } from './rejection.ts';
@@ -25,24 +27,26 @@ export function supportedWorkloads(planned: PlannedRun): readonly Workload[] {
 /** By rank, whatever the system runs by default. `isChosen`: the user named the workload of the plan. */
 export function candidateWorkloads(planned: PlannedRun, isChosen: boolean): readonly Workload[] {
   const { system, workload: own } = planned;
+  const isEventual = planned.plan.isEventual === true || allowsStaleReads(planned.plan.claims);
   const writes = (workload: Workload): readonly string[] =>
     workload.functions.filter(name => !workload.readFunctions?.includes(name));
   const reinterprets = (name: string): boolean =>
     name !== (own.operationsOf ?? own.name) &&
+    !(isEventual && own.through?.[name]) &&
     clientWorkloads.some(other => other.name === name && writes(other).some(f => own.functions.includes(f)));
   const known =
     isChosen && areWorkloadsGuessed(planned) ? system.workloads.filter(name => !reinterprets(name)) : system.workloads;
   const custom = (planned.ownWorkloads ?? []).filter(({ name }) => name !== own.name);
   const names = runnableWith(known, custom);
-  const offered = [...workloads, ...custom]
-    .toReversed()
-    .filter(
-      workload =>
-        names.includes(workload.name) &&
-        !lacksItsFault(workload, planned) &&
-        !workload.audit?.unsoundThrough?.includes(askedOperations(workload, system).of) &&
-        rejectionOf(() => bestCapabilities({ ...planned, workload })) === null,
-    );
+  const offered = [...workloads, ...custom].toReversed().filter(
+    workload =>
+      names.includes(workload.name) &&
+      // In other stores, the workloads for linearizable keys find all that it can.
+      (isEventual || workload !== conflicts) &&
+      !lacksItsFault(workload, planned) &&
+      !workload.audit?.unsoundThrough?.includes(askedOperations(workload, system).of) &&
+      rejectionOf(() => bestCapabilities({ ...planned, workload })) === null,
+  );
   const all = offered.some(({ name }) => name === own.name) ? offered : [own, ...offered];
   return all.toSorted((one, other) => rankOf(one) - rankOf(other));
 }

@@ -30,6 +30,7 @@ export const writeOnce: BuiltInWorkload = {
   answers: 'other',
   through: { 'rw-kv': unchanged, 'lin-kv': unchanged, 'lww-map': throughMap },
   isDerived: true,
+  hasOneWriterPerKey: true,
   isKeyed: true,
   keyAccess: registerAccess,
   model: null,

@@ -13,6 +13,7 @@ import { workloadCheckers } from '../../../src/workloads/catalogue.ts';
 import { subjects } from '../../checker/replicated/replica.mjs';
 import { Story } from '../../checker/story.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
+import { conflicts } from './conflicts.ts';
 import { echo, lock, saga, uniqueIds } from './coordination.ts';
 import { type Definition, equal, traceOf } from './definition.ts';
 import { execute, record } from './execution.ts';
@@ -40,6 +41,7 @@ const definitions = [
   bank,
   lwwMap,
   readBack,
+  ...conflicts,
   lock,
   lease,
   watch,

@@ -1,0 +1,151 @@
+/**
+ * Eventually consistent registers. A read may return any value that was written to its key, or none. In the end, a key must hold the
+ * result of a change that no acknowledged change has replaced; see `winners.ts`.
+ *
+ * Only final reads prove a loss, and only if the replicas agree on it. That they differ is reported by `convergence`.
+ */
+import { present } from '../../base/assert.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { countOf, showValue } from '../../base/text.ts';
+import type { Anomalies, AnomalyDetails } from '../../checker/anomalies/anomalies.ts';
+import { addPhantom, firstSightings } from '../../checker/anomalies/answers.ts';
+import { acknowledged, atNode, showRequest } from '../../checker/anomalies/words.ts';
+import type { Checker } from '../../checker/checker.ts';
+import { finalOperations, hasMarks, isUnmarked } from '../../checker/convergence/final-reads.ts';
+import { withoutFollowers } from '../../checker/convergence/followers.ts';
+import { replicaName } from '../../checker/convergence/imported-reads.ts';
+import { keyedDataReadBack } from '../../checker/verified/keyed-data.ts';
+import type { History } from '../../history/history.ts';
+import type { Operation } from '../../history/operation.ts';
+import { nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
+import { type Conclusion, workloadChecker } from '../shared/floor.ts';
+import { forgettingSpans, stretchOf } from '../shared/forgetting.ts';
+import { behind } from '../shared/replicas.ts';
+import { type Conflict, conflictIn } from './rivals.ts';
+import { isChange, type Replacement, replacementsOf, stateOf, type WinnerRule } from './winners.ts';
+
+const kinds = {
+  'lost-value': { noun: 'lost value', violation: 'lost-write' },
+  'lost-delete': { noun: 'lost delete', violation: 'lost-write' },
+  'wrong-value': { noun: 'wrong value', violation: 'phantom' },
+} as const;
+type RegisterAnomalies = Anomalies<keyof typeof kinds>;
+
+const common = {
+  judgesEnd: true,
+  kinds,
+  operations: { write: {}, delete: {}, read: { shows: 'all' } },
+  verified: keyedDataReadBack,
+} as const;
+
+export const eventual: Checker = workloadChecker({
+  ...common,
+  name: 'eventual',
+  summary:
+    'reads may be stale, and any of several conflicting writes may win, but a write without a rival must survive',
+  check: (history, anomalies) => check(history, anomalies, ruleOf(history, { isByTime: false })),
+});
+
+export const lastWriteWins: Checker = workloadChecker({
+  ...common,
+  name: 'last-write-wins',
+  summary: 'as eventual, but of two writes that do not overlap, the later one must win',
+  check: (history, anomalies) => check(history, anomalies, ruleOf(history, { isByTime: true })),
+});
+
+/** `consistency` takes their names. Unlike the other levels they need no model, and say nothing about reads before the end. */
+export const eventualLevels: readonly Checker[] = [lastWriteWins, eventual];
+
+export function isEventualLevel(level: string | null | undefined): boolean {
+  return eventualLevels.some(({ name }) => name === level);
+}
+
+function ruleOf(history: History, { isByTime }: Pick<WinnerRule, 'isByTime'>): WinnerRule {
+  return {
+    isByTime,
+    mayHaveForgotten({ node, f, call }, change) {
+      const spans = forgettingSpans(history, { node, heldIn: f === 'read' ? 'memory' : 'disk' });
+      return stretchOf(spans, { begin: call, end: change.return }) === null;
+    },
+  };
+}
+
+function check(history: History, anomalies: RegisterAnomalies, rule: WinnerRule): Conclusion {
+  const finals = groupBy(finalOperations(history, ['read']).filter(isResponse), ({ key }) => key);
+  const mayBeStale = isUnmarked(history) && !hasMarks(history);
+  const conflicts: Conflict[] = [];
+  const lagging: Operation[] = [];
+  const keys = { written: 0, read: 0, split: 0 };
+  for (const [key, ids] of history.operations.byKey()) {
+    const operations = Array.from(ids, id => history.operations.get(id));
+    findWrongValues(operations, anomalies);
+    const reads = [...new Map(finals.get(key)?.map(read => [replicaName(read), read])).values()];
+    const isWritten = operations.some(each => isChange(each) && each.outcome === 'ok');
+    if (isWritten) keys.written++;
+    const [final] = reads;
+    if (!final) continue;
+    if (isWritten) keys.read++;
+    if (reads.some(read => stateOf(read) !== stateOf(final))) {
+      keys.split++;
+      continue;
+    }
+    const conflict = conflictIn(operations, history);
+    if (conflict) conflicts.push(conflict);
+    const replacements = replacementsOf(final, operations, rule);
+    const lost = replacements.at(-1)?.newer;
+    if (!lost) continue;
+    if (mayBeStale || withoutFollowers(history, silentNodes(history, reads)).length > 0) lagging.push(final);
+    else anomalies.add(lost.f === 'delete' ? 'lost-delete' : 'lost-value', () => loss(replacements, reads));
+  }
+  const partitioned = conflicts.filter(conflict => conflict === 'partitioned').length;
+  const resolved =
+    conflicts.length === 0
+      ? 'no conflict arose, so conflict resolution was not tested'
+      : `conflicts resolved on ${countOf(conflicts.length, 'key')}, ${partitioned || 'none'} across a partition`;
+  const share = keys.read < keys.written ? `${keys.read} of ` : '';
+  const unread = keys.read === 0 ? withAdvice(history, 'no written key was read in the end') : null;
+  return {
+    stats: { keys: keys.read, conflicts: conflicts.length, 'conflicts across a partition': partitioned },
+    summary: `${share}${countOf(keys.written, 'key')} read back, no write without a rival lost; ${resolved}`,
+    missing:
+      nothingWritten(keys.written) ??
+      unread ??
+      (keys.split > 0 ? `no winner was agreed on for ${countOf(keys.split, 'key')}` : behind(lagging)),
+  };
+}
+
+function isResponse({ f, outcome }: Operation): boolean {
+  return f === 'read' && outcome === 'ok';
+}
+
+/** Reports each value once. */
+function findWrongValues(operations: readonly Operation[], anomalies: RegisterAnomalies): void {
+  const writes = groupBy(
+    operations.filter(({ f }) => f === 'write'),
+    stateOf,
+  );
+  const isFirst = firstSightings();
+  for (const read of operations.filter(each => isResponse(each) && (each.output ?? null) !== null)) {
+    const same = writes.get(stateOf(read)) ?? [];
+    const write = same.find(isChange);
+    if (write && write.call < read.return) continue;
+    const failed = same.find(each => !isChange(each));
+    if (!isFirst(stateOf(read), { read, failed })) continue;
+    const did = `responded to ${showRequest(read)} with ${showValue(read.output)}`;
+    addPhantom(anomalies, 'wrong-value', { read, did, key: read.key, written: 'written', write, failed });
+  }
+}
+
+function loss(replacements: readonly Replacement[], reads: readonly Operation[]): AnomalyDetails {
+  const { known, newer } = present(replacements.at(-1));
+  const before =
+    known && (known.f === 'read' ? `${atNode(known)} returned ${showValue(known.output)}` : acknowledged(known));
+  const change = before ? `${before}. Then ${acknowledged(newer)}, which replaces that` : acknowledged(newer);
+  const responses = reads.map(read => `${atNode(read)} returned ${showValue(read.output ?? null)}`);
+  const cited = [...replacements.flatMap(each => [each.old, each.known, each.newer]), ...reads];
+  return {
+    key: newer.key,
+    explanation: `${change}. But in the end, ${responses.join(', ')}.`,
+    operations: [...new Set(cited.flatMap(operation => operation?.id ?? []))],
+  };
+}
