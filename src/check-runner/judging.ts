@@ -15,13 +15,12 @@ import { type Availability, availabilityOf } from '../check-catalogue/measure/av
 import { type Coverage, coverageOf, type Expectation } from '../check-catalogue/measure/coverage.ts';
 import { UnsupportedOperation } from '../checker/unsupported.ts';
 import { citedInDiagnosis, type Diagnosis, diagnose } from '../diagnosis/diagnosis.ts';
-import { allWorkloads } from '../workloads/catalogue.ts';
+import { isEventualLevel, allWorkloads } from '../workloads/catalogue.ts';
 import { isForeign } from '../history/event.ts';
 import { type History, phaseStart } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { fileName, readHistory } from '../history/read/read.ts';
-import { isEventualLevel } from '../workloads/conflicts/checker.ts';
 import { adapt } from './adapters/adapt.ts';
 import { confirmed, otherReadings, settledHeader } from './adapters/other-readings.ts';
 import { modelHint } from './adapters/vocabulary.ts';

@@ -9,7 +9,7 @@ import { isConsistency } from '../checker/consistency/levels.ts';
 import { liveness } from '../checker/liveness.ts';
 import { models } from '../model/catalogue.ts';
 import type { Model } from '../model/model.ts';
-import { eventualLevels } from '../workloads/conflicts/checker.ts';
+import { eventualLevels } from '../workloads/catalogue.ts';
 import type { CheckerByName } from './judging.ts';
 
 export function isOwn(object: string | Model | Checker): object is Model | Checker {

@@ -4,6 +4,7 @@ import type { Budget, CheckResult } from '../checker/checker.ts';
 import type { Expectation } from '../check-catalogue/measure/coverage.ts';
 import type { ListOrder } from '../checker/convergence/compare-answers.ts';
 import type { OperationChange } from '../history/columns/changes.ts';
+import type { History } from '../history/history.ts';
 import type { Operation } from '../history/operation.ts';
 import type { ReadOptions } from '../history/read/read.ts';
 
@@ -64,4 +65,10 @@ export interface ResultStep {
   readonly result: CheckResult;
   /** Those that the anomalies cite. */
   readonly operations: readonly Operation[];
+}
+
+/** A history and its task, after an adapter has translated them. */
+export interface Prepared {
+  readonly history: History;
+  readonly task: JudgeTask;
 }

@@ -7,7 +7,7 @@
 import { byName } from '../base/by-name.ts';
 import { conflict } from '../base/errors.ts';
 import { consistenciesIn } from '../checker/consistency/levels.ts';
-import { isEventualLevel } from '../workloads/conflicts/checker.ts';
+import { isEventualLevel } from '../workloads/catalogue.ts';
 
 export interface StorePromise {
   readonly name: string;

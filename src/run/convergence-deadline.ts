@@ -42,6 +42,13 @@ const readsWhileStable = 10;
 /** Keeps the history of a long wait small. */
 const overduePauseMs = 1_000;
 
+export const usualDeadlineMs = 10_000;
+
+/** How long replicas that differ are watched. A program that changes the deadline of a plan has chosen one. */
+export function watchedForMs({ convergenceDeadlineMs, lateDeadlineMs = 0 }: DeadlineOptions['plan']): number {
+  return convergenceDeadlineMs === usualDeadlineMs ? Math.max(usualDeadlineMs, lateDeadlineMs) : convergenceDeadlineMs;
+}
+
 export class ConvergenceDeadline {
   private readonly options: DeadlineOptions;
   private readonly answers: LastAnswers;
@@ -65,7 +72,7 @@ export class ConvergenceDeadline {
   /** Before the next round. */
   get leastPauseMs(): number {
     if (this.agreedAt !== null) return this.stableForMs() / (this.options.stableRounds ?? readsWhileStable);
-    return this.isOverdue && this.options.plan.lateDeadlineMs ? overduePauseMs : 0;
+    return this.isOverdue && this.waitedMs < watchedForMs(this.options.plan) ? overduePauseMs : 0;
   }
 
   /** Null if another round must follow. */
@@ -87,7 +94,7 @@ export class ConvergenceDeadline {
     if (this.isOverdue) this.isStarved ||= Boolean(starvation?.());
     // Other stores have lost a write if all their replicas lack it.
     const mayBeLate = this.missing > 0 || this.stall.isSplit || plan.isEventual;
-    if (mayBeLate && this.waitedMs < (plan.lateDeadlineMs ?? 0)) return null;
+    if (mayBeLate && this.waitedMs < watchedForMs(plan)) return null;
     if (this.stall.isStalled) return 'stalled';
     const patience = this.missing > 0 ? forTheSilent : this.stall.isSplit && this.isStarved ? forTheStarved : 1;
     return this.waitedMs >= plan.convergenceDeadlineMs * patience ? 'gave-up' : null;

@@ -4,6 +4,7 @@ import { wallTime } from '../base/time.ts';
 import { Leadership } from '../checker/convergence/leadership.ts';
 import type { HistoryHeader } from '../history/event.ts';
 import { Recorder } from '../history/record/recorder.ts';
+import { watchedForMs } from './convergence-deadline.ts';
 import { Hits } from './hits.ts';
 import { watchLeadership } from './leadership-watch.ts';
 import { Activity } from './liveness/activity.ts';
@@ -64,7 +65,7 @@ function headerOf({ plan, workload, system, startedAt }: RunOptions): HistoryHea
     model: workload.model?.name ?? null,
     answers: workload.answers,
     ...(plan.consistency !== undefined && { consistency: plan.consistency }),
-    convergeWithinMs: Math.ceil(plan.lateDeadlineMs ?? plan.convergenceDeadlineMs),
+    convergeWithinMs: Math.ceil(watchedForMs(plan)),
     seed: plan.seed,
     nodes: plan.nodes,
     startedAt: startedAt ?? wallTime(),

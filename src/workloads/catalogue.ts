@@ -10,7 +10,8 @@ import { bank } from './bank/workload.ts';
 import { broadcast } from './broadcast/workload.ts';
 import type { BuiltInWorkload } from './built-in.ts';
 import { casCounter } from './cas-counter/workload.ts';
-import { conflicts } from './conflicts/workload.ts';
+import { eventual, lastWriteWins } from './conflicts/checker.ts';
+import { conflicts, conflictsWithDeletes } from './conflicts/workload.ts';
 import { echo } from './echo/workload.ts';
 import { fileRegister } from './file-register/workload.ts';
 import { gCounter } from './g-counter/workload.ts';
@@ -93,6 +94,16 @@ export const allWorkloads: readonly Workload[] = [...workloads, ownTests];
 export const workloadCheckers: readonly Checker[] = [
   ...new Set(workloads.flatMap(({ ownCheckers = [] }) => ownCheckers)),
 ];
+
+/** `consistency` takes their names. Unlike the other levels they need no model, and say nothing about reads before the end. */
+export const eventualLevels: readonly Checker[] = [lastWriteWins, eventual];
+
+export function isEventualLevel(level: string | null | undefined): boolean {
+  return eventualLevels.some(({ name }) => name === level);
+}
+
+/** What tests the keys of a store at those levels. */
+export { conflicts, conflictsWithDeletes, eventual };
 
 /** The Maelstrom mappings by workload name. */
 export const exchanges: Readonly<Record<string, Exchanges>> = Object.fromEntries(

@@ -119,6 +119,7 @@ consistency: sequential
       timeLimitMs: 15_000,
       operationTimeoutMs: 2500,
       convergenceDeadlineMs: 10_000,
+      lateDeadlineMs: 60_000,
     });
     expect(planSchema.parse(JSON.parse(JSON.stringify(plan)))).toEqual(plan);
   });

@@ -9,8 +9,8 @@ import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import { fileName } from '../../history/read/read.ts';
 import { type TestOptions, testOptionsOf } from '../../history/read/store-folder.ts';
-import { isEventualLevel } from '../../workloads/conflicts/checker.ts';
-import type { JudgeTask } from '../task.ts';
+import { isEventualLevel } from '../../workloads/catalogue.ts';
+import type { JudgeTask, Prepared } from '../task.ts';
 import type { Adapted } from '../../workloads/shared/adapter.ts';
 import { hasDoubt, levelsOf, withDoubtsThatMatter } from './doubts.ts';
 import { fromElle } from './elle-levels.ts';
@@ -18,11 +18,6 @@ import { etcdReport } from './etcd.ts';
 import { asEventual } from './eventual.ts';
 import { recognise } from './recognise.ts';
 import { transactions } from './transactions.ts';
-
-export interface Prepared {
-  readonly history: History;
-  readonly task: JudgeTask;
-}
 
 /** Throws `UNSUPPORTED_OPERATION`, `AMBIGUOUS_HISTORY`, `UNKNOWN_CONSISTENCY`. */
 export function adapt(history: History, task: JudgeTask): Prepared {

@@ -2,10 +2,8 @@
 import { needsFreshReads } from '../../generator/workload.ts';
 import type { History } from '../../history/history.ts';
 import { nameIn } from '../../history/synonyms.ts';
-import { workloads } from '../../workloads/catalogue.ts';
-import { conflictsWithDeletes } from '../../workloads/conflicts/workload.ts';
-import type { JudgeTask } from '../task.ts';
-import type { Prepared } from './adapt.ts';
+import { conflictsWithDeletes, workloads } from '../../workloads/catalogue.ts';
+import type { JudgeTask, Prepared } from '../task.ts';
 import { inLowerCase, withoutSynonyms } from './vocabulary.ts';
 
 /** `prepare` chooses the checkers as if no level had been named. */

@@ -9,7 +9,7 @@ import { hide } from '../../base/secrets/secrets.ts';
 import { systemClock } from '../../base/time.ts';
 import { connectEngine } from '../../runtime/docker/engine/engine.ts';
 import { answerTo } from '../../survey/facts.ts';
-import { conflicts } from '../../workloads/conflicts/workload.ts';
+import { conflicts } from '../../workloads/catalogue.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { composeSystem, type FoundProject, withoutSupporters } from './compose-system.ts';
 import { examplesIn } from './curl/examples.ts';

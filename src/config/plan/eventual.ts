@@ -6,9 +6,13 @@ import { needsFreshReads, type Workload } from '../../generator/workload.ts';
 import { askedOperations, runnableWith } from '../../run/carried-out.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { System } from '../../system/system.ts';
-import { workloadByName } from '../../workloads/catalogue.ts';
-import { eventual, isEventualLevel } from '../../workloads/conflicts/checker.ts';
-import { conflicts, conflictsWithDeletes } from '../../workloads/conflicts/workload.ts';
+import {
+  conflicts,
+  conflictsWithDeletes,
+  eventual,
+  isEventualLevel,
+  workloadByName,
+} from '../../workloads/catalogue.ts';
 import type { RunRequest } from '../request.ts';
 
 /** The workloads for linearizable keys give way to `conflicts`, as does the default of a store that has keys. */

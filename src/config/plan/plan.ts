@@ -15,6 +15,7 @@ import { refuseOtherData } from '../../checker/consistency/levels.ts';
 import { type FaultKind, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind, faultKinds } from '../../fault/kinds/catalogue.ts';
 import { type ExpandOptions, scheduleOf } from '../../fault/schedule.ts';
+import { usualDeadlineMs } from '../../run/convergence-deadline.ts';
 import { parseThreshold } from '../../verdict/thresholds.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { restoredPlan } from '../../run/saved-password.ts';
@@ -141,7 +142,7 @@ function convergenceOf(
   request: RunRequest,
   { convergenceDeadlineMs: declaredMs }: SystemDefaults,
 ): Pick<Plan, 'convergenceDeadlineMs' | 'lateDeadlineMs' | 'mayDiverge'> {
-  const usualMs = declaredMs ?? 10_000;
+  const usualMs = declaredMs ?? usualDeadlineMs;
   if (request.convergeWithin === undefined && declaredMs === undefined)
     return { convergenceDeadlineMs: usualMs, lateDeadlineMs: 60_000 };
   if (request.convergeWithin === 'never') return { convergenceDeadlineMs: usualMs, mayDiverge: true };

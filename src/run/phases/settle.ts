@@ -5,6 +5,7 @@
  */
 import type { NodeName } from '../../base/names.ts';
 import { repeatUntil, sleep, withDeadline } from '../../base/time.ts';
+import { watchedForMs } from '../convergence-deadline.ts';
 import { damagedIn, stoppedByDamage } from '../damaged.ts';
 import type { GraceMs } from '../late-timers.ts';
 import { deadlines } from '../nemesis/heal.ts';
@@ -67,7 +68,7 @@ export async function awaitSettled(
 
 /** For a system that had not settled before its final reads: a sentence if it does not after them either. */
 export async function neverSettled(run: Stage, graceMs: GraceMs): Promise<readonly string[]> {
-  const withinMs = graceMs() + Math.max(secondChance * run.plan.convergenceDeadlineMs, run.plan.lateDeadlineMs ?? 0);
+  const withinMs = graceMs() + Math.max(secondChance * run.plan.convergenceDeadlineMs, watchedForMs(run.plan));
   const missing = await awaitSettled(run, withinMs, damagedIn(run));
   if (missing === null) return [];
   return [

@@ -53,13 +53,6 @@ export const lastWriteWins: Checker = workloadChecker({
   check: (history, anomalies) => check(history, anomalies, ruleOf(history, { isByTime: true })),
 });
 
-/** `consistency` takes their names. Unlike the other levels they need no model, and say nothing about reads before the end. */
-export const eventualLevels: readonly Checker[] = [lastWriteWins, eventual];
-
-export function isEventualLevel(level: string | null | undefined): boolean {
-  return eventualLevels.some(({ name }) => name === level);
-}
-
 function ruleOf(history: History, { isByTime }: Pick<WinnerRule, 'isByTime'>): WinnerRule {
   return {
     isByTime,

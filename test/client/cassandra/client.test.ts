@@ -47,6 +47,17 @@ describe('an operation', () => {
 });
 
 test.each([
+  ['quorum', done, /^DELETE .* WHERE key = \? @4/],
+  ['serial', applied(false), /^DELETE .* IF EXISTS @4/],
+])('a delete at %s succeeds even if there is no row', async (consistency, answer, statement) => {
+  await using node = await scriptedNode(answer);
+  const context = contextOf(cassandraProtocol, { endpoint: () => node.endpoint });
+  await using client = await cassandraProtocol.connect({ ...context, workload: 'recreate', settings: { consistency } });
+  expect(await outcome(client, { f: 'delete', key: 3 })).toBe('ok');
+  expect(node.heard).toEqual([expect.stringMatching(statement)]);
+});
+
+test.each([
   ['only some nodes have joined', rows('a')],
   ['they have different tables', rows('a', 'b')],
 ])('as long as %s, no table is created', async (_, answer) => {
@@ -59,8 +70,8 @@ test.each([
 test('without Paxos, a client can neither compare nor swap', () => {
   const workloads = (consistency: string) => cassandraProtocol.workloads({ consistency } as never);
   expect([workloads('serial'), workloads('one')]).toEqual([
-    ['lin-kv', 'rw-kv', 'g-set'],
-    ['rw-kv', 'g-set'],
+    ['lin-kv', 'rw-kv', 'recreate', 'g-set'],
+    ['rw-kv', 'recreate', 'g-set'],
   ]);
 });
 
