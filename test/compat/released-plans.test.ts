@@ -35,7 +35,7 @@ const unchangedDefaults: Record<string, Settings> = {
   mongodb: { compression: 'default', 'log-size': '16MB' },
   consul: { 'catch-up-entries': 'auto' },
   rabbitmq: { segments: 'default' },
-  cassandra: { storage: 'default', compression: 'none', memtables: 'default' },
+  cassandra: { storage: 'default', compression: 'none', memtables: 'default', tombstones: 'default' },
   redis: { 'restore-as': 'auto', storage: 'default' },
   'redis-sentinel': { 'down-after': '1000' },
   // `txn-protocol` affects only kafka-txn, whose plans are tested below.

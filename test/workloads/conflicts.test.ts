@@ -23,6 +23,19 @@ test.each([
   expect(verdictOf(eventual, story.history()).validity).toBe(validity);
 });
 
+test.each([
+  [false, 'valid'],
+  [true, 'invalid'],
+])('an overwrite may be lost only while a rival is open: resolved %s', (isResolved, validity) => {
+  const story = new Story('conflicts', nodes)
+    .run('n1', 'write', { key: 0, input: 1 })
+    .run('n2', 'write', { key: 0, input: 2 });
+  if (isResolved) story.run('n2', 'read', { key: 0, output: 1 });
+  story.run('n1', 'write', { key: 0, input: 3 }).phase('final-reads');
+  for (const node of nodes) story.run(node, 'read', { key: 0, output: 1 });
+  expect(verdictOf(eventual, story.history()).validity).toBe(validity);
+});
+
 function planned(options: string, functions = '') {
   const system = `system:
   image: store

@@ -1,11 +1,14 @@
 /**
  * Which changes of a key may win. A change may, unless an acknowledged one has *replaced* it.
  *
- * Without a claimed rule, a change replaces what its replica is known to have held: a value that the replica had acknowledged or
- * returned, unless it has returned another since, or a fault may have made it forget. All other changes are rivals, whichever came first.
+ * A change is *based on* what its replica had last acknowledged or returned. It replaces that, unless a fault may have made the replica
+ * forget, or it has a *rival*: a change with another base that is still open. A change is closed once another is based on it, or once it
+ * is acknowledged and its replica has shown the winner. While a rival is open, a store may attach a change to either branch.
  *
- *     n1   write 1 |---|                          write 3 |---|     replaces 1
- *     n2                read -> null |---|  write 2 |---|           replaces nothing, so 2 or 3 may win
+ *     n1   write 1 |---|   write 2 |---|                           write 4 |---|
+ *     n2                                  write 3 |---|
+ *
+ * Here 2 replaces 1. But 3 is a rival of 4, so 2, 3 or 4 may win.
  *
  * Under last-write-wins, a change replaces every one that had been acknowledged or returned anywhere before it began.
  */
@@ -30,8 +33,10 @@ export interface WinnerRule {
   readonly mayHaveForgotten: (known: Operation, change: Operation) => boolean;
 }
 
+type State = string | number;
+
 /** What a change leaves in its key, or a read found there. */
-export function stateOf({ f, input = null, output = null }: Operation): string | number {
+export function stateOf({ f, input = null, output = null }: Operation): State {
   return valueKey(f === 'delete' ? null : f === 'read' ? output : input);
 }
 
@@ -48,44 +53,76 @@ export function replacementsOf(
   const winner = stateOf(final);
   const isAbsent = winner === valueKey(null);
   const sources = operations.filter(each => isChange(each) && stateOf(each) === winner && each.call < final.return);
-  const earlier = operations.filter(each => each.outcome === 'ok' && each.return < final.call);
-  const laneOf = rule.isByTime ? (): string => '' : replicaName;
-  const lanes = new Map(Array.from(groupBy(earlier, laneOf), ([name, own]) => [name, successorsIn(own, winner)]));
+  const earlier = operations.filter(each => each.outcome !== 'fail' && each.call < final.call);
+  const last = earlier.findLast(each => isChange(each) && each.return < final.call);
+  if (!last) return [];
+  if (sources.length === 0) return isAbsent ? [{ old: null, known: null, newer: last }] : [];
+
+  const candidates = rule.isByTime
+    ? earlier.filter(each => each.return < last.call && stateOf(each) === winner).map(known => ({ known, newer: last }))
+    : unrivalled(earlier, winner).filter(
+        ({ known, newer }) => newer.return < final.call && !rule.mayHaveForgotten(known, newer),
+      );
   // A read shows which change had arrived only if no other explains it.
-  const sightings =
-    sources.length === 1 && !isAbsent ? earlier.filter(each => each.f === 'read' && stateOf(each) === winner) : [];
-
-  const replacementOf = (old: Operation): Replacement | null => {
-    for (const known of [old, ...sightings.filter(read => read.return > old.call)]) {
-      const { change, otherReadAt } = lanes.get(laneOf(known))?.(known) ?? noSuccessors;
-      if (change && (rule.isByTime || (change.call < otherReadAt && !rule.mayHaveForgotten(known, change))))
-        return { old, known, newer: change };
-    }
-    return null;
-  };
-  const replacements = sources.flatMap(old => replacementOf(old) ?? []);
-  if (replacements.length < sources.length) return [];
-  const write = earlier.findLast(isChange);
-  return isAbsent && sources.length === 0 && write ? [{ old: null, known: null, newer: write }] : replacements;
+  const only = sources.length === 1 && !isAbsent ? sources[0] : undefined;
+  const replaced = new Map<Operation, Replacement>();
+  for (const { known, newer } of candidates) {
+    const old = known.f === 'read' ? only : known;
+    if (old && old.call < known.return && !replaced.has(old)) replaced.set(old, { old, known, newer });
+  }
+  return replaced.size === sources.length ? [...replaced.values()] : [];
 }
 
-interface Successors {
-  readonly change: Operation | null;
-  /** When a read first returned something else than the winner. */
-  readonly otherReadAt: number;
+interface BasedChange {
+  readonly change: Operation;
+  /** The last operation of its replica. If that read what the replica had just changed, that change. */
+  readonly base: Operation | undefined;
+  /** When its replica next showed the winner. */
+  readonly outvotedAt: number;
 }
 
-const noSuccessors: Successors = { change: null, otherReadAt: Infinity };
-
-/** The returned function looks at the operations that began after its argument had returned. */
-function successorsIn(lane: readonly Operation[], winner: string | number): (known: Operation) => Successors {
-  let later = noSuccessors;
-  const backwards = lane.toReversed().map(operation => {
-    if (operation.f !== 'read') later = { ...later, change: operation };
-    else if (stateOf(operation) !== winner)
-      later = { ...later, otherReadAt: Math.min(later.otherReadAt, operation.return) };
-    return later;
+/** The changes that are based on the winner and have no rival. */
+function unrivalled(
+  operations: readonly Operation[],
+  winner: State,
+): readonly { readonly known: Operation; readonly newer: Operation }[] {
+  const lanes = [...groupBy(operations, replicaName).values()];
+  const changes = lanes
+    .flatMap(lane => basedChanges(lane, winner))
+    .toSorted((one, other) => one.change.id - other.change.id);
+  const byBase = groupBy(changes, ({ base }) => base && stateOf(base));
+  // A key is also absent before its first write, so a read of nothing does not show that the delete had arrived.
+  const followsWinner = (base?: Operation): boolean =>
+    base !== undefined && stateOf(base) === winner && (base.f !== 'read' || winner !== valueKey(null));
+  const others = changes.filter(({ change, base }) => stateOf(change) !== winner && !followsWinner(base));
+  let latest = -1;
+  const openUntil = others.map(({ change, outvotedAt }) => {
+    const heirs = byBase.get(stateOf(change)) ?? [];
+    const heir = heirs[countWhile(heirs.length, at => present(heirs[at]).change.call <= change.call)];
+    latest = Math.max(latest, Math.min(outvotedAt, heir?.change.call ?? Infinity));
+    return latest;
   });
-  const forwards = backwards.toReversed();
-  return known => forwards[countWhile(lane.length, at => present(lane[at]).call < known.return)] ?? noSuccessors;
+  return (byBase.get(winner) ?? []).flatMap(({ change, base }) => {
+    const begun = countWhile(others.length, at => present(others[at]).change.call < change.return);
+    return (openUntil[begun - 1] ?? -1) > change.call ? [] : [{ known: present(base), newer: change }];
+  });
+}
+
+/** `lane`: the operations of one replica. */
+function basedChanges(lane: readonly Operation[], winner: State): readonly BasedChange[] {
+  const ended = lane.filter(({ outcome }) => outcome === 'ok').toSorted((one, other) => one.return - other.return);
+  const bases: Operation[] = [];
+  for (const operation of ended) {
+    const held = bases.at(-1);
+    const confirms = held && held.f !== 'read' && operation.f === 'read' && stateOf(held) === stateOf(operation);
+    bases.push(confirms ? held : operation);
+  }
+  const winning = ended.filter(operation => stateOf(operation) === winner);
+  const endedBefore = (list: readonly Operation[], index: number): number =>
+    countWhile(list.length, at => present(list[at]).return < index);
+  return lane.filter(isChange).map(change => ({
+    change,
+    base: bases[endedBefore(ended, change.call) - 1],
+    outvotedAt: winning[endedBefore(winning, change.return)]?.return ?? Infinity,
+  }));
 }

@@ -10,17 +10,31 @@ function mayWin({ ok, tried, last }: Trace, isByTime: boolean): boolean {
   const changes = ok('write', 'delete');
   const sources = tried('write', 'delete').filter(({ input }) => equal(input, winner));
   if (sources.length === 0) return changes.length === 0;
-  const sightings =
-    sources.length === 1 && winner !== null ? ok('read').filter(read => equal(read.output, winner)) : [];
-  const isHeld = (known: Op, change: Op) =>
-    known.node === change.node &&
-    !ok('read').some(
-      read =>
-        read.node === known.node && !equal(read.output, winner) && precedes(known, read) && precedes(read, change),
+  const stateOf = (op: Op) => (op.f === 'read' ? op.output : op.input);
+  const shows = (op: Op | undefined, state = winner) => op !== undefined && equal(stateOf(op), state);
+  const isOf = (known: Op | undefined, source: Op) =>
+    known === source || (shows(known) && sources.length === 1 && winner !== null);
+  const ended = ok('read', 'write', 'delete').toSorted((one, other) => one.return - other.return);
+  if (isByTime)
+    return sources.some(
+      source => !ended.some(known => isOf(known, source) && changes.some(change => precedes(known, change))),
     );
-  const isReplaced = (known: Op) =>
-    changes.some(change => precedes(known, change) && (isByTime || isHeld(known, change)));
-  return sources.some(source => ![source, ...sightings].some(isReplaced));
+
+  const baseOf = (change: Op) => {
+    const before = ended.filter(op => op.node === change.node && precedes(op, change));
+    const own = before.findLast(op => op.f !== 'read');
+    return own && before.slice(before.indexOf(own)).every(op => shows(op, own.input)) ? own : before.at(-1);
+  };
+  const followsWinner = (change: Op) => shows(baseOf(change)) && (winner !== null || baseOf(change)?.f !== 'read');
+  const isClosed = (other: Op, change: Op) =>
+    tried('write', 'delete').some(
+      heir => shows(baseOf(heir), other.input) && heir.call > other.call && heir.call <= change.call,
+    ) || ended.some(op => op.node === other.node && shows(op) && op.return > other.return && precedes(op, change));
+  const hasRival = (change: Op) =>
+    tried('write', 'delete').some(
+      other => !precedes(change, other) && !shows(other) && !followsWinner(other) && !isClosed(other, change),
+    );
+  return sources.some(source => !changes.some(change => isOf(baseOf(change), source) && !hasRival(change)));
 }
 
 export const conflicts: Definition[] = ['eventual', 'last-write-wins'].map(level => ({
