@@ -10,8 +10,9 @@ x-environment: &environment
   COUCHDB_USER: admin
   COUCHDB_PASSWORD: relax-example
   COUCHDB_SECRET: 5f3c9a7e1d2b4c68
+  # net_ticktime: nodes give up on an unreachable peer after 4 s instead of 60.
   # Without the last three flags, idle schedulers spin, and three nodes starve a small machine.
-  ERL_FLAGS: -setcookie example +sbwt none +sbwtdcpu none +sbwtdio none
+  ERL_FLAGS: -setcookie example -kernel net_ticktime 4 +sbwt none +sbwtdcpu none +sbwtdio none
 
 services:
   couch1:

@@ -11,14 +11,12 @@ system:
     port: 5984
     functions:
       prepare: {request: PUT /albums, ok: [201, 412]}
-      # With r=1 and w=1, a node serves its clients on either side of a partition.
-      read: {request: 'GET /albums/{key}?r=1', ok: {status: 200, value: $.title}, not-found: 404}
-      # 202 and 409 stay unlisted: after either, some replicas may have the document.
+      read: {request: 'GET /albums/{key}', ok: {status: 200, value: $.title}, not-found: 404}
+      # An isolated node responds with 202. 409 stays unlisted, because some replicas may have accepted the write.
       write:
-        - {request: 'GET /albums/{key}?r=1', ok: [200, 404], keep: {revision: $._rev}}
-        - {request: {method: PUT, path: '/albums/{key}?w=1', body: {title: '{value}', _rev: '{revision}'}}, ok: 201}
+        - {request: 'GET /albums/{key}', ok: [200, 404], keep: {revision: $._rev}}
+        - {request: {method: PUT, path: '/albums/{key}', body: {title: '{value}', _rev: '{revision}'}}, ok: [201, 202]}
 consistency: eventual
-fault: partition-random-halves
+fault: ./long-partition.yaml
 rate: 30
 time-limit: 20s
-converge-within: 30s

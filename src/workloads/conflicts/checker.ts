@@ -125,7 +125,14 @@ function findWrongValues(operations: readonly Operation[], anomalies: RegisterAn
     const failed = same.find(each => !isChange(each));
     if (!isFirst(stateOf(read), { read, failed })) continue;
     const did = `responded to ${showRequest(read)} with ${showValue(read.output)}`;
-    addPhantom(anomalies, 'wrong-value', { read, did, key: read.key, written: 'written', write, failed });
+    addPhantom(anomalies, 'wrong-value', {
+      read,
+      did,
+      ...(read.key !== null && { key: read.key }),
+      written: 'written',
+      write,
+      failed,
+    });
   }
 }
 
