@@ -26,7 +26,7 @@ interface Visit {
   readonly exists: boolean;
 }
 
-const sharedShare = 0.4;
+const sharedShare = 0.7;
 const deleteShare = 0.4;
 const mostStepsBehind = 8;
 const recentKeys = 40;
@@ -45,13 +45,12 @@ export function conflictingChanges(
         const value =
           canDelete && visit.exists && draw.chance(deleteShare)
             ? { f: 'delete', key: visit.key, value: null }
-            : { f: 'write', key: visit.key, value: 2 * index + (draw.chance(0.5) ? 100_001 : 0) };
+            : { f: 'write', key: visit.key, value: draw.chance(0.5) ? 2 * index : 999_999 - 2 * index };
         return { value, state: withVisit(walk, thread, null) };
       }
       let step = Math.max(walk.nextSteps.get(node) ?? 0, walk.front - mostStepsBehind);
-      while (step < walk.front && !random.fork('shared', step).chance(sharedShare)) step++;
-      const newest = Math.floor(step / 2);
-      const key = step % 2 === 0 ? newest : random.fork('key', step).integer(Math.max(0, newest - recentKeys), newest);
+      while (step < walk.front && !isShared(random, step)) step++;
+      const key = keyOf(random, step);
       const moved = {
         ...walk,
         front: Math.max(walk.front, step + 1),
@@ -64,6 +63,16 @@ export function conflictingChanges(
       return visit && type === 'ok' && value !== null ? withVisit(walk, thread, { ...visit, exists: true }) : walk;
     },
   });
+}
+
+/** Odd keys are never shared, because an open conflict excuses the loss of later writes. */
+function isShared(random: Random, step: number): boolean {
+  return keyOf(random, step) % 2 === 0 && random.fork('shared', step).chance(sharedShare);
+}
+
+function keyOf(random: Random, step: number): number {
+  const newest = Math.floor(step / 2);
+  return step % 2 === 0 ? newest : random.fork('key', step).integer(Math.max(0, newest - recentKeys), newest);
 }
 
 function withVisit(walk: Walk, thread: number, visit: Visit | null): Walk {
