@@ -14,9 +14,9 @@ import { join } from 'node:path';
  */
 export function changesIn(root, named) {
   if (named) return changesSince(root, named);
-  const ahead = changesSince(root, 'origin/main');
-  if (ahead && ahead.paths.length > 0) return ahead;
-  // A clone of main cannot tell which of its commits are new. If this file is outdated, more tests run.
+  const isBranch = !['main', ''].includes(git(root, ['branch', '--show-current'])?.trim() ?? '');
+  if (isBranch) return changesSince(root, 'origin/main');
+  // Git cannot tell which commits of main have passed. If this file is outdated, more tests run.
   const recorded = join(root, '.ci/base');
   return existsSync(recorded) ? changesSince(root, readFileSync(recorded, 'utf8').trim()) : null;
 }

@@ -70,6 +70,7 @@ function matches(pattern, path) {
 
 /** Tests build the paths of fixtures as they run, so this goes by place and by name. */
 function isFixtureOf(check, path) {
+  if (/^(examples|bench|docs|histories|nemesis)\//.test(path)) return check.text.includes(path.split('/', 2).join('/'));
   if (!path.startsWith('test/') || path.endsWith('.test.ts')) return false;
   if (path.endsWith('.snap'))
     return path === join(dirname(check.path), '__snapshots__', `${basename(check.path)}.snap`);
@@ -79,7 +80,7 @@ function isFixtureOf(check, path) {
 }
 
 /**
- * The property tests that run at full size: edited ones, and those whose own folder of the source has changed.
+ * The property tests that run at full size: those whose folder of the source, oracle, generator or model has changed.
  *
  * @param {string} root
  * @param {Check[]} checks
@@ -87,10 +88,11 @@ function isFixtureOf(check, path) {
  * @returns {Check[]}
  */
 export function fullSizeProperties(root, checks, changed) {
-  return checks.filter(({ path, text }) => {
+  return checks.filter(({ path, text, uses }) => {
     if (!text.includes('ORDEAL_LONG_TESTS')) return false;
     let source = dirname(path).replace(/^test/, 'src');
     while (!existsSync(join(root, source))) source = dirname(source);
-    return changed?.some(each => each === path || matches(source, each)) ?? true;
+    const isOwn = each => matches(source, each) || (uses.has(each) && /^(test|src\/model)\//.test(each));
+    return changed?.some(isOwn) ?? true;
   });
 }

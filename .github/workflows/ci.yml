@@ -19,4 +19,6 @@ jobs:
         with:
           node-version: ${{ matrix.node }}
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo env "PATH=$PATH" CI=true bash .ci/run
+      - run: sudo env "PATH=$PATH" CI=true "ORDEAL_BASE=$BASE" bash .ci/run
+        env:
+          BASE: ${{ github.event.pull_request.base.sha }}

@@ -43,14 +43,20 @@ const configurations = {
   '--bin': ({ kind, bug }: Subject) => ({ bin: `node '${join(store, 'maelstrom.mjs')}' ${kind} ${bug}` }),
 };
 
-async function audit(configuration: object, { fault }: Subject, episodes: number) {
+/** A fault that is aimed at the leader would wait 30 s for a failover, which this store does not have. */
+const nemeses = { kill: 'kill-all', partition: 'partition-random-halves' };
+
+/** A broken store and its twin get the same audit. */
+async function audit(configuration: object, { kind, fault }: Subject) {
   using place = new Workplace();
   writeFileSync(join(place.out, 'ordeal.yaml'), JSON.stringify({ ...configuration, 'converge-within': '2s' }));
-  const budget = ['--episodes', String(episodes), '--for', '5m', '--jobs', '1', '--bail'];
-  const cluster = ['--nodes', '2', '--rate', '100', '--fault', fault];
+  // The first episode has no faults. In Docker, the many workloads on keys then need several.
+  const episodes = kind === 'keys' && fault === 'kill' && 'system' in configuration ? '4' : '2';
+  const budget = ['--episodes', episodes, '--for', '5m', '--jobs', '1', '--bail'];
+  const nodes = kind === 'set' || fault === 'partition' ? '2' : '1';
+  const cluster = ['--nodes', nodes, '--rate', '100', '--fault', nemeses[fault]];
   const { exit, stdout, stderr } = await place.ordeal('audit', ...cluster, ...budget, '--seed', '1', '--json');
-  if (process.env.KEEP) writeFileSync(`/tmp/try/${Date.now()}.json`, stdout + stderr);
-  return { exit, result: JSON.parse(stdout), output: stderr };
+  return { exit, result: stdout && JSON.parse(stdout), output: stderr };
 }
 
 /** The diagonal takes the ways in turn, so it has each row and each column. */
@@ -71,14 +77,14 @@ export function auditCanaries(part: 'the diagonal' | 'the other cells'): void {
     const broken = part === 'the diagonal' ? diagonal : others;
 
     test.concurrent.for(twins)(`${way}: a correct store of $kind passes $fault`, async (twin, { expect }) => {
-      const { exit, result, output } = await audit(configure(twin), twin, 2);
+      const { exit, result, output } = await audit(configure(twin), twin);
       expect(exit, output).toBe(0);
       const underFaults = result.audits[0].cells.filter(({ family }) => family !== 'none');
       expect(underFaults, output).toContainEqual(expect.objectContaining({ state: 'held' }));
     });
 
     test.concurrent.for(broken)(`${way}: a store that breaks $breaks fails`, async (canary, { expect }) => {
-      const { exit, result, output } = await audit(configure(canary), canary, 12);
+      const { exit, result, output } = await audit(configure(canary), canary);
       expect(exit, output).toBe(1);
       const found = result.runs.flatMap(({ findings }) => findings.map(({ signature }) => signature.split(':')[0]));
       expect(found, output).toContainEqual(expect.toBeOneOf(canary.findings));

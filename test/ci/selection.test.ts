@@ -21,6 +21,8 @@ test.each([
   ['src/runtime/docker/points/wrapper/holds.c', 'test/docker/holds.test.ts'],
   ['src/runtime/kubernetes/agent.sh', '.ci/kubernetes'],
   ['examples/nightly/swarm.sh', '.ci/swarm'],
+  ['examples/compose-store/ordeal.yaml', 'test/docker/attach.test.ts'],
+  ['bench/crash-states/power-loss.mjs', 'test/docker/crash-models.test.ts'],
   ['scripts/build.mjs', '.ci/release'],
   ['docs/getting-started/3-audit.md', 'test/docker/tutorial.test.ts'],
   ['test/docker/links.test.ts', 'test/docker/links.test.ts'],

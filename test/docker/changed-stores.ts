@@ -42,7 +42,7 @@ export function sourceOf(store: string): readonly string[] {
   return [path, ...texts.flatMap(text => Array.from(text.matchAll(/client\/\w+\//g), ([client]) => `src/${client}`))];
 }
 
-/** A server that is compiled takes longer than all other tests, so it is only taken by its name. */
+/** A server that is compiled takes longer than all other tests, so a change to a client does not take it. */
 export function isCompiled(store: DockerDescription, settings: object = {}): boolean {
   const { image, upgradeTo } = usualPod(store, settings);
   return (image.go ?? upgradeTo?.go) !== undefined;

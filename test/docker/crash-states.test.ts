@@ -1,7 +1,7 @@
 /**
  * Crash states of a store with files outside its data folder. `test/canaries` has the planted bugs.
  *
- * @covers src/run/crash-states src/audit/* src/audit/crash-states src/orchestrator/* src/runtime/* src/runtime/docker/points
+ * @covers src/run/crash-states src/audit/* src/audit/crash-states src/orchestrator/* src/runtime/* src/runtime/docker/points src/runtime/docker/pod
  * @covers src/fault/kinds/crash-state.ts
  */
 import { expect, test } from 'vitest';

@@ -8,14 +8,16 @@ import { expect, test } from 'vitest';
 import { planRun, runAndJudge } from '../../src/index.ts';
 import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
 import { requested } from '../requested.ts';
+import { folderOf } from '../system/folder-of.ts';
 import { chosen, isCompiled, sourceOf } from './changed-stores.ts';
 import { storeContract } from './store-contract.ts';
 
 const stores = listSystems().flatMap(({ name }) => descriptionOf({ name, bugs: [] }) ?? []);
 const named = requested('ORDEAL_STORES');
-const candidates = stores
-  .filter(store => named !== undefined || !isCompiled(store))
-  .map(({ name }) => ({ name, source: sourceOf(name) }));
+const candidates = stores.map(store => ({
+  name: store.name,
+  source: isCompiled(store) ? [folderOf(store.name)] : sourceOf(store.name),
+}));
 const taken = chosen(candidates, { usual: 'redis', named });
 for (const store of stores) if (taken.includes(store.name)) storeContract(store);
 

@@ -2,11 +2,12 @@
 import { appendFileSync, existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 
-export function machineOf({ id, folder, send }) {
+export function machineOf({ id, nodes, folder, send }) {
   const log = join(folder, 'log');
   const lines = () => (existsSync(log) ? readFileSync(log, 'utf8').split('\n') : []);
   return {
     id,
+    peers: nodes.filter(node => node !== id),
     send,
     random: Math.random,
     after: (delayMs, callback) => setTimeout(callback, delayMs),

@@ -22,7 +22,10 @@ async function replyTo(body) {
   if (body.type === 'init') {
     self = body.node_id;
     const send = (to, message) => post(to, { type: 'peer', message });
-    store = new Store(machineOf({ id: self, folder: process.env.ORDEAL_DATA_DIR, send }), { kind, bug });
+    store = new Store(machineOf({ id: self, nodes: body.node_ids, folder: process.env.ORDEAL_DATA_DIR, send }), {
+      kind,
+      bug,
+    });
     return { type: 'init_ok' };
   }
   const { type, value, errorCode } = await store.request(requestOf(body));

@@ -9,7 +9,7 @@ const [kind, bug, id, peers] = process.argv.slice(2);
 const addresses = Object.fromEntries(peers.split(',').map(peer => peer.split('=')));
 const socket = createSocket('udp4').bind(7000);
 const send = (to, message) => socket.send(JSON.stringify([id, message]), 7000, addresses[to], () => {});
-const store = new Store(machineOf({ id, folder: '/data', send }), { kind, bug });
+const store = new Store(machineOf({ id, nodes: Object.keys(addresses), folder: '/data', send }), { kind, bug });
 socket.on('message', packet => store.receive(...JSON.parse(packet)));
 
 function statusOf({ type, value }) {

@@ -1,5 +1,5 @@
 /**
- * A replicated store with switchable bugs. n1 executes every request and logs the changes, and the other nodes forward to it.
+ * A replicated store with switchable bugs. The first node executes every request and logs the changes, and the other nodes forward to it.
  * It does all I/O through a `Machine` of the simulator, which `server.mjs` and `maelstrom.mjs` provide for real processes.
  */
 const ok = value => ({ type: 'ok', value: structuredClone(value) });
@@ -44,6 +44,7 @@ export class Store {
 
   constructor(machine, { kind, bug }) {
     this.machine = machine;
+    this.leader = machine.peers.reduce((first, peer) => (peer < first ? peer : first), machine.id);
     this.operations = interfaces[kind];
     this.bug = bug;
     const log = machine.disk.read();
@@ -67,7 +68,7 @@ export class Store {
     const hasOtherSteps = f === 'txn' && value.some(([step]) => step !== 'r' && step !== 'append');
     if (!this.operations[f] || hasOtherSteps)
       return { type: 'fail', errorCode: 'not-supported', error: 'no such operation' };
-    if (this.machine.id === 'n1') return this.execute(request);
+    if (this.machine.id === this.leader) return this.execute(request);
     if (this.bug === 'detached-replica' && this.hasRestarted && f === 'read') return this.execute(request);
 
     const response = await this.forward(request);
@@ -77,14 +78,16 @@ export class Store {
 
   forward(request) {
     const id = this.machine.random();
-    this.machine.send('n1', { id, request });
+    this.machine.send(this.leader, { id, request });
     return new Promise(resolve => {
       this.waiting.set(id, resolve);
       const usesCache = this.bug === 'cached-reads' && request.f === 'read';
       // Responding soon keeps the clients of an isolated node busy.
       this.machine.after(300, () => {
         this.waiting.delete(id);
-        resolve(usesCache ? (this.cache.get(request.key) ?? ok(null)) : { type: 'info', error: 'n1 is silent' });
+        resolve(
+          usesCache ? (this.cache.get(request.key) ?? ok(null)) : { type: 'info', error: 'the leader is silent' },
+        );
       });
     });
   }
