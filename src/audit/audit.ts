@@ -105,6 +105,7 @@ export class Audit implements EpisodeSource {
     this.data = new DataAndLoadSampler(subject);
     this.number = share.shard.index - share.shard.count;
     this.planner = new Planner(survey.space, Random.fromSeed(share.seed), share.shard);
+    this.planner.triggers.addBugs(subject.base.known?.bugs ?? []);
     const { budgetMs } = share;
     const startMs = survey.facts && untilServingMs(survey.facts);
     if (this.needsEssentials(startMs))

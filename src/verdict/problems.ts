@@ -140,10 +140,7 @@ export function crashOf(
 
 function violationOf(finding: Finding, checked: Checked, facts: Partial<RunFacts>): Problem {
   const { stalled, stuck } = facts;
-  const fingerprint = fingerprintOfFaults(
-    facts,
-    finding.cases.flatMap(({ faults }) => faults),
-  );
+  const fingerprint = fingerprintOfFaults(facts, facts.held ? finding.cases.flatMap(({ faults }) => faults) : []);
   const { violation: id, signature, title, checker } = finding;
   const { results, diagnosis } = checked;
   const faultsBefore = checked.faultsBefore?.get(signature);

@@ -394,7 +394,7 @@ test.each(['kill', 'power-loss'])(
 
 test.each(['kill', 'pause', 'partition'])('most early episodes avoid %s if it sets off a known bug', kind => {
   const planner = new Planner(etcd.space, seeded);
-  planner.triggers.addKinds([kind]);
+  planner.triggers.addBugs([{ name: 'a', title: '', status: 'open', causes: [{ trigger: [kind], symptoms: [] }] }]);
   const early = draw(planner, 8).map(episode => kindsOf(episode).includes(kind));
   expect(early.slice(0, 3)).not.toContain(true);
   expect(early.filter(Boolean).length).toBeLessThanOrEqual(2);

@@ -3,6 +3,7 @@
  * never asked for its data. So these faults wait until other episodes have results. They are never given up, because a second bug may
  * need them too.
  */
+import { isTrigger, type KnownBug } from '../../diagnosis/known-bug.ts';
 import type { Episode, Move } from './space.ts';
 
 /** A test for each fault that the bug needs. */
@@ -27,6 +28,14 @@ export class Triggers {
   /** A bug that needs no fault cannot be avoided. */
   add(name: string, trigger: Trigger): void {
     if (trigger.length > 0) this.byName.set(name, trigger);
+  }
+
+  addBugs(bugs: readonly KnownBug[]): void {
+    for (const { trigger } of bugs.filter(({ status }) => status === 'open').flatMap(({ causes }) => causes))
+      this.add(
+        `known ${trigger.join()}`,
+        trigger.map(word => move => isTrigger(word, move)),
+      );
   }
 
   addKinds(kinds: readonly string[]): void {

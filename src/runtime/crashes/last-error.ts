@@ -22,7 +22,7 @@ const longestTrace = 1_200;
 
 /** `isAbrupt`: a signal ended the process, so an ordinary error before that is not the cause. */
 export function lastErrorIn(lines: readonly string[], { isAbrupt = false } = {}): LastError | null {
-  const reportAt = lines.findLastIndex(line => fatalReport.test(line));
+  const reportAt = lastReportIn(lines);
   const reported = reportAt < 0 ? null : traceAt(lines, reportAt);
   if (reported) return reported;
   if (reportAt >= 0 && reportAt >= lines.length - longestTrace) return errorAt(lines, reportAt);
@@ -42,6 +42,13 @@ export function lastErrorIn(lines: readonly string[], { isAbrupt = false } = {})
   const at = fatal ?? last('error') ?? (severities.at(-1) === 'unknown' ? last('unknown') : null);
   if (at !== null) return errorAt(lines, at);
   return framesAt === null ? null : { ...errorAt(lines, framesAt), message: '' };
+}
+
+/** -1 if the store has logged on after it, because it was then about another process. */
+function lastReportIn(lines: readonly string[]): number {
+  const at = lines.findLastIndex(line => fatalReport.test(line));
+  const isLogged = (line: string): boolean => /\d\d:\d\d:\d\d/.test(line) && nativeFrame(line) === null;
+  return at < 0 || lines.slice(at).filter(isLogged).length > nearEnd ? -1 : at;
 }
 
 interface PlacedTrace extends LastError {

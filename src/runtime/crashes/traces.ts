@@ -91,7 +91,9 @@ function exceptionTrace(lines: readonly string[]): Trace | null {
   if (from > 30 || !exceptionFrame.test(lines[from] ?? '')) return null;
   const own = lines
     .slice(from, endOf(lines, from, exceptionFrame))
-    .filter(line => !/at (java|javax|jdk|sun|kotlin|scala)\.|\(node:|\(<anonymous>\)|\$\$Lambda|\.access\$\d/.test(line));
+    .filter(
+      line => !/at (java|javax|jdk|sun|kotlin|scala)\.|\(node:|\(<anonymous>\)|\$\$Lambda|\.access\$\d/.test(line),
+    );
   const frames = captured(own, /at (?:async |new )?(?:[^\s(]*\/)?([^\s(]+)(?: \[as .*\])? ?\(/).map(name =>
     withoutPackage(name).replace(/lambda\$|\$\d+/g, ''),
   );

@@ -72,6 +72,11 @@ test('a panic is found above thousands of goroutines', () => {
   expect(of({ ...death, output: death.output + others })).toEqual(of(death));
 });
 
+test('an old panic of another process does not explain a later exit', () => {
+  const output = `${recorded['go nil'][0]!.output}${'12:00:01 INFO serving\n'.repeat(40)}FATAL the log is torn`;
+  expect(of({ output })).toEqual({ exit: 'code 1', message: 'the log is torn' });
+});
+
 test('a fingerprint holds no secret', () => {
   using _ = keepSecret('PASSWORD', 'swordfish');
   const output = 'FATAL swordfish was rejected by pg://app:marlin@db, password=haddock, user "herring"';
