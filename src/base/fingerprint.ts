@@ -20,13 +20,14 @@ export interface Fingerprint {
 
 /**
  * Whether `seen` may be the bug that `known` describes. A crash matches only the same crash. Of lost calls and held functions, any may
- * be the cause, so one in common suffices. A bug that is known without them does not need them, and is told by its trigger alone.
+ * be the cause, so one in common suffices. A bug that needs no hold may show during one, but only a known lost call explains a crash state.
  */
 export function matchesFingerprint({
   known = {},
   seen = {},
 }: Record<'known' | 'seen', Fingerprint | undefined>): boolean {
   const shares = (field: 'lost' | 'held'): boolean => known[field]?.some(each => seen[field]?.includes(each)) ?? true;
+  if (seen.lost && !known.lost) return false;
   return crashKey(known) === crashKey(seen) && shares('lost') && shares('held');
 }
 

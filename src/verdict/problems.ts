@@ -19,7 +19,7 @@ import { abortedBy, harnessProblem, type Problem, type RunRecord, type Violation
 import { crossedThresholds, type Threshold } from './thresholds.ts';
 
 export type Checked = Pick<Judgement, 'header' | 'results' | 'diagnosis' | 'coverage'> &
-  Partial<Pick<Judgement, 'truncated'>> & {
+  Partial<Pick<Judgement, 'truncated' | 'faults'>> & {
     /** By signature; see `ViolationProblem`. */
     readonly faultsBefore?: ReadonlyMap<string, readonly string[]>;
   };
@@ -113,6 +113,13 @@ function crashesOf(facts: Partial<RunFacts>, run: { readonly workload: string })
   }));
 }
 
+function fingerprintOfFinding({ cases }: Finding, checked: Checked, facts: Partial<RunFacts>): Fingerprint | null {
+  const ids = cases.flatMap(({ faults }) => faults);
+  const crash = checked.faults?.find(({ fault }) => fault.kind === 'crash-state');
+  const isOfRecording = crash !== undefined && ids.length > 0 && !ids.includes(crash.fault.id);
+  return isOfRecording ? null : fingerprintOfFaults(facts, ids);
+}
+
 function fingerprintOfFaults({ crashState, held = {} }: Partial<RunFacts>, ids: readonly number[]): Fingerprint | null {
   if (crashState?.lost?.length) return { lost: crashState.lost };
   const functions = new Set([...new Set(ids)].flatMap(id => held[id] ?? []));
@@ -140,7 +147,7 @@ export function crashOf(
 
 function violationOf(finding: Finding, checked: Checked, facts: Partial<RunFacts>): Problem {
   const { stalled, stuck } = facts;
-  const fingerprint = fingerprintOfFaults(facts, facts.held ? finding.cases.flatMap(({ faults }) => faults) : []);
+  const fingerprint = facts.held || facts.crashState ? fingerprintOfFinding(finding, checked, facts) : null;
   const { violation: id, signature, title, checker } = finding;
   const { results, diagnosis } = checked;
   const faultsBefore = checked.faultsBefore?.get(signature);

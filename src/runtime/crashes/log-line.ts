@@ -47,7 +47,11 @@ const longestMessage = 160;
 /** In order. A quoted sentence is an inner error, and any other quoted text is data. */
 const variableParts: readonly RegExp[] = [
   /\b\w+:\/\/\S+/g,
-  /(?<=(?:password|passwd|secret|token|credentials?|api.?key)["']?(?:=|: ?)|\bBearer |\bkey[=:] ?)\S+/gi,
+  /\S+:\S+@\S+/g,
+  // The end of a credential cannot be recognised, nor the fields of a dumped structure that hold one.
+  /(?<=(?:pass(?:word|wd|phrase)|requirepass|secret|credential|bearer|authorization)\w*\W).+/gi,
+  /(?<=(?:pass|pwd?|token|auth|key)["']? *[=:]|--\S*(?:pass|token|key) ).+/gi,
+  /\{\S.*/g,
   /(?<!\w)b?(["'])[^\s"']*\1(?!\w)/g,
   /(?<![\w/])(?:\.{0,2}\/|[\w.-]+\/(?=\S*[./\d]))[^\s:,;)'"]+/g,
   /\[[^[\]]*\]/g,

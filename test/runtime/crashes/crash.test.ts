@@ -83,6 +83,21 @@ test('a fingerprint holds no secret', () => {
   expect(of({ output }).message).not.toMatch(/swordfish|marlin|haddock|herring/);
 });
 
+test('nor one that only the store knows', () => {
+  const name = fc.constantFrom('password', 'DB_PASSWORD', 'Pass', '"authToken"', 'secret_key', 'apiKey', 'pwd');
+  const secret = fc.stringMatching(/^zq[a-z]{1,6}([ ,;!]zq[a-z]{1,6}){0,2}$/);
+  const separator = fc.constantFrom('=', ' = ', ':', ': ', ' => ');
+  fc.assert(
+    fc.property(name, separator, fc.constantFrom('', '"', "'"), secret, (word, between, quote, value) => {
+      const output = `FATAL cannot log in with ${word}${between}${quote}${value}${quote}`;
+      expect(of({ output }).message).toMatch(/^cannot log in with (?!.*zq)/);
+    }),
+    { numRuns: fuzzRuns(1000) },
+  );
+  for (const text of ['{admin zqx}', 'admin:zqx@tcp(db)', '--token zqx', 'Bearer zqx'])
+    expect(of({ output: `FATAL cannot use ${text}` }).message).not.toContain('zq');
+});
+
 test('a child that its parent replaces has the fingerprint that it has alone', () => {
   for (const { name, one } of crashes.filter(each => each.name !== 'go fatal')) {
     const notice = one.signal ? `worker 7 was killed by ${one.signal}` : `worker 7 exited with code ${one.code}`;
@@ -104,6 +119,7 @@ test.each([
 });
 
 test('lost calls and held functions must overlap', () => {
+  expect(matchesFingerprint({ known: undefined, seen: { lost: ['a'] } })).toBe(false);
   for (const field of ['lost', 'held']) {
     const seen = [{ [field]: ['b', 'a'] }, { [field]: ['b'] }, undefined, { [field]: ['a'], exit: 'SIGSEGV' }];
     expect(seen.map(each => matchesFingerprint({ known: { [field]: ['a'] }, seen: each }))).toEqual([
