@@ -7,7 +7,7 @@
  * zookeeper  accepts its three failures; needs Docker and root
  * etcd       accepts what audits of 3.5.35 find, then audits it and 3.5.34 with new seeds; needs Docker and Go
  *
- * Run it again with the same OUT to continue. No finished step is repeated, and `--minutes 0` only prints the counts.
+ * It needs an otherwise idle machine. Run it again with the same OUT to continue. No finished step is repeated, and `--minutes 0` only prints the counts.
  */
 import { execFileSync } from 'node:child_process';
 import { cpSync, existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -2,7 +2,7 @@
  * What the faults of nodes ask and do before and after. They always ask the operating system, and never rely on what an
  * earlier call should have done.
  */
-import { OrdealError } from '../base/errors.ts';
+import { exitCode, OrdealError } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
 import { type Clock, repeatUntil } from '../base/time.ts';
 import type { ProcessControl, ProcessState } from '../runtime/cluster.ts';
@@ -46,6 +46,19 @@ export function isNotReady(error: unknown): boolean {
 
 const notReadyCodes: readonly string[] = ['NODE_NOT_READY', 'NODE_EXITED'];
 
+export function wrongStatus(status: ProcessState['status'], when: string): Error {
+  const message = `${status} ${when}`;
+  return status === 'dead'
+    ? new OrdealError(message, { code: 'NODE_DEAD', exit: exitCode.software })
+    : new Error(message);
+}
+
+/** Whether nothing is wrong but that nodes are dead or not ready. */
+export function isAboutDeadNodes(error: unknown): boolean {
+  if (error instanceof AggregateError) return error.errors.every(isAboutDeadNodes);
+  return isNotReady(error) || (error instanceof OrdealError && error.code === 'NODE_DEAD');
+}
+
 /** Sends SIGKILL, and rejects when the process survives it. */
 export async function killNode(processes: ProcessControl, node: NodeName): Promise<void> {
   await processes.kill(node);
@@ -57,7 +70,7 @@ export async function killNode(processes: ProcessControl, node: NodeName): Promi
 export async function revive(processes: ProcessControl, node: NodeName): Promise<void> {
   await processes.start(node);
   const state = await processes.inspect(node);
-  if (state.status !== 'running' && !isStoppedByDamage(state)) throw new Error(`${state.status} after its restart`);
+  if (state.status !== 'running' && !isStoppedByDamage(state)) throw wrongStatus(state.status, 'after its restart');
 }
 
 /** A node with damaged files may exit at any time. */
@@ -68,7 +81,7 @@ export function isStoppedByDamage(state: ProcessState | undefined): boolean {
 /** At the end of a fault that must not have killed the node. */
 export async function requireRunning(processes: ProcessControl, node: NodeName): Promise<void> {
   const { status } = await processes.inspect(node);
-  if (status !== 'running') throw new Error(`${status} at the end of a fault that kills no process`);
+  if (status !== 'running') throw wrongStatus(status, 'at the end of a fault that kills no process');
 }
 
 /** A signal takes a moment to arrive, so this looks again until the process is in the wanted state, or for a second. */

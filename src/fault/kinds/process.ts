@@ -12,7 +12,7 @@ import { nanosPerMs } from '../../base/time.ts';
 import type { ProcessState } from '../../runtime/cluster.ts';
 import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
-import { awaitStatus, deathOf, killNode, revive } from '../node-state.ts';
+import { awaitStatus, deathOf, killNode, revive, wrongStatus } from '../node-state.ts';
 
 export const kill: FaultKind = {
   name: 'kill',
@@ -103,7 +103,7 @@ function pauseFault(context: FaultContext, isMainOnly: boolean): Fault {
   const require = async (node: NodeName, wanted: ProcessState['status'], after: string): Promise<void> => {
     const inspect = (): Promise<ProcessState> => processes.inspect(node);
     const { status } = await awaitStatus({ clock, inspect }, now => now === wanted || now === 'dead');
-    if (status !== wanted) throw new Error(`${status} after ${after}`);
+    if (status !== wanted) throw wrongStatus(status, `after ${after}`);
   };
   return nodeFault({
     context,

@@ -164,13 +164,17 @@ async function startAgain(node: NodeName, options: HealOptions, { errors, notRea
     await start(() => (status === 'paused' ? processes.resume(node) : processes.start(node)));
     const after = await ask(() => awaitStatus({ clock: options.clock, inspect }, now => now !== status));
     if (isStoppedByDamage(after)) return true;
-    if (after.status !== 'running') errors.push(`${node} is ${after.status} after healing`);
+    if (after.status !== 'running') errors.push(unhealed(node, after.status));
     return after.status === 'running';
   } catch (error) {
     const sentences = isNotReady(error) ? notReady : errors;
     sentences.push(`${node} could not be restarted: ${(error as Error).message}`);
     return false;
   }
+}
+
+export function unhealed(node: NodeName, status: ProcessState['status']): string {
+  return `${node} is ${status} after healing`;
 }
 
 function within({ clock }: HealOptions, deadlineMs: number, what: string) {

@@ -26,13 +26,13 @@ import {
 } from '../../fault/fault.ts';
 import { checkSchedule, faultKind, requireCapabilities } from '../../fault/kinds/catalogue.ts';
 import { LinkTable } from '../../fault/link-table.ts';
-import { isNotReady } from '../../fault/node-state.ts';
+import { isAboutDeadNodes, isNotReady } from '../../fault/node-state.ts';
 import { showAim } from '../../fault/scope.ts';
 import type { FaultRecord } from '../../history/event.ts';
 import type { SkippedFault } from '../../history/skipped-fault.ts';
 import { Admission, type AdmissionOptions, type AdmittedFault, overBefore } from './admission.ts';
 import { type FailoverOptions, Failovers } from './failovers.ts';
-import { deadlines, endDeadlineMs, healCluster, isHealed } from './heal.ts';
+import { deadlines, endDeadlineMs, healCluster, isHealed, unhealed } from './heal.ts';
 import type { LedgerLine } from './ledger.ts';
 import { changesNodes, nameOf } from './overlap.ts';
 import { ScheduleTime } from './schedule-time.ts';
@@ -60,6 +60,8 @@ export class RunningNemesis implements AsyncDisposable {
   readonly done: Promise<void>;
   /** What could not be undone, in sentences. Any of them makes the run an error. Complete after `heal`. */
   readonly errors: string[] = [];
+  /** Those of the errors that a crash explains, if one is reported. */
+  readonly aboutDeadNodes = new Set<string>();
   /** Nodes that were started again after a fault and did not get ready, in sentences: that is not ours to undo. */
   readonly notReady: string[] = [];
   readonly skipped: SkippedFault[] = [];
@@ -154,6 +156,7 @@ export class RunningNemesis implements AsyncDisposable {
     const { cluster, clock } = this.options;
     const healing = await healCluster({ cluster, clock, links: this.links, touched: this.touched });
     this.errors.push(...healing.errors);
+    for (const node of healing.broken) this.aboutDeadNodes.add(unhealed(node, 'dead'));
     // A fault whose end failed has said more about it.
     if (this.notReady.length === 0) this.notReady.push(...healing.notReady);
     for (const { record, holds } of this.open.values()) {
@@ -298,7 +301,9 @@ export class RunningNemesis implements AsyncDisposable {
   /** A node that does not get ready is the system's affair. Anything else is ours. */
   private blame(name: string, error: Error): void {
     if (!isNotReady(error)) {
-      this.errors.push(`${name} could not be undone: ${error.message}`);
+      const sentence = `${name} could not be undone: ${error.message}`;
+      this.errors.push(sentence);
+      if (isAboutDeadNodes(error)) this.aboutDeadNodes.add(sentence);
       return;
     }
     const { errors = [error] } = error as Partial<AggregateError>;

@@ -41,7 +41,11 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   const services = (await open.services?.()) ?? [];
   run.recorder.phase('stop');
 
-  const facts = { ...hideIn(withCrossings(mergeFacts(all), run.crossings())) };
+  const merged = mergeFacts(all);
+  const errors = merged.errors.filter(
+    error => crashes.length === 0 || !inputs.faults.nemesis.aboutDeadNodes.has(error),
+  );
+  const facts = { ...hideIn(withCrossings({ ...merged, errors }, run.crossings())) };
   facts.interrupted = run.userSignal.aborted;
   if (open.documentedLevels && !plan.isConsistencyChosen) facts.documentedLevels = open.documentedLevels;
   const untouched = run.touched.untouched(services);

@@ -47,6 +47,8 @@ test('a crash during a restart and one after a pause are two findings of a repor
       nemesis,
     );
     expect(run.exit, run.stderr).toBe(1);
+    // An error of the harness would fail the gate even after the crash is accepted.
+    expect(workplace.json('verdict.json')).toMatchObject({ facts: { errors: [] } });
   }
   const { stdout } = await workplace.ordeal('report', workplace.out);
   expect(stdout).toContain('log # is torn in recover');
