@@ -22,6 +22,7 @@ import type { Operation } from '../history/operation.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { fileName, readHistory } from '../history/read/read.ts';
 import { adapt } from './adapters/adapt.ts';
+import { allowingLag } from './adapters/eventual.ts';
 import { confirmed, otherReadings, settledHeader } from './adapters/other-readings.ts';
 import { modelHint } from './adapters/vocabulary.ts';
 import { diagnoseRemainder } from './remainder.ts';
@@ -91,7 +92,7 @@ export function* judgingHistory(
       if (!others.some(({ questions }) => questions.includes(early.validity)))
         task.onDecided?.(resultStep(history, early));
     });
-    const settled = confirmed(found, others, (other, itsTask) =>
+    const settled = confirmed(task.mayLag ? allowingLag(found) : found, others, (other, itsTask) =>
       resultOf(checkerByName(name, { ...itsTask, bail: true }), other, itsTask),
     );
     const result = task.listsVerified ? withVerified(settled, checker, history) : settled;

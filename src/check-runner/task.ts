@@ -22,6 +22,8 @@ export interface JudgeTask {
   /** Levels that must all hold. */
   readonly required?: readonly string[];
   readonly bank?: BankRules;
+  /** Whether the last reads may be stale, and so prove no loss. */
+  readonly mayLag?: boolean;
   readonly lists?: ListOrder | undefined;
   /** Whether an adapter chose the model without knowing its initial value. */
   readonly guessesInitial?: boolean;

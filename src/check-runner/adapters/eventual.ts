@@ -1,7 +1,11 @@
 /** `--consistency eventual` for a recorded history: the checkers of its data type that allow stale reads, and `convergence`. */
+import type { Anomaly, CheckResult } from '../../checker/checker.ts';
+import { hasMarks, isUnmarked } from '../../checker/convergence/final-reads.ts';
 import { needsFreshReads } from '../../generator/workload.ts';
+import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import { nameIn } from '../../history/synonyms.ts';
+import { valueKey } from '../../model/value.ts';
 import { conflictsWithDeletes, workloads } from '../../workloads/catalogue.ts';
 import type { JudgeTask, Prepared } from '../task.ts';
 import { inLowerCase, withoutSynonyms } from './vocabulary.ts';
@@ -19,14 +23,51 @@ export function asEventual(
     consistency: task.consistency === level ? null : task.consistency,
     required: task.required?.filter(name => name !== level) ?? [],
   };
-  const isRegister = history.operations.functions.every(f => functions.includes(nameIn(functions, f)));
-  if (isRegister && !own?.inventory) {
+  const hasOtherLevels = open.consistency !== null || open.required.length > 0;
+  const model = hasOtherLevels ? task.model : null;
+  const names = [...functions, 'cas'];
+  const isRegister = history.operations.functions.every(f => names.includes(nameIn(names, f)));
+  if (isRegister && !own?.inventory && own?.answers !== 'set') {
     const checkers = [level, ...(task.checkers ?? []), 'convergence'];
-    return prepare(withoutSynonyms(inLowerCase(history), functions), { ...open, model: null, checkers });
+    const renamed = withoutSynonyms(inLowerCase(history), names);
+    // Other levels need the operations as they are.
+    if (hasOtherLevels) return prepare(renamed, { ...open, checkers });
+    return prepare(asPlainWrites(renamed, task.initial), { ...open, model, initial: undefined, checkers });
   }
-  const prepared = prepare(history, { ...open, model: null });
+  const usual = prepare(history, { ...open, model });
+  const isStrict = !task.checkers && usual.task.checkers?.includes('counter-bounds');
+  const prepared = isStrict ? prepare(history, { ...open, model, checkers: ['counter'] }) : usual;
   // Where none applies, the checker of the level rejects the operations that it does not know.
-  const usual = prepared.task.checkers ?? (own && !needsFreshReads(own) ? own.checkers : [level]);
-  const lenient = usual.map(name => (name === 'counter-bounds' && !task.checkers ? 'counter' : name));
-  return { ...prepared, task: { ...prepared.task, checkers: [...lenient, 'convergence'] } };
+  const checkers = prepared.task.checkers ?? (own && !needsFreshReads(own) ? own.checkers : [level]);
+  const mayLag = isUnmarked(history) && !hasMarks(history);
+  return { ...prepared, task: { ...prepared.task, checkers: [...checkers, 'convergence'], mayLag } };
+}
+
+/** A stale replica may accept any condition, so a `cas` is a write. The initial value stands for an absent key. */
+function asPlainWrites(history: History, initial: unknown): History {
+  if (initial === undefined && !history.operations.functions.includes('cas')) return history;
+  const plain = (value: unknown): unknown => (valueKey(value ?? null) === valueKey(initial ?? null) ? null : value);
+  const notes = initial === undefined ? history.notes : [...history.notes, 'the initial value is shown as null'];
+  return rewritten({ ...history, notes }, ({ f, input, output }) =>
+    f === 'cas' && Array.isArray(input)
+      ? { f: 'write', input: plain(input[1]) }
+      : { input: plain(input), output: plain(output) },
+  );
+}
+
+const signsOfLag: readonly Anomaly['kind'][] = ['lost-element', 'unreplicated-element', 'impossible-total'];
+
+/** The checkers of sets and counters take the last read for a final one, as Jepsen's do. At this level it may be stale. */
+export function allowingLag(result: CheckResult): CheckResult {
+  if (result.validity !== 'invalid') return result;
+  if (!result.anomalies.every(({ kind }) => signsOfLag.includes(kind))) return result;
+  const detail = `${result.summary}, unless the last read is stale; if the replicas had time to converge, mark their last reads with "final?": true`;
+  return {
+    checker: result.checker,
+    validity: 'unknown',
+    reason: 'unclear',
+    detail,
+    summary: detail,
+    stats: result.stats,
+  };
 }

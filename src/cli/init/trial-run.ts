@@ -3,6 +3,7 @@ import { mkdirSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createInterface } from 'node:readline/promises';
+import { present } from '../../base/assert.ts';
 import { exitCode, OrdealError } from '../../base/errors.ts';
 import { removeIfOwn, uniqueFolder } from '../../base/own-folder.ts';
 import { hide } from '../../base/secrets/secrets.ts';
@@ -116,6 +117,7 @@ async function prove(found: FoundSystem, surveyed: Surveyed, options: ObserveOpt
   if (!mayBeEventual || !isStale) {
     const strict = await proveGate(found, workload, options);
     if (!mayBeEventual || !strict.proof.isStale) return strict;
+    options.onProgress(present(strict.proof.failure).message);
   }
   options.onProgress('reads are stale, so the store is tested for eventual consistency');
   return await proveGate(found, conflicts.name, options);

@@ -75,3 +75,19 @@ export function withConflicts({
   const canOverwrite = described?.choice.described.workloads.some(name => name === 'rw-kv' || name === 'lin-kv');
   return isAdvised && canOverwrite && convergeWithin !== 'never' ? [...alongside, conflicts.name] : alongside;
 }
+
+export function eventualNotices(request: RunRequest, plan: Plan): readonly string[] {
+  const { consistency = eventual.name, alongside = [] } = request;
+  const isUnchecked =
+    plan.isEventual &&
+    consistency !== eventual.name &&
+    [plan, ...(plan.alongside ?? [])].every(each => each.consistency !== consistency);
+  return [
+    ...(isUnchecked ? [`${plan.workload} does not check ${consistency}; the workload conflicts does`] : []),
+    ...(withConflicts(request).length > alongside.length
+      ? [
+          'conflicts runs too, because write-once cannot show unresolved conflicts; replace workload and claims with consistency: eventual',
+        ]
+      : []),
+  ];
+}

@@ -27,7 +27,7 @@ import { atPlace, type RunRequest } from '../request.ts';
 import { loadQuarantine } from '../quarantine.ts';
 import { withValues } from '../environment/user-environment.ts';
 import { attachedRequest } from './attach.ts';
-import { forEventualStore } from './eventual.ts';
+import { eventualNotices, forEventualStore } from './eventual.ts';
 import { faultKeyNotices, systemKeyNotices } from './idle-keys.ts';
 import { makeMixPlan } from './mix.ts';
 import type { PlanRequest } from './plan.ts';
@@ -113,6 +113,7 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
       ...notices,
       ...systemKeyNotices(request, plan, own),
       ...(asked.described?.notices ?? []),
+      ...eventualNotices(asked, plan),
       ...secretsNotice(plan),
       ...releaseNotices(plan, own),
     ],

@@ -68,7 +68,7 @@ function check(history: History, anomalies: RegisterAnomalies, rule: WinnerRule)
   const mayBeStale = isUnmarked(history) && !hasMarks(history);
   const conflicts: Conflict[] = [];
   const lagging: Operation[] = [];
-  const keys = { written: 0, read: 0, split: 0 };
+  const keys = { written: 0, read: 0, split: 0, excused: 0 };
   for (const [key, ids] of history.operations.byKey()) {
     const operations = Array.from(ids, id => history.operations.get(id));
     findWrongValues(operations, anomalies);
@@ -86,6 +86,7 @@ function check(history: History, anomalies: RegisterAnomalies, rule: WinnerRule)
     if (conflict) conflicts.push(conflict);
     const replacements = replacementsOf(final, operations, rule);
     const lost = replacements.at(-1)?.newer;
+    if (!lost && replacementsOf(final, operations, { ...rule, ignoresRivals: true }).length > 0) keys.excused++;
     if (!lost) continue;
     if (mayBeStale || withoutFollowers(history, silentNodes(history, reads)).length > 0) lagging.push(final);
     else anomalies.add(lost.f === 'delete' ? 'lost-delete' : 'lost-value', () => loss(replacements, reads));
@@ -95,11 +96,15 @@ function check(history: History, anomalies: RegisterAnomalies, rule: WinnerRule)
     conflicts.length === 0
       ? 'no conflict arose, so conflict resolution was not tested'
       : `conflicts resolved on ${countOf(conflicts.length, 'key')}, ${partitioned || 'none'} across a partition`;
+  const excused =
+    keys.excused > 0
+      ? `; on ${countOf(keys.excused, 'key')}, a write with a rival lost to the value before it, which last-write-wins forbids`
+      : '';
   const share = keys.read < keys.written ? `${keys.read} of ` : '';
   const unread = keys.read === 0 ? withAdvice(history, 'no written key was read in the end') : null;
   return {
     stats: { keys: keys.read, conflicts: conflicts.length, 'conflicts across a partition': partitioned },
-    summary: `${share}${countOf(keys.written, 'key')} read back, no write without a rival lost; ${resolved}`,
+    summary: `${share}${countOf(keys.written, 'key')} read back, no write without a rival lost; ${resolved}${excused}`,
     missing:
       nothingWritten(keys.written) ??
       unread ??

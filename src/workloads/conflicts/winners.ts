@@ -1,9 +1,9 @@
 /**
  * Which changes of a key may win. A change may, unless an acknowledged one has *replaced* it.
  *
- * A change is *based on* what its replica had last acknowledged or returned. It replaces that, unless a fault may have made the replica
- * forget, or it has a *rival*: a change with another base that is still open. A change is closed once another is based on it, or once it
- * is acknowledged and its replica has shown the winner. While a rival is open, a store may attach a change to either branch.
+ * A change is *based on* what its replica had last acknowledged or returned, and replaces that, unless a fault may have made the replica
+ * forget. But a store such as CouchDB may attach a write to the branch of an open *rival*, a change with another base. Such a write
+ * replaces its base only if its replica returned it. A rival is open until a change is based on it, or its replica shows the winner.
  *
  *     n1   write 1 |---|   write 2 |---|                           write 4 |---|
  *     n2                                  write 3 |---|
@@ -29,6 +29,7 @@ export interface Replacement {
 
 export interface WinnerRule {
   readonly isByTime: boolean;
+  readonly ignoresRivals?: boolean;
   /** Whether the replica may have lost what `known` shows before it made the change. */
   readonly mayHaveForgotten: (known: Operation, change: Operation) => boolean;
 }
@@ -60,15 +61,25 @@ export function replacementsOf(
 
   const candidates = rule.isByTime
     ? earlier.filter(each => each.return < last.call && stateOf(each) === winner).map(known => ({ known, newer: last }))
-    : unrivalled(earlier, winner).filter(
+    : unrivalled(earlier, winner, rule).filter(
         ({ known, newer }) => newer.return < final.call && !rule.mayHaveForgotten(known, newer),
       );
-  // A read shows which change had arrived only if no other explains it.
-  const only = sources.length === 1 && !isAbsent ? sources[0] : undefined;
+  const firstValues = new Map<string, number>();
+  for (const each of isAbsent ? earlier : []) {
+    const replica = replicaName(each);
+    if (stateOf(each) !== winner) firstValues.set(replica, Math.min(each.return, firstValues.get(replica) ?? Infinity));
+  }
+  // A read shows which change had arrived only if no other explains it. A key is also absent before its first write.
+  const sourceOf = (read: Operation): Operation | undefined => {
+    const [first, second] = [present(sources[0]), sources[1]];
+    if (first.call > read.return || (second && second.call < read.return)) return undefined;
+    const followsDelete = Math.max(first.return, firstValues.get(replicaName(read)) ?? Infinity) < read.call;
+    return !isAbsent || followsDelete ? first : undefined;
+  };
   const replaced = new Map<Operation, Replacement>();
   for (const { known, newer } of candidates) {
-    const old = known.f === 'read' ? only : known;
-    if (old && old.call < known.return && !replaced.has(old)) replaced.set(old, { old, known, newer });
+    const old = known.f === 'read' ? sourceOf(known) : known;
+    if (old && !replaced.has(old)) replaced.set(old, { old, known, newer });
   }
   return replaced.size === sources.length ? [...replaced.values()] : [];
 }
@@ -79,22 +90,23 @@ interface BasedChange {
   readonly base: Operation | undefined;
   /** When its replica next showed the winner. */
   readonly outvotedAt: number;
+  readonly isReadBack: boolean;
 }
 
-/** The changes that are based on the winner and have no rival. */
+/** The changes that are based on the winner and that no rival excuses. */
 function unrivalled(
   operations: readonly Operation[],
   winner: State,
+  { ignoresRivals }: WinnerRule,
 ): readonly { readonly known: Operation; readonly newer: Operation }[] {
   const lanes = [...groupBy(operations, replicaName).values()];
   const changes = lanes
     .flatMap(lane => basedChanges(lane, winner))
     .toSorted((one, other) => one.change.id - other.change.id);
   const byBase = groupBy(changes, ({ base }) => base && stateOf(base));
-  // A key is also absent before its first write, so a read of nothing does not show that the delete had arrived.
-  const followsWinner = (base?: Operation): boolean =>
-    base !== undefined && stateOf(base) === winner && (base.f !== 'read' || winner !== valueKey(null));
-  const others = changes.filter(({ change, base }) => stateOf(change) !== winner && !followsWinner(base));
+  const others = changes.filter(
+    ({ change, base }) => stateOf(change) !== winner && !(base && stateOf(base) === winner),
+  );
   let latest = -1;
   const openUntil = others.map(({ change, outvotedAt }) => {
     const heirs = byBase.get(stateOf(change)) ?? [];
@@ -102,9 +114,10 @@ function unrivalled(
     latest = Math.max(latest, Math.min(outvotedAt, heir?.change.call ?? Infinity));
     return latest;
   });
-  return (byBase.get(winner) ?? []).flatMap(({ change, base }) => {
+  return (byBase.get(winner) ?? []).flatMap(({ change, base, isReadBack }) => {
     const begun = countWhile(others.length, at => present(others[at]).change.call < change.return);
-    return (openUntil[begun - 1] ?? -1) > change.call ? [] : [{ known: present(base), newer: change }];
+    const isExcused = change.f === 'write' && !isReadBack && (openUntil[begun - 1] ?? -1) > change.call;
+    return isExcused && !ignoresRivals ? [] : [{ known: present(base), newer: change }];
   });
 }
 
@@ -117,12 +130,15 @@ function basedChanges(lane: readonly Operation[], winner: State): readonly Based
     const confirms = held && held.f !== 'read' && operation.f === 'read' && stateOf(held) === stateOf(operation);
     bases.push(confirms ? held : operation);
   }
+  const lastReads = new Map(ended.filter(({ f }) => f === 'read').map(read => [stateOf(read), read.return]));
   const winning = ended.filter(operation => stateOf(operation) === winner);
   const endedBefore = (list: readonly Operation[], index: number): number =>
     countWhile(list.length, at => present(list[at]).return < index);
   return lane.filter(isChange).map(change => ({
     change,
     base: bases[endedBefore(ended, change.call) - 1],
-    outvotedAt: winning[endedBefore(winning, change.return)]?.return ?? Infinity,
+    outvotedAt:
+      winning[endedBefore(winning, change.outcome === 'ok' ? change.return : change.call)]?.return ?? Infinity,
+    isReadBack: (lastReads.get(stateOf(change)) ?? -1) > change.return,
   }));
 }

@@ -89,3 +89,42 @@ test('without nodes, processes are compared', () => {
   const files = [15, 10].map(total => fileOf([...counter, final(1, total), final(2, 15)], { hasNodes: false }));
   expect(files.map(file => checked(file))).toEqual(['pass', 'fail']);
 });
+
+const write = (node: number, value: unknown, more = {}) => change(node, 'write', value, more);
+const erase = (node: number) => change(node, 'delete', null);
+
+test.for<[string, object[], unknown, string]>([
+  [
+    'a write after a delete that its node saw',
+    [write(1, 1), read(2, 1), erase(1), read(2, null), write(2, 2)],
+    null,
+    'fail',
+  ],
+  ['a write at a node that never had the key', [write(1, 1), erase(1), read(2, null), write(2, 2)], null, 'pass'],
+  [
+    'an overwrite after an old timeout',
+    [write(2, 9, { type: 'info' }), write(1, 1), read(2, 1), write(1, 2)],
+    1,
+    'fail',
+  ],
+  ['an overwrite that was read back', [write(1, 1), write(2, 9), write(1, 2), read(1, 2)], 1, 'fail'],
+  ['deletes on both sides', [write(1, 1), write(2, 2), erase(1), erase(2)], 1, 'fail'],
+  ['a cas that survives', [write(1, 1), change(1, 'cas', [1, 2])], 2, 'pass'],
+  ['a cas that is lost', [write(1, 1), change(1, 'cas', [1, 2])], 1, 'fail'],
+])('eventual: %s', ([, operations, winner, verdict]) => {
+  expect(checked(fileOf([...operations, final(1, winner), final(2, winner)]), eventual)).toBe(verdict);
+});
+
+test('an eventual register may have an initial value, and further levels', () => {
+  const endingWith = (value: number) => fileOf([write(1, 1), read(2, 0), final(1, value), final(2, value)]);
+  expect([1, 0].map(value => checked(endingWith(value), { ...eventual, initial: 0 }))).toEqual(['pass', 'fail']);
+  const stale = fileOf([write(1, 1), read(2, null), final(1, 1), final(2, 1)]);
+  expect(checked(stale, { model: 'register', required: ['eventual', 'linearizable'] })).toBe('fail');
+});
+
+test.each([[[1]], [1]])('a last read of %j proves a loss only if it is marked', value => {
+  const files = [read, final].map(last =>
+    fileOf([change(1, 'add', 1), change(1, 'add', 2), last(1, value), last(2, value)]),
+  );
+  expect(files.map(file => checked(file, eventual))).toEqual(['unknown', 'fail']);
+});

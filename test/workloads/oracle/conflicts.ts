@@ -12,8 +12,14 @@ function mayWin({ ok, tried, last }: Trace, isByTime: boolean): boolean {
   if (sources.length === 0) return changes.length === 0;
   const stateOf = (op: Op) => (op.f === 'read' ? op.output : op.input);
   const shows = (op: Op | undefined, state = winner) => op !== undefined && equal(stateOf(op), state);
+  const followsDelete = (read: Op, source: Op) =>
+    precedes(source, read) && ok('read', 'write').some(op => op.node === read.node && !shows(op) && precedes(op, read));
   const isOf = (known: Op | undefined, source: Op) =>
-    known === source || (shows(known) && sources.length === 1 && winner !== null);
+    known === source ||
+    (known?.f === 'read' &&
+      shows(known) &&
+      sources.every(each => precedes(known, each) !== (each === source)) &&
+      (winner !== null || followsDelete(known, source)));
   const ended = ok('read', 'write', 'delete').toSorted((one, other) => one.return - other.return);
   if (isByTime)
     return sources.some(
@@ -25,14 +31,22 @@ function mayWin({ ok, tried, last }: Trace, isByTime: boolean): boolean {
     const own = before.findLast(op => op.f !== 'read');
     return own && before.slice(before.indexOf(own)).every(op => shows(op, own.input)) ? own : before.at(-1);
   };
-  const followsWinner = (change: Op) => shows(baseOf(change)) && (winner !== null || baseOf(change)?.f !== 'read');
   const isClosed = (other: Op, change: Op) =>
     tried('write', 'delete').some(
       heir => shows(baseOf(heir), other.input) && heir.call > other.call && heir.call <= change.call,
-    ) || ended.some(op => op.node === other.node && shows(op) && op.return > other.return && precedes(op, change));
+    ) ||
+    ended.some(
+      op =>
+        op.node === other.node &&
+        shows(op) &&
+        op.return > (other.outcome === 'ok' ? other.return : other.call) &&
+        precedes(op, change),
+    );
   const hasRival = (change: Op) =>
+    change.f === 'write' &&
+    !ok('read').some(read => read.node === change.node && shows(read, change.input) && read.return > change.return) &&
     tried('write', 'delete').some(
-      other => !precedes(change, other) && !shows(other) && !followsWinner(other) && !isClosed(other, change),
+      other => !precedes(change, other) && !shows(other) && !shows(baseOf(other)) && !isClosed(other, change),
     );
   return sources.some(source => !changes.some(change => isOf(baseOf(change), source) && !hasRival(change)));
 }
