@@ -18,6 +18,8 @@ export interface KnownBug {
   readonly causes: readonly Cause[];
   /** By symptom, the largest `Finding.extent` in a run of its plan. */
   readonly extent?: Readonly<Record<string, number>>;
+  /** The most operations that the store served in one of those runs. */
+  readonly operations?: number;
   readonly reason?: string;
   readonly issue?: string;
   readonly owner?: string;

@@ -42,6 +42,8 @@ export interface Control {
   readonly title: string;
   /** Without a trigger, its new violations. For the plan of a bug, the known ones. */
   readonly found: readonly (Symptom & Pick<ViolationProblem, 'extent'>)[];
+  /** See `Observations`. */
+  readonly served?: number | undefined;
   /** Its directory, unless it was clean. */
   readonly path?: string;
 }

@@ -84,6 +84,7 @@ const controlSchema: z.ZodType<Control> = z.object({
   got: z.enum([...runVerdicts, 'interrupted', 'not run']),
   title: text,
   found: z.array(z.object({ symptom: text, fingerprint: fingerprintSchema.optional(), extent: count.exactOptional() })),
+  served: count.optional(),
   path: text.exactOptional(),
 });
 
@@ -122,6 +123,7 @@ export const knownBugSchema: z.ZodType<KnownBug> = z.object({
   status: z.enum(bugStatuses),
   causes: z.array(z.object({ trigger: texts, symptoms: texts, fingerprint: fingerprintSchema.exactOptional() })),
   extent: z.record(text, count).exactOptional(),
+  operations: count.exactOptional(),
   reason: note,
   issue: note,
   owner: note,

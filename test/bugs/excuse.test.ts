@@ -110,3 +110,12 @@ test.each([
     ),
   ).toMatchObject({ state, clean: count });
 });
+
+test.each([
+  [100, [{ planOf: 'a' }]],
+  [400, undefined],
+])('four times the extent in %i instead of 100 operations asks for %j', (served, due) => {
+  const policy = policyOf({ trigger: [] }, { extent: { 'lost-write': 10 }, operations: 100 });
+  const record = Object.assign(recordOf('lost-write', { extent: 40 }), { observations: { served } });
+  expect(decideRun(record, policy).due).toEqual(due);
+});

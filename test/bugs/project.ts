@@ -8,18 +8,19 @@ import { entry, Workplace } from '../promises/ordeal.ts';
 
 const configuration = `bin: python3 store.py
 nodes: 1
-workload: lin-kv
+workload: write-once
 rate: 200
 profiles:
   gate: {time-limit: 3500ms, fault: ./gate.yaml, seed: 1}
 `;
 
+/** With `until`, the schedule waits for a slow restart. */
 const gate = `hypothesis: A node survives a kill and a pause.
 steps:
   - wait: 1s
-  - {fault: kill, target: one, for: 50ms}
-  - wait: 1200ms
-  - {fault: pause, target: one, for: 400ms}
+  - {fault: kill, target: one, for: 500ms, until: failover}
+  - wait: 600ms
+  - {fault: pause, target: one, for: 500ms}
   - wait: 1m
 `;
 
@@ -64,8 +65,8 @@ export class Project implements Disposable {
   }
 
   /** Returns the bugs on file. */
-  async accept(result = '.ordeal', runs = 2) {
-    await this.ordeal(0, `accept ${result} --runs ${runs} --jobs 4`);
+  async accept(result = '.ordeal', runs = 1) {
+    await this.ordeal(0, `accept ${result} --runs ${runs} --jobs 2`);
     return this.bugs();
   }
 

@@ -51,7 +51,7 @@ export async function acceptSession(path: string, flags: AcceptFlags): Promise<E
   if (found.length === 0)
     throw new OrdealError(`there is no new failure in ${shownPath(path)}`, {
       code: 'NOTHING_TO_ACCEPT',
-      hint: 'name a run that found a violation or a crash; npx ordeal report .ordeal lists them',
+      hint: 'name a run that failed (npx ordeal report .ordeal lists them); if an earlier release made it, run its plan again',
     });
   using interrupt = onInterrupt(() => process.stderr.write('interrupted: the bugs accepted so far stay on file\n'));
   const left = await acceptAll(found, flags, interrupt.signal);

@@ -21,6 +21,8 @@ import { followLatest } from '../follow-latest.ts';
 import { lastInvocation } from '../report-sources.ts';
 import { placeOfStore } from '../../run/bug-place.ts';
 import { isFailure } from '../../verdict/verdict.ts';
+import { crashKey } from '../../base/fingerprint.ts';
+import { nodeDied } from '../../checker/violations.ts';
 
 export interface Lead {
   readonly violation: ViolationProblem;
@@ -66,6 +68,8 @@ function leadsOfRun(path: string): readonly Lead[] {
   };
   const own = [...decision.blocking, ...decision.waived]
     .filter(({ bug }) => bug?.state !== 'known' && bug?.state !== 'different')
+    // Earlier releases recorded nothing that tells one crash from another.
+    .filter(({ id, fingerprint }) => id !== nodeDied.name || crashKey(fingerprint) !== '')
     .map(violation => ({ violation, record, filing, source: findingPlan(directory, violation.signature) }));
   const controls = (record.controls ?? []).flatMap(control => (isFailure(control.got) ? (control.path ?? []) : []));
   return [...own, ...controls.flatMap(leadsOfRun)];

@@ -52,6 +52,7 @@ const bugBlock = block(
     causes: deferred,
     rate: converted(text, rateOf),
     extent: map(integer(0, 1e12)),
+    operations: integer(1, 1e12),
     plan: deferred,
     version: where(deferred, isFormatVersion, 'this is not a format version', `version: ${formatVersion}`),
   },

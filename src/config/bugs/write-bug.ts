@@ -46,7 +46,7 @@ export function changedText(before: string | null, changes: BugChanges): string 
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
-function asWritten(changes: BugChanges): Readonly<Record<string, object | string | undefined>> {
+function asWritten(changes: BugChanges): Readonly<Record<string, object | string | number | undefined>> {
   const { rate } = changes;
   const causes = changes.causes?.map(({ trigger, symptoms, fingerprint }) => ({
     trigger: trigger.length === 0 ? none : trigger,

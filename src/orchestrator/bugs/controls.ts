@@ -13,14 +13,18 @@ import { withoutWorkload } from '../../diagnosis/known-bug.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { onTodaysStore } from '../../run/replay-plan.ts';
 import { isShared } from '../../system/shared/access.ts';
-import type { Control, ControlRequest } from '../../verdict/record.ts';
+import type { Control, ControlRequest, RunRecord } from '../../verdict/record.ts';
 import { isFailure, isConclusive } from '../../verdict/verdict.ts';
 import type { Decision } from '../../verdict/run.ts';
 import { cutTo, withoutTrigger } from './faults.ts';
 
 export type BugControl = (request: ControlRequest, workload: string) => Promise<Control>;
 
-type Attempts = readonly (Decision & { readonly plan: Plan; readonly directory: string | null })[];
+type Attempts = readonly (Decision & {
+  readonly plan: Plan;
+  readonly directory: string | null;
+  readonly record: RunRecord | undefined;
+})[];
 
 interface ControlOptions {
   /** Runs a plan on a new cluster. Returns the attempt of each workload. */
@@ -79,12 +83,19 @@ async function ownPlan(planned: PlannedRun, name: string): Promise<PlannedRun> {
 
 function resultOf(request: ControlRequest, attempts: Attempts, workload: string): Control {
   const own = attempts.find(({ plan }) => plan.workload === workload) ?? present(attempts[0]);
-  const { got, verdict, directory, blocking, waived, plan, isClean } =
+  const { got, verdict, directory, blocking, waived, plan, isClean, record } =
     attempts.find(each => isFailure(each.got)) ?? own;
   const found = ('without' in request ? blocking : waived).map(({ signature, fingerprint, extent }) => ({
     symptom: withoutWorkload(signature, plan.workload),
     ...(fingerprint && { fingerprint }),
     ...(extent !== undefined && { extent }),
   }));
-  return { request, got, title: verdict.title, found, ...(directory && !isClean && { path: shownPath(directory) }) };
+  return {
+    request,
+    got,
+    title: verdict.title,
+    found,
+    served: record?.observations?.served,
+    ...(directory && !isClean && { path: shownPath(directory) }),
+  };
 }

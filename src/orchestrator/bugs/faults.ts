@@ -15,12 +15,12 @@ export function kindsIn({ schedule }: Timetable): readonly string[] {
   return [...new Set(schedule.map(({ kind }) => kind))].toSorted();
 }
 
-/** The other faults keep their times. Earlier runs would bring the trigger back. */
+/** The other faults keep their times, and none is skipped for being late. Earlier runs would bring the trigger back. */
 export function withoutTrigger({ plan, faults }: PlannedRun, trigger: readonly string[]): Plan {
   const { earlier: _earlier, savedState: _state, failure: _failure, ...own } = plan;
   const stays = ({ kind, parameters }: ScheduledFault): boolean =>
     !trigger.some(word => isTrigger(word, namesOf(faultKind(kind, faults), parameters)));
-  return { ...own, schedule: renumbered(plan.schedule.filter(stays)) };
+  return { ...own, isElastic: true, schedule: renumbered(plan.schedule.filter(stays)) };
 }
 
 /** The long pauses that the other faults leave are shortened. */

@@ -29,10 +29,10 @@ export function fileBug(
   filing: Filing,
   { name, ...notes }: Notes,
 ): Filed {
-  const { cause, rate, extent } = measured;
+  const { cause, rate, extent, operations } = measured;
   const { folder, tuning, ...place }: Filing & BugPlace = filing;
   const today = wallTime().slice(0, 'yyyy-mm-dd'.length);
-  const evidence = { rate, extent, plan: bugPlanOf(measured.plan, tuning) };
+  const evidence = { rate, extent, operations, plan: bugPlanOf(measured.plan, tuning) };
   const bugs = bugsOnFile(filing);
   const same =
     bugs.find(bug => bug.name === name) ?? bugs.find(({ causes }) => causes.some(each => isSameBug(each, cause)));

@@ -20,7 +20,7 @@ export interface Failure {
   readonly kinds: readonly string[];
 }
 
-export interface Measured extends Required<Pick<BugRecord, 'rate' | 'extent'>> {
+export interface Measured extends Required<Pick<BugRecord, 'rate' | 'extent' | 'operations'>> {
   readonly cause: Cause;
   readonly plan: Plan;
   /** Whether it showed again, and every smaller trigger was tried. */
@@ -44,7 +44,8 @@ const confirmations = 3;
 export async function findCause(failure: Failure, options: ExperimentOptions): Promise<Measured | null> {
   const { runs, timeIsUp, onStep } = options;
   const { savedState: _state, ...original } = failure.planned.plan;
-  let best: Trial = { plan: original, kinds: failure.kinds, outcomes: [] };
+  // A busy machine must not skip a fault of an experiment.
+  let best: Trial = { plan: { ...original, isElastic: true }, kinds: failure.kinds, outcomes: [] };
   let rounds = 0;
   const failures = (): number => best.outcomes.filter(each => shows(each, failure)).length;
   const isSettled = (): boolean => failures() >= Math.min(confirmations, runs) || best.outcomes.length >= runs;
@@ -147,5 +148,6 @@ function measure({ plan, kinds, outcomes }: Trial, failure: Failure): Omit<Measu
   for (const each of seen) extent[each.symptom] = Math.max(extent[each.symptom] ?? 0, each.extent ?? 1);
   const rate =
     showing.length > 0 ? { failed: showing.length, runs: outcomes.length } : { failed: 1, runs: outcomes.length + 1 };
-  return { cause: { ...cause, symptoms: Object.keys(extent) }, plan, rate, extent };
+  const operations = Math.max(1, ...outcomes.map(({ record }) => record?.observations?.served ?? 0));
+  return { cause: { ...cause, symptoms: Object.keys(extent) }, plan, rate, extent, operations };
 }

@@ -56,7 +56,7 @@ function markOf(matches: readonly Match[], controls: readonly Control[], policy:
   return objection ?? { name, state: 'known', sentence: knownInWords(first.bug) };
 }
 
-function objectionOf({ request, found, path }: Control, match: Match): BugMark | undefined {
+function objectionOf({ request, found, path, served }: Control, match: Match): BugMark | undefined {
   const { bug, cause, symptom, violation } = match;
   const { name } = bug;
   if ('without' in request) {
@@ -64,7 +64,7 @@ function objectionOf({ request, found, path }: Control, match: Match): BugMark |
     const sentence = `this is not just the known bug ${name}: it also shows without ${request.without.join(' and ')}, in ${path}`;
     return { name, state: 'different', sentence };
   }
-  const again = found.find(each => each.symptom === symptom && isMuchWorse(bug, each));
+  const again = found.find(each => each.symptom === symptom && isMuchWorse(bug, each, served));
   if (request.planOf !== name || !again || !isMuchWorse(bug, { symptom, ...violation })) return undefined;
   const sentence = `the known bug ${name} has become much worse: the extent of ${symptom} is ${violation.extent} here and ${again.extent} in its own plan, but was at most ${bug.extent?.[symptom] ?? 0}`;
   return { name, state: 'worse', sentence };

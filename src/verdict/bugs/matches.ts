@@ -69,7 +69,9 @@ export function controlsFor(record: RunRecord, policy: Policy): readonly Control
   const removals = Array.from({ length: turns }, (_, turn) => ({
     without: [...new Set(triggers.flatMap(trigger => trigger[turn % trigger.length] ?? []))].toSorted(),
   }));
-  const grown = matches.filter(({ bug, symptom, violation }) => isMuchWorse(bug, { symptom, ...violation }));
+  const grown = matches.filter(({ bug, symptom, violation }) =>
+    isMuchWorse(bug, { symptom, ...violation }, record.observations?.served),
+  );
   return [...removals, ...Array.from(new Set(grown.map(({ bug }) => bug.name)), planOf => ({ planOf }))];
 }
 
@@ -85,6 +87,12 @@ function needsControl({ bug, cause }: Match, { isExploratory, replayOf }: Policy
 /** Small extents vary by more than any factor. */
 const slack = 3;
 
-export function isMuchWorse(bug: KnownBug, seen: { readonly symptom: string; readonly extent?: number }): boolean {
-  return bug.extent !== undefined && (seen.extent ?? 1) > 2 * (bug.extent[seen.symptom] ?? 0) + slack;
+/** A longer run or a faster machine serves more operations, and may show that much more of the same bug. */
+export function isMuchWorse(
+  bug: KnownBug,
+  seen: { readonly symptom: string; readonly extent?: number },
+  served = 0,
+): boolean {
+  const scale = Math.max(1, served / (bug.operations ?? Infinity));
+  return bug.extent !== undefined && (seen.extent ?? 1) > scale * (2 * (bug.extent[seen.symptom] ?? 0) + slack);
 }

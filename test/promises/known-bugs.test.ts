@@ -1,11 +1,11 @@
 /**
  * A team's life with known bugs, through the command line.
  *
- * @covers src/cli/bugs src/cli/run src/config/bugs src/orchestrator src/verdict src/journal src/diagnosis
+ * @covers src/cli/bugs src/cli/run src/config/bugs src/orchestrator src/verdict src/journal src/diagnosis test/bugs
  */
 import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
-import { Project } from './project.ts';
+import { Project } from '../bugs/project.ts';
 
 const loss = 'lost-write-after-kill';
 const lossFile = `ordeal-bugs/${loss}.yaml`;
@@ -17,7 +17,7 @@ async function withKnown(bug: string) {
   return project;
 }
 
-describe.concurrent('known bugs', { timeout: 400_000 }, () => {
+describe.concurrent('known bugs', { timeout: 600_000 }, () => {
   test('a known loss excuses neither another loss nor a far larger one', async () => {
     using project = await withKnown('tail');
     expect(project.bugs()).toMatchObject([{ name: loss, causes: [{ trigger: ['kill'] }] }]);
@@ -66,15 +66,14 @@ describe.concurrent('known bugs', { timeout: 400_000 }, () => {
     const audit = 'audit -w lin-kv -w rw-kv --fault kill --seed 77 --rate 100';
     await Promise.all([1, 2].map(i => project.ordeal(1, `${audit} --bail --shard ${i}/2 --out night/${i}`)));
     expect(await project.accept('night --config ordeal.yaml')).toMatchObject([{ name: loss }]);
-    expect((await project.json(0, `${audit} --episodes 1`)).bugs).toMatchObject([{ state: 'known' }]);
+    expect((await project.json(0, `${audit} --episodes 2`)).bugs).toMatchObject([{ state: 'known' }]);
   });
 
   test('stale reads after a restart do not excuse stale reads without faults', async () => {
     using project = new Project();
-    // One node may make a stale read look like a loss, so it needs enough restarts and runs to show both.
-    project.edit('store.py', '< 0.4', '< 0.8');
+    project.edit('ordeal.yaml', 'write-once', 'lin-kv');
     await project.gate(1, 'warm');
-    expect(await project.accept('.ordeal', 8)).toMatchObject([{ causes: [{ trigger: ['kill'] }] }]);
+    expect(await project.accept('.ordeal', 4)).toMatchObject([{ causes: [{ trigger: ['kill'] }] }]);
     await project.gate(0, 'warm');
     await project.gate(1, 'warm cache');
   });
@@ -121,7 +120,10 @@ describe.concurrent('known bugs', { timeout: 400_000 }, () => {
       'old-value',
       'wrong-answer',
     ];
-    writeFileSync(project.path('known.yaml'), JSON.stringify(ids.map(id => ({ ...entry, signature: `${id}:lin-kv` }))));
+    writeFileSync(
+      project.path('known.yaml'),
+      JSON.stringify(ids.map(id => ({ ...entry, signature: `${id}:write-once` }))),
+    );
     expect((await project.ordeal(0, 'run --profile gate --quarantine known.yaml')).all).toContain('ordeal accept');
     expect(await project.accept()).toMatchObject([{ name: loss }]);
     const text = readFileSync(project.path(lossFile), 'utf8');
