@@ -63,15 +63,23 @@ export interface BugMark {
 
 type Fault = FaultNames & { readonly plannedAs?: string | undefined };
 
-/** Their faults end a process and start it again, so they do all that a kill does. */
+/** Their faults end a process and start it again. */
 const restarting: readonly FaultFamily[] = ['crash', 'power-loss', 'data-loss'];
 
-export function isTrigger(word: string, { kind, family, plannedAs }: Fault): boolean {
-  return word === kind || word === plannedAs || (word === 'kill' && restarting.includes(family));
+/** Whether the fault may set off a bug that needs the kind `word`. */
+export function isTrigger(word: string, fault: Fault): boolean {
+  return isKind(word, fault) || (word === 'kill' && restarting.includes(fault.family));
 }
 
-export function isTriggeredBy({ trigger }: Cause, faults: readonly Fault[]): boolean {
-  return trigger.every(word => faults.some(fault => isTrigger(word, fault)));
+/** Whether it does nothing else. A restart loop is a series of kills. */
+export function isKind(word: string, { kind, plannedAs }: Fault): boolean {
+  return word === kind || word === plannedAs || (word === 'kill' && kind === 'restart-loop');
+}
+
+/** A loss after a kill must not excuse a missing sync. Only a crash that describes itself is recognised under a stronger fault. */
+export function isTriggeredBy({ trigger, fingerprint }: Cause, faults: readonly Fault[]): boolean {
+  const fits = (fingerprint?.frames ?? fingerprint?.message) ? isTrigger : isKind;
+  return trigger.every(word => faults.some(fault => fits(word, fault)));
 }
 
 export function looksLike(cause: Cause, { symptom, fingerprint }: Symptom): boolean {

@@ -83,16 +83,14 @@ function isReplay({ plan }: ListedBug, { role, replayOf }: Execution): boolean {
   return role === 'bug' && replayOf === plan;
 }
 
-/** It passed, and each of its faults took effect. */
+/** Each of its faults took effect, and it showed nothing. Another known bug might have hidden this one. */
 function isClean({ result, planned, violations, isCutShort }: Execution): boolean {
-  const isOtherBug = ({ bugState }: Execution['violations'][number]): boolean => bugState === 'known';
-  return (
-    result.verdict === 'pass' && !isCutShort && violations.every(isOtherBug) && planned.every(({ error }) => !error)
-  );
+  return result.verdict === 'pass' && !isCutShort && violations.length === 0 && planned.every(({ error }) => !error);
 }
 
 function whyNotReplayed({ obstacle }: ListedBug, last: Execution | undefined): string {
   if (!last || last.end === 'interrupted') return obstacle ?? 'no time was left';
+  if (last.violations.length > 0) return 'its plan showed another bug';
   return `its plan came to no result: ${last.planned.find(({ error }) => error)?.error ?? last.result.title}`;
 }
 

@@ -34,6 +34,7 @@ export const journalHeaderSchema = z.object({
 const listedBug = z.object({
   name: text,
   title: text,
+  folder: text.optional(),
   status: z.enum(bugStatuses),
   rate: rateSchema,
   /** A digest of its plan and causes, which survives a renaming. */

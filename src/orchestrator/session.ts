@@ -139,10 +139,10 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     options.onProgress?.('checking the history');
     const ended = { ...planned, directory, policy, facts: recorded.facts };
     const decide = await judgeRun(ended);
-    const first = decide(recorded.error).decision;
+    const { decision: first, record } = decide(recorded.error);
     const unremoved = await evidence.finish(first, directory, recorded.facts).catch(asError);
     const late = (await options.release?.(first).catch(asError)) ?? unremoved;
-    const controls = await runControls(first, planned.plan, options);
+    const controls = await runControls(first, record?.scope, options);
     const { decision, error, ...judged } = decide(recorded.error ?? late ?? null, controls);
     const recheck: Attempt['recheck'] = async changes => (await judgeRun({ ...ended, ...changes }))(error, controls);
     if (!decision.isClean) savePast(directory, judged.judgement, options.past?.() ?? []);
@@ -170,11 +170,11 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
 /** They can only help a run that has no new violation. Its cluster is gone by now, since some systems cannot have two. */
 async function runControls(
   { due = [], blocking, end }: Decision,
-  { workload }: Plan,
+  scope: RunRecord['scope'],
   { bugControl }: AttemptOptions,
 ): Promise<readonly Control[]> {
-  if (!bugControl || blocking.length > 0 || end !== 'complete') return [];
-  return await Promise.all(due.map(request => bugControl(request, workload)));
+  if (!bugControl || !scope || blocking.length > 0 || end !== 'complete') return [];
+  return await Promise.all(due.map(request => bugControl(request, scope)));
 }
 
 async function traceOf(

@@ -1,5 +1,5 @@
 /** Tells which store a bug belongs to, across builds and checkouts. */
-import { basename } from 'node:path';
+import { basename, join, relative } from 'node:path';
 import { hideInOwnWords } from '../base/secrets/secrets.ts';
 import type { BugPlace } from '../diagnosis/known-bug.ts';
 import type { Plan, PlannedRun } from './plan.ts';
@@ -10,7 +10,10 @@ export function placeOfStore({ plan, configuration, known }: Store): BugPlace {
   const isCustom = 'command' in plan.system || 'described' in plan.system;
   return {
     system: storeName(plan),
-    ...(isCustom && configuration !== undefined && { configuration: basename(configuration) }),
+    ...(isCustom &&
+      configuration !== undefined && {
+        configuration: relative(known ? join(known.folder, '..') : '.', configuration),
+      }),
     ...(known?.case !== undefined && { case: known.case }),
   };
 }

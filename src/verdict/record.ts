@@ -44,6 +44,8 @@ export interface Control {
   readonly found: readonly (Symptom & Pick<ViolationProblem, 'extent'>)[];
   /** See `Observations`. */
   readonly served?: number | undefined;
+  /** Its fault kinds that took effect only in the run that it controls. */
+  readonly idle?: readonly string[];
   /** Its directory, unless it was clean. */
   readonly path?: string;
 }

@@ -85,6 +85,7 @@ const controlSchema: z.ZodType<Control> = z.object({
   title: text,
   found: z.array(z.object({ symptom: text, fingerprint: fingerprintSchema.optional(), extent: count.exactOptional() })),
   served: count.optional(),
+  idle: texts.exactOptional(),
   path: text.exactOptional(),
 });
 

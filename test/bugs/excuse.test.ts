@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import type { KnownBug } from '../../src/diagnosis/known-bug.ts';
+import { type KnownBug, symptomsOf } from '../../src/diagnosis/known-bug.ts';
 import { stateOf } from '../../src/journal/bugs.ts';
 import { defaultPolicy } from '../../src/verdict/policy.ts';
 import type { RunRecord } from '../../src/verdict/record.ts';
@@ -8,8 +8,14 @@ import { decideRun } from '../../src/verdict/run.ts';
 import { policySchema, recordSchema } from '../../src/verdict/schemas.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 
-const families = { kill: 'crash', pause: 'pause', partition: 'partition' };
-const kinds = Object.keys(families);
+const families = {
+  kill: 'crash',
+  pause: 'pause',
+  partition: 'partition',
+  'power-loss': 'power-loss',
+  terminate: 'crash',
+};
+const kinds = ['kill', 'pause', 'partition'];
 
 function recordOf(id, more = {}, faults = kinds): RunRecord {
   const problem = { id, signature: `${id}:w`, aliases: [], isTimeDependent: false, title: id, messages: [], ...more };
@@ -62,6 +68,7 @@ test.each([
   ['lost-write', 'wrong-refusal', 'pass'],
   ['lost-write', 'phantom', 'fail'],
   ['lost-write', 'not-converged', 'fail'],
+  ['lost-write', 'stale-read', 'fail'],
   ['stale-read', 'lost-write', 'fail'],
   ['write-skew', 'lost-update', 'fail'],
 ])('a known %s and a seen %s: %s', (known, seen, verdict) => {
@@ -77,6 +84,7 @@ test.each([
   [23, 99, 'known'],
   [24, 23, 'known'],
   [24, 24, 'worse'],
+  [51, 10, 'worse'],
 ])('an extent of 10 that is now %i, and %i in its own plan, is %s', (extent, again, state) => {
   const record = recordOf('lost-write', { extent });
   const policy = policyOf({ trigger: [] }, { extent: { 'lost-write': 10 } });
@@ -90,6 +98,7 @@ const replays = {
   x: { ...clean, violations: [{ bug: 'a', bugState: 'known' }] },
   p: { ...clean, isPartial: true },
   i: { ...clean, planned: [{ kind: 'kill', error: 'it had no effect' }] },
+  o: { ...clean, violations: [{ bug: 'other', bugState: 'known' }] },
   e: { ...clean, role: 'episode' },
 };
 
@@ -98,7 +107,7 @@ test.each([
   ['nights add up', 40, '....', 'looks fixed', 44],
   ['a sighting begins the count again', 43, '.x.', 'known', 1],
   ['part of a plan is no evidence', 43, 'p', 'not seen', 43],
-  ['nor is an idle fault or another plan', 43, 'ie', 'not replayed', 43],
+  ['nor is an idle fault, another bug or another plan', 43, 'ioe', 'not replayed', 43],
   ['a rare bug that shows four times', 0, 'xxxx', 'known', 0],
   ['a rare bug that always shows', 0, 'xxxxx', 'worse', 0],
 ])('%s', (_, cleanBefore, runs, state, count) => {
@@ -119,3 +128,26 @@ test.each([
   const record = Object.assign(recordOf('lost-write', { extent: 40 }), { observations: { served } });
   expect(decideRun(record, policy).due).toEqual(due);
 });
+
+test.each(['power-loss', 'terminate'])('a loss after kill does not excuse one after %s, but a crash does', kind => {
+  expect(decide(recordOf('lost-write', {}, [kind]), policyOf()).got).toBe('fail');
+  const fingerprint = { frames: ['recover'] };
+  expect(
+    decide(recordOf('node-died', { fingerprint }, [kind]), policyOf({ symptoms: ['node-died'], fingerprint })).got,
+  ).toBe('pass');
+});
+
+test('a control whose fault had no effect excuses nothing', () => {
+  expect(decide(recordOf('lost-write'), policyOf(), { idle: ['pause'] }).got).toBe('vacuous');
+});
+
+test.each(symptomsOf({ symptoms: ['lost-write'] }).slice(1))(
+  'an open loss does not hide the return of a fixed %s',
+  id => {
+    const bugs = [...policyOf().bugs, ...policyOf({ symptoms: [id] }, { name: 'b', status: 'fixed' }).bugs];
+    const returned = [{ id, bug: { name: 'b', state: 'returned' } }];
+    expect(decide(recordOf(id), { ...policyOf(), bugs }).blocking).toMatchObject(returned);
+    const both = { ...recordOf(id), problems: [...recordOf('lost-write').problems, ...recordOf(id).problems] };
+    expect(decide(both, { ...policyOf(), bugs, replayOf: 'b' }).blocking).toMatchObject(returned);
+  },
+);

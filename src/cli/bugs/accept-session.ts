@@ -91,7 +91,14 @@ async function acceptAll(found: readonly Lead[], flags: AcceptFlags, signal: Abo
   for (let [lead] = open; lead && !timeIsUp.aborted; [lead] = open) {
     // A name is for the first bug only.
     const { name: _, ...unnamed } = flags;
-    const result = await acceptOne(lead, filed.length === 0 ? flags : unnamed, { shown, signal, timeIsUp, leftMs });
+    const recent = filed.filter(({ change }) => change === 'new').map(({ bug }) => bug.name);
+    const result = await acceptOne(lead, filed.length === 0 ? flags : unnamed, {
+      shown,
+      signal,
+      timeIsUp,
+      leftMs,
+      recent,
+    });
     if (!result) break;
     filed.push(result.filed);
     open = inOrder([...open.slice(1), ...result.uncovered]).filter(each => !isExplained(each, filed));
@@ -103,13 +110,14 @@ async function acceptAll(found: readonly Lead[], flags: AcceptFlags, signal: Abo
 
 interface Bench extends Record<'signal' | 'timeIsUp', AbortSignal> {
   readonly shown: ShownPool;
+  readonly recent: readonly string[];
   readonly leftMs: () => number;
 }
 
 async function acceptOne(
   lead: Lead,
   flags: AcceptFlags,
-  { shown, signal, timeIsUp, leftMs }: Bench,
+  { shown, signal, timeIsUp, leftMs, recent }: Bench,
 ): Promise<{ readonly filed: Filed; readonly uncovered: readonly Lead[] } | null> {
   const { violation, filing } = lead;
   const planned = await plannedOf(lead, flags.config);
@@ -131,7 +139,7 @@ async function acceptOne(
   if (!measured || signal.aborted) return null;
   const { name, reason, issue, owner, expires } = flags;
   const filed = fileBug(
-    { ...measured, title: violation.title },
+    { ...measured, title: violation.title, recent },
     filing,
     withoutUndefined({ name, reason, issue, owner, expires }),
   );
@@ -177,13 +185,16 @@ function today(): string {
 function filedText({ bug, change }: Filed, { cause, rate, isConfirmed }: Measured): string {
   const what = cause.fingerprint
     ? 'trigger and fingerprint'
-    : 'trigger and a related symptom, unless it does far more damage';
+    : 'trigger and a related symptom, unless that does far more damage under this workload';
   const lines = [
     `${change}: ${shownPath(bug.file)}`,
     `  It excuses ${causeInWords(cause)}, and showed in ${rate.failed} of ${countOf(rate.runs, 'run')}.`,
     cause.trigger.length === 0 && !cause.fingerprint
       ? '  It needs no fault, so it hides every bug with a related symptom, under any fault. Fix it soon.'
       : `  It cannot be told from another bug with the same ${what}.`,
+    ...(cause.trigger.length === 0 && cause.fingerprint?.exit
+      ? ['  A run that it ends early tests too little, and will not pass.']
+      : []),
     ...(isConfirmed
       ? []
       : ['  The trigger is not confirmed, so the bug may show again as new. More --runs or --budget may help.']),

@@ -1,5 +1,5 @@
 /** What `ordeal close` does: it completes the evidence for a fix, and then changes the status in the bug's file. */
-import { basename, dirname } from 'node:path';
+import { basename, dirname, join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
 import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
@@ -64,8 +64,8 @@ async function replayOf({ bug, target }: Named, flags: CloseFlags): Promise<Repl
   const name = basename(bug).replace(/\.ya?ml$/i, '');
   const knownBugs = flags.knownBugs ?? (bug.includes('/') ? dirname(bug) : undefined);
   const onFile = loadBugs(knownBugs ?? usualBugFolder).find(each => each.name === name);
-  const usual =
-    flags.bin === undefined ? (onFile?.configuration ?? configurationHere({}) ?? onFile?.system) : undefined;
+  const configuration = onFile?.configuration && join(onFile.file, '../..', onFile.configuration);
+  const usual = flags.bin === undefined ? (configuration ?? configurationHere({}) ?? onFile?.system) : undefined;
   const file = await readAsked(target ?? usual, { ...flags, ...(knownBugs && { knownBugs }) });
   const replays = await replaysOf(file, () => true);
   const replay = replays.find(each => each.bug.name === name);

@@ -1,5 +1,6 @@
 /** Joins the bug files with what journals have shown about them. */
 import { createHash } from 'node:crypto';
+import { dirname } from 'node:path';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { usualBugFolder } from '../../config/bugs/known-bugs.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
@@ -9,6 +10,7 @@ import { jobsOf } from '../../journal/jobs.ts';
 import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import type { BugRecord, PlannedRun } from '../../run/plan.ts';
+import { describeError } from '../failure.ts';
 
 export interface Replay {
   readonly bug: BugRecord;
@@ -25,7 +27,7 @@ export function planId({ plan, causes }: BugRecord): string {
 
 function listed(bug: BugRecord): ListedBug {
   const { name, title, status, rate } = bug;
-  return { name, title, status, rate, plan: planId(bug), cleanBefore: 0 };
+  return { name, title, status, rate, folder: dirname(bug.file), plan: planId(bug), cleanBefore: 0 };
 }
 
 /** Each journal carries on the count of those before it. */
@@ -56,7 +58,7 @@ function cleanReplaysIn(journals: readonly Journal[], bug: ListedBug): number {
 }
 
 /**
- * As the last job found them, with the clean replays of all jobs. The files in the current folder add the bugs that were accepted
+ * As the last job found them, with the clean replays of all jobs. Today's files add the bugs that were accepted
  * since, but change no verdict.
  */
 export function bugsInReport(journals: readonly Journal[]): readonly BugState[] {
@@ -65,11 +67,20 @@ export function bugsInReport(journals: readonly Journal[]): readonly BugState[] 
   const job = jobsOf(listing).find(each => last !== undefined && each.includes(last)) ?? [];
   const earlier = listing.filter(each => !job.includes(each));
   const entered = listedBugs(job);
-  const later = loadBugs(usualBugFolder)
+  const later = readableBugs(entered[0]?.folder ?? usualBugFolder)
     .map(bug => ({ ...listed(bug), obstacle: 'it was not on file for these runs' }))
     .filter(({ name, plan }) => !entered.some(each => each.name === name || each.plan === plan));
   const runs = runsInOrder(job);
   return [...entered, ...later].map(bug =>
     stateOf({ ...bug, cleanBefore: Math.max(bug.cleanBefore, cleanReplaysIn(earlier, bug)) }, runs),
   );
+}
+
+function readableBugs(folder: string): readonly BugRecord[] {
+  try {
+    return loadBugs(folder);
+  } catch (error) {
+    process.stderr.write(`${describeError(error)}\n`);
+    return [];
+  }
 }

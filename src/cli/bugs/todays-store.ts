@@ -4,7 +4,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { tuned, tuningIn, withoutTuningInName } from '../../audit/tuning.ts';
 import { storeKey } from '../../config/bugs/known-bugs.ts';
 import { acceptsLevel } from '../../config/plan/mix.ts';
-import { planRun } from '../../config/plan/plan-run.ts';
+import { planRun, workloadOf } from '../../config/plan/plan-run.ts';
 import type { RunRequest } from '../../config/request.ts';
 import { type BugPlan, describeSystem, type Plan, type PlannedRun } from '../../run/plan.ts';
 import { mayCheckLess, onTodaysStore } from '../../run/replay-plan.ts';
@@ -76,14 +76,13 @@ export async function regressionOn(stores: readonly Store[], file: string): Prom
   const planned = store && (await orRejection(replayOn(store, bugPlanOf(saved, await tuningOf(saved, store)))));
   const guarantee = guaranteeOf(saved.failure?.signature.split(':')[0] ?? '');
   if (planned && !(planned instanceof OrdealError)) {
-    // A weaker check would call the failure fixed.
-    const promises = mayCheckLess({ saved, today: planned.plan }, guarantee) && fieldsWith(saved, 'promise');
-    const plan = {
-      ...planned.plan,
-      ...promises,
-      ...withoutUndefined({ failure: saved.failure, claims: planned.plan.claims ?? saved.claims }),
-    };
-    if (!saved.checkers?.some(name => !planned.plan.checkers?.includes(name))) return { ...planned, plan };
+    const kept = withoutUndefined({ failure: saved.failure, claims: planned.plan.claims ?? saved.claims });
+    if (!mayCheckLess({ saved, today: planned.plan }, guarantee))
+      return { ...planned, plan: { ...planned.plan, ...kept } };
+    // A weaker check would call the failure fixed, so the saved one applies.
+    const plan = { ...fieldsWith(planned.plan, 'store', 'saved'), ...fieldsWith(saved, 'promise'), ...kept };
+    const hasCheckers = (saved.checkers ?? []).every(name => planned.plan.checkers?.includes(name));
+    if (hasCheckers) return { ...planned, plan, workload: workloadOf(planned, plan) };
   }
   const why =
     planned instanceof OrdealError ? planned.message : planned ? 'it has other checkers' : 'it is for another system';

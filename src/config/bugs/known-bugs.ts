@@ -49,7 +49,7 @@ export function storeKey({ system, described, bin, bug, settings, consistency }:
 
 export function withOwnBugs(planned: PlannedRun, known: KnownBugs | undefined): PlannedRun {
   if (!known) return planned;
-  const place = placeOfStore(planned);
+  const place = placeOfStore({ ...planned, known });
   const isMistyped = !known.folder.endsWith(usualBugFolder) && !existsSync(known.folder);
   const notices = isMistyped ? [`no bugs are known, because the folder ${known.folder} does not exist`] : [];
   return {

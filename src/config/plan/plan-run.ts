@@ -123,8 +123,13 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
 /** Another run that the plan lists, or a variant of the plan. */
 export function withPlan(planned: PlannedRun, plan: Plan): PlannedRun {
   if (plan.workload === planned.plan.workload) return { ...planned, plan };
+  return { ...planned, plan, workload: workloadOf(planned, plan) };
+}
+
+/** With the checkers that `plan` asks for. */
+export function workloadOf(planned: PlannedRun, plan: Plan): Workload {
   const judged = judgedAs(plan, workloadByName(plan.workload, planned.ownWorkloads));
-  return { ...planned, plan, workload: asSentBy(plan, forEventualStore(judged, plan, planned.system)) };
+  return asSentBy(plan, forEventualStore(judged, plan, planned.system));
 }
 
 function releaseNotices({ system, attach }: Plan, own: readonly Importable[]): readonly string[] {

@@ -17,8 +17,9 @@ import type { Control, ControlRequest, RunRecord } from '../../verdict/record.ts
 import { isFailure, isConclusive } from '../../verdict/verdict.ts';
 import type { Decision } from '../../verdict/run.ts';
 import { cutTo, withoutTrigger } from './faults.ts';
+import { plannedKind, type RunScope } from '../../verdict/scope.ts';
 
-export type BugControl = (request: ControlRequest, workload: string) => Promise<Control>;
+export type BugControl = (request: ControlRequest, controlled: RunScope) => Promise<Control>;
 
 type Attempts = readonly (Decision & {
   readonly plan: Plan;
@@ -49,21 +50,24 @@ export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress 
     return { ...planned, skipsControls, plan: isNested ? cutTo(plan, plan.timeLimitMs / 2) : plan };
   }
 
-  async function runControl(request: ControlRequest): Promise<Attempts> {
+  async function runControl(request: ControlRequest, controlled: RunScope): Promise<Attempts> {
     const { crashTrial: _, ...control } = await planOf(request);
     const first = await attempt(control);
-    const hasResult = first.some(({ got, end }) => isConclusive(got) || end === 'interrupted');
+    const hasResult = first.some(
+      ({ got, end, record }) =>
+        isFailure(got) || (isConclusive(got) && idleKinds(record, controlled).length === 0) || end === 'interrupted',
+    );
     return hasResult ? first : await attempt(control);
   }
 
-  return async (request, workload) => {
+  return async (request, controlled) => {
     const key = canonicalJson(request);
     if (!begun.has(key)) {
       // Some systems cannot have two clusters at once.
-      previous = previous.then(() => runControl(request));
+      previous = previous.then(() => runControl(request, controlled));
       begun.set(key, previous);
     }
-    return resultOf(request, await present(begun.get(key)), workload);
+    return resultOf(request, await present(begun.get(key)), controlled);
   };
 }
 
@@ -81,8 +85,13 @@ async function ownPlan(planned: PlannedRun, name: string): Promise<PlannedRun> {
   return await onTodaysStore(bug.plan, planToday);
 }
 
-function resultOf(request: ControlRequest, attempts: Attempts, workload: string): Control {
-  const own = attempts.find(({ plan }) => plan.workload === workload) ?? present(attempts[0]);
+function idleKinds(control: RunRecord | undefined, { faults }: RunScope): readonly string[] {
+  const effective = faults.filter(each => each.effective > 0).map(plannedKind);
+  return (control?.observations?.idleFaults ?? []).map(({ kind }) => kind).filter(kind => effective.includes(kind));
+}
+
+function resultOf(request: ControlRequest, attempts: Attempts, controlled: RunScope): Control {
+  const own = attempts.find(({ plan }) => plan.workload === controlled.workload) ?? present(attempts[0]);
   const { got, verdict, directory, blocking, waived, plan, isClean, record } =
     attempts.find(each => isFailure(each.got)) ?? own;
   const found = ('without' in request ? blocking : waived).map(({ signature, fingerprint, extent }) => ({
@@ -95,6 +104,7 @@ function resultOf(request: ControlRequest, attempts: Attempts, workload: string)
     got,
     title: verdict.title,
     found,
+    idle: idleKinds(record, controlled),
     served: record?.observations?.served,
     ...(directory && !isClean && { path: shownPath(directory) }),
   };

@@ -1,5 +1,5 @@
 /** Variants of a plan with only some of its faults. */
-import { isTrigger } from '../../diagnosis/known-bug.ts';
+import { isKind } from '../../diagnosis/known-bug.ts';
 import { namesOf } from '../../fault/family.ts';
 import type { ScheduledFault } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
@@ -19,7 +19,7 @@ export function kindsIn({ schedule }: Timetable): readonly string[] {
 export function withoutTrigger({ plan, faults }: PlannedRun, trigger: readonly string[]): Plan {
   const { earlier: _earlier, savedState: _state, failure: _failure, ...own } = plan;
   const stays = ({ kind, parameters }: ScheduledFault): boolean =>
-    !trigger.some(word => isTrigger(word, namesOf(faultKind(kind, faults), parameters)));
+    !trigger.some(word => isKind(word, namesOf(faultKind(kind, faults), parameters)));
   return { ...own, isElastic: true, schedule: renumbered(plan.schedule.filter(stays)) };
 }
 

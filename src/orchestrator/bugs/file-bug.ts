@@ -1,5 +1,5 @@
 /** Puts a measured cause on file: in the file of the same bug, if there is one, and otherwise in a new file. */
-import { existsSync } from 'node:fs';
+import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
 import { crashKey, describeFingerprint, matchesFingerprint } from '../../base/fingerprint.ts';
 import { hide } from '../../base/secrets/secrets.ts';
@@ -17,7 +17,7 @@ export type Notes = Partial<Pick<BugRecord, 'name' | 'reason' | 'issue' | 'owner
 
 export interface Filed {
   readonly bug: BugRecord;
-  readonly change: 'new' | 'updated' | 'reopened';
+  readonly change: 'new' | 'corrected' | 'updated' | 'reopened';
 }
 
 export function bugsOnFile({ folder, ...place }: Filing): readonly BugRecord[] {
@@ -25,7 +25,10 @@ export function bugsOnFile({ folder, ...place }: Filing): readonly BugRecord[] {
 }
 
 export function fileBug(
-  measured: Measured & { readonly title: string },
+  measured: Measured & {
+    readonly title: string /** The bugs that this invocation has created. */;
+    readonly recent: readonly string[];
+  },
   filing: Filing,
   { name, ...notes }: Notes,
 ): Filed {
@@ -48,7 +51,14 @@ export function fileBug(
       causes: [cause],
       ...evidence,
     };
-    return { bug: writeBug(freeFile(folder, name ?? nameOf(cause)), fields), change: 'new' };
+    // A rare failure may only now have shown without a fault that it seemed to need.
+    const hasty = bugs.find(
+      bug => measured.recent.includes(bug.name) && bug.causes.every(each => isWiderThan(cause, each)),
+    );
+    const isNamedByUser = hasty?.causes.every(each => nameOf(each) !== hasty.name);
+    const file = hasty && isNamedByUser ? hasty.file : freeFile(folder, name ?? nameOf(cause));
+    if (hasty) renameSync(hasty.file, file);
+    return { bug: writeBug(file, fields), change: hasty ? 'corrected' : 'new' };
   }
   const twin = same.causes.find(each => hasSameTrigger(each, cause) && hasSameFingerprint(each, cause));
   const symptoms = [...new Set([...(twin?.symptoms ?? []), ...cause.symptoms])];
@@ -57,7 +67,7 @@ export function fileBug(
     ...((same.expires ?? today) < today && { expires: undefined }),
     ...notes,
     causes: twin ? same.causes.map(each => (each === twin ? { ...twin, symptoms } : each)) : [...same.causes, cause],
-    ...((twin !== undefined || same.status === 'fixed') && evidence),
+    ...((twin !== undefined || same.status === 'fixed') && { ...evidence, extent: { ...same.extent, ...extent } }),
   });
   return { bug, change: same.status === 'fixed' ? 'reopened' : 'updated' };
 }
@@ -72,6 +82,11 @@ function isSameBug(one: Cause, other: Cause): boolean {
   if (one.fingerprint?.frames) return crashKey(one.fingerprint) === crashKey(other.fingerprint);
   const areRelated = symptomsOf(one).some(symptom => symptomsOf(other).includes(symptom));
   return areRelated && hasSameTrigger(one, other) && hasSameFingerprint(one, other);
+}
+
+function isWiderThan(wide: Cause, narrow: Cause): boolean {
+  const hasSymptoms = narrow.symptoms.every(symptom => symptomsOf(wide).includes(symptom));
+  return hasSymptoms && hasSameFingerprint(wide, narrow) && wide.trigger.every(kind => narrow.trigger.includes(kind));
 }
 
 function hasSameTrigger(one: Cause, other: Cause): boolean {

@@ -4,7 +4,7 @@
  * A fault leaves the trigger only when the failure has shown without it. So too little time, or bad luck, gives a trigger that is too
  * long, which excuses less and never more.
  */
-import { crashKey, type Fingerprint } from '../../base/fingerprint.ts';
+import type { Fingerprint } from '../../base/fingerprint.ts';
 import { type Cause, type KnownBug, looksLike, triggerInWords, withoutWorkload } from '../../diagnosis/known-bug.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import type { BugRecord, Plan, PlannedRun } from '../../run/plan.ts';
@@ -138,10 +138,9 @@ function shows(outcome: CaseOutcome, failure: Failure): boolean {
 
 function measure({ plan, kinds, outcomes }: Trial, failure: Failure): Omit<Measured, 'isConfirmed'> {
   const cause = causeOf(failure, kinds);
-  const isCrash = crashKey(cause.fingerprint) !== '';
   const showing = outcomes.map(violationsIn).filter(all => all.some(each => looksLike(cause, each)));
-  // A crash is a bug of its own. Other symptoms that come with the failure belong to it.
-  const seen = isCrash ? [] : showing.flat().filter(({ fingerprint }) => crashKey(fingerprint) === '');
+  // A symptom that does not follow from the failure needs experiments of its own.
+  const seen = showing.flat().filter(each => looksLike(cause, each));
   const extent: Record<string, number> = Object.fromEntries(
     cause.symptoms.map(id => [id, failure.violation.extent ?? 1]),
   );

@@ -7,7 +7,7 @@ import { guaranteeOf, nodeDied } from '../../checker/violations.ts';
 import { type BugMark, type KnownBug, looksLike } from '../../diagnosis/known-bug.ts';
 import type { Policy } from '../policy.ts';
 import type { Control, ControlRequest, Problem, RunRecord, ViolationProblem } from '../record.ts';
-import { activeBugs, controlsFor, isMuchWorse, type Match, matchesIn } from './matches.ts';
+import { activeBugs, controlsFor, isFarBeyond, isMuchWorse, largestExtent, type Match, matchesIn } from './matches.ts';
 
 export interface Excused {
   /** What still counts. */
@@ -22,15 +22,20 @@ export function excuseKnownBugs(record: RunRecord, policy: Policy): Excused {
   const matches = matchesIn(record, policy.bugs ?? []);
   const marked = record.problems.map(problem => {
     const own = matches.filter(({ violation }) => violation === problem);
-    const bug = markOf(own, controls, policy);
+    const bug = markOf(closest(own, policy), record, policy);
     return bug ? { ...problem, bug } : problem;
   });
   const known = marked.filter(isKnown);
   const due = controlsFor(record, policy).filter(asked => !controls.some(({ request }) => isSame(request, asked)));
   const isTestedElsewhere = controls.some(({ request }) => 'without' in request);
   const others = marked.filter(problem => !isKnown(problem) && !isAftermath(problem, known, isTestedElsewhere));
+  const explained = others.map(problem =>
+    problem.kind === 'untested' && known.some(({ id }) => id === nodeDied.name)
+      ? { ...problem, messages: [...problem.messages, 'a known crash ended the run early'] }
+      : problem,
+  );
   const missing = due.map((request): Control => ({ request, got: 'not run', title: 'it did not run', found: [] }));
-  return { problems: [...others, ...[...controls, ...missing].flatMap(problemOf)], known, due };
+  return { problems: [...explained, ...[...controls, ...missing].flatMap(problemOf)], known, due };
 }
 
 function isKnown(problem: Problem): problem is ViolationProblem & { readonly bug: BugMark } {
@@ -41,8 +46,19 @@ function isSame(one: ControlRequest, other: ControlRequest): boolean {
   return canonicalJson(one) === canonicalJson(other);
 }
 
+/** An open bug of which a violation may only be a consequence must not hide the return of the bug that lists it. */
+function closest(matches: readonly Match[], { replayOf }: Policy): readonly Match[] {
+  const listed = matches.filter(({ cause, symptom }) => cause.symptoms.includes(symptom));
+  if (listed.some(({ bug, cause, symptom }) => bug.name === replayOf && cause.symptoms[0] === symptom)) return listed;
+  return listed.length > 0 ? matches.filter(({ isEvident }) => isEvident) : matches;
+}
+
 /** `matches` are those of one violation. */
-function markOf(matches: readonly Match[], controls: readonly Control[], policy: Policy): BugMark | undefined {
+function markOf(
+  matches: readonly Match[],
+  { controls = [], observations }: RunRecord,
+  policy: Policy,
+): BugMark | undefined {
   const active = activeBugs(policy);
   const open = matches.filter(({ bug }) => active.includes(bug));
   const first = open.find(({ bug }) => bug.name === policy.replayOf) ?? open[0] ?? matches[0];
@@ -52,6 +68,10 @@ function markOf(matches: readonly Match[], controls: readonly Control[], policy:
     return status === 'fixed'
       ? { name, state: 'returned', sentence: `the fixed bug ${name} has returned` }
       : { name, state: 'expired', sentence: `the known bug ${name} was accepted only until ${expires}` };
+  if (open.every(({ bug, violation }) => isFarBeyond(bug, violation, observations?.served))) {
+    const sentence = `this is much worse than the known bug ${name}: its extent is ${first.violation.extent}, and that bug's was at most ${largestExtent(first.bug)}`;
+    return { name, state: 'worse', sentence };
+  }
   const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match) ?? []));
   return objection ?? { name, state: 'known', sentence: knownInWords(first.bug) };
 }
@@ -95,8 +115,8 @@ function isAftermath(problem: Problem, known: readonly ViolationProblem[], isTes
   }
 }
 
-function problemOf({ request, got, title, path }: Control): readonly Problem[] {
-  if (got === 'pass') return [];
+function problemOf({ request, got, title, path, idle = [] }: Control): readonly Problem[] {
+  if (got === 'pass' && idle.length === 0) return [];
   const what =
     'without' in request ? `the control without ${request.without.join(' and ')}` : `the plan of ${request.planOf}`;
   const where = path === undefined ? '' : `; see ${path}`;
@@ -104,7 +124,8 @@ function problemOf({ request, got, title, path }: Control): readonly Problem[] {
     const kind = got === 'fail' ? 'undiagnosed' : 'threshold';
     return [{ kind, code: 'control', title, messages: [`a known bug hid this, and ${what} found it${where}`] }];
   }
-  const messages = [`${what} came to no result: ${title}${where}`];
-  const kind = got === 'vacuous' ? 'untested' : 'undecided';
+  const why = got === 'pass' ? `${idle.join(' and ')} had no effect` : title;
+  const messages = [`${what} came to no result: ${why}${where}`];
+  const kind = got === 'vacuous' || got === 'pass' ? 'untested' : 'undecided';
   return [{ kind, code: 'control', title: 'A known bug may hide a new one', messages }];
 }

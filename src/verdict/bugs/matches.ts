@@ -25,6 +25,8 @@ export interface Match {
   readonly symptom: string;
   readonly bug: KnownBug;
   readonly cause: Cause;
+  /** Whether the run has a symptom that the cause lists, and not only consequences. */
+  readonly isEvident: boolean;
 }
 
 /** Open, and not expired. */
@@ -51,13 +53,23 @@ export function faultsBefore({ scope }: RunRecord, violation: ViolationProblem):
 export function matchesIn(record: RunRecord, bugs: readonly KnownBug[]): readonly Match[] {
   const violations = record.problems.filter(problem => problem.kind === 'violation');
   const isListed = ({ cause, symptom }: Match): number => Number(cause.symptoms.includes(symptom));
+  const shown = violations.map(each => symptomIn(record, each).symptom);
+  const isEvident = ({ symptoms }: Cause): boolean => symptoms.some(each => shown.includes(each));
   return violations.flatMap(violation => {
     const seen = symptomIn(record, violation);
     return bugs
-      .flatMap(bug => bug.causes.map(cause => ({ violation, symptom: seen.symptom, bug, cause })))
+      .flatMap(bug =>
+        bug.causes.map(cause => ({ violation, symptom: seen.symptom, bug, cause, isEvident: isEvident(cause) })),
+      )
       .filter(({ cause }) => looksLike(cause, seen) && isTriggeredBy(cause, faultsBefore(record, violation)))
+      .filter(match => !isOnlyLag(match))
       .toSorted((one, other) => isListed(other) - isListed(one));
   });
+}
+
+/** A later read found the write, and nothing was lost, so a known loss does not explain it. */
+function isOnlyLag({ symptom, cause, isEvident }: Match): boolean {
+  return symptom === 'stale-read' && !isEvident && cause.symptoms.includes('lost-write');
 }
 
 export function controlsFor(record: RunRecord, policy: Policy): readonly ControlRequest[] {
@@ -81,18 +93,31 @@ export function controlsFor(record: RunRecord, policy: Policy): readonly Control
  */
 function needsControl({ bug, cause }: Match, { isExploratory, replayOf }: Policy): boolean {
   const isIdentified = isExploratory === true && crashKey(cause.fingerprint) !== '';
-  return bug.name !== replayOf && !isIdentified && !cause.fingerprint?.lost;
+  return bug.name !== replayOf && !isIdentified && !cause.trigger.includes('crash-state');
 }
 
-/** Small extents vary by more than any factor. */
-const slack = 3;
+interface Damage {
+  readonly symptom: string;
+  readonly extent?: number;
+}
+
+/** The bug's own plan must confirm it. The added constant is for small extents, which vary by more than any factor. */
+export function isMuchWorse(bug: KnownBug, { symptom, extent = 1 }: Damage, served = 0): boolean {
+  // Chance decides what a missed write is called, unless it is provably stale.
+  const usual = bug.extent?.[symptom] ?? (bug.extent && symptom === 'stale-read' ? 0 : largestExtent(bug));
+  return extent > scaleOf(bug, served) * (2 * usual + 3);
+}
+
+/** So much damage is not this bug, whatever its own plan shows. */
+export function isFarBeyond(bug: KnownBug, { extent = 1 }: Pick<Damage, 'extent'>, served = 0): boolean {
+  return extent > scaleOf(bug, served) * 4 * largestExtent(bug) + 10;
+}
+
+export function largestExtent({ extent }: KnownBug): number {
+  return extent ? Math.max(0, ...Object.values(extent)) : Infinity;
+}
 
 /** A longer run or a faster machine serves more operations, and may show that much more of the same bug. */
-export function isMuchWorse(
-  bug: KnownBug,
-  seen: { readonly symptom: string; readonly extent?: number },
-  served = 0,
-): boolean {
-  const scale = Math.max(1, served / (bug.operations ?? Infinity));
-  return bug.extent !== undefined && (seen.extent ?? 1) > scale * (2 * (bug.extent[seen.symptom] ?? 0) + slack);
+function scaleOf({ operations = Infinity }: KnownBug, served: number): number {
+  return Math.max(1, served / operations);
 }
