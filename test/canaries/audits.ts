@@ -1,7 +1,7 @@
 /** The canaries as real clusters. Each gets `ordeal audit`, which is told the fault and chooses the workloads. */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
-import { beforeAll, test } from 'vitest';
+import { test } from 'vitest';
 import { Workplace } from '../promises/ordeal.ts';
 import { canaries, type Subject, twinsOf } from './table.ts';
 
@@ -29,7 +29,12 @@ const implemented = { keys: ['lin-kv', 'recreate'], set: ['g-set'], transactions
 
 function inDocker({ kind, bug }: Subject, client: object) {
   const command = ['node', '/store/server.mjs', kind, bug, '{node}', '{nodes:{node}={peer},,}'];
-  return { system: { name: 'canary', build: store, command, data: '/data', ports: [8080], ready: '/', ...client } };
+  // The official builds of Node need only the libraries of the base image, and start several times faster than Debian's.
+  const files = {
+    image: 'debian:bookworm-slim',
+    volumes: [`${process.execPath}:/usr/bin/node:ro`, `${store}:/store:ro`],
+  };
+  return { system: { name: 'canary', ...files, command, data: '/data', ports: [8080], ready: '/', ...client } };
 }
 
 const configurations = {
@@ -61,13 +66,6 @@ async function audit(configuration: object, { kind, fault }: Subject) {
 
 /** The diagonal takes the ways in turn, so it has each row and each column. */
 export function auditCanaries(part: 'the diagonal' | 'the other cells'): void {
-  // Otherwise each of the first audits would build the image at the same time.
-  beforeAll(async () => {
-    using place = new Workplace();
-    writeFileSync(join(place.out, 'ordeal.yaml'), JSON.stringify(configurations['HTTP in YAML'](canaries[0])));
-    await place.ordeal('run', '--nodes', '1', '--fault', 'none', '--time-limit', '1s');
-  }, 600_000);
-
   const ways = Object.entries(configurations);
   for (const [column, [way, configure]] of ways.entries()) {
     const diagonal = canaries.filter((_, row) => row % ways.length === column);
