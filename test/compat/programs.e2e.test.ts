@@ -122,3 +122,22 @@ describe.each(releasesWith('audit'))('the output directories of %s', release => 
     ordeal(cwd, 0, 'report shards --exit-code');
   });
 });
+
+test('a copied workload with its own generator sends only its own operations, as with c8d936d1', () => {
+  const cwd = workspace('c8d936d1');
+  mkdirSync(join(cwd, 'node_modules'));
+  symlinkSync(repository, join(cwd, 'node_modules/ordeal'));
+  cpSync(recorded('c8d936d1', '../copied-workload.mjs'), join(cwd, 'parts.mjs'));
+  ordeal(cwd, 0, 'run parts.mjs -w parts.mjs --time-limit 1s');
+  expect(readFileSync(join(cwd, '.ordeal/latest/history.jsonl'), 'utf8')).not.toContain('"f":"cas"');
+});
+
+test.each(releasesWith('unsettled'))(
+  'a finding that %s handed on is replayed without its run',
+  release => {
+    const line = 'audit healthy.yaml -w g-set --fault none --episodes 1 --baseline unsettled --json';
+    const [{ baseline }] = JSON.parse(ordeal(workspace(release), 0, line)).audits;
+    expect(baseline.findings).toMatchObject([{ signature: 'lost-write:g-set', state: 'not reproduced' }]);
+  },
+  180_000,
+);

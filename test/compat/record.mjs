@@ -124,6 +124,9 @@ if (names['ordeal run'].includes('--json')) {
 if ('ordeal audit' in names) {
   save('audit-result.json', ordeal(1, 'audit lossy.yaml -w g-set --episodes 1 --bail --out audit --json'));
   saveOutput('audit');
+  // It hands the finding on, with the release's own extract of the plan.
+  ordeal(0, 'audit healthy.yaml -w lin-kv --fault none --episodes 1 --baseline audit --out unsettled');
+  saveOutput('unsettled');
   for (const shard of [1, 2]) ordeal(0, `run healthy.yaml --episodes 2 --shard ${shard}/2 --out shards/${shard}`);
   saveOutput('shards');
 }

@@ -1,1 +1,0 @@
-# Where the exported types differ from those of 1.2.0. Any other difference fails signatures.e2e.test.ts.
