@@ -128,6 +128,7 @@ test.each([
   {
     await using cluster = forwarded.cluster;
     expect(['wipe', 'stall', 'power'].filter(name => cluster.capabilities.has(name))).toEqual(['wipe']);
+    expect(cluster.missing.get('power')).toContain(has === 'no such devices' ? decoy.folder : 'UUID');
     await cluster.processes.kill('n1');
     await cluster.disks.wipe('n1');
   }

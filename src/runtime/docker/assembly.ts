@@ -26,7 +26,7 @@ import { createOwnVolume, type OwnContainer } from './ownership.ts';
 import { faketimeEnvironment, prepareClocks, withFaketimeFound } from './pod/faketime.ts';
 import { type Holder, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
-import { createOwnDisks } from './pod/own-disks.ts';
+import { createOwnDisks, type OwnDisks } from './pod/own-disks.ts';
 import type { PodParts } from './pod/pod.ts';
 import type { RealDisk } from './pod/real-disk.ts';
 import { createVolumes, handOver, type Volume } from './pod/volumes.ts';
@@ -109,7 +109,8 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   for (const name of namedVolumes(run, containers)) {
     await createOwnVolume(docker, { run, role: 'data' }, { Name: name });
   }
-  const planned = await withVolumes(described, options);
+  const disks = await createOwnDisks(described, options);
+  const planned = await withVolumes(described, disks, options);
   const { held, direct } = await startHolders(planned, { ...options, network, gateway, image: holderNamed });
   const copies = await copyForRun(containers, { ...options, docker, inside: engine.inside, image: holderNamed });
   const upgradeTo = options.upgrades ? specs.flatMap(spec => spec.upgradeTo ?? []) : [];
@@ -143,7 +144,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     support,
     images: used,
     direct,
-    ...(noWrapper && { without: { points: noWrapper } }),
+    without: { ...disks.without, ...(noWrapper && { points: noWrapper }) },
   };
 }
 
@@ -184,14 +185,14 @@ interface PlannedNode {
 
 async function withVolumes(
   described: readonly Omit<PlannedNode, 'volumes'>[],
+  { byNode }: OwnDisks,
   options: AssemblyOptions,
 ): Promise<readonly PlannedNode[]> {
-  const disks = await createOwnDisks(described, options);
   return await Promise.all(
     described.map(async ({ node, spec }) => ({
       node,
       spec,
-      volumes: await createVolumes(node.name, spec, { ...options, disk: disks.get(node.name) ?? null }),
+      volumes: await createVolumes(node.name, spec, { ...options, disk: byNode.get(node.name) ?? null }),
     })),
   );
 }

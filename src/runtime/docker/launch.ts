@@ -85,7 +85,7 @@ export async function launch<Started>(
       ...(noWrapper && { points: noWrapper }),
       ...(options.isRecorded && { functions: 'the nodes are being recorded for crash states' }),
       ...unlimitedDisks(parts),
-      ...(realDisks && (await hiddenDisks(parts))),
+      ...(await hiddenDisks(parts)),
     };
     const hints = tried?.directIo && parts.nodes.some(hasDataInMemory) ? [tried.directIo] : [];
     const launched = { engine, run, reaper, parts, overlay, relay, kernel, realDisks, disks, without };
@@ -121,12 +121,9 @@ function unlimitedDisks({ nodes }: Parts): LaunchedCluster['without'] {
 }
 
 async function hiddenDisks({ nodes }: Parts): Promise<LaunchedCluster['without']> {
-  const without = (reason: string): LaunchedCluster['without'] =>
-    Object.fromEntries(onRealDisk.map(name => [name, reason]));
-  if (nodes.some(({ data }) => data?.disk === null))
-    return without("the engine cannot read this machine's loop devices, as behind a forwarded socket");
+  const reason = "ordeal cannot see the engine's mounts, as with Docker from a Snap package or in a virtual machine";
   return await Promise.all(nodes.flatMap(({ data }) => data?.disk ?? []).map(requireVisible)).then(
     () => ({}),
-    () => without("ordeal cannot see the engine's mounts, as with Docker from a Snap package or in a virtual machine"),
+    () => Object.fromEntries(onRealDisk.map(name => [name, reason])),
   );
 }

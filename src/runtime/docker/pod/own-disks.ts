@@ -5,7 +5,7 @@
  * random id of each file system from the device. It mounts nothing, because even a read-only mount may replay a journal.
  */
 import type { NodeName } from '../../../base/names.ts';
-import { statusOf } from '../engine/engine.ts';
+import { messageOfEngine, statusOf } from '../engine/engine.ts';
 import type { NodeAddress, PodSpec } from '../spec.ts';
 import { type TrialOptions, withTrialContainer } from '../trials/trials.ts';
 import { defaultDataBytes } from './holder.ts';
@@ -24,15 +24,21 @@ interface DiskOptions extends TrialOptions {
   readonly disks: RealDisk[];
 }
 
+export interface OwnDisks {
+  readonly byNode: ReadonlyMap<NodeName, OwnDisk>;
+  /** The faults that are unavailable because the proof failed, each with the reason. */
+  readonly without?: Readonly<Record<'stall' | 'power', string>>;
+}
+
 /** Where the superblock of ext4 has the UUID. */
 const idOffset = 1024 + 0x68;
 const idBytes = 16;
 
-/** Empty unless the engine sees them all. A node without a disk keeps its data in memory, or on the engine's own disk. */
+/** None unless the engine sees them all. A node without a disk keeps its data in memory, or on the engine's own disk. */
 export async function createOwnDisks(
   nodes: readonly { readonly node: NodeAddress; readonly spec: PodSpec }[],
   options: DiskOptions,
-): Promise<ReadonlyMap<NodeName, OwnDisk>> {
+): Promise<OwnDisks> {
   const { engine, realDisks, disks } = options;
   const created = new Map<NodeName, RealDisk>();
   const attempts = await Promise.allSettled(
@@ -43,11 +49,14 @@ export async function createOwnDisks(
   );
   disks.push(...created.values());
   for (const attempt of attempts) if (attempt.status === 'rejected' && realDisks) throw attempt.reason;
-  if (created.size === 0 || !(await engineSees([...created.values()], options))) return new Map();
-  return created as Map<NodeName, OwnDisk>;
+  const why = created.size === 0 ? null : await whyUnseen([...created.values()], options);
+  if (why === null) return { byNode: created as Map<NodeName, OwnDisk> };
+  const reason = `the engine is not known to share this machine's loop devices: ${why}`;
+  return { byNode: new Map(), without: { stall: reason, power: reason } };
 }
 
-async function engineSees(disks: readonly RealDisk[], options: TrialOptions): Promise<boolean> {
+/** Null if the engine sees them all. */
+async function whyUnseen(disks: readonly RealDisk[], options: TrialOptions): Promise<string | null> {
   const Devices = disks.map(({ device }, at) => ({
     PathOnHost: device,
     PathInContainer: `/dev/disk${at}`,
@@ -57,16 +66,17 @@ async function engineSees(disks: readonly RealDisk[], options: TrialOptions): Pr
     return await withTrialContainer({ HostConfig: { Devices } }, options, async container => {
       await container.start();
       using shell = await HolderShell.open({ container, name: 'a trial', clock: options.clock });
-      for (const [at, { medium }] of disks.entries()) {
+      for (const [at, { medium, device }] of disks.entries()) {
         const { buffer: id } = await medium.read(Buffer.alloc(idBytes), 0, idBytes, idOffset);
         const seen = await shell.run(`od -An -tx1 -j${idOffset} -N${idBytes} /dev/disk${at} || true`);
-        if (seen.replaceAll(/\s/g, '') !== id.toString('hex')) return false;
+        if (seen.replaceAll(/\s/g, '') !== id.toString('hex'))
+          return `in place of the UUID of ${device}, a container read "${seen.trim()}"`;
       }
-      return true;
+      return null;
     });
   } catch (error) {
     // The engine has no such device, or may not pass it on.
-    if (statusOf(error) !== null) return false;
+    if (statusOf(error) !== null) return messageOfEngine(error).trim();
     throw error;
   }
 }
