@@ -6,6 +6,7 @@
 import { present } from '../base/assert.ts';
 import type { Guarantee } from '../base/claims.ts';
 import { asSentBy } from './carried-out.ts';
+import { watchedForMs } from './convergence-deadline.ts';
 import type { EarlierPlan, Plan, PlannedRun, WorkloadPlan } from './plan.ts';
 import { type FieldWith, fieldsWith } from './plan-fields.ts';
 
@@ -50,14 +51,12 @@ export function mayCheckLess(
   guarantee: Guarantee,
 ): boolean {
   const isLevel = guarantee === 'consistency';
-  const hasDeadline = guarantee === 'convergence' || guarantee === 'recovery';
   const isRelaxed: Record<keyof Promises, boolean> = {
     checkers: (saved.checkers ?? []).some(name => !today.checkers?.includes(name)),
     consistency: isLevel && saved.consistency !== today.consistency,
     isConsistencyChosen: isLevel && saved.isConsistencyChosen === true && !today.isConsistencyChosen,
-    convergenceDeadlineMs: hasDeadline && today.convergenceDeadlineMs > saved.convergenceDeadlineMs,
-    // Replicas that agree within it were late, which was no violation.
-    lateDeadlineMs: false,
+    convergenceDeadlineMs: guarantee === 'recovery' && today.convergenceDeadlineMs > saved.convergenceDeadlineMs,
+    lateDeadlineMs: guarantee === 'convergence' && watchedForMs(today) > watchedForMs(saved),
     stableForMs: guarantee === 'convergence' && (today.stableForMs ?? 0) < (saved.stableForMs ?? 0),
     isEventual: isLevel && today.isEventual === true && !saved.isEventual,
     mayDiverge: guarantee === 'convergence' && today.mayDiverge === true && !saved.mayDiverge,

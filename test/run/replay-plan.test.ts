@@ -6,7 +6,7 @@ import { planRun } from '../../src/config/plan/plan-run.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { asEarlier } from '../../src/run/mix/mix-plan.ts';
 import { fieldsWith } from '../../src/run/plan-fields.ts';
-import { onTodaysStore } from '../../src/run/replay-plan.ts';
+import { mayCheckLess, onTodaysStore } from '../../src/run/replay-plan.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 
 const load = fc.record(
@@ -67,4 +67,11 @@ test("the partial setup of an old audit is completed from today's plan", async (
   const today = await subjectOf('', { consistency: 'sequential', timeout: '3s' });
   const { plan } = await planReplay(today, { workload: 'lin-kv', setup, guarantee: 'consistency' });
   expect(plan).toMatchObject({ seed: 'old', rate: 7, operationTimeoutMs: 3000, nodes: { length: 3 } });
+});
+
+test('replicas that are watched for longer than in the saved plan are checked less', () => {
+  const strict = { convergenceDeadlineMs: 10_000 };
+  const patient = { ...strict, lateDeadlineMs: 60_000 };
+  expect(mayCheckLess({ saved: strict, today: patient }, 'convergence')).toBe(true);
+  expect(mayCheckLess({ saved: patient, today: { convergenceDeadlineMs: 30_000 } }, 'convergence')).toBe(false);
 });
