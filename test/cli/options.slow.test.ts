@@ -53,6 +53,7 @@ const samples: Record<string, [value: unknown, context?: object]> = {
   liveness: ['waived'],
   quorum: ['required'],
   thresholds: ['recovery < 7s'],
+  'known-bugs': ['none'],
   quarantine: [quarantine],
   claims: [{ except: [{ guarantees: 'durability', reason: 'in memory' }] }],
   evidence: [{ files: ['/tmp'] }, inDocker],
@@ -103,7 +104,12 @@ async function planned(name: CommandName, configuration: object, episodes: numbe
   const preview = name === 'audit' ? { episodes, dryRun: true } : {};
   const { works } = await planAll(file, { ...flags, ...preview }, Promise.resolve(read));
   const plans = works.flatMap(work =>
-    work.plans.map(({ planned: { plan, quarantines, leaveRunning } }) => ({ plan, quarantines, leaveRunning })),
+    work.plans.map(({ planned: { plan, quarantines, known, leaveRunning } }) => ({
+      plan,
+      known,
+      quarantines,
+      leaveRunning,
+    })),
   );
   return { notes, plans };
 }

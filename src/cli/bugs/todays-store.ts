@@ -93,11 +93,18 @@ export async function regressionOn(stores: readonly Store[], file: string): Prom
 
 /** A store that is running already gets only the plans that were saved on one. */
 function successorOf(saved: Plan, stores: readonly Store[]): Store | undefined {
-  const fitting = stores.filter(({ base }) => homeOf(base.plan) === homeOf(saved));
+  const fitting = stores.filter(
+    ({ base }) => homeOf(base.plan) === homeOf(saved) && plantedIn(base.plan) === plantedIn(saved),
+  );
   const named = fitting.filter(({ base }) => storeName(base.plan) === storeName(saved));
   // The name of a custom store may be that of the checkout's folder.
   const alike = named.length > 0 ? named : fitting.filter(({ base }) => isDescribedAlike(base.plan, saved));
   return alike.length === 1 ? alike[0] : alike.find(({ base }) => describeSystem(base.plan) === describeSystem(saved));
+}
+
+/** The toy store with other planted bugs is another system, and not a later build. */
+function plantedIn({ system }: Plan): string {
+  return 'bugs' in system ? system.bugs.toSorted().join() : '';
 }
 
 function homeOf({ attach, system }: Plan): 'attached' | 'shared' | 'own' {

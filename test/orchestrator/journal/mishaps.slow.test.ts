@@ -117,10 +117,11 @@ test('a resumed audit saves the plan of a run that failed as it was killed, and 
   instantRun(killed, { name: 'toy', planned, purpose: { role: 'episode' } }, { problems, isKilled: true });
 
   const resumed = await openJournal(header, { out: place.out, regressions, resumed: killed });
-  expect((await regressionsOf(regressions, header.shard, [])).obligations).toMatchObject([
+  const today = { quarantines: [], everyRequest: [], mainMs: Infinity };
+  expect((await regressionsOf(regressions, header.shard, today)).obligations).toMatchObject([
     { subject: 'lost-write:lin-kv' },
   ]);
-  expect((await regressionsOf(regressions, header.shard, [], resumed)).obligations).toEqual([]);
+  expect((await regressionsOf(regressions, header.shard, today, resumed)).obligations).toEqual([]);
 });
 
 test('an audit that --bail ended does not ask for more time', async () => {
