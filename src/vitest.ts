@@ -26,6 +26,7 @@ import {
   hasShownNothing,
   isSimulated,
   isStuckInFinalReads,
+  lastingHistories,
   withEpisodeAdvice,
   withExpectedAnswers,
   withExpectedVisibility,
@@ -105,7 +106,8 @@ function judged(recorded: Recorded, asked: Asked): { readonly history: History; 
   if (!recorded || recorded instanceof Promise) throw new TypeError('this is not a history: write await simulate(...)');
   try {
     const names = [...asked.checkers, ...(typeof asked.model === 'string' ? [asked.model] : [])];
-    const history = withExpectedVisibility(withExpectedAnswers(wholeHistory(recorded), names), {
+    const lasting = names.includes('convergence') ? lastingHistories.get(recorded)?.() : undefined;
+    const history = withExpectedVisibility(withExpectedAnswers(lasting ?? wholeHistory(recorded), names), {
       isReplicated: asked.checkers.some(name => name === 'convergence' || name === 'linearizable'),
       hasCustomModel: typeof asked.model === 'object',
     });

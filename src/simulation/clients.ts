@@ -11,6 +11,7 @@ import {
   type Completion,
   type EventDraft,
   type HistoryEvent,
+  type HistoryHeader,
   type Invocation,
   type PhaseName,
   unknownHeader,
@@ -21,6 +22,11 @@ import type { Cluster } from './cluster.ts';
 import { type ClientRequest, invocationOf, type PlannedFault } from './episode.ts';
 
 export const patienceMs = 1000;
+
+export interface EventRange {
+  readonly from: number;
+  readonly until: number;
+}
 
 export class Clients {
   /** How many operations took effect. */
@@ -110,9 +116,19 @@ export class Clients {
     this.record({ type: 'fault', phase, fault });
   }
 
-  history(): History {
+  /** How many events there are. */
+  get recorded(): number {
+    return this.events.length;
+  }
+
+  history(header: Partial<HistoryHeader> = {}, omitted?: EventRange): History {
     const { seed, nodes } = this.cluster;
-    return historyFromEvents({ ...unknownHeader, seed: String(seed), nodes }, this.events);
+    const events = omitted
+      ? this.events
+          .toSpliced(omitted.from, omitted.until - omitted.from)
+          .map((event, index) => (event.index === index ? event : { ...event, index }))
+      : this.events;
+    return historyFromEvents({ ...unknownHeader, ...header, seed: String(seed), nodes }, events);
   }
 
   private record(draft: EventDraft): void {

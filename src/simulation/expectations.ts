@@ -41,6 +41,9 @@ export function isStuckInFinalReads(history: History): boolean {
   });
 }
 
+/** For a history that ends at the first agreement: the same with the reads that show whether it lasted. */
+export const lastingHistories: WeakMap<object, () => History> = new WeakMap();
+
 export function isSimulated({ header, phases }: History): boolean {
   return isForeign(header) && phases.length > 0;
 }

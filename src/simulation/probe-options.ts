@@ -77,6 +77,7 @@ function prepareProbe(cluster: Cluster, clients: Clients, past: Past): PreparedP
   const readers = nodes.filter(node => finals.findLast(read => read.node === node)?.outcome === 'ok');
   const numbers = writes.flatMap(({ value }) => [value].flat(2).filter(part => typeof part === 'number'));
   let fresh = Math.ceil(numbers.reduce((most, number) => Math.max(most, number), 0));
+  const { convergeWithinMs = lateDeadlineMs } = episode;
   const options: ProbeOptions = {
     probe,
     nodes,
@@ -88,8 +89,9 @@ function prepareProbe(cluster: Cluster, clients: Clients, past: Past): PreparedP
     clock: timeline.clock,
     operationTimeoutMs: patienceMs,
     writeDeadlineMs: episode.convergeWithinMs ?? deadlineMs,
-    // A write may lose against one whose clock was ahead, so the second follows soon.
-    checkDeadlinesMs: [patienceMs, episode.convergeWithinMs ?? lateDeadlineMs],
+    // A write may lose against one whose clock was ahead, so the second follows soon. Both may lose against a
+    // change that is still on its way, although the replicas already agree.
+    checkDeadlinesMs: [patienceMs, convergeWithinMs, convergeWithinMs],
   };
   // Functions without a `rewrite` may block by design.
   return { options, earlierWrites: earlierWrites(probe.rewrite ? past.writes : []) };

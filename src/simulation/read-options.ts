@@ -16,7 +16,7 @@ import type { FinalReadsOptions } from '../run/read-until-agreed.ts';
 import { workloadByName, workloadWith } from '../workloads/catalogue.ts';
 import { type Clients, patienceMs } from './clients.ts';
 import type { Cluster } from './cluster.ts';
-import { deadlineMs, type Episode, invocationOf, lateDeadlineMs, usualStableMs } from './episode.ts';
+import { deadlineMs, type Episode, invocationOf, lateDeadlineMs } from './episode.ts';
 
 const pauseMs = 500;
 /** After the usual deadline, each pause is this share of the time since, so that hours take few rounds. */
@@ -56,7 +56,7 @@ export function finalReadsOptions(
       nodes: cluster.nodes,
       operationTimeoutMs: 2 * patienceMs,
       convergenceDeadlineMs: Infinity,
-      stableForMs: episode.stableForMs ?? usualStableMs,
+      stableForMs: 0,
     },
     rounds: {
       firstPauseMs: pauseMs,
@@ -79,8 +79,6 @@ export function finalReadsOptions(
       readOn: (read, answer) => workload?.readOn?.(read, answer) ?? null,
       answers,
     },
-    // A round costs more than seconds of simulated time.
-    stableRounds: 2,
     keys: [],
     accounts: workload ? accountsOf(workload, history) : null,
     open: { connect: async node => connect(node) },

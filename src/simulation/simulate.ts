@@ -14,9 +14,10 @@ import { enumerate } from '../base/text.ts';
 import { yieldToEventLoop } from '../base/time.ts';
 import type { History } from '../history/history.ts';
 import { readUntilAgreed } from '../run/read-until-agreed.ts';
-import { Clients } from './clients.ts';
+import { Clients, type EventRange } from './clients.ts';
 import { Cluster } from './cluster.ts';
-import { type Episode, requireFault, settingsOf } from './episode.ts';
+import { type Episode, requireFault, settingsOf, usualStableMs } from './episode.ts';
+import { lastingHistories } from './expectations.ts';
 import { checkLiveness } from './liveness.ts';
 import type { Machine, SimulatedNode } from './machine.ts';
 import { declaredAnswers, finalReadsOptions } from './read-options.ts';
@@ -43,19 +44,16 @@ async function run(episode: Episode, start: (machine: Machine) => SimulatedNode)
   const cluster = startCluster(episode, start);
   const clients = new Clients(cluster);
   await runWorkload(cluster, clients, episode);
-  const convergeWithinMs = await finalReads(cluster, clients, episode);
+  const { convergeWithinMs, confirmation } = await finalReads(cluster, clients, episode);
   await checkLiveness({ cluster, clients, episode }, () => startCluster(episode, start));
   cluster.stop();
-  const history = clients.history();
   const answers = declaredAnswers(episode);
-  return {
-    ...history,
-    header: {
-      ...history.header,
-      ...(answers && { answers }),
-      ...(convergeWithinMs !== undefined && { convergeWithinMs }),
-    },
-  };
+  const header = { ...(answers && { answers }), ...(convergeWithinMs !== undefined && { convergeWithinMs }) };
+  if (!confirmation || episode.stableForMs !== undefined) return clients.history(header);
+  // A store with expiring data promises no lasting state, so only a test of convergence gets the later reads unasked.
+  const history = clients.history(header, confirmation);
+  lastingHistories.set(history, () => clients.history(header));
+  return history;
 }
 
 function startCluster(episode: Episode, start: (machine: Machine) => SimulatedNode): Cluster {
@@ -85,15 +83,38 @@ async function runWorkload(cluster: Cluster, clients: Clients, { operations, fau
   await clients.answered();
 }
 
-/** Resolves to the deadline that applied. */
-async function finalReads(cluster: Cluster, clients: Clients, episode: Episode): Promise<number | undefined> {
-  if (episode.finalReads.length === 0) return undefined;
+interface Ending {
+  /** The deadline that applied. */
+  readonly convergeWithinMs?: number;
+  /** The reads after the first agreement. */
+  readonly confirmation?: EventRange;
+}
+
+async function finalReads(cluster: Cluster, clients: Clients, episode: Episode): Promise<Ending> {
+  if (episode.finalReads.length === 0) return {};
   clients.phase('heal');
   const succeededBefore = clients.succeeded;
   const options = finalReadsOptions(cluster, clients, episode);
-  await cluster.advanceThrough(readUntilAgreed(options));
+  const end = await cluster.advanceThrough(readUntilAgreed(options));
+  const { stableForMs = usualStableMs } = episode;
+  if (end === 'agreed' && stableForMs > 0) {
+    const from = clients.recorded;
+    // Two rounds are enough, and each costs more than seconds of simulated time.
+    await cluster.advance(cluster.timeline.nowMs + stableForMs / 2);
+    const again = finalReadsOptions(cluster, clients, episode);
+    const recorder = { ...again.recorder, phase: () => undefined };
+    await cluster.advanceThrough(
+      readUntilAgreed({
+        ...again,
+        recorder,
+        plan: { ...again.plan, stableForMs: Math.ceil(stableForMs / 2) },
+        stableRounds: 1,
+      }),
+    );
+    return { convergeWithinMs: Math.ceil(again.deadlineMs()), confirmation: { from, until: clients.recorded } };
+  }
   const deadlineMs = options.deadlineMs();
-  if (clients.succeeded > succeededBefore) return Math.ceil(deadlineMs);
+  if (clients.succeeded > succeededBefore) return { convergeWithinMs: Math.ceil(deadlineMs) };
   throw new OrdealError(`no read has succeeded since everything was healed ${deadlineMs / 1000} s ago`, {
     code: 'NOTHING_ANSWERED',
     hint: 'unless the nodes rejected the reads: a simulated node may await only its simulated machine, not real timers, files or sockets',

@@ -82,6 +82,19 @@ test('late replicas pass until the deadline, and a failure names its option', as
   }
 });
 
+test('data may expire after the first agreement, unless the test asks for a lasting one', async () => {
+  const cache = machine => ({
+    request: ({ f, value }) => (f === 'read' ? ok(machine.now() < 5000 ? 1 : null) : ok(value)),
+    receive() {},
+  });
+  const episode = twoWrites('write', {
+    liveness: 'waived',
+    operations: [{ atMs: 0, node: 'n1', f: 'write', value: 1 }],
+  });
+  expect(await simulate(episode, cache)).toBeLinearizable('register');
+  expect(await simulate({ ...episode, stableForMs: 6000 }, cache)).not.toBeLinearizable('register');
+});
+
 test('bytes are copied, and keep their type, in messages and on disk', async () => {
   const sample = () => ({ parts: [Uint8Array.of(9, 1, 2).subarray(1), Buffer.of(3), Uint8Array.of(4).buffer] });
   const copies = [];
@@ -98,7 +111,7 @@ test('bytes are copied, and keep their type, in messages and on disk', async () 
 
 test.each([
   { keepMs: 500, intervalMs: 200, fails: true },
-  { keepMs: 5000, intervalMs: 1000, fails: true },
+  { keepMs: 5000, intervalMs: 1000, longestFaultMs: 30_000, fails: true },
   { keepMs: hourMs, intervalMs: 300_000, longestFaultMs: 4 * hourMs, convergeWithinMs: hourMs, fails: true },
   { keepMs: Infinity, intervalMs: 300_000, longestFaultMs: 4 * hourMs, convergeWithinMs: hourMs, fails: false },
 ])('tombstones that last $keepMs ms: fails is $fails', async ({ keepMs, intervalMs, fails, ...options }) => {

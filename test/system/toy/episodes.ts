@@ -30,5 +30,6 @@ const requests: Readonly<Record<ToyWorkload, Pick<EpisodeOptions, 'operation' | 
 };
 
 export function toyEpisodes(workload: ToyWorkload, nodes: number): ReturnType<typeof episodes> {
-  return episodes({ ...requests[workload], nodes });
+  // The toy stores have no slow timers, so longer episodes would only cost time.
+  return episodes({ ...requests[workload], nodes, longestFaultMs: 1500, stableForMs: 0 });
 }

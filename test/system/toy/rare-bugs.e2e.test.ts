@@ -51,12 +51,14 @@ async function isWrong(name: BugName, { seed, bugs }: { seed: number; bugs: BugN
   });
   const stores = new Map<string, RaftStore>();
   const finalReads = [{ f: 'read', key: workload === 'g-set' ? null : 0 }];
-  const history = await simulate({ seed, nodes: 3, operations, faults: events[name] ?? [], finalReads }, machine =>
-    toyNode(machine, {
-      workload,
-      bugs,
-      settled: program => program instanceof RaftStore && void stores.set(machine.id, program),
-    }),
+  const history = await simulate(
+    { seed, nodes: 3, operations, faults: events[name] ?? [], finalReads, stableForMs: 0 },
+    machine =>
+      toyNode(machine, {
+        workload,
+        bugs,
+        settled: program => program instanceof RaftStore && void stores.set(machine.id, program),
+      }),
   );
   const written = [...history.operations].filter(({ f, outcome }) => f === 'write' && outcome === 'ok');
   const isLost = [...stores.values()].some(({ keyValue }) =>
