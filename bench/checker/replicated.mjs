@@ -38,7 +38,7 @@ function measure(name) {
     Math.round((size * bytes) / statSync(write('lin-kv', size, registers())).size),
     registers(),
   );
-  const command = [...ordeal, 'check', file, '--checker', cases[name].checker];
+  const command = [...ordeal, 'check', file, '--checker', cases[name].checker, '--budget', '10m'];
   const runs = alternating([command, [...ordeal, 'check', peer, '--model', 'cas-register']], { rounds: 3, limit: 60 });
   if (!process.argv.includes('--no-growth')) {
     write('replicated', 10 * size, replicas(cases[name]));

@@ -9,7 +9,7 @@ import { isConsistency } from '../checker/consistency/levels.ts';
 import { liveness } from '../checker/liveness.ts';
 import { models } from '../model/catalogue.ts';
 import type { Model } from '../model/model.ts';
-import { eventualLevels } from '../workloads/catalogue.ts';
+import { eventualLevels, replicationCheckers } from '../workloads/catalogue.ts';
 import type { CheckerByName } from './judging.ts';
 
 export function isOwn(object: string | Model | Checker): object is Model | Checker {
@@ -25,7 +25,7 @@ function isChecker(object: Importable): object is Checker {
 }
 
 /** Users may have given their own checkers these names before ordeal had them. */
-const newerCheckers: readonly Checker[] = [liveness, ...eventualLevels];
+const newerCheckers: readonly Checker[] = [liveness, ...eventualLevels, ...replicationCheckers];
 
 /** Checkers are found by their names, so the second of a name would never judge. Throws `CONFLICTING_FLAGS`. */
 export function checkersAmong(own: readonly Importable[], { mayReplace = true } = {}): readonly Checker[] {

@@ -40,7 +40,9 @@ import { saga } from './saga/workload.ts';
 import { sequence } from './sequence/workload.ts';
 import { shardedSet } from './sharded-set/workload.ts';
 import type { Exchanges } from './shared/maelstrom.ts';
+import { listChecker, mapCheckers, setCheckers, siblingsChecker } from './shared/replicated/checkers.ts';
 import { uniqueIds } from './unique-ids/workload.ts';
+import { watchAtLeastOnce } from './watch/checker.ts';
 import { watch } from './watch/workload.ts';
 import { writeOnce } from './write-once/workload.ts';
 import { writeSkew } from './write-skew/workload.ts';
@@ -104,6 +106,15 @@ export function isEventualLevel(level: string | null | undefined): boolean {
 
 /** What tests the keys of a store at those levels. */
 export { conflicts, conflictsWithDeletes, eventual };
+
+/** Those of replicated data types and feeds, whose names a user's checker may have had first. */
+export const replicationCheckers: readonly Checker[] = [
+  ...setCheckers,
+  ...mapCheckers,
+  siblingsChecker,
+  listChecker,
+  watchAtLeastOnce,
+];
 
 /** The Maelstrom mappings by workload name. */
 export const exchanges: Readonly<Record<string, Exchanges>> = Object.fromEntries(

@@ -14,7 +14,7 @@ export interface Access {
   readonly kind: Step['kind'];
   /** The elements or values that it wrote, removed or read. */
   readonly items: readonly unknown[];
-  /** Where an insert put its items; `Infinity` for an append. */
+  /** That of an insert or delete; `Infinity` for an append. */
   readonly index?: number;
   /** For a delete by index: whether its response says which items it found there. */
   readonly found?: 'reported' | 'unknown';
@@ -74,7 +74,16 @@ function listChange(operation: Operation, isText: boolean): readonly Access[] {
   const result = hasResult ? itemsIn(output, 'list') : null;
   if (f === 'delete') {
     if (!isIndex(input)) throw rejection(operation, 'delete takes an index, and remove an element');
-    return [{ operation, key, kind: 'remove', items: result ?? nothing, found: result ? 'reported' : 'unknown' }];
+    return [
+      {
+        operation,
+        key,
+        kind: 'remove',
+        items: result ?? nothing,
+        index: input,
+        found: result ? 'reported' : 'unknown',
+      },
+    ];
   }
   if (functionsOf.list.remove.includes(f)) return [{ operation, key, kind: 'remove', items: split(input) }];
   if (f === 'append') return [{ operation, key, kind: 'write', items: split(input), index: Infinity }];

@@ -9,6 +9,7 @@ export interface Cell {
   readonly key: Key | null;
   /** Undefined for the key of a map. */
   readonly element: unknown;
+  /** In order of completion. */
   readonly steps: Step[];
 }
 
@@ -20,7 +21,10 @@ export interface Step {
   readonly replica: Replica;
   /** False for a change that may have had no effect. */
   readonly isCertain: boolean;
+  /** A final read begins after every acknowledged change has completed. */
   readonly isFinal: boolean;
+  /** Set for the read that a redundant change implies. It says nothing about siblings. */
+  readonly isImplied?: true;
 }
 
 /** The result of `valueKey`. */
@@ -39,6 +43,13 @@ export type Resolution = 'any' | 'add-wins' | 'remove-wins' | 'siblings';
 export const nothing: readonly never[] = [];
 
 /** A change that returns false found nothing to do, and stores differ in whether they still record it. */
-export function tookEffect({ outcome, output }: Operation): boolean {
-  return outcome === 'ok' && output !== false;
+export function tookEffect({ outcome, input, output }: Operation): boolean {
+  return outcome === 'ok' && (output !== false || input === false);
+}
+
+/** Adds a change, and if it was redundant, the read that this implies. */
+export function addChange({ steps }: Cell, change: Step): void {
+  steps.push(change);
+  if (change.operation.outcome === 'ok' && !change.isCertain)
+    steps.push({ ...change, kind: 'read', isCertain: true, isImplied: true });
 }

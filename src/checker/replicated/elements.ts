@@ -7,7 +7,7 @@
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
 import type { Access } from './accesses.ts';
-import { type Cell, nothing, type Replica, type Step, tookEffect, type ValueId } from './cell.ts';
+import { addChange, type Cell, nothing, type Replica, type Step, tookEffect, type ValueId } from './cell.ts';
 
 /** Where and when operations ran. */
 export interface Placement {
@@ -59,7 +59,7 @@ export function elementCells(accesses: readonly Access[], placement: Placement):
         continue;
       }
       const values = kind === 'write' || access.found ? tracked.cell.present : nothing;
-      tracked.cell.steps.push({ operation, kind, values, replica, isCertain: tookEffect(operation), isFinal: false });
+      addChange(tracked.cell, { operation, kind, values, replica, isCertain: tookEffect(operation), isFinal: false });
       tracked.changedAt = operation.return;
     }
     if (kind !== 'read') continue;

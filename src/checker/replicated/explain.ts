@@ -76,7 +76,7 @@ function coreOf(gap: Gap, views: Views): readonly Vertex[] {
   return rival ? [write, rival, at] : [write, at];
 }
 
-function isShownBy(change: Step, { values }: Step): boolean {
+export function isShownBy(change: Step, { values }: Step): boolean {
   return change.kind === 'remove' ? values.length === 0 : values.includes(change.values[0]!);
 }
 
@@ -110,7 +110,9 @@ function minimise(
   return fixed.length + kept.length > mostCited ? null : [...fixed, ...kept];
 }
 
-function stepWords({ key, element }: Cell, { operation, kind, values, isFinal }: Step): string {
+function stepWords({ key, element }: Cell, { operation, kind, values, isFinal, isImplied }: Step): string {
+  if (isImplied)
+    return `${atNode(operation)} responded to ${showRequest(operation)} with false, as if it were in effect already`;
   if (kind !== 'read') {
     if (operation.outcome !== 'ok') return `${showRequest(operation)} on ${atNode(operation)} may have taken effect`;
     return `${acknowledged(operation)}${kind === 'remove' && values.length > 0 ? `, and found ${showValue(element)}` : ''}`;

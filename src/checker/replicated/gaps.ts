@@ -60,7 +60,7 @@ export class Gaps {
       const isExplained = heads.some(head => isWrite(head) && head.step.values[0] === value && !hidden.includes(head));
       if (!isExplained && left-- === 0) return { at, kind: 'shown', value };
     }
-    if (kind === 'remove') return null;
+    if (kind === 'remove' || (at.step.isImplied && values.length > 0)) return null;
     if (values.length === 0 && heads.length > 0 && heads.every(isWrite) && left-- === 0)
       return { at, kind: 'absent', head: heads[0]! };
     for (const head of heads)
@@ -107,32 +107,33 @@ export class Gaps {
   /** Changes outside the view that can have arrived. One is left out if seeing it implies seeing an earlier candidate. */
   private unseen(at: Vertex, wanted: Wanted): readonly Vertex[] {
     const found: Vertex[] = [];
-    const loose: Lane[] = [];
     for (const effect of wanted.effects) {
-      for (const lane of this.lanes.get(effect) ?? []) {
-        if (lane.slot === null) loose.push(lane);
-        else found.push(...this.unseenIn(lane, at, wanted));
-      }
+      for (const lane of this.lanes.get(effect) ?? []) if (lane.slot !== null) this.collect(lane, at, wanted, found);
     }
-    if (found.length > 1) found.sort((one, other) => one.rank - other.rank);
-    for (const lane of loose) if (found.length < wanted.count) found.push(...this.unseenIn(lane, at, wanted));
+    if (wanted.count === 1 && found.length > 0)
+      return [found.reduce((one, other) => (one.rank < other.rank ? one : other))];
+    found.sort((one, other) => one.rank - other.rank);
+    for (const effect of wanted.effects) {
+      const loose = this.lanes.get(effect)?.find(({ slot }) => slot === null);
+      if (loose && found.length < wanted.count) this.collect(loose, at, wanted, found);
+    }
     return found.slice(0, wanted.count);
   }
 
-  private unseenIn({ slot, changes, firstCalls }: Lane, at: Vertex, { count, replaced }: Wanted): readonly Vertex[] {
+  private collect({ slot, changes, firstCalls }: Lane, at: Vertex, { count, replaced }: Wanted, found: Vertex[]): void {
     const { views } = this;
     const from = Math.max(slot === null ? -1 : views.latest(at, slot), replaced?.call ?? -1);
-    const found: Vertex[] = [];
+    const most = found.length + count;
     let until = at.return;
     let index = countWhile(changes.length, each => changes[each]!.return < from);
-    for (; found.length < count && index < changes.length && firstCalls[index]! < until; index++) {
+    for (; found.length < most && index < changes.length && firstCalls[index]! < until; index++) {
       const change = changes[index]!;
       if (change.call > until || views.hasSeen(at, change) || !this.canReach(change, at)) continue;
       if (views.hasSeen(change, at) || (replaced && !this.canReach(replaced, change))) continue;
+      if (at.step.isImplied && change.step.operation === at.step.operation) continue;
       found.push(change);
       if (slot !== null && (!replaced || views.hasSeen(change, replaced))) until = Math.min(until, change.return);
     }
-    return found;
   }
 
   /** Whether the source, with all that it has seen, can have arrived before the target completed. */

@@ -24,6 +24,7 @@ export const kinds = {
     violation: 'wrong-order',
     title: 'An element was inserted in the wrong place',
   },
+  'misplaced-delete': { noun: 'misplaced deletion', violation: 'wrong-order', title: 'A delete missed its index' },
   'vanished-value': {
     noun: 'vanished value',
     violation: 'stale-read',

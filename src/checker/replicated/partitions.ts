@@ -9,7 +9,7 @@ import { groupBy } from '../../base/group-by.ts';
 import type { Nanos, NodeName } from '../../base/names.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import type { Cell } from './cell.ts';
+import type { Cell, Resolution, Step } from './cell.ts';
 
 /** No message passed between the sides from one event index until the other. */
 export interface Partition {
@@ -62,6 +62,20 @@ export function areSeparated(
     const { until, sides } = partitions[at]!;
     const [one, other] = [sides.get(source.node), sides.get(target.node)];
     if (until > target.return && one !== undefined && other !== undefined && one !== other) return true;
+  }
+  return false;
+}
+
+/** Whether a partition separated two changes between which the resolution must decide. */
+export function hasRivals({ steps }: Cell, partitions: readonly Partition[], resolution: Resolution): boolean {
+  const latest = new Map<NodeName | null, Step>();
+  for (const step of steps) {
+    if (step.kind === 'read' || !step.isCertain) continue;
+    for (const { kind, operation } of latest.values()) {
+      const competes = kind !== step.kind || (resolution === 'siblings' && kind === 'write');
+      if (competes && areSeparated(partitions, operation, step.operation)) return true;
+    }
+    latest.set(step.operation.node, step);
   }
   return false;
 }

@@ -22,15 +22,16 @@ import { addPhantom } from '../anomalies/answers.ts';
 import { atNode, onKey } from '../anomalies/words.ts';
 import type { Budget } from '../checker.ts';
 import { type Access, accessesOf, type DataType, functionsOf } from './accesses.ts';
-import { type Cell, nothing, type Resolution, type Step, tookEffect, type ValueId } from './cell.ts';
+import { addChange, type Cell, nothing, type Resolution, type Step, tookEffect, type ValueId } from './cell.ts';
 import { type ElementCell, elementCells, type Placement } from './elements.ts';
-import { explainConflict, explainDifference, showId } from './explain.ts';
+import { explainConflict, explainDifference, isShownBy, showId } from './explain.ts';
 import type { Gap, Rules } from './gaps.ts';
 import type { ReplicatedAnomalies, ReplicatedKind } from './kinds.ts';
 import { checkFinalCounts } from './list-counts.ts';
 import { checkOrder } from './list-order.ts';
 import { checkPositions } from './list-positions.ts';
-import { completePartitions } from './partitions.ts';
+import { checkSoleWriter } from './list-replay.ts';
+import { completePartitions, hasRivals } from './partitions.ts';
 import { type Allowance, solve } from './solve.ts';
 import { byCompletion } from './views.ts';
 
@@ -38,12 +39,15 @@ export interface ReplicatedOptions extends Placement {
   readonly type: DataType;
   readonly resolution: Resolution;
   readonly budget: Budget;
+  /** Whether final reads that differed were repeated until a deadline. */
+  readonly hasWaited: boolean;
   readonly anomalies: ReplicatedAnomalies;
 }
 
 interface Context extends ReplicatedOptions {
   readonly rules: Rules;
   readonly allowance: Allowance;
+  conflicts: number;
 }
 
 /** The accesses of each object, in order of completion. */
@@ -63,15 +67,17 @@ export function objectsIn({ operations }: History, type: DataType): Objects {
   return objects;
 }
 
-export function checkReplicated(history: History, objects: Objects, options: ReplicatedOptions): void {
+/** Returns how many cells had rival changes on both sides of a partition, if a winner is claimed. */
+export function checkReplicated(history: History, objects: Objects, options: ReplicatedOptions): number {
   const { type, resolution, budget } = options;
   const partitions = resolution === 'any' ? [] : completePartitions(history, allCells(objects, options));
-  const context = { ...options, rules: { resolution, partitions }, allowance: { steps: budget.states } };
+  const context = { ...options, rules: { resolution, partitions }, allowance: { steps: budget.states }, conflicts: 0 };
   for (const accesses of objects.values()) {
     if (type === 'list') checkList(accesses, context);
     else if (type === 'set') checkSet(accesses, context);
     else checkRegister(registerCell(accesses, context), context);
   }
+  return context.conflicts;
 }
 
 function* allCells(objects: Objects, options: ReplicatedOptions): Generator<Cell> {
@@ -82,20 +88,15 @@ function* allCells(objects: Objects, options: ReplicatedOptions): Generator<Cell
 }
 
 function registerCell(accesses: readonly Access[], placement: Placement): Cell {
-  const steps = accesses.map((access): Step => {
-    const { operation, kind, items } = access;
-    const replica = placement.replicaOf(operation);
-    const isRead = kind === 'read';
-    return {
-      operation,
-      kind,
-      values: items.map(valueKey),
-      replica,
-      isCertain: isRead || tookEffect(operation),
-      isFinal: isRead && placement.isFinal(access),
-    };
-  });
-  return { key: accesses[0]!.key, element: undefined, steps };
+  const cell: Cell = { key: accesses[0]!.key, element: undefined, steps: [] };
+  for (const access of accesses) {
+    const { operation, kind } = access;
+    const [values, replica] = [access.items.map(valueKey), placement.replicaOf(operation)];
+    if (kind === 'read')
+      cell.steps.push({ operation, kind, values, replica, isCertain: true, isFinal: placement.isFinal(access) });
+    else addChange(cell, { operation, kind, values, replica, isCertain: tookEffect(operation), isFinal: false });
+  }
+  return cell;
 }
 
 function checkRegister(cell: Cell, context: Context): void {
@@ -147,11 +148,16 @@ function checkList(accesses: readonly Access[], context: Context): void {
     unique,
     context,
   );
+  checkSoleWriter(accesses, context, anomalies);
   checkPositions(accesses, { ...context, unique: new Set(unique.map(({ present }) => present[0])) }, anomalies);
   const [final, ...others] = reads.filter(read => context.isFinal(read));
   if (!final || counted.length === 0) return;
   const other = others.find(({ items }) => valueKey(items) !== valueKey(final.items));
   if (!other) return checkFinalCounts(final, { cells: counted, unnamed: unnamed.length }, anomalies);
+  if (!context.hasWaited && accesses.some(({ operation }) => operation.outcome === 'info'))
+    return anomalies.undecided(
+      `the final reads${onKey(final.key)} differ, but a change may have taken effect between them`,
+    );
   const whole = registerCell([final, other], context);
   anomalies.add('different-replicas', () => explainDifference(whole, [whole.steps[0]!, whole.steps[1]!]));
 }
@@ -159,7 +165,8 @@ function checkList(accesses: readonly Access[], context: Context): void {
 /** Reports each kind of anomaly at most once. */
 function checkCell(given: Cell, context: Context): void {
   const { anomalies, rules, allowance } = context;
-  const cell = withAgreedFinals(given, anomalies);
+  const cell = withAgreedFinals(given, context);
+  if (rules.partitions.length > 0 && hasRivals(cell, rules.partitions, rules.resolution)) context.conflicts++;
   const { conflicts, isDecided, views } = solve(cell.steps, rules, allowance);
   if (!isDecided) {
     const what = cell.element === undefined ? 'the value' : showValue(cell.element);
@@ -173,9 +180,9 @@ function checkCell(given: Cell, context: Context): void {
   const reported = new Set<string>();
   const lost = new Set(conflicts.flatMap(gap => (gap.kind === 'absent' && gap.at.step.isFinal ? gap.head : [])));
   for (const gap of conflicts) {
-    const { operation: read, isFinal } = gap.at.step;
+    const { operation: read, isFinal, isImplied } = gap.at.step;
     if (gap.kind === 'absent' && !isFinal && lost.has(gap.head)) continue;
-    const own = gap.kind === 'shown' ? (writes.get(gap.value) ?? []) : [];
+    const own = gap.kind === 'shown' ? (writes.get(gap.value) ?? []).filter(write => !isImplied || write !== read) : [];
     const isPhantom =
       gap.kind === 'shown' && own.every(({ outcome, call }) => outcome === 'fail' || call > read.return);
     const failed = own.find(({ outcome, call }) => outcome === 'fail' && call < read.return);
@@ -184,7 +191,7 @@ function checkCell(given: Cell, context: Context): void {
     reported.add(name);
     if (isPhantom) {
       const write = own.find(({ outcome }) => outcome !== 'fail');
-      const did = `returned ${showId(gap.value)}${onKey(cell.key)}`;
+      const did = `${isImplied ? 'claimed to have' : 'returned'} ${showId(gap.value)}${onKey(cell.key)}`;
       addPhantom(anomalies, 'phantom-value', {
         read,
         did,
@@ -198,13 +205,27 @@ function checkCell(given: Cell, context: Context): void {
 }
 
 /** Final reads that differ are reported, and then count as ordinary reads: a replica that is behind has lost nothing. */
-function withAgreedFinals(cell: Cell, anomalies: ReplicatedAnomalies): Cell {
+function withAgreedFinals(cell: Cell, { anomalies, hasWaited }: Context): Cell {
   const finals = cell.steps.filter(({ isFinal }) => isFinal);
   const [first] = finals;
   const covers = (one: Step, other: Step): boolean => other.values.every(value => one.values.includes(value));
   const other = first && finals.find(each => !covers(first, each) || !covers(each, first));
   if (!first || !other) return cell;
-  anomalies.add('different-replicas', () => explainDifference(cell, [first, other]), undefined, other.operation.return);
+  const later = other.operation.call < first.operation.return ? [first, other] : [other];
+  const open = hasWaited
+    ? undefined
+    : cell.steps.find(step => step.operation.outcome === 'info' && later.some(read => isShownBy(step, read)));
+  if (open)
+    anomalies.undecided(
+      `the final reads${onKey(cell.key)} differ, but #${open.operation.id} may have taken effect between them`,
+    );
+  else
+    anomalies.add(
+      'different-replicas',
+      () => explainDifference(cell, [first, other]),
+      undefined,
+      other.operation.return,
+    );
   return { ...cell, steps: cell.steps.map(step => ({ ...step, isFinal: false })) };
 }
 

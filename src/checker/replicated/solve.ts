@@ -1,13 +1,14 @@
 /**
  * Decides whether some choice of views explains every read of a cell.
  *
- * The first pass adds only links without an alternative, so each gap that it cannot close is an anomaly with a direct proof. Choices
- * remain where a value was written twice or a cell removed twice. A second pass searches those, which rarely needs to backtrack.
+ * Each read is linked to what it must have seen. There is a choice only where a value was written twice or a cell removed twice.
+ * `guess` finds the views of nearly every valid cell. Otherwise `deduce` adds only the links that have no alternative, so each gap that
+ * it cannot close has a direct proof. If it finds none, `search` tries all remaining choices.
  */
-import { groupBy } from '../../base/group-by.ts';
+import { Random } from '../../base/random.ts';
 import type { Step } from './cell.ts';
 import { type Gap, Gaps, type Rules } from './gaps.ts';
-import { latestBefore, type Link, Views } from './views.ts';
+import { type Link, type Vertex, Views } from './views.ts';
 
 export interface Solution {
   /** The gaps that cannot be closed. */
@@ -22,27 +23,78 @@ export interface Allowance {
 }
 
 const linearShare = 20;
+const mostRetries = 500;
+const optionsInRetry = 6;
 
 export function solve(steps: readonly Step[], rules: Rules, allowance: Allowance): Solution {
-  const views = new Views(steps.filter(({ operation }) => operation.outcome !== 'fail'));
-  const gaps = new Gaps(views, rules);
-  linkFinalReads(views);
+  const quick = prepare(steps, rules);
+  if (guess(quick.views, quick.gaps)) return { conflicts: [], isDecided: true, views: quick.views };
+  const { views, gaps } = prepare(steps, rules);
   const { conflicts, hasChoices } = deduce(views, gaps);
   if (conflicts.length > 0 || !hasChoices) return { conflicts, isDecided: true, views };
   allowance.steps += linearShare * steps.length;
-  return { ...search(views, gaps, allowance), views };
+  return search(views, gaps, allowance);
 }
 
-/** A final read has seen every acknowledged change. */
-function linkFinalReads(views: Views): void {
-  const changes = views.vertices.filter(({ step }) => step.kind !== 'read' && step.isCertain);
-  const finals = views.vertices.filter(({ step }) => step.isFinal);
-  for (const own of groupBy(changes, ({ slot }) => slot).values()) {
-    for (const read of finals) {
-      const latest = own[0]!.isRemembered ? latestBefore(own, read.call) : own.filter(each => each.return < read.call);
-      for (const change of latest) views.link([change, read]);
-    }
+/** Links each final read to every acknowledged change. */
+function prepare(steps: readonly Step[], rules: Rules): { readonly views: Views; readonly gaps: Gaps } {
+  const views = new Views(steps);
+  const lastCalls = views.replicas.map(() => -1);
+  const finals: Vertex[] = [];
+  for (let rank = views.vertices.length - 1; rank >= 0; rank--) {
+    const vertex = views.vertices[rank]!;
+    const { step, slot } = vertex;
+    if (step.isFinal) finals.push(vertex);
+    // A later change of the same replica brings this one along.
+    if (step.kind === 'read' || !step.isCertain || vertex.return < lastCalls[slot]!) continue;
+    if (vertex.isRemembered) lastCalls[slot] = Math.max(lastCalls[slot]!, vertex.call);
+    for (const read of finals) views.link([vertex, read]);
   }
+  return { views, gaps: new Gaps(views, rules) };
+}
+
+/**
+ * Takes the first option everywhere. At a dead end it redoes ever more of the latest choices at random, since backtracking would
+ * first exhaust those that have nothing to do with it.
+ */
+function guess(views: Views, gaps: Gaps): boolean {
+  const links: Link[] = [];
+  let random: Random | null = null;
+  let [stuckAt, retries] = [-1, 0];
+  for (let gap = nextGap(views, gaps); gap; gap = nextGap(views, gaps)) {
+    const isRetry = gap.at.rank <= stuckAt && random?.chance(0.3);
+    const options = gaps.options(gap, isRetry ? optionsInRetry : 1);
+    if (options.length > 0) {
+      const option = isRetry ? random!.pick(options) : options[0]!;
+      for (const link of closeGently(gap, option, { views, gaps })) links.push(link);
+      continue;
+    }
+    retries = gap.at.rank > stuckAt ? 1 : retries + 1;
+    stuckAt = Math.max(stuckAt, gap.at.rank);
+    if (retries > Math.min(mostRetries, views.vertices.length / 10)) return false;
+    random ??= Random.fromSeed(0);
+    for (const link of links.splice(-random.integer(1, 4 + retries)).toReversed()) views.retract(link);
+  }
+  return true;
+}
+
+/** Adds the preferred links, or others if those would take the explanation of an earlier read away. Returns what it added. */
+function closeGently(
+  gap: Gap,
+  preferred: readonly Link[],
+  { views, gaps }: { readonly views: Views; readonly gaps: Gaps },
+): readonly Link[] {
+  const isHarmless = (links: readonly Link[]): boolean => {
+    for (const link of links) views.link(link);
+    if (gap.kind !== 'overruled' || (nextGap(views, gaps)?.at.rank ?? Infinity) >= gap.at.rank) return true;
+    for (const link of links.toReversed()) views.retract(link);
+    nextGap(views, gaps);
+    return false;
+  };
+  const added = isHarmless(preferred) ? preferred : gaps.options(gap, optionsInRetry).find(isHarmless);
+  if (added) return added;
+  for (const link of preferred) views.link(link);
+  return preferred;
 }
 
 function deduce(views: Views, gaps: Gaps): { readonly conflicts: readonly Gap[]; readonly hasChoices: boolean } {
@@ -58,7 +110,7 @@ function deduce(views: Views, gaps: Gaps): { readonly conflicts: readonly Gap[];
       if (only) for (const link of only) views.link(link);
       else {
         conflicts.push(gap);
-        views.ignored.add(gap.at);
+        gap.at.isIgnored = true;
       }
       break;
     }
@@ -67,14 +119,14 @@ function deduce(views: Views, gaps: Gaps): { readonly conflicts: readonly Gap[];
 }
 
 /** After a choice is undone, the cursor arrives at the same gap again, so a choice need only keep its number. */
-function search(views: Views, gaps: Gaps, allowance: Allowance): Omit<Solution, 'views'> {
+function search(views: Views, gaps: Gaps, allowance: Allowance): Solution {
   const choices: { readonly links: readonly Link[]; readonly number: number }[] = [];
   let [number, farthest] = [0, 0];
   views.cursor = 0;
   while (allowance.steps > 0) {
     const from = views.cursor;
     const gap = nextGap(views, gaps);
-    if (!gap) return { conflicts: [], isDecided: true };
+    if (!gap) return { conflicts: [], isDecided: true, views };
     allowance.steps -= 1 + number + views.cursor - from;
     farthest = Math.max(farthest, gap.at.rank);
     const links = gaps.options(gap, number + 1)[number];
@@ -85,18 +137,18 @@ function search(views: Views, gaps: Gaps, allowance: Allowance): Omit<Solution, 
       continue;
     }
     const last = choices.pop();
-    if (!last) return { conflicts: [{ kind: 'impossible', at: views.vertices[farthest]! }], isDecided: true };
+    if (!last) return { conflicts: [{ kind: 'impossible', at: views.vertices[farthest]! }], isDecided: true, views };
     for (const link of last.links.toReversed()) views.retract(link);
     number = last.number + 1;
   }
   allowance.steps = 0;
-  return { conflicts: [], isDecided: false };
+  return { conflicts: [], isDecided: false, views };
 }
 
 function nextGap(views: Views, gaps: Gaps): Gap | null {
   for (; views.cursor < views.vertices.length; views.cursor++) {
     const vertex = views.vertices[views.cursor]!;
-    const gap = views.ignored.has(vertex) ? null : gaps.find(vertex);
+    const gap = vertex.isIgnored ? null : gaps.find(vertex);
     if (gap) return gap;
   }
   return null;

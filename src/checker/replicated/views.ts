@@ -23,6 +23,8 @@ export interface Vertex {
   sources: readonly Vertex[];
   targets: readonly Vertex[];
   view: View | null;
+  /** Whether it was reported, so that nothing more is concluded from it. */
+  isIgnored: boolean;
 }
 
 export interface View {
@@ -42,16 +44,15 @@ export class Views {
   readonly replicas: Replica[] = [];
   /** The rank of the next step to check. It moves back when views are dropped. */
   cursor = 0;
-  /** Steps that were reported, and from which nothing more is concluded. */
-  readonly ignored: Set<Vertex> = new Set();
   private readonly computed: Vertex[] = [];
   private readonly empty: View;
 
   constructor(steps: readonly Step[]) {
     const completed: Vertex[][] = [];
-    for (const step of steps.toSorted(byCompletion)) {
+    for (const step of steps) {
       const { operation, replica } = step;
-      let slot = this.replicas.lastIndexOf(replica);
+      if (operation.outcome === 'fail') continue;
+      let slot = this.replicas.indexOf(replica);
       if (slot < 0) slot = this.replicas.push(replica) - 1;
       const own = (completed[slot] ??= []);
       const vertex: Vertex = {
@@ -65,6 +66,7 @@ export class Views {
         sources: nothing,
         targets: nothing,
         view: null,
+        isIgnored: false,
       };
       this.vertices.push(vertex);
       if (vertex.isRemembered) own.push(vertex);
@@ -90,13 +92,14 @@ export class Views {
     const latest = this.latest(viewer, other.slot);
     if (latest < other.call || viewer === other) return false;
     if (other.isRemembered && other.return < latest) return true;
-    return other.targets.some(target => target === viewer || this.hasSeen(viewer, target));
+    for (const target of other.targets) if (target === viewer || this.hasSeen(viewer, target)) return true;
+    return false;
   }
 
   link([source, target]: Link): void {
     this.dropFrom(target);
-    source.targets = [...source.targets, target];
-    target.sources = [...target.sources, source];
+    source.targets = appended(source.targets, target);
+    target.sources = appended(target.sources, source);
   }
 
   /** Links must be removed in the reverse order of their creation. */
@@ -114,37 +117,52 @@ export class Views {
     }
   }
 
+  /** The hottest function of the check, so it copies a clock or a list of heads only to change it. */
   private compute({ previous, sources }: Vertex): View {
-    let view = this.empty;
-    for (const each of previous) view = this.merge(view, this.after(each));
-    for (const each of sources) {
-      const clock = this.of(each).clock.with(each.slot, this.latest(each, each.slot));
-      view = this.merge(view, { clock, heads: [each], hidden: nothing });
+    let { clock, heads, hidden } = this.empty;
+    for (let at = 0; at < previous.length; at++) {
+      const earlier = previous[at]!;
+      const view = this.of(earlier);
+      if (at === 0) clock = view.clock;
+      else if (clock !== view.clock) clock = raise(clock.slice(), view.clock);
+      if (earlier.step.kind !== 'read') {
+        heads = this.withHead(heads, earlier);
+        continue;
+      }
+      if (at === 0) heads = view.heads;
+      else if (heads !== view.heads) for (const head of view.heads) heads = this.withHead(heads, head);
+      const own = earlier.step.values.length === 0 && !earlier.isIgnored ? view.heads : view.hidden;
+      if (hidden.length === 0) hidden = own;
+      else if (own !== hidden && own.length > 0) hidden = [...new Set([...hidden, ...own])];
     }
-    return view;
+    if (sources.length === 0) return { clock, heads, hidden };
+    const raised = clock.slice();
+    for (const source of sources) {
+      raise(raised, this.of(source).clock);
+      if (source.call > raised[source.slot]!) raised[source.slot] = source.call;
+      heads = this.withHead(heads, source);
+    }
+    return { clock: raised, heads, hidden: hidden.length > 1 ? hidden.filter(each => heads.includes(each)) : hidden };
   }
 
-  /** What a step passes on to the next ones of its replica. */
-  private after(vertex: Vertex): View {
-    const view = this.of(vertex);
-    const { clock, heads, hidden } = view;
-    if (vertex.step.kind !== 'read') return { clock, heads: [vertex], hidden: nothing };
-    const isSame = vertex.step.values.length > 0 || hidden === heads || this.ignored.has(vertex);
-    return isSame ? view : { clock, heads, hidden: heads };
+  private withHead(heads: readonly Vertex[], change: Vertex): readonly Vertex[] {
+    for (const head of heads) if (head === change || this.hasSeen(head, change)) return heads;
+    let kept = [change];
+    for (const head of heads) if (!this.hasSeen(change, head)) kept = appended(kept, head);
+    return kept;
   }
+}
 
-  private merge(one: View, other: View): View {
-    if (one === this.empty || one === other) return other;
-    const heads = one.heads.filter(head => !other.heads.some(newer => this.hasSeen(newer, head)));
-    for (const head of other.heads) {
-      if (!one.heads.some(newer => newer === head || this.hasSeen(newer, head))) heads.push(head);
-    }
-    return {
-      clock: one.clock === other.clock ? one.clock : one.clock.map((call, slot) => Math.max(call, other.clock[slot]!)),
-      heads,
-      hidden: heads.filter(head => one.hidden.includes(head) || other.hidden.includes(head)),
-    };
-  }
+function raise(clock: number[], other: readonly number[]): readonly number[] {
+  for (let slot = 0; slot < clock.length; slot++) if (other[slot]! > clock[slot]!) clock[slot] = other[slot]!;
+  return clock;
+}
+
+/** Nearly all lists here are tiny, and `push` or a spread would reserve room for 16 more items. */
+function appended(list: readonly Vertex[], item: Vertex): Vertex[] {
+  if (list.length === 0) return [item];
+  if (list.length === 1) return [list[0]!, item];
+  return list.length === 2 ? [list[0]!, list[1]!, item] : [...list, item];
 }
 
 export function byCompletion(
@@ -155,13 +173,13 @@ export function byCompletion(
 }
 
 /** Of steps in order of completion, those that completed before this call and before no other such step began. */
-export function latestBefore(completed: readonly Vertex[], call: number): readonly Vertex[] {
-  const latest: Vertex[] = [];
+function latestBefore(completed: readonly Vertex[], call: number): readonly Vertex[] {
+  let latest: readonly Vertex[] = nothing;
   let lastCall = -1;
   let at = completed.length - 1;
   if (at >= 0 && completed[at]!.return > call) at = countWhile(at, index => completed[index]!.return < call) - 1;
   for (; at >= 0 && completed[at]!.return > lastCall; at--) {
-    latest.push(completed[at]!);
+    latest = appended(latest, completed[at]!);
     lastCall = Math.max(lastCall, completed[at]!.call);
   }
   return latest;

@@ -52,6 +52,15 @@ test.each([
   ['add-wins-set', `partition; ${rivals}; n1 add 2; n2 read -> [2]; heal; ${end('[2]')}`, 'valid'],
   ['remove-wins-set', `${rivals}; ${end('[1]')}`, 'lost-concurrent-remove'],
   ['remove-wins-set', `${rivals} -> false; ${end('[1]')}`, 'valid'],
+  ['replicated-map', `n1 put true -> true; n1 put false -> false; ${end('true')}`, 'resurrected'],
+  ['replicated-set', `n1 add 1; n1 add 2 -> false; ${end('[1]')}`, 'phantom-value'],
+  ['replicated-set', `n1 add 1; n1 remove 1 -> false; ${end('[1]')}`, 'vanished-value'],
+  ['add-wins-set', `n1 add 1; n2 add 1 -> false; n1 remove 1; ${end('[1]')}`, 'valid'],
+  ['replicated-set', 'n1 add 1; n2 read -> []', 'unknown'],
+  ['replicated-set', 'n1 add 1; final; n1 read -> ?; n2 read -> []', 'unknown'],
+  ['replicated-set', 'n1 add 1; n1 add 2 -> ?; final; n1 read -> [1]; n2 read -> [1,2]', 'unknown'],
+  ['replicated-list', `n1 append "ab"; n1 delete 0 -> ""; ${end('"ab"')}`, 'misplaced-delete'],
+  ['replicated-list', `n1 append "ab"; n1 delete 0 -> "b"; ${end('"a"')}`, 'misplaced-delete'],
   ['siblings', `n1 put 1; n2 put 2; ${end('[1,2]')}`, 'valid'],
   ['siblings', `n1 put 1; n2 read -> [1]; n2 put 2; ${end('[1,2]')}`, 'resurrected'],
   ['siblings', `n1 put 1; n2 put 2; ${end('[1]')}`, 'lost-concurrent-write'],
@@ -82,6 +91,11 @@ test.each([
       .map(({ kind }) => kind)
       .join() || result.validity,
   ).toBe(expected);
+});
+
+test('a pass counts the conflicts that tested the claimed winner', () => {
+  expect(check('add-wins-set', `${rivals}; ${end('[1]')}`).stats['conflicts']).toBe(0);
+  expect(check('add-wins-set', `partition; ${rivals}; heal; ${end('[1]')}`).stats['conflicts']).toBe(1);
 });
 
 test('a finding cites only the operations that prove it', () => {

@@ -15,6 +15,7 @@ import { nothingWritten, withAdvice } from '../ending.ts';
 import { type Conclusion, workloadChecker } from '../floor.ts';
 import { forgettingSpans, type Span, stretchOf } from '../forgetting.ts';
 import { expecting, type OperationTypes } from '../operation-types.ts';
+import { missingReplicas } from '../replicas.ts';
 
 export const setCheckers: readonly Checker[] = [
   replicated('set', 'any', {
@@ -71,7 +72,8 @@ function replicated(type: DataType, resolution: Resolution, description: Pick<Ch
       const objects = objectsIn(history, type);
       const ending = endingOf(history, objects, type);
       const isFinal = (read: Access): boolean => ending.finals.has(read);
-      checkReplicated(history, objects, {
+      const conflicts = checkReplicated(history, objects, {
+        hasWaited: !isUnmarked(history) && !hasMarks(history),
         type,
         resolution,
         budget,
@@ -79,7 +81,13 @@ function replicated(type: DataType, resolution: Resolution, description: Pick<Ch
         replicaOf: replicasIn(history),
         isFinal,
       });
-      return conclusion(objects, ending);
+      const result = conclusion(objects, ending);
+      if (resolution === 'any') return result;
+      const tested =
+        conflicts > 0
+          ? `${countOf(conflicts, 'conflict')} across partitions resolved as claimed`
+          : 'no partition is known to have separated rival changes, so the last writer may simply win';
+      return { ...result, stats: { ...result.stats, conflicts }, summary: `${result.summary}; ${tested}` };
     },
   });
 }
@@ -128,7 +136,8 @@ function endingOf(history: History, objects: Objects, type: DataType): Ending {
   const finals = new Set<Access>();
   const changedUntil = new Map(Array.from(objects, ([key, accesses]) => [key, lastChange(accesses)]));
   const quietFrom = [...changedUntil.values()].reduce((one, other) => Math.max(one, other), -1);
-  let missing: string | null = null;
+  const silent = missingReplicas(history, operationTypes(history, type));
+  let missing = silent;
   for (const [key, accesses] of objects) {
     const after = isGuess ? quietFrom : changedUntil.get(key)!;
     const reads = accesses.filter(
@@ -139,7 +148,19 @@ function endingOf(history: History, objects: Objects, type: DataType): Ending {
       missing ??= `the last reads${onKey(key)} differ, but may be stale; if the replicas had time to converge, mark them with "final?": true`;
       continue;
     }
-    for (const read of latest) finals.add(read);
+    // A write that the others lack is not lost while its own replica may still hold it.
+    const unread =
+      (isGuess || silent !== null) &&
+      accesses.find(
+        ({ kind, operation: { node } }) =>
+          kind !== 'read' && (node === null ? !isGuess : !latest.some(read => read.operation.node === node)),
+      );
+    if (unread)
+      missing ??= withAdvice(
+        history,
+        `${unread.operation.node} has no final read${onKey(key)}, so lost writes cannot be found`,
+      );
+    else for (const read of latest) finals.add(read);
     // Cold keys reach the final reads only as a sample.
     if (latest.length === 0 && changedUntil.get(key)! > (phaseStart(history, 'main')?.index ?? -1))
       missing ??= withAdvice(history, `no final read${onKey(key)} succeeded, so lost writes cannot be found`);
