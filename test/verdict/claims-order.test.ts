@@ -32,7 +32,10 @@ async function decide(lines: readonly string[]): Promise<Decision> {
   const judged = checkedBy(checkerByName('linearizable'), recorded);
   const request = { file: join(place.out, 'history.jsonl'), checkers: ['linearizable'] };
   writeFileSync(request.file, [...jsonLines(recorded)].join(''));
-  const faultsBefore = await earlyViolations({ ...planned, request, judged, scope }, { except });
+  const faultsBefore = await earlyViolations(
+    { ...planned, request, judged, scope },
+    { ...defaultPolicy, claims: { except } },
+  );
   const record = recordSchema.parse({ ...recordOf({ ...judged, faultsBefore }), scope });
   return decideRun(record, { ...defaultPolicy, claims: { except } });
 }
