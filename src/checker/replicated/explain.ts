@@ -27,7 +27,10 @@ export function explainConflict(
   const steps = (minimal ?? core.map(({ step }) => step)).filter(step => step !== wrong);
   const context = [...new Set(steps)].toSorted((one, other) => one.operation.call - other.operation.call);
   const sentences = [
-    ...context.map(step => `${stepWords(cell, step)}.`),
+    ...context.map(
+      (step, at) =>
+        `${at === 0 ? '' : context[at - 1]!.operation.return < step.operation.call ? 'Then ' : 'Meanwhile '}${stepWords(cell, step)}.`,
+    ),
     `${context.length > 0 ? 'But ' : ''}${stepWords(cell, wrong)}.`,
     ruleWords(gap, rules),
     ...(minimal ? [] : ['Further operations are needed to show this, and are omitted.']),
@@ -127,7 +130,7 @@ function stepWords({ key, element }: Cell, { operation, kind, values, isFinal, i
 function ruleWords(gap: Gap, { resolution }: Rules): string {
   if (gap.kind === 'impossible') return 'No order in which the changes may have reached the replicas explains that.';
   if (gap.kind === 'shown')
-    return `${showId(gap.value)} had been seen and then removed or replaced, and no other write can have brought it back.`;
+    return `The value ${showId(gap.value)} had been seen and then removed or replaced, and no other write can have brought it back.`;
   const head = `#${gap.head.step.operation.id}`;
   if (gap.kind === 'absent') return `No remove can have undone ${head}.`;
   if (resolution === 'siblings')

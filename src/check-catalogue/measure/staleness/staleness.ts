@@ -53,6 +53,8 @@ export function stalenessOf(history: History): Staleness | null {
   const columns = columnsOf(history.operations);
   const of = ageOf[answersOf(history)];
   if (of === null || !columns.functions.includes('read') || columns.functions.length === 1) return null;
+  // A missing element may have been removed.
+  if (of === 'element' && columns.functions.some(f => f === 'remove' || f === 'delete')) return null;
   const ages = of === 'value' ? valueAges(history.operations) : elementAges(history.operations);
   return ages === null ? null : summarise(of, ages, columns);
 }

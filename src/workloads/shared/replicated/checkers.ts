@@ -144,6 +144,10 @@ function endingOf(history: History, objects: Objects, type: DataType): Ending {
       ({ kind, operation }) => kind === 'read' && operation.call > after && (isGuess || marked.has(operation.id)),
     );
     const latest = [...new Map(reads.map(read => [read.operation.node ?? read.operation.process, read])).values()];
+    if (history.truncated !== null && new Set(latest.map(stateOf)).size > 1) {
+      missing ??= 'the history ends before the replicas converged';
+      continue;
+    }
     if (isGuess && new Set(latest.map(stateOf)).size > 1) {
       missing ??= `the last reads${onKey(key)} differ, but may be stale; if the replicas had time to converge, mark them with "final?": true`;
       continue;
