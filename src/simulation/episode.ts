@@ -28,7 +28,7 @@ export interface EpisodeSettings {
   readonly convergeWithinMs?: number;
   /** How long their agreement must last. @default 6,000 if the test names `convergence`; longer in a generated episode with long faults */
   readonly stableForMs?: number;
-  /** Whether two reads differ if they have the same elements in another order. @default as the named checkers say, or else 'ordered' */
+  /** Whether two reads differ if they have the same elements in another order. @default as the named checkers say, or else 'unordered' for a set's `add` */
   readonly lists?: 'ordered' | 'unordered';
   /** Whether the store must accept and show a new write after the final reads. @default 'required' */
   readonly liveness?: LivenessMode;

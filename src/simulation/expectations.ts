@@ -48,11 +48,15 @@ export function isSimulated({ header, phases }: History): boolean {
   return isForeign(header) && phases.length > 0;
 }
 
-/** Unless the episode declares it, the named checkers and model say whether order matters. Only polls of logs are known by name. */
+/**
+ * Unless the episode declares it, the named checkers and model say whether order matters. If none does, `add` means a set, on which
+ * existing tests rely. Whether the episode happened to draw a remove makes no difference.
+ */
 export function withExpectedAnswers(history: History, names: readonly string[]): History {
   if (!isSimulated(history) || history.header.answers) return history;
-  const isLogs = workloadWith(history.operations.functions)?.answers === 'logs';
-  return { ...history, header: { ...history.header, answers: answersFor(names) ?? (isLogs ? 'logs' : 'other') } };
+  const functions = history.operations.functions.filter(f => f !== 'remove' && f !== 'delete');
+  const answers = answersFor(names) ?? workloadWith(functions)?.answers ?? 'other';
+  return { ...history, header: { ...history.header, answers } };
 }
 
 /** Whether every read was empty. Replicas that discard all writes agree too. */

@@ -33,14 +33,15 @@ const gossip = intervalMs => machine => {
   };
 };
 
-test.each(['add', 'insert', 'broadcast'])('whether order matters does not depend on the name %s', async f => {
+test.each(['add', 'insert', 'broadcast'])('the declared order applies to %s, with or without a remove', async f => {
   for (const more of [[], [{ atMs: 100, node: 'n1', f: 'remove', value: 9 }]]) {
     const run = lists =>
       simulate(twoWrites(f, { lists, operations: [...twoWrites(f).operations, ...more] }), gossip(300));
     expect(await run('unordered')).toPassCheckers('convergence');
     expect(await run('ordered')).not.toPassCheckers('convergence');
     const undeclared = await run(undefined);
-    expect(() => expect(undeclared).toPassCheckers('convergence')).toThrow("lists: 'unordered'");
+    if (f === 'insert') expect(() => expect(undeclared).toPassCheckers('convergence')).toThrow("lists: 'unordered'");
+    else expect(undeclared).toPassCheckers('convergence');
     if (f === 'add') expect(undeclared).toPassCheckers('replicated-set', 'convergence');
   }
 });
