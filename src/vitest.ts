@@ -26,9 +26,8 @@ import {
   hasShownNothing,
   isSimulated,
   isStuckInFinalReads,
-  lastingHistories,
   withEpisodeAdvice,
-  withExpectedAnswers,
+  withExpectedEnding,
   withExpectedVisibility,
 } from './simulation/expectations.ts';
 
@@ -106,8 +105,7 @@ function judged(recorded: Recorded, asked: Asked): { readonly history: History; 
   if (!recorded || recorded instanceof Promise) throw new TypeError('this is not a history: write await simulate(...)');
   try {
     const names = [...asked.checkers, ...(typeof asked.model === 'string' ? [asked.model] : [])];
-    const lasting = names.includes('convergence') ? lastingHistories.get(recorded)?.() : undefined;
-    const history = withExpectedVisibility(withExpectedAnswers(lasting ?? wholeHistory(recorded), names), {
+    const history = withExpectedVisibility(withExpectedEnding(wholeHistory(recorded), names), {
       isReplicated: asked.checkers.some(name => name === 'convergence' || name === 'linearizable'),
       hasCustomModel: typeof asked.model === 'object',
     });

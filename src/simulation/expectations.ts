@@ -6,7 +6,7 @@ import { finalOperations, finalStatements } from '../checker/convergence/final-r
 import { createLastAnswers } from '../checker/convergence/last-answers.ts';
 import { type AnswerKind, isForeign } from '../history/event.ts';
 import { type History, phaseStart } from '../history/history.ts';
-import { answersFor, workloadWith } from '../workloads/catalogue.ts';
+import { answersFor, replicationCheckers, workloadWith } from '../workloads/catalogue.ts';
 
 /** What a test asserts of a history. */
 export interface Expected {
@@ -48,11 +48,21 @@ export function isSimulated({ header, phases }: History): boolean {
   return isForeign(header) && phases.length > 0;
 }
 
+/** Data may expire on all replicas alike. So the later reads count only if they diverge, or for a replicated data type. */
+export function withExpectedEnding(history: History, names: readonly string[]): History {
+  const mustLast = replicationCheckers.some(({ name }) => names.includes(name));
+  const longer = mustLast || names.includes('convergence') ? lastingHistories.get(history)?.() : undefined;
+  const lasting = longer && withExpectedAnswers(longer, names);
+  return lasting && (mustLast || differs(lasting, lasting.header.answers))
+    ? lasting
+    : withExpectedAnswers(history, names);
+}
+
 /**
  * Unless the episode declares it, the named checkers and model say whether order matters. If none does, `add` means a set, on which
  * existing tests rely. Whether the episode happened to draw a remove makes no difference.
  */
-export function withExpectedAnswers(history: History, names: readonly string[]): History {
+function withExpectedAnswers(history: History, names: readonly string[]): History {
   if (!isSimulated(history) || history.header.answers) return history;
   const functions = history.operations.functions.filter(f => f !== 'remove' && f !== 'delete');
   const answers = answersFor(names) ?? workloadWith(functions)?.answers ?? 'other';
@@ -71,19 +81,20 @@ export function hasShownNothing(history: History): boolean {
 
 /** Checkers name the options of a run, and an episode has its own. */
 export function withEpisodeAdvice(message: string, history: History): string {
-  const differsAs = (kind: AnswerKind): boolean => {
-    const latest = createLastAnswers(kind);
-    for (const statement of finalStatements(history)) latest.take(statement);
-    return [...latest.subjects.values()].some(({ isSplit }) => isSplit);
-  };
   const { answers = 'other', convergeWithinMs = 0 } = history.header;
   const parts = [message.replaceAll('converge-within', 'convergeWithinMs')];
-  if (differsAs(answers) && !differsAs('set')) {
+  if (differs(history, answers) && !differs(history, 'set')) {
     parts.push("The replicas have the same elements. If order does not matter, set lists: 'unordered' in the episode.");
-  } else if (differsAs(answers) && !message.includes('converge-within')) {
+  } else if (differs(history, answers) && !message.includes('converge-within')) {
     parts.push(
       `The deadline was ${formatDurationMs(convergeWithinMs)}. If the store only needs longer, raise convergeWithinMs.`,
     );
   }
   return parts.join('\n\n');
+}
+
+function differs(history: History, kind: AnswerKind = 'other'): boolean {
+  const latest = createLastAnswers(kind);
+  for (const statement of finalStatements(history)) latest.take(statement);
+  return [...latest.subjects.values()].some(({ isSplit }) => isSplit);
 }

@@ -93,6 +93,7 @@ test('data may expire after the first agreement, unless the test asks for a last
     operations: [{ atMs: 0, node: 'n1', f: 'write', value: 1 }],
   });
   expect(await simulate(episode, cache)).toBeLinearizable('register');
+  expect(await simulate(episode, cache)).toPassCheckers('linearizable', 'convergence', { model: 'register' });
   expect(await simulate({ ...episode, stableForMs: 6000 }, cache)).not.toBeLinearizable('register');
 });
 
