@@ -62,10 +62,9 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
   const nemesis = request.nemesis?.length === 0 ? ['none'] : (request.nemesis ?? defaults.nemesis);
   const declared = declaredFaults(system);
   const ownKinds = [...declared.map(commandKind), ...(request.faults ?? []).filter(fault => typeof fault === 'object')];
-  const { slower = defaults.slower ?? 1, overlap } = request;
+  const { slower = defaults.slower ?? 1, overlap, claims } = request;
   const timeLimitMs = duration(request, 'timeLimit', usualTimeLimitMs(declared) * slower);
   const seed = request.seed ?? freshSeed();
-  const { claims } = request;
   if (claims)
     atPlace(request, 'claims', () => checkClaims(claims, { faults: ownKinds, workloads: [workload, ...ownWorkloads] }));
   const plan: Plan = {
@@ -102,11 +101,7 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
     ...atPlace(request, 'network', () => network(request, inDocker)),
     ...(request.attach === undefined ? {} : { attach: request.attach }),
     ...atPlace(request, 'topology', () => topology(request, workload)),
-    ...atPlace(
-      request,
-      'consistency',
-      () => eventualConsistency(request, workload) ?? consistency(request, workload, promises),
-    ),
+    ...atPlace(request, 'consistency', () => consistency(request, workload, promises)),
     ...(request.consistency !== undefined &&
       request.described?.choice.described.client.type === 'built-in' && { isConsistencyChosen: true }),
     concurrency: atPlace(request, 'concurrency', () =>
@@ -210,9 +205,12 @@ function topology({ topology: chosen }: RunRequest, { name, operationsOf = name 
 /** What the store promises with its settings, unless the user asks for something else. */
 function consistency(
   request: RunRequest,
-  { name, model, modelOnRequest, checkers, operationsOf }: Workload,
+  workload: Workload,
   promises: ChosenSystem['promises'],
-): Pick<Plan, 'consistency'> {
+): Pick<Plan, 'consistency' | 'isEventual'> {
+  const eventual = eventualConsistency(request, workload);
+  if (eventual) return eventual;
+  const { name, model, modelOnRequest, checkers, operationsOf } = workload;
   if (!checkers.includes('linearizable')) {
     if (request.consistency === undefined) return {};
     if (modelOnRequest) return { consistency: levelsFor(modelOnRequest, request.consistency) };

@@ -30,6 +30,7 @@ const sharedShare = 0.7;
 const deleteShare = 0.4;
 const mostStepsBehind = 8;
 const recentKeys = 40;
+const keysUntilChange = 6;
 
 export function conflictingChanges(
   random: Random,
@@ -70,9 +71,14 @@ function isShared(random: Random, step: number): boolean {
   return keyOf(random, step) % 2 === 0 && random.fork('shared', step).chance(sharedShare);
 }
 
+/** The keys 1, 5, 9 and so on get exactly one further change, so that no third one can hide its loss. */
 function keyOf(random: Random, step: number): number {
   const newest = Math.floor(step / 2);
-  return step % 2 === 0 ? newest : random.fork('key', step).integer(Math.max(0, newest - recentKeys), newest);
+  if (step % 2 === 0) return newest;
+  const isChangedOnce = (key: number): boolean => key % 4 === 1;
+  if (isChangedOnce(newest - keysUntilChange)) return newest - keysUntilChange;
+  const key = random.fork('key', step).integer(Math.max(0, newest - recentKeys), newest);
+  return isChangedOnce(key) ? key - 1 : key;
 }
 
 function withVisit(walk: Walk, thread: number, visit: Visit | null): Walk {

@@ -1,6 +1,6 @@
 /**
  * Finds conflicts: two replicas changed a key differently, and the history shows that the second did not know of the first change.
- * They were partitioned, the changes overlapped, or a read just before the second one still missed the first.
+ * They were partitioned, or a read just before the second one still missed the first. Overlap is not enough: a leader may order both.
  *
  * Only neighbouring changes are compared, so the count is a lower bound. It decides nothing.
  */
@@ -28,7 +28,7 @@ export function conflictIn(operations: readonly Operation[], { faults }: History
       if (arePartitioned([first, second], faults)) return 'partitioned';
       const read = lastReads.get(replicaName(second));
       const isUnaware = read && read.call > first.return && (writtenAt.get(stateOf(read)) ?? Infinity) < first.call;
-      if (isUnaware || (first.outcome === 'ok' && second.call < first.return)) conflict = 'concurrent';
+      if (isUnaware) conflict = 'concurrent';
     }
     writtenAt.set(stateOf(second), second.return);
     if (tookEffect) first = second;
