@@ -9,7 +9,8 @@ import { entry, Workplace } from '../promises/ordeal.ts';
 const configuration = `bin: python3 store.py
 nodes: 1
 workload: write-once
-rate: 200
+rate: 100
+converge-within: 2s
 profiles:
   gate: {time-limit: 3500ms, fault: ./gate.yaml, seed: 1}
 `;

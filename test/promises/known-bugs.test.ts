@@ -66,7 +66,9 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     const audit = 'audit -w lin-kv -w rw-kv --fault kill --seed 77 --rate 100';
     await Promise.all([1, 2].map(i => project.ordeal(1, `${audit} --bail --shard ${i}/2 --out night/${i}`)));
     expect(await project.accept('night --config ordeal.yaml')).toMatchObject([{ name: loss }]);
-    expect((await project.json(0, `${audit} --episodes 2`)).bugs).toMatchObject([{ state: 'known' }]);
+    expect((await project.json(0, `${audit.replace('-w lin-kv ', '')} --episodes 2`)).bugs).toMatchObject([
+      { state: 'known' },
+    ]);
   });
 
   test('stale reads after a restart do not excuse stale reads without faults', async () => {

@@ -66,7 +66,7 @@ export function gateBudget(journal: JournalWriter): ReplayBudget {
 
 /** Of the time that is left, a plan may take this much. The rest is for starting the store and checking it. */
 const mainPhaseShare = 0.7;
-/** A replay that is under way when its budget ends is stopped this much later. */
+/** The replay of an open bug that is under way when its budget ends is stopped this much later. */
 const overtimeShare = 0.5;
 
 type Context = Pick<WorkContext, 'journal' | 'out' | 'signal' | 'jobs' | 'quiet' | 'stream' | 'onShown'>;
@@ -85,9 +85,8 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
     if (due.length === 0) return;
     const batch = due.slice(0, Math.max(1, shown.pool.freeJobs));
     const shareMs = budget.isGate ? (roomMs * batch.length) / due.length : roomMs;
-    const limits = { discard: overtime.signal, noRetryAfter: AbortSignal.abort() };
     const outcomes = await Promise.all(
-      batch.map(each => shown.pool.run({ ...caseOf(each, shareMs), ...limits }, signal)),
+      batch.map(each => shown.pool.run(caseOf(each, shareMs, overtime.signal), signal)),
     );
     for (const outcome of outcomes.flatMap(each => (each ? everyOutcome(each) : [])))
       if (isFailure(outcome.got)) shown.write(caseText(outcome), context.stream);
@@ -135,7 +134,7 @@ function replaysWanted(
   return now.state === 'known' && now.seen >= now.replays && streak < Infinity ? streak : 1;
 }
 
-function caseOf({ bug, planned }: Runnable, atMostMs: number): PooledCase {
+function caseOf({ bug, planned }: Runnable, atMostMs: number, overtime: AbortSignal): PooledCase {
   const plan = cutTo(planned.plan, atMostMs);
   return {
     name: bug.name,
@@ -143,6 +142,9 @@ function caseOf({ bug, planned }: Runnable, atMostMs: number): PooledCase {
     expect: null,
     sameHistoryAs: null,
     needsNewCluster: true,
+    noRetryAfter: AbortSignal.abort(),
+    // A bug that has returned makes its run wait for deadlines, so stopping a slow replay would hide it.
+    ...(bug.status === 'open' && { discard: overtime }),
     purpose: { role: 'bug', replayOf: planId(bug), isPartial: plan !== planned.plan },
   };
 }
