@@ -151,3 +151,11 @@ test.each(symptomsOf({ symptoms: ['lost-write'] }).slice(1))(
     expect(decide(both, { ...policyOf(), bugs, replayOf: 'b' }).blocking).toMatchObject(returned);
   },
 );
+
+test('a large loss that also shows without the trigger is another bug, and not a worse one', () => {
+  const record = recordOf('lost-write', { extent: 500 });
+  const policy = policyOf({}, { extent: { 'lost-write': 10 } });
+  expect(decideRun(record, policy)).toMatchObject({ got: 'unknown', blocking: [] });
+  const { blocking } = decide(record, policy, { got: 'fail', found: [{ symptom: 'lost-write' }] });
+  expect(blocking).toMatchObject([{ bug: { state: 'different' } }]);
+});

@@ -141,9 +141,9 @@ function measure({ plan, kinds, outcomes }: Trial, failure: Failure): Omit<Measu
   const showing = outcomes.map(violationsIn).filter(all => all.some(each => looksLike(cause, each)));
   // A symptom that does not follow from the failure needs experiments of its own.
   const seen = showing.flat().filter(each => looksLike(cause, each));
-  const extent: Record<string, number> = Object.fromEntries(
-    cause.symptoms.map(id => [id, failure.violation.extent ?? 1]),
-  );
+  // The first run had other faults too, which may have done most of its damage.
+  const fallback = seen.length > 0 ? 1 : (failure.violation.extent ?? 1);
+  const extent: Record<string, number> = Object.fromEntries(cause.symptoms.map(id => [id, fallback]));
   for (const each of seen) extent[each.symptom] = Math.max(extent[each.symptom] ?? 0, each.extent ?? 1);
   const rate =
     showing.length > 0 ? { failed: showing.length, runs: outcomes.length } : { failed: 1, runs: outcomes.length + 1 };

@@ -26,7 +26,7 @@ export function excuseKnownBugs(record: RunRecord, policy: Policy): Excused {
     return bug ? { ...problem, bug } : problem;
   });
   const known = marked.filter(isKnown);
-  const due = controlsFor(record, policy).filter(asked => !controls.some(({ request }) => isSame(request, asked)));
+  const due = dueControls(record, policy);
   const isTestedElsewhere = controls.some(({ request }) => 'without' in request);
   const others = marked.filter(problem => !isKnown(problem) && !isAftermath(problem, known, isTestedElsewhere));
   const explained = others.map(problem =>
@@ -42,6 +42,10 @@ function isKnown(problem: Problem): problem is ViolationProblem & { readonly bug
   return problem.kind === 'violation' && problem.bug?.state === 'known';
 }
 
+function dueControls(record: RunRecord, policy: Policy): readonly ControlRequest[] {
+  return controlsFor(record, policy).filter(asked => !record.controls?.some(({ request }) => isSame(request, asked)));
+}
+
 function isSame(one: ControlRequest, other: ControlRequest): boolean {
   return canonicalJson(one) === canonicalJson(other);
 }
@@ -54,11 +58,8 @@ function closest(matches: readonly Match[], { replayOf }: Policy): readonly Matc
 }
 
 /** `matches` are those of one violation. */
-function markOf(
-  matches: readonly Match[],
-  { controls = [], observations }: RunRecord,
-  policy: Policy,
-): BugMark | undefined {
+function markOf(matches: readonly Match[], record: RunRecord, policy: Policy): BugMark | undefined {
+  const { controls = [], observations } = record;
   const active = activeBugs(policy);
   const open = matches.filter(({ bug }) => active.includes(bug));
   const first = open.find(({ bug }) => bug.name === policy.replayOf) ?? open[0] ?? matches[0];
@@ -68,12 +69,17 @@ function markOf(
     return status === 'fixed'
       ? { name, state: 'returned', sentence: `the fixed bug ${name} has returned` }
       : { name, state: 'expired', sentence: `the known bug ${name} was accepted only until ${expires}` };
-  if (open.every(({ bug, violation }) => isFarBeyond(bug, violation, observations?.served))) {
+  const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match) ?? []));
+  if (objection) return objection;
+  // The controls come first, because they may show that another bug did the damage.
+  if (
+    dueControls(record, policy).length === 0 &&
+    open.every(({ bug, violation }) => isFarBeyond(bug, violation, observations?.served))
+  ) {
     const sentence = `this is much worse than the known bug ${name}: its extent is ${first.violation.extent}, and that bug's was at most ${largestExtent(first.bug)}`;
     return { name, state: 'worse', sentence };
   }
-  const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match) ?? []));
-  return objection ?? { name, state: 'known', sentence: knownInWords(first.bug) };
+  return { name, state: 'known', sentence: knownInWords(first.bug) };
 }
 
 function objectionOf({ request, found, path, served }: Control, match: Match): BugMark | undefined {
