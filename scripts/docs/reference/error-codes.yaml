@@ -79,6 +79,7 @@ MISSING_OPERATIONS: Operations recorded by test commands could not be read from 
 MISSING_VARIABLE: A required environment variable is unset. Plans store [secrets](../guides/connections.md#secrets) by name only.
 NEEDS_EMPTY_STORE: The workload needs an empty store. With `--attach`, use `lin-kv` or `rw-kv`.
 NEWER_FORMAT: The file was written by a newer release. Upgrade ordeal.
+NODE_DEAD: A node died while a fault was acting on it. See its log.
 NODE_ENDED: A service exited before its test template could start. See its log.
 NODE_EXITED: A Maelstrom node exited before responding to `init`. See its log.
 NODE_IGNORES_SIGNAL: A node process did not react to a signal in time.
