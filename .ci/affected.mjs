@@ -24,9 +24,10 @@ console.error(`Selected ${selected.length} of ${checks.length} test files and sc
 const lines = paths => paths.map(path => `${path}\n`).join('');
 const pathsOf = some => some.map(({ path }) => path);
 if (folder) {
+  const rewritten = changes?.paths.filter(path => !changes.moved.includes(path));
   writeFileSync(join(folder, 'changed'), lines(changes?.paths ?? []));
   writeFileSync(join(folder, 'selected'), lines(pathsOf(selected)));
-  writeFileSync(join(folder, 'full-size'), lines(pathsOf(fullSizeProperties(root, checks, changes?.paths ?? null))));
+  writeFileSync(join(folder, 'full-size'), lines(pathsOf(fullSizeProperties(checks, rewritten ?? null))));
 } else {
   process.stdout.write(lines(pathsOf(selected)));
 }

@@ -10,7 +10,7 @@ import { join } from 'node:path';
 /**
  * @param {string} root
  * @param {string | undefined} named The base that the user gave.
- * @returns {{ base: string, paths: string[] } | null} Null if the base is not in this clone.
+ * @returns {{ base: string, paths: string[], moved: string[] } | null} Null if the base is not in this clone.
  */
 export function changesIn(root, named) {
   if (named) return changesSince(root, named);
@@ -27,7 +27,8 @@ function changesSince(root, revision) {
   const edited = git(root, ['diff', '--name-only', '--no-renames', '-z', base]);
   const added = git(root, ['ls-files', '--others', '--exclude-standard', '-z']);
   if (edited === null || added === null) return null;
-  return { base, paths: (edited + added).split('\0').filter(Boolean) };
+  const moved = git(root, ['diff', '--name-only', '--find-renames=100%', '--diff-filter=R', '-z', base]) ?? '';
+  return { base, paths: (edited + added).split('\0').filter(Boolean), moved: moved.split('\0') };
 }
 
 /** The clone may belong to another user. */

@@ -80,19 +80,20 @@ function isFixtureOf(check, path) {
 }
 
 /**
- * The property tests that run at full size: those whose folder of the source, oracle, generator or model has changed.
+ * The property tests that run at full size: those whose subject, oracle, generator or model has changed. The subject of
+ * `test/x` is what it imports from `src/x`, and for checkers that whole folder.
  *
- * @param {string} root
  * @param {Check[]} checks
  * @param {string[] | null} changed Null selects all.
  * @returns {Check[]}
  */
-export function fullSizeProperties(root, checks, changed) {
+export function fullSizeProperties(checks, changed) {
   return checks.filter(({ path, text, uses }) => {
     if (!text.includes('ORDEAL_LONG_TESTS')) return false;
-    let source = dirname(path).replace(/^test/, 'src');
-    while (!existsSync(join(root, source))) source = dirname(source);
-    const isOwn = each => matches(source, each) || (uses.has(each) && /^(test|src\/model)\//.test(each));
+    const source = dirname(path).replace(/^test/, 'src');
+    const isChecker = source.startsWith('src/checker');
+    const isOwn = each =>
+      matches(source, each) ? isChecker || uses.has(each) : uses.has(each) && /^(test|src\/model)\//.test(each);
     return changed?.some(isOwn) ?? true;
   });
 }

@@ -49,16 +49,16 @@ const configurations = {
 };
 
 /** A fault that is aimed at the leader would wait 30 s for a failover, which this store does not have. */
-const nemeses = { kill: 'kill-all', partition: 'partition-random-halves' };
+const nemeses = { none: 'none', kill: 'kill-all', partition: 'partition-random-halves' };
 
 /** A broken store and its twin get the same audit. */
-async function audit(configuration: object, { kind, fault }: Subject) {
+async function audit(configuration: object, { fault }: Subject) {
   using place = new Workplace();
   writeFileSync(join(place.out, 'ordeal.yaml'), JSON.stringify({ ...configuration, 'converge-within': '2s' }));
-  // The first episode has no faults. In Docker, the many workloads on keys then need several.
-  const episodes = kind === 'keys' && fault === 'kill' && 'system' in configuration ? '4' : '2';
+  // The first episode has no faults.
+  const episodes = fault === 'none' ? '1' : '2';
   const budget = ['--episodes', episodes, '--for', '5m', '--jobs', '1', '--bail'];
-  const nodes = kind === 'set' || fault === 'partition' ? '2' : '1';
+  const nodes = fault === 'none' ? '1' : '2';
   const cluster = ['--nodes', nodes, '--rate', '100', '--fault', nemeses[fault]];
   const { exit, stdout, stderr } = await place.ordeal('audit', ...cluster, ...budget, '--seed', '1', '--json');
   return { exit, result: stdout && JSON.parse(stdout), output: stderr };
@@ -74,12 +74,15 @@ export function auditCanaries(part: 'the diagonal' | 'the other cells'): void {
     const twins = part === 'the diagonal' ? twinsOf(diagonal) : otherTwins;
     const broken = part === 'the diagonal' ? diagonal : others;
 
-    test.concurrent.for(twins)(`${way}: a correct store of $kind passes $fault`, async (twin, { expect }) => {
-      const { exit, result, output } = await audit(configure(twin), twin);
-      expect(exit, output).toBe(0);
-      const underFaults = result.audits[0].cells.filter(({ family }) => family !== 'none');
-      expect(underFaults, output).toContainEqual(expect.objectContaining({ state: 'held' }));
-    });
+    test.concurrent.for(twins)(
+      `${way}: a correct store of $kind passes with the fault $fault`,
+      async (twin, { expect }) => {
+        const { exit, result, output } = await audit(configure(twin), twin);
+        expect(exit, output).toBe(0);
+        const underFaults = result.audits[0].cells.filter(({ family }) => family !== 'none' || twin.fault === 'none');
+        expect(underFaults, output).toContainEqual(expect.objectContaining({ state: 'held' }));
+      },
+    );
 
     test.concurrent.for(broken)(`${way}: a store that breaks $breaks fails`, async (canary, { expect }) => {
       const { exit, result, output } = await audit(configure(canary), canary);

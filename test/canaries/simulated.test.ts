@@ -55,12 +55,12 @@ function historyOf(subject: Subject) {
     requests(round).map((request, at) => ({ ...request, atMs: round * 1000 + at * 60, node: `n${1 + (at % 2)}` })),
   );
   const nodes = subject.fault === 'kill' ? ['n1', 'n2'] : ['n2'];
-  const faults = [{ kind: subject.fault, nodes, atMs: 1800, forMs: 1000 }];
+  const faults = subject.fault === 'none' ? [] : [{ kind: subject.fault, nodes, atMs: 1800, forMs: 1000 }];
   return simulate({ seed: 1, nodes: 2, operations, faults, finalReads }, machine => new Store(machine, subject));
 }
 
 describe('a simulation', () => {
-  test.each(twins)('a correct store of $kind passes $fault', async twin => {
+  test.each(twins)('a correct store of $kind passes with the fault $fault', async twin => {
     expect(await historyOf(twin)).toPassCheckers(...scriptOf(twin).checkers);
   });
 
@@ -91,7 +91,7 @@ async function imported(subject: Subject) {
 }
 
 describe('an imported history', () => {
-  test.each(twins)('a correct store of $kind passes $fault', async twin => {
+  test.each(twins)('a correct store of $kind passes with the fault $fault', async twin => {
     const { exit, stdout, stderr } = await imported(twin);
     expect(exit, stdout + stderr).toBe(0);
   });

@@ -5,8 +5,8 @@
 export interface Subject {
   readonly kind: 'keys' | 'set' | 'transactions';
   readonly bug: string;
-  /** The bug shows only under this fault. */
-  readonly fault: 'kill' | 'partition';
+  /** The fault that the bug needs. */
+  readonly fault: 'kill' | 'partition' | 'none';
 }
 
 export interface Canary extends Subject {
@@ -19,24 +19,24 @@ const lost = ['lost-write', 'stale-or-lost'];
 const stale = ['stale-read', 'stale-or-lost', 'old-value'];
 
 export const canaries: readonly Canary[] = [
-  { breaks: 'durability', kind: 'keys', bug: 'forgotten-log', fault: 'kill', findings: lost },
+  { breaks: 'durability', kind: 'set', bug: 'forgotten-log', fault: 'kill', findings: ['lost-write'] },
   { breaks: 'consistency', kind: 'keys', bug: 'cached-reads', fault: 'partition', findings: stale },
-  { breaks: 'integrity', kind: 'keys', bug: 'garbled-log', fault: 'kill', findings: ['phantom'] },
+  { breaks: 'integrity', kind: 'set', bug: 'invented-record', fault: 'kill', findings: ['phantom'] },
   { breaks: 'convergence', kind: 'set', bug: 'detached-replica', fault: 'kill', findings: ['not-converged'] },
   { breaks: 'recovery', kind: 'set', bug: 'read-only', fault: 'kill', findings: ['writes-unavailable'] },
-  { breaks: 'read', kind: 'keys', bug: 'outdated-read', fault: 'kill', findings: stale },
-  { breaks: 'delete', kind: 'keys', bug: 'ignored-delete', fault: 'kill', findings: [...lost, 'old-value'] },
-  { breaks: 'write', kind: 'keys', bug: 'dropped-write', fault: 'kill', findings: lost },
-  { breaks: 'cas', kind: 'keys', bug: 'unconditional-cas', fault: 'kill', findings: [...lost, 'lost-update'] },
-  { breaks: 'create', kind: 'keys', bug: 'dropped-create', fault: 'kill', findings: [...lost, 'lost-update'] },
+  { breaks: 'read', kind: 'keys', bug: 'outdated-read', fault: 'none', findings: stale },
+  { breaks: 'delete', kind: 'keys', bug: 'ignored-delete', fault: 'none', findings: [...lost, 'old-value'] },
+  { breaks: 'write', kind: 'keys', bug: 'dropped-write', fault: 'none', findings: lost },
+  { breaks: 'cas', kind: 'keys', bug: 'unconditional-cas', fault: 'none', findings: [...lost, 'lost-update'] },
+  { breaks: 'create', kind: 'keys', bug: 'dropped-create', fault: 'none', findings: [...lost, 'lost-update'] },
   {
     breaks: 'txn',
     kind: 'transactions',
     bug: 'partial-commit',
-    fault: 'kill',
+    fault: 'none',
     findings: ['torn-transaction', 'lost-write', 'dirty-write'],
   },
-  { breaks: 'add', kind: 'set', bug: 'dropped-add', fault: 'kill', findings: ['lost-write'] },
+  { breaks: 'add', kind: 'set', bug: 'dropped-add', fault: 'none', findings: ['lost-write'] },
 ];
 
 /** The same stores under the same faults, without their bugs. Canaries that differ only in the bug share a twin. */

@@ -58,7 +58,7 @@ test('a further change never drops a test', () => {
 });
 
 test('properties run at full size when their own source changes', () => {
-  const paths = fullSizeProperties(root, checks, ['src/checker/sequential/new.ts']).map(({ path }) => path);
+  const paths = fullSizeProperties(checks, ['src/checker/sequential/new.ts']).map(({ path }) => path);
   expect(paths).toContain('test/checker/sequential/fuzz.slow.test.ts');
   expect(paths).not.toContain('test/checker/linearizable/fuzz.slow.test.ts');
 });

@@ -184,7 +184,7 @@ async function countFailures(
     },
     {
       ...options,
-      pool: { run: (each, unwanted) => options.pool.run(each, unwanted).then(withoutKnownBugs) },
+      pool: { run: async (each, unwanted) => withoutKnownBugs(await options.pool.run(each, unwanted)) },
       atMost: runs,
       isEnough: ({ failed, runs: ended }, { end }) => end === 'not-started' || failed + runs - ended < needed,
       onOutcome: outcome => outcomes.push(outcome),

@@ -6,27 +6,27 @@ const ok = value => ({ type: 'ok', value: structuredClone(value) });
 const refused = { type: 'fail', value: 'refused' };
 const synonyms = { get: 'read', put: 'write', remove: 'delete' };
 
-/** The operations of each kind of store. `strikes(bug)` says whether that bug affects this request. */
+/** The operations of each kind of store. `strikes(bug, value)` says whether that bug affects a request with this value. */
 const interfaces = {
   keys: {
-    read: ({ get, previous, strikes }, key) => ok(strikes('outdated-read') ? previous(key) : get(key)),
-    write: ({ set, strikes }, key, value) => ok(strikes('dropped-write') ? undefined : set(key, value)),
-    delete: ({ set, strikes }, key) => ok(strikes('ignored-delete') ? undefined : set(key, null)),
+    read: ({ get, previous, strikes }, key) => ok(strikes('outdated-read', get(key)) ? previous(key) : get(key)),
+    write: ({ set, strikes }, key, value) => ok(strikes('dropped-write', value) ? undefined : set(key, value)),
+    delete: ({ get, set, strikes }, key) => ok(strikes('ignored-delete', get(key)) ? undefined : set(key, null)),
     cas({ get, set, strikes }, key, [from, to]) {
       const matches = JSON.stringify(get(key)) === JSON.stringify(from);
-      if (!matches && !strikes('unconditional-cas')) return refused;
-      return ok(from === null && strikes('dropped-create') ? undefined : set(key, to));
+      if (!matches && !strikes('unconditional-cas', to)) return refused;
+      return ok(from === null && strikes('dropped-create', to) ? undefined : set(key, to));
     },
   },
   set: {
     read: ({ keys }) => ok(keys()),
-    add: ({ set, strikes }, _, element) => ok(strikes('dropped-add') ? undefined : set(element, true)),
+    add: ({ set, strikes }, _, element) => ok(strikes('dropped-add', element) ? undefined : set(element, true)),
   },
   transactions: {
     txn({ get, set, strikes }, _, steps) {
       const results = steps.map(([f, key, value], at) => {
         if (f === 'r') return [f, key, get(key)];
-        if (at === 0 || !strikes('partial-commit')) set(key, [...(get(key) ?? []), value]);
+        if (at === 0 || !strikes('partial-commit', value)) set(key, [...(get(key) ?? []), value]);
         return [f, key, value];
       });
       return ok(results);
@@ -56,10 +56,8 @@ export class Store {
 
   recover(changes) {
     if (this.bug === 'forgotten-log') return;
-    for (const [key, value] of changes) {
-      const isGarbled = this.bug === 'garbled-log' && typeof value === 'number';
-      this.values.set(key, isGarbled ? value + 777_000 : value);
-    }
+    for (const [key, value] of changes) this.values.set(key, value);
+    if (this.bug === 'invented-record' && this.hasRestarted) this.values.set(777_000, true);
   }
 
   async request({ f: name, key, value }) {
@@ -110,8 +108,8 @@ export class Store {
         this.values.set(name, next);
         changes.push([name, next]);
       },
-      // Before the first fault, ordeal rightly takes a wrong response for a mistake in the description of the client.
-      strikes: bug => bug === this.bug && this.hasRestarted && ++this.chances % 2 === 1,
+      // The self-test and the control use larger values. A wrong response there counts as a mistake in the client's description.
+      strikes: (bug, number) => bug === this.bug && number >= 1 && number < 100 && ++this.chances % 2 === 1,
     };
     const response = this.operations[f](data, key, value);
     // Only the first read after a write may be outdated, so that no value looks lost.
