@@ -80,8 +80,7 @@ function isFixtureOf(check, path) {
 }
 
 /**
- * The property tests that run at full size: those whose subject, oracle, generator or model has changed. The subject of
- * `test/x` is what it imports from `src/x`, and for checkers that whole folder.
+ * The property tests that run at full size: those of checkers whose source, oracle, generator or model has changed.
  *
  * @param {Check[]} checks
  * @param {string[] | null} changed Null selects all.
@@ -91,9 +90,7 @@ export function fullSizeProperties(checks, changed) {
   return checks.filter(({ path, text, uses }) => {
     if (!text.includes('ORDEAL_LONG_TESTS')) return false;
     const source = dirname(path).replace(/^test/, 'src');
-    const isChecker = source.startsWith('src/checker');
-    const isOwn = each =>
-      matches(source, each) ? isChecker || uses.has(each) : uses.has(each) && /^(test|src\/model)\//.test(each);
-    return changed?.some(isOwn) ?? true;
+    const isOwn = each => matches(source, each) || (uses.has(each) && /^(test|src\/model)\//.test(each));
+    return changed === null || (/^src\/(checker|model|workloads)\b/.test(source) && changed.some(isOwn));
   });
 }

@@ -1,4 +1,5 @@
-/** Rows of slow tests that run only on request, because they need a large image. `ORDEAL_TESTS=all` requests all of them. */
+/** Rows of slow tests that run only on request, or when their own source changes. `ORDEAL_TESTS=all` requests all of them. */
+import { readFileSync } from 'node:fs';
 
 /** Whether every test is to run. */
 export function runsEverything(): boolean {
@@ -8,4 +9,11 @@ export function runsEverything(): boolean {
 /** The rows that a variable such as `ORDEAL_STORES` requests: its value, or else `all` if every test is to run. */
 export function requested(variable: string): string | undefined {
   return process.env[variable] ?? (runsEverything() ? 'all' : undefined);
+}
+
+/** Whether the change that `.ci/run` is testing has a file that begins with one of these paths. */
+export function isChanged(paths: readonly string[]): boolean {
+  const list = process.env['ORDEAL_CHANGED'];
+  const changed = list === undefined ? [] : readFileSync(list, 'utf8').split('\n');
+  return changed.some(file => paths.some(path => file.startsWith(path)));
 }

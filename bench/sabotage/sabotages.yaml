@@ -31,19 +31,19 @@
 
 # Workloads
 - name: deleted-keys-are-always-rewritten
-  first: [test/workloads/workloads, test/broken-stores/real-data, test/canaries/diagonal]
+  first: [test/workloads/workloads, test/broken-stores/real-data, test/canaries/audits]
   file: src/workloads/recreate/workload.ts
   from: 'keys.filter(() => random.chance(0.5))'
   to: 'keys.filter(() => random.chance(1))'
 - name: cas-never-changes-a-value
-  first: [test/workloads/workloads, test/canaries/diagonal]
+  first: [test/workloads/workloads, test/canaries/audits]
   file: src/workloads/lin-kv/workload.ts
   from: 'value: [seen ?? written, values]'
   to: 'value: [seen ?? written, seen ?? written]'
 
 # Survey
 - name: survey-overlooks-delete
-  first: [test/survey, test/canaries/diagonal]
+  first: [test/survey, test/canaries/audits]
   file: src/survey/key-trials.ts
   from: "named('delete', 'remove')"
   to: "named('remove')"

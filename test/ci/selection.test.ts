@@ -43,7 +43,7 @@ test.each(['package-lock.json', 'src/base/time.ts', 'src/new-folder/new.ts', '.c
 );
 
 test('every change runs the canaries', () => {
-  const canaries = ['diagonal', 'simulated', 'crash-state', 'race'].map(name => `test/canaries/${name}.test.ts`);
+  const canaries = ['audits', 'simulated', 'crash-state', 'race'].map(name => `test/canaries/${name}.test.ts`);
   expect(selectedBy()).toEqual(expect.arrayContaining(canaries));
 });
 

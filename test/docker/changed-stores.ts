@@ -4,6 +4,7 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { DockerDescription } from '../../src/system/docker/description.ts';
 import { usualPod } from '../../src/system/docker/usual-pod.ts';
+import { isChanged } from '../requested.ts';
 import { folderOf } from '../system/folder-of.ts';
 
 export interface Candidate {
@@ -25,12 +26,7 @@ export function chosen(candidates: readonly Candidate[], { usual, named }: Choic
   if (named === 'all') return names;
   const wanted = named?.split(',');
   if (wanted) return names.filter(name => wanted.some(each => name === each || name.startsWith(`${each}-`)));
-  // `.ci/run` writes this file.
-  const list = process.env['ORDEAL_CHANGED'];
-  const changed = list === undefined ? [] : readFileSync(list, 'utf8').split('\n');
-  return candidates
-    .filter(({ name, source }) => name === usual || changed.some(path => source.some(own => path.startsWith(own))))
-    .map(({ name }) => name);
+  return candidates.filter(({ name, source }) => name === usual || isChanged(source)).map(({ name }) => name);
 }
 
 /** The folder of a store and those of the protocols that it imports. */

@@ -139,6 +139,6 @@ test.each<[string, number, (node: Driver) => unknown, (node: Driver) => unknown]
   await node.after();
   expect(node.crash !== null).toBe(count > 0);
   expect(await node.supervisor.crashes()).toMatchObject(
-    Array(count).fill({ fingerprint: { message: 'no leader on #', frames: ['main.elect'] } }),
+    Array.from({ length: count }, () => ({ fingerprint: { message: 'no leader on #', frames: ['main.elect'] } })),
   );
 });

@@ -54,7 +54,7 @@ test('a document that discards every edit does not pass', async () => {
 
 test.each([[300], [5000], [hourMs, 2 * hourMs]])(
   'a repair that counts twice after %i ms is found',
-  async (repairMs, stableForMs = undefined) => {
+  async (repairMs, stableForMs) => {
     const history = await simulate(twoWrites('add', { stableForMs }), machine => {
       let [own, total] = [0, 0];
       every(machine, repairMs, () => own);

@@ -156,8 +156,8 @@ async function plannedOf({ source, filing }: Lead, config: string | undefined): 
   if (config === undefined) return { ...(await planRun({ plan: source })), savedQuarantine: [], savedBugs: [] };
   const file = await readRequest(config, { over: {}, profile: undefined, names: filing.case ? [filing.case] : [] });
   const [store] = await storesOf(casesOrOnlyRun(file).map(({ request }) => request));
-  const today = store ?? { request: file.request, base: await planRun(file.request) };
-  return { ...(await replayOn(today, bugPlanOf(loadPlan({ plan: source }), filing.tuning))), quarantines: [] };
+  const current = store ?? { request: file.request, base: await planRun(file.request) };
+  return { ...(await replayOn(current, bugPlanOf(loadPlan({ plan: source }), filing.tuning))), quarantines: [] };
 }
 
 function leadsIn(

@@ -74,12 +74,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     contradicted: byCell(
       relevant.flatMap(({ excuse, execution }) => (excuse === 'replaced' ? [] : contradictedCells(execution))),
     ).map(own => ({ ...tally(own), workloads: [...new Set(own.map(({ each }) => each.result.workload))] })),
-    ...findingsIn(
-      relevant.filter(
-        ({ excuse, execution }) => excuse === null || (execution.role !== 'shrink' && execution.role !== 'control'),
-      ),
-      entriesOfType(journal, 'shrunk'),
-    ),
+    ...findingsIn(relevant.filter(canShowFinding), entriesOfType(journal, 'shrunk')),
     inconclusive: standings
       .filter(
         ({ excuse, verdict, isDead }) => excuse === null && !isConclusive(verdict) && (isDead || !isRoutine(verdict)),
@@ -164,4 +159,8 @@ function listed({
     reason: reasons.slice(0, 2).join('; ') || title,
     run: runName(path),
   };
+}
+
+function canShowFinding({ excuse, execution: { role } }: Standing): boolean {
+  return excuse === null || (role !== 'shrink' && role !== 'control');
 }

@@ -10,7 +10,7 @@ export function machineOf({ id, nodes, folder, send }) {
     peers: nodes.filter(node => node !== id),
     send,
     random: Math.random,
-    after: (delayMs, callback) => setTimeout(callback, delayMs),
+    after: (delayMs, callback) => setTimeout(() => callback(), delayMs),
     disk: {
       // A kill can cut a record short, so each has a line of its own and ends with a mark.
       read: () => lines().flatMap(line => (line.endsWith(';') ? [JSON.parse(line.slice(0, -1))] : [])),

@@ -71,7 +71,7 @@ function execution(
     partition = partition === null ? cut() : null;
   }
   if (partition !== null) story.endFault(partition);
-  for (const replica of replicas) sync(replica, replicas[0]!);
+  for (const replica of replicas) sync(replica, replicas[0]);
   const state = replicas[0]!.read(null);
   const agreed = isFaulty && random.chance(0.3) ? corrupted(state) : state;
   story.phase('final-reads');

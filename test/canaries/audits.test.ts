@@ -3,6 +3,7 @@ import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'vitest';
 import { Workplace } from '../promises/ordeal.ts';
+import { requested } from '../requested.ts';
 import { canaries, type Subject, twinsOf } from './table.ts';
 
 const store = join(import.meta.dirname, 'store');
@@ -64,31 +65,25 @@ async function audit(configuration: object, { fault }: Subject) {
   return { exit, result: stdout && JSON.parse(stdout), output: stderr };
 }
 
-/** The diagonal takes the ways in turn, so it has each row and each column. */
-export function auditCanaries(part: 'the diagonal' | 'the other cells'): void {
-  const ways = Object.entries(configurations);
-  for (const [column, [way, configure]] of ways.entries()) {
-    const diagonal = canaries.filter((_, row) => row % ways.length === column);
-    const others = canaries.filter(canary => !diagonal.includes(canary));
-    const otherTwins = twinsOf([...diagonal, ...others]).slice(twinsOf(diagonal).length);
-    const twins = part === 'the diagonal' ? twinsOf(diagonal) : otherTwins;
-    const broken = part === 'the diagonal' ? diagonal : others;
+// The rows take the ways in turn, so that each row and each column runs. `ORDEAL_CANARIES=all` runs every cell.
+const ways = Object.entries(configurations);
+for (const [column, [way, configure]] of ways.entries()) {
+  const broken = canaries.filter((_, row) => requested('ORDEAL_CANARIES') === 'all' || row % ways.length === column);
 
-    test.concurrent.for(twins)(
-      `${way}: a correct store of $kind passes with the fault $fault`,
-      async (twin, { expect }) => {
-        const { exit, result, output } = await audit(configure(twin), twin);
-        expect(exit, output).toBe(0);
-        const underFaults = result.audits[0].cells.filter(({ family }) => family !== 'none' || twin.fault === 'none');
-        expect(underFaults, output).toContainEqual(expect.objectContaining({ state: 'held' }));
-      },
-    );
+  test.concurrent.for(twinsOf(broken))(
+    `${way}: a correct store of $kind passes with the fault $fault`,
+    async (twin, { expect }) => {
+      const { exit, result, output } = await audit(configure(twin), twin);
+      expect(exit, output).toBe(0);
+      const underFaults = result.audits[0].cells.filter(({ family }) => family !== 'none' || twin.fault === 'none');
+      expect(underFaults, output).toContainEqual(expect.objectContaining({ state: 'held' }));
+    },
+  );
 
-    test.concurrent.for(broken)(`${way}: a store that breaks $breaks fails`, async (canary, { expect }) => {
-      const { exit, result, output } = await audit(configure(canary), canary);
-      expect(exit, output).toBe(1);
-      const found = result.runs.flatMap(({ findings }) => findings.map(({ signature }) => signature.split(':')[0]));
-      expect(found, output).toContainEqual(expect.toBeOneOf(canary.findings));
-    });
-  }
+  test.concurrent.for(broken)(`${way}: a store that breaks $breaks fails`, async (canary, { expect }) => {
+    const { exit, result, output } = await audit(configure(canary), canary);
+    expect(exit, output).toBe(1);
+    const found = result.runs.flatMap(({ findings }) => findings.map(({ signature }) => signature.split(':')[0]));
+    expect(found, output).toContainEqual(expect.toBeOneOf(canary.findings));
+  });
 }
