@@ -5,7 +5,6 @@
  * `guess` finds the views of nearly every valid cell. Otherwise `deduce` adds only the links that have no alternative, so each gap that
  * it cannot close has a direct proof. If it finds none, `search` tries all remaining choices.
  */
-import { Random } from '../../base/random.ts';
 import type { Step } from './cell.ts';
 import { type Gap, Gaps, type Rules } from './gaps.ts';
 import { type Link, type Vertex, Views } from './views.ts';
@@ -59,23 +58,31 @@ function prepare(steps: readonly Step[], rules: Rules): { readonly views: Views;
  */
 function guess(views: Views, gaps: Gaps): boolean {
   const links: Link[] = [];
-  let random: Random | null = null;
+  const drawBelow = fixedDraws();
   let [stuckAt, retries] = [-1, 0];
   for (let gap = nextGap(views, gaps); gap; gap = nextGap(views, gaps)) {
-    const isRetry = gap.at.rank <= stuckAt && random?.chance(0.3);
+    const isRetry = gap.at.rank <= stuckAt && drawBelow(10) < 3;
     const options = gaps.options(gap, isRetry ? optionsInRetry : 1);
     if (options.length > 0) {
-      const option = isRetry ? random!.pick(options) : options[0]!;
+      const option = options[isRetry ? drawBelow(options.length) : 0]!;
       for (const link of closeGently(gap, option, { views, gaps })) links.push(link);
       continue;
     }
     retries = gap.at.rank > stuckAt ? 1 : retries + 1;
     stuckAt = Math.max(stuckAt, gap.at.rank);
     if (retries > Math.min(mostRetries, views.vertices.length / 10)) return false;
-    random ??= Random.fromSeed(0);
-    for (const link of links.splice(-random.integer(1, 4 + retries)).toReversed()) views.retract(link);
+    for (const link of links.splice(-1 - drawBelow(4 + retries)).toReversed()) views.retract(link);
   }
   return true;
+}
+
+/** A linear congruential generator. `Random` would load a library at each start of `ordeal check`. */
+function fixedDraws(): (bound: number) => number {
+  let state = 0;
+  return bound => {
+    state = (Math.imul(state, 1_664_525) + 1_013_904_223) >>> 0;
+    return Math.floor((state / 2 ** 32) * bound);
+  };
 }
 
 /** Adds the preferred links, or others if those would take the explanation of an earlier read away. Returns what it added. */
