@@ -256,7 +256,11 @@ function copyTypes() {
       },
     );
     mkdirSync(dirname(targetOf(file)), { recursive: true });
-    writeFileSync(targetOf(file), text);
+    // The inferred types of schemas are nested so deeply that most of their bytes are indentation.
+    writeFileSync(
+      targetOf(file),
+      text.replaceAll(/^(?: {4})+/gm, spaces => '\t'.repeat(spaces.length / 4)),
+    );
   }
 }
 
