@@ -17,3 +17,9 @@ export function isChanged(paths: readonly string[]): boolean {
   const changed = list === undefined ? [] : readFileSync(list, 'utf8').split('\n');
   return changed.some(file => paths.some(path => file.startsWith(path)));
 }
+
+/** For a table of stores or examples. In CI, the first row tests the shared code, and each other runs when its own source changes. */
+export function affectedRows<Row>(rows: readonly Row[], sourceOf: (row: Row) => readonly string[]): readonly Row[] {
+  if (runsEverything() || process.env['ORDEAL_CHANGED'] === undefined) return rows;
+  return rows.filter((row, at) => at === 0 || isChanged(sourceOf(row)));
+}

@@ -11,6 +11,8 @@ import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
 import { mentioning } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
+import { affectedRows } from '../requested.ts';
+import { sourceOf } from './changed-stores.ts';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 
@@ -33,7 +35,10 @@ const stores = [
   ['redis-sentinel', ['--nemesis', 'partition-follower', '--set', 'down-after=10000']],
 ] as const;
 
-test.each(stores)('%s keeps its promises under %j', async (system, flags) => {
+const networks = 'src/runtime/docker/network/';
+const affectedStores = affectedRows(stores, ([system]) => [...sourceOf(system), networks]);
+
+test.each(affectedStores)('%s keeps its promises under %j', async (system, flags) => {
   using workplace = new Workplace();
   const { exit, stdout, stderr } = await workplace.ordeal('run', system, '--time-limit', '8s', ...flags);
   expect(exit, stdout + stderr).toBe(0);
@@ -51,7 +56,13 @@ const described = [
   ['late-join/ordeal.yaml', []],
 ] as const;
 
-test.each(described)('the store that %s describes passes under faults', async (file, flags) => {
+const affectedExamples = affectedRows(described, ([file]) => [
+  join('test/docker', file, '..'),
+  'src/client/grpc/',
+  'src/system/described/',
+]);
+
+test.each(affectedExamples)('the store that %s describes passes under faults', async (file, flags) => {
   using workplace = new Workplace();
   const { exit, stdout, stderr } = await workplace.ordeal('run', here(file), ...flags);
   expect(exit, stdout + stderr).toBe(0);

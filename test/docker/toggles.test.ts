@@ -20,7 +20,8 @@ import { present } from '../../src/base/assert.ts';
 import { descriptionOf } from '../../src/system/catalogue.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { requested } from '../requested.ts';
-import { type Candidate, chosen, isCompiled, sourceOf } from './changed-stores.ts';
+import { folderOf } from '../system/folder-of.ts';
+import { type Candidate, chosen, isCompiled } from './changed-stores.ts';
 
 const folder = fileURLToPath(new URL('../toggles', import.meta.url));
 const named = requested('ORDEAL_TOGGLES');
@@ -41,7 +42,7 @@ const toggles = readdirSync(folder).flatMap((file): readonly Candidate[] => {
   const compiles = ({ system = common.system, settings }: Case): boolean =>
     isCompiled(present(descriptionOf({ name: present(system), bugs: [] })), { ...common.settings, ...settings });
   if (named === undefined && (isProbabilistic(file) || cases.some(compiles))) return [];
-  const source = all.flatMap(({ system }) => (system === undefined ? [] : sourceOf(system)));
+  const source = all.flatMap(({ system }) => (system === undefined ? [] : [folderOf(system)]));
   return [{ name: file, source: [`test/toggles/${file}`, ...source] }];
 });
 

@@ -14,7 +14,7 @@ import type { HistoryEvent } from '../../../src/history/event.ts';
 import { planRun, type RunRequest, runAndJudge } from '../../../src/index.ts';
 import { WarmCluster } from '../../../src/orchestrator/pool/warm-cluster.ts';
 import { workloadByName } from '../../../src/workloads/catalogue.ts';
-import { requested } from '../../requested.ts';
+import { affectedRows, requested } from '../../requested.ts';
 import { problemsBesides } from '../known-bugs.ts';
 import { type Cell, cells } from './matrix.ts';
 
@@ -22,7 +22,8 @@ const quick =
   'etcd/quota,nats/defaults/g-set,postgres/defaults/cas-counter,postgres/defaults/range-txn,etcd/defaults/range-txn,mysql/tiny/g-set';
 const out = '.ordeal/conformance';
 
-const selected = (requested('ORDEAL_CONFORMANCE')?.split(',') ?? quick.split(',')).flatMap(prefix => {
+const affected = affectedRows(quick.split(','), cell => [`src/client/${cell.split('/')[0]}/`, 'src/client/sql/']);
+const selected = (requested('ORDEAL_CONFORMANCE')?.split(',') ?? affected).flatMap(prefix => {
   const found = cells.filter(({ name }) => prefix === 'all' || `${name}/`.startsWith(`${prefix}/`));
   if (found.length === 0) throw new Error(`ORDEAL_CONFORMANCE: no cell matches "${prefix}"`);
   return found;

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { RunRecord } from '../../../src/verdict/record.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { requested } from '../../requested.ts';
+import { affectedRows, requested } from '../../requested.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -25,7 +25,9 @@ const patroni = [
   ['patroni', 'SYNCHRONOUS', 'false', [], ['lost-write']],
 ] as const;
 
-test.each([...zeromq, ...tarantool, ...(requested('ORDEAL_GROUPS') === 'all' ? patroni : [])])(
+const examples = affectedRows([zeromq, tarantool], ([[name]]) => [`examples/${name}/`, 'src/system/described/']);
+
+test.each([...examples.flat(), ...(requested('ORDEAL_GROUPS') === 'all' ? patroni : [])])(
   '%s with %s=%s',
   { timeout: 600_000 },
   async (example, variable, value, flags, findings) => {
