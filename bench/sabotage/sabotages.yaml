@@ -17,7 +17,7 @@
   from: 'return [...lines, `${match} ${counted} ${drop}`]'
   to: 'return [...lines, `${match} ${counted} accept`]'
 - name: power-loss-flushes-first
-  first: [test/docker/faults, test/docker/crash-models]
+  first: [test/docker/storage-faults]
   file: src/runtime/docker/pod/power-loss.ts
   from: 'pack("L", 2)'
   to: 'pack("L", 0)'
