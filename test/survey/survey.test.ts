@@ -4,7 +4,9 @@ import { expect, test } from 'vitest';
 import { sleep } from '../../src/base/time.ts';
 import { CodedFailure, DefiniteError } from '../../src/client/client.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
+import { abilities } from '../../src/generator/ability.ts';
 import { answerTo, factsInWords } from '../../src/survey/facts.ts';
+import { keyOperationsOf, trialsOf } from '../../src/survey/key-trials.ts';
 import { surveyStore } from '../../src/survey/survey.ts';
 import { workloadByName } from '../../src/workloads/catalogue.ts';
 import { FakeClock } from '../fake-clock.ts';
@@ -148,6 +150,12 @@ test.each([
   };
   const { workloads } = await surveyed(quirk, ['recreate'], program);
   expect(workloads.map(({ answer, sentAs, isViolation }) => [answer, sentAs, isViolation])).toEqual([expected]);
+});
+
+test.each(['lin-kv', 'rw-kv', 'lww-map', 'recreate'])('every function of %s has a trial', name => {
+  const workload = workloadByName(name);
+  const trials = abilities.flatMap(ability => trialsOf(ability, keyOperationsOf(workload)) ?? []);
+  expect(new Set(trials.map(({ invocation }) => invocation.f))).toEqual(new Set(workload.functions));
 });
 
 test('a store whose writes show late works, but has no fresh reads', async () => {
