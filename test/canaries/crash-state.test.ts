@@ -24,9 +24,9 @@ test('a log that is emptied too early is found, and its saved state fails again'
 });
 
 // A kill at the right moment would show the bug above. This one needs the loss of a call that has returned.
-test('a write that is acknowledged before its sync is lost', async () => {
+test('a rename without a sync of its directory is lost', async () => {
   using workplace = new Workplace();
-  const { exit, stdout } = await audit(workplace, 'acknowledge-before-sync');
+  const { exit, stdout } = await audit(workplace, 'no-directory-sync', ['--episodes', '16', '--bail']);
   expect(stdout).toContain('Acknowledged writes were lost');
   expect(exit).toBe(1);
 });

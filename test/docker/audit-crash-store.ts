@@ -5,9 +5,9 @@ import type { Workplace } from '../promises/ordeal.ts';
 
 const fixture = join(import.meta.dirname, 'crash-store');
 
-export function audit(workplace: Workplace, variant: string) {
+export function audit(workplace: Workplace, variant: string, budget = ['--episodes', '6']) {
   const file = join(workplace.out, 'store.yaml');
   const text = readFileSync(join(fixture, 'ordeal.yaml'), 'utf8');
   writeFileSync(file, text.replace('build: .', `build: ${fixture}`).replace('VARIANT: correct', `VARIANT: ${variant}`));
-  return workplace.ordeal('audit', file, '--fault', 'crash-state', '--episodes', '6', '--jobs', '1', '--seed', '1');
+  return workplace.ordeal('audit', file, '--fault', 'crash-state', ...budget, '--jobs', '1', '--seed', '1');
 }
