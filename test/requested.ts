@@ -18,7 +18,7 @@ export function isChanged(paths: readonly string[]): boolean {
   return changed.some(file => paths.some(path => file.startsWith(path)));
 }
 
-/** For a table of stores or examples. In CI, the first row tests the shared code, and each other runs when its own source changes. */
+/** For a table of stores, examples or transports. In CI, the first row always runs, and each other one when its own source changes. */
 export function affectedRows<Row>(rows: readonly Row[], sourceOf: (row: Row) => readonly string[]): readonly Row[] {
   if (runsEverything() || process.env['ORDEAL_CHANGED'] === undefined) return rows;
   return rows.filter((row, at) => at === 0 || isChanged(sourceOf(row)));

@@ -3,9 +3,12 @@
  * @covers src/runtime/docker/network src/runtime/link
  */
 import { clusterContract } from '../contract/cluster.ts';
+import { affectedRows } from '../requested.ts';
 import { textCluster } from './text-cluster.ts';
 
-for (const network of ['direct', 'overlay'] as const)
+const networks = ['src/runtime/docker/network/', 'src/runtime/link/'];
+
+for (const network of affectedRows(['direct', 'overlay'] as const, () => networks))
   clusterContract(`Docker with the ${network} network`, () => textCluster({ network }), {
     impaired: network === 'overlay',
   });

@@ -33,6 +33,7 @@ import { holderImage } from '../../src/runtime/docker/pod/holder-image.ts';
 import { mentioning } from '../messages.ts';
 import { ownAddress, Ways } from './engine-ways.ts';
 import { FakeRegistry } from './fake-registry.ts';
+import { affectedRows } from '../requested.ts';
 import { textCluster } from './text-cluster.ts';
 
 const clock = systemClock();
@@ -137,7 +138,7 @@ describe('a cluster runs on an engine that is reached', () => {
     },
   };
 
-  test.each(Object.entries(setUps))('%s', async (_, setUp) => {
+  test.each(affectedRows(Object.entries(setUps), () => ['src/runtime/docker/engine/']))('%s', async (_, setUp) => {
     await setUp();
     await live();
   });
