@@ -259,7 +259,7 @@ function copyTypes() {
     // The inferred types of schemas are nested so deeply that most of their bytes are indentation.
     writeFileSync(
       targetOf(file),
-      text.replaceAll(/^(?: {4})+/gm, spaces => '\t'.repeat(spaces.length / 4)),
+      text.replaceAll(/^(?: {4}){2,}/gm, spaces => '\t'.repeat(spaces.length / 4)),
     );
   }
 }
