@@ -24,7 +24,8 @@ let stranger: Docker.Container;
 beforeAll(async () => {
   const signal = new AbortController().signal;
   const image = await ensureImage(holderImage, { docker, onProgress: () => undefined, signal });
-  stranger = await docker.createContainer({ Image: image, Labels: { run: 'somebody else' } });
+  // The image's own command ends when no harness connects to it.
+  stranger = await docker.createContainer({ Image: image, Cmd: ['sleep', '3600'], Labels: { run: 'somebody else' } });
   await stranger.start();
 });
 
