@@ -25,7 +25,11 @@ beforeAll(async () => {
   const signal = new AbortController().signal;
   const image = await ensureImage(holderImage, { docker, onProgress: () => undefined, signal });
   // The image's own command ends when no harness connects to it.
-  stranger = await docker.createContainer({ Image: image, Cmd: ['sleep', '3600'], Labels: { run: 'somebody else' } });
+  stranger = await docker.createContainer({
+    Image: image,
+    Entrypoint: ['sleep', '3600'],
+    Labels: { run: 'somebody else' },
+  });
   await stranger.start();
 });
 
