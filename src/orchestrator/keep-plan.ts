@@ -37,7 +37,7 @@ export function failureKeeper(folder: string): (outcome: Failure) => string {
   // A bug that needs no fault shows under all of them, so an invocation keeps one plan for each finding until it is shrunk.
   const kept = new Set<string>();
   return outcome => {
-    const key = `${describeSystem(outcome.plan)} ${outcome.blocking[0]?.signature}`;
+    const key = `${describeSystem(outcome.plan)} ${signaturesOf(outcome.blocking[0] ?? { signature: '' })[0]}`;
     try {
       const file = kept.has(key) ? null : keepFailure(folder, outcome);
       if (file === null) return '';
@@ -106,12 +106,17 @@ interface Neighbours {
 
 /** The plans for the same signature on the same system. A fixed one keeps its file, since it guards against its own bug. */
 function plansLike(folder: string, failing: FailingPlan): Neighbours {
-  const words = `${describeSystem(failing).slice(-100)} ${failing.failure.signature.slice(0, 100)}`;
-  const stem = `${words.match(/[\w=.]+/g)?.join('-')}`.replace(/^\.+/, '');
-  const numbered = (number: number): string => join(folder, `${stem}${number > 1 ? `-${number}` : ''}.json`);
+  const stemOf = (signature: string): string => {
+    const words = `${describeSystem(failing).slice(-100)} ${signature.slice(0, 100)}`;
+    return `${words.match(/[\w=.]+/g)?.join('-')}`.replace(/^\.+/, '');
+  };
+  const numbered = (number: number): string =>
+    join(folder, `${stemOf(failing.failure.signature)}${number > 1 ? `-${number}` : ''}.json`);
+  // Timing decides which of these names a run gives its finding.
+  const stems = signaturesOf(failing.failure).map(stemOf);
   const taken = orElse(() => readdirSync(folder), [])
-    .map(name => join(folder, name))
-    .filter(file => file === numbered(1) || file === numbered(Number(/-(\d+)\.json$/.exec(file)?.[1])));
+    .filter(name => stems.some(stem => name.startsWith(stem) && /^(-\d+)?\.json$/.test(name.slice(stem.length))))
+    .map(name => join(folder, name));
   let free = 1;
   while (taken.includes(numbered(free))) free++;
   const unfixed = taken.flatMap(file => {

@@ -48,6 +48,21 @@ test('of several bugs with one signature and one seed, each keeps a plan that sh
   fc.assert(property, { numRuns: fuzzRuns(300) });
 });
 
+test.each([
+  ['stale-read', 'stale-or-lost'],
+  ['stale-or-lost', 'stale-read'],
+])('a %s and a later %s share one plan', (...ids) => {
+  using place = new Workplace();
+  const [first, later] = ids.map(id => ({ signature: `${id}:lin-kv`, title: id }));
+  const [plan, keep] = [planWith(['kill']), failureKeeper(place.out)];
+  keep({ plan, blocking: [first], directory: null });
+  keep({ plan: planWith(['pause']), blocking: [later], directory: null });
+  failureKeeper(place.out)({ plan, blocking: [later], directory: null });
+  const failure = failureOfToday({ ...later, failed: 3, runs: 3 });
+  keepShrunk(place.out, { ...planWith([]), failure }, { from: [plan], onlyIfNew: false });
+  expect(readdirSync(place.out)).toEqual([`toy-${ids[0]}-lin-kv.json`]);
+});
+
 test('a shrunk plan replaces the plan that it came from', () => {
   using place = new Workplace();
   const plan = planWith(['kill', 'pause']);
