@@ -18,17 +18,44 @@ export interface Fingerprint {
   readonly held?: readonly string[];
 }
 
+type Pair = Record<'known' | 'seen', Fingerprint | undefined>;
+
 /**
- * Whether `seen` may be the bug that `known` describes. A crash matches only the same crash. Of lost calls and held functions, any may
- * be the cause, so one in common suffices. A bug that needs no hold may show during one, but only a known lost call explains a crash state.
+ * Whether `seen` may be the bug that `known` describes. A crash matches only the same crash, and a crash state must lose every known call.
+ * Any of the held functions may be the cause, so one in common suffices. A bug that needs no hold may show during one.
  */
-export function matchesFingerprint({
-  known = {},
-  seen = {},
-}: Record<'known' | 'seen', Fingerprint | undefined>): boolean {
-  const shares = (field: 'lost' | 'held'): boolean => known[field]?.some(each => seen[field]?.includes(each)) ?? true;
-  if (seen.lost && !known.lost) return false;
-  return crashKey(known) === crashKey(seen) && shares('lost') && shares('held');
+export function matchesFingerprint({ known = {}, seen = {} }: Pair): boolean {
+  const hasLost = known.lost?.every(call => seen.lost?.includes(call)) ?? seen.lost === undefined;
+  const hasHeld = known.held?.some(name => seen.held?.includes(name)) ?? true;
+  const common = commonCrash(known, seen);
+  return hasLost && hasHeld && common !== null && common.message === known.message;
+}
+
+/**
+ * What two runs of one plan have in common: the words of the error that stay, and the calls that both lost. Null if they differ in more.
+ * Plain words cannot be told from data by their form, so only this shows that they vary.
+ */
+export function commonFingerprint({ known = {}, seen = {} }: Pair): Fingerprint | null {
+  const crash = commonCrash(known, seen);
+  const lost = known.lost?.filter(call => seen.lost?.includes(call));
+  const common = crash && { ...crash, ...(lost && { lost }) };
+  return common && lost?.length !== 0 && matchesFingerprint({ known: common, seen }) ? common : null;
+}
+
+/** The first word names the error, and the condition of an assertion is source code, so neither varies. */
+function commonCrash(known: Fingerprint, seen: Fingerprint): Fingerprint | null {
+  if (crashKey(known) === crashKey(seen)) return known;
+  const isSamePlace = crashKey({ ...known, message: '' }) === crashKey({ ...seen, message: '' });
+  if (!isSamePlace || !known.message || !seen.message || /^assertion failed: /i.test(known.message)) return null;
+  const word = /[\p{L}#_-]+/gu;
+  if (known.message.replace(word, '#') !== seen.message.replace(word, '#')) return null;
+  const theirs = seen.message.match(word) ?? [];
+  let at = 0;
+  const message = known.message.replace(word, own => (own === theirs[at++] ? own : '#'));
+  const kept = message.match(word)?.filter(each => each !== '#') ?? [];
+  const [first, ...others] = theirs.filter(each => each !== '#');
+  const isMostlyKept = known.frames ? 2 * kept.length > others.length : 3 * kept.length >= 2 * (others.length + 1);
+  return isMostlyKept && kept[0] === first ? { ...known, message } : null;
 }
 
 /**

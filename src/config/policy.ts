@@ -10,12 +10,18 @@ import { wallTime } from '../base/time.ts';
 import { expectsPass, type Policy } from '../verdict/policy.ts';
 import { resolveQuarantine } from '../verdict/quarantine.ts';
 import { knownBugSchema, policySchema } from '../verdict/schemas.ts';
-import { describeSystem, type PlannedRun } from '../run/plan.ts';
+import { describeSystem, type MeasuredCause, type PlannedRun } from '../run/plan.ts';
 import { runDirectory } from '../run/run-directory.ts';
 import { coversEpisode } from './audit-quarantine.ts';
 import { loadQuarantine } from './quarantine.ts';
 import { readText } from './yaml/document.ts';
 import { placeOfStore } from '../run/bug-place.ts';
+import { type Cause, isTrigger } from '../diagnosis/known-bug.ts';
+import type { Timetable } from '../fault/part-of-schedule.ts';
+import { orElse } from '../base/or-else.ts';
+import { sum } from '../base/sum.ts';
+import { namesOf } from '../fault/family.ts';
+import { faultKind } from '../fault/kinds/catalogue.ts';
 
 export function policyOf(
   planned: PlannedRun,
@@ -39,17 +45,35 @@ export function policyOf(
 }
 
 function bugPolicy(planned: PlannedRun): Pick<Policy, 'bugs' | 'replayOf' | 'skipsControls' | 'filing'> {
-  const { plan, known, savedBugs = [], replayOf, skipsControls, tuning, isExploratory } = planned;
-  const own = (known?.bugs ?? []).map(({ extent, ...bug }) => {
-    const isAlike = bug.plan.workload === plan.workload && bug.plan.nodes === plan.nodes.length;
-    // Episodes vary their load.
-    const isComparable = isAlike && !isExploratory && plan.episode === undefined;
-    return knownBugSchema.parse(isComparable ? { ...bug, extent } : bug);
-  });
+  const { known, savedBugs = [], replayOf, skipsControls, tuning } = planned;
+  const own = (known?.bugs ?? []).map(bug =>
+    knownBugSchema.parse({ ...bug, causes: bug.causes.map(cause => ({ ...cause, ...comparison(cause, planned) })) }),
+  );
   const bugs = [...own, ...savedBugs];
   return {
     ...(bugs.length > 0 && { bugs, ...withoutUndefined({ replayOf, skipsControls }) }),
     ...(known && { filing: { folder: known.folder, ...placeOfStore(planned), ...(tuning && { tuning }) } }),
+  };
+}
+
+const killsPerLoop = 10;
+
+/** How the run differs from the plan with which the extent was measured. */
+function comparison(
+  cause: MeasuredCause,
+  { plan, faults, isExploratory }: PlannedRun,
+): Pick<Cause, 'repeats' | 'hasOtherLoad'> {
+  const isAlike = cause.plan.workload === plan.workload && cause.plan.nodes === plan.nodes.length;
+  const triggersIn = ({ schedule }: Timetable): number => {
+    const own = schedule.filter(({ kind, parameters }) =>
+      cause.trigger.some(word => orElse(() => isTrigger(word, namesOf(faultKind(kind, faults), parameters)), false)),
+    );
+    return Math.max(1, sum(own.map(({ kind }) => (kind === 'restart-loop' ? killsPerLoop : 1))));
+  };
+  const repeats = triggersIn(plan) / triggersIn(cause.plan);
+  return {
+    ...(repeats > 1 && { repeats }),
+    ...((!isAlike || isExploratory || plan.episode !== undefined) && { hasOtherLoad: true }),
   };
 }
 

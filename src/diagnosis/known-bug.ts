@@ -16,10 +16,6 @@ export interface KnownBug {
   readonly status: (typeof bugStatuses)[number];
   /** The ways in which it shows. Users merge two bugs by joining these lists. */
   readonly causes: readonly Cause[];
-  /** By symptom, the largest `Finding.extent` in a run of its plan. */
-  readonly extent?: Readonly<Record<string, number>>;
-  /** The most operations that the store served in one of those runs. */
-  readonly operations?: number;
   readonly reason?: string;
   readonly issue?: string;
   readonly owner?: string;
@@ -43,6 +39,14 @@ export interface Cause {
   /** Signatures without their workload. */
   readonly symptoms: readonly string[];
   readonly fingerprint?: Fingerprint;
+  /** By symptom, the largest `Finding.extent` in a run of its plan. */
+  readonly extent?: Readonly<Record<string, number>>;
+  /** The most operations that the store served in one of those runs. */
+  readonly operations?: number;
+  /** Set in the policy of a run that has more faults of the trigger than that plan: how many times as many. */
+  readonly repeats?: number;
+  /** Set in the policy of an episode, and of a run whose workload or node count is not that of the plan. */
+  readonly hasOtherLoad?: boolean;
 }
 
 /** What a violation looks like, whatever came before it. */

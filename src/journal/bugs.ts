@@ -8,6 +8,9 @@ import { cleanRunsNeeded, failuresToBeWorse } from '../verdict/fixed.ts';
 import type { SuiteProblem } from '../verdict/suite.ts';
 import type { Execution } from './execution.ts';
 import { entriesOfType, type EntryOf, type Journal } from './schema.ts';
+import { present } from '../base/assert.ts';
+import { groupBy } from '../base/group-by.ts';
+import { sum } from '../base/sum.ts';
 
 export type ListedBug = EntryOf<'bugs'>['bugs'][number];
 
@@ -38,14 +41,31 @@ export type BugState = z.infer<typeof bugStateSchema>;
 export function bugStates(journals: readonly Journal[]): readonly BugState[] {
   const bugs = listedBugs(journals);
   const runs = bugs.length === 0 ? [] : runsInOrder(journals);
-  return bugs.map(bug => stateOf(bug, runs));
+  return statesOf(bugs, runs);
+}
+
+/** A bug with several plans has the state of the one that is furthest from showing a fix. */
+export function statesOf(listed: readonly ListedBug[], runs: readonly Execution[]): readonly BugState[] {
+  const order: readonly BugState['state'][] = [
+    'still fixed',
+    'looks fixed',
+    'not seen',
+    'not replayed',
+    'known',
+    'worse',
+  ];
+  return Array.from(groupBy(listed, ({ name }) => name).values(), plans => {
+    const all = plans.map(plan => stateOf(plan, runs));
+    const [worst] = all.toSorted((one, other) => order.indexOf(other.state) - order.indexOf(one.state));
+    return { ...present(worst), replays: sum(all.map(({ replays }) => replays)) };
+  });
 }
 
 export function listedBugs(journals: readonly Journal[]): readonly ListedBug[] {
   const listed = journals.flatMap(journal => entriesOfType(journal, 'bugs')).flatMap(({ bugs }) => bugs);
   // Shards in one directory count each other's replays as earlier ones.
   const leastLast = listed.toSorted((one, other) => other.cleanBefore - one.cleanBefore);
-  return [...new Map([...listed, ...leastLast].map(bug => [bug.name, bug])).values()];
+  return [...new Map([...listed, ...leastLast].map(bug => [`${bug.name} ${bug.plan}`, bug])).values()];
 }
 
 export function runsInOrder(journals: readonly Journal[]): readonly Execution[] {
@@ -66,6 +86,8 @@ export function stateOf(bug: ListedBug, runs: readonly Execution[]): BugState {
   if (alarm) return { ...facts, state: alarm };
   if (seen.length > 0) return { ...facts, state: hasBecomeFrequent(bug, runs) ? 'worse' : 'known' };
   if (passed.length === 0) return { ...facts, state: 'not replayed', reason: whyNotReplayed(bug, replays.at(-1)) };
+  if (bug.status === 'fixed' && passed.every(({ isPartial }) => isPartial))
+    return { ...facts, state: 'not replayed', reason: 'there was time only for the beginning of its plan' };
   if (bug.status === 'fixed') return { ...facts, state: 'still fixed' };
   return { ...facts, state: clean >= facts.needed ? 'looks fixed' : 'not seen' };
 }

@@ -37,7 +37,7 @@ const listedBug = z.object({
   folder: text.optional(),
   status: z.enum(bugStatuses),
   rate: rateSchema,
-  /** A digest of its plan and causes, which survives a renaming. */
+  /** A digest of one cause and its plan, which survives renaming and merging. A bug is listed once for each. */
   plan: text,
   /** The clean replays of earlier invocations. */
   cleanBefore: z.int(),

@@ -28,6 +28,7 @@ import { asError, interruption, type Recorded, supervise } from './supervision.t
 import { writeReport } from './write-report.ts';
 import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
 import type { BugControl } from './bugs/controls.ts';
+import { isUnavoidableCrash } from '../verdict/bugs/matches.ts';
 
 export interface SessionOptions {
   /** The output directory, in which each run gets a subdirectory. @default '.ordeal' */
@@ -134,7 +135,8 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
       signal,
       directory,
     });
-    recorded = await supervision.recorded(run(supervision.options));
+    const survives: RunOptions['survives'] = ({ fingerprint }) => isUnavoidableCrash(policy, fingerprint);
+    recorded = await supervision.recorded(run({ ...supervision.options, survives }));
     await options.beforeCheck?.();
     options.onProgress?.('checking the history');
     const ended = { ...planned, directory, policy, facts: recorded.facts };

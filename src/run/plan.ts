@@ -23,7 +23,7 @@ import type { TopologyName } from '../system/maelstrom/topology.ts';
 import type { System, SystemChoice } from '../system/system.ts';
 import type { CrashTrial, SavedState } from './crash-states/trial.ts';
 import type { FieldWith } from './plan-fields.ts';
-import type { BugPlace, KnownBug } from '../diagnosis/known-bug.ts';
+import type { BugPlace, Cause, KnownBug } from '../diagnosis/known-bug.ts';
 
 export interface Plan extends DataAndLoad {
   readonly version: FormatVersion;
@@ -129,6 +129,10 @@ export interface KnownFailure {
 /** The content of a bug file. */
 export interface BugRecord extends KnownBug, BugPlace {
   readonly file: string;
+  readonly causes: readonly MeasuredCause[];
+}
+
+export interface MeasuredCause extends Cause {
   /** How often its plan showed it when it was accepted. */
   readonly rate: { readonly failed: number; readonly runs: number };
   readonly plan: BugPlan;

@@ -5,8 +5,11 @@ import type { EarlierData } from './mix/earlier-data.ts';
 import type { Participant } from './mix/barrier.ts';
 import type { PlannedRun } from './plan.ts';
 import type { RunDirectory } from './run-directory.ts';
+import type { Crash } from '../runtime/crashes/crash.ts';
 
 export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
+  /** Whether the run goes on after this crash, with its node restarted. @default it ends */
+  readonly survives?: (crash: Crash) => boolean;
   readonly directory: RunDirectory;
   readonly clock: Clock;
   /** For a history that begins with a copy of another: the wall time at its zero. @default now */

@@ -25,7 +25,7 @@ export interface Policy {
   readonly claims?: Claims;
   /** Set for audit episodes, which overload the host on purpose and may try faults that have no effect. */
   readonly isExploratory?: boolean;
-  /** The bugs on file for its store. One has an extent only if the run can be compared with its plan. */
+  /** The bugs on file for its store. */
   readonly bugs?: readonly KnownBug[];
   /** The bug whose plan this is. */
   readonly replayOf?: string;

@@ -33,8 +33,10 @@ export interface RunRecord {
   readonly controls?: readonly Control[];
 }
 
-/** The plan of the run without some fault kinds, or the plan of a bug. */
-export type ControlRequest = { readonly without: readonly string[] } | { readonly planOf: string };
+/** The plan of the run without some fault kinds, or the plan of a bug's cause, by its index. */
+export type ControlRequest =
+  | { readonly without: readonly string[] }
+  | { readonly planOf: string; readonly cause: number };
 
 export interface Control {
   readonly request: ControlRequest;

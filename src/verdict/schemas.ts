@@ -80,7 +80,7 @@ const observationsSchema: z.ZodType<Observations> = z.object({
 });
 
 const controlSchema: z.ZodType<Control> = z.object({
-  request: z.union([z.object({ without: texts }), z.object({ planOf: text })]),
+  request: z.union([z.object({ without: texts }), z.object({ planOf: text, cause: count })]),
   got: z.enum([...runVerdicts, 'interrupted', 'not run']),
   title: text,
   found: z.array(z.object({ symptom: text, fingerprint: fingerprintSchema.optional(), extent: count.exactOptional() })),
@@ -122,9 +122,17 @@ export const knownBugSchema: z.ZodType<KnownBug> = z.object({
   name: text,
   title: text,
   status: z.enum(bugStatuses),
-  causes: z.array(z.object({ trigger: texts, symptoms: texts, fingerprint: fingerprintSchema.exactOptional() })),
-  extent: z.record(text, count).exactOptional(),
-  operations: count.exactOptional(),
+  causes: z.array(
+    z.object({
+      trigger: texts,
+      symptoms: texts,
+      fingerprint: fingerprintSchema.exactOptional(),
+      extent: z.record(text, count).exactOptional(),
+      operations: count.exactOptional(),
+      repeats: z.number().exactOptional(),
+      hasOtherLoad: z.boolean().exactOptional(),
+    }),
+  ),
   reason: note,
   issue: note,
   owner: note,

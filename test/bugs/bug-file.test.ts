@@ -9,6 +9,13 @@ import { bugPlanOf } from '../../src/orchestrator/bugs/file-bug.ts';
 import { storeName } from '../../src/run/bug-place.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 
+const evidence = {
+  rate: { failed: 7, runs: 10 },
+  extent: { 'lost-write': 12 },
+  plan: bugPlanOf(
+    makePlan({ bin: 'store --password hunter2-literal', seed: '007', timeLimit: '5s', nemesis: ['kill-one'] }),
+  ),
+};
 const fields = {
   title: 'KeyError: # in rebuild',
   status: 'open',
@@ -19,12 +26,7 @@ const fields = {
     { trigger: ['kill', 'pause'], symptoms: ['node-died'], fingerprint: { message: 'a: #, [b]', frames: ['f', 'g'] } },
     { trigger: ['hold'], symptoms: ['lost-write'], fingerprint: { held: ['flush'] } },
     { trigger: [], symptoms: ['stale-read'] },
-  ],
-  rate: { failed: 7, runs: 10 },
-  extent: { 'lost-write': 12 },
-  plan: bugPlanOf(
-    makePlan({ bin: 'store --password hunter2-literal', seed: '007', timeLimit: '5s', nemesis: ['kill-one'] }),
-  ),
+  ].map(cause => ({ ...cause, ...evidence })),
 } as const;
 const text = changedText(null, fields);
 const read = (content: string) => parseBug(content, 'a.yaml');
@@ -37,8 +39,8 @@ function expectSameExcuseOrLine(content: string) {
     expect(error).toMatchObject({ exit: 64, place: { file: 'a.yaml', line: expect.any(Number) } });
     return;
   }
-  const { causes, status, system, extent, expires } = fields;
-  expect(bug).toMatchObject({ causes, status, system, extent, expires });
+  const { status, system, expires } = fields;
+  expect(bug).toMatchObject({ causes: fields.causes.map(({ plan: _, ...excuse }) => excuse), status, system, expires });
 }
 
 test.each([
@@ -62,7 +64,9 @@ test('a file that was cut off is rejected with a line', () => {
 
 test('a line that is lost, doubled, emptied or moved sideways never widens an excuse', () => {
   const lines = text.split('\n');
-  for (const [at, line] of lines.slice(0, lines.indexOf('plan:')).entries()) {
+  for (const [at, line] of lines.entries()) {
+    // A plan excuses nothing.
+    if (line.startsWith(' '.repeat(6))) continue;
     // Deleting the date is how a user lifts it.
     const lost = line.startsWith('expires') ? [] : [[]];
     for (const damaged of [...lost, [line, line], [line.replace(/: .*/, ':')], [`  ${line}`], [line.trim()]])

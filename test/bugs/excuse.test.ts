@@ -1,12 +1,13 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type KnownBug, symptomsOf } from '../../src/diagnosis/known-bug.ts';
-import { stateOf } from '../../src/journal/bugs.ts';
+import { stateOf, statesOf } from '../../src/journal/bugs.ts';
 import { defaultPolicy } from '../../src/verdict/policy.ts';
 import type { RunRecord } from '../../src/verdict/record.ts';
 import { decideRun } from '../../src/verdict/run.ts';
 import { policySchema, recordSchema } from '../../src/verdict/schemas.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
+import { commonFingerprint, matchesFingerprint } from '../../src/base/fingerprint.ts';
 
 const families = {
   kill: 'crash',
@@ -87,7 +88,7 @@ test.each([
   [51, 10, 'worse'],
 ])('an extent of 10 that is now %i, and %i in its own plan, is %s', (extent, again, state) => {
   const record = recordOf('lost-write', { extent });
-  const policy = policyOf({ trigger: [] }, { extent: { 'lost-write': 10 } });
+  const policy = policyOf({ trigger: [], extent: { 'lost-write': 10 } });
   const { blocking, waived } = decide(record, policy, { found: [{ symptom: 'lost-write', extent: again }] });
   expect(state === 'worse' ? blocking : waived).toMatchObject([{ bug: { state } }]);
 });
@@ -121,10 +122,10 @@ test.each([
 });
 
 test.each([
-  [100, [{ planOf: 'a' }]],
+  [100, [{ planOf: 'a', cause: 0 }]],
   [400, undefined],
 ])('four times the extent in %i instead of 100 operations asks for %j', (served, due) => {
-  const policy = policyOf({ trigger: [] }, { extent: { 'lost-write': 10 }, operations: 100 });
+  const policy = policyOf({ trigger: [], extent: { 'lost-write': 10 }, operations: 100 });
   const record = Object.assign(recordOf('lost-write', { extent: 40 }), { observations: { served } });
   expect(decideRun(record, policy).due).toEqual(due);
 });
@@ -154,8 +155,83 @@ test.each(symptomsOf({ symptoms: ['lost-write'] }).slice(1))(
 
 test('a large loss that also shows without the trigger is another bug, and not a worse one', () => {
   const record = recordOf('lost-write', { extent: 500 });
-  const policy = policyOf({}, { extent: { 'lost-write': 10 } });
+  const policy = policyOf({ extent: { 'lost-write': 10 } });
   expect(decideRun(record, policy)).toMatchObject({ got: 'unknown', blocking: [] });
   const { blocking } = decide(record, policy, { got: 'fail', found: [{ symptom: 'lost-write' }] });
   expect(blocking).toMatchObject([{ bug: { state: 'different' } }]);
+});
+
+test.each([
+  ['lost-write', 300, 1, 'fail'],
+  ['lost-write', 300, 8, 'pass'],
+  ['lost-write', 90, 1, 'pass'],
+  ['wrong-refusal', 300, 1, 'pass'],
+])(
+  'under another load, a %s of %i in 1,000 operations after %i times the faults: %s',
+  (id, extent, repeats, verdict) => {
+    const policy = policyOf({ extent: { 'lost-write': 10 }, operations: 1_000, hasOtherLoad: true, repeats });
+    const record = Object.assign(recordOf(id, { extent }), { observations: { served: 1_000 } });
+    expect(decideRun(record, { ...policy, skipsControls: true }).got).toBe(verdict);
+  },
+);
+
+test('merging two bugs changes no verdict', () => {
+  const size = fc.integer({ min: 1, max: 200 });
+  const cause = fc.record({ trigger: fc.subarray(kinds), extent: fc.record({ 'lost-write': size }) });
+  const property = fc.property(cause, cause, fc.subarray(kinds), size, size, (one, other, faults, extent, again) => {
+    const apart = [...policyOf(one).bugs, ...policyOf(other, { name: 'b' }).bugs];
+    const merged = [{ ...apart[0], causes: apart.flatMap(({ causes }) => causes) }];
+    const [before, after] = [apart, merged].map(bugs => {
+      const [record, policy] = [recordOf('lost-write', { extent }, faults), { ...policyOf(), bugs }];
+      const controls = (decideRun(record, policy).due ?? []).map(request => ({
+        ...{ request, got: 'pass', title: '' },
+        found: 'planOf' in request ? [{ symptom: 'lost-write', extent: again }] : [],
+      }));
+      return decideRun({ ...record, controls }, policy).got;
+    });
+    expect(after).toBe(before);
+  });
+  fc.assert(property, { numRuns: fuzzRuns(1_000) });
+});
+
+test('a bug is called fixed exactly if each of its plans was replayed whole, and often enough', () => {
+  const replay = fc.record({ replayOf: fc.constantFrom('p', 'q'), isPartial: fc.boolean() });
+  const property = fc.property(fc.array(replay), fc.constantFrom('open', 'fixed'), (runs, status) => {
+    const plans = ['p', 'q'].map(plan => ({ name: 'a', status, rate: { failed: 9, runs: 10 }, plan, cleanBefore: 0 }));
+    const whole = plans.map(({ plan }) => runs.filter(each => each.replayOf === plan && !each.isPartial).length);
+    const states = statesOf(
+      plans,
+      runs.map(each => ({ ...clean, ...each })),
+    );
+    expect(states.map(({ state }) => state.endsWith('fixed'))).toEqual([
+      Math.min(...whole) >= (status === 'open' ? 2 : 1),
+    ]);
+  });
+  fc.assert(property, { numRuns: fuzzRuns(1_000) });
+});
+
+test('a crash state is known only if it has lost every known call', () => {
+  const calls = fc.subarray(['write log', 'write index', 'rename a to b'], { minLength: 1 });
+  const property = fc.property(calls, calls, (known, seen) => {
+    const record = recordOf('lost-write', { fingerprint: { lost: seen } });
+    const { got } = decide(record, policyOf({ fingerprint: { lost: known } }));
+    expect(got).toBe(known.every(call => seen.includes(call)) ? 'pass' : 'fail');
+  });
+  fc.assert(property, { numRuns: fuzzRuns(200) });
+});
+
+test.each([
+  ['Error: no table users', 'Error: no table orders', 'Error: no table #'],
+  ['bad role leader in term #', 'bad role pre-candidate in term #', 'bad role # in term #'],
+  ['KeyError: no table', 'TypeError: no table', undefined],
+  ['Error: lease expired', 'Error: index corrupt', undefined],
+  ['Assertion failed: size > #', 'Assertion failed: term > #', undefined],
+])('replays that crash with "%s" and "%s" have in common: %s', (one, other, message) => {
+  const [known, seen] = [one, other].map(each => ({ message: each, frames: ['f'] }));
+  expect(matchesFingerprint({ known, seen })).toBe(false);
+  const common = commonFingerprint({ known, seen });
+  expect(common?.message).toBe(message);
+  if (common)
+    expect([known, seen].map(each => matchesFingerprint({ known: common, seen: each }))).toEqual([true, true]);
+  expect(commonFingerprint({ known, seen: { ...seen, frames: ['g'] } })).toBeNull();
 });

@@ -47,7 +47,7 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     using project = await withKnown('tail');
     await project.ordeal(1, `close ${loss}`);
     // As if it had been measured in full.
-    project.edit(lossFile, /^rate: .*/m, 'rate: 10 of 10 # measured');
+    project.edit(lossFile, /rate: \d+ of \d+/, 'rate: 10 of 10 # measured');
     project.plant('');
     const night = await project.json(0, 'audit -w lin-kv --fault none --episodes 1 --for 5m --seed 1');
     expect(night.bugs).toMatchObject([{ state: 'looks fixed', clean: 2 }]);
@@ -78,6 +78,15 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     expect(await project.accept('.ordeal', 4)).toMatchObject([{ causes: [{ trigger: ['kill'] }] }]);
     await project.gate(0, 'warm');
     await project.gate(1, 'warm cache');
+  });
+
+  test('a run goes on after a known crash that needs no fault, whatever name its error has', async () => {
+    using project = await withKnown('crash-often');
+    expect(project.bugs()).toMatchObject([
+      { causes: [{ trigger: [], fingerprint: { message: 'LookupError: no table #' } }] },
+    ]);
+    expect((await project.gate(0, 'crash-often')).bugs).toMatchObject([{ state: 'known' }]);
+    await project.gate(1, 'crash-often drop');
   });
 
   test('the crash of a worker that is replaced can be accepted', async () => {

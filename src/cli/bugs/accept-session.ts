@@ -193,7 +193,7 @@ function filedText({ bug, change }: Filed, { cause, rate, isConfirmed }: Measure
       ? '  It needs no fault, so it hides every bug with a related symptom, under any fault. Fix it soon.'
       : `  It cannot be told from another bug with the same ${what}.`,
     ...(cause.trigger.length === 0 && cause.fingerprint?.exit
-      ? ['  A run that it ends early tests too little, and will not pass.']
+      ? ['  It needs no fault, so runs will restart the node and go on.']
       : []),
     ...(isConfirmed
       ? []

@@ -38,7 +38,8 @@ interface Named {
 }
 
 export async function closeSession(named: Named, flags: CloseFlags): Promise<ExitCode> {
-  const replay = await replayOf(named, flags);
+  const replays = await replaysOfBug(named, flags);
+  const { bug } = present(replays[0]);
   const { out, jobs, from = [] } = flags;
   const outs = [out, ...findRecords(from, name => name === journalsFolder).map(dirname)];
   if (from.length > 0 && outs.length === 1)
@@ -51,16 +52,16 @@ export async function closeSession(named: Named, flags: CloseFlags): Promise<Exi
   );
   const { signal } = interrupt;
   const journal = await openJournal({ startedAt: wallTime(), command: 'close', shard: onlyShard }, { out });
-  enterBugs(journal, [replay], outs);
+  enterBugs(journal, replays, outs);
   journal.startBudget();
-  process.stderr.write(`replaying the plan of ${replay.bug.name}\n`);
+  process.stderr.write(`replaying the plan of ${bug.name}\n`);
   const context = { journal, out, jobs, signal, quiet: false, stream: process.stdout, onShown: () => undefined };
-  await replayBugs([replay], { ms: flags.budget, isGate: false }, context);
+  await replayBugs(replays, { ms: flags.budget, isGate: false }, context);
   journal.append({ type: 'end', interrupted: signal.aborted, seconds: journal.spentMs() / 1000 });
-  return signal.aborted ? exitCode.interrupted : conclude(replay.bug, journal);
+  return signal.aborted ? exitCode.interrupted : conclude(bug, journal);
 }
 
-async function replayOf({ bug, target }: Named, flags: CloseFlags): Promise<Replay> {
+async function replaysOfBug({ bug, target }: Named, flags: CloseFlags): Promise<readonly Replay[]> {
   const name = basename(bug).replace(/\.ya?ml$/i, '');
   const knownBugs = flags.knownBugs ?? (bug.includes('/') ? dirname(bug) : undefined);
   const onFile = loadBugs(knownBugs ?? usualBugFolder).find(each => each.name === name);
@@ -68,14 +69,15 @@ async function replayOf({ bug, target }: Named, flags: CloseFlags): Promise<Repl
   const usual = flags.bin === undefined ? (configuration ?? configurationHere({}) ?? onFile?.system) : undefined;
   const file = await readAsked(target ?? usual, { ...flags, ...(knownBugs && { knownBugs }) });
   const replays = await replaysOf(file, () => true);
-  const replay = replays.find(each => each.bug.name === name);
+  const own = replays.filter(each => each.bug.name === name);
+  const replay = own.find(({ planned }) => typeof planned === 'string') ?? own[0];
   if (!replay) {
     const names = replays.map(each => each.bug.name);
     const hint =
       names.length > 0 ? suggestion(name, names) : 'name its configuration too, or its folder with --known-bugs';
     throw new OrdealError(`no bug "${name}" is on file`, { code: 'NO_SUCH_BUG', hint });
   }
-  if (typeof replay.planned !== 'string') return replay;
+  if (typeof replay.planned !== 'string') return own;
   throw conflict(
     `${name} cannot be replayed, because ${replay.planned}`,
     `name the store as for ordeal run, or write "status: fixed" in ${shownPath(replay.bug.file)}`,

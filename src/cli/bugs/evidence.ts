@@ -4,30 +4,31 @@ import { dirname } from 'node:path';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { usualBugFolder } from '../../config/bugs/known-bugs.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
-import { type BugState, type ListedBug, listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
+import { type BugState, type ListedBug, listedBugs, runsInOrder, stateOf, statesOf } from '../../journal/bugs.ts';
 import { journalFiles, readJournal } from '../../journal/file.ts';
 import { jobsOf } from '../../journal/jobs.ts';
 import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
-import type { BugRecord, PlannedRun } from '../../run/plan.ts';
+import type { BugRecord, MeasuredCause, PlannedRun } from '../../run/plan.ts';
 import { describeError } from '../failure.ts';
 
 export interface Replay {
   readonly bug: BugRecord;
+  readonly cause: MeasuredCause;
   /** Its plan on today's store, or why that cannot run. */
   readonly planned: PlannedRun | string;
 }
 
-export function planId({ plan, causes }: BugRecord): string {
+export function planId({ plan, trigger, symptoms, fingerprint = {} }: MeasuredCause): string {
   return createHash('sha256')
-    .update(canonicalJson([plan, causes]))
+    .update(canonicalJson([plan, trigger, symptoms, fingerprint]))
     .digest('hex')
     .slice(0, 12);
 }
 
-function listed(bug: BugRecord): ListedBug {
-  const { name, title, status, rate } = bug;
-  return { name, title, status, rate, folder: dirname(bug.file), plan: planId(bug), cleanBefore: 0 };
+function listed(bug: BugRecord, cause: MeasuredCause): ListedBug {
+  const { name, title, status } = bug;
+  return { name, title, status, rate: cause.rate, folder: dirname(bug.file), plan: planId(cause), cleanBefore: 0 };
 }
 
 /** Each journal carries on the count of those before it. */
@@ -40,9 +41,9 @@ export function enterBugs(journal: JournalWriter, replays: readonly Replay[], ou
   const read = files.flatMap(file => readJournal(file, () => undefined) ?? []);
   // Copies of one journal count once.
   const earlier = [...new Map(read.map(each => [canonicalJson(each.header), each])).values()];
-  const bugs = replays.map(({ bug, planned }) => ({
-    ...listed(bug),
-    cleanBefore: cleanReplaysIn(earlier, listed(bug)),
+  const bugs = replays.map(({ bug, cause, planned }) => ({
+    ...listed(bug, cause),
+    cleanBefore: cleanReplaysIn(earlier, listed(bug, cause)),
     ...(typeof planned === 'string' && { obstacle: planned }),
   }));
   journal.append({ type: 'bugs', bugs });
@@ -68,12 +69,13 @@ export function bugsInReport(journals: readonly Journal[]): readonly BugState[] 
   const earlier = listing.filter(each => !job.includes(each));
   const entered = listedBugs(job);
   const later = readableBugs(entered[0]?.folder ?? usualBugFolder)
-    .map(bug => ({ ...listed(bug), obstacle: 'it was not on file for these runs' }))
+    .flatMap(bug => bug.causes.map(cause => ({ ...listed(bug, cause), obstacle: 'it was not on file for these runs' })))
     .filter(({ name, plan }) => !entered.some(each => each.name === name || each.plan === plan));
-  const runs = runsInOrder(job);
-  return [...entered, ...later].map(bug =>
-    stateOf({ ...bug, cleanBefore: Math.max(bug.cleanBefore, cleanReplaysIn(earlier, bug)) }, runs),
-  );
+  const all = [...entered, ...later].map(bug => ({
+    ...bug,
+    cleanBefore: Math.max(bug.cleanBefore, cleanReplaysIn(earlier, bug)),
+  }));
+  return statesOf(all, runsInOrder(job));
 }
 
 function readableBugs(folder: string): readonly BugRecord[] {

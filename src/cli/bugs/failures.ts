@@ -75,14 +75,16 @@ function leadsOfRun(path: string): readonly Lead[] {
   return [...own, ...controls.flatMap(leadsOfRun)];
 }
 
-/** Those that are likeliest to explain the others come first: the severe ones, and those after a plain kill. */
+/** Those that are likeliest to explain the others come first: the severe ones, those after a plain kill, and the small ones. */
 export function inOrder(leads: readonly Lead[]): readonly Lead[] {
   const lacksKill = (lead: Lead): number => Number(kindsBefore(lead).length > 0 && !kindsBefore(lead).includes('kill'));
+  const lostCalls = ({ violation }: Lead): number => violation.fingerprint?.lost?.length ?? 0;
   return leads.toSorted(
     (one, other) =>
       severityOf(one.violation.signature) - severityOf(other.violation.signature) ||
       lacksKill(one) - lacksKill(other) ||
-      kindsBefore(one).length - kindsBefore(other).length,
+      kindsBefore(one).length - kindsBefore(other).length ||
+      lostCalls(one) - lostCalls(other),
   );
 }
 

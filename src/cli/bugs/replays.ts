@@ -9,14 +9,14 @@ import { signalAfter, systemClock } from '../../base/time.ts';
 import { guaranteeOf } from '../../checker/violations.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
 import type { RunFile } from '../../config/run-file.ts';
-import { type BugState, bugStates } from '../../journal/bugs.ts';
+import { type BugState, listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
 import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import { isExistingStore } from '../../orchestrator/bugs/controls.ts';
 import { cutTo, kindsIn, shortestMs } from '../../orchestrator/bugs/faults.ts';
 import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
 import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
-import type { BugRecord, PlannedRun } from '../../run/plan.ts';
+import type { BugRecord, MeasuredCause, PlannedRun } from '../../run/plan.ts';
 import { mayCheckLess } from '../../run/replay-plan.ts';
 import { failuresToBeWorse } from '../../verdict/fixed.ts';
 import { expectsPass } from '../../verdict/policy.ts';
@@ -33,20 +33,20 @@ export async function replaysOf(file: RunFile, mayInject: (kind: string) => bool
   const requests = cases.map(({ request }) => request).filter(({ plan }) => plan === undefined);
   const bugs = [...new Set(requests.flatMap(({ known }) => known?.folder ?? []))].flatMap(loadBugs);
   const stores = bugs.length === 0 ? [] : await storesOf(requests);
-  const replayOf = async (bug: BugRecord): Promise<Replay> => {
+  const replayOf = async (bug: BugRecord, cause: MeasuredCause): Promise<Replay> => {
     const store = stores.find(({ base }) => base.known?.bugs.some(({ name }) => name === bug.name));
-    if (!store) return { bug, planned: `it is on file for ${bug.case ? `the case ${bug.case}` : bug.system}` };
-    const isAllowed = !isExistingStore(store.base) || kindsIn(bug.plan).every(mayInject);
-    return { bug, planned: isAllowed ? await planOn(store, bug) : 'its faults were not chosen for this running store' };
+    if (!store) return { bug, cause, planned: `it is on file for ${bug.case ? `the case ${bug.case}` : bug.system}` };
+    if (isExistingStore(store.base) && !kindsIn(cause.plan).every(mayInject))
+      return { bug, cause, planned: 'its faults were not chosen for this running store' };
+    return { bug, cause, planned: await planOn(store, bug, cause) };
   };
-  return await Promise.all(bugs.map(replayOf));
+  return await Promise.all(bugs.flatMap(bug => bug.causes.map(cause => replayOf(bug, cause))));
 }
 
-async function planOn(store: Store, bug: BugRecord): Promise<Replay['planned']> {
-  const planned = await orRejection(replayOn(store, bug.plan));
+async function planOn(store: Store, bug: BugRecord, { plan, symptoms }: MeasuredCause): Promise<Replay['planned']> {
+  const planned = await orRejection(replayOn(store, plan));
   if (planned instanceof OrdealError) return planned.message;
-  const guarantees = bug.causes.flatMap(({ symptoms }) => symptoms.map(guaranteeOf));
-  const isWeaker = guarantees.some(each => mayCheckLess({ saved: bug.plan, today: planned.plan }, each));
+  const isWeaker = symptoms.some(each => mayCheckLess({ saved: plan, today: planned.plan }, guaranteeOf(each)));
   return isWeaker ? 'less is checked today than when it was accepted' : { ...planned, replayOf: bug.name };
 }
 
@@ -70,7 +70,7 @@ const mainPhaseShare = 0.7;
 const overtimeShare = 0.5;
 
 type Context = Pick<WorkContext, 'journal' | 'out' | 'signal' | 'jobs' | 'quiet' | 'stream' | 'onShown'>;
-type Runnable = Pick<Replay, 'bug'> & { readonly planned: PlannedRun };
+type Runnable = Pick<Replay, 'bug' | 'cause'> & { readonly planned: PlannedRun };
 
 export async function replayBugs(replays: readonly Replay[], budget: ReplayBudget, context: Context): Promise<void> {
   const { journal, signal } = context;
@@ -84,20 +84,33 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
     const due = dueReplays(runnable, journal, budget).filter(({ planned }) => shortestMs(planned.plan) <= roomMs);
     if (due.length === 0) return;
     const batch = due.slice(0, Math.max(1, shown.pool.freeJobs));
-    const shareMs = budget.isGate ? (roomMs * batch.length) / due.length : roomMs;
+    // An urgent plan runs whole if it can, because only that compares its extent or shows that it is still fixed.
+    const shareMs = (each: Runnable): number => {
+      if (isUrgent(each, journal) && each.planned.plan.timeLimitMs <= roomMs / mainPhaseShare) return Infinity;
+      return budget.isGate ? (roomMs * batch.length) / due.length : roomMs;
+    };
     const outcomes = await Promise.all(
-      batch.map(each => shown.pool.run(caseOf(each, shareMs, overtime.signal), signal)),
+      batch.map(each => shown.pool.run(caseOf(each, shareMs(each), overtime.signal), signal)),
     );
     for (const outcome of outcomes.flatMap(each => (each ? everyOutcome(each) : [])))
       if (isFailure(outcome.got)) shown.write(caseText(outcome), context.stream);
   }
 }
 
-/** Fixed bugs come first. The order within differs between invocations, so that no bug is always left out. */
-function inTurn(replays: readonly Replay[], { header }: Journal): readonly Runnable[] {
-  const { index, count } = header.shard;
-  const rankOf = ({ bug }: Replay): number =>
-    (bug.status === 'fixed' ? 0 : 1e6) + Random.fromSeed(`${header.startedAt} ${bug.name}`).integer(1, 1e6);
+/** It is fixed, or has excused a violation of this invocation. */
+function isUrgent({ bug }: Replay, journal: Journal): boolean {
+  const runs = entriesOfType(journal, 'run');
+  return bug.status === 'fixed' || runs.some(({ violations }) => violations.some(each => each.bug === bug.name));
+}
+
+/** Urgent plans come first. The order within differs between invocations, so that none is always left out. */
+function inTurn(replays: readonly Replay[], journal: Journal): readonly Runnable[] {
+  const {
+    shard: { index, count },
+    startedAt,
+  } = journal.header;
+  const rankOf = (each: Replay): number =>
+    (isUrgent(each, journal) ? 0 : 1e6) + Random.fromSeed(`${startedAt} ${planId(each.cause)}`).integer(1, 1e6);
   return replays
     .filter((each, at): each is Runnable => typeof each.planned !== 'string' && at % count === index - 1)
     .toSorted((one, other) => rankOf(one) - rankOf(other));
@@ -105,36 +118,40 @@ function inTurn(replays: readonly Replay[], { header }: Journal): readonly Runna
 
 /** Each plan has one run before any has a second. */
 function dueReplays(replays: readonly Runnable[], journal: Journal, budget: ReplayBudget): readonly Runnable[] {
-  const states = new Map(bugStates([journal]).map(state => [state.name, state]));
-  const countOf = ({ bug }: Replay): number => states.get(bug.name)?.replays ?? 0;
-  const isDue = ({ bug }: Replay): boolean => {
-    const state = states.get(bug.name);
-    return state !== undefined && state.replays < replaysWanted(bug, state, { ...budget, journal });
+  const runs = runsInOrder([journal]);
+  const states = new Map(listedBugs([journal]).map(each => [each.plan, stateOf(each, runs)]));
+  const countOf = ({ cause }: Replay): number => states.get(planId(cause))?.replays ?? 0;
+  const isDue = (each: Replay): boolean => {
+    const state = states.get(planId(each.cause));
+    return state !== undefined && state.replays < replaysWanted(each, state, { ...budget, journal });
   };
   return replays.filter(isDue).toSorted((one, other) => countOf(one) - countOf(other));
 }
 
 function replaysWanted(
-  bug: BugRecord,
+  { bug, cause }: Replay,
   now: BugState,
   { isGate, journal }: ReplayBudget & { readonly journal: Journal },
 ): number {
   if (isGate) {
     // A run of the same workload has compared its extent already.
     const isCompared = entriesOfType(journal, 'run').some(
-      ({ role, result, violations }) =>
-        role === 'case' && result.workload === bug.plan.workload && violations.some(each => each.bug === bug.name),
+      ({ role, result, nodes, violations }) =>
+        role === 'case' &&
+        result.workload === cause.plan.workload &&
+        nodes === cause.plan.nodes &&
+        violations.some(each => each.bug === bug.name),
     );
-    return isCompared ? 0 : 1;
+    return isCompared && bug.causes.length === 1 ? 0 : 1;
   }
   // Some replays come to no result.
   if (now.state === 'not seen') return 2 * now.needed;
   if (now.state === 'not replayed') return 2;
-  const streak = failuresToBeWorse(bug.rate);
+  const streak = failuresToBeWorse(cause.rate);
   return now.state === 'known' && now.seen >= now.replays && streak < Infinity ? streak : 1;
 }
 
-function caseOf({ bug, planned }: Runnable, atMostMs: number, overtime: AbortSignal): PooledCase {
+function caseOf({ bug, cause, planned }: Runnable, atMostMs: number, overtime: AbortSignal): PooledCase {
   const plan = cutTo(planned.plan, atMostMs);
   return {
     name: bug.name,
@@ -145,6 +162,6 @@ function caseOf({ bug, planned }: Runnable, atMostMs: number, overtime: AbortSig
     noRetryAfter: AbortSignal.abort(),
     // A bug that has returned makes its run wait for deadlines, so stopping a slow replay would hide it.
     ...(bug.status === 'open' && { discard: overtime }),
-    purpose: { role: 'bug', replayOf: planId(bug), isPartial: plan !== planned.plan },
+    purpose: { role: 'bug', replayOf: planId(cause), isPartial: plan !== planned.plan },
   };
 }

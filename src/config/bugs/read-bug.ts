@@ -12,14 +12,14 @@ import { fingerprintSchema } from '../../base/fingerprint-schema.ts';
 import { formatVersion, isFormatVersion, rejectNewerFormat } from '../../base/format-version.ts';
 import { exitOf, reasonOf } from '../../base/host-error.ts';
 import { findingIds, nodeDied } from '../../checker/violations.ts';
-import { bugStatuses, type Cause } from '../../diagnosis/known-bug.ts';
+import { bugStatuses } from '../../diagnosis/known-bug.ts';
 import { bugPlanSchema } from '../plan/schema.ts';
 import { isDay } from '../quarantine.ts';
 import { read } from '../schema/read.ts';
 import { block, converted, deferred, integer, map, nonEmpty, some, text, where, word } from '../schema/schema.ts';
 import { type DocumentPath, parseYaml, readText } from '../yaml/document.ts';
 import { elementsOf, entriesOf, type Field, fieldOf, invalidValue, memberOf } from '../yaml/field.ts';
-import type { BugRecord } from '../../run/plan.ts';
+import type { BugRecord, MeasuredCause } from '../../run/plan.ts';
 
 export const none = 'none';
 
@@ -31,11 +31,23 @@ const causeBlock = block(
     trigger: nonEmpty(some(text), 'must not be empty', 'write none if the bug needs no fault'),
     symptoms: nonEmpty(some(converted(text, symptomOf))),
     fingerprint: deferred,
+    rate: converted(text, rateOf),
+    extent: map(integer(0, 1e12)),
+    operations: integer(1, 1e12),
+    plan: deferred,
   },
-  { required: { trigger: restore, symptoms: restore, fingerprint: restore }, unknownKeysFirst: true },
+  {
+    required: {
+      trigger: restore,
+      symptoms: restore,
+      fingerprint: restore,
+      rate: restore,
+      extent: restore,
+      plan: restore,
+    },
+    unknownKeysFirst: true,
+  },
 );
-
-const requiredKeys = ['title', 'status', 'system', 'causes', 'rate', 'extent', 'plan', 'version'] as const;
 
 const bugBlock = block(
   {
@@ -50,17 +62,10 @@ const bugBlock = block(
     configuration: text,
     case: text,
     causes: deferred,
-    rate: converted(text, rateOf),
-    extent: map(integer(0, 1e12)),
-    operations: integer(1, 1e12),
-    plan: deferred,
     version: where(deferred, isFormatVersion, 'this is not a format version', `version: ${formatVersion}`),
   },
   {
-    required: Object.fromEntries(requiredKeys.map(key => [key, restore])) as Record<
-      (typeof requiredKeys)[number],
-      string
-    >,
+    required: { title: restore, status: restore, system: restore, causes: restore, version: restore },
     unknownKeysFirst: true,
   },
 );
@@ -103,12 +108,16 @@ export function parseBug(content: string, file: string): BugRecord {
   rejectConflict(content, file);
   const top = fieldOf(parseYaml(content, file), 'INVALID_BUG');
   rejectNewerFormat(memberOf(top, 'version').value, { what: 'the bug file', file });
-  for (const member of entriesOf(top).values())
-    if (member.value === null) throw invalidValue(member, 'has no value', 'quote a value that begins with #');
+  rejectEmptyKeys(top);
   const { version: _version, found: _found, ...fields } = read(bugBlock, top);
   const causes = elementsOf(memberOf(top, 'causes')).map(causeOf);
   if (causes.length === 0) throw invalidValue(memberOf(top, 'causes'), 'must not be empty', restore);
-  return { ...fields, name: parse(file).name, file, causes, plan: readStored(bugPlanSchema, memberOf(top, 'plan')) };
+  return { ...fields, name: parse(file).name, file, causes };
+}
+
+function rejectEmptyKeys(field: Field): void {
+  for (const member of entriesOf(field).values())
+    if (member.value === null) throw invalidValue(member, 'has no value', 'quote a value that begins with #');
 }
 
 function rejectConflict(content: string, file: string): void {
@@ -117,12 +126,13 @@ function rejectConflict(content: string, file: string): void {
   throw new OrdealError('this bug file has an unresolved merge conflict', {
     code: 'INVALID_BUG',
     place: { file, line, column: 1 },
-    hint: 'keep the causes of both sides, and the plan, rate and extent of one',
+    hint: 'keep the causes of both sides',
   });
 }
 
-function causeOf(field: Field): Cause {
-  const { trigger, symptoms } = read(causeBlock, field);
+function causeOf(field: Field): MeasuredCause {
+  rejectEmptyKeys(field);
+  const { trigger, symptoms, fingerprint: _, ...evidence } = read(causeBlock, field);
   if (trigger.includes(none) && trigger.length > 1)
     throw invalidValue(memberOf(field, 'trigger'), 'none cannot be combined with a fault');
   const written = memberOf(field, 'fingerprint');
@@ -130,7 +140,14 @@ function causeOf(field: Field): Cause {
   if (fingerprint && Object.keys(fingerprint).length === 0) throw invalidValue(written, 'must not be empty', restore);
   if (symptoms.includes(nodeDied.name) && crashKey(fingerprint) === '')
     throw invalidValue(written, 'a crash needs its exit, message or frames', restore);
-  return { trigger: trigger.filter(kind => kind !== none), symptoms, ...(fingerprint && { fingerprint }) };
+  const plan = readStored(bugPlanSchema, memberOf(field, 'plan'));
+  return {
+    trigger: trigger.filter(kind => kind !== none),
+    symptoms,
+    ...(fingerprint && { fingerprint }),
+    ...evidence,
+    plan,
+  };
 }
 
 function symptomOf(field: Field<string>): string {
@@ -140,7 +157,7 @@ function symptomOf(field: Field<string>): string {
   throw invalidValue(field, `${JSON.stringify(id)} is not a finding`, suggestion(id, ids));
 }
 
-function rateOf(field: Field<string>): BugRecord['rate'] {
+function rateOf(field: Field<string>): MeasuredCause['rate'] {
   const [failed = 0, runs = 0] = /^(\d{1,6}) of (\d{1,6})$/.exec(field.value)?.slice(1).map(Number) ?? [];
   if (failed >= 1 && failed <= runs) return { failed, runs };
   throw invalidValue(field, `${JSON.stringify(field.value)} is not a rate`, 'write 7 of 10');

@@ -40,31 +40,35 @@ export function changedText(before: string | null, changes: BugChanges): string 
   document.delete('version');
   for (const [key, value] of Object.entries(hideInOwnWords(asWritten(changes)))) {
     if (value === undefined) document.delete(key);
-    else document.set(key, typeof value === 'object' ? compactNode(document, key, value) : value);
+    else document.set(key, typeof value === 'object' ? compactNode(document, value) : value);
   }
   document.set('version', formatVersion);
   return document.toString({ lineWidth: 0, flowCollectionPadding: false });
 }
 
 function asWritten(changes: BugChanges): Readonly<Record<string, object | string | number | undefined>> {
-  const { rate } = changes;
-  const causes = changes.causes?.map(({ trigger, symptoms, fingerprint }) => ({
+  const causes = changes.causes?.map(({ trigger, symptoms, fingerprint, rate, extent, operations, plan }) => ({
     trigger: trigger.length === 0 ? none : trigger,
     symptoms,
     fingerprint: fingerprint ?? none,
+    rate: `${rate.failed} of ${rate.runs}`,
+    extent,
+    operations,
+    plan,
   }));
-  return { ...changes, ...(causes && { causes }), ...(rate && { rate: `${rate.failed} of ${rate.runs}` }) };
+  return { ...changes, ...(causes && { causes }) };
 }
 
 /** A trigger, a fingerprint or a fault takes one line, so that a lost line cannot leave a part of it. */
-function compactNode(document: Document, key: string, value: object): unknown {
+function compactNode(document: Document, value: object): unknown {
   const node = document.createNode(value, { aliasDuplicateObjects: false });
   visit(node, {
     Seq(_, list) {
       list.flow = list.items.every(isScalar);
     },
     Map(_, fields, ancestors) {
-      fields.flow = key === 'extent' || ancestors.length > (key === 'causes' ? 1 : 0);
+      const isPlan = ancestors.length === 3 && fields.has('schedule');
+      fields.flow = ancestors.length > 1 && !isPlan;
     },
   });
   return node;

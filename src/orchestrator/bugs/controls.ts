@@ -41,7 +41,7 @@ export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress 
   async function planOf(request: ControlRequest): Promise<PlannedRun> {
     if ('planOf' in request) {
       onProgress?.(`${request.planOf} looks worse than it was; running its own plan`);
-      return { ...(await ownPlan(planned, request.planOf)), skipsControls: true };
+      return { ...(await ownPlan(planned, request)), skipsControls: true };
     }
     onProgress?.(`a known bug has shown; running a control without ${request.without.join(' and ')}`);
     const plan = withoutTrigger(planned, request.without);
@@ -77,12 +77,12 @@ export function isExistingStore({ plan, system }: PlannedRun): boolean {
 }
 
 /** Falls back to the plan of the run, if that of the bug cannot be used. */
-async function ownPlan(planned: PlannedRun, name: string): Promise<PlannedRun> {
-  const bug = planned.known?.bugs.find(each => each.name === name);
-  if (!bug || isExistingStore(planned)) return planned;
+async function ownPlan(planned: PlannedRun, request: Extract<ControlRequest, { planOf: string }>): Promise<PlannedRun> {
+  const cause = planned.known?.bugs.find(({ name }) => name === request.planOf)?.causes[request.cause];
+  if (!cause || isExistingStore(planned)) return planned;
   const planToday = (workload: string): Promise<PlannedRun> =>
     Promise.resolve(orElse(() => withPlan(planned, { ...planned.plan, workload }), planned));
-  return await onTodaysStore(bug.plan, planToday);
+  return await onTodaysStore(cause.plan, planToday);
 }
 
 function idleKinds(control: RunRecord | undefined, { faults }: RunScope): readonly string[] {

@@ -1,13 +1,19 @@
 /** Puts a measured cause on file: in the file of the same bug, if there is one, and otherwise in a new file. */
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import { crashKey, describeFingerprint, matchesFingerprint } from '../../base/fingerprint.ts';
+import {
+  commonFingerprint,
+  crashKey,
+  describeFingerprint,
+  type Fingerprint,
+  matchesFingerprint,
+} from '../../base/fingerprint.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { wallTime } from '../../base/time.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
 import { type BugChanges, writeBug } from '../../config/bugs/write-bug.ts';
 import { type BugPlace, type Cause, symptomsOf, triggerInWords } from '../../diagnosis/known-bug.ts';
-import type { BugPlan, BugRecord, Plan } from '../../run/plan.ts';
+import type { BugPlan, BugRecord, MeasuredCause, Plan } from '../../run/plan.ts';
 import { fieldsWith } from '../../run/plan-fields.ts';
 import type { Filing } from '../../verdict/policy.ts';
 import type { Measured } from './find-cause.ts';
@@ -20,25 +26,26 @@ export interface Filed {
   readonly change: 'new' | 'corrected' | 'updated' | 'reopened';
 }
 
+interface Discovery extends Measured {
+  readonly title: string;
+  /** The bugs that this invocation has created. */
+  readonly recent: readonly string[];
+}
+
 export function bugsOnFile({ folder, ...place }: Filing): readonly BugRecord[] {
   return loadBugs(folder).filter(bug => isSameStore(bug, place) && (bug.case === undefined || bug.case === place.case));
 }
 
-export function fileBug(
-  measured: Measured & {
-    readonly title: string /** The bugs that this invocation has created. */;
-    readonly recent: readonly string[];
-  },
-  filing: Filing,
-  { name, ...notes }: Notes,
-): Filed {
-  const { cause, rate, extent, operations } = measured;
+export function fileBug(measured: Discovery, filing: Filing, { name, ...notes }: Notes): Filed {
+  const { rate, extent, operations } = measured;
   const { folder, tuning, ...place }: Filing & BugPlace = filing;
   const today = wallTime().slice(0, 'yyyy-mm-dd'.length);
-  const evidence = { rate, extent, operations, plan: bugPlanOf(measured.plan, tuning) };
+  const cause = { ...measured.cause, rate, extent, operations, plan: bugPlanOf(measured.plan, tuning) };
   const bugs = bugsOnFile(filing);
   const same =
-    bugs.find(bug => bug.name === name) ?? bugs.find(({ causes }) => causes.some(each => isSameBug(each, cause)));
+    bugs.find(bug => bug.name === name) ??
+    bugs.find(({ causes }) => causes.some(each => isSameBug(each, cause))) ??
+    bugs.find(bug => measured.recent.includes(bug.name) && bug.causes.some(each => isSymptomOf(each, measured)));
   if (!same) {
     const what = crashKey(cause.fingerprint) === '' ? measured.title : describeFingerprint(cause.fingerprint ?? {});
     const title = `${what} ${triggerInWords(cause.trigger)}`;
@@ -49,7 +56,6 @@ export function fileBug(
       found: today,
       ...place,
       causes: [cause],
-      ...evidence,
     };
     // A rare failure may only now have shown without a fault that it seemed to need.
     const hasty = bugs.find(
@@ -60,16 +66,42 @@ export function fileBug(
     if (hasty) renameSync(hasty.file, file);
     return { bug: writeBug(file, fields), change: hasty ? 'corrected' : 'new' };
   }
-  const twin = same.causes.find(each => hasSameTrigger(each, cause) && hasSameFingerprint(each, cause));
-  const symptoms = [...new Set([...(twin?.symptoms ?? []), ...cause.symptoms])];
   const bug = writeBug(same.file, {
     status: 'open',
     ...((same.expires ?? today) < today && { expires: undefined }),
     ...notes,
-    causes: twin ? same.causes.map(each => (each === twin ? { ...twin, symptoms } : each)) : [...same.causes, cause],
-    ...((twin !== undefined || same.status === 'fixed') && { ...evidence, extent: { ...same.extent, ...extent } }),
+    causes: withCause(same.causes, cause),
   });
   return { bug, change: same.status === 'fixed' ? 'reopened' : 'updated' };
+}
+
+/** A new measurement replaces that of the same cause, unless it lacks a symptom or has another load. */
+function withCause(causes: readonly MeasuredCause[], cause: MeasuredCause): readonly MeasuredCause[] {
+  const loadOf = ({ plan }: MeasuredCause): string => `${plan.workload} ${plan.nodes}`;
+  const alike = causes.filter(each => hasSameTrigger(each, cause) && loadOf(each) === loadOf(cause));
+  const twin = alike.find(each => isWiderThan(cause, each) || commonCrash(each, cause));
+  if (!twin) return [...causes, cause];
+  const fingerprint = commonCrash(twin, cause);
+  const symptoms = [...new Set([...twin.symptoms, ...cause.symptoms])];
+  const joined = {
+    ...cause,
+    symptoms,
+    extent: { ...twin.extent, ...cause.extent },
+    ...(fingerprint && { fingerprint }),
+  };
+  return causes.map(each => (each === twin ? joined : each));
+}
+
+/** Set if both are one crash with the same trigger, apart from a few words of its error. */
+function commonCrash(one: Cause, other: Cause): Fingerprint | null {
+  const isAlike = one.fingerprint?.message !== undefined && hasSameTrigger(one, other);
+  return isAlike ? commonFingerprint({ known: one.fingerprint, seen: other.fingerprint }) : null;
+}
+
+/** It needs the same faults as the known cause, and has shown together with it. */
+function isSymptomOf(known: Cause, { cause, companions }: Measured): boolean {
+  const isAlike = hasSameTrigger(known, cause) && hasSameFingerprint(known, cause);
+  return isAlike && known.symptoms.some(symptom => companions.includes(symptom));
 }
 
 export function bugPlanOf(plan: Plan, tuning: BugPlan['tuning'] = {}): BugPlan {
@@ -79,9 +111,10 @@ export function bugPlanOf(plan: Plan, tuning: BugPlan['tuning'] = {}): BugPlan {
 
 /** A crash that says where it happened is one bug, whatever leads to it. */
 function isSameBug(one: Cause, other: Cause): boolean {
-  if (one.fingerprint?.frames) return crashKey(one.fingerprint) === crashKey(other.fingerprint);
+  if (commonCrash(one, other)) return true;
+  if (one.fingerprint?.frames) return hasSameFingerprint(one, other);
   const areRelated = symptomsOf(one).some(symptom => symptomsOf(other).includes(symptom));
-  return areRelated && hasSameTrigger(one, other) && hasSameFingerprint(one, other);
+  return areRelated && hasSameTrigger(one, other) && (hasSameFingerprint(one, other) || hasSameFingerprint(other, one));
 }
 
 function isWiderThan(wide: Cause, narrow: Cause): boolean {

@@ -4,10 +4,10 @@
  * A fault leaves the trigger only when the failure has shown without it. So too little time, or bad luck, gives a trigger that is too
  * long, which excuses less and never more.
  */
-import type { Fingerprint } from '../../base/fingerprint.ts';
+import { commonFingerprint, type Fingerprint } from '../../base/fingerprint.ts';
 import { type Cause, type KnownBug, looksLike, triggerInWords, withoutWorkload } from '../../diagnosis/known-bug.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
-import type { BugRecord, Plan, PlannedRun } from '../../run/plan.ts';
+import type { MeasuredCause, Plan, PlannedRun } from '../../run/plan.ts';
 import type { ViolationProblem } from '../../verdict/record.ts';
 import type { CaseOutcome } from '../case.ts';
 import type { Pool } from '../pool/pool.ts';
@@ -20,9 +20,11 @@ export interface Failure {
   readonly kinds: readonly string[];
 }
 
-export interface Measured extends Required<Pick<BugRecord, 'rate' | 'extent' | 'operations'>> {
+export interface Measured extends Required<Pick<MeasuredCause, 'rate' | 'extent' | 'operations'>> {
   readonly cause: Cause;
   readonly plan: Plan;
+  /** All symptoms of the runs that showed it. */
+  readonly companions: readonly string[];
   /** Whether it showed again, and every smaller trigger was tried. */
   readonly isConfirmed: boolean;
 }
@@ -71,7 +73,29 @@ export async function findCause(failure: Failure, options: ExperimentOptions): P
     if (unstarted?.error && failures() === 0) throw unstarted.error;
   }
   await Promise.all(Array.from({ length: runs - best.outcomes.length }, () => runTrial(best, failure, options)));
-  return best.outcomes.length === 0 ? null : { ...measure(best, failure), isConfirmed: rounds > 0 && failures() > 0 };
+  if (best.outcomes.length === 0) return null;
+  const reseeded = await runReseeded(best, failure, options);
+  const cause = commonCause(causeOf(failure, best.kinds), [...best.outcomes, ...reseeded]);
+  return { ...measure(best, cause, failure), isConfirmed: rounds > 0 && failures() > 0 };
+}
+
+/** The words of a crash's error may depend on the data, which the seed fixes. */
+async function runReseeded(best: Trial, failure: Failure, options: ExperimentOptions): Promise<readonly CaseOutcome[]> {
+  const outcomes: CaseOutcome[] = [];
+  const length = failure.violation.fingerprint?.message ? Math.floor(options.runs / 3) : 0;
+  const plans = Array.from({ length }, (_, at) => ({ ...best.plan, seed: `${best.plan.seed}-${at + 1}` }));
+  await Promise.all(plans.map(plan => runTrial({ ...best, plan, outcomes }, failure, options)));
+  return outcomes;
+}
+
+/** Without the parts of its fingerprint that vary between these runs. */
+function commonCause(cause: Cause, outcomes: readonly CaseOutcome[]): Cause {
+  if (!cause.fingerprint) return cause;
+  const fingerprint = outcomes
+    .flatMap(violationsIn)
+    .filter(({ symptom }) => cause.symptoms.includes(symptom))
+    .reduce((known, each) => commonFingerprint({ known, seen: each.fingerprint }) ?? known, cause.fingerprint);
+  return { ...cause, fingerprint };
 }
 
 interface Trial {
@@ -130,14 +154,13 @@ function violationsIn({ blocking, waived, plan }: CaseOutcome): readonly (Violat
 
 /** A mere consequence is not enough: a stale read without faults does not show that a loss needs none. */
 function shows(outcome: CaseOutcome, failure: Failure): boolean {
-  const cause = causeOf(failure, kindsIn(outcome.plan));
+  const cause = commonCause(causeOf(failure, kindsIn(outcome.plan)), [outcome]);
   const isMutual = (symptom: string): boolean =>
     cause.symptoms.every(own => looksLike({ trigger: [], symptoms: [symptom] }, { symptom: own }));
   return violationsIn(outcome).some(each => looksLike(cause, each) && isMutual(each.symptom));
 }
 
-function measure({ plan, kinds, outcomes }: Trial, failure: Failure): Omit<Measured, 'isConfirmed'> {
-  const cause = causeOf(failure, kinds);
+function measure({ plan, outcomes }: Trial, cause: Cause, failure: Failure): Omit<Measured, 'isConfirmed'> {
   const showing = outcomes.map(violationsIn).filter(all => all.some(each => looksLike(cause, each)));
   // A symptom that does not follow from the failure needs experiments of its own.
   const seen = showing.flat().filter(each => looksLike(cause, each));
@@ -148,5 +171,6 @@ function measure({ plan, kinds, outcomes }: Trial, failure: Failure): Omit<Measu
   const rate =
     showing.length > 0 ? { failed: showing.length, runs: outcomes.length } : { failed: 1, runs: outcomes.length + 1 };
   const operations = Math.max(1, ...outcomes.map(({ record }) => record?.observations?.served ?? 0));
-  return { cause: { ...cause, symptoms: Object.keys(extent) }, plan, rate, extent, operations };
+  const companions = showing.flat().map(({ symptom }) => symptom);
+  return { companions, cause: { ...cause, symptoms: Object.keys(extent) }, plan, rate, extent, operations };
 }

@@ -70,6 +70,7 @@ function watchSystem(run: RunOptions & Recording & Pick<StartedRun, 'open' | 'ra
   if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
   void open.refusal?.then(error => misconfiguration.end(error));
 
+  open.cluster.processes?.survive?.(run.survives ?? (() => false));
   const crashSignal = signalOf(open.cluster.crashed);
   const endings = [run.signal, crashSignal, misconfiguration.signal];
   if (run.enough) endings.push(run.enough);

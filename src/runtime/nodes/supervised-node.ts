@@ -16,7 +16,8 @@ export interface Supervision {
   readonly clock: Clock;
   /** Aborted when the cluster begins to close. */
   readonly closing: AbortSignal;
-  readonly onCrash: (sentence: string, death: Death) => void;
+  /** `recover` lets the node serve again. */
+  readonly onCrash: (sentence: string, death: Death, recover?: () => Promise<void>) => void;
   /** Called when the first start takes long, with what is missing. */
   readonly onLate: (sentence: string) => void;
 }
@@ -157,7 +158,8 @@ export class SupervisedNode {
     this.cancelCheck = null;
     const death = this.life.isOver ? null : this.driver.output?.takeCrash();
     if (!death || this.supervision.closing.aborted || (await this.driver.wasTrapped?.().catch(() => true))) return;
-    this.supervision.onCrash(`a process of ${this.name} crashed: ${lastWordsOf(death.lines ?? [])}`, death);
+    const sentence = `a process of ${this.name} crashed: ${lastWordsOf(death.lines ?? [])}`;
+    this.supervision.onCrash(sentence, death, () => Promise.resolve());
   }
 
   /** Until a node is ready, its start script may retry a program that fails. */
@@ -204,7 +206,7 @@ export class SupervisedNode {
       this.inTurn(() => this.restartAfter(life, closing)).catch((error: Error) => {
         if (!closing.aborted) onCrash(error.message, death);
       });
-    } else onCrash(sentence, death);
+    } else onCrash(sentence, death, () => this.inTurn(() => this.recoverAfter(life)));
     life.ending = sentence;
     // The replacement writes to the same log.
     if (this.driver.restartsItself) this.driver.output?.clear();
@@ -220,6 +222,13 @@ export class SupervisedNode {
     if (!this.needsSuccessor(ended)) return;
     await this.launchNow(this.supervision.closing);
     await this.driver.reconnect?.();
+  }
+
+  private async recoverAfter(ended: Life): Promise<void> {
+    if (ended.readyAt === undefined) throw new Error(`${this.name} crashes as it starts`);
+    if (!this.needsSuccessor(ended)) return;
+    await this.launchNow(this.supervision.closing);
+    await this.getReady(this.supervision.closing);
   }
 
   private async restartAfter(ended: Life, signal?: AbortSignal): Promise<void> {

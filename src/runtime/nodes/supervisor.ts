@@ -24,6 +24,7 @@ export class Supervisor {
     pause: (name, what) => this.node(name).pause(what),
     resume: name => this.node(name).resume(),
     inspect: name => this.node(name).inspect(),
+    survive: isKnown => void (this.isKnown = isKnown),
   };
   /** See `Cluster.crashed`. */
   readonly crashed: Promise<string>;
@@ -31,15 +32,17 @@ export class Supervisor {
   private readonly seen = new Map<string, Crash>();
   private readonly closing = new AbortController();
   private readonly supervision: Supervision;
+  private isKnown: (crash: Crash) => boolean = () => false;
 
   constructor(clock: Clock, onLate: Supervision['onLate'] = () => undefined) {
     let announce: (sentence: string) => void = () => undefined;
     this.crashed = new Promise(resolve => (announce = resolve));
-    const onCrash: Supervision['onCrash'] = (sentence, death) => {
+    const onCrash: Supervision['onCrash'] = (sentence, death, recover) => {
       const fingerprint = fingerprintOf(death, [...this.nodes.keys()]);
       const key = crashKey(fingerprint);
       if (!this.seen.has(key)) this.seen.set(key, { sentence, fingerprint });
-      announce(sentence);
+      if (recover && this.isKnown({ sentence, fingerprint })) recover().catch(() => announce(sentence));
+      else announce(sentence);
     };
     this.supervision = { clock, closing: this.closing.signal, onCrash, onLate };
   }

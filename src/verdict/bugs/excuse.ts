@@ -7,7 +7,17 @@ import { guaranteeOf, nodeDied } from '../../checker/violations.ts';
 import { type BugMark, type KnownBug, looksLike } from '../../diagnosis/known-bug.ts';
 import type { Policy } from '../policy.ts';
 import type { Control, ControlRequest, Problem, RunRecord, ViolationProblem } from '../record.ts';
-import { activeBugs, controlsFor, isFarBeyond, isMuchWorse, largestExtent, type Match, matchesIn } from './matches.ts';
+import {
+  activeBugs,
+  controlsFor,
+  isFarBeyond,
+  isMuchWorse,
+  isUnavoidableCrash,
+  largestExtent,
+  type Match,
+  matchesIn,
+  ownPlanOf,
+} from './matches.ts';
 
 export interface Excused {
   /** What still counts. */
@@ -28,9 +38,10 @@ export function excuseKnownBugs(record: RunRecord, policy: Policy): Excused {
   const known = marked.filter(isKnown);
   const due = dueControls(record, policy);
   const isTestedElsewhere = controls.some(({ request }) => 'without' in request);
-  const others = marked.filter(problem => !isKnown(problem) && !isAftermath(problem, known, isTestedElsewhere));
+  const lasting = known.filter(({ fingerprint }) => !isUnavoidableCrash(policy, fingerprint));
+  const others = marked.filter(problem => !isKnown(problem) && !isAftermath(problem, lasting, isTestedElsewhere));
   const explained = others.map(problem =>
-    problem.kind === 'untested' && known.some(({ id }) => id === nodeDied.name)
+    problem.kind === 'untested' && lasting.some(({ id }) => id === nodeDied.name)
       ? { ...problem, messages: [...problem.messages, 'a known crash ended the run early'] }
       : problem,
   );
@@ -72,11 +83,8 @@ function markOf(matches: readonly Match[], record: RunRecord, policy: Policy): B
   const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match) ?? []));
   if (objection) return objection;
   // The controls come first, because they may show that another bug did the damage.
-  if (
-    dueControls(record, policy).length === 0 &&
-    open.every(({ bug, violation }) => isFarBeyond(bug, violation, observations?.served))
-  ) {
-    const sentence = `this is much worse than the known bug ${name}: its extent is ${first.violation.extent}, and that bug's was at most ${largestExtent(first.bug)}`;
+  if (dueControls(record, policy).length === 0 && open.every(match => isFarBeyond(match, observations?.served))) {
+    const sentence = `this is much worse than the known bug ${name}: its extent is ${first.violation.extent}, and that bug's was at most ${largestExtent(first.cause)}`;
     return { name, state: 'worse', sentence };
   }
   return { name, state: 'known', sentence: knownInWords(first.bug) };
@@ -90,9 +98,9 @@ function objectionOf({ request, found, path, served }: Control, match: Match): B
     const sentence = `this is not just the known bug ${name}: it also shows without ${request.without.join(' and ')}, in ${path}`;
     return { name, state: 'different', sentence };
   }
-  const again = found.find(each => each.symptom === symptom && isMuchWorse(bug, each, served));
-  if (request.planOf !== name || !again || !isMuchWorse(bug, { symptom, ...violation })) return undefined;
-  const sentence = `the known bug ${name} has become much worse: the extent of ${symptom} is ${violation.extent} here and ${again.extent} in its own plan, but was at most ${bug.extent?.[symptom] ?? 0}`;
+  const again = found.find(each => each.symptom === symptom && isMuchWorse(cause, each, served));
+  if (!isSame(request, ownPlanOf(match)) || !again || !isMuchWorse(cause, { symptom, ...violation })) return undefined;
+  const sentence = `the known bug ${name} has become much worse: the extent of ${symptom} is ${violation.extent} here and ${again.extent} in its own plan, but was at most ${cause.extent?.[symptom] ?? 0}`;
   return { name, state: 'worse', sentence };
 }
 

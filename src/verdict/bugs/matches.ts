@@ -5,7 +5,7 @@
  * to show as it would have without the known one. A violation that is far larger than the bug's is checked with the bug's own plan,
  * because only runs of one plan can be compared.
  */
-import { crashKey } from '../../base/fingerprint.ts';
+import { crashKey, type Fingerprint } from '../../base/fingerprint.ts';
 import {
   type Cause,
   isTriggeredBy,
@@ -19,6 +19,7 @@ import type { Policy } from '../policy.ts';
 import type { ControlRequest, RunRecord, ViolationProblem } from '../record.ts';
 import type { TriedFault } from '../scope.ts';
 import { waivedSignatures } from '../quarantine.ts';
+import { nodeDied } from '../../checker/violations.ts';
 
 export interface Match {
   readonly violation: ViolationProblem;
@@ -39,6 +40,14 @@ export function excusedSignatures(policy: Policy, workload: string): readonly st
   const symptoms = activeBugs(policy).flatMap(({ causes }) => causes.flatMap(symptomsOf));
   const ofBugs = [...new Set(symptoms)].map(symptom => (symptom.includes(':') ? symptom : `${symptom}:${workload}`));
   return [...waivedSignatures(policy), ...ofBugs];
+}
+
+/** No control can avoid a crash that needs no fault, so its node is restarted and the run goes on. */
+export function isUnavoidableCrash(policy: Policy, seen: Fingerprint | undefined): boolean {
+  const causes = policy.skipsControls ? [] : activeBugs(policy).flatMap(bug => bug.causes);
+  return causes.some(
+    cause => cause.trigger.length === 0 && looksLike(cause, { symptom: nodeDied.name, fingerprint: seen }),
+  );
 }
 
 export function symptomIn({ scope }: RunRecord, { signature, fingerprint }: ViolationProblem): Symptom {
@@ -81,10 +90,14 @@ export function controlsFor(record: RunRecord, policy: Policy): readonly Control
   const removals = Array.from({ length: turns }, (_, turn) => ({
     without: [...new Set(triggers.flatMap(trigger => trigger[turn % trigger.length] ?? []))].toSorted(),
   }));
-  const grown = matches.filter(({ bug, symptom, violation }) =>
-    isMuchWorse(bug, { symptom, ...violation }, record.observations?.served),
+  const grown = matches.filter(({ cause, symptom, violation }) =>
+    isMuchWorse(cause, { symptom, ...violation }, record.observations?.served),
   );
-  return [...removals, ...Array.from(new Set(grown.map(({ bug }) => bug.name)), planOf => ({ planOf }))];
+  return [...removals, ...new Map(grown.map(match => [match.cause, ownPlanOf(match)])).values()];
+}
+
+export function ownPlanOf({ bug, cause }: Match): ControlRequest {
+  return { planOf: bug.name, cause: bug.causes.indexOf(cause) };
 }
 
 /**
@@ -101,23 +114,30 @@ interface Damage {
   readonly extent?: number;
 }
 
-/** The bug's own plan must confirm it. The added constant is for small extents, which vary by more than any factor. */
-export function isMuchWorse(bug: KnownBug, { symptom, extent = 1 }: Damage, served = 0): boolean {
+/**
+ * The cause's own plan must confirm it. The added constant is for small extents, which vary by more than any factor. Under another load,
+ * the replay of that plan makes this comparison.
+ */
+export function isMuchWorse(cause: Cause, { symptom, extent = 1 }: Damage, served = 0): boolean {
   // Chance decides what a missed write is called, unless it is provably stale.
-  const usual = bug.extent?.[symptom] ?? (bug.extent && symptom === 'stale-read' ? 0 : largestExtent(bug));
-  return extent > scaleOf(bug, served) * (2 * usual + 3);
+  const usual = cause.extent?.[symptom] ?? (cause.extent && symptom === 'stale-read' ? 0 : largestExtent(cause));
+  return !cause.hasOtherLoad && extent > scaleOf(cause, served) * (2 * usual + 3);
 }
 
-/** So much damage is not this bug, whatever its own plan shows. */
-export function isFarBeyond(bug: KnownBug, { extent = 1 }: Pick<Damage, 'extent'>, served = 0): boolean {
-  return extent > scaleOf(bug, served) * 4 * largestExtent(bug) + 10;
+/** Under another load, the damage must also exceed this share of the operations. */
+const massiveShare = 0.1;
+
+/** So much damage is not this bug, whatever its own plan shows. Only lost writes are counted alike under every load. */
+export function isFarBeyond({ cause, symptom, violation: { extent = 1 } }: Match, served = 0): boolean {
+  if (cause.hasOtherLoad && (symptom !== 'lost-write' || extent <= massiveShare * served)) return false;
+  return extent > Math.max(scaleOf(cause, served), cause.repeats ?? 1) * 4 * largestExtent(cause) + 10;
 }
 
-export function largestExtent({ extent }: KnownBug): number {
+export function largestExtent({ extent }: Cause): number {
   return extent ? Math.max(0, ...Object.values(extent)) : Infinity;
 }
 
 /** A longer run or a faster machine serves more operations, and may show that much more of the same bug. */
-function scaleOf({ operations = Infinity }: KnownBug, served: number): number {
+function scaleOf({ operations = Infinity }: Cause, served: number): number {
   return Math.max(1, served / operations);
 }
