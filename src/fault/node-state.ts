@@ -5,7 +5,7 @@
 import { exitCode, OrdealError } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
 import { type Clock, repeatUntil } from '../base/time.ts';
-import type { ProcessControl, ProcessState } from '../runtime/cluster.ts';
+import type { ProcessControl, ProcessState, StartOrder } from '../runtime/cluster.ts';
 import type { Effect, FaultContext } from './fault.ts';
 
 /** The process of a node when a fault began (null when it never did), and now. */
@@ -67,8 +67,8 @@ export async function killNode(processes: ProcessControl, node: NodeName): Promi
 }
 
 /** Starts the node if it is dead, waits until it is ready, and rejects when it does not run afterwards, unless it is damaged. */
-export async function revive(processes: ProcessControl, node: NodeName): Promise<void> {
-  await processes.start(node);
+export async function revive(processes: ProcessControl, node: NodeName, order?: StartOrder): Promise<void> {
+  await processes.start(node, order);
   const state = await processes.inspect(node);
   if (state.status !== 'running' && !isStoppedByDamage(state)) throw wrongStatus(state.status, 'after its restart');
 }

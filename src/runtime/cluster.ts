@@ -177,8 +177,9 @@ export interface ProcessControl {
   /**
    * Starts the process unless it runs, and waits until it is ready. When it does not get ready, this rejects with the
    * last lines of its log and the code `NODE_NOT_READY` or `NODE_EXITED`; another call waits once more.
+   * It first waits for the nodes that it depends on and that are starting too, unless the order is `any`.
    */
-  start(node: NodeName): Promise<void>;
+  start(node: NodeName, order?: StartOrder): Promise<void>;
   /**
    * Stops the process wherever it is; it keeps its memory and its address. `all` stops every process of the node,
    * `main` only the main process, by SIGSTOP (needs the capability `stop`). @default 'all'
@@ -189,6 +190,8 @@ export interface ProcessControl {
   /** Asks the operating system for the state. */
   inspect(node: NodeName): Promise<ProcessState>;
 }
+
+export type StartOrder = 'declared' | 'any';
 
 export type PodRemoval = 'delete' | 'evict';
 

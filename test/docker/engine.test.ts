@@ -143,7 +143,7 @@ describe('a cluster runs on an engine that is reached', () => {
     await live();
   });
 
-  test.each(['auto', 'published'] as const)('by an address of this machine that looks remote (%s)', async reach => {
+  test.each(['auto', 'tunnel'] as const)('by an address of this machine that looks remote (%s)', async reach => {
     const Host = `tcp://${ownAddress}:${await ways.tls({ bind: ownAddress })}`;
     environment({ DOCKER_CONFIG: ways.context({ Host }, { tls: true }) });
     expect((await connectEngine(clock)).local).toBe(false);

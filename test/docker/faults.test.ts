@@ -4,7 +4,7 @@
  * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
  * @covers src/runtime/docker/network src/runtime/docker/storage src/fault
  */
-import { execFileSync } from 'node:child_process';
+import { text } from 'node:stream/consumers';
 import { once } from 'node:events';
 import { connect } from 'node:net';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
@@ -287,10 +287,10 @@ test('a node that does not grow is killed for lack of memory all the same, and h
 });
 
 describe('a cluster whose addresses this host does not reach', () => {
-  test('is reached through published ports, which survive a kill and are marked as proxied', async () => {
+  test('is reached through the tunnel, whose ports refuse connections while the node is dead', async () => {
     using fixture = await textCluster({
       nodes: ['n1', 'n2'],
-      reach: 'published',
+      reach: 'tunnel',
       pod: () => ({
         ...textPod,
         ports: [7001],
@@ -310,12 +310,13 @@ describe('a cluster whose addresses this host does not reach', () => {
       await network.apply([{ ...toN1, cut: true }]);
       expect(await network.probe?.([toN1, fromN1])).toEqual([false, true]);
       await processes.kill('n1');
+      await expect(text(connect(cluster.endpoint('n1', 7001)))).rejects.toMatchObject({ code: 'ECONNREFUSED' });
       await processes.start('n1');
       await network.apply([]);
       expect(await network.probe?.([toN1])).toEqual([true]);
       const { host, port, proxied } = cluster.endpoint('n1', 7001);
       expect({ host, proxied }).toEqual({ host: '127.0.0.1', proxied: true });
-      const answer = (): string => execFileSync('bash', ['-c', `cat </dev/tcp/${host}/${port}`], { encoding: 'utf8' });
+      const answer = () => text(connect(port, host));
       await expect.poll(answer, patience).toBe('hello\n');
     } finally {
       await cluster[Symbol.asyncDispose]();

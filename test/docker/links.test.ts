@@ -29,7 +29,7 @@ const addressOf = (node: string): string => fixture.cluster.peerOf(node).address
 
 beforeAll(async () => {
   const pod = () => ({ ...textPod, ports: [echoPort] });
-  fixture = await textCluster({ nodes: ['n1', 'n2'], pod, reach: 'published', needs: new Set(['slow-clients']) });
+  fixture = await textCluster({ nodes: ['n1', 'n2'], pod, reach: 'tunnel', needs: new Set(['slow-clients']) });
   for (const name of ['n1', 'n2']) {
     const exec = await holderOf(name).exec({ Cmd: ['bash'], AttachStdin: true, AttachStdout: true });
     const stream = await exec.start({ hijack: true, stdin: true });
@@ -46,10 +46,10 @@ afterAll(async () => {
   fixture[Symbol.dispose]();
 });
 
-test('the links of clients are probed without forwarding UDP, and their probes are not counted', async () => {
+test('the links of clients are probed without a published port, and their probes are not counted', async () => {
   const { network } = fixture.cluster;
   const { PortBindings } = (await holderOf('n2').inspect()).HostConfig;
-  expect(Object.keys(PortBindings).filter(port => !port.endsWith('/tcp'))).toEqual([]);
+  expect(Object.keys(PortBindings ?? {})).toEqual([]);
   const links = [requests, responses];
   for (const cuts of [[], [requests], [responses], links, []]) {
     await network.apply(cuts.map(link => ({ ...link, cut: true })));
@@ -99,7 +99,7 @@ describe('in a routed network', () => {
       peer: { ...fixture.cluster.peerOf(name), mac: null, address6: `2001:db8::${name.slice(1)}` },
       shell: shells[name]!,
     }));
-    network = new DirectNetwork({ holders, clock: systemClock(), publishedOn: null, gateway: '', others: () => [] });
+    network = new DirectNetwork({ holders, clock: systemClock(), gateway: '', others: () => [] });
     // What kube-proxy does outside of a pod: the rules of n1 see the address of the Service in both directions.
     await shells['n1']!.run(`nft -f - <<END
       table ip service {

@@ -168,6 +168,7 @@ async function trial(
     return checkup;
   } catch (error) {
     if (!(error instanceof OrdealError)) throw error;
+    if (error.code === 'OVERLAY_UNAVAILABLE') return [['skipped', `not available here: ${error.message}`]];
     return [['failed', error.message]];
   }
 }

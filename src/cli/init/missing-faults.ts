@@ -57,6 +57,8 @@ export function missingFaults(planned: PlannedRun): readonly string[] {
     ),
     ...(process.platform === 'linux' && process.getuid?.() === 0
       ? []
-      : ['  power-loss, torn-write and disk-stall also need ordeal to run as root, on the Linux host of the engine']),
+      : [
+          '  power-loss, torn-write and disk-stall also need ordeal to run as root, on the Linux host of the engine; without it, the crash states of an audit cover power loss',
+        ]),
   ];
 }

@@ -5,12 +5,10 @@
 import { Random } from '../../base/random.ts';
 import { type Clock, nanosPerMs, sleep } from '../../base/time.ts';
 import { type Greeted, identify } from '../../client/greet.ts';
-import { signatures } from '../../client/signatures.ts';
 import { startedWith } from '../../config/compose/started.ts';
 import { composeContainers, podOf } from '../../config/described/nodes.ts';
 import { DockerCluster } from '../../runtime/docker/cluster.ts';
 import { present } from '../../base/assert.ts';
-import { orElse } from '../../base/or-else.ts';
 import type { Candidate } from './candidates.ts';
 import { type FoundProject, withoutSupporters } from './compose-system.ts';
 import { JobWatch } from './job-watch.ts';
@@ -78,7 +76,7 @@ export async function observe(
 
 /** Every service runs as a node, whose sockets can be listed, except for jobs that others wait for. */
 async function start(
-  { compose, candidates }: FoundProject,
+  { compose }: FoundProject,
   expected: readonly Candidate[],
   options: ObserveOptions,
 ): Promise<DockerCluster> {
@@ -92,19 +90,13 @@ async function start(
   const { pods: _, ...shared } = composeContainers({ ...compose, services }, nodes, (_name, service) =>
     podOf(service, null),
   );
-  const wellKnown = signatures.flatMap(({ products }) => products.at(-1)?.port ?? []);
   return await DockerCluster.start({
     ...options,
     ...shared,
     nodes,
     random: Random.fromSeed('init'),
     readyDeadlineMs: longestMs,
-    pod({ name }) {
-      const { ports = [], port, known } = candidates.find(each => each.name === name) ?? {};
-      // Where container addresses cannot be reached, only these ports can be greeted.
-      const likely = new Set([ports, port ?? [], known ? [] : wellKnown].flat());
-      return { ...podOf(present(services.get(name)), null), ports: [...likely], mayEnd: true };
-    },
+    pod: ({ name }) => ({ ...podOf(present(services.get(name)), null), ports: [], mayEnd: true }),
     ready: async () => null,
   });
 }
@@ -126,9 +118,9 @@ async function look(candidate: Candidate, { cluster, before, clock, signal }: Lo
   const isExpected = (greeted?: Greeted | null): boolean => Boolean(greeted && greeted.signature === known?.signature);
   const greet = async (port: number): Promise<Greeted | null> => {
     const earlier = before?.ports.get(port) ?? null;
-    const endpoint = orElse(() => cluster.endpoint(name, port), null);
+    const endpoint = cluster.endpoint(name, port);
     // A server that is starting may answer with a plain HTTP error at first.
-    if (!endpoint || (earlier && (!known || isExpected(earlier)))) return earlier;
+    if (earlier && (!known || isExpected(earlier))) return earlier;
     return (await identify({ endpoint, clock, signal }, known?.signature)) ?? earlier;
   };
   const listening = await cluster.listeningPorts(name);

@@ -14,6 +14,11 @@ import type { Fault, FaultContext, FaultKind } from '../fault.ts';
 import { nodeFault } from '../node-fault.ts';
 import { awaitStatus, deathOf, killNode, revive, wrongStatus } from '../node-state.ts';
 
+const killSchema = z.strictObject({
+  /** `any` restarts the nodes at once, as a reboot does. @default the order of `depends_on` */
+  order: z.enum(['declared', 'any']).optional(),
+});
+
 export const kill: FaultKind = {
   name: 'kill',
   summary: 'kills processes with SIGKILL, and restarts them at the end',
@@ -30,14 +35,18 @@ export const kill: FaultKind = {
   },
   holds: 'process',
   forgets: 'memory',
+  schema: killSchema,
   needs: () => ['kill'],
-  prepare: context =>
-    nodeFault({
+  prepare(context, parameters) {
+    const { order } = killSchema.parse(parameters);
+    return nodeFault({
       context,
+      ...(order === 'any' && { description: `${context.targets.join(' ')}, restarted in any order` }),
       strike: node => killNode(context.cluster.processes, node),
       measure: (_node, process) => deathOf(process),
-      undo: node => revive(context.cluster.processes, node),
-    }),
+      undo: node => revive(context.cluster.processes, node, order),
+    });
+  },
 };
 
 /** A fault may take only so long to begin. */

@@ -19,9 +19,10 @@ import { type Copies, copyForRun } from './container/copies.ts';
 import { nodeImages } from './container/node-images.ts';
 import type { Engine } from './engine/engine.ts';
 import { ensureImage } from './engine/image.ts';
-import { answers, hasAddress } from './network/reach.ts';
+import { isInReach } from './network/reach.ts';
 import { createRunNetwork, type RunNetwork } from './network/run-network.ts';
 import { addressesIn, overlayAddress } from './network/subnet.ts';
+import type { TunnelPlace } from './network/tunnel/start-tunnel.ts';
 import { createOwnVolume, type OwnContainer } from './ownership.ts';
 import { faketimeEnvironment, prepareClocks, withFaketimeFound } from './pod/faketime.ts';
 import { type Holder, startHolder } from './pod/holder.ts';
@@ -52,7 +53,7 @@ export interface AssemblyOptions extends NetworkWishes {
   /** Whether nodes with a data folder run under the seccomp wrapper. */
   readonly wraps: boolean;
   /** How clients reach the nodes. `auto`: by the containers' own addresses if this machine can. @default 'auto' */
-  readonly reach?: 'auto' | 'published';
+  readonly reach?: 'auto' | 'tunnel';
   /** The output of the containers is written to `nodes/<name>.log` in this directory, that of clients to `clients/`. */
   readonly directory: string;
   readonly clock: Clock;
@@ -72,13 +73,15 @@ export interface Parts {
   /** The nodes that faults may hit. */
   readonly nodes: readonly PodParts[];
   /** Containers that were there before the run and that no fault may hit, by name. Some may be nodes. */
-  readonly spared?: ReadonlyMap<string, Pick<Holder, 'peer' | 'published'>>;
+  readonly spared?: ReadonlyMap<string, Pick<Holder, 'peer'>>;
   /** Faults that these containers cannot have, each with the reason. */
   readonly without?: CapabilityOptions['without'];
   readonly support: readonly SupportContainer[];
   readonly images: readonly NodeImage[];
-  /** Whether clients reach the containers' own addresses. */
-  readonly direct: boolean;
+  /** The ports of each node that clients use. */
+  readonly ports: ReadonlyMap<NodeName, readonly number[]>;
+  /** Null if this machine reaches the containers' own addresses. */
+  readonly tunnelAt: TunnelPlace | null;
 }
 
 export async function assemble(options: AssemblyOptions): Promise<Parts> {
@@ -94,7 +97,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   const network = await createRunNetwork(docker, run, options);
   const supporting = Object.entries(options.support ?? {});
   const names = [...options.nodes, ...supporting.map(([name]) => name)];
-  const addressOf = addressesIn(network.subnet, [...names, harness], options.fixedAddresses?.of);
+  const addressOf = addressesIn(network.subnet, [...names, harness, tunnel], options.fixedAddresses?.of);
   const gateway = await enter(network, present(addressOf.get(harness)), engine);
   const addresses = options.nodes.map((name, index): NodeAddress => {
     const address = present(addressOf.get(name));
@@ -111,7 +114,8 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   }
   const disks = await createOwnDisks(described, options);
   const planned = await withVolumes(described, disks, options);
-  const { held, direct } = await startHolders(planned, { ...options, network, gateway, image: holderNamed });
+  const held = await startHolders(planned, { ...options, network, image: holderNamed });
+  const direct = await isInReach(present(addresses[0]).address, { ...options, gateway });
   const copies = await copyForRun(containers, { ...options, docker, inside: engine.inside, image: holderNamed });
   const upgradeTo = options.upgrades ? specs.flatMap(spec => spec.upgradeTo ?? []) : [];
   const images = await ensureImages([...containers.map(({ image }) => image), ...upgradeTo], options);
@@ -143,13 +147,15 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     nodes,
     support,
     images: used,
-    direct,
+    ports: new Map(described.map(({ node, spec }) => [node.name, spec.ports])),
+    tunnelAt: direct ? null : { network: network.name, address: present(addressOf.get(tunnel)) },
     without: { ...disks.without, ...(noWrapper && { points: noWrapper }) },
   };
 }
 
-/** Reserves an address for ordeal itself. No service can have this name. */
+/** These reserve addresses for ordeal itself. No service can have such a name. */
 const harness = '(ordeal)';
+const tunnel = '(tunnel)';
 
 /** Returns our address in the network. The engine's host is its gateway; a container has to join it. */
 async function enter({ name, subnet }: RunNetwork, address: string, { docker, inside }: Engine): Promise<string> {
@@ -199,26 +205,13 @@ async function withVolumes(
 
 type HeldNode = PlannedNode & { readonly holder: Holder };
 
-/**
- * Clients connect to the containers' own addresses if this machine has an address in their network and gets an answer
- * there. Otherwise the ports are published.
- */
 async function startHolders(
   planned: readonly PlannedNode[],
-  options: AssemblyOptions & { readonly network: RunNetwork; readonly gateway: string; readonly image: string },
-): Promise<{ readonly held: readonly HeldNode[]; readonly direct: boolean }> {
-  const { engine, clock, network, reach } = options;
+  options: AssemblyOptions & { readonly network: RunNetwork; readonly image: string },
+): Promise<readonly HeldNode[]> {
   const overlay = options.overlay ? planned.map(({ node }) => node) : null;
-  const common = { ...options, docker: engine.docker, network: network.name, overlay };
-  const start = (publishOn: string | null): Promise<readonly HeldNode[]> =>
-    Promise.all(planned.map(async one => ({ ...one, holder: await startHolder({ ...common, ...one, publishOn }) })));
-  if (reach !== 'published' && (await hasAddress(options.gateway))) {
-    const held = await start(null);
-    if (await answers(present(planned[0]).node.address, clock)) return { held, direct: true };
-    for (const { holder } of held) holder[Symbol.dispose]();
-    await Promise.all(held.map(({ holder }) => holder.container.remove({ force: true })));
-  }
-  return { held: await start(engine.local ? '127.0.0.1' : ''), direct: false };
+  const common = { ...options, docker: options.engine.docker, network: options.network.name, overlay };
+  return await Promise.all(planned.map(async one => ({ ...one, holder: await startHolder({ ...common, ...one }) })));
 }
 
 async function createNode(

@@ -13,7 +13,7 @@ import {
 } from '../cluster.ts';
 import type { MaintenanceOffer } from '../maintenance.ts';
 import type { KernelCapabilities } from './network/direct/kernel-capabilities.ts';
-import { overlayCapabilities } from './network/overlay/overlay-network.ts';
+import { overlayCapabilities, overlayOutOfReach } from './network/overlay/overlay-network.ts';
 import type { PodSpec } from './spec.ts';
 
 export interface CapabilityOptions {
@@ -21,6 +21,8 @@ export interface CapabilityOptions {
   readonly kernel: KernelCapabilities;
   /** Whether the nodes reach each other through the overlay network. */
   readonly overlay: boolean;
+  /** Whether the containers are out of this machine's reach, which rules the overlay out. @default false */
+  readonly isApart?: boolean;
   /** Whether the nodes have disks of their own, which can stand still and lose their power. */
   readonly realDisks: boolean;
   /** Whether it is known how nodes leave the store and join it. */
@@ -37,8 +39,6 @@ export interface CapabilityOptions {
 type Available = Required<Pick<Cluster, 'capabilities' | 'missing'>>;
 
 const needsData = 'the store has no data folder on a volume of its own';
-const needsRealDisk =
-  'it needs a Docker Engine on this machine, ordeal as root, and a store with a data folder on a volume of its own';
 
 export interface GroupedOptions extends Omit<CapabilityOptions, 'specs' | 'members' | 'spares' | 'offers'> {
   /** The nodes that faults may hit. */
@@ -91,6 +91,7 @@ function withoutFunctions(reasons: readonly (string | null | undefined)[]): Capa
 export function clusterCapabilities(options: CapabilityOptions): Available {
   const { specs, kernel, overlay, realDisks, members, spares = false, hasShards, offers = [], without } = options;
   const all = (part: keyof PodSpec): boolean => specs.every(spec => spec[part] !== undefined);
+  const needsRealDisk = all('data') ? 'the cluster was started without disks of its own' : needsData;
   /** For each: whether the cluster has it, and otherwise why not. */
   const conditions: readonly (readonly [Capability, boolean, string])[] = [
     ['stop', !specs.some(({ init }) => init), 'an init process runs before the store'],
@@ -140,13 +141,14 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
     ...withoutPods,
     ...Object.fromEntries(conditions.map(([name, , reason]) => [name, reason])),
     ...Object.fromEntries(kernel.missing),
-    ...Object.fromEntries(inOverlay.map(name => [name, withOverlay(kernel.missing.get(name))])),
+    ...Object.fromEntries(inOverlay.map(name => [name, withOverlay(kernel.missing.get(name), options)])),
     ...without,
   };
   const missing = (Object.entries(known) as [Capability, string][]).filter(([name]) => !capabilities.has(name));
   return { capabilities, missing: new Map(missing) };
 }
 
-function withOverlay(reason?: string): string {
-  return [...(reason === undefined ? [] : [reason]), 'available with --network overlay'].join('; ');
+function withOverlay(reason: string | undefined, { isApart }: CapabilityOptions): string {
+  const advice = isApart ? overlayOutOfReach : 'available with --network overlay';
+  return reason === undefined ? advice : `${reason}; ${advice}`;
 }

@@ -17,6 +17,8 @@ export interface ClusterOptions<Started> extends NetworkWishes, ForAssembly {
   readonly attach?: string | undefined;
   /** Null when clients may use the node; otherwise what is missing. Asked after every start, until it is null. */
   readonly ready: (node: NodeName, cluster: Started, signal: AbortSignal) => Promise<string | null>;
+  /** Whether restarts follow `dependsOn`. @default false */
+  readonly restartsInOrder?: boolean | undefined;
   /** @default 'direct' */
   readonly network?: NetworkKind | undefined;
   /** What the faults of the run need: some of it is there only if it was prepared. @default nothing */

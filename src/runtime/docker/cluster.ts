@@ -2,7 +2,7 @@
  * A cluster in Docker. Each node is a pod (`pod/`), and `launch.ts` creates the parts.
  *
  * How it can mislead: the `address` of a node is that of its container, which only a Linux host with the engine on it
- * can reach. Elsewhere clients use published ports, as `endpoint` tells them.
+ * can reach. Elsewhere clients use the tunnel, as `endpoint` tells them.
  */
 import type Docker from 'dockerode';
 import { join } from 'node:path';
@@ -38,7 +38,7 @@ import { collectEvidence } from './evidence/collect.ts';
 import { leaveRunning } from './evidence/leave-running.ts';
 import { awaitJobs, describeJobs } from './jobs.ts';
 import { launch, type LaunchedCluster } from './launch.ts';
-import { removeRun } from './leftovers.ts';
+import { removeOrWarn } from './leftovers.ts';
 import { DirectNetwork } from './network/direct/direct-network.ts';
 import type { Peer } from './network/direct/rules.ts';
 import { twoNetworks } from './network/two-networks.ts';
@@ -48,12 +48,13 @@ import { clockControl, diskControl, versionControl } from './pod/controls.ts';
 import { firstStart } from './pod/first-start.ts';
 import { resourceControl } from './pod/limits.ts';
 import { listeners } from './pod/open-ports.ts';
-import { Pod } from './pod/pod.ts';
+import { Pod, type PodOptions } from './pod/pod.ts';
 import { powerControl } from './pod/power-loss.ts';
 import { stallControl } from './pod/real-disk.ts';
 import { DockerFunctions } from './points/functions.ts';
 import { DockerPoints } from './points/points.ts';
 import { DockerRecorder } from './points/recorder.ts';
+import { RestartOrder } from './restart-order.ts';
 import type { Endpoint } from './spec.ts';
 import { requireIndependent, startInOrder } from './start-order.ts';
 import { damageControl, markInstalled } from './storage/damage.ts';
@@ -93,7 +94,12 @@ export class DockerCluster implements Cluster {
   missing: ReadonlyMap<Capability, string>;
   readonly readyDeadlineMs: number;
   readonly crashed: Promise<string>;
-  readonly crashes: Supervisor['crashes'] = () => this.supervisor.crashes();
+  /** Rejects if the tunnel was lost, which clients cannot tell from a store that is down. */
+  readonly crashes: Supervisor['crashes'] = async () => {
+    const { failure } = this.launched.tunnel ?? {};
+    if (failure) throw lossOf(failure) ?? failure;
+    return await this.supervisor.crashes();
+  };
   /** Identifies this run in the labels of everything that it creates. */
   readonly run: string;
   readonly environment: RuntimeEnvironment;
@@ -129,7 +135,11 @@ export class DockerCluster implements Cluster {
     const { engine, parts, overlay } = launched;
     const { clock, readyDeadlineMs = 60_000 } = options;
     this.launched = launched;
-    this.readyDeadlineMs = readyDeadlineMs;
+    const find = (name: NodeName): Pod => this.pod(name);
+    const order = options.restartsInOrder
+      ? new RestartOrder({ ...parts, pod: find, readyDeadlineMs, clock })
+      : undefined;
+    this.readyDeadlineMs = readyDeadlineMs * (order?.mostStarts ?? 1);
     this.run = launched.run;
     this.environment = { runtime: 'docker', engine: engine.version, images: parts.images };
     const spared = options.groups?.flatMap(({ nodes, faults }) => (faults ? [] : nodes)) ?? [];
@@ -144,14 +154,8 @@ export class DockerCluster implements Cluster {
     this.supervisor = supervisor;
     this.crashed = supervisor.crashed;
     void overlay?.lost.then(sentence => supervisor.reportCrash(sentence));
-    for (const node of parts.nodes) {
-      const { name } = node.node;
-      const ready = (signal: AbortSignal) => options.ready(name, this, signal);
-      const pod = new Pod({ ...node, clock, ready, readyDeadlineMs, onRejoined: () => direct.renew(name) });
-      this.pods.set(name, pod);
-      supervisor.add(pod);
-    }
-    const find = (name: NodeName): Pod => this.pod(name);
+    for (const node of parts.nodes)
+      this.addPod({ ...node, clock, order, readyDeadlineMs, onRejoined: () => direct.renew(node.node.name) }, options);
     const wrapped = [...this.pods.values()].filter(pod => pod.parts.isWrapped);
     if (wrapped.length > 0) this.points = new DockerPoints(wrapped, supervisor, clock);
     const recorded = { pods: wrapped, supervisor, clock, running: () => this.running() };
@@ -161,7 +165,7 @@ export class DockerCluster implements Cluster {
     // A wrapped node starts through its points, which observe its recovery.
     const start = (name: NodeName): Promise<void> =>
       (find(name).parts.isWrapped ? present(this.points) : supervisor.processes).start(name);
-    this.processes = { ...supervisor.processes, start };
+    this.processes = { ...supervisor.processes, start: order?.optional(start) ?? start };
     this.resources = supervisor.resources(resourceControl(find, engine));
     this.disks = supervisor.disks(diskControl(find));
     this.damage = supervisor.damage(damageControl(find));
@@ -203,7 +207,7 @@ export class DockerCluster implements Cluster {
 
   /** Where a client reaches this port of the node. */
   endpoint(name: NodeName, port: number): Endpoint {
-    return this.launched.relay?.endpoint(name, port) ?? endpointOf(this.launched, name, port);
+    return endpointOf(this.launched, name, port);
   }
 
   /** The addresses of the node: another object as soon as it may have got others. */
@@ -253,10 +257,12 @@ export class DockerCluster implements Cluster {
     return [...this.pods.keys(), ...alive, ...(spared?.keys() ?? [])];
   }
 
-  /** The TCP ports on which the node accepts connections from other hosts, in ascending order. */
+  /** The TCP ports on which the node accepts connections from other hosts, in ascending order. Each gets an endpoint. */
   async listeningPorts(name: NodeName): Promise<readonly number[]> {
     const ports = await listeners(this.pod(name).parts.holder.shell);
-    return [...ports.keys()].filter(port => ports.get(port)).toSorted((a, b) => a - b);
+    const open = [...ports.keys()].filter(port => ports.get(port)).toSorted((a, b) => a - b);
+    await this.launched.relay?.add(name, open);
+    return open;
   }
 
   /** Of a node or a supporting container, in the engine's own terms. */
@@ -266,6 +272,18 @@ export class DockerCluster implements Cluster {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.holds.close();
+  }
+
+  private addPod(given: Omit<PodOptions, 'ready'>, options: DockerClusterOptions): void {
+    const { name } = given.node;
+    const { relay } = this.launched;
+    const ready = async (signal: AbortSignal): Promise<string | null> => {
+      const missing = await options.ready(name, this, signal);
+      if (missing === null) relay?.markReady(name);
+      return missing;
+    };
+    this.pods.set(name, new Pod({ ...given, ready, onDown: () => relay?.markDown(name) }));
+    this.supervisor.add(this.pod(name));
   }
 
   private createHolds({ clock }: DockerClusterOptions): Holds {
@@ -289,10 +307,10 @@ export class DockerCluster implements Cluster {
     await this.clientProcesses[Symbol.asyncDispose]();
     for (const { holder } of parts.nodes) holder[Symbol.dispose]();
     this.launched.relay?.[Symbol.dispose]();
+    this.launched.tunnel?.[Symbol.dispose]();
     await overlay?.[Symbol.asyncDispose]();
-    if (!this.isLeftRunning)
-      await removeRun(engine.docker, run).catch((error: unknown) => Promise.reject(lossOf(error) ?? error));
-    reaper.kill('SIGKILL');
+    // If it fails, the reaper tries again when this process has ended.
+    if (this.isLeftRunning || (await removeOrWarn(engine.docker, run))) reaper.kill('SIGKILL');
     for (const disk of this.launched.disks) await disk[Symbol.asyncDispose]();
     for (const pod of this.pods.values()) pod[Symbol.dispose]();
     await Promise.all([...parts.nodes, ...parts.support].map(({ log }) => log[Symbol.asyncDispose]()));
@@ -328,10 +346,10 @@ export class DockerCluster implements Cluster {
   }
 }
 
-function directNetwork({ engine, parts }: LaunchedCluster, clock: Clock): DirectNetwork {
+function directNetwork({ tunnel, parts }: LaunchedCluster, clock: Clock): DirectNetwork {
   return new DirectNetwork({
     holders: parts.nodes.map(({ holder }) => holder),
-    publishedOn: parts.direct ? null : engine.host,
+    dial: tunnel?.dial,
     others: () => [...parts.support, ...(parts.spared?.values() ?? [])].flatMap(({ peer }) => peer ?? []),
     gateway: parts.gateway,
     clock,
@@ -348,6 +366,7 @@ function availableFaults(
     groups: options.groups,
     kernel,
     overlay: overlay !== null,
+    isApart: parts.tunnelAt !== null,
     realDisks,
     replaceable: options.membership ? (options.replaceable ?? options.nodes) : [],
     growable: options.growable,

@@ -4,19 +4,22 @@ import { OrdealError, throwWithNotes } from '../../base/errors.ts';
 import { compiledFile } from '../../base/package-files.ts';
 import type { Capability } from '../cluster.ts';
 import { type Reaper, startReaper } from '../processes/start-reaper.ts';
-import { endpointOf } from './addresses.ts';
+import { placeOf } from './addresses.ts';
 import { assemble, type Parts } from './assembly.ts';
 import { attach } from './attach/attach.ts';
 import type { ClusterOptions } from './cluster-options.ts';
 import { connectEngine, type Engine, lossOf, refusalOf } from './engine/engine.ts';
 import { removeDockerLeftovers, removeRun } from './leftovers.ts';
-import { ClientRelay } from './network/clients/client-relay.ts';
+import { ClientRelay, type RelayOptions } from './network/clients/client-relay.ts';
+import { dialDirectly } from './network/dial.ts';
 import { type KernelCapabilities, kernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import type { OverlayNetwork } from './network/overlay/overlay-network.ts';
 import { startOverlay } from './network/overlay/start-overlay.ts';
+import { startTunnel } from './network/tunnel/start-tunnel.ts';
+import type { Tunnel } from './network/tunnel/tunnel.ts';
 import type { PodParts } from './pod/pod.ts';
 import { requireVisible } from './pod/power-loss.ts';
-import { canMount, type RealDisk } from './pod/real-disk.ts';
+import { type RealDisk, whyNoMount, withoutRealDisks } from './pod/real-disk.ts';
 import { whyNoWrapper } from './points/wrap.ts';
 import { tryEngine } from './trials/trials.ts';
 
@@ -27,6 +30,7 @@ export interface LaunchedCluster {
   readonly parts: Parts;
   readonly overlay: OverlayNetwork | null;
   readonly relay: ClientRelay | null;
+  readonly tunnel: Tunnel | null;
   readonly kernel: KernelCapabilities;
   readonly realDisks: boolean;
   readonly disks: readonly RealDisk[];
@@ -52,11 +56,12 @@ export async function launch<Started>(
   const cleanedUp = removeDockerLeftovers(engine.docker).catch(() => undefined);
   let overlay: OverlayNetwork | null = null;
   let relay: ClientRelay | null = null;
+  let tunnel: Tunnel | null = null;
   const disks: RealDisk[] = [];
   try {
     // The network of a run that was killed may still have the addresses.
     if (options.fixedAddresses) await cleanedUp;
-    const realDisks = onRealDisk.some(name => options.needs?.has(name)) && canMount(engine);
+    const realDisks = onRealDisk.some(name => options.needs?.has(name)) && whyNoMount(engine) === null;
     const upgrades = options.needs?.has('upgrade') ?? false;
     const skewsClocks = options.needs?.has('clock') ?? true;
     const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, disks, upgrades };
@@ -68,14 +73,8 @@ export async function launch<Started>(
         ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null, skewsClocks })
         : await attach(options.attach, common);
     if (options.network === 'overlay') overlay = await startOverlay(parts, options);
-    if (options.needs?.has('slow-clients')) {
-      const ports = new Map(parts.nodes.map(({ node, spec }) => [node.name, spec.ports]));
-      relay = await ClientRelay.start({
-        ...options,
-        ports,
-        endpoint: (node, port) => endpointOf({ parts, engine }, node, port),
-      });
-    }
+    if (parts.tunnelAt) tunnel = await startTunnel(parts.tunnelAt, common);
+    if (tunnel || options.needs?.has('slow-clients')) relay = await startRelay(parts, tunnel, options);
     const [first] = parts.nodes;
     const kernel = first ? await kernelCapabilities(first.holder.shell) : noNode;
     const without = {
@@ -84,11 +83,10 @@ export async function launch<Started>(
       ...(tried?.memory && { memory: tried.memory }),
       ...(noWrapper && { points: noWrapper }),
       ...(options.isRecorded && { functions: 'the nodes are being recorded for crash states' }),
-      ...unlimitedDisks(parts),
       ...(await hiddenDisks(parts)),
     };
     const hints = tried?.directIo && parts.nodes.some(hasDataInMemory) ? [tried.directIo] : [];
-    const launched = { engine, run, reaper, parts, overlay, relay, kernel, realDisks, disks, without };
+    const launched = { engine, run, reaper, parts, overlay, relay, tunnel, kernel, realDisks, disks, without };
     return await start(launched, signal).catch((error: unknown) =>
       throwWithNotes(isNodeError(error) ? hints : [], error),
     );
@@ -96,6 +94,7 @@ export async function launch<Started>(
     // Ends whatever still waits for a container.
     failed.abort(error);
     relay?.[Symbol.dispose]();
+    tunnel?.[Symbol.dispose]();
     await overlay?.[Symbol.asyncDispose]();
     // If the engine is gone, the reaper tries again when this process has ended.
     const lost = await removeRun(engine.docker, run).then(() => void reaper.kill('SIGKILL'), lossOf);
@@ -106,6 +105,19 @@ export async function launch<Started>(
   }
 }
 
+function startRelay(
+  parts: Parts,
+  tunnel: Tunnel | null,
+  options: Pick<RelayOptions, 'clock' | 'random'>,
+): Promise<ClientRelay> {
+  const dial = tunnel?.dial ?? dialDirectly;
+  return ClientRelay.start({
+    ...options,
+    ports: parts.ports,
+    dial: (node, port) => dial({ host: placeOf(parts, node).peer.address, port }),
+  });
+}
+
 function hasDataInMemory({ spec, data }: PodParts): boolean {
   return data?.disk === null && spec.data?.on !== 'disk';
 }
@@ -114,16 +126,10 @@ function isNodeError(error: unknown): boolean {
   return error instanceof OrdealError && error.code === 'NODE_NOT_READY';
 }
 
-function unlimitedDisks({ nodes }: Parts): LaunchedCluster['without'] {
-  const reason =
-    'with data-on: disk, only ordeal as root with a local engine and loop devices can limit the size of the data';
-  return nodes.some(({ data }) => data?.sizeBytes === null) ? { disk: reason } : {};
-}
-
 async function hiddenDisks({ nodes }: Parts): Promise<LaunchedCluster['without']> {
   const reason = "ordeal cannot see the engine's mounts, as with Docker from a Snap package or in a virtual machine";
   return await Promise.all(nodes.flatMap(({ data }) => data?.disk ?? []).map(requireVisible)).then(
     () => ({}),
-    () => Object.fromEntries(onRealDisk.map(name => [name, reason])),
+    () => withoutRealDisks(reason),
   );
 }

@@ -13,7 +13,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { ownerState } from '../processes/owner.ts';
 import { release } from './attach/release.ts';
 import { removeOwnGroups } from './container/cgroup.ts';
-import { unless } from './engine/engine.ts';
+import { lossOf, messageOfEngine, unless } from './engine/engine.ts';
 import { label } from './labels.ts';
 import { hasOwnLabels } from './ownership.ts';
 import { thaw } from './pod/real-disk.ts';
@@ -77,6 +77,20 @@ export async function removeDockerLeftovers(docker: Docker): Promise<void> {
   for (const removal of removals) if (removal.status === 'rejected') throw removal.reason;
 }
 
+/** Returns whether the run is gone. What it has found stays true if not, so only `DOCKER_LOST` is thrown. */
+export async function removeOrWarn(docker: Docker, run: string): Promise<boolean> {
+  try {
+    await removeRun(docker, run);
+    return true;
+  } catch (error) {
+    const loss = lossOf(error);
+    if (loss) throw loss;
+    const reason = messageOfEngine(error).trim();
+    process.stderr.write(`warning: the clean-up of run ${run} failed: ${reason}; ordeal doctor --clean tries again\n`);
+    return false;
+  }
+}
+
 /** Idempotent. Containers that were there before the run are put right, and stay. */
 export async function removeRun(docker: Docker, run: string): Promise<void> {
   const own = `${label.run}=${run}`;
@@ -87,14 +101,16 @@ export async function removeRun(docker: Docker, run: string): Promise<void> {
   );
   // Containers first, because they use the networks and volumes.
   const { containers } = await allWith(docker, own);
-  await Promise.all(
-    containers.map(async ({ Id, Labels }) => {
-      const attached = Labels[label.attached];
-      // The holder is the record of what has to be put right, so it goes last.
-      if (attached !== undefined) await release(docker, { holder: Id, attached });
-      await removeContainer(docker, Id);
-    }),
-  );
+  const remove = async ({ Id, Labels }: Docker.ContainerInfo): Promise<void> => {
+    const attached = Labels[label.attached];
+    // The holder is the record of what has to be put right, so it goes last.
+    if (attached !== undefined) await release(docker, { holder: Id, attached });
+    await removeContainer(docker, Id);
+  };
+  // Podman keeps a container whose network another one has joined.
+  const holders = containers.filter(({ Labels }) => Labels[label.role] === 'holder');
+  await Promise.all(containers.filter(container => !holders.includes(container)).map(remove));
+  await Promise.all(holders.map(remove));
   const { networks, volumes } = await allWith(docker, own);
   await Promise.all([
     ...networks.map(({ Id }) => unless([404], removeNetwork(docker.getNetwork(Id)))),

@@ -79,7 +79,7 @@ export interface ContainerSpec {
   readonly extraHosts?: readonly string[];
   /**
    * Which nodes and supporting containers must have reached which condition before this one is started for the first
-   * time. Never circular. A restart after a fault waits for nothing.
+   * time. Never circular. Restarts follow it only in a custom store.
    */
   readonly dependsOn?: Readonly<Record<string, DependencyCondition>>;
   /** Commands that run in it one after the other when it was started for the first time. */
@@ -105,10 +105,7 @@ export const findFaketime = 'find';
 
 /** A node. */
 export interface PodSpec extends ContainerSpec {
-  /**
-   * TCP ports that clients use. They are published on loopback when this machine cannot reach the container's own
-   * address.
-   */
+  /** TCP ports that clients use. Only these are carried to a machine that cannot reach the container's own address. */
   readonly ports: readonly number[];
   /**
    * Where the store keeps its data: on a volume of its own, which survives kills and can be filled and wiped.
@@ -196,7 +193,7 @@ export interface Endpoint {
   readonly host: string;
   readonly port: number;
   /**
-   * The port is published through a proxy, which accepts connections even when nothing listens behind it. Then a
+   * The port belongs to a proxy, which may accept a connection even when nothing listens behind it. Then a
    * connection that is reset or closed before the first answer proves nothing.
    */
   readonly proxied: boolean;

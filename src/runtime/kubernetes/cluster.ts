@@ -170,7 +170,7 @@ export class PodCluster implements AsyncDisposable {
   private async connect(): Promise<void> {
     const { clock } = this.pods.api;
     const holders = Array.from(this.members.values(), ({ link }) => link);
-    const network = new DirectNetwork({ holders, clock, publishedOn: null, gateway: '', others: () => [] });
+    const network = new DirectNetwork({ holders, clock, gateway: '', others: () => [] });
     const names = [...this.members.keys()];
     const links = names.flatMap(from => names.filter(to => to !== from).map(to => ({ from, to })));
     await network.apply([]);

@@ -1,7 +1,7 @@
 /**
  * Tells whether a node of an unknown store is ready: its port listens, or it answers over HTTP.
  *
- * How it can mislead: behind a published port a proxy listens even when the node does not. There, ask for an answer
+ * How it can mislead: the proxy before a pod or an endpoint listens even when the node does not. There, ask for an answer
  * over HTTP.
  */
 import type { HttpClientSpec } from '../../client/http.ts';

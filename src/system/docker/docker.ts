@@ -120,6 +120,7 @@ async function startNodes(
     support,
     without: notOffered(description, settings),
     readyDeadlineMs,
+    restartsInOrder: description.isCustom,
     ...description.networkWishes,
     ...members,
     membership: members.replaceable.length > 0 ? of => control(of, signal => contextOf(of, signal)) : undefined,

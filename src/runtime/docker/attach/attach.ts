@@ -17,15 +17,18 @@ import type { AssemblyOptions, Parts } from '../assembly.ts';
 import { ContainerLog } from '../container/container-log.ts';
 import { nodeImages } from '../container/node-images.ts';
 import { ensureImage } from '../engine/image.ts';
-import { answers, hasAddress } from '../network/reach.ts';
+import { isInReach } from '../network/reach.ts';
 import { lentContainer } from '../ownership.ts';
-import { peerIn, publishedIn } from '../pod/holder.ts';
+import { peerIn } from '../pod/holder.ts';
 import { holderImage } from '../pod/holder-image.ts';
 import type { PodParts } from '../pod/pod.ts';
 import { attachHolder } from './attached-holder.ts';
 import { findProject, type ProjectContainer } from './project.ts';
 
-type Options = Pick<AssemblyOptions, 'engine' | 'run' | 'nodes' | 'directory' | 'clock' | 'signal' | 'onProgress'>;
+type Options = Pick<
+  AssemblyOptions,
+  'engine' | 'run' | 'reach' | 'nodes' | 'directory' | 'clock' | 'signal' | 'onProgress'
+>;
 
 const notOurs = 'the network of a running cluster is not managed by ordeal';
 const limits = 'Docker cannot restore the original limits exactly';
@@ -81,7 +84,7 @@ export async function attach(project: string, options: Options): Promise<Parts> 
   const containers = (await findProject(docker, project)).filter(({ isRunning }) => isRunning);
   const nodes = options.nodes.map(name => nodeIn(containers, name, project));
   const { shared, network, gateway, address } = commonNetwork(nodes, project);
-  const direct = (await hasAddress(gateway)) && (await answers(address, clock));
+  const direct = await isInReach(address, { ...options, gateway });
   const image = await ensureImage(holderImage, { ...options, docker });
   const harmed = nodes.filter(({ mayFail }) => mayFail);
   const pods = harmed.map(async ({ name, id, inspection }): Promise<PodParts> => {
@@ -97,16 +100,17 @@ export async function attach(project: string, options: Options): Promise<Parts> 
   });
   const spared = containers.flatMap(({ name, mayFail, inspection }) => {
     const peer = mayFail && options.nodes.includes(name) ? null : peerIn(network, name, inspection);
-    return peer ? [[name, { peer, published: (port: string) => publishedIn(inspection, port) }] as const] : [];
+    return peer ? [[name, { peer }] as const] : [];
   });
   return {
     gateway,
     nodes: await Promise.all(pods),
     spared: new Map(spared),
-    without: { ...without, ...cutsThatLeak(shared, direct) },
+    without: { ...without, ...cutsThatLeak(shared) },
     support: [],
     images: await nodeImages(nodes.map(({ name, id }) => ({ node: name, container: docker.getContainer(id) }))),
-    direct,
+    ports: new Map(containers.map(({ name, inspection }) => [name, exposedPorts(inspection)])),
+    tunnelAt: direct ? null : { network },
   };
 }
 
@@ -133,9 +137,13 @@ function nodeIn(containers: readonly ProjectContainer[], name: NodeName, project
 }
 
 /** Cuts that would leave another way open. */
-function cutsThatLeak(shared: readonly string[], direct: boolean): Readonly<Partial<Record<Capability, string>>> {
+function cutsThatLeak(shared: readonly string[]): Readonly<Partial<Record<Capability, string>>> {
   const several = `the nodes share several networks (${shared.join(', ')}), and only one could be cut`;
   const links: readonly Capability[] = ['partition', 'one-way', 'reject', 'loss', 'cut-clients'];
-  if (shared.length > 1) return Object.fromEntries(links.map(name => [name, several]));
-  return direct ? {} : { 'cut-clients': 'container addresses are not reachable from this machine' };
+  return shared.length > 1 ? Object.fromEntries(links.map(name => [name, several])) : {};
+}
+
+function exposedPorts({ NetworkSettings }: ProjectContainer['inspection']): readonly number[] {
+  const names = Object.keys(NetworkSettings.Ports ?? {});
+  return names.filter(name => name.endsWith('/tcp')).map(name => Number.parseInt(name, 10));
 }

@@ -12,7 +12,7 @@ import { OrdealError } from '../../../base/errors.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { label, labelsOf } from '../labels.ts';
 import { loadRules, table } from '../network/direct/rules.ts';
-import { type Holder, type HolderOptions, peerIn, publishedIn } from '../pod/holder.ts';
+import { type Holder, type HolderOptions, peerIn } from '../pod/holder.ts';
 import { HolderShell } from '../pod/holder-shell.ts';
 
 export interface AttachOptions extends Pick<HolderOptions, 'docker' | 'clock' | 'run' | 'image' | 'network'> {
@@ -30,7 +30,6 @@ export async function attachHolder(options: AttachOptions): Promise<Holder> {
   let retired: Joined | null = null;
   const holder: Required<Holder> & Joined = {
     ...(await join(options)),
-    published: port => publishedIn(holder.inspection, port),
     async isJoined() {
       const { Running, StartedAt } = (await options.docker.getContainer(options.id).inspect()).State;
       return Running && StartedAt === holder.inspection.State.StartedAt;

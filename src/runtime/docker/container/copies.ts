@@ -1,18 +1,22 @@
 /**
- * Folders and files of the host that a container may write to. Each run has copies of them, which are removed with it: so it
- * neither finds what an earlier run has written, nor changes what belongs to the user. What is mounted only for reading is not
- * copied.
+ * Folders and files of this machine that containers mount. Each run has copies of those that may be written to, which are removed
+ * with it: so it neither finds what an earlier run has written, nor changes what belongs to the user.
  *
- * A container of the engine copies, because the engine may be on another machine.
+ * The engine may have nothing or something else at the same path. So a container first looks whether it sees the same inode of the
+ * same kernel. If not, the files are uploaded.
  */
-import { existsSync } from 'node:fs';
+import { readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename } from 'node:path';
 import type Docker from 'dockerode';
 import { OrdealError } from '../../../base/errors.ts';
+import { orElse } from '../../../base/or-else.ts';
+import { lossOf, messageOfEngine, statusOf } from '../engine/engine.ts';
 import type { ImageOptions } from '../engine/image.ts';
 import { type OwnContainer, pathOnHost } from '../engine/own-container.ts';
 import { labelsOf } from '../labels.ts';
 import { createOwnVolume } from '../ownership.ts';
 import type { ContainerSpec } from '../spec.ts';
+import { upload } from './upload.ts';
 
 /** What is mounted in place of a path of the host: a volume, or a file in one. */
 export type Copies = ReadonlyMap<string, string>;
@@ -25,37 +29,18 @@ export interface CopyOptions extends ImageOptions {
   readonly onNote?: (sentence: string) => void;
 }
 
-/** Copies what these containers may write to. Throws `DANGEROUS_VOLUME`, `CANNOT_COPY`. */
+/** Throws `DANGEROUS_VOLUME`, `CANNOT_COPY`. */
 export async function copyForRun(specs: readonly ContainerSpec[], options: CopyOptions): Promise<Copies> {
   const mounts = specs.flatMap(spec => spec.volumes ?? []);
   const danger = mounts.map(dangerOf).find(found => found !== null);
   if (danger) throw danger;
-  const volumes = mounts.map(partsOf);
-  // Docker would make a folder in place of a missing path, and leave it there.
-  const own = volumes.filter(({ source, isReadOnly }) => source.startsWith('/') && !(isReadOnly && existsSync(source)));
-  const sources = [...new Set(own.map(({ source }) => source))];
-  const translated = translate(
-    volumes.map(({ source }) => source),
-    options,
-  );
-  const copied = sources.map(async (source, index) => {
+  const binds = mounts.map(partsOf).filter(({ source }) => source.startsWith('/'));
+  const provided = [...new Set(binds.map(({ source }) => source))].map(async (source, index) => {
+    const isReadOnly = binds.every(bind => bind.source !== source || bind.isReadOnly);
     const volume = `ordeal-${options.run}-copy-${index + 1}`;
-    return [source, await copy(translated.get(source) ?? source, volume, options)] as const;
+    return [source, await provide({ source, isReadOnly, volume }, options)] as const;
   });
-  return new Map([...translated, ...(await Promise.all(copied))]);
-}
-
-/** When ordeal runs in a container, the engine knows its files by other paths, or not at all. */
-function translate(sources: readonly string[], { inside, onProgress, onNote }: CopyOptions): Copies {
-  const paths = new Map<string, string>();
-  if (!inside) return paths;
-  for (const source of new Set(sources.filter(path => path.startsWith('/')))) {
-    const path = pathOnHost(source, inside);
-    const note = `${source} is not on a volume of ordeal's container, so the nodes get that path of the engine's host`;
-    if (path !== null) paths.set(source, path);
-    else for (const tell of [onProgress, onNote]) tell?.(note);
-  }
-  return paths;
+  return new Map((await Promise.all(provided)).filter(([source, place]) => place !== source));
 }
 
 /**
@@ -78,47 +63,81 @@ export function partsOf(volume: string) {
   return { source, target, isReadOnly: mode?.split(',').includes('ro') ?? false };
 }
 
+interface Mounted {
+  readonly source: string;
+  readonly isReadOnly: boolean;
+  /** The name for its copy. */
+  readonly volume: string;
+}
+
+const bootId = '/proc/sys/kernel/random/boot_id';
+/** These describe the machine on which the container runs. */
+const ofEngineHost = /^\/((proc|sys|dev(?!\/shm\/)|lib\/modules|var\/lib\/docker)(\/|$)|$)/;
+const outcomes = { folder: 0, file: 3, special: 4, different: 5, shared: 6 } as const;
 const script = `
-if [ -d /from ]; then cp -a /from/. /to
-elif [ -f /from ]; then cp -a /from /to/file && exit 3
-else exit 4
+if [ -n "$IDENTITY" ] && [ "$IDENTITY" != "$(cat ${bootId}) $(stat -c '%d %i' "$FROM")" ]; then exit ${outcomes.different}
+elif [ -n "$SHARES" ]; then exit ${outcomes.shared}
+elif [ -d "$FROM" ]; then cp -a "$FROM/." /to
+elif [ -f "$FROM" ]; then cp -a "$FROM" /to/file && exit ${outcomes.file}
+else exit ${outcomes.special}
 fi`;
 
-async function copy(source: string, volume: string, options: CopyOptions): Promise<string> {
-  const { docker, run, image, signal, onProgress, onNote } = options;
-  const labels = labelsOf({ run, role: 'data' });
-  await createOwnVolume(docker, { run, role: 'data' }, { Name: volume });
-  let container: Docker.Container;
-  try {
-    container = await docker.createContainer({
-      Image: image,
-      Labels: labels,
-      Entrypoint: ['bash', '-c', script],
-      HostConfig: {
-        NetworkMode: 'none',
-        Mounts: [
-          { Type: 'bind', Source: source, Target: '/from', ReadOnly: true },
-          { Type: 'volume', Source: volume, Target: '/to' },
-        ],
-      },
+/** Returns what the engine is to mount in its place. */
+async function provide(mounted: Mounted, options: CopyOptions): Promise<string> {
+  const { source, isReadOnly, volume } = mounted;
+  const { docker, run, inside, onProgress, onNote } = options;
+  const path = (inside && pathOnHost(source, inside)) ?? source;
+  const stats = orElse(() => statSync(source, { bigint: true }), null);
+  const isOurs = stats !== null && (stats.isFile() || stats.isDirectory()) && !ofEngineHost.test(source);
+  const kernel = orElse(() => readFileSync(bootId, 'utf8').trim(), process.platform);
+  const { mountpoint } = await createOwnVolume(docker, { run, role: 'data' }, { Name: volume });
+  if (stats && !isReadOnly) onProgress(`copying ${source}, so that the run does not change it`);
+  const Env = ['FROM=/from', `IDENTITY=${isOurs ? `${kernel} ${stats.dev} ${stats.ino}` : ''}`];
+  if (isReadOnly) Env.push('SHARES=yes');
+  let outcome = await copy({ ...mounted, Env, path }, options).catch((error: unknown) => {
+    // The engine has no such path, or may not mount it.
+    if (statusOf(error) === null) throw error;
+    return outcomes.different;
+  });
+  if (outcome === outcomes.different && isOurs) {
+    onProgress(`uploading ${source}, which the engine does not share`);
+    outcome = await copy({ ...mounted, Env: [`FROM=/mnt/${basename(realpathSync(source))}`], path: null }, options);
+  } else if (outcome === outcomes.different) {
+    const note = `${source} does not exist${stats ? " on the engine's host" : ''}, so an empty folder takes its place`;
+    for (const tell of [onProgress, onNote]) tell?.(note);
+  } else if (!stats) onNote?.(`${source} was not found here, so the nodes get that path of the engine's host`);
+  if (outcome === outcomes.shared) return path;
+  return outcome === outcomes.file ? `${mountpoint}/file` : volume;
+}
+
+/** Runs the script on a `path` of the engine's host, or else on an upload of the source. Returns one of `outcomes`. */
+async function copy(
+  { source, volume, Env, path }: Mounted & { readonly Env: string[]; readonly path: string | null },
+  { docker, run, image, signal }: CopyOptions,
+): Promise<number> {
+  const Mounts: Docker.MountConfig = [{ Type: 'volume', Source: volume, Target: '/to' }];
+  if (path !== null) Mounts.push({ Type: 'bind', Source: path, Target: '/from', ReadOnly: true });
+  const container = await docker.createContainer({
+    Image: image,
+    Labels: labelsOf({ run, role: 'data' }),
+    Entrypoint: ['bash', '-c', script],
+    Env,
+    HostConfig: { NetworkMode: 'none', Mounts },
+  });
+  const hint = path === null ? 'mount only what the store needs' : `mount it read-only: ${source}:...:ro`;
+  const failure = (why: string): OrdealError =>
+    new OrdealError(`${source} ${why}, so the run cannot have a copy of it`, { code: 'CANNOT_COPY', hint });
+  if (path === null)
+    await upload(source, { container, folder: '/mnt', signal }).catch((error: unknown) => {
+      throw lossOf(error) ?? failure(`cannot be uploaded (${messageOfEngine(error).trim()})`);
     });
-  } catch (error) {
-    if (!/source path does not exist/.test((error as Error).message)) throw error;
-    for (const tell of [onProgress, onNote]) tell?.(`${source} does not exist, so an empty folder takes its place`);
-    return volume;
-  }
-  onProgress(`copying ${source}, so that the run does not change it`);
   await container.start();
   const { StatusCode: status } = (await container.wait({ abortSignal: signal })) as { readonly StatusCode: number };
-  if (status === 0 || status === 3) {
-    await container.remove();
-    return status === 0 ? volume : `${(await docker.getVolume(volume).inspect()).Mountpoint}/file`;
-  }
-  const why = status === 4 ? 'is neither a folder nor a file' : `cannot be copied (${await lastLine(container)})`;
-  throw new OrdealError(`${source} ${why}, so the run cannot have a copy of it`, {
-    code: 'CANNOT_COPY',
-    hint: `mount it read-only: ${source}:...:ro`,
-  });
+  if (status === outcomes.special) throw failure('is neither a folder nor a file');
+  if (!Object.values<number>(outcomes).includes(status))
+    throw failure(`cannot be copied (${await lastLine(container)})`);
+  await container.remove();
+  return status;
 }
 
 async function lastLine(container: Docker.Container): Promise<string> {

@@ -3,7 +3,7 @@
  * the name of an image covers exactly what was sent, and so that no `docker` command is needed.
  */
 import { createHash } from 'node:crypto';
-import { createReadStream, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync } from 'node:fs';
+import { createReadStream, existsSync, lstatSync, readdirSync, readFileSync, readlinkSync, type Stats } from 'node:fs';
 import { join, posix, resolve } from 'node:path';
 import type { Readable } from 'node:stream';
 import { pipeline } from 'node:stream/promises';
@@ -24,7 +24,7 @@ export interface BuildContext extends Build {
   readonly digest: string;
 }
 
-type Entry = Headers & { readonly content?: string };
+export type Entry = Headers & { readonly content?: string };
 
 export function dockerfileOf({ directory, dockerfile = 'Dockerfile' }: Build): string {
   return resolve(directory, dockerfile);
@@ -60,7 +60,7 @@ export async function contextOf(build: Build, signal: AbortSignal): Promise<Buil
 }
 
 /** Reads the files as fast as the builder takes them. */
-export function archiveOf({ directory, entries }: BuildContext): Readable {
+export function archiveOf({ directory, entries }: Pick<BuildContext, 'directory' | 'entries'>): Readable {
   const tar = pack();
   // Not to compress: `docker build` takes a bare archive for a Dockerfile if its first name is long or not ASCII.
   // Besides, the stream of the library loses errors, and execa refuses it.
@@ -81,7 +81,7 @@ export function archiveOf({ directory, entries }: BuildContext): Readable {
 }
 
 /** Earlier runs keep their files here. With them in the image, each run would have to build it again. */
-const recordings = '.ordeal';
+export const recordings = '.ordeal';
 
 export function entriesOf(build: Build): Iterable<Entry> {
   const { directory } = build;
@@ -97,14 +97,20 @@ export function entriesOf(build: Build): Iterable<Entry> {
       if (child === recordings || !(isSent || hasInnerException)) continue;
       const path = join(directory, name);
       const stats = lstatSync(path);
-      // The library cannot write a time before 1970, or after 2038.
-      stats.mtime.setTime(Math.min(Math.max(stats.mtimeMs, 0), 2 ** 31 * 1000 - 1));
-      const entry = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
-      if (isSent && stats.isFile()) yield { ...entry, type: 'file', size: stats.size };
-      if (isSent && stats.isSymbolicLink()) yield { ...entry, type: 'symlink', linkname: readlinkSync(path) };
-      if (isSent && stats.isDirectory()) yield { ...entry, type: 'directory' };
+      const entry = isSent && entryOf({ name, path }, stats);
+      if (entry) yield entry;
       if (stats.isDirectory()) yield* inside(name);
     }
   }
   return inside('');
+}
+
+/** Null for a socket, a pipe or a device. */
+export function entryOf({ name, path }: Record<'name' | 'path', string>, stats: Stats): Entry | null {
+  // The library cannot write a time before 1970, or after 2038.
+  stats.mtime.setTime(Math.min(Math.max(stats.mtimeMs, 0), 2 ** 31 * 1000 - 1));
+  const entry = { name, mode: stats.mode & 0o7777, mtime: stats.mtime };
+  if (stats.isFile()) return { ...entry, type: 'file', size: stats.size };
+  if (stats.isSymbolicLink()) return { ...entry, type: 'symlink', linkname: readlinkSync(path) };
+  return stats.isDirectory() ? { ...entry, type: 'directory' } : null;
 }

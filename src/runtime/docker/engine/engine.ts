@@ -3,7 +3,7 @@
  * the one at the default socket.
  *
  * How it can mislead: the containers of an engine on another machine have addresses that cannot be reached from here.
- * Clients then use published ports.
+ * Clients then use the tunnel.
  */
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
@@ -16,8 +16,6 @@ export interface Engine extends EngineInfo {
   readonly docker: Docker;
   /** Where the engine is reached, as messages name it. */
   readonly address: string;
-  /** Where published ports are reached. */
-  readonly host: string;
   readonly local: boolean;
   /** Null unless ordeal runs in a container of this engine. */
   readonly inside: OwnContainer | null;
@@ -39,7 +37,6 @@ export async function connectEngine(clock: Clock): Promise<Engine> {
       docker,
       address: location.description,
       inside: await ownContainer(docker),
-      host: location.host ?? '127.0.0.1',
       local: location.host === null,
     };
   } catch (error) {

@@ -3,18 +3,29 @@ import { connect, createServer } from 'node:net';
 import { type Clock, withDeadline } from '../../../base/time.ts';
 import { probePort } from './direct/rules.ts';
 
+interface ReachOptions {
+  /** The address that this machine would have in the container's network. */
+  readonly gateway: string;
+  readonly reach?: 'auto' | 'tunnel';
+  readonly clock: Clock;
+}
+
+export async function isInReach(address: string, { gateway, reach, clock }: ReachOptions): Promise<boolean> {
+  return reach !== 'tunnel' && (await hasAddress(gateway)) && (await answers(address, clock));
+}
+
 /** Tries to use the address, because a bridge without containers is not among the interfaces that Node lists. */
-export async function hasAddress(address: string): Promise<boolean> {
+async function hasAddress(address: string): Promise<boolean> {
   const server = createServer();
   return await new Promise<boolean>(resolve => {
     server.once('error', () => resolve(false)).listen({ host: address, port: 0 }, () => resolve(true));
   }).finally(() => server.close());
 }
 
-const probeDeadlineMs = 1_000;
+const probeDeadlineMs = 3_000;
 
 /** Nothing listens on the port of the probes, so a refused connection is an answer. */
-export async function answers(host: string, clock: Clock): Promise<boolean> {
+async function answers(host: string, clock: Clock): Promise<boolean> {
   const socket = connect({ host, port: probePort });
   const answer = new Promise<boolean>(resolve => {
     socket.on('connect', () => resolve(true));

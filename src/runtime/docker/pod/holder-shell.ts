@@ -19,8 +19,10 @@ export interface ShellOptions {
   readonly clock: Clock;
 }
 
-/** See `nemesis/holder/Dockerfile`. */
-const harnessLock = '/run/harness';
+/** The lock shows a holder that the harness is there, until the command ends with its connection. See `nemesis/holder/Dockerfile`. */
+export function withHarnessLock(command: readonly string[]): string[] {
+  return ['flock', '--close', '/run/harness', ...command];
+}
 
 interface Result {
   readonly output: string;
@@ -43,8 +45,7 @@ export class HolderShell implements Disposable {
 
   static async open(options: ShellOptions): Promise<HolderShell> {
     const exec = await options.container.exec({
-      // The lock shows the holder that the harness is there. It ends with the shell, which ends with the connection.
-      Cmd: ['flock', '--close', harnessLock, 'bash', '--norc'],
+      Cmd: withHarnessLock(['bash', '--norc']),
       AttachStdin: true,
       AttachStdout: true,
       AttachStderr: true,

@@ -9,10 +9,9 @@
  */
 import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
-import { OrdealError } from '../../../base/errors.ts';
 import type { Clock } from '../../../base/time.ts';
 import { labelsOf } from '../labels.ts';
-import { type Peer, probePort } from '../network/direct/rules.ts';
+import type { Peer } from '../network/direct/rules.ts';
 import type { NodeAddress, PodSpec } from '../spec.ts';
 import { HolderShell } from './holder-shell.ts';
 
@@ -28,16 +27,12 @@ export interface HolderOptions {
   readonly volumes: readonly { readonly name: string; readonly inHolder: string }[];
   /** All nodes, if they are to find each other in the overlay; null without an overlay. */
   readonly overlay: readonly NodeAddress[] | null;
-  /** The address on which ports are published; null when clients reach the container itself. */
-  readonly publishOn: string | null;
 }
 
 export interface Holder extends Disposable {
   readonly container: Docker.Container;
   readonly peer: Peer;
   readonly shell: HolderShell;
-  /** The port of the host that was published for a port of the node, such as `2379/tcp`. */
-  published(port: string): number;
   /** Whether it is in the network of the node's container, which is gone while that is dead. Left out when the holder owns the network. */
   isJoined?(): Promise<boolean>;
   /**
@@ -63,18 +58,8 @@ export async function startHolder(options: HolderOptions): Promise<Holder> {
     container,
     shell,
     peer: present(peerIn(network, name, inspection), `${name} is not in its network`),
-    published: port => publishedIn(inspection, port),
     [Symbol.dispose]: () => shell[Symbol.dispose](),
   };
-}
-
-export function publishedIn({ Name, NetworkSettings }: Docker.ContainerInspectInfo, port: string): number {
-  const [published] = NetworkSettings.Ports[port] ?? [];
-  if (published) return Number(published.HostPort);
-  throw new OrdealError(`the container ${Name.replace('/', '')} does not publish its port ${port}`, {
-    code: 'PORT_NOT_PUBLISHED',
-    hint: 'publish it, because container addresses are not reachable from this machine',
-  });
 }
 
 /** The addresses of a running container in this network; null for a container that has ended. */
@@ -88,15 +73,13 @@ const mostProcesses = 200;
 const ownBytes = 128 * 1024 * 1024;
 
 function holderConfig(options: HolderOptions): Docker.ContainerCreateOptions {
-  const { run, node, spec, network, publishOn, overlay } = options;
-  const ports = publishOn === null ? [] : [...spec.ports, probePort].map(port => `${port}/tcp`);
+  const { run, node, spec, network, overlay } = options;
   const tun = '/dev/net/tun';
   return {
     name: `ordeal-${run}-${node.name}-net`,
     Image: options.image,
     Hostname: spec.hostname ?? node.name,
     Labels: labelsOf({ run, role: 'holder', node: node.name }),
-    ExposedPorts: Object.fromEntries(ports.map(port => [port, {}])),
     HostConfig: {
       NetworkMode: network,
       CapDrop: ['ALL'],
@@ -114,7 +97,6 @@ function holderConfig(options: HolderOptions): Docker.ContainerCreateOptions {
         ...(overlay ?? []).map(({ name, peerAddress }) => `${name}:${peerAddress}`),
         ...(spec.extraHosts ?? []),
       ],
-      PortBindings: Object.fromEntries(ports.map(port => [port, [{ HostIp: publishOn ?? '', HostPort: '' }]])),
     },
     NetworkingConfig: connectionTo(network, { address: node.address, names: [node.name, ...(spec.aliases ?? [])] }),
   };

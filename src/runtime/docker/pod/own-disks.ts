@@ -10,7 +10,7 @@ import type { NodeAddress, PodSpec } from '../spec.ts';
 import { type TrialOptions, withTrialContainer } from '../trials/trials.ts';
 import { defaultDataBytes } from './holder.ts';
 import { HolderShell } from './holder-shell.ts';
-import { canMount, createDisk, type RealDisk } from './real-disk.ts';
+import { createDisk, type RealDisk, whyNoMount, withoutRealDisks } from './real-disk.ts';
 
 declare const proven: unique symbol;
 
@@ -22,12 +22,13 @@ interface DiskOptions extends TrialOptions {
   readonly realDisks: boolean;
   /** Collects the disks, which the caller disposes of after it has removed their volumes. */
   readonly disks: RealDisk[];
+  readonly onNote?: (sentence: string) => void;
 }
 
 export interface OwnDisks {
   readonly byNode: ReadonlyMap<NodeName, OwnDisk>;
-  /** The faults that are unavailable because the proof failed, each with the reason. */
-  readonly without?: Readonly<Record<'stall' | 'power', string>>;
+  /** The faults that are unavailable for lack of disks, each with the reason. */
+  readonly without?: Readonly<Partial<Record<'stall' | 'power' | 'disk', string>>>;
 }
 
 /** Where the superblock of ext4 has the UUID. */
@@ -40,19 +41,28 @@ export async function createOwnDisks(
   options: DiskOptions,
 ): Promise<OwnDisks> {
   const { engine, realDisks, disks } = options;
+  const without = (why: string): OwnDisks => {
+    const byNode = new Map<NodeName, OwnDisk>();
+    if (!nodes.some(({ spec }) => spec.data?.on === 'disk')) return { byNode, without: withoutRealDisks(why) };
+    const disk = `data-on: disk uses the engine's own disk, with no size limit and no disk-full, because ${why}`;
+    options.onNote?.(disk);
+    return { byNode, without: { ...withoutRealDisks(why), disk } };
+  };
+  const noMount = whyNoMount(engine);
+  if (noMount !== null) return without(noMount);
   const created = new Map<NodeName, RealDisk>();
   const attempts = await Promise.allSettled(
     nodes.map(async ({ node, spec: { data } }) => {
-      if (data && (realDisks || (data.on === 'disk' && canMount(engine))))
+      if (data && (realDisks || data.on === 'disk'))
         created.set(node.name, await createDisk(data.sizeBytes ?? defaultDataBytes));
     }),
   );
   disks.push(...created.values());
-  for (const attempt of attempts) if (attempt.status === 'rejected' && realDisks) throw attempt.reason;
+  const failed = attempts.find(attempt => attempt.status === 'rejected');
+  if (failed) return without((failed.reason as Error).message);
   const why = created.size === 0 ? null : await whyUnseen([...created.values()], options);
   if (why === null) return { byNode: created as Map<NodeName, OwnDisk> };
-  const reason = `the engine is not known to share this machine's loop devices: ${why}`;
-  return { byNode: new Map(), without: { stall: reason, power: reason } };
+  return without(`the engine is not known to share this machine's loop devices: ${why}`);
 }
 
 /** Null if the engine sees them all. */

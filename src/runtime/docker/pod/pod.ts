@@ -6,7 +6,7 @@
  */
 import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
-import type { NodeName } from '../../../base/names.ts';
+import type { Nanos, NodeName } from '../../../base/names.ts';
 import { type Clock, repeatUntil, withDeadline } from '../../../base/time.ts';
 import type { ProcessState } from '../../cluster.ts';
 import type { RecentOutput } from '../../crashes/recent-output.ts';
@@ -39,6 +39,12 @@ export interface PodParts {
   readonly isWrapped?: boolean;
 }
 
+/** See `RestartOrder`. */
+export interface PodOrder {
+  startsFrom(name: NodeName): number;
+  turnOf(name: NodeName, signal: AbortSignal): Promise<readonly string[]>;
+}
+
 export interface PodOptions extends PodParts {
   readonly clock: Clock;
   /** Null when clients may use the node; otherwise what is missing. */
@@ -46,6 +52,9 @@ export interface PodOptions extends PodParts {
   readonly readyDeadlineMs: number;
   /** Called when the holder has joined a new network namespace, which has no rules yet. */
   readonly onRejoined: () => Promise<void>;
+  /** Called when the store is known not to run. */
+  readonly onDown?: () => void;
+  readonly order?: PodOrder | undefined;
 }
 
 const deathMs = 10_000;
@@ -65,8 +74,12 @@ export class Pod implements NodeDriver, Disposable {
   readonly versions: readonly OwnContainer[];
   /** The one that runs, or is started next. Only `choose` changes it. */
   container: OwnContainer;
+  /** Null while it is being launched. */
+  launchedAt: Nanos | null = 0;
   private readonly options: PodOptions;
-  private hasRun = false;
+  /** Added to what is said of a failure, if its last start was out of order. */
+  private disorder = '';
+  private launches = 0;
   /** The container was paused by this pod. */
   private frozen = false;
   /** Keeps the engine responsive during that pause. */
@@ -80,11 +93,16 @@ export class Pod implements NodeDriver, Disposable {
     this.parts = options;
     this.restarts = new Restarts(this.name, options.spec.restart);
     this.output = options.log.recent;
+    // After a restart it may need the nodes that wait for it, and they wait as long as a start may take.
+    const starts = (): number => (this.launches > 1 ? (options.order?.startsFrom(this.name) ?? 1) : 1);
     this.readiness = {
-      deadlineMs: options.readyDeadlineMs,
+      get deadlineMs() {
+        return options.readyDeadlineMs * starts();
+      },
       log: options.log,
       probe: options.ready,
-      describe: () => openPorts(options.holder.shell).catch(() => 'its ports are not known'),
+      describe: async () =>
+        (await openPorts(options.holder.shell).catch(() => 'its ports are not known')) + this.disorder,
     };
     this.options = options;
     this.versions = options.upgraded ? [options.container, options.upgraded] : [options.container];
@@ -98,7 +116,21 @@ export class Pod implements NodeDriver, Disposable {
   }
 
   async launch(signal?: AbortSignal): Promise<Launched> {
-    const { log, beside } = this.options;
+    const { order, clock } = this.options;
+    this.launchedAt = null;
+    try {
+      const stop = AbortSignal.any([this.closed.signal, ...(signal ? [signal] : [])]);
+      const unmet = order && this.launches > 0 ? await order.turnOf(this.name, stop) : [];
+      this.disorder = unmet.length > 0 ? ` (restarted before ${unmet.join(' and ')}, against depends_on)` : '';
+      return await this.startContainers(signal);
+    } finally {
+      this.launchedAt = clock.now();
+    }
+  }
+
+  private async startContainers(signal?: AbortSignal): Promise<Launched> {
+    const { log, beside, onDown } = this.options;
+    onDown?.();
     log.mark('start');
     await log.follow(this.container);
     this.endFreeze();
@@ -111,9 +143,7 @@ export class Pod implements NodeDriver, Disposable {
     const exited = this.watch();
     // The container may be removed before anyone waits for this.
     exited.catch(() => undefined);
-    const isFirst = !this.hasRun;
-    this.hasRun = true;
-    if (isFirst) await runPostStart({ ...this.options, name: this.name, signal });
+    if (++this.launches === 1) await runPostStart({ ...this.options, name: this.name, signal });
     await Promise.all(beside.map(container => unless([304], container.start())));
     return { exited };
   }
@@ -203,7 +233,7 @@ export class Pod implements NodeDriver, Disposable {
     await log.ended();
     log.mark(`ended, exit code ${code}`);
     const advice = code === 0 ? ' (a container stops when its program daemonises; a one-off job cannot be a node)' : '';
-    const sentence = `${this.name} exited with code ${code}${this.restarts.suffix}${advice}: ${log.lastWords()}`;
+    const sentence = `${this.name} exited with code ${code}${this.restarts.suffix}${this.disorder}${advice}: ${log.lastWords()}`;
     return { code, sentence, at, isExcused: (spec.mayEnd === true && code === 0) || wasTrapped };
   }
 
@@ -213,6 +243,7 @@ export class Pod implements NodeDriver, Disposable {
       await withDeadline({ clock, deadlineMs: withinMs, what: `the end of ${this.name}` }, signal =>
         this.container.wait({ condition: 'not-running', abortSignal: signal }),
       );
+      this.options.onDown?.();
       return true;
     } catch (error) {
       if (statusOf(error) === 404) return true;

@@ -22,8 +22,17 @@ import type { StallControl } from '../../cluster.ts';
 import type { Engine } from '../engine/engine.ts';
 import { OwnMount } from './own-mount.ts';
 
-export function canMount({ local, inside }: Pick<Engine, 'local' | 'inside'>): boolean {
-  return local && !inside && process.platform === 'linux' && process.getuid?.() === 0;
+/** Null if it is worth trying. What root would not cure comes first. */
+export function whyNoMount({ local, inside }: Pick<Engine, 'local' | 'inside'>): string | null {
+  if (!local) return 'the Docker Engine is on another machine';
+  if (process.platform !== 'linux') return 'the Docker Engine is in a virtual machine';
+  if (inside) return 'ordeal runs in a container';
+  return process.getuid?.() === 0 ? null : 'ordeal does not run as root';
+}
+
+export function withoutRealDisks(why: string): Readonly<Record<'stall' | 'power', string>> {
+  const stall = `the nodes cannot have disks of their own, because ${why}`;
+  return { stall, power: `${stall}; crash states cover power loss on any host: ordeal audit --fault crash-state` };
 }
 
 /** A small journal leaves room for the data. */
@@ -80,9 +89,8 @@ export async function createDisk(wantedBytes: number): Promise<RealDisk> {
   } catch (cause) {
     await close();
     const { message, shortMessage = message } = cause as Partial<ExecaError>;
-    throw new OrdealError(`cannot create a dedicated disk for a node: ${shortMessage}`, {
+    throw new OrdealError(`creating one with e2fsprogs, util-linux and two loop devices failed: ${shortMessage}`, {
       code: 'DISK_UNAVAILABLE',
-      hint: 'it needs the programs of the packages e2fsprogs and util-linux, and two loop devices for each node',
       exit: exitCode.unavailable,
       cause,
     });

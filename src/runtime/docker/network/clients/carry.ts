@@ -1,10 +1,10 @@
 /** Carries one direction of a TCP connection over a slow link. Its data stays in order, and its end or reset arrives last. */
-import type { Socket } from 'node:net';
+import type { Connection } from '../dial.ts';
 import type { SlowLink } from './slow-link.ts';
 
 export interface Way {
-  readonly from: Socket;
-  readonly to: Socket;
+  readonly from: Connection;
+  readonly to: Connection;
   readonly link: SlowLink;
   /** Of the node. */
   readonly port: number;
@@ -45,7 +45,7 @@ export async function carry({ from, to, link, port }: Way): Promise<void> {
   else to.end();
 }
 
-function reset(socket: Socket): void {
+function reset(socket: Connection): void {
   if (socket.destroyed || socket.connecting || socket.writableEnded) socket.destroy();
   else socket.resetAndDestroy();
 }

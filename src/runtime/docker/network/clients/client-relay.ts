@@ -1,12 +1,10 @@
 /**
- * Delays the traffic of clients and limits its bandwidth, on any kernel and any engine: clients connect to local ports, and each
- * connection is relayed to its node. Only runs that need it have a relay.
+ * Clients connect to local ports, and each connection is relayed to its node. A run has a relay if it needs the tunnel, or if it
+ * delays the traffic of clients or limits its bandwidth.
  *
- * How it can mislead: it acts on the data of TCP connections, not on packets. A handshake is not delayed, jitter reorders nothing,
- * and a connection to a dead node opens and is then reset. Clients that run in containers bypass it.
+ * How it can mislead: it acts on the data of TCP connections, not on packets. A handshake is not delayed, and jitter reorders
+ * nothing. Clients that run in containers bypass it.
  */
-import { once } from 'node:events';
-import { type AddressInfo, connect, createServer, type Server, type Socket } from 'node:net';
 import { present } from '../../../../base/assert.ts';
 import type { NodeName } from '../../../../base/names.ts';
 import type { Random } from '../../../../base/random.ts';
@@ -14,30 +12,29 @@ import type { Clock } from '../../../../base/time.ts';
 import { everyClient, type Link, type Network } from '../../../cluster.ts';
 import { linkName } from '../../../link/link-state.ts';
 import type { Endpoint } from '../../spec.ts';
+import type { Connection } from '../dial.ts';
 import { carry } from './carry.ts';
+import { LocalPort } from './local-port.ts';
 import { SlowLink } from './slow-link.ts';
 
 export interface RelayOptions {
   /** The ports of each node that clients use. */
   readonly ports: ReadonlyMap<NodeName, readonly number[]>;
-  /** Where the node itself is reached. */
-  readonly endpoint: (node: NodeName, port: number) => Endpoint;
+  readonly dial: (node: NodeName, port: number) => Connection;
   readonly clock: Clock;
   readonly random: Random;
 }
 
-const socketOptions = { noDelay: true, allowHalfOpen: true };
-
 export class ClientRelay implements Disposable {
   private readonly options: RelayOptions;
   private readonly links = new Map<string, SlowLink>();
-  private readonly servers = new Map<string, Server>();
-  private readonly sockets = new Set<Socket>();
+  private readonly ports = new Map<NodeName, Map<number, LocalPort>>();
+  private readonly sockets = new Set<Connection>();
 
   static async start(options: RelayOptions): Promise<ClientRelay> {
     const relay = new ClientRelay(options);
     try {
-      for (const [node, ports] of options.ports) for (const port of new Set(ports)) await relay.listen(node, port);
+      for (const [node, ports] of options.ports) await relay.add(node, ports);
       return relay;
     } catch (error) {
       relay[Symbol.dispose]();
@@ -54,8 +51,32 @@ export class ClientRelay implements Disposable {
 
   /** Null for a port that is not relayed. */
   endpoint(node: NodeName, port: number): Endpoint | null {
-    const server = this.servers.get(`${node}:${port}`);
-    return server ? { host: '127.0.0.1', port: (server.address() as AddressInfo).port, proxied: true } : null;
+    const local = this.ports.get(node)?.get(port);
+    return local ? { ...local.use(), proxied: true } : null;
+  }
+
+  /** Relays these ports too. */
+  async add(node: NodeName, ports: readonly number[]): Promise<void> {
+    const own = this.ports.get(node) ?? new Map<number, LocalPort>();
+    this.ports.set(node, own);
+    for (const port of ports) {
+      if (own.has(port)) continue;
+      const local = await LocalPort.create({
+        clock: this.options.clock,
+        dial: () => this.options.dial(node, port),
+        onConnection: (client, store) => this.relay({ client, store }, node, port),
+      });
+      own.set(port, local);
+    }
+  }
+
+  /** Each port of the node refuses connections until the node listens on it. */
+  markDown(node: NodeName): void {
+    for (const local of this.ports.get(node)?.values() ?? []) local.close();
+  }
+
+  markReady(node: NodeName): void {
+    for (const local of this.ports.get(node)?.values() ?? []) local.open();
   }
 
   /** The network with the effects of the relay. It must itself ignore delay and bandwidth on the links of clients. */
@@ -70,15 +91,7 @@ export class ClientRelay implements Disposable {
     };
   }
 
-  private async listen(node: NodeName, port: number): Promise<void> {
-    const server = createServer(socketOptions, client => this.relay(client, node, port));
-    this.servers.set(`${node}:${port}`, server);
-    await once(server.listen(0, '127.0.0.1'), 'listening');
-  }
-
-  private relay(client: Socket, node: NodeName, port: number): void {
-    const target = this.options.endpoint(node, port);
-    const store = connect({ ...socketOptions, host: target.host, port: target.port });
+  private relay({ client, store }: Record<'client' | 'store', Connection>, node: NodeName, port: number): void {
     for (const socket of [client, store]) {
       this.sockets.add(socket);
       socket.on('error', () => undefined).on('close', () => this.sockets.delete(socket));
@@ -89,8 +102,7 @@ export class ClientRelay implements Disposable {
   }
 
   [Symbol.dispose](): void {
-    for (const server of this.servers.values()) server.close();
-    this.servers.clear();
+    for (const own of this.ports.values()) for (const local of own.values()) local[Symbol.dispose]();
     for (const socket of this.sockets) socket.destroy();
     for (const link of this.links.values()) link.apply([]);
   }

@@ -19,12 +19,13 @@ import {
 } from '../../../cluster.ts';
 import { linkName, nothingSent } from '../../../link/link-state.ts';
 import type { Holder } from '../../pod/holder.ts';
+import { type Dial, dialDirectly } from '../dial.ts';
 import { probeAsClient } from './client-probe.ts';
 import { resetClients } from './resets.ts';
 import { clientProbes, fromClients, loadRules, type Peer, probePort, ruleset, toClients, toPeer } from './rules.ts';
 import { noQueues, peerOfClass, queues, showQueues } from './traffic-control.ts';
 
-export interface NetworkMember extends Pick<Holder, 'peer' | 'isJoined'>, Partial<Pick<Holder, 'published'>> {
+export interface NetworkMember extends Pick<Holder, 'peer' | 'isJoined'> {
   readonly shell: Pick<Holder['shell'], 'run'>;
 }
 
@@ -33,8 +34,8 @@ export const listCounters = 'nft -j list counters table inet ordeal';
 export interface DirectNetworkOptions {
   /** Of the nodes. Asked each time, because a node may get another address and another network. */
   readonly holders: readonly NetworkMember[];
-  /** The host on which clients reach the published ports; null when they reach the containers themselves. */
-  readonly publishedOn: string | null;
+  /** How clients connect. @default directly */
+  readonly dial?: Dial | undefined;
   /** Containers of the run that are neither nodes nor clients. */
   readonly others: () => readonly Peer[];
   /** This machine's address in the network of the containers. */
@@ -195,12 +196,10 @@ export class DirectNetwork implements Network, ConnectionControl {
   }
 
   private async probeFromClients(node: NodeName): Promise<boolean> {
-    const { publishedOn, clock } = this.options;
+    const { dial = dialDirectly, clock } = this.options;
     const holder = this.holder(node);
     if ((await holder.isJoined?.()) === false) return false;
-    const host = publishedOn ?? holder.peer.address;
-    const port = publishedOn === null ? probePort : present(holder.published?.(`${probePort}/tcp`));
-    return await probeAsClient({ host, port, clock, read: () => this.read(node) });
+    return await probeAsClient({ host: holder.peer.address, dial, clock, read: () => this.read(node) });
   }
 
   /** For each link: whether this probe arrived, and how many have so far. */

@@ -37,7 +37,7 @@ export interface NodeRules {
 
 /**
  * Packets to this port measure whether a link is open. Nothing listens there (RFC 863: discard). Nodes send UDP. Clients use TCP,
- * because some engines forward no UDP to published ports.
+ * because the tunnel carries nothing else.
  */
 export const probePort = 9;
 

@@ -50,6 +50,11 @@ export const overlayCapabilities: ReadonlySet<Capability> = new Set([
   'ports',
 ]);
 
+export const overlayOutOfReach =
+  'the overlay network needs to reach the containers at their own addresses, which this machine cannot';
+export const overlayHint =
+  "run ordeal on the engine's Linux host; elsewhere duplicate, reorder and corrupt are not available, nor is delay without netem";
+
 interface Waiting {
   readonly resolve: (value: never) => void;
   readonly reject: (error: Error) => void;
@@ -123,7 +128,7 @@ export class OverlayNetwork implements Network {
       if (clock.now() < deadline) continue;
       throw new OrdealError(`the overlay network does not reach ${silent.join(', ')}`, {
         code: 'OVERLAY_SILENT',
-        hint: `a firewall of this machine may drop UDP from its containers to ${gateway}; use the direct network instead`,
+        hint: `allow UDP from the containers to ${gateway} in the firewall of this machine`,
         exit: exitCode.unavailable,
       });
     }
@@ -188,7 +193,7 @@ function listening(worker: Worker, gateway: string): Promise<number> {
 function unavailable(gateway: string, reason: string): OrdealError {
   return new OrdealError(`the overlay network cannot listen on ${gateway}: ${reason}`, {
     code: 'OVERLAY_UNAVAILABLE',
-    hint: 'it needs Linux and a Docker Engine on this machine; use the direct network instead',
+    hint: overlayHint,
     exit: exitCode.unavailable,
   });
 }
