@@ -8,22 +8,18 @@ import { orElse } from '../base/or-else.ts';
 import { signalAfter, systemClock } from '../base/time.ts';
 import { loadPlan } from '../config/plan/load-plan.ts';
 import { planSchema } from '../config/plan/schema.ts';
-import { decideJob } from '../journal/decision.ts';
 import { factsOf } from '../journal/journal.ts';
-import { mostReplays } from '../journal/obligations/obligations.ts';
 import type { EarlierFinding, ReplaySetup } from '../journal/audit-schema.ts';
 import type { Journal } from '../journal/schema.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { fieldsWith } from '../run/plan-fields.ts';
 import { mayCheckLess, onTodaysStore } from '../run/replay-plan.ts';
-import type { EpisodesOptions } from '../orchestrator/episodes/episodes.ts';
-import { everyOutcome } from '../orchestrator/mix/outcomes.ts';
-import type { PooledCase } from '../orchestrator/pool/pooled-case.ts';
+import { owedPlan, replayInTurns, type SavedPlan, type TurnOptions } from '../orchestrator/bugs/replay.ts';
 import { planFor, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
 import { tuned, tuningIn, withoutTuningInName } from './tuning.ts';
 
-interface ReplayOptions extends Omit<EpisodesOptions, 'onGivenUp'> {
+interface ReplayOptions extends TurnOptions {
   readonly journal: Journal;
   readonly leftMs: () => number;
   /** See `PooledCase`. */
@@ -32,36 +28,20 @@ interface ReplayOptions extends Omit<EpisodesOptions, 'onGivenUp'> {
 
 const budgetShare = 1 / 3;
 
-/** Each plan has one run before any has a second. */
 export async function replayBaseline(subject: Subject, survey: Survey, options: ReplayOptions): Promise<void> {
-  const { journal, pool, onOutcome } = options;
+  const { journal, discard } = options;
+  const { name } = subject;
   using time = signalAfter(systemClock(), budgetShare * options.leftMs());
-  const unwanted = AbortSignal.any([options.timeIsUp, time.signal]);
-  const replay = async (finding: EarlierFinding): Promise<void> => {
-    const planned = await planReplay(subject, finding);
-    if (!planned || !isWithin(survey, planned)) return;
+  const timeIsUp = AbortSignal.any([options.timeIsUp, time.signal]);
+  const plans = new Map<string, SavedPlan>();
+  for (const finding of factsOf(journal).audits.find(each => each.name === name)?.baseline?.findings ?? []) {
+    const planned = plans.has(finding.run) ? null : await planReplay(subject, finding);
+    if (!planned || !isWithin(survey, planned)) continue;
     const purpose = { role: 'replay', replayOf: finding.run } as const;
-    const each: PooledCase = {
-      name: subject.name,
-      planned,
-      expect: null,
-      sameHistoryAs: null,
-      purpose,
-      noRetryAfter: unwanted,
-      discard: options.discard,
-    };
-    const outcome = await pool.run(each, unwanted);
-    for (const own of outcome ? everyOutcome(outcome) : []) onOutcome(own, each);
-  };
-  const findings = factsOf(journal).audits.find(({ name }) => name === subject.name)?.baseline?.findings ?? [];
-  for (let round = 0; round < mostReplays && !unwanted.aborted; round++) {
-    const open = decideJob([journal]).obligations.filter(
-      ({ kind, name, state }) => kind === 'baseline' && name === subject.name && state === 'open',
-    );
-    // One replay without a result is allowed for.
-    const due = open.filter(({ passed = 0 }) => passed === round || passed === round - 1);
-    await Promise.all(due.flatMap(each => findings.find(({ run }) => run === each.subject) ?? []).map(replay));
+    const replay = { name, planned, expect: null, sameHistoryAs: null, purpose, noRetryAfter: timeIsUp, discard };
+    plans.set(finding.run, owedPlan(replay, { kind: 'baseline', subject: finding.run }, journal));
   }
+  await replayInTurns([...plans.values()], { ...options, timeIsUp });
 }
 
 function isWithin({ workloads, faults }: Survey, { plan }: PlannedRun): boolean {

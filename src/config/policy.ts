@@ -56,8 +56,6 @@ function bugPolicy(planned: PlannedRun): Pick<Policy, 'bugs' | 'replayOf' | 'ski
   };
 }
 
-const killsPerLoop = 10;
-
 /** How the run differs from the plan with which the extent was measured. */
 function comparison(
   cause: MeasuredCause,
@@ -68,13 +66,18 @@ function comparison(
     const own = schedule.filter(({ kind, parameters }) =>
       cause.trigger.some(word => orElse(() => isTrigger(word, namesOf(faultKind(kind, faults), parameters)), false)),
     );
-    return Math.max(1, sum(own.map(({ kind }) => (kind === 'restart-loop' ? killsPerLoop : 1))));
+    return Math.max(1, sum(own.map(occurrencesOf)));
   };
   const repeats = triggersIn(plan) / triggersIn(cause.plan);
   return {
     ...(repeats > 1 && { repeats }),
     ...((!isAlike || isExploratory || plan.episode !== undefined) && { hasOtherLoad: true }),
   };
+}
+
+/** A periodic fault, such as a restart loop, strikes many times. */
+function occurrencesOf({ parameters: { periodMs }, beginMs, endMs }: Timetable['schedule'][number]): number {
+  return typeof periodMs === 'number' ? Math.ceil((endMs - beginMs) / periodMs) : 1;
 }
 
 /** Null if the plan is not in a run directory with a policy. Errors: `NOT_A_RUN`, `NEWER_FORMAT`. */

@@ -10,7 +10,7 @@ import { crashKey, type Fingerprint } from '../base/fingerprint.ts';
 import { ambiguities, unclaimedProblems } from './claims.ts';
 import { explainedByHost } from './host-delay.ts';
 import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
-import { quarantineInWords, quarantineMark, waivedSignatures } from './quarantine.ts';
+import { quarantineInWords, quarantineMark } from './quarantine.ts';
 import type { ControlRequest, Ending, Problem, RunRecord, ViolationProblem } from './record.ts';
 import { scopeInWords } from './scope.ts';
 import { exitOf, labelOf, type RunVerdict, type Status, type Verdict } from './verdict.ts';
@@ -58,12 +58,7 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
     ...record.problems.filter(problem => !unclaimed.has(problem)),
     ...ambiguities(record, policy.claims),
   ];
-  const {
-    problems: open,
-    known,
-    due,
-  } = excuseKnownBugs({ ...record, problems: claimed.filter(each => !isQuarantined(each, policy)) }, policy);
-  const waived = [...claimed.filter(isViolation).filter(each => isQuarantined(each, policy)), ...known];
+  const { problems: open, known: waived, due } = excuseKnownBugs({ ...record, problems: claimed }, policy);
   const problems = problemsThatCount({ ...record, problems: open }, policy);
   const verdict = withScope(verdictOf({ ...record, problems }, waived, policy), record, unclaimed);
   const blocking = problems.filter(isViolation);
@@ -84,7 +79,7 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
     waived,
     observed: [...unclaimed.keys()].filter(isViolation),
     anomaly: (named ?? blocking[0] ?? (passesClaims ? waived[0] : undefined))?.id ?? null,
-    isClean: passesClaims && known.length === 0,
+    isClean: passesClaims && !waived.some(({ bug }) => bug),
     ...(due.length > 0 && { due }),
     retry: asExpected ? null : retryOf(verdict, { ...record, problems: open }),
   };
@@ -191,10 +186,6 @@ function retryOf({ verdict, exit }: Verdict, { problems, disturbed, hostDelay }:
     return problems.filter(isViolation).every(isHostToBlame) ? 'harness' : null;
   const isDisturbed = verdict === 'unknown' && exit === exitCode.unknown && disturbed !== undefined;
   return isDisturbed && problems.every(isHostToBlame) ? 'disturbed' : null;
-}
-
-function isQuarantined(problem: Problem, policy: Policy): boolean {
-  return isViolation(problem) && waivedSignatures(policy).includes(problem.signature);
 }
 
 function isViolation(problem: Problem): problem is ViolationProblem {

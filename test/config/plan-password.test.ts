@@ -10,7 +10,7 @@ import { makePlan } from '../../src/config/plan/plan.ts';
 import { loadRunFile, parseRunFile } from '../../src/config/run-file.ts';
 import { withoutPassword } from '../../src/run/password.ts';
 import { createRunDirectory } from '../../src/run/run-directory.ts';
-import { loadRegressions } from '../../src/orchestrator/regressions.ts';
+import { regressionsOf } from '../../src/cli/bugs/regressions.ts';
 import type { DescribedChoice } from '../../src/system/described/stored.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { keepPlan } from '../orchestrator/keep-plan.ts';
@@ -67,6 +67,8 @@ test('on another machine, a regression plan takes the password from the variable
   expect(readFileSync(file, 'utf8')).not.toContain('Zq');
   process.env['XDG_STATE_HOME'] = join(folder.path, 'ci');
   process.env['ORDEAL_PASSWORD'] = 'Zq-variable';
+  const today = { quarantines: [], everyRequest: [], mainMs: 0 };
+  const loadRegressions = async path => (await regressionsOf(path, { index: 1, count: 1 }, today)).plans;
   expect(await loadRegressions(folder.path)).toHaveLength(1);
   delete process.env['ORDEAL_PASSWORD'];
   await planRun(requestWith({ user: 'another', password: 'Zq-other' }));

@@ -17,6 +17,8 @@ import { loadBugs } from '../../src/config/bugs/read-bug.ts';
 import { writeBug } from '../../src/config/bugs/write-bug.ts';
 import type { Plan } from '../../src/run/plan.ts';
 import { Workplace } from '../promises/ordeal.ts';
+import { findingPlan } from '../../src/journal/finding-plan.ts';
+import { runDirectory } from '../../src/run/run-directory.ts';
 
 const repository = resolve(import.meta.dirname, '../..');
 const source = process.env.ORDEAL_TUTORIAL;
@@ -76,12 +78,13 @@ test('the tutorial leads from a lost write to a passing gate', { timeout: 1_800_
   expect(clues).toMatch(/ 0 .*\blog$/m);
 
   const [accept, ...confirm] = blocks('5-fix', 'sh');
-  if (!source) keepFirstFault(join(project, '.ordeal/latest/plan.json'));
+  if (!source) keepFirstFault(findingPlan(runDirectory(join(project, '.ordeal/latest')), null));
   await follow([present(accept)]);
   const bug = () => present(loadBugs(join(project, 'ordeal-bugs')).find(({ name }) => name === 'lost-log'));
   expect(bug().causes[0]?.symptoms).toContain('lost-write');
   // A plan that was tried only once needs dozens of passes.
-  if (!source) writeBug(bug().file, { rate: { failed: 10, runs: 10 } });
+  if (!source)
+    writeBug(bug().file, { causes: bug().causes.map(cause => ({ ...cause, rate: { failed: 10, runs: 10 } })) });
   const [buggy, fixed] = ['4-debug', '5-fix'].map(chapter => blocks(chapter, 'python')[0]);
   writeFileSync(join(project, 'store.py'), read(project, 'store.py').replace(present(buggy), present(fixed)));
   await follow(confirm);

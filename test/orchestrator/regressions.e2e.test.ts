@@ -5,14 +5,13 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
-import { stateInWords } from '../../src/cli/run/regressions.ts';
+import { conclude, regressionsOf } from '../../src/cli/bugs/regressions.ts';
 import { loadPlan } from '../../src/config/plan/load-plan.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { cleanRunsNeeded, isFixed } from '../../src/verdict/fixed.ts';
 import { shows } from '../../src/verdict/run.ts';
 import type { KnownFailure } from '../../src/run/plan.ts';
 import { Pool } from '../../src/orchestrator/pool/pool.ts';
-import { loadRegressions, obligationOf, retry } from '../../src/orchestrator/regressions.ts';
 import { failureKeeper, keepFailure } from '../../src/orchestrator/keep-plan.ts';
 import { mentioning, startingWith, withSnapshot } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
@@ -21,6 +20,9 @@ import { keepPlan } from './keep-plan.ts';
 
 const { signal } = new AbortController();
 const known = { signature: 'lost-write:lin-kv', title: 'Lost', failed: 18, runs: 20, clean: 0, foundOn: '2026-01-01' };
+
+const loadRegressions = folder =>
+  regressionsOf(folder, { index: 1, count: 1 }, { quarantines: [], everyRequest: [], mainMs: Infinity });
 
 test.each([
   [18, 20, 2],
@@ -48,22 +50,16 @@ test('a failure is kept once, and its file counts what later calls have seen', a
   keepPlan(workplace.out, { ...each.planned.plan, failure: { ...stored(), failed: 18, runs: 20 } });
   const call = async (bug: MemoryStore['bug']): Promise<string> => {
     store.bug = bug;
-    let count = 0;
-    const regression = { file, name: 'kept', planned: each.planned, failure: stored() };
-    await retry(regression, {
-      pool,
-      atMost: obligationOf(regression).runs,
-      timeIsUp: signal,
-      onOutcome: () => count++,
-    });
+    conclude({ ...each, file, failure: stored() }, [await pool.run(each, signal)], expect.unreachable);
     const { failed, runs } = stored();
-    return `${count} run, ${failed} of ${runs}${isFixed(stored()) ? ', fixed' : ''}`;
+    return `${failed} of ${runs}${isFixed(stored()) ? ', fixed' : ''}`;
   };
-  expect([await call('stale'), await call(null), await call(null), await call('stale')]).toEqual([
-    '1 run, 19 of 21',
-    '2 run, 19 of 21, fixed',
-    '1 run, 19 of 21, fixed',
-    '1 run, 20 of 22',
+  expect([await call('stale'), await call(null), await call(null), await call(null), await call('stale')]).toEqual([
+    '19 of 21',
+    '19 of 21',
+    '19 of 21, fixed',
+    '19 of 21, fixed',
+    '20 of 22',
   ]);
 });
 
@@ -97,11 +93,8 @@ test('a folder that cannot be written hides no failure', async () => {
   const notices: string[] = [];
   const file = join(folder, 'kept.json');
   const failure = { ...known, signature: outcome.verdict.cause };
-  const after = await retry(
-    { file, name: 'kept', planned: each.planned, failure },
-    { pool, atMost: 1, timeIsUp: signal, onOutcome: () => undefined, onNotice: notice => notices.push(notice) },
-  );
-  expect(withSnapshot([after.failed, notices])).toEqual([19, [mentioning(file)]]);
+  const words = conclude({ ...each, file, failure }, [outcome], notice => notices.push(notice));
+  expect([words, notices]).toEqual([mentioning('19 of 21'), [mentioning(file)]]);
 });
 
 test('a finding that is quarantined, so that its runs pass, is not fixed', async () => {
@@ -120,14 +113,11 @@ test('a finding that is quarantined, so that its runs pass, is not fixed', async
   writeFileSync(quarantine, JSON.stringify([{ ...entry, signature: failure.signature }]));
   const { planned } = await store.planned({ quarantine });
   await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
-  const verdicts: string[] = [];
-  const after = await retry(
-    { file: join(workplace.out, 'kept.json'), name: 'kept', planned, failure },
-    { pool, atMost: 2, timeIsUp: signal, onOutcome: ({ got }) => verdicts.push(got) },
-  );
-  expect([verdicts, after]).toEqual([['pass'], { ...failure, failed: 19, runs: 21 }]);
-  // Another finding may fail the same run.
   const outcome = present(await pool.run({ name: 'kept', planned, expect: null, sameHistoryAs: null }, signal));
+  const file = keepPlan(workplace.out, { ...planned.plan, failure });
+  conclude({ file, planned, failure }, [outcome], expect.unreachable);
+  expect([outcome.got, loadPlan({ plan: file }).failure]).toEqual(['pass', { ...failure, failed: 19, runs: 21 }]);
+  // Another finding may fail the same run.
   expect(shows({ ...outcome, got: 'fail' }, failure.signature)).toBe(true);
   expect(shows({ ...outcome, got: 'vacuous' }, failure.signature)).toBe(true);
 });
@@ -140,8 +130,8 @@ test('plans that fail run first, then quick ones, then old ones', async () => {
   keep('b slow', '9s');
   keep('c young', '2s', { foundOn: '2026-02-01' });
   keep('d old', '2s');
-  const titles = (await loadRegressions(workplace.out)).map(({ failure }) => failure.title);
-  expect(titles).toEqual(['d old', 'c young', 'b slow', 'a fixed']);
+  const titles = (await loadRegressions(workplace.out)).obligations.map(({ subject, runs }) => `${subject} ${runs}`);
+  expect(titles).toEqual(['d old 2', 'c young 2', 'b slow 2', 'a fixed 1']);
 
   writeFileSync(join(workplace.out, 'plain.json'), JSON.stringify(makePlan({})));
   await expect(loadRegressions(workplace.out)).rejects.toThrow(
@@ -163,19 +153,17 @@ test.each([
   [['vacuous', 'pass'], startingWith('✓', '2', '18', '20', 'kept.json')],
 ] as const)('a fixed plan is called so only if a run has tested it: %j', async (verdicts, words) => {
   const [{ planned }, failure] = [await new MemoryStore().planned(), { ...known, clean: 2 }];
-  const runs = verdicts.map(verdict => ({ verdict, reasons: ['no read'], findings: [] }));
-  expect(withSnapshot(stateInWords({ file: 'kept.json', name: 'kept', planned, failure }, failure, runs))).toEqual(
-    words,
-  );
+  const runs = verdicts.map(got => ({ got, verdict: { reasons: ['no read'] }, blocking: [], waived: [] }));
+  expect(withSnapshot(conclude({ file: 'kept.json', planned, failure }, runs, expect.unreachable))).toEqual(words);
 });
 
 test.each([
-  ['fail', {}, /^✗ still failing: .* so far \(/],
-  ['fail', { quarantinedUntil: '2999-01-01' }, /^· still failing, quarantined: .* so far \(/],
-  ['vacuous', { quarantinedUntil: '2999-01-01' }, /^· still failing, quarantined: .* so far; vacuous: no read \(/],
-] as const)('a failure that shows again is marked by its own quarantine: %s %j', async (verdict, quarantine, words) => {
+  ['fail', 'blocking', /^✗ still failing: .* so far \(/],
+  ['fail', 'waived', /^· still failing, quarantined: .* so far \(/],
+  ['vacuous', 'waived', /^· still failing, quarantined: .* so far; vacuous: no read \(/],
+] as const)('a failure that shows again is marked by its own quarantine: %s %j', async (got, status, words) => {
   const { planned } = await new MemoryStore().planned();
-  const runs = [{ verdict, reasons: ['no read'], findings: [{ ...known, cases: 1, sentences: [], ...quarantine }] }];
+  const runs = [{ got, verdict: { reasons: ['no read'] }, blocking: [], waived: [], [status]: [known] }];
   const regression = { file: 'kept.json', name: 'kept', planned, failure: known };
-  expect(stateInWords(regression, { ...known, failed: 19 }, runs)).toMatch(words);
+  expect(conclude(regression, runs, () => undefined)).toMatch(words);
 });

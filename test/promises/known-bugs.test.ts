@@ -3,17 +3,28 @@
  *
  * @covers src/cli/bugs src/cli/run src/config/bugs src/orchestrator src/verdict src/journal src/diagnosis test/bugs
  */
-import { readdirSync, readFileSync, renameSync, writeFileSync } from 'node:fs';
+import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import { Project } from '../bugs/project.ts';
 
 const loss = 'lost-write-after-kill';
 const lossFile = `ordeal-bugs/${loss}.yaml`;
 
+const accepted = new Map();
+
+/** Stories that begin with the same bug share the failing gate and its acceptance. */
 async function withKnown(bug: string) {
+  const accept = async () => {
+    using first = new Project();
+    await first.gate(1, bug);
+    return (await first.accept()).map(({ name, file }) => ({ name, text: readFileSync(file, 'utf8') }));
+  };
+  if (!accepted.has(bug)) accepted.set(bug, accept());
+  const files = await accepted.get(bug);
   const project = new Project();
-  await project.gate(1, bug);
-  await project.accept();
+  project.plant(bug);
+  mkdirSync(project.path('ordeal-bugs'));
+  for (const { name, text } of files) writeFileSync(project.path(`ordeal-bugs/${name}.yaml`), text);
   return project;
 }
 
@@ -21,14 +32,36 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
   test('a known loss excuses neither another loss nor a far larger one', async () => {
     using project = await withKnown('tail');
     expect(project.bugs()).toMatchObject([{ name: loss, causes: [{ trigger: ['kill'] }] }]);
-    const written = readFileSync(project.path(lossFile), 'utf8');
     expect((await project.gate(0, 'tail')).bugs).toMatchObject([{ name: loss, state: 'known' }]);
     await project.ordeal(0, 'report --exit-code');
     await project.gate(1, 'tail drop');
     expect((await project.gate(1, 'tail all')).bugs).toMatchObject([{ state: 'worse' }]);
+    const elsewhere = await project.json(1, 'run --profile gate -w rw-kv');
+    expect(elsewhere.bugs).toMatchObject([{ state: 'worse' }]);
+  });
+
+  test('a loss after another fault is a second bug, and merging the two keeps both plans', async () => {
+    using project = await withKnown('tail');
+    const written = readFileSync(project.path(lossFile), 'utf8');
     await project.gate(1, 'tail wipe');
     expect((await project.accept()).map(({ name }) => name)).toEqual([loss, 'lost-write-after-pause']);
     expect(readFileSync(project.path(lossFile), 'utf8')).toBe(written);
+    const second = project.path('ordeal-bugs/lost-write-after-pause.yaml');
+    project.edit(lossFile, /^version: .*\n/m, readFileSync(second, 'utf8').split('causes:\n')[1]);
+    rmSync(second);
+    project.plant('wipe');
+    await project.ordeal(1, `close ${loss}`);
+  });
+
+  test('a rare bug that stays away for a night is not called fixed, and is still known when it shows again', async () => {
+    using project = await withKnown('tail');
+    project.edit(lossFile, /rate: \d+ of \d+/, 'rate: 1 of 10');
+    project.plant('');
+    const { bugs } = await project.json(0, 'run --fault none --time-limit 1s --episodes 1 --for 25s --jobs 1');
+    expect(bugs).toMatchObject([{ state: 'not seen', needed: 44 }]);
+    expect(bugs[0].clean).toBeGreaterThan(0);
+    await project.ordeal(2, `close ${loss} --budget 1s`);
+    expect((await project.gate(0, 'tail')).bugs).toMatchObject([{ state: 'known', clean: 0 }]);
   });
 
   test('a second crash is a second bug, and the first does not end the test of other faults', async () => {

@@ -21,7 +21,12 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
   const flags = ['toy', '--bug', 'stale-read', '--nodes', '3', '--seed', 'a', '--regressions', 'kept'];
   const night = await workplace.ordeal('run', ...flags, '--episodes', '2', '--learn');
   expect(night.exit, night.stdout + night.stderr).toBe(1);
-  const run = present(/shrink: +npx ordeal minimise (\S+)/.exec(night.stdout)?.[1]);
+  expect(night.stdout).toMatch(/shrink: +npx ordeal minimise \S+/);
+  // The night suggests its shortest failure, and keeps its first.
+  const [first] = readdirSync(join(workplace.out, 'kept'));
+  const seedOf = (...path: string[]) => (JSON.parse(readFileSync(join(workplace.out, ...path), 'utf8')) as Plan).seed;
+  const runs = readdirSync(join(workplace.out, 'runs')).map(name => join('runs', name));
+  const run = present(runs.find(each => seedOf(each, 'plan.json') === seedOf('kept', present(first))));
 
   const gate = await workplace.ordeal(
     'run',
@@ -43,10 +48,11 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
     /FAIL Stale reads( or lost writes)?\n {2}\d of [\d,]+ operations of toy with stale-read\n/,
   );
   const [kept, ...others] = readdirSync(join(workplace.out, 'kept'));
-  expect([kept, others]).toEqual(['toy-with-stale-read-stale-read-lin-kv.json', []]);
+  expect([kept, others]).toEqual([first, []]);
+  expect(kept).toMatch(/^toy-with-stale-read-stale-(read|or-lost)-lin-kv.json$/);
   const plan = JSON.parse(readFileSync(join(workplace.out, 'kept', present(kept)), 'utf8')) as Plan;
   expect(plan.failure).toMatchObject({
-    signature: 'stale-read:lin-kv',
+    signature: expect.stringMatching(/^stale-(read|or-lost):lin-kv$/) as unknown,
     title: expect.stringMatching(/^Stale reads/) as unknown,
   });
   const history = await workplace.ordeal('check', join(run, 'minimal-history.jsonl'));

@@ -24,7 +24,7 @@ import { checkShard, onlyShard } from '../../orchestrator/episodes/draw.ts';
 import { withConfiguration } from '../run/configured-flags.ts';
 import { requestIn } from '../run/options.ts';
 import { type Asked, readRequest } from '../run/read-request.ts';
-import { regressionsOf } from '../run/regressions.ts';
+import { regressionsOf } from '../bugs/regressions.ts';
 import { announcePlans } from '../run/announce-plans.ts';
 import type { RunFlags } from '../run/run-session.ts';
 import { Session } from '../run/session.ts';

@@ -30,6 +30,7 @@ export interface Lead {
   /** Its plan, or the file that has it. */
   readonly source: PlannedRun | string;
   readonly filing: Filing;
+  readonly isShrunk?: boolean;
 }
 
 /** `path` is a run, an output directory, or a folder with those of shards. */
@@ -70,18 +71,22 @@ function leadsOfRun(path: string): readonly Lead[] {
     .filter(({ bug }) => bug?.state !== 'known' && bug?.state !== 'different')
     // Earlier releases recorded nothing that tells one crash from another.
     .filter(({ id, fingerprint }) => id !== nodeDied.name || crashKey(fingerprint) !== '')
-    .map(violation => ({ violation, record, filing, source: findingPlan(directory, violation.signature) }));
+    .map(violation => {
+      const source = findingPlan(directory, violation.signature);
+      return { violation, record, filing, source, isShrunk: source === directory.minimalPlan };
+    });
   const controls = (record.controls ?? []).flatMap(control => (isFailure(control.got) ? (control.path ?? []) : []));
   return [...own, ...controls.flatMap(leadsOfRun)];
 }
 
-/** Those that are likeliest to explain the others come first: the severe ones, those after a plain kill, and the small ones. */
+/** Those that explain the others soonest come first: severe ones, then shrunk ones, those after a plain kill, and small ones. */
 export function inOrder(leads: readonly Lead[]): readonly Lead[] {
   const lacksKill = (lead: Lead): number => Number(kindsBefore(lead).length > 0 && !kindsBefore(lead).includes('kill'));
   const lostCalls = ({ violation }: Lead): number => violation.fingerprint?.lost?.length ?? 0;
   return leads.toSorted(
     (one, other) =>
       severityOf(one.violation.signature) - severityOf(other.violation.signature) ||
+      Number(other.isShrunk === true) - Number(one.isShrunk === true) ||
       lacksKill(one) - lacksKill(other) ||
       kindsBefore(one).length - kindsBefore(other).length ||
       lostCalls(one) - lostCalls(other),

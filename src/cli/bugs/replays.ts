@@ -9,12 +9,12 @@ import { signalAfter, systemClock } from '../../base/time.ts';
 import { guaranteeOf } from '../../checker/violations.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
 import type { RunFile } from '../../config/run-file.ts';
-import { type BugState, listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
+import { listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
 import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import { isExistingStore } from '../../orchestrator/bugs/controls.ts';
 import { cutTo, kindsIn, shortestMs } from '../../orchestrator/bugs/faults.ts';
 import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
-import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
+import { replayInTurns, type SavedPlan } from '../../orchestrator/bugs/replay.ts';
 import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
 import type { BugRecord, MeasuredCause, PlannedRun } from '../../run/plan.ts';
 import { mayCheckLess } from '../../run/replay-plan.ts';
@@ -79,22 +79,28 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
   using overtime = signalAfter(systemClock(), budget.ms * (1 + overtimeShare));
   await using shown = shownPool({ ...context, bail: false, status: () => ['replaying the plans of known bugs'] });
   context.onShown(shown.notice);
-  while (!signal.aborted) {
-    const roomMs = mainPhaseShare * (budget.ms - shown.elapsedMs());
-    const due = dueReplays(runnable, journal, budget).filter(({ planned }) => shortestMs(planned.plan) <= roomMs);
-    if (due.length === 0) return;
-    const batch = due.slice(0, Math.max(1, shown.pool.freeJobs));
-    // An urgent plan runs whole if it can, because only that compares its extent or shows that it is still fixed.
-    const shareMs = (each: Runnable): number => {
-      if (isUrgent(each, journal) && each.planned.plan.timeLimitMs <= roomMs / mainPhaseShare) return Infinity;
-      return budget.isGate ? (roomMs * batch.length) / due.length : roomMs;
+  const plans = runnable.map((each): SavedPlan => {
+    const { plan } = each.planned;
+    const leftMs = (): number => budget.ms - shown.elapsedMs();
+    return {
+      due: turns =>
+        shortestMs(plan) > mainPhaseShare * leftMs() ? 0 : replaysDue(each, turns, { ...budget, journal }),
+      caseOf(share) {
+        // Only the whole plan compares its extent, or shows that it is still fixed.
+        const isWhole = isUrgent(each, journal) && plan.timeLimitMs <= leftMs();
+        return caseOf(
+          each,
+          isWhole ? Infinity : mainPhaseShare * leftMs() * (budget.isGate ? share : 1),
+          overtime.signal,
+        );
+      },
     };
-    const outcomes = await Promise.all(
-      batch.map(each => shown.pool.run(caseOf(each, shareMs(each), overtime.signal), signal)),
-    );
-    for (const outcome of outcomes.flatMap(each => (each ? everyOutcome(each) : [])))
-      if (isFailure(outcome.got)) shown.write(caseText(outcome), context.stream);
-  }
+  });
+  await replayInTurns(plans, {
+    pool: shown.pool,
+    timeIsUp: signal,
+    onOutcome: outcome => shown.write(isFailure(outcome.got) ? caseText(outcome) : '', context.stream),
+  });
 }
 
 /** It is fixed, or has excused a violation of this invocation. */
@@ -116,21 +122,9 @@ function inTurn(replays: readonly Replay[], journal: Journal): readonly Runnable
     .toSorted((one, other) => rankOf(one) - rankOf(other));
 }
 
-/** Each plan has one run before any has a second. */
-function dueReplays(replays: readonly Runnable[], journal: Journal, budget: ReplayBudget): readonly Runnable[] {
-  const runs = runsInOrder([journal]);
-  const states = new Map(listedBugs([journal]).map(each => [each.plan, stateOf(each, runs)]));
-  const countOf = ({ cause }: Replay): number => states.get(planId(cause))?.replays ?? 0;
-  const isDue = (each: Replay): boolean => {
-    const state = states.get(planId(each.cause));
-    return state !== undefined && state.replays < replaysWanted(each, state, { ...budget, journal });
-  };
-  return replays.filter(isDue).toSorted((one, other) => countOf(one) - countOf(other));
-}
-
-function replaysWanted(
+function replaysDue(
   { bug, cause }: Replay,
-  now: BugState,
+  turns: number,
   { isGate, journal }: ReplayBudget & { readonly journal: Journal },
 ): number {
   if (isGate) {
@@ -142,13 +136,17 @@ function replaysWanted(
         nodes === cause.plan.nodes &&
         violations.some(each => each.bug === bug.name),
     );
-    return isCompared && bug.causes.length === 1 ? 0 : 1;
+    return isCompared && bug.causes.length === 1 ? 0 : 1 - turns;
   }
+  const listed = listedBugs([journal]).find(({ plan }) => plan === planId(cause));
+  if (!listed) return 0;
+  const { state, seen, replays, clean, needed } = stateOf(listed, runsInOrder([journal]));
+  const done = Math.max(turns, replays);
   // Some replays come to no result.
-  if (now.state === 'not seen') return 2 * now.needed;
-  if (now.state === 'not replayed') return 2;
+  if (state === 'not seen') return Math.min(needed - clean, 2 * needed - done);
+  if (state === 'not replayed') return 2 - done;
   const streak = failuresToBeWorse(cause.rate);
-  return now.state === 'known' && now.seen >= now.replays && streak < Infinity ? streak : 1;
+  return (state === 'known' && seen >= replays && streak < Infinity ? streak : 1) - done;
 }
 
 function caseOf({ bug, cause, planned }: Runnable, atMostMs: number, overtime: AbortSignal): PooledCase {

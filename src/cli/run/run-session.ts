@@ -13,7 +13,7 @@ import { withConfiguration } from './configured-flags.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
 import { requestIn } from './options.ts';
 import { type Asked, readRequest } from './read-request.ts';
-import { regressionsOf } from './regressions.ts';
+import { regressionsOf } from '../bugs/regressions.ts';
 import { roundsOf } from './cases.ts';
 import { Session } from './session.ts';
 import type { SessionFlags } from './session-flags.ts';

@@ -72,7 +72,7 @@ const bugBlock = block(
 
 /** By name. None if the folder does not exist. Errors: `CANNOT_READ_BUGS`, and those of `parseBug`. */
 export function loadBugs(folder: string): readonly BugRecord[] {
-  const bugs = filesIn(folder).map(file => parseBug(bugText(file), file));
+  const bugs = planFilesIn(folder, 'known-bugs').map(file => parseBug(bugText(file), file));
   const twin = bugs.find((bug, at) => bugs.findIndex(({ name }) => name === bug.name) < at);
   if (!twin) return bugs;
   throw new OrdealError(`two bug files have the name ${twin.name}`, {
@@ -87,17 +87,23 @@ export function bugText(file: string): string {
 }
 
 /** Editors keep their locks and copies in hidden files. */
-function filesIn(folder: string): readonly string[] {
+const folders = {
+  'known-bugs': { pattern: /^[^.].*\.ya?ml$/i, what: 'bug files', code: 'CANNOT_READ_BUGS' },
+  regressions: { pattern: /\.json$/, what: 'regression plans', code: 'CANNOT_READ_CONFIGURATION' },
+};
+
+export function planFilesIn(folder: string, flag: keyof typeof folders): readonly string[] {
+  const { pattern, what, code } = folders[flag];
   try {
     const names = existsSync(folder) ? readdirSync(folder) : [];
     return names
-      .filter(name => /^[^.].*\.ya?ml$/i.test(name))
+      .filter(name => pattern.test(name))
       .toSorted()
       .map(name => join(folder, name));
   } catch (error) {
-    throw new OrdealError(`cannot read the bug files in ${folder}: ${reasonOf(error)}`, {
-      code: 'CANNOT_READ_BUGS',
-      hint: 'name a folder with --known-bugs',
+    throw new OrdealError(`cannot read the ${what} in ${folder}: ${reasonOf(error)}`, {
+      code,
+      hint: `name a folder with --${flag}`,
       exit: exitOf(error),
     });
   }

@@ -53,7 +53,7 @@ export function settleObligations(journals: readonly Facts[], standings: readonl
 }
 
 /** Per plan of the baseline and audit. It is enough for a shrunk plan that always failed; others are settled over several audits. */
-export const mostReplays = 6;
+const mostReplays = 6;
 
 type AuditRequest = Pick<EntryOf<'audit'>, 'name' | 'namedWorkloads' | 'namedFaults' | 'baseline'>;
 

@@ -35,6 +35,8 @@ export interface ExperimentOptions {
   readonly runs: number;
   /** No run starts after it. */
   readonly timeIsUp: AbortSignal;
+  /** See `PooledCase`. */
+  readonly discard?: AbortSignal;
   readonly onOutcome: (outcome: CaseOutcome) => void;
   readonly onStep: (sentence: string) => void;
 }
@@ -57,7 +59,7 @@ export async function findCause(failure: Failure, options: ExperimentOptions): P
     const found = new AbortController();
     const unwanted = AbortSignal.any([timeIsUp, found.signal]);
     const attempt = async (trial: Trial): Promise<void> => {
-      const outcome = await runTrial(trial, failure, { ...options, timeIsUp: unwanted });
+      const outcome = await runTrial(trial, failure, { ...options, timeIsUp: unwanted, discard: found.signal });
       if (outcome && trial !== best && shows(outcome, failure)) found.abort();
     };
     await Promise.all([...candidates, best].map(attempt));
@@ -127,8 +129,11 @@ async function runTrial(trial: Trial, failure: Failure, options: ExperimentOptio
 export async function runExperiment(planned: PlannedRun, options: ExperimentOptions): Promise<CaseOutcome | null> {
   const { known: _, ...own } = planned;
   const each = { name: 'replay', planned: { ...own, skipsControls: true }, expect: null, sameHistoryAs: null };
-  const { pool, timeIsUp } = options;
-  const outcome = await pool.run({ ...each, needsNewCluster: true, noRetryAfter: timeIsUp }, timeIsUp);
+  const { pool, timeIsUp, discard } = options;
+  const outcome = await pool.run(
+    { ...each, needsNewCluster: true, noRetryAfter: timeIsUp, ...(discard && { discard }) },
+    timeIsUp,
+  );
   if (!outcome || outcome.end === 'interrupted') return null;
   options.onOutcome(outcome);
   return outcome;

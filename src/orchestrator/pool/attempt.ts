@@ -188,7 +188,7 @@ function enter(outcome: CaseOutcome, { each, round, place, isCutShort }: Circums
   const isEmpty = outcome.blocking.length === 0 && (outcome.run?.judgement.operationCount ?? 0) === 0;
   const hasPassed = outcome.isClean && outcome.waived.length === 0;
   const hasNothing = (wasStopped && isEmpty) || ((isTrial(purpose) || isSpare) && hasPassed);
-  const isOwnRun = outcome.plan.workload === each.planned.plan.workload && !outcome.alongside;
+  const isOwnRun = isSameRun(outcome.plan, each.planned.plan) && !outcome.alongside;
   if (place.journal)
     appendRun(place.journal, outcome, {
       ...purpose,

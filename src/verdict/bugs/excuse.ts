@@ -18,6 +18,7 @@ import {
   matchesIn,
   ownPlanOf,
 } from './matches.ts';
+import { waivedSignatures } from '../quarantine.ts';
 
 export interface Excused {
   /** What still counts. */
@@ -27,7 +28,12 @@ export interface Excused {
   readonly due: readonly ControlRequest[];
 }
 
-export function excuseKnownBugs(record: RunRecord, policy: Policy): Excused {
+export function excuseKnownBugs(whole: RunRecord, policy: Policy): Excused {
+  // A quarantine entry keeps its breadth: its signature alone suffices.
+  const quarantined = whole.problems
+    .filter(each => each.kind === 'violation')
+    .filter(({ signature }) => waivedSignatures(policy).includes(signature));
+  const record = { ...whole, problems: whole.problems.filter(problem => !quarantined.some(each => each === problem)) };
   const { controls = [] } = record;
   const matches = matchesIn(record, policy.bugs ?? []);
   const marked = record.problems.map(problem => {
@@ -46,7 +52,11 @@ export function excuseKnownBugs(record: RunRecord, policy: Policy): Excused {
       : problem,
   );
   const missing = due.map((request): Control => ({ request, got: 'not run', title: 'it did not run', found: [] }));
-  return { problems: [...explained, ...[...controls, ...missing].flatMap(problemOf)], known, due };
+  return {
+    problems: [...explained, ...[...controls, ...missing].flatMap(problemOf)],
+    known: [...quarantined, ...known],
+    due,
+  };
 }
 
 function isKnown(problem: Problem): problem is ViolationProblem & { readonly bug: BugMark } {

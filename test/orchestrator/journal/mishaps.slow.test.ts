@@ -7,7 +7,7 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test, vi } from 'vitest';
 import { journalsIn, lastInvocation } from '../../../src/cli/report-sources.ts';
 import { openJournal } from '../../../src/cli/run/open-journal.ts';
-import { regressionsOf } from '../../../src/cli/run/regressions.ts';
+import { regressionsOf } from '../../../src/cli/bugs/regressions.ts';
 import { planRun } from '../../../src/config/plan/plan-run.ts';
 import { readJournal } from '../../../src/journal/file.ts';
 import { journalResult } from '../../../src/report/call/from-journal.ts';
