@@ -32,3 +32,10 @@ export function durationMs(text: string): number {
   if (value !== null && value > 0) return value;
   throw new InvalidArgumentError('It must be a number and a unit, and at most 24 days: 90s, 10m, 2h.');
 }
+
+/** No timer waits for it, so it may be of any length. */
+export function ageMs(text: string): number {
+  const value = parseDurationMs(text, Number.MAX_SAFE_INTEGER);
+  if (value !== null && value > 0) return value;
+  throw new InvalidArgumentError('It must be a number and a unit: 10m, 720h.');
+}

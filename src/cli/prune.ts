@@ -9,7 +9,7 @@ import { countOf } from '../base/text.ts';
 import type { Need } from '../orchestrator/prune/needed.ts';
 import { type Pruned, prune } from '../orchestrator/prune/prune.ts';
 import { showMinute } from '../report/many-runs/show.ts';
-import { durationMs, somePath, wholeNumber } from './flag-values.ts';
+import { ageMs, somePath, wholeNumber } from './flag-values.ts';
 
 const examples = `
 Examples:
@@ -31,7 +31,7 @@ export const subcommand = new Command('prune')
   .description('Deletes the runs, journals and records of old invocations.')
   .argument('[directory]', 'an output directory', somePath, '.ordeal')
   .option('--keep <count>', 'how many of the newest invocations to keep', wholeNumber(1, 1_000_000), 5)
-  .option('--older-than <duration>', 'delete only invocations that ended longer ago', durationMs)
+  .option('--older-than <duration>', 'delete only invocations that ended longer ago', ageMs)
   .option('--dry-run', 'only print what would be deleted')
   .addHelpText('after', examples)
   .action(async (directory: string, { keep, olderThan, dryRun = false }: PruneFlags) => {

@@ -35,13 +35,16 @@ export function entryOf(name: string, folders: readonly string[]): string | null
   return null;
 }
 
+/** Those with which every supported version of Node resolves. */
+const conditions = ['node', 'node-addons', 'module-sync'];
+
 /** A CommonJS package may export its entry only to `require`. */
 function resolveEntry(name: string, parent: URL): URL {
   try {
-    return moduleResolve(name, parent, new Set(['node', 'import']));
+    return moduleResolve(name, parent, new Set([...conditions, 'import']));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ERR_PACKAGE_PATH_NOT_EXPORTED') throw error;
-    return moduleResolve(name, parent, new Set(['node', 'require']));
+    return moduleResolve(name, parent, new Set([...conditions, 'require']));
   }
 }
 
