@@ -16,7 +16,7 @@ import { factsOf } from '../journal/journal.ts';
 import { type EntryOf, entriesOfType } from '../journal/schema.ts';
 import type { Plan, PlannedRun } from '../run/plan.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
-import { readCoverage } from '../runtime/functions.ts';
+import { readCoverage, readUntraced } from '../runtime/functions.ts';
 import { readPoints } from '../runtime/points.ts';
 import type { CaseOutcome } from '../orchestrator/case.ts';
 import { suspectsOf } from '../orchestrator/suspects.ts';
@@ -263,6 +263,7 @@ export class Audit implements EpisodeSource {
     this.points.add(readPoints(directory.path));
     const coverage = readCoverage(directory.functions);
     const newFunctions = Object.keys(coverage).length > 0 ? this.functions.add(coverage) : undefined;
+    this.functions.addUntraced(readUntraced(directory.functions));
     const { features } = recordedBehaviour(directory, nodes, newFunctions);
     this.planner.learn(episode, features, this.survey.discover(directory.path));
   }

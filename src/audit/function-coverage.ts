@@ -21,6 +21,10 @@ export class ReachedFunctions {
     });
   }
 
+  addUntraced(names: readonly string[]): void {
+    for (const name of names) if (!this.packages.has(name)) this.packages.set(name, { known: 0, unreached: [] });
+  }
+
   get unreached(): UnreachedFunctions {
     return Array.from(this.packages, ([name, { known, unreached }]) => ({ name, known, unreached: [...unreached] }));
   }

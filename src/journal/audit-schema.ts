@@ -35,7 +35,9 @@ export const rateSchema = z.object({ failed: count, runs: count });
 const points = pointsSchema.exactOptional().describe('the injection points that one shard observed');
 export const functionsSchema = z
   .array(z.object({ name: text, known: count, unreached: z.array(text) }))
-  .describe('by package or program: how many functions the store has, and those that no traced episode reached');
+  .describe(
+    'by package or program: how many functions the store has, and those that no traced episode reached; known is 0 for code that was not traced',
+  );
 const run = text.describe('the run directory, relative to runs/');
 
 const appearance = z.object({

@@ -6,7 +6,7 @@ import type { NodeName } from '../base/names.ts';
 import { orElse } from '../base/or-else.ts';
 
 export interface ThreadHold {
-  /** Whole names, or none for all functions. They are held in turn, in random order. */
+  /** Whole names, or none for all functions. They take turns in this order, or else at random. */
   readonly functions: readonly string[];
   /** The first call that is held. Calls of all threads and processes count, from 1. */
   readonly nth: number;
@@ -51,11 +51,26 @@ export interface FunctionControl {
   release(node: NodeName): Promise<void>;
   /** Of all nodes, since the cluster started. */
   coverage(): Promise<FunctionCoverage>;
+  /** The programs, libraries and modules that ran without breakpoints, apart from standard ones. */
+  untraced?(): readonly string[];
+}
+
+/** A mangled Rust name has hashes, and offsets that depend on them. They change with the version of its crate. */
+export function withoutHashes(name: string): string {
+  if (!name.startsWith('_R')) return name.replace(/17h([\da-f]{16}E(\..*)?|[\da-f]*\*E?)$/, 'E');
+  return name
+    .replaceAll(/Cs[\da-zA-Z]{6,11}_(?=u?\d)/g, 'C')
+    .replaceAll(/B[\da-zA-Z]{1,2}_/g, 'B_')
+    .replace(/\..*/, '');
 }
 
 /** `go.etcd.io/bbolt` for `go.etcd.io/bbolt.(*Tx).Commit`. Null for a name that is not of Go. */
 export function goPackageOf(name: string): string | null {
   return /^(?:main|[^([]*\/[^./]*)(?=\.)/.exec(name)?.[0] ?? null;
+}
+
+export function readUntraced(file: string): readonly string[] {
+  return orElse(() => (JSON.parse(readFileSync(file, 'utf8')) as { untraced?: string[] }).untraced ?? [], []);
 }
 
 /** Empty for a run that traced none. */

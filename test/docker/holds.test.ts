@@ -79,6 +79,13 @@ const cases = {
     expect(exit).toBe(2);
   },
 
+  async 'a library behind a thin server is held, and coverage names what is not'(workplace: Workplace) {
+    const { exit } = await run(workplace, { program: '/thin', seconds: 2 }, { ...atPublish, for: '1s' });
+    const { packages, untraced } = workplace.json('functions.json');
+    expect(packages['libstore.so'].reached).toContain('publish');
+    expect([exit, untraced]).toEqual([1, ['thin']]);
+  },
+
   async 'a program without symbols is unavailable'(workplace: Workplace) {
     const { exit, stderr } = await run(workplace, { program: '/stripped' }, 'hold');
     expect(stderr).toContain('stripped has no symbols');

@@ -20,7 +20,7 @@ import { killNode, revive } from '../node-state.ts';
 import { missingTask, pointContradiction, pointFilter } from '../points/choice.ts';
 import { chooseFunction, functionsNamed, watchCalls } from '../points/function-choice.ts';
 import { stayIn, tasksFor } from '../points/phases.ts';
-import { listWords, narrowerSweeps, sweptFunctions } from '../points/sweep.ts';
+import { inSweepOrder, listWords, narrowerSweeps, sweptFunctions } from '../points/sweep.ts';
 import { phaseWords } from '../points/words.ts';
 import { maintenance } from './maintenance.ts';
 
@@ -193,7 +193,8 @@ async function choose(context: FaultContext, settings: Settings, signal: AbortSi
     // Afterwards, the wrappers know which functions are rare.
     if (watch) await watchCalls(context, context.targets, signal);
     const { nth = 1, count = mostCalls } = settings;
-    return { ...common, function: wanted, functions: wanted === '*' ? [] : matches, nth, count };
+    const functions = wanted === '*' ? [] : inSweepOrder(wanted, matches, random.fork('order'));
+    return { ...common, function: wanted, functions, nth, count };
   }
   const name = watch
     ? await chooseFunction(context, { ...during, node, matches, signal })

@@ -8,6 +8,7 @@ import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import { sleep, withDeadline } from '../../base/time.ts';
+import { withoutHashes } from '../../runtime/functions.ts';
 import type { Phase } from '../../runtime/points.ts';
 import type { FaultContext } from '../fault.ts';
 import { globPattern } from './choice.ts';
@@ -31,7 +32,7 @@ export function functionsNamed(
   names: readonly string[],
 ): Record<'matches' | 'unknown', readonly string[]> {
   const all = new Set(names);
-  const lines = wanted.trim().split('\n');
+  const lines = wanted.trim().split('\n').map(withoutHashes);
   // The names of Go's methods contain an asterisk themselves.
   const exact = new Set(lines.filter(line => all.has(line)));
   const globs = lines.filter(line => !exact.has(line)).map(line => ({ line, pattern: globPattern(line) }));

@@ -1,5 +1,7 @@
 /** From a sweep over many functions to the one that matters: the plan lists those that were held, and shrinking cuts the list. */
+import type { Random } from '../../base/random.ts';
 import { countOf } from '../../base/text.ts';
+import { withoutHashes } from '../../runtime/functions.ts';
 import type { Narrower, Parameters } from '../fault.ts';
 
 interface Swept {
@@ -21,6 +23,17 @@ export function sweptFunctions(
   if (last === undefined) return null;
   const words = names.length === 1 ? last : `${countOf(names.length, 'function')}, last at ${last}`;
   return { words, parameters: { function: names.join('\n') } };
+}
+
+/** A saved list has the latest hold first, so a replay begins at its end. What only a glob matches follows at random. */
+export function inSweepOrder(listed: string, matches: readonly string[], random: Random): readonly string[] {
+  const all = new Set(matches);
+  const named = listed
+    .trim()
+    .split('\n')
+    .map(withoutHashes)
+    .filter(name => all.has(name));
+  return [...new Set([...named.toReversed(), ...random.shuffle(matches)])];
 }
 
 /** Puts a list with a function on each line on one short line. */

@@ -19,13 +19,17 @@ export function functionsInWords(packages: UnreachedFunctions = []): readonly st
   const total = sum(packages.map(({ known }) => known));
   const reached = total - sum(packages.map(({ unreached }) => unreached.length));
   const largest = packages.toSorted((one, other) => other.unreached.length - one.unreached.length);
-  const never = largest.filter(({ known, unreached }) => unreached.length === known).map(({ name }) => name);
+  const never = largest
+    .filter(({ known, unreached }) => known > 0 && unreached.length === known)
+    .map(({ name }) => name);
   const partly = largest
     .filter(({ known, unreached }) => unreached.length > 0 && unreached.length < known)
     .map(({ name, known, unreached }) => `${name} (${showCount(unreached.length)} of ${showCount(known)})`);
+  const untraced = packages.filter(({ known }) => known === 0).map(({ name }) => name);
   return [
     `${showCount(reached)} of ${countOf(total, 'function')} reached in traced episodes; --json lists the others`,
     ...(never.length > 0 ? [`packages never reached: ${enumerate(never, 6)}`] : []),
     ...(partly.length > 0 ? [`most unreached functions: ${enumerate(partly, 4)}`] : []),
+    ...(untraced.length > 0 ? [`not traced: ${enumerate(untraced, 6)}`] : []),
   ];
 }

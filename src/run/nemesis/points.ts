@@ -22,7 +22,8 @@ export async function savePoints(
 ): Promise<readonly string[]> {
   if (chosen.size > 0) writeJson(directory.plan, storedPlan(withChoices(plan, chosen)));
   const packages = await open.cluster.functions?.coverage();
-  if (packages) writeJson(directory.functions, { version: formatVersion, packages }, 0);
+  const untraced = open.cluster.functions?.untraced?.();
+  if (packages) writeJson(directory.functions, { version: formatVersion, packages, untraced }, 0);
   const control = open.cluster.points;
   if (!control) return [];
   const { trials } = control;

@@ -2,6 +2,10 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { familyOf } from '../../../src/fault/family.ts';
 import { hold } from '../../../src/fault/kinds/hold.ts';
+import { Random } from '../../../src/base/random.ts';
+import { functionsNamed } from '../../../src/fault/points/function-choice.ts';
+import { inSweepOrder, sweptFunctions } from '../../../src/fault/points/sweep.ts';
+import { withoutHashes } from '../../../src/runtime/functions.ts';
 import { planRun } from '../../../src/index.ts';
 import { FakeClock } from '../../fake-clock.ts';
 import { everything, prepare } from '../prepare.ts';
@@ -72,6 +76,24 @@ test('a sweep saves the functions that it held, the latest first, and a replay h
   expect(description).toBe('n2 at 3 functions, last at main.(*Log).serve');
   expect(parameters.function).toBe('main.(*Log).serve\nmain.replay\nmain.init');
   expect((await inject({ sweep: true, ...parameters }, 2)).parameters).toEqual(parameters);
+});
+
+test('a replay takes the functions in the order in which they were held', () => {
+  const names = fc.uniqueArray(fc.stringMatching(/^[a-z]{1,5}$/), { minLength: 1 });
+  const property = fc.property(names, fc.nat(), (held, seed) => {
+    const { parameters } = sweptFunctions([{ functions: held.toReversed(), hasDied: false }]);
+    expect(inSweepOrder(parameters.function, held.toSorted(), Random.fromSeed(seed))).toEqual(held);
+  });
+  fc.assert(property);
+});
+
+test.each([
+  ['_ZN2kv3add17h0123456789abcdefE', '_ZN2kv3add17hfedcba9876543210E.llvm.42'],
+  ['_RNvMCs1a2B3c4D5e6_2kvNtB2_3Log3add', '_RNvMCs6e5D4c3B2a_2kvNtB1_3Log3add'],
+  ['*kv3add17h*', '_ZN2kv3add17hfedcba9876543210E'],
+])('the Rust function %s is found in another version', (saved, built) => {
+  const names = [built, built.replace('add', 'all')].map(withoutHashes);
+  expect(functionsNamed(saved, names)).toEqual({ matches: [names[0]], unknown: [] });
 });
 
 test('a sweep takes a name or a glob on each line', async () => {

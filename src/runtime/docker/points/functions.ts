@@ -89,6 +89,11 @@ export class DockerFunctions implements FunctionControl {
     );
   }
 
+  untraced(): readonly string[] {
+    const programs = [...this.nodes.values()].flatMap(({ tracer }) => [...tracer.programs.values()]);
+    return [...new Set(programs.flatMap(({ untraced }) => untraced))];
+  }
+
   private async current(node: NodeName): Promise<Tracer> {
     const { tracer } = this.node(node);
     await tracer.read();

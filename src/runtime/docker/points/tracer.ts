@@ -2,10 +2,11 @@
  * Talks to the function tracer in the wrapper of one node; `wrapper/holds.c` is the other side. Like `channel.ts`, it goes through
  * the holder, so it works while the node is dead.
  */
+import { addTo } from '../../../base/group-by.ts';
 import { shellWord } from '../../../base/text.ts';
 import { type Clock, repeatUntil } from '../../../base/time.ts';
 import { turns } from '../../../base/turns.ts';
-import type { ThreadHold } from '../../functions.ts';
+import { type ThreadHold, withoutHashes } from '../../functions.ts';
 import type { HolderShell } from '../pod/holder-shell.ts';
 import { controlFolder } from './channel.ts';
 
@@ -14,6 +15,7 @@ export interface Program {
   /** Why it has no functions, to follow its name. Otherwise empty. */
   readonly obstacle: string;
   readonly functions: readonly string[];
+  readonly untraced: readonly string[];
 }
 
 /** The key of a program and the index of a function, with a tab between. The program may not have been announced yet. */
@@ -39,6 +41,8 @@ export class Tracer {
   private readonly shell: Pick<HolderShell, 'run'>;
   private readonly clock: Clock;
   private readonly inTurn = turns();
+  /** What the wrapper calls the functions whose names had hashes. */
+  private readonly symbols = new Map<string, string[]>();
   private readBytes = 0;
   private round = 0;
   private confirmedRound = 0;
@@ -65,7 +69,8 @@ export class Tracer {
 
   async setHold(hold: ThreadHold | null): Promise<void> {
     if (hold) {
-      await this.shell.run(`cat >${selection}`, undefined, Buffer.from(`${hold.functions.join('\n')}\n`));
+      const symbols = hold.functions.flatMap(name => this.symbols.get(name) ?? name);
+      await this.shell.run(`cat >${selection}`, undefined, Buffer.from(`${symbols.join('\n')}\n`));
       this.holdId++;
       this.heldCalls = [];
       this.releasedMs = 0;
@@ -102,10 +107,22 @@ export class Tracer {
     });
   }
 
-  private async addProgram([key = '', name = '', obstacle = '']: readonly string[]): Promise<void> {
+  private async addProgram([
+    key = '',
+    name = '',
+    obstacle = '',
+    stripped,
+    ...others
+  ]: readonly string[]): Promise<void> {
     if (this.programs.has(key)) return;
     const names = await this.shell.run(`cat ${shellWord(`${controlFolder}/functions-${key}`)}`);
-    this.programs.set(key, { name, obstacle, functions: obstacle ? [] : names.split('\n') });
+    const functions = (obstacle ? [] : names.split('\n')).map(symbol => {
+      const plain = withoutHashes(symbol);
+      if (plain !== symbol) addTo(this.symbols, plain, symbol);
+      return plain;
+    });
+    const own = obstacle ? name : stripped === '1' && `the unexported functions of ${name}`;
+    this.programs.set(key, { name, obstacle, functions, untraced: [own || '', ...others].filter(Boolean) });
   }
 
   private take(type: string | undefined, [first = '', second = '', ...rest]: readonly string[]): void {

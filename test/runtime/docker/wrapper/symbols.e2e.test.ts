@@ -18,11 +18,24 @@ const pathOf = name => join(folder.path, name);
 const shell = line => execFileSync('sh', ['-ec', line], { cwd: folder.path, encoding: 'utf8' });
 let reader;
 
+const hash = '17h0123456789abcdefE';
+const ownRust = [
+  `_ZN2kv3add${hash}`,
+  `_ZN49_$LT$kv..Log$u20$as$u20$core..ops..drop..Drop$GT$4drop${hash}`,
+  '_RNvCs1a2B3c4D5e6_2kv3add',
+];
+const standardRust = [
+  `_ZN3std2rt10lang_start${hash}`,
+  `_ZN42_$LT$$RF$T$u20$as$u20$core..fmt..Debug$GT$3fmt${hash}`,
+  '_RINvNtCs1a2B3c4D5e6_4core3ptr13drop_in_placeNtCs6e5D4c3B2a1_2kv3LogEB2_',
+  '_RNvCs1a2B3c4D5e6_7___rustc12___rust_alloc',
+];
+
 beforeAll(() => {
   reader = buildSanitized({
     folder: folder.path,
     name: 'read-functions',
-    parts: ['symbols.c'],
+    parts: ['symbols.c', 'own-code.c'],
     flags: ['-Wl,--wrap=mmap'],
   });
   writeFileSync(pathOf('store.c'), 'static void commit(void) {} void je_free(void) {} int main(void) { commit(); }');
@@ -30,6 +43,20 @@ beforeAll(() => {
     pathOf('store.go'),
     'package main\n//go:noinline\nfunc commit() { println() }\nfunc main() { commit() }\n',
   );
+  writeFileSync(
+    pathOf('rust.c'),
+    `${[...ownRust, ...standardRust].map((name, at) => `void f${at}(void) asm("${name}"); void f${at}(void) {}`).join('\n')} int main(void) {}`,
+  );
+  shell('mkdir -p thin/engine');
+  writeFileSync(
+    pathOf('thin/go.mod'),
+    'module server\nrequire example.org/engine v0.0.0\nreplace example.org/engine => ./engine\n',
+  );
+  writeFileSync(pathOf('thin/main.go'), 'package main\nimport "example.org/engine"\nfunc main() { engine.Put() }\n');
+  writeFileSync(pathOf('thin/engine/go.mod'), 'module example.org/engine\n');
+  writeFileSync(pathOf('thin/engine/put.go'), 'package engine\n//go:noinline\nfunc Put() { println() }\n');
+  shell(`gcc -static -Dcommit=__wt_commit -o static store.c; gcc -o rust rust.c
+    cd thin; CGO_ENABLED=0 go build -o ../go-thin`);
   shell(`gcc -o c store.c; strip -o c-stripped c; gcc -Dcommit=Py_Main -o python store.c
     CGO_ENABLED=0 go build -o go store.go; strip -o go-stripped go`);
 }, 300_000);
@@ -46,7 +73,10 @@ function read(name, mode, variants = [{ length: statSync(pathOf(name)).size, pat
 
 test.each([
   ['c', 'c', ['commit', 'main'], 0],
+  ['static', 'static', ['__wt_commit', 'main'], 0],
+  ['rust', 'rust', [...ownRust, 'main'], 0],
   // A breakpoint follows the stack check.
+  ['go-thin', 'go-thin', ['example.org/engine.Put', 'main.main'], 6],
   ['go', 'go', ['main.commit', 'main.main'], 6],
   ['go-stripped', 'go', ['main.commit', 'main.main'], 6],
 ])("%s has only the store's own functions, where nm finds them", (name, unstripped, names, skipped) => {
@@ -57,7 +87,7 @@ test.each([
       16,
     );
   const functions = names.map(each => `${(addressOf(each) + skipped).toString(16)} ${each}`);
-  expect(read(name, 'list')).toEqual([['ok', '2', ...functions]]);
+  expect(read(name, 'list')).toEqual([['ok', `${names.length}`, ...functions]]);
 });
 
 test.each([

@@ -15,8 +15,8 @@ static int open_of(pid_t pid, const char *name, int flags) {
   return open(path, flags | O_CLOEXEC);
 }
 
-// Each executable is read once.
-static struct program *program_in(int file) {
+// Each file is read once.
+struct program *program_in(int file) {
   struct stat status = {0};
   fstat(file, &status);
   char key[sizeof programs->key], path[PATH_MAX] = "/its program";
@@ -32,7 +32,6 @@ static struct program *program_in(int file) {
   snprintf(program->name, sizeof program->name, "%s", basename(path));
   for (char *sign = program->name; *sign; sign++) if (*sign < ' ' || *sign > '~') *sign = '?';
   read_functions(file, program);
-  select_in(program);
   program->next = programs;
   return programs = program;
 }
@@ -48,17 +47,34 @@ static unsigned long entry_of(pid_t pid) {
 }
 
 bool write_code(const struct process *process, const struct function *function, unsigned char code) {
-  return pwrite(process->memory, &code, 1, process->shift + function->address) == 1;
+  EACH_IMAGE(image, process) {
+    if (image->program == function->program) return pwrite(process->memory, &code, 1, image->shift + function->address) == 1;
+  }
+  return false;
 }
 
 bool update_breakpoint(const struct process *process, const struct function *function) {
   return write_code(process, function, function->is_watched || function->is_armed ? BREAKPOINT : function->code);
 }
 
-static void update_everywhere(const struct program *program, const struct function *function) {
-  for (struct process *process = processes; process; process = process->next) {
-    if (process->program == program) update_breakpoint(process, function);
-  }
+static void update_everywhere(const struct function *function) {
+  for (struct process *process = processes; process; process = process->next) update_breakpoint(process, function);
+}
+
+void add_image(struct process *process, struct program *program, unsigned long shift) {
+  if (!program->is_used) select_in(program);
+  program->is_used = true;
+  process->images[process->image_count++] = (struct image){program, shift};
+  EACH_FUNCTION(function, program) if (function->is_armed && !function->is_watched) update_breakpoint(process, function);
+}
+
+// It may also be the entry point.
+struct function *function_in(const struct process *process, unsigned long address) {
+  struct program *program = process->images[0].program;
+  if (program->imports && address == process->images[0].shift + program->entry.address) return &program->entry;
+  struct function *found = NULL;
+  EACH_IMAGE(image, process) found = found ?: function_at(image->program, address - image->shift);
+  return found;
 }
 
 // A new process must be stopped.
@@ -70,10 +86,11 @@ struct process *process_of(pid_t pid) {
   struct program *program = program_in(file);
   close(file);
   unsigned long entry = entry_of(pid);
-  int memory = entry && program->count ? open_of(pid, "mem", O_RDWR) : -1;
-  bool is_closed = !entry || (program->count && memory < 0);
-  *process = (struct process){processes, pid, memory, is_closed, program, entry - program->entry};
-  EACH_FUNCTION(function, program) if (function->is_armed && !function->is_watched) update_breakpoint(process, function);
+  bool has_code = program->count || program->imports;
+  int memory = entry && has_code ? open_of(pid, "mem", O_RDWR) : -1;
+  *process = (struct process){.next = processes, .pid = pid, .memory = memory, .is_closed = !entry || (has_code && memory < 0)};
+  add_image(process, program, entry - program->entry.address);
+  find_libraries(process);
   return processes = process;
 }
 
@@ -86,20 +103,32 @@ void forget_process(pid_t pid) {
   }
 }
 
+static void watch_all(const struct process *process, struct program *program) {
+  bool is_writable = true;
+  EACH_FUNCTION(function, program) if (function->is_watched) is_writable &= update_breakpoint(process, function);
+  if (program->count) program->obstacle = is_writable ? NULL : "has memory that the kernel lets no tracer change";
+}
+
 // After an exec, before the first instruction.
 void enter_program(pid_t pid) {
   forget_process(pid);
   const struct process *process = process_of(pid);
-  bool is_writable = true;
-  EACH_FUNCTION(function, process->program) if (function->is_watched) is_writable &= update_breakpoint(process, function);
-  if (process->program->count) process->program->obstacle = is_writable ? NULL : "has memory that the kernel lets no tracer change";
+  struct program *program = process->images[0].program;
+  watch_all(process, program);
+  if (program->imports) write_code(process, &program->entry, BREAKPOINT);
 }
 
-void note_call(const struct program *program, struct function *function) {
+// At the entry point.
+void enter_libraries(struct process *process) {
+  find_libraries(process);
+  for (size_t at = 1; at < process->image_count; at++) watch_all(process, process->images[at].program);
+}
+
+void note_call(struct function *function) {
   if (!function->is_watched) return;
   function->is_watched = false;
-  dprintf(function_log, "reached\t%s\t%td\n", program->key, function - program->functions);
-  update_everywhere(program, function);
+  dprintf(function_log, "reached\t%s\t%td\n", function->program->key, function - function->program->functions);
+  update_everywhere(function);
 }
 
 static void announce(struct program *program, int control) {
@@ -110,26 +139,28 @@ static void announce(struct program *program, int control) {
   if (!names) return;
   EACH_FUNCTION(function, program) fprintf(names, "%s\n", function->name);
   fclose(names);
-  dprintf(function_log, "program\t%s\t%s\t%s\n", program->key, program->name, program->obstacle ?: "");
+  dprintf(function_log, "program\t%s\t%s\t%s\t%d%s\n", program->key, program->name, program->obstacle ?: "",
+    program->is_stripped, program->untraced);
   program->is_announced = true;
 }
 
 // Reports the programs that run now, which leaves out the tools of a start script. Their next calls are reported again.
 void watch_again(int control) {
   for (struct process *process = processes; process; process = process->next) {
-    if (!process->program->is_announced) announce(process->program, control);
+    if (!process->images[0].program->is_announced) note_untraced_libraries(process);
+    EACH_IMAGE(image, process) if (!image->program->is_announced) announce(image->program, control);
   }
   for (struct program *program = programs; program; program = program->next) {
     EACH_FUNCTION(function, program) {
       if (function->is_watched) continue;
       function->is_watched = true;
-      update_everywhere(program, function);
+      update_everywhere(function);
     }
   }
 }
 
-void set_armed(const struct program *program, struct function *function, bool is_armed) {
+void set_armed(struct function *function, bool is_armed) {
   if (function->is_armed == is_armed) return;
   function->is_armed = is_armed;
-  if (!function->is_watched) update_everywhere(program, function);
+  if (!function->is_watched) update_everywhere(function);
 }

@@ -100,23 +100,25 @@ static void release_first(void) {
   step_over(first.thread, first.function);
 }
 
-static void hold(pid_t thread, const struct program *program, struct function *function) {
+static void hold(pid_t thread, struct function *function) {
+  const struct program *program = function->program;
   held[held_count++] = (struct held){thread, function, now_us()};
-  set_armed(program, function, false);
+  set_armed(function, false);
   if (++holds >= orders.count) select_none();
   dprintf(function_log, "held\t%d\t%d\t%s\t%td\n", orders.hold, thread, program->key, function - program->functions);
 }
 
 // Other threads pass a function freely while one is held there, and their calls are not counted.
 static void enter_function(pid_t thread, struct function *function, bool is_same_call) {
-  const struct process *process = process_with(thread);
-  note_call(process->program, function);
-  if (held_count == MOST_HELD) set_armed(process->program, function, false);
+  struct process *process = process_with(thread);
+  if (function == &function->program->entry) enter_libraries(process);
+  note_call(function);
+  if (held_count == MOST_HELD) set_armed(function, false);
   if (!function->is_armed) {
     update_breakpoint(process, function);
     ptrace(PTRACE_CONT, thread, 0, 0);
   } else if (is_same_call || ++calls < orders.nth) step_over(thread, function);
-  else hold(thread, process->program, function);
+  else hold(thread, function);
 }
 
 // If the thread has executed one of our breakpoints, moves it back to the start of the instruction.
@@ -125,7 +127,7 @@ static struct function *rewind_to_function(pid_t thread) {
   const struct process *process = process_with(thread);
   struct user_regs_struct registers;
   if (process->memory < 0 || ptrace(PTRACE_GETREGS, thread, 0, &registers)) return NULL;
-  struct function *function = function_at(process->program, --registers.rip - process->shift);
+  struct function *function = function_in(process, --registers.rip);
   return function && !ptrace(PTRACE_SETREGS, thread, 0, &registers) ? function : NULL;
 #else
   (void)thread;

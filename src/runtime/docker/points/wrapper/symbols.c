@@ -1,6 +1,6 @@
-// Finds the functions of an executable: in Go's line table, which survives stripping, or in its ELF symbols.
+// Finds the functions of an executable or a library: in Go's line table, which survives stripping, or in its ELF symbols.
 //
-// Shared libraries are not read. A wrong address would corrupt the program, so what is doubtful is omitted.
+// A wrong address would corrupt the program, so what is doubtful is omitted.
 #include "functions.h"
 #include <ctype.h>
 #include <elf.h>
@@ -13,15 +13,6 @@ static const struct { const char *symbol, *obstacle; } runtimes[] = {
   {"ruby_run_node", "is the Ruby runtime"}, {"napi_create_object", "is a JavaScript runtime"},
   {"zend_execute", "is the PHP runtime"}, {"shell_execve", "is a shell"},
 };
-
-// Startup code, allocators, an embedded Lua, and the standard libraries of C++ and Rust.
-static const char *const foreign_prefixes[] = {
-  "__", "_start", "_dl_", "_IO_", "_obstack", "malloc", "calloc", "realloc", "je_", "_rjem_", "tc_", "mi_", "lua",
-  "_Zn", "_Zd", "_ZSt", "_ZNSt", "_ZNKSt", "_ZN9__gnu_cxx", "_ZN3std", "_ZN4core", "_ZN5alloc",
-};
-
-// On these hosts, the second element of an import path names the owner.
-static const char *const forges[] = {"github.com/", "gitlab.com/", "bitbucket.org/", "codeberg.org/"};
 
 // The kernel runs a program whatever the offsets of its tables are, so they may not be aligned.
 typedef Elf64_Shdr elf_section __attribute__((aligned(1)));
@@ -77,8 +68,8 @@ static const unsigned char *code_at(unsigned long address, size_t length) {
 
 static void add_function(struct program *program, unsigned long address, const char *name) {
   const unsigned char *code = code_at(address, 1);
-  if (!*name || !code || *code == BREAKPOINT) return;
-  program->functions[program->count++] = (struct function){address, name, *code, true, false};
+  if (!*name || !code || *code == BREAKPOINT || address == header->e_entry) return;
+  program->functions[program->count++] = (struct function){address, name, *code, true, false, program};
 }
 
 static void make_room(struct program *program, size_t count) {
@@ -101,16 +92,27 @@ static size_t stack_check_bytes(unsigned long address) {
 // What the import paths of the main package's owner begin with: `go.etcd.io`, `github.com/nats-io`.
 static void read_go_owner(const elf_section *build, char owner[256]) {
   const char *start = image + build->sh_offset, *line = memmem(start, build->sh_size, "path\t", 5);
-  size_t length = 0, slashes = 1;
   if (line) snprintf(owner, 256, "%.*s", (int)(start + build->sh_size - line - 5), line + 5);
-  for (size_t at = 0; at < COUNT(forges); at++) slashes += starts_with(owner, forges[at]);
-  while (owner[length] && owner[length] != '\n' && (owner[length] != '/' || --slashes > 0)) length++;
-  owner[length] = 0;
+  owner[go_owner_length(owner)] = 0;
 }
 
 static bool is_own_go_function(const char *name, const char *owner) {
   if (starts_with(name, "main.")) return true;
   return *owner && starts_with(name, owner) && strchr("/.", name[strlen(owner)]) && !strstr(name, "/vendor/");
+}
+
+// Those of the main package's owner, and for a thin server those of its dependencies too.
+static void keep_own_go_functions(struct program *program, const elf_section *build) {
+  char owner[256] = "";
+  read_go_owner(build, owner);
+  size_t own = 0, kept = 0;
+  EACH_FUNCTION(function, program) own += is_own_go_function(function->name, owner);
+  EACH_FUNCTION(function, program) {
+    size_t module = go_module_length(function->name, image + build->sh_offset, build->sh_size);
+    if (is_own_go_function(function->name, owner) || (module && own < THIN_FUNCTIONS)) program->functions[kept++] = *function;
+    else if (module) note_untraced(program, function->name, module);
+  }
+  program->count = kept;
 }
 
 static const char *read_go_functions(struct program *program, const elf_section *build) {
@@ -122,8 +124,6 @@ static const char *read_go_functions(struct program *program, const elf_section 
   const elf_section *module = section_named(".go.module");
   const file_u64 *module_text = module ? bytes_at(module->sh_offset + 8 * MODULE_TEXT_WORD, 8) : NULL;
   unsigned long start = table->text ?: module_text && *module_text ? *module_text : text->sh_addr;
-  char owner[256] = "";
-  read_go_owner(build, owner);
   size_t count = rows ? table->count : 0, checks = 0;
   make_room(program, count);
   for (size_t at = 0; at < count; at++) {
@@ -131,14 +131,17 @@ static const char *read_go_functions(struct program *program, const elf_section 
     const char *name = name_offset ? name_at(lines->sh_offset + table->names + *name_offset) : "";
     size_t skipped = stack_check_bytes(start + rows[at].entry);
     checks += skipped > 0;
-    if (is_own_go_function(name, owner)) add_function(program, start + rows[at].entry + skipped, name);
+    add_function(program, start + rows[at].entry + skipped, name);
   }
+  keep_own_go_functions(program, build);
   return checks > count / 2 ? NULL : "has a Go line table that does not match its code";
 }
 
-static bool is_own_symbol(const elf_symbol *symbol, const char *name) {
-  for (size_t at = 0; at < COUNT(foreign_prefixes); at++) if (starts_with(name, foreign_prefixes[at])) return false;
-  return ELF64_ST_TYPE(symbol->st_info) == STT_FUNC && symbol->st_shndx && symbol->st_size && !strstr(name, ".cold");
+// A static C library is linked last, beginning with its startup code.
+static void drop_functions_from(struct program *program, unsigned long address) {
+  size_t kept = 0;
+  EACH_FUNCTION(function, program) if (function->address < address) program->functions[kept++] = *function;
+  program->count = kept;
 }
 
 static const char *read_symbols(struct program *program) {
@@ -147,11 +150,16 @@ static const char *read_symbols(struct program *program) {
   const elf_symbol *symbols = bytes_at(table->sh_offset, table->sh_size);
   size_t count = table->sh_size / sizeof *symbols;
   make_room(program, count);
+  unsigned long libc = ULONG_MAX;
   for (const elf_symbol *symbol = symbols; symbol < symbols + count; symbol++) {
     const char *name = name_at(sections[table->sh_link].sh_offset + symbol->st_name);
     for (size_t at = 0; at < COUNT(runtimes); at++) if (!strcmp(name, runtimes[at].symbol)) return runtimes[at].obstacle;
-    if (is_own_symbol(symbol, name)) add_function(program, symbol->st_value, name);
+    if (ELF64_ST_TYPE(symbol->st_info) != STT_FUNC || !symbol->st_shndx || !symbol->st_size) continue;
+    if (!strcmp(name, "__libc_start_main")) libc = symbol->st_value;
+    if (is_own_symbol(name)) add_function(program, symbol->st_value, name);
   }
+  drop_functions_from(program, libc);
+  program->is_stripped = table->sh_type == SHT_DYNSYM;
   return NULL;
 }
 
@@ -162,11 +170,20 @@ static const char *read_image(struct program *program) {
   if (!header || is_emulator || header->e_ident[EI_CLASS] != ELFCLASS64 || header->e_machine != EM_X86_64) {
     return "is not a native x86-64 program";
   }
-  program->entry = header->e_entry;
+  program->entry = (struct function){.address = header->e_entry, .program = program};
   sections = bytes_at(header->e_shoff, header->e_shnum * sizeof *sections);
   if (!sections || header->e_shstrndx >= header->e_shnum || !(text = section_named(".text"))) return NULL;
   const elf_section *build = section_named(".go.buildinfo");
-  return build ? read_go_functions(program, build) : read_symbols(program);
+  const char *obstacle = build ? read_go_functions(program, build) : read_symbols(program);
+  program->text_address = text->sh_addr;
+  program->text_offset = text->sh_offset;
+  const elf_section *imports = section_named(".dynstr");
+  const unsigned char *entry = code_at(header->e_entry, 1);
+  if (obstacle || !imports || !entry) return obstacle;
+  program->entry.code = *entry;
+  program->imports = image + imports->sh_offset;
+  program->import_bytes = imports->sh_size;
+  return NULL;
 }
 
 static int by_address(const void *one, const void *other) {
