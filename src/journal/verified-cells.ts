@@ -20,6 +20,7 @@ interface Decided {
 export function verifiedCells({ decision, record, claims }: Decided): NonNullable<Execution['verified']> {
   const { problems = [], scope, observations } = record ?? {};
   if (!scope || !observations || decision.end !== 'complete' || !isConclusive(decision.got)) return [];
+  if (observations.crashState?.isControl) return [];
   if (problems.some(({ kind }) => kind !== 'violation' && kind !== 'threshold')) return [];
   const found = problems.flatMap(problem => (problem.kind === 'violation' ? problem.id : []));
   if (found.includes(nodeDied.name)) return [];

@@ -16,9 +16,9 @@ export function isCrashToBlame({ diagnosis, faults }: Pick<Judgement, 'diagnosis
 /** What the journal keeps of the state. Only a run with a problem needs the sentences. */
 export function observedState({ crashState: state }: RunFacts, { problems }: RunRecord): Observations['crashState'] {
   if (!state) return undefined;
-  const { group, description, sentences, remedy } = state;
-  const explanation = [`After a crash of all nodes, ${description}.`, ...sentences.slice(-1), remedy].join(' ');
-  return { group, ...(problems.length > 0 && { explanation }) };
+  const { group, description, sentences, remedy, isControl } = state;
+  const explanation = [`After a crash of all nodes, ${description}.`, ...sentences.slice(-1), remedy].join(' ').trim();
+  return { group, ...(isControl && { isControl }), ...(problems.length > 0 && { explanation }) };
 }
 
 /**

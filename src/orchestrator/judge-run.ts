@@ -108,7 +108,10 @@ export async function judgeRun(
       ...checked,
       problems: [...checked.problems, ...overdue],
       scope,
-      observations: blamesCrash ? { ...observations, crashState: observedState(facts, checked) } : observations,
+      observations:
+        blamesCrash || found.crashState?.isControl
+          ? { ...observations, crashState: observedState(facts, checked) }
+          : observations,
       ...(hasHostFailed && { disturbed: error.message }),
     };
     const record = withControls(error ? abortedBy(error, own) : own, controls);

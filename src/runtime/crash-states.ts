@@ -17,7 +17,7 @@ export interface Content {
   readonly pages: ReadonlyMap<number, Buffer>;
 }
 
-/** Paths are relative to the data folder, which itself has the empty one. Each character stands for one byte. */
+/** Paths are relative to the data folder, which itself has the empty one, or with several, to the root. Each character stands for one byte. */
 export type FolderEntry = { readonly path: string; readonly attributes: Attributes } & (
   | { readonly kind: 'folder' }
   | { readonly kind: 'file'; readonly content: Content }
@@ -37,6 +37,8 @@ export interface ClockOffset {
 export interface CrashStateControl {
   /** Data may name the addresses of nodes, so it works only in a cluster with this subnet. */
   readonly subnet: string;
+  /** Writable volumes of the nodes that are not data folders. */
+  readonly leftOut?: readonly string[];
   /** The running containers that have no data folder. Their state cannot be turned back. */
   unrecorded(): Promise<readonly NodeName[]>;
   offsetTo(clock: Clock): Promise<ClockOffset>;

@@ -27,7 +27,9 @@ export interface Observations {
   /** By signature, the planned kinds of the faults that the diagnosis names. */
   readonly suspects: Readonly<Record<string, readonly string[]>>;
   /** The crash state that it tried, unless a violation showed before that. */
-  readonly crashState?: { readonly group: string; readonly explanation?: string | undefined } | undefined;
+  readonly crashState?:
+    | { readonly group: string; readonly explanation?: string | undefined; readonly isControl?: boolean | undefined }
+    | undefined;
   /** See `Verified`. With a family, it is about a fault of that family which took effect. */
   readonly verified: readonly {
     readonly guarantee: Guarantee;

@@ -202,7 +202,14 @@ test.each([
 
 test.each([
   [['./NODE:/srv/x'], '/srv/x'],
-  [['/var/log/x', '/cache', '/var/lib/x'], '/var/lib/x'],
+  [
+    ['/var/log/x', '/cache', '/var/lib/x'],
+    ['/var/lib/x', '/cache'],
+  ],
+  [
+    ['/x/log', '/x/data'],
+    ['/x/data', '/x/log'],
+  ],
   [['/srv/NODE'], { a: '/srv/a', b: '/srv/b' }],
   [['./shared:/data'], undefined],
   [['./NODE:/data:ro', './NODE.conf:/x.conf', './c-NODE:/x/config'], undefined],

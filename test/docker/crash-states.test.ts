@@ -1,14 +1,63 @@
 /**
- * Crash states of a store with files outside its data folder. `test/canaries` has the planted bugs.
+ * Crash states of a store with several data folders, files outside them, or asynchronous I/O. `test/canaries` has the planted bugs.
  *
  * @covers src/run/crash-states src/audit/* src/audit/crash-states src/orchestrator/* src/runtime/* src/runtime/docker/points src/runtime/docker/pod
- * @covers src/fault/kinds/crash-state.ts
+ * @covers src/runtime/docker/storage src/fault/kinds/crash-state.ts
  */
+import { mkdirSync } from 'node:fs';
+import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Workplace } from '../promises/ordeal.ts';
-import { audit } from './audit-crash-store.ts';
+import { audit, configure } from './audit-crash-store.ts';
+import { nemesisOf } from './run-race-store.ts';
+
+const several = 'data: [/data, /var/wal, /data/in/side]';
+const losePower = (workplace: Workplace, file: string) =>
+  workplace.ordeal(
+    'run',
+    file,
+    '--nemesis',
+    nemesisOf(workplace, 'outage', [
+      { wait: '1s' },
+      { fault: 'power-loss', target: 'all', for: '200ms' },
+      { wait: '1m' },
+    ]),
+    '--time-limit',
+    '3s',
+  );
 
 const cases = {
+  async 'a sync of one data folder does not save another'(workplace: Workplace) {
+    const { exit, stdout } = await audit(workplace, 'second-unsynced', ['--episodes', '6', '--bail'], several);
+    expect(stdout.replaceAll(/\s+/g, ' ')).toContain('Sync var/wal/log after');
+    expect(exit).toBe(1);
+    expect((await audit(workplace, 'second', ['--episodes', '4'], several)).exit).toBe(0);
+  },
+
+  async 'a power loss reaches every data folder, and names a volume that is none'(workplace: Workplace) {
+    expect((await losePower(workplace, configure(workplace, 'second-unsynced', several))).exit).toBe(1);
+    mkdirSync(join(workplace.out, 'other'));
+    const { exit, stdout } = await losePower(
+      workplace,
+      configure(workplace, 'second', `${several}\n  volumes: ['./other:/other']`),
+    );
+    expect(stdout).toContain('power losses did not reach /other');
+    expect(exit).toBe(0);
+  },
+
+  async 'asynchronous I/O is declined, and the control alone is no pass'(workplace: Workplace) {
+    const { exit, stdout, stderr } = await audit(workplace, 'asynchronous', ['--episodes', '1']);
+    expect(stdout + stderr).toContain('io_setup failed');
+    expect(stdout).not.toMatch(/ held|do not cover/);
+    expect(exit).toBe(3);
+  },
+
+  async 'a store that needs asynchronous I/O is not covered'(workplace: Workplace) {
+    const { exit, stdout } = await audit(workplace, 'asynchronous-only', ['--episodes', '1']);
+    expect(stdout).toContain('does not start without asynchronous I/O');
+    expect(exit).toBe(3);
+  },
+
   async 'a store with state outside its data folder is not covered'(workplace: Workplace) {
     const { exit, stdout } = await audit(workplace, 'outside');
     expect(stdout).toContain('keeps state outside its data folder');

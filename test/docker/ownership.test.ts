@@ -61,20 +61,20 @@ test('where a disk is not mounted, the file system around its folder is not froz
   const hidden = { ...decoy, ...disk, folder: join(decoy.folder, 'volume') };
   mkdirSync(hidden.folder);
   const calls = stub(['fsfreeze', 'timeout', 'nsenter', 'umount', 'mount']);
-  const stalls = stallControl(() => hidden);
+  const stalls = stallControl(() => [hidden]);
   for (const act of ['stall', 'isStalled', 'resume'] as const)
     await expect(stalls[act]('n1')).rejects.toMatchObject(notOwned);
   const otherHolder = { ...disk, ...decoy, holderPid: (await fixture.cluster.stateOf('n2')).Pid };
   for (const wrong of [hidden, otherHolder]) {
     const power = powerControl(
-      () => wrong,
+      () => ({ disks: [{ ...wrong, inHolder: '/ordeal/data' }], leftOut: [] }),
       () => async () => '',
     );
     await expect(power.lose('n1')).rejects.toMatchObject(notOwned);
     await power.restore('n1');
   }
   expect(calls()).toBe('');
-  await stallControl(() => decoy).stall('n1');
+  await stallControl(() => [decoy]).stall('n1');
   expect(calls()).toBe('fsfreeze --freeze\n');
 });
 

@@ -1,6 +1,6 @@
 /**
- * Tries the states of one recording, one after the other on its cluster. When one fails, the milder states at the same instant
- * follow, so that the finding names the mildest model that it needs.
+ * Tries the states of one recording, one after the other on its cluster. One that fails is shrunk, so that the finding names
+ * the mildest model and the lost call that it needs.
  */
 import { present } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
@@ -8,10 +8,12 @@ import { symptomOf } from '../../diagnosis/signature.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { KeptCluster } from '../../orchestrator/pool/kept-cluster.ts';
-import { Chooser } from '../../run/crash-states/chooser.ts';
+import { Chooser, setback } from '../../run/crash-states/chooser.ts';
 import type { CrashState } from '../../run/crash-states/models.ts';
-import type { CrashRecording } from '../../run/crash-states/recording.ts';
-import { type Candidate, candidateFor, milderStates } from '../../run/crash-states/states.ts';
+import { type Candidate, candidateFor } from '../../run/crash-states/groups.ts';
+import { lostCalls } from '../../run/crash-states/lost-calls.ts';
+import { type CrashRecording, digestOf, notesOn } from '../../run/crash-states/recording.ts';
+import { advise, type Fails, mildest } from '../../run/crash-states/shrink.ts';
 import type { CrashTrial } from '../../run/crash-states/trial.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
@@ -24,10 +26,15 @@ const triesPerRecovery = 3;
 /** In a row. */
 const mostErrors = 3;
 
+/** A state that shrinking needs has come to no result, as at the end of the budget. */
+class NoResult extends Error {}
+
 export class Lane implements AsyncDisposable {
   private readonly search: Search;
   private readonly planned: PlannedRun;
   private readonly cluster: KeptCluster;
+  /** The lost calls of each accepted bug. */
+  private readonly known: readonly (readonly string[])[];
   private sinceRecovery = 0;
   private errors = 0;
   /** Whether the recorded history has a violation of its own, which would show in every later state. */
@@ -38,6 +45,9 @@ export class Lane implements AsyncDisposable {
     this.search = search;
     this.cluster = new KeptCluster(search.journal.out);
     this.planned = { ...planned, system: this.cluster.serving(planned.system) };
+    const causes = planned.known?.bugs.filter(({ status }) => status === 'open').flatMap(bug => bug.causes) ?? [];
+    this.known = causes.flatMap(({ fingerprint }) => (fingerprint?.lost ? [fingerprint.lost] : []));
+    for (const label of this.known.flat()) search.unsynced.add(label);
   }
 
   /** Resolves with whether there was a recording whose states could be tried. */
@@ -45,7 +55,8 @@ export class Lane implements AsyncDisposable {
     const trial: CrashTrial = {};
     const control = this.search.mayTry() ? await this.execute(this.planned, trial) : null;
     if (control) this.search.report(control);
-    if (!trial.recording || !control || !hasResult(control) || worstOf(control) !== undefined) return false;
+    if (!trial.recording || !control || !hasResult(control) || control.blocking.length > 0) return false;
+    for (const note of notesOn(trial.recording)) this.search.tell(note);
     this.search.noteRecorded();
     await this.tryStates(trial.recording, mostTries);
     return true;
@@ -58,7 +69,13 @@ export class Lane implements AsyncDisposable {
   private async tryStates(recording: CrashRecording, mostTries: number): Promise<void> {
     const { search } = this;
     const random = Random.fromSeed(this.planned.plan.seed).fork('states');
-    const chooser = new Chooser(recording, random, { tries: search.tries, isOwn: group => search.isOwn(group) });
+    const isKnown = ({ state }: Candidate): boolean =>
+      this.known.some(labels => labels.every(label => lostCalls(recording, state).includes(label)));
+    const chooser = new Chooser(recording, random, {
+      tries: search.tries,
+      isOwn: group => search.isOwn(group),
+      isKnown,
+    });
     let counted = 0;
     for (let tries = 0; tries < mostTries && this.errors < mostErrors && !this.isSpoilt; tries++) {
       const candidate = chooser.next();
@@ -76,10 +93,13 @@ export class Lane implements AsyncDisposable {
     const trial: CrashTrial = { recording, state, recordsRecovery };
     const outcome = await this.tryState(trial);
     if (!outcome) return null;
-    // The other states of its group would mostly wait for the same deadline.
-    if (worstOf(outcome) !== undefined || !isRoutine(outcome.got)) this.search.tries.set(candidate.group, Infinity);
-    this.isSpoilt = worstOf(outcome) !== undefined && !outcome.record?.observations?.crashState;
-    if (worstOf(outcome) === undefined || this.isSpoilt) this.search.report(outcome);
+    const hasViolation = worstOf(outcome) !== undefined;
+    // The other states of its group would mostly wait for the same deadline. But an excused loss may hide something worse.
+    if (outcome.blocking.length > 0 || !isRoutine(outcome.got)) this.search.noteTries(candidate.group, Infinity);
+    else if (hasViolation) this.search.noteTries(candidate.group, setback);
+    const isOfState = outcome.record?.observations?.crashState !== undefined;
+    this.isSpoilt = outcome.blocking.length > 0 && !isOfState;
+    if (!hasViolation || !isOfState) this.search.report(outcome);
     else await this.investigate(recording, candidate, outcome);
     if (recordsRecovery) this.sinceRecovery = 0;
     if (trial.recovery && outcome.isClean) await this.tryStates(trial.recovery, triesPerRecovery);
@@ -89,30 +109,45 @@ export class Lane implements AsyncDisposable {
   /** Reports the mildest failure first, so that it is the one that is printed and kept as a regression plan. */
   private async investigate(recording: CrashRecording, candidate: Candidate, first: CaseOutcome): Promise<void> {
     const { search } = this;
-    const key = JSON.stringify([symptomIn(first), candidate.subjects, first.blocking.length > 0]);
+    const { state, subjects } = candidate;
+    const key = JSON.stringify([
+      symptomIn(first),
+      isClaimed(first) ? subjects : state.model,
+      first.blocking.length > 0,
+    ]);
     const isNew = !search.investigated.has(key);
     search.investigated.add(key);
-    if (!isNew) return search.report(first);
+    try {
+      const small = isNew ? await this.shrink(recording, state, first) : null;
+      const outcome = small === state ? first : small && (await this.tryState({ recording, state: small }));
+      if (outcome && worstOf(outcome) !== undefined) this.noteMildest(outcome);
+      if (outcome && outcome !== first) search.report(outcome);
+    } catch (error) {
+      if (!(error instanceof NoResult)) throw error;
+    }
+    search.report(first);
+  }
 
-    const milder = milderStates(recording, candidate.state).toReversed();
-    const tried: CaseOutcome[] = [];
-    /** The last that fails, before one does not. */
-    const descend = async (states: readonly CrashState[]): Promise<CaseOutcome | undefined> => {
-      let failed: CaseOutcome | undefined;
-      for (const state of states) {
-        const outcome = await this.tryState({ recording, state });
-        if (outcome) tried.push(outcome);
-        if (!outcome || symptomIn(outcome) !== symptomIn(first)) break;
-        failed = outcome;
+  /** Null if the syncs that are known to be missing explain the failure. */
+  private async shrink(recording: CrashRecording, state: CrashState, first: CaseOutcome): Promise<CrashState | null> {
+    const { unsynced } = this.search;
+    const results = new Map([[digestOf(recording, state), true]]);
+    const fails: Fails = async other => {
+      const digest = digestOf(recording, other);
+      if (!results.has(digest)) {
+        const outcome = await this.tryState({ recording, state: other }, 'shrink');
+        if (!outcome || !hasResult(outcome)) throw new NoResult();
+        // A sync that only trades one failure for another is no remedy.
+        results.set(digest, outcome.blocking.length > 0 || symptomsIn(outcome).includes(present(symptomIn(first))));
       }
-      return failed;
+      return present(results.get(digest));
     };
-    const mildest =
-      (await descend(milder.filter(({ model }) => model !== 'directory'))) ??
-      (await descend(milder.filter(({ model }) => model === 'directory'))) ??
-      first;
-    this.noteMildest(mildest);
-    for (const outcome of new Set([mildest, first, ...tried])) search.report(outcome);
+    if (!isClaimed(first)) return await mildest(recording, state, fails);
+    const unexplained = unsynced.size > 0 ? { ...state, syncAfter: [...unsynced] } : state;
+    if (!(await fails(unexplained))) return null;
+    const advised = await advise(recording, unexplained, fails);
+    for (const label of advised.syncAfter) unsynced.add(label);
+    return advised.state;
   }
 
   private noteMildest(outcome: CaseOutcome): void {
@@ -129,16 +164,16 @@ export class Lane implements AsyncDisposable {
     });
   }
 
-  private tryState(trial: CrashTrial): Promise<CaseOutcome | null> {
+  private tryState(trial: CrashTrial, role?: 'shrink'): Promise<CaseOutcome | null> {
     const recording = present(trial.recording);
     const state = present(trial.state);
     const { group } = candidateFor(recording, state);
     const planned = aimed(this.planned, { model: state.model, group, firstGroup: recording.firstCrash?.group });
-    return this.execute(planned, trial);
+    return this.execute(planned, trial, role);
   }
 
-  private async execute(planned: PlannedRun, crashTrial: CrashTrial): Promise<CaseOutcome | null> {
-    const outcome = await this.search.run({ ...planned, crashTrial });
+  private async execute(planned: PlannedRun, crashTrial: CrashTrial, role?: 'shrink'): Promise<CaseOutcome | null> {
+    const outcome = await this.search.run({ ...planned, crashTrial }, role ?? 'episode');
     this.errors = outcome?.error ? this.errors + 1 : 0;
     if (outcome?.error) await this.cluster[Symbol.asyncDispose]();
     return outcome;
@@ -154,7 +189,14 @@ function worstOf({ blocking, waived, observed }: CaseOutcome): string | undefine
   return [...blocking, ...waived, ...observed][0]?.signature;
 }
 
-function symptomIn({ blocking, waived, observed, plan }: CaseOutcome): string | undefined {
-  const [worst] = [...blocking, ...waived, ...observed];
-  return worst && symptomOf({ ...worst, workload: plan.workload });
+function isClaimed({ blocking, waived }: CaseOutcome): boolean {
+  return blocking.length > 0 || waived.length > 0;
+}
+
+function symptomIn(outcome: CaseOutcome): string | undefined {
+  return symptomsIn(outcome)[0];
+}
+
+function symptomsIn({ blocking, waived, observed, plan }: CaseOutcome): readonly string[] {
+  return [...blocking, ...waived, ...observed].map(each => symptomOf({ ...each, workload: plan.workload }));
 }

@@ -8,7 +8,7 @@ import type { CaseOutcome } from '../../orchestrator/case.ts';
 import type { Shard } from '../../orchestrator/episodes/draw.ts';
 import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import type { Pool } from '../../orchestrator/pool/pool.ts';
-import type { GroupTries } from '../../run/crash-states/chooser.ts';
+import { type GroupTries, setback } from '../../run/crash-states/chooser.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 
 export interface SearchOptions {
@@ -37,6 +37,8 @@ export class Search implements Disposable {
   readonly tries: GroupTries = new Map();
   /** The failures whose mildest model has been looked for. */
   readonly investigated = new Set<string>();
+  /** The calls that are known to lack a sync, by label. */
+  readonly unsynced = new Set<string>();
   readonly counts: { known: number; tried: number };
   recordingsUnderWay = 0;
   /** Once it is aborted, no run starts. */
@@ -74,8 +76,15 @@ export class Search implements Disposable {
       each => each.result.name === name && each.role === 'episode' && each.end !== 'interrupted' && isCrashState(each),
     );
     this.triesLeft = options.mostTries - earlier.length;
-    for (const { crashState: state, violations } of earlier)
-      if (state) this.tries.set(state.group, violations.length > 0 ? Infinity : (this.tries.get(state.group) ?? 0) + 1);
+    for (const { crashState: state, violations } of earlier) {
+      if (!state || state.isControl) continue;
+      this.noteTries(state.group, 1 + (violations.length > 0 ? setback : 0));
+      if (violations.some(({ status }) => status === 'violated')) this.noteTries(state.group, Infinity);
+    }
+  }
+
+  noteTries(group: string, count: number): void {
+    this.tries.set(group, (this.tries.get(group) ?? 0) + count);
   }
 
   get isOpen(): boolean {
@@ -112,12 +121,12 @@ export class Search implements Disposable {
   }
 
   /** Null if no time was left for it. */
-  async run(planned: PlannedRun): Promise<CaseOutcome | null> {
+  async run(planned: PlannedRun, role: 'episode' | 'shrink'): Promise<CaseOutcome | null> {
     const { name, timeIsUp } = this;
     const records = !planned.crashTrial?.recording;
     // A state under way is finished, but a recording would come too late.
     const discard = records ? timeIsUp : this.overdue.signal;
-    const purpose = { role: 'episode' } as const;
+    const purpose = { role };
     const each = { name, planned, purpose, expect: null, sameHistoryAs: null, noRetryAfter: timeIsUp, discard };
     let turnAt = this.clock.now();
     const onTurn = (): void => {
@@ -138,10 +147,14 @@ export class Search implements Disposable {
   report(outcome: CaseOutcome): void {
     const problem = outcome.record?.problems.find(each => each.kind === 'untested' && each.code === 'not-covered');
     const reason = outcome.end === 'complete' ? problem?.messages[0] : undefined;
-    if (reason !== undefined && !this.told.has(reason))
-      this.options.onNotice(`crash states do not cover ${this.name}: ${reason}`);
-    if (reason !== undefined) this.told.add(reason);
+    if (reason !== undefined) this.tell(`crash states do not cover ${this.name}: ${reason}`);
     this.options.onOutcome(outcome);
+  }
+
+  /** Each sentence only once. */
+  tell(sentence: string): void {
+    if (!this.told.has(sentence)) this.options.onNotice(sentence);
+    this.told.add(sentence);
   }
 
   count({ known, tried }: Search['counts']): void {

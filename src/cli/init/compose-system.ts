@@ -154,9 +154,7 @@ function groupLine({ name, members, protocol }: Group): string {
 function dataLine(nodes: readonly Candidate[], isProven = false): string {
   const data = dataOf(nodes);
   if (data === undefined) return missingDataLine(nodes);
-  const others = [...new Set(nodes.flatMap(node => node.data.slice(1)))];
-  const doubt = others.length > 0 ? `disk faults do not reach ${others.join(', ')}` : null;
-  return `data: ${inYaml(data)}${guess(isProven ? null : 'from the volumes', doubt)}`;
+  return `data: ${inYaml(data)}${guess(isProven ? null : 'from the volumes')}`;
 }
 
 function missingDataLine(nodes: readonly Candidate[]): string {
@@ -166,11 +164,13 @@ function missingDataLine(nodes: readonly Candidate[]): string {
   return `# data: ${inYaml(path)}  # disk faults need a data directory on every node; no volume shows one for ${without}`;
 }
 
-/** One path if the nodes agree. Disk faults need one on every node of a group. */
-function dataOf(nodes: readonly Candidate[]): string | Readonly<Record<string, string>> | undefined {
-  const entries = nodes.flatMap(({ name, data: [path] }) => (path === undefined ? [] : [[name, path] as const]));
-  if (entries.length < nodes.length) return undefined;
-  return new Set(entries.map(([, path]) => path)).size === 1 ? entries[0]?.[1] : Object.fromEntries(entries);
+type Folders = string | readonly string[];
+
+/** One value if the nodes agree. Disk faults need a folder on every node of a group. */
+function dataOf(nodes: readonly Candidate[]): Folders | Readonly<Record<string, Folders>> | undefined {
+  if (nodes.some(({ data }) => data.length === 0)) return undefined;
+  const entries = nodes.map(({ name, data }) => [name, data.length > 1 ? data : data.join()] as const);
+  return new Set(nodes.map(({ data }) => data.join())).size === 1 ? entries[0]?.[1] : Object.fromEntries(entries);
 }
 
 /** One number if the nodes agree. A node that declares no port gets that of the others. */

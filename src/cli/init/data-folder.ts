@@ -1,5 +1,5 @@
 /**
- * Takes the data folder of a service from its volumes. A run replaces that mount with an empty disk, so it must not be one that
+ * Takes the data folders of a service from its volumes. A run replaces each such mount with an empty disk, so it must not be one that
  * brings configuration or code, or that another service uses.
  */
 import { readdirSync, statSync } from 'node:fs';
@@ -8,7 +8,7 @@ import type { Service } from '../../config/compose/service.ts';
 import { type ServiceSettings, wordsIn } from './service-settings.ts';
 
 const otherUse =
-  /^\/(etc|run|var\/run|var\/log|dev|proc|sys)\/|\/(logs?|conf|configs?|certs?|tls|ssl|secrets?|plugins|scripts|backups?|node_modules|[^/]*\.d)$/;
+  /^\/(etc|run|var\/run|var\/log|dev|proc|sys)\/|\/(conf|configs?|certs?|tls|ssl|secrets?|plugins|scripts|backups?|node_modules|[^/]*\.d)$/;
 const dataWord = /^(\w*data\w*|db|storage|store|state|lib)$/;
 const input = /^Dockerfile|\.(sh|py|js|ts|go|sql|ya?ml|toml|hcl)$/;
 
@@ -27,10 +27,13 @@ export function dataFoldersOf(
     const names = orElse(() => readdirSync(source), []).filter(name => !name.startsWith('.'));
     return names.length === 0 || (isNamedSo(target) && !names.some(name => input.test(name)));
   });
-  const paths =
-    own.length > 0
-      ? own.map(({ target }) => target)
-      : volumes.filter(path => !service.mounts.some(({ target }) => target === path));
+  const declared = volumes.filter(path => !service.mounts.some(({ target }) => target === path));
+  const paths = [...own.map(({ target }) => target), ...declared].filter(mayHoldData);
   const score = (path: string): number => 2 * Number(isNamedSo(path)) + Number(text.includes(path));
-  return paths.filter(path => !otherUse.test(path)).toSorted((a, b) => score(b) - score(a));
+  // A folder of logs may hold a write-ahead log, but is hardly all the data.
+  return paths.every(path => /\/logs?$/.test(path)) ? [] : paths.toSorted((a, b) => score(b) - score(a));
+}
+
+export function mayHoldData(path: string): boolean {
+  return !otherUse.test(path);
 }

@@ -7,6 +7,7 @@ import { knownByPort } from './candidates.ts';
 import { defaultPort, programClient } from './client-program/client-program.ts';
 import type { LanguageName } from './client-program/languages.ts';
 import { describedClient } from './described-client.ts';
+import { mayHoldData } from './data-folder.ts';
 import { type FoundSystem, guess, inYaml } from './found-system.ts';
 import { lastStage } from './service-settings.ts';
 
@@ -14,10 +15,9 @@ import { lastStage } from './service-settings.ts';
 export function imageSystem(folder: string, language?: LanguageName): FoundSystem | null {
   const path = join(folder, 'Dockerfile');
   if (!existsSync(path)) return null;
-  const {
-    ports,
-    volumes: [volume],
-  } = lastStage(readFileSync(path, 'utf8'));
+  const { ports, volumes } = lastStage(readFileSync(path, 'utf8'));
+  const folders = volumes.filter(mayHoldData);
+  const volume = folders.length > 1 ? folders : (folders[0] ?? volumes[0]);
   const known = knownByPort(ports);
   const port = known?.product.port ?? ports[0];
   const portDoubt = `it exposes ${ports.join(', ') || 'no port'}`;

@@ -6,7 +6,7 @@
 import { basename, resolve } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
-import { mapValues } from '../../base/json-object.ts';
+import { isJsonObject, mapValues } from '../../base/json-object.ts';
 import type { NodeName } from '../../base/names.ts';
 import { soleGroup } from '../../fault/scope.ts';
 import type { PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
@@ -26,7 +26,7 @@ import { commonKeys } from './client.ts';
 import { traitKeys } from './group-traits.ts';
 import { type GroupKeys, serviceKeys, type WrittenGroup, writtenGroups } from './groups.ts';
 import { withJobs } from './jobs.ts';
-import { containerPath, files, podKeys, withPodKeys } from './pod-keys.ts';
+import { dataFolders, files, podKeys, withPodKeys } from './pod-keys.ts';
 import { refuseMisspelt } from './placeholders.ts';
 
 type ServiceKeys = GroupKeys & Values<typeof podKeys>;
@@ -46,7 +46,7 @@ export const imageKeys = {
   nodes: integer(1, 99).describe('number of nodes (default: 3)'),
   ...traitKeys,
   ...podKeys,
-  data: containerPath.describe('data directory inside each node, for disk faults'),
+  data: dataFolders.describe('data directory inside each node, or a list of them, for disk faults'),
 };
 export const composeKeys = {
   compose: nonEmpty(some(text), 'must name a file').describe(
@@ -159,25 +159,26 @@ function nodeNames(listed: readonly string[], field: Field, { services, replicas
   return names;
 }
 
-function dataOf({ keys: { data }, field, nodes }: WrittenGroup<ServiceKeys>, node: NodeName): string | null {
-  if (typeof data !== 'object') return data ?? null;
+function dataOf({ keys: { data }, field, nodes }: WrittenGroup<ServiceKeys>, node: NodeName): readonly string[] | null {
+  if (!isJsonObject(data)) return data ?? null;
   const byNode = memberOf(field, 'data');
   read(keysOnly(nodes), byNode);
   return entriesWithValue(byNode).has(node) ? present(data[node]) : null;
 }
 
-export function podOf({ container, mounts, ports, healthy }: Service, data: string | null): PodSpec {
+export function podOf({ container, mounts, ports, healthy }: Service, data: readonly string[] | null): PodSpec {
   return { ...withVolumes({ container, mounts }, data), ports, ...(healthy ? { healthy } : {}) };
 }
 
-/** The data gets its own volume, which replaces a mount or a tmpfs of the file at the same path. */
-function withVolumes({ container, mounts }: Pick<Service, 'container' | 'mounts'>, data: string | null) {
-  const others = mounts.filter(({ target }) => target !== data).map(mountText);
-  const tmpfs = Object.entries(container.tmpfs ?? {}).filter(([path]) => path !== data);
+/** Each data folder gets its own volume, which replaces a mount or a tmpfs of the file at the same path. */
+function withVolumes({ container, mounts }: Pick<Service, 'container' | 'mounts'>, data: readonly string[] | null) {
+  const others = mounts.filter(({ target }) => !data?.includes(target)).map(mountText);
+  const tmpfs = Object.entries(container.tmpfs ?? {}).filter(([path]) => !data?.includes(path));
+  const [path, ...more] = new Set(data);
   return {
     ...container,
     ...(container.tmpfs && { tmpfs: Object.fromEntries(tmpfs) }),
     ...(others.length > 0 ? { volumes: others } : {}),
-    ...(data === null ? {} : { data: { path: data } }),
+    ...(path !== undefined && { data: { path, ...(more.length > 0 && { more }) } }),
   };
 }

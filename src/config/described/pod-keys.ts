@@ -3,7 +3,20 @@ import { posix } from 'node:path';
 import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { findFaketime, type PodSpec } from '../../runtime/docker/spec.ts';
 import { invalidImage } from '../compose/rejection.ts';
-import { block, boolean, converted, either, map, scalar, text, type Values, where, word } from '../schema/schema.ts';
+import {
+  block,
+  boolean,
+  converted,
+  either,
+  map,
+  nonEmpty,
+  scalar,
+  some,
+  text,
+  type Values,
+  where,
+  word,
+} from '../schema/schema.ts';
 import { type Field, invalidKey, invalidValue, memberOf } from '../yaml/field.ts';
 
 const notAbsolute = 'is not an absolute path in the container';
@@ -15,11 +28,22 @@ export const files = map(
   (path, field) => !path.startsWith('/') && invalidKey(field, `${JSON.stringify(path)} ${notAbsolute}`),
 );
 
-export const podKeys = {
-  data: either(containerPath, [isJsonObject, map(containerPath.nullish())]).describe(
-    'data directory inside each node, for disk faults; it can differ by node: {a: /data}',
+/** As many as the wrapper takes. */
+const mostFolders = 16;
+export const dataFolders = where(
+  nonEmpty(
+    some(where(containerPath, path => !path.includes(':'), '%s has a colon, which Docker cannot mount')),
+    'must name a folder',
   ),
-  'data-size': converted(text, bytesOf).describe('size of the volume at data (default: 256m)'),
+  ({ length }) => length <= mostFolders,
+  `has more than ${mostFolders} folders`,
+);
+
+export const podKeys = {
+  data: either(dataFolders, [isJsonObject, map(dataFolders.nullish())]).describe(
+    'data directory inside each node, or a list of them, for disk faults; it can differ by node: {a: /data}',
+  ),
+  'data-size': converted(text, bytesOf).describe('size of each volume at data (default: 256m)'),
   'data-on': word(['memory', 'disk']).describe(
     'where the volume at data is; use disk if the store cannot run on tmpfs (default: memory)',
   ),

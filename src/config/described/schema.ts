@@ -67,6 +67,7 @@ const pod = z.strictObject({
   data: z
     .strictObject({
       path: z.string(),
+      more: z.array(z.string()).exactOptional(),
       sizeBytes: z.int().exactOptional(),
       on: z.enum(['memory', 'disk']).exactOptional(),
     })

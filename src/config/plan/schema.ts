@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { dataKinds, loadPatterns, mostColdKeys, mostValueBytes } from '../../base/data-kinds.ts';
 import { formatVersions } from '../../base/format-version.ts';
 import { awaitedStates } from '../../fault/awaited-state.ts';
-import { crashModels, tearShapes } from '../../fault/kinds/crash-state.ts';
+import { crashModels, crashShapes } from '../../fault/kinds/crash-state.ts';
 import { isConsistency } from '../../checker/consistency/levels.ts';
 import { livenessModes, quorumModes } from '../../history/liveness.ts';
 import { claimsSchema } from '../../verdict/schemas.ts';
@@ -142,7 +142,14 @@ const oneRun = {
         node: z.string(),
         cut: z.int().nonnegative(),
         change: z.int().nonnegative().exactOptional(),
-        shape: z.enum(tearShapes).exactOptional(),
+        shape: z.enum(crashShapes).exactOptional(),
+        at: z.number().exactOptional(),
+        write: z.int().nonnegative().exactOptional(),
+        syncAfter: z.array(z.string()).exactOptional(),
+        since: z.number().exactOptional(),
+        losing: z.string().exactOptional(),
+        cause: z.string().exactOptional(),
+        advice: z.string().exactOptional(),
       }),
     })
     .exactOptional(),

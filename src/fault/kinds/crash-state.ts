@@ -13,6 +13,13 @@ export type CrashModel = (typeof crashModels)[number];
 /** What is left of a torn write: its first pages, all but one, or only the new size of the file. */
 export const tearShapes = ['prefix', 'gap', 'zeros'] as const;
 
+/**
+ * Which dirty pages have reached the disk. `early`: those of one file. `late`: those of all other files. `scattered`: any.
+ * `overwrites`: those that need no commit of the journal.
+ */
+export const crashShapes = [...tearShapes, 'early', 'late', 'scattered', 'overwrites'] as const;
+export type CrashShape = (typeof crashShapes)[number];
+
 const schema = z.strictObject({
   model: z.enum(crashModels).optional(),
   /** The states at which a new recording is aimed. @default its end */

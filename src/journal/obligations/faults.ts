@@ -15,7 +15,7 @@ export function settleFault({ subject = '', isNamed }: Obligation, { surveys, ep
   const offered = known.filter(({ kind, family }) => (isKind ? kind : family) === subject);
   const kinds = isKind ? [subject] : offered.map(({ kind }) => kind);
   const isMeant = ({ kind, family }: Execution['begun'][number]): boolean => (isKind ? kind : family) === subject;
-  const hit = episodes.filter(({ begun }) => begun.some(each => isMeant(each) && each.effective > 0));
+  const hit = withoutControls(episodes).filter(({ begun }) => begun.some(each => isMeant(each) && each.effective > 0));
   if (hit.some(({ result }) => isConclusive(result.verdict))) return met;
 
   if (known.length > 0 && offered.every(({ unavailable }) => unavailable !== null)) {
@@ -39,7 +39,7 @@ export function settleFault({ subject = '', isNamed }: Obligation, { surveys, ep
 
 /** A shard that was dealt no fault leaves this to the merged report. */
 export function settleAnyFault(_: Obligation, { episodes, isWhole }: Progress): Settlement {
-  const hit = episodes.filter(({ begun }) => begun.some(({ effective }) => effective > 0));
+  const hit = withoutControls(episodes).filter(({ begun }) => begun.some(({ effective }) => effective > 0));
   if (hit.some(({ result }) => isConclusive(result.verdict))) return met;
   const blocks = { preventsPass: true };
   if (hit[0])
@@ -48,6 +48,11 @@ export function settleAnyFault(_: Obligation, { episodes, isWhole }: Progress): 
   if (failure) return neverWorked(`${failure.kind}: ${failure.error}`, blocks);
   if (!isWhole || episodes.length === 0) return noTime;
   return { ...noTime, reason: 'none was tried; increase --for or --episodes', exit: exitCode.vacuous };
+}
+
+/** The control of a recording tests no crash state. */
+function withoutControls(episodes: readonly Execution[]): readonly Execution[] {
+  return episodes.filter(({ crashState, result }) => !crashState?.isControl || result.verdict !== 'pass');
 }
 
 /** The faults that had their chance in an episode, and no effect. */

@@ -19,21 +19,23 @@ export function crashStateHeadline({ model, description }: ExplainedState): stri
 }
 
 export function crashStateSummary(state: ExplainedState): string {
-  return [crashStateHeadline(state), ...state.sentences, state.remedy].join(' ');
+  return [crashStateHeadline(state), ...state.sentences, state.remedy].join(' ').trim();
 }
 
 export function crashStateLines(state: ExplainedState): readonly string[] {
   const calls = state.files
     .slice(0, mostFiles)
     .flatMap(({ node, calls: own }) =>
-      own.filter(({ fate }, at) => fate === 'lost' || at >= own.length - callsPerFile).map(call => ({ node, ...call })),
+      own
+        .filter(({ fate }, at) => fate === 'lost' || fate === 'torn' || at >= own.length - callsPerFile)
+        .map(call => ({ node, ...call })),
     )
     .toSorted((one, other) => one.time - other.time);
   const widest = Math.max(...calls.map(({ fate }) => fateWords[fate].length));
   return [
     ...wrap([crashStateHeadline(state), ...state.sentences].join(' '), width),
     ...calls.map(({ node, fate, text }) => `  ${node}  ${fateWords[fate].padEnd(widest)}  ${text}`),
-    ...wrap(state.remedy, width),
+    ...(state.remedy ? wrap(state.remedy, width) : []),
     '',
   ];
 }

@@ -3,7 +3,7 @@
  * real data folder.
  */
 import type { Nanos } from '../../base/names.ts';
-import { type Call, type CallLog, type FileId, type LoggedFile, type Name, rootFile } from './calls.ts';
+import { type Call, type CallLog, countBefore, type FileId, type LoggedFile, type Name, rootFile } from './calls.ts';
 
 export interface NodeLog extends CallLog {
   /** When the store first started. The calls before that only describe what it found. */
@@ -15,6 +15,17 @@ export interface NodeLog extends CallLog {
   readonly syncedOutside: readonly { readonly time: Nanos; readonly path: string }[];
   /** Some of those that it has changed. */
   readonly changedOutside: readonly string[];
+  /** The patterns of the files that it has opened for reading. */
+  readonly read: ReadonlySet<string>;
+  /** The calls for asynchronous I/O that the wrapper has declined. */
+  readonly declined: ReadonlySet<string>;
+  readonly unseen: readonly Unseen[];
+}
+
+/** Between these two times, mapped memory had changes that the log shows only later. */
+export interface Unseen {
+  readonly time: Nanos;
+  readonly until: Nanos;
 }
 
 /** The log misses something. The message completes a sentence about the node. */
@@ -39,9 +50,13 @@ export const recordTypes = [
   'mapped',
   'synced-outside',
   'changed-outside',
+  'punched',
+  'unseen',
+  'read',
+  'declined',
 ] as const;
 
-export const recordFlags = { dataOnly: 1, everyFile: 2, withoutName: 4 } as const;
+export const recordFlags = { dataOnly: 1, everyFile: 2, withoutName: 4, ranged: 8 } as const;
 export const recordMagic = 0x6f63;
 export const headerBytes = 56;
 
@@ -59,12 +74,13 @@ interface LogRecord {
 }
 
 const gaps: Readonly<Record<string, (path: string) => string>> = {
-  asynchronous: () => 'uses asynchronous I/O (io_uring or io_submit)',
+  asynchronous: () => 'does not start without asynchronous I/O (io_uring or io_submit)',
   attributes: path => `sets extended attributes on ${path}`,
   blocked: () => 'made a file call that did not return',
   fallocate: path => `moves parts of ${path} with fallocate`,
   hidden: () => 'hides its files from the wrapper; start the container as root',
   rename: path => `exchanges ${path} with another file, or moves it out of the data folder`,
+  sync: () => 'made a sync whose file the wrapper could not identify',
   unreadable: path => `has a file that the wrapper cannot read: ${path}`,
   untraced: () => 'cannot be traced, because ptrace is forbidden in its container',
 };
@@ -74,12 +90,13 @@ export function readLog(bytes: Buffer): NodeLog {
   const own = new Replay();
   const syncedOutside: { time: Nanos; path: string }[] = [];
   const changedOutside: string[] = [];
+  const noted = { read: new Set<string>(), declined: new Set<string>(), unseen: [] as Unseen[] };
   let real: Replay | null = null;
   let startedAt: Nanos | null = null;
   let isRunning = false;
   for (const record of recordsIn(bytes)) {
     const { type, time, texts } = record;
-    const [path = '', , what = ''] = texts;
+    const [path = '', pattern = '', what = ''] = texts;
     if (type === 'gap') throw new IncompleteLog(gaps[what]?.(path) ?? what);
     if (type === 'started' && isRunning) throw new IncompleteLog('was killed in the middle of its recording');
     if (type === 'started' || type === 'ended') isRunning = type === 'started';
@@ -87,8 +104,20 @@ export function readLog(bytes: Buffer): NodeLog {
     if (type === 'snapshot' && startedAt !== null) real = new Replay();
     if (type === 'synced-outside') syncedOutside.push({ time, path });
     if (type === 'changed-outside') changedOutside.push(path);
+    if (type === 'read') noted.read.add(pattern);
+    if (type === 'declined') noted.declined.add(path);
+    if (type === 'unseen') noted.unseen.push({ time: record.offset, until: time });
     if (type === 'snapshot-end' && real && startedAt !== null)
-      return { calls: own.calls, files: own.files, startedAt, endedAt: time, real, syncedOutside, changedOutside };
+      return {
+        calls: own.calls,
+        files: own.files,
+        startedAt,
+        endedAt: time,
+        real,
+        syncedOutside,
+        changedOutside,
+        ...noted,
+      };
     (real ?? own).take(record);
   }
   throw new IncompleteLog('has more data than a recording can hold, or did not finish its recording');
@@ -123,7 +152,7 @@ const kinds: Readonly<Record<number, LoggedFile['kind']>> = { 0o040000: 'folder'
 /** Follows the names of the files, to turn paths and inode numbers, which are both reused, into identities. */
 class Replay implements CallLog {
   readonly calls: Call[] = [];
-  readonly files: LoggedFile[] = [{ kind: 'folder', target: '', attributes: [], isMapped: false }];
+  readonly files: LoggedFile[] = [plainFolder()];
   private readonly byInode = new Map<bigint, FileId>();
   /** By `folder/name`. */
   private readonly entries = new Map<string, FileId>();
@@ -131,7 +160,7 @@ class Replay implements CallLog {
   private isInSnapshot = true;
 
   take(record: LogRecord): void {
-    const { type, flags, offset, length, bytes } = record;
+    const { type, offset, length, bytes } = record;
     if (type === 'snapshot-end') this.isInSnapshot = false;
     else if (type === 'created' || type === 'linked') this.addName(record);
     else if (type === 'removed' || type === 'renamed') this.removeName(record);
@@ -139,20 +168,44 @@ class Replay implements CallLog {
     else if (type === 'resized') this.calls.push({ type: 'resize', ...this.about(record), size: length });
     else if (type === 'attributes') this.setAttributes(this.fileOf(record), record);
     else if (type === 'mapped') this.files[this.fileOf(record)]!.isMapped = true;
-    else if (type === 'synced' && flags & recordFlags.everyFile)
-      this.calls.push({
-        type: 'sync',
-        time: record.time,
-        file: rootFile,
-        path: '*',
-        pattern: '*',
-        scope: 'everything',
-      });
-    else if (type === 'synced')
-      this.calls.push({ type: 'sync', ...this.about(record), scope: flags & recordFlags.dataOnly ? 'data' : 'file' });
+    else if (type === 'punched') this.calls.push({ type: 'punch', ...this.about(record), offset, length });
+    else if (type === 'synced') this.addSync(record);
+  }
+
+  /** Before format 5, a sync had no time of entry, and one of everything had no folder. */
+  private addSync(record: LogRecord): void {
+    const { time, flags, offset, length, bytes } = record;
+    const entry = bytes ? countBefore(this.calls, Number(bytes.readBigUInt64LE()) + 1) : this.calls.length;
+    if (flags & recordFlags.everyFile) {
+      const file = bytes ? this.fileOf(record) : rootFile;
+      this.calls.push({ type: 'sync', time, entry, file, path: '*', pattern: '*', scope: 'everything' });
+      return;
+    }
+    const scope = flags & recordFlags.dataOnly ? 'data' : 'file';
+    const isRanged = (flags & recordFlags.ranged) !== 0;
+    this.calls.push({
+      type: 'sync',
+      ...this.about(record),
+      entry,
+      scope,
+      ...(isRanged && { range: { offset, length } }),
+    });
+  }
+
+  /** With several data folders, a snapshot leaves out the folders that lead to them. */
+  private addParents({ time, texts: [whole = ''] }: LogRecord): void {
+    for (const { index } of whole.matchAll(/\//g)) {
+      const path = whole.slice(0, index);
+      const at = this.nameOf(path);
+      if (this.entries.has(keyOf(at))) continue;
+      const file = this.files.push(plainFolder()) - 1;
+      this.entries.set(keyOf(at), file);
+      this.calls.push({ type: 'create', time, file, path, pattern: path, at });
+    }
   }
 
   private addName(record: LogRecord): void {
+    if (this.isInSnapshot) this.addParents(record);
     const isNew = record.type === 'created' || (this.isInSnapshot && !this.byInode.has(record.inode));
     const file = isNew ? this.newFile(record) : this.fileOf(record);
     const at = this.nameOf(record.texts[0]);
@@ -188,7 +241,8 @@ class Replay implements CallLog {
 
   private newFile(record: LogRecord): FileId {
     const kind = kinds[record.attributes.mode & kindBits] ?? 'file';
-    const file = this.files.push({ kind, target: record.texts[2] ?? '', attributes: [], isMapped: false }) - 1;
+    const volume = Number(record.inode >> 56n);
+    const file = this.files.push({ kind, volume, target: record.texts[2] ?? '', attributes: [], isMapped: false }) - 1;
     this.byInode.set(record.inode, file);
     this.setAttributes(file, record);
     return file;
@@ -217,6 +271,11 @@ class Replay implements CallLog {
     if (!this.texts.has(text)) this.texts.set(text, text);
     return this.texts.get(text) ?? text;
   }
+}
+
+function plainFolder(): LoggedFile {
+  const attributes = [{ mode: 0o040755, user: 0, group: 0, from: 0 }];
+  return { kind: 'folder', target: '', attributes, isMapped: false, volume: 0 };
 }
 
 function keyOf({ folder, name }: Name): string {

@@ -3,12 +3,12 @@
  * undo a rename and keep a later write to the renamed file.
  */
 import type { Nanos } from '../../base/names.ts';
-import type { Attributes } from '../../runtime/crash-states.ts';
+import { type Attributes, pageBytes } from '../../runtime/crash-states.ts';
 
 /** A position in `CallLog.files`. */
 export type FileId = number;
 
-/** The data folder itself. */
+/** The data folder itself, or with several, the root of the container. */
 export const rootFile: FileId = 0;
 
 export interface CallLog {
@@ -21,8 +21,10 @@ export interface LoggedFile {
   readonly target: string;
   /** Each holds for the cuts from `from` on. No model loses them. */
   readonly attributes: (Attributes & { readonly from: number })[];
-  /** Whether the store can write to it through memory. Such writes are logged only when it is synced. */
+  /** Whether the store can write to it through memory. */
   isMapped: boolean;
+  /** The position of its data folder. Each is a file system of its own. */
+  readonly volume: number;
 }
 
 export interface Name {
@@ -31,7 +33,7 @@ export interface Name {
 }
 
 interface AnyCall {
-  /** When it began, on the clock of the engine. */
+  /** When it began, or when a sync returned, on the clock of the engine. */
   readonly time: Nanos;
   readonly file: FileId;
   /** For display: where the file was at that time. */
@@ -52,10 +54,19 @@ export interface RenameCall extends AnyCall {
   readonly replaced: FileId | undefined;
 }
 
-export interface WriteCall extends AnyCall {
-  readonly type: 'write';
+export interface Range {
   readonly offset: number;
   readonly length: number;
+}
+
+export interface PunchCall extends AnyCall, Range {
+  /** Frees whole pages. */
+  readonly type: 'punch';
+}
+
+/** Also a page that has changed in mapped memory. */
+export interface WriteCall extends AnyCall, Range {
+  readonly type: 'write';
   /** Null if all are zero. */
   readonly bytes: Buffer | null;
 }
@@ -67,26 +78,39 @@ export interface ResizeCall extends AnyCall {
 
 export interface SyncCall extends AnyCall {
   readonly type: 'sync';
-  /** `data` is `fdatasync`, and `everything` is `sync` or `syncfs`. */
+  /** `data` is `fdatasync`, and `everything` is `sync` or `syncfs`, for the volume of the file. */
   readonly scope: 'data' | 'file' | 'everything';
+  /** How many calls had run when it began. It saves none of the later ones. */
+  readonly entry: number;
+  /** Set for `msync`, and for a write that syncs itself. */
+  readonly range?: Range;
 }
 
 export type NameCall = EntryCall | RenameCall;
-export type Call = NameCall | WriteCall | ResizeCall | SyncCall;
+export type Call = NameCall | WriteCall | ResizeCall | PunchCall | SyncCall;
 
 export function changesName(call: Call): call is NameCall {
   return 'at' in call;
 }
 
 /** Whether a file system keeps it in its journal, and not in the pages of the file. */
-export function changesMetadata(call: Call): call is NameCall | ResizeCall {
-  return changesName(call) || call.type === 'resize';
+export function changesMetadata(call: Call): call is NameCall | ResizeCall | PunchCall {
+  return changesName(call) || call.type === 'resize' || call.type === 'punch';
+}
+
+export function overlaps({ offset, length }: Range, page: number): boolean {
+  return page * pageBytes < offset + length && (page + 1) * pageBytes > offset;
 }
 
 /** How many calls began before the time. */
-export function countBefore(calls: readonly Call[], time: Nanos): number {
-  const index = calls.findIndex(call => call.time >= time);
-  return index < 0 ? calls.length : index;
+export function countBefore(calls: readonly { readonly time: Nanos }[], time: Nanos): number {
+  let [low, high] = [0, calls.length];
+  while (low < high) {
+    const middle = (low + high) >> 1;
+    if (calls[middle]!.time < time) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** The same for calls that differ only in numbers: `rename snap/tmp# to snap/#.db`. */

@@ -1,6 +1,6 @@
 /**
  * The order in which the states of a recording are tried: one of each group before a second of any, and among the groups, rare calls
- * and directory changes first. Equal states are skipped.
+ * and directory changes first. Files that the store never reads, and known bugs, come late. Equal states are skipped.
  */
 import { present } from '../../base/assert.ts';
 import { countEach, groupBy } from '../../base/group-by.ts';
@@ -9,7 +9,8 @@ import type { CrashModel } from '../../fault/kinds/crash-state.ts';
 import { countBefore, labelOf } from './calls.ts';
 import type { CrashState } from './models.ts';
 import { type CrashRecording, digestOf } from './recording.ts';
-import { type Candidate, statesOf } from './states.ts';
+import type { Candidate } from './groups.ts';
+import { plainStatesOf, statesOf } from './states.ts';
 
 /** How often each group was tried, over all recordings. `Infinity` retires a group. */
 export type GroupTries = Map<string, number>;
@@ -18,9 +19,14 @@ export interface Precedence {
   readonly tries: GroupTries;
   /** The groups of other shards count as tried once more. @default all */
   readonly isOwn?: (group: string) => boolean;
+  /** Whether a state may only show a known bug again. It is asked about one of each group. */
+  readonly isKnown?: (candidate: Candidate) => boolean;
 }
 
-/** The share of the first tries that each model gets. */
+/** A group that is unlikely to show anything new counts as tried so often. */
+export const setback = 4;
+
+/** The share of the first tries that each model gets. Its states with early writeback get a share of their own. */
 const weights: Readonly<Record<CrashModel, number>> = {
   directory: 4,
   'unsynced-data': 2,
@@ -29,6 +35,8 @@ const weights: Readonly<Record<CrashModel, number>> = {
   posix: 0.5,
 };
 
+const writebackWeight = 1;
+
 export class Chooser {
   /** How many distinct states there are, as far as is known. */
   known: number;
@@ -36,17 +44,20 @@ export class Chooser {
   private readonly tries: GroupTries;
   /** In the order of their first tries. */
   private readonly groups: ReadonlyMap<string, Candidate[]>;
-  private readonly foreign: ReadonlySet<string>;
+  private readonly setbacks = new Map<string, number>();
   private readonly digests = new Set<string>();
 
-  constructor(recording: CrashRecording, random: Random, { tries, isOwn = () => true }: Precedence) {
+  constructor(recording: CrashRecording, random: Random, { tries, isOwn = () => true, isKnown }: Precedence) {
     const all = random.shuffle(statesOf(recording));
     this.known = all.length;
     this.recording = recording;
     this.tries = tries;
     const groups = groupBy(all, ({ group }) => group);
     this.groups = new Map(ranked(groups, recording).map(group => [group, [...present(groups.get(group))]]));
-    this.foreign = new Set([...groups.keys()].filter(group => !isOwn(group)));
+    for (const [group, own] of groups) {
+      const isLate = own.every(({ isMinor }) => isMinor) || isKnown?.(present(own[0])) === true;
+      this.setbacks.set(group, Number(!isOwn(group)) + (isLate ? setback : 0));
+    }
   }
 
   /** Null when all have been tried. */
@@ -74,7 +85,7 @@ export class Chooser {
     let best: string | null = null;
     let fewest = Infinity;
     for (const [group, left] of this.groups) {
-      const tries = (this.tries.get(group) ?? 0) + Number(this.foreign.has(group));
+      const tries = (this.tries.get(group) ?? 0) + present(this.setbacks.get(group));
       if (left.length === 0 || tries >= fewest) continue;
       best = group;
       fewest = tries;
@@ -85,10 +96,11 @@ export class Chooser {
 
 /** A state of the group. Failing that, one about the same call, because a fix may have added syncs. Null if there is neither. */
 export function aimAt(recording: CrashRecording, group: string, random: Random): CrashState | null {
-  const all = random.shuffle(statesOf(recording));
+  const all = [...random.shuffle(statesOf(recording)), ...random.shuffle(plainStatesOf(recording))];
   const withoutPhase = (text: string): string => text.replace(/ \([^()]*\)$/, '');
   const withoutSyncs = (text: string): string => withoutPhase(text).replace(/, syncs since: \w+$/, '');
-  for (const keyOf of [String, withoutPhase, withoutSyncs]) {
+  const withoutPrevious = (text: string): string => withoutPhase(text).replace(/: between .* and /, ': before ');
+  for (const keyOf of [String, withoutPhase, withoutSyncs, withoutPrevious]) {
     const found = all.find(each => keyOf(each.group) === keyOf(group));
     if (found) return found.state;
   }
@@ -101,14 +113,17 @@ function ranked(groups: ReadonlyMap<string, readonly Candidate[]>, recording: Cr
     [...recording.logs.values()].flatMap(({ calls }) => calls.slice(countBefore(calls, recording.from)).map(labelOf)),
   );
   const examples = Array.from(groups.values(), ([first]) => present(first));
-  const places = [...groupBy(examples, ({ state }) => state.model)].flatMap(([model, own]) => {
+  const shares = groupBy(examples, ({ state, isMinor }) => `${state.model} ${Boolean(state.shape)} ${isMinor}`);
+  const places = [...shares.values()].flatMap(own => {
+    const { model, shape } = present(own[0]).state;
+    const weight = shape ? writebackWeight : weights[model];
     const scored = [...groupBy(own, ({ subjects }) => subjects.join()).values()].flatMap(alike =>
       alike
         .toSorted((one, other) => distanceOf(other) - distanceOf(one))
         .map((each, turn) => ({ group: each.group, score: (turn + 1) * commonness(each, frequency) })),
     );
     const inOrder = scored.toSorted((one, other) => one.score - other.score);
-    return inOrder.map(({ group }, at) => ({ group, place: (at + 1) / weights[model] }));
+    return inOrder.map(({ group }, at) => ({ group, place: (at + 1) / weight }));
   });
   return places.toSorted((one, other) => one.place - other.place).map(({ group }) => group);
 }

@@ -6,7 +6,6 @@
  */
 import { present } from '../../base/assert.ts';
 import { addTo } from '../../base/group-by.ts';
-import { pageBytes } from '../../runtime/crash-states.ts';
 import {
   type Call,
   type CallLog,
@@ -16,9 +15,9 @@ import {
   type NameCall,
   type ResizeCall,
   type SyncCall,
-  type WriteCall,
+  type PunchCall,
 } from './calls.ts';
-import { pagesOf } from './folder.ts';
+import { PageCache, type PageWrite } from './page-cache.ts';
 
 export type FileSystem = 'ext4' | 'xfs' | 'btrfs';
 
@@ -35,38 +34,70 @@ export interface Durability {
   readonly posix: readonly number[];
   /** For each change of a name, the earlier ones without which it makes no sense. */
   readonly needs: ReadonlyMap<number, readonly number[]>;
+  /** A write is saved when all its pages are. */
+  readonly pages: readonly PageWrite[];
+  readonly tails: PageCache['tails'];
+  /** The positions of the syncs that save anything. */
+  readonly syncs: ReadonlySet<number>;
+  /** So many calls are durable from the beginning. */
+  readonly installed: number;
 }
 
-/** The first `installed` calls are durable from the beginning. */
-export function durabilityOf(log: CallLog, installed: number): Durability {
-  const { calls } = log;
+/** `isSynced` adds a sync right after some calls, which has the position of its call. */
+export function durabilityOf(log: CallLog, installed: number, isSynced?: (call: Call) => boolean): Durability {
+  const { calls, files } = log;
   const names = new Names();
+  const cache = new PageCache();
   const journals = { ext4: new Journal('ext4', log), xfs: new Journal('xfs', log) };
   const posix = calls.map((_, index) => (index < installed ? -1 : Infinity));
   const [ext4, xfs, btrfs] = [[...posix], [...posix], [...posix]];
   const unsynced = new Map<FileId, number[]>();
-  for (const [index, call] of calls.entries()) {
+  for (const [index, call] of inOrderOfEntry(calls, isSynced)) {
     if (call.type !== 'sync') {
       if (changesName(call)) names.take(call, index);
+      else cache.take(call, index);
+      if (!changesMetadata(call)) continue;
       journals.ext4.take(call, index);
       journals.xfs.take(call, index);
       for (const file of changesName(call) ? foldersOf(call) : [call.file]) addTo(unsynced, file, index);
       continue;
     }
     const save = (savedBy: number[], some: readonly number[]): void => saveAll(savedBy, some, { by: index, names });
-    const files = call.scope === 'everything' ? [...unsynced.keys()] : [call.file];
-    const own = files.flatMap(file => unsynced.get(file) ?? []);
-    for (const file of files) unsynced.delete(file);
+    const isOnVolume = (file: FileId): boolean => files[file]?.volume === files[call.file]?.volume;
+    const covered = call.scope === 'everything' ? [...files.keys()].filter(isOnVolume) : [call.file];
+    const own = covered.flatMap(file => unsynced.get(file) ?? []);
+    for (const file of covered) unsynced.delete(file);
+    const written = covered.flatMap(file => cache.sync(file, call, index));
     for (const savedBy of [posix, ext4, xfs, btrfs]) save(savedBy, own);
     save(btrfs, names.leadingTo(call.file));
-    save(ext4, journals.ext4.commitFor(call));
-    save(xfs, journals.xfs.commitFor(call));
+    save(ext4, journals.ext4.commitFor(call, written));
+    save(xfs, journals.xfs.commitFor(call, written));
   }
-  const commits = fullCommits(log);
-  const linux = commits.map((commit, at) =>
+  const pages = cache.writes.filter(({ write }) => write >= installed);
+  for (const list of [posix, ext4, xfs, btrfs]) {
+    for (const { write } of pages) list[write] = -1;
+    for (const { write, savedBy } of pages) list[write] = Math.max(present(list[write]), savedBy);
+  }
+  const linux = fullCommits(log).map((commit, at) =>
     Math.max(present(ext4[at]), present(xfs[at]), Math.min(present(btrfs[at]), commit)),
   );
-  return { ext4, xfs, btrfs, linux, posix, needs: names.needs };
+  const syncs = new Set([...linux, ...pages.map(({ savedBy }) => savedBy)]);
+  return { ext4, xfs, btrfs, linux, posix, needs: names.needs, pages, tails: cache.tails, syncs, installed };
+}
+
+/** The calls with their positions. A sync has that of its return, but comes where it began. */
+function inOrderOfEntry(
+  calls: readonly Call[],
+  isSynced?: (call: Call) => boolean,
+): readonly (readonly [number, Call])[] {
+  const added = calls.flatMap((call, index) => {
+    if (!isSynced?.(call)) return [];
+    const { time, path, pattern } = call;
+    const file = changesName(call) ? present(foldersOf(call).at(-1)) : call.file;
+    return [[index, { type: 'sync', scope: 'file', entry: index + 1, time, file, path, pattern }] as const];
+  });
+  const placeOf = ([index, call]: readonly [number, Call]): number => (call.type === 'sync' ? call.entry - 0.5 : index);
+  return [...added, ...calls.entries()].toSorted((one, other) => placeOf(one) - placeOf(other));
 }
 
 /** For each call, the first sync after a later move, or change of a folder. btrfs may then log far more, or commit in full. */
@@ -88,7 +119,7 @@ function fullCommits({ calls, files }: CallLog): readonly number[] {
 function saveAll(savedBy: number[], some: readonly number[], { by, names }: { by: number; names: Names }): void {
   const open = [...some];
   for (let index = open.pop(); index !== undefined; index = open.pop()) {
-    if (savedBy[index] !== Infinity) continue;
+    if (present(savedBy[index]) <= by) continue;
     savedBy[index] = by;
     for (const needed of names.needs.get(index) ?? []) open.push(needed);
   }
@@ -137,11 +168,10 @@ class Names {
   }
 }
 
-/** An ordered journal. An overwrite is not in it: it changes only the time of the file, and not always that. */
+/** An ordered journal for each volume. An overwrite is not in it: it changes only the time of the file, and not always that. */
 class Journal {
-  private readonly open: number[] = [];
-  private readonly files = new Map<FileId, { size: number; readonly pages: Set<number> }>();
-  /** The last call that `fdatasync` waits for: the creation, a new size or new blocks, and for a folder any change of its entries. */
+  private readonly open = new Map<number, number[]>();
+  /** The last call that `fdatasync` waits for: the creation, a new size or a hole, and for a folder any change of its entries. */
   private readonly lastOfData = new Map<FileId, number>();
   /** `fsync` also waits for the last change of a name of the file, and on XFS so does `fdatasync`. */
   private readonly lastOfName = new Map<FileId, number>();
@@ -153,10 +183,10 @@ class Journal {
     this.log = log;
   }
 
-  take(call: Exclude<Call, SyncCall>, index: number): void {
-    if (changesMetadata(call)) this.open.push(index);
+  take(call: NameCall | ResizeCall | PunchCall, index: number): void {
+    addTo(this.open, this.volumeOf(call), index);
     if (!changesName(call)) {
-      if (this.changesBlocks(call)) this.lastOfData.set(call.file, index);
+      this.lastOfData.set(call.file, index);
       return;
     }
     for (const folder of foldersOf(call)) this.lastOfData.set(folder, index);
@@ -164,10 +194,11 @@ class Journal {
     for (const file of [call.file, removedBy(call) ?? call.file]) this.lastOfName.set(file, index);
   }
 
-  /** Returns the calls that the sync saves. */
-  commitFor(call: SyncCall): readonly number[] {
-    const last = this.awaitedBy(call);
-    return this.open.splice(0, this.open.findLastIndex(index => index <= last) + 1);
+  /** Returns the calls that the sync saves. It also waits for the blocks of the pages that it has written. */
+  commitFor(call: SyncCall, written: readonly PageWrite[]): readonly number[] {
+    const last = written.reduce((most, each) => Math.max(most, each.allocates ? each.write : -1), this.awaitedBy(call));
+    const open = this.open.get(this.volumeOf(call)) ?? [];
+    return open.splice(0, open.findLastIndex(index => index <= last) + 1);
   }
 
   private awaitedBy({ file, scope }: SyncCall): number {
@@ -177,18 +208,7 @@ class Journal {
     return isExt4 && scope === 'data' ? ofData : Math.max(ofData, this.lastOfName.get(file) ?? -1);
   }
 
-  private changesBlocks(call: WriteCall | ResizeCall): boolean {
-    const file = this.files.get(call.file) ?? { size: 0, pages: new Set<number>() };
-    this.files.set(call.file, file);
-    const { size } = file;
-    if (call.type === 'resize') {
-      file.size = call.size;
-      if (call.size < size) for (const page of file.pages) if (page * pageBytes >= call.size) file.pages.delete(page);
-      return call.size !== size;
-    }
-    const added = pagesOf(call).filter(page => !file.pages.has(page));
-    for (const page of added) file.pages.add(page);
-    file.size = Math.max(size, call.offset + call.length);
-    return added.length > 0 || file.size > size;
+  private volumeOf({ file }: Call): number {
+    return present(this.log.files[file]).volume;
   }
 }

@@ -1,15 +1,15 @@
-/** Explains a crash state: the last calls on each file, which of them were lost, and the sync that would have saved them. */
-import { posix } from 'node:path';
+/** Explains a crash state: the last calls on each file, which of them were lost, and the advice that was tested. */
 import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import type { Nanos, NodeName } from '../../base/names.ts';
-import { countOf, enumerate, showCount } from '../../base/text.ts';
+import { enumerate } from '../../base/text.ts';
 import type { CrashModel } from '../../fault/kinds/crash-state.ts';
-import { type Call, changesName } from './calls.ts';
-import { lostCalls } from './lost-calls.ts';
+import { callInWords, shown } from './advice.ts';
+import type { Call } from './calls.ts';
+import { type LostCall, lostCalls, lostIn } from './lost-calls.ts';
 import { type CrashState, fileSystemsOf } from './models.ts';
 import { type CrashRecording, instantOf, logOf, type NodeState, nodeStates } from './recording.ts';
-import { candidateFor } from './states.ts';
+import { candidateFor } from './groups.ts';
 
 /** Part of the facts of a run. Times are those of its history. */
 export interface ExplainedState {
@@ -23,9 +23,11 @@ export interface ExplainedState {
   readonly description: string;
   /** Where the cut is, and what the model stands for. */
   readonly sentences: readonly string[];
-  /** What would have made the state impossible. */
+  /** What prevents the failure. Empty unless that was tested. */
   readonly remedy: string;
   readonly files: readonly ExplainedFile[];
+  /** Set for the state that only shows that a recording can be restored. */
+  readonly isControl?: boolean;
 }
 
 export interface ExplainedFile {
@@ -67,8 +69,11 @@ export function explain(recording: CrashRecording, state: CrashState): Explained
           .map(each => fileSystemNames[each])
           .join(' or ')}.`
       : meanings[model];
-  const nodes = nodeStates(recording, state).filter(each => each.node === node || each.loss.calls.size > 0);
-  const files = nodes.flatMap(each => filesOf(each, { state, offset: recording.offset.least }));
+  const lost = lostIn(recording, state);
+  const lostOn = groupBy(lost, each => each.node);
+  const files = nodeStates(recording, state)
+    .filter(each => each.node === node || lostOn.has(each.node))
+    .flatMap(each => filesOf(each, lostOn.get(each.node) ?? [], { state, offset: recording.offset.least }));
   const [last, next] = [calls[cut - 1], calls[cut]];
   const place = [last && `after "${callInWords(last)}"`, next && `before "${callInWords(next)}"`].filter(Boolean);
   const earlier =
@@ -79,63 +84,52 @@ export function explain(recording: CrashRecording, state: CrashState): Explained
     lost: lostCalls(recording, state),
     node,
     time: instantOf(recording, state) + recording.offset.least,
-    ...lossInWords(state, calls, files),
+    description: lossInWords(state, calls, lost),
+    remedy: state.advice ?? '',
     sentences: [...(earlier ? [earlier] : []), `All nodes stopped when ${node} was ${place.join(' and ')}.`, meaning],
     files,
   };
 }
 
-function lossInWords(
-  { model, node, cut, change = cut, shape }: CrashState,
-  calls: readonly Call[],
-  files: readonly ExplainedFile[],
-): Pick<ExplainedState, 'description' | 'remedy'> {
-  if (model === 'kill')
-    return { description: 'nothing was lost', remedy: 'No sync prevents this: the order of the calls must change.' };
-  if (model === 'unsynced-data') {
-    const damaged = files.filter(file => file.calls.some(({ fate }) => fate === 'lost'));
-    const paths = enumerate([...new Set(damaged.map(({ path }) => path))], 3) || 'mapped files';
-    const remedy = `A sync of ${paths} would have saved them, before the store acknowledged or relied on them.`;
-    return { description: `unsynced writes to ${paths} were lost`, remedy };
+function lossInWords(state: CrashState, calls: readonly Call[], lost: readonly LostCall[]): string {
+  const { model, node, cut, change, write = cut, shape } = state;
+  if (lost.length === 0) return 'every recorded write had reached the disk';
+  if (change !== undefined) {
+    const others = model === 'posix' ? 'what built on it' : 'its later unsynced changes';
+    return `${node} lost "${callInWords(present(calls[change]))}" and ${others}${shape ? ', except overwrites' : ''}`;
   }
-  const call = present(calls[change]);
-  if (model === 'torn-write') {
-    const kept = { prefix: 'only the first pages', gap: 'all pages but one', zeros: 'the length, but no bytes,' };
-    return {
-      description: `${node} kept ${kept[shape ?? 'gap']} of its unsynced writes to ${shown(call.path)}`,
-      remedy: `No sync prevents this: recovery must detect an incomplete write to ${shown(call.path)}, and discard it.`,
-    };
-  }
-  const folder = posix.dirname(call.type === 'rename' ? call.to.path : call.path);
-  const synced = changesName(call) ? `the directory ${shown(folder)}/` : shown(call.path);
-  const others = model === 'posix' ? 'what built on it' : 'its later unsynced changes';
-  return {
-    description: `${node} lost "${callInWords(call)}" and ${others}`,
-    remedy: `An fsync of ${synced} right after that call would have saved it.`,
-  };
+  const paths = enumerate([...new Set(lost.toReversed().map(({ call }) => shown(call.path)))], 3);
+  const file = shown(calls[write]?.path ?? '');
+  if (shape === 'zeros') return `${node} kept the length, but not the bytes, of unsynced writes to ${file}`;
+  if (model === 'torn-write') return `${node} lost some pages of its unsynced writes to ${paths}`;
+  const others = shape === 'early' ? `those to ${file}` : 'those to other files';
+  return `unsynced writes to ${paths} were lost${shape ? `, but not ${others}` : ''}`;
 }
 
 /** The file that the state is about comes first, then those with lost calls, the latest first. */
 function filesOf(
   { node, log, cut, loss }: NodeState,
+  own: readonly LostCall[],
   { state, offset }: { readonly state: CrashState; readonly offset: Nanos },
 ): readonly ExplainedFile[] {
   const callAt = (index: number): Call => present(log.calls[index]);
-  const focus = node === state.node ? (state.change ?? cut) : -1;
+  const focus = node === state.node ? (state.change ?? state.write ?? cut) : -1;
   const end = Math.min(log.calls.length, node === state.node ? cut + 1 : cut);
   const positions = Array.from({ length: end }, (_, index) => index);
-  const lost = [...loss.calls].toSorted((one, other) => other - one);
+  const lost = own.map(({ index }) => index).toReversed();
   const wanted = [...(log.calls[focus] ? [focus] : []), ...lost, ...positions.slice(-recentCalls).toReversed()];
   const byFile = groupBy(positions, index => callAt(index).file);
   const fateOf = (index: number): ExplainedCall['fate'] => {
     if (index === cut) return 'next';
     if (loss.calls.has(index)) return 'lost';
-    if (loss.tear?.calls.has(index)) return 'torn';
+    if (loss.torn?.has(index)) return 'torn';
     return callAt(index).type === 'sync' || present(log.durability.linux[index]) < cut ? 'durable' : 'kept';
   };
   return [...new Set(wanted.map(index => callAt(index).file))].slice(0, filesPerNode).map(file => {
     const all = present(byFile.get(file));
-    const listed = all.filter((index, at) => index === focus || at >= all.length - callsPerFile);
+    const listed = all.filter(
+      (index, at) => index === focus || index === lost.at(-1) || at >= all.length - callsPerFile,
+    );
     const latest = callAt(present(all.at(-1)));
     return {
       node,
@@ -148,20 +142,4 @@ function filesOf(
       moreLost: all.filter(index => loss.calls.has(index) && !listed.includes(index)).length,
     };
   });
-}
-
-function callInWords(call: Call): string {
-  const path = shown(call.path);
-  if (call.type === 'write') return `write ${countOf(call.length, 'byte')} at ${showCount(call.offset)} of ${path}`;
-  if (call.type === 'resize') return `resize ${path} to ${countOf(call.size, 'byte')}`;
-  if (call.type === 'rename') return `rename ${path} to ${shown(call.to.path)}`;
-  if (call.type !== 'sync') return `${call.type} ${path}`;
-  return { data: `fdatasync ${path}`, file: `fsync ${path}`, everything: 'sync' }[call.scope];
-}
-
-/** Names may hold any byte. */
-function shown(path: string): string {
-  return Buffer.from(path, 'latin1')
-    .toString()
-    .replaceAll(/\p{Cc}/gu, '?');
 }

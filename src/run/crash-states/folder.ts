@@ -2,20 +2,17 @@
 import { present } from '../../base/assert.ts';
 import { addTo } from '../../base/group-by.ts';
 import { type Content, type FolderEntry, type FolderImage, pageBytes } from '../../runtime/crash-states.ts';
-import { type CallLog, changesName, type FileId, type NameCall, rootFile, type WriteCall } from './calls.ts';
+import { type CallLog, changesName, type FileId, type NameCall, overlaps, rootFile, type WriteCall } from './calls.ts';
 
 /** What a crash takes from one node. Calls are given by their positions in its log. */
 export interface Loss {
   readonly calls: ReadonlySet<number>;
-  readonly tear?: Tear;
-}
-
-/** Writes to one file of which some pages survive. */
-export interface Tear {
-  readonly calls: ReadonlySet<number>;
-  readonly keptPages: ReadonlySet<number>;
-  /** Whether the file has grown by the lost pages too, which then read as zeros. */
-  readonly keepsSize: boolean;
+  /** Writes of which only these pages are lost. */
+  readonly torn?: ReadonlyMap<number, readonly number[]>;
+  /** Whether files have grown by those pages too, which then read as zeros. */
+  readonly keepsSize?: boolean;
+  /** Calls after the last commit of the journal, which change pages but no size. */
+  readonly inPlace?: ReadonlySet<number>;
 }
 
 export const noLoss: Loss = { calls: new Set() };
@@ -37,7 +34,7 @@ export function folderAt(log: CallLog, cut: number, loss: Loss): FolderImage {
     const firstPath = firstPaths.get(file);
     if (firstPath !== undefined) return { ...entry, kind: 'hard-link', target: firstPath };
     firstPaths.set(file, path);
-    if (kind === 'file') return { ...entry, kind, content: contentOf(log, changes, loss.tear) };
+    if (kind === 'file') return { ...entry, kind, content: contentOf(log, changes, loss) };
     return kind === 'folder' ? { ...entry, kind } : { ...entry, kind, target };
   });
 }
@@ -71,24 +68,28 @@ function changeName(folders: Map<FileId, Map<string, FileId>>, call: NameCall): 
   folders.set(folder, (folders.get(folder) ?? new Map<string, FileId>()).set(name, call.file));
 }
 
-export function contentOf({ calls }: CallLog, changes: readonly number[], tear?: Tear): Content {
+export function contentOf({ calls }: CallLog, changes: readonly number[], loss: Loss = noLoss): Content {
   const pages = new Map<number, Buffer>();
   let size = 0;
   for (const index of changes) {
     const call = present(calls[index]);
-    if (call.type === 'resize') {
+    const isInPlace = loss.inPlace?.has(index) === true;
+    if (call.type === 'resize' && isInPlace) zeroTail(pages, call.size);
+    if (call.type === 'resize' && !isInPlace) {
       if (call.size < size) truncate(pages, call.size);
       size = call.size;
     }
+    if (call.type === 'punch') for (const number of pages.keys()) if (overlaps(call, number)) pages.delete(number);
     if (call.type !== 'write') continue;
     const end = call.offset + call.length;
-    const isTorn = tear?.calls.has(index) === true;
+    const lost = loss.torn?.get(index);
     for (const number of pagesOf(call)) {
-      const isKept = !isTorn || tear.keptPages.has(number);
+      const isKept = !lost?.includes(number);
       if (isKept) writePage(pages, number, call);
-      if (isKept || tear.keepsSize) size = Math.max(size, Math.min(end, (number + 1) * pageBytes));
+      if (!isInPlace && (isKept || loss.keepsSize)) size = Math.max(size, Math.min(end, (number + 1) * pageBytes));
     }
   }
+  truncate(pages, size);
   return { size, pages };
 }
 
@@ -110,5 +111,9 @@ function writePage(pages: Map<number, Buffer>, number: number, { offset, length,
 
 function truncate(pages: Map<number, Buffer>, size: number): void {
   for (const number of pages.keys()) if (number * pageBytes >= size) pages.delete(number);
+  zeroTail(pages, size);
+}
+
+function zeroTail(pages: Map<number, Buffer>, size: number): void {
   pages.get(Math.floor(size / pageBytes))?.fill(0, size % pageBytes);
 }

@@ -1,11 +1,24 @@
-/** What a crash may take from a node, by model. docs/guides/crash-states.md describes the models and their sources. */
+/**
+ * What a crash takes from a node. The page cache and the journal say what it may take, and a state chooses from that.
+ * docs/guides/crash-states.md describes the models and their sources.
+ */
 import { present } from '../../base/assert.ts';
-import type { NodeName } from '../../base/names.ts';
+import { groupBy } from '../../base/group-by.ts';
+import type { Nanos, NodeName } from '../../base/names.ts';
 import { Random } from '../../base/random.ts';
-import type { CrashModel, tearShapes } from '../../fault/kinds/crash-state.ts';
-import { type Call, type CallLog, changesMetadata, changesName, type FileId, type WriteCall } from './calls.ts';
+import type { CrashModel, CrashShape } from '../../fault/kinds/crash-state.ts';
+import {
+  type Call,
+  type CallLog,
+  changesMetadata,
+  changesName,
+  type FileId,
+  labelOf,
+  type WriteCall,
+} from './calls.ts';
 import type { Durability, FileSystem } from './durability.ts';
-import { type Loss, noLoss, pagesOf, type Tear } from './folder.ts';
+import { type Loss, noLoss, pagesOf } from './folder.ts';
+import { dirtyAt, losePages, type PageWrite } from './page-cache.ts';
 
 /** One state of a recording. It is plain JSON, and part of a saved plan. */
 export interface CrashState {
@@ -14,52 +27,99 @@ export interface CrashState {
   readonly node: NodeName;
   /** How many of its calls have run. */
   readonly cut: number;
+  /** The instant, as a time of the logs. @default just before the next call */
+  readonly at?: Nanos;
   /** For `directory` and `posix`: the position of the first change that is lost. */
   readonly change?: number;
-  /** For `torn-write`, which tears the file of the next call. */
-  readonly shape?: (typeof tearShapes)[number];
+  /** Which dirty pages the kernel has written. @default none */
+  readonly shape?: CrashShape;
+  /** The position of a write to the file that the shape is about. @default the file of the next call */
+  readonly write?: number;
+  /** As if the store synced after each call with one of these labels. */
+  readonly syncAfter?: readonly string[];
+  /** Set by shrinking, as are the following fields. Writes before this time are kept. */
+  readonly since?: Nanos;
+  /** Writes with another label are kept. */
+  readonly losing?: string;
+  /** The label of what the failure needs. */
+  readonly cause?: string;
+  readonly advice?: string;
 }
 
 export interface DurableLog extends CallLog {
   readonly durability: Durability;
+  /** Those of a kind that the store neither reads nor syncs. */
+  readonly minorFiles: ReadonlySet<FileId>;
 }
 
-type Model = (log: DurableLog, state: Omit<CrashState, 'node' | 'model'>) => Loss;
+type Choice = Omit<CrashState, 'node'>;
 
-export const models: Readonly<Record<CrashModel, Model>> = {
-  kill: () => noLoss,
-
-  'unsynced-data': (log, { cut }) => ({ calls: new Set(unsyncedWrites(log, cut)) }),
-
-  'torn-write'(log, { cut, shape = 'gap' }) {
-    const { file } = present(log.calls[cut]);
-    const writes = unsyncedWrites(log, cut);
-    const torn = writes.filter(index => log.calls[index]?.file === file);
-    return { calls: new Set(writes.filter(index => log.calls[index]?.file !== file)), tear: tear(log, torn, shape) };
-  },
-
-  // One state follows the rules of one file system.
-  directory: (log, state) => directoryLoss(log, state, fileSystemsOf(log, state)[0]),
-
-  posix({ durability }, { cut, change = cut }) {
-    const calls = new Set([change]);
-    for (const [index, needs] of durability.needs)
-      if (index < cut && needs.some(needed => calls.has(needed))) calls.add(index);
-    return { calls };
-  },
-};
-
-/** The file system has last committed just before the call `change`. */
-export function directoryLoss(
-  log: DurableLog,
-  { cut, change = cut }: Pick<CrashState, 'cut' | 'change'>,
-  fileSystem: FileSystem,
-): Loss {
+/** A `directory` state follows the rules of one file system, which has last committed just before the call `change`. */
+export function lossOf(log: DurableLog, state: Choice, fileSystem: FileSystem = fileSystemsOf(log, state)[0]): Loss {
+  const { model, cut, change = cut } = state;
+  if (model === 'kill') return noLoss;
+  if (model === 'posix') return posixLoss(log, { cut, change });
   const savedBy = log.durability[fileSystem];
   const logged = fileSystem === 'btrfs' ? loggedNames(log, { cut, change }) : new Set();
+  const isUncommitted = ({ file }: Call, index: number): boolean =>
+    index >= change && present(savedBy[index]) >= cut && sharesJournal(log, file, change);
   const isLost = (call: Call, index: number): boolean =>
-    changesMetadata(call) && index >= change && present(savedBy[index]) >= cut && !logged.has(index);
-  return { calls: new Set([...unsyncedWrites(log, cut), ...unsynced(log, cut, isLost)]) };
+    changesMetadata(call) && isUncommitted(call, index) && !logged.has(index);
+  const writes = lostWrites(log, state);
+  const calls = new Set([...writes.calls, ...unsynced(log, cut, isLost)]);
+  if (state.shape !== 'overwrites') return { ...writes, calls };
+  const torn = new Map(writes.torn);
+  for (const [index, block] of log.durability.tails) if (block < change && calls.delete(index)) torn.set(index, []);
+  return { calls, torn, inPlace: new Set(unsynced(log, cut, isUncommitted)) };
+}
+
+/** The other volumes may have committed later. */
+function sharesJournal({ calls, files }: CallLog, file: FileId, change: number): boolean {
+  return files[file]?.volume === files[present(calls[change]).file]?.volume;
+}
+
+function posixLoss({ durability }: DurableLog, { cut, change }: { cut: number; change: number }): Loss {
+  const calls = new Set(present(durability.posix[change]) >= cut ? [change] : []);
+  for (const [index, needs] of durability.needs)
+    if (index < cut && needs.some(needed => calls.has(needed))) calls.add(index);
+  return { calls };
+}
+
+function lostWrites(log: DurableLog, state: Choice): Loss {
+  const { cut, write = cut, since = -Infinity, losing } = state;
+  const dirty = dirtyAt(log.durability.pages, cut);
+  const isWritten = writeback(log, state, dirty);
+  const isSpared = (call: Call): boolean => call.time < since || (losing !== undefined && labelOf(call) !== losing);
+  const loss = losePages(log, dirty, each => !isWritten(each) && !isSpared(present(log.calls[each.write])));
+  if (state.shape !== 'zeros') return loss;
+  const torn = new Map(loss.torn);
+  for (const index of loss.calls)
+    if (log.calls[index]?.file === log.calls[write]?.file) torn.set(index, pagesOf(log.calls[index] as WriteCall));
+  return { calls: new Set([...loss.calls].filter(index => !torn.has(index))), torn, keepsSize: true };
+}
+
+/** Which writes have reached the disk without a sync. Saved states rely on these random choices. */
+function writeback(log: DurableLog, state: Choice, dirty: readonly PageWrite[]): (each: PageWrite) => boolean {
+  const { cut, change = cut, write = cut, shape } = state;
+  const isOwn = ({ file }: PageWrite): boolean => file === log.calls[write]?.file;
+  if (shape === undefined || shape === 'zeros') return () => false;
+  if (shape === 'early') return isOwn;
+  if (shape === 'late') return each => !isOwn(each);
+  if (shape === 'overwrites') return ({ file, block }) => block < change || !sharesJournal(log, file, change);
+  if (shape === 'scattered') return scattered(dirty, Random.fromSeed(`${cut} ${write}`));
+  const own = dirty.filter(isOwn);
+  const pages = [...new Set(own.map(({ page }) => page))];
+  // Losing only the last page would be a prefix.
+  const chosen = Random.fromSeed(own.at(-1)?.write ?? 0).integer(0, Math.max(0, pages.length - 2));
+  const kept = new Set(shape === 'prefix' ? pages.slice(0, chosen + 1) : pages.toSpliced(chosen, 1));
+  return each => isOwn(each) && kept.has(each.page);
+}
+
+/** Half of the pages are up to date, and each of the others is as it was at some earlier time. */
+function scattered(dirty: readonly PageWrite[], random: Random): (each: PageWrite) => boolean {
+  const byPage = [...groupBy(dirty, ({ file, page }) => `${file} ${page}`).values()];
+  const firstLost = new Set(byPage.flatMap(writes => (random.chance(0.5) ? [] : [random.pick(writes)])));
+  return each => !firstLost.has(each);
 }
 
 /** Once btrfs has synced a file or folder, its later renames and deletions enter the log too, and any sync saves them. */
@@ -101,17 +161,4 @@ export function unsynced(
   for (let index = 0; index < cut; index++)
     if (present(durability.linux[index]) >= cut && isWanted(present(calls[index]), index)) found.push(index);
   return found;
-}
-
-function unsyncedWrites(log: DurableLog, cut: number): readonly number[] {
-  return unsynced(log, cut, ({ type }) => type === 'write');
-}
-
-/** `prefix` keeps the first pages, `gap` all but one, and `zeros` only the new size. */
-function tear({ calls }: CallLog, writes: readonly number[], shape: NonNullable<CrashState['shape']>): Tear {
-  const pages = [...new Set(writes.flatMap(index => pagesOf(calls[index] as WriteCall)))];
-  // Losing only the last page would be a prefix.
-  const chosen = Random.fromSeed(writes.at(-1) ?? 0).integer(0, Math.max(0, pages.length - 2));
-  const kept = { prefix: pages.slice(0, chosen + 1), gap: pages.toSpliced(chosen, 1), zeros: [] }[shape];
-  return { calls: new Set(writes), keptPages: new Set(kept), keepsSize: shape === 'zeros' };
 }

@@ -18,6 +18,7 @@ export interface Prepared {
   readonly recording: CrashRecording;
   readonly state: CrashState;
   readonly notes: readonly string[];
+  readonly isControl?: boolean;
   /** See `RunFacts`. */
   readonly controlsFor?: string;
 }
@@ -62,9 +63,9 @@ export async function recordedState(options: RunOptions, opened: () => OpenSyste
 function choose(recording: CrashRecording, { group }: CrashAim, random: Random): Prepared {
   const { changedOutside: controlsFor } = recording;
   if (group === undefined && controlsFor !== undefined)
-    return { recording, state: earlyQuietState(recording), notes: [], controlsFor };
+    return { recording, state: earlyQuietState(recording), notes: [], isControl: true, controlsFor };
   const state = group === undefined ? null : aimAt(recording, group, random);
   const isGone = group !== undefined && state === null;
   const notes = isGone ? [`the recording has no crash state like "${group}", so its last one was tried`] : [];
-  return { recording, state: state ?? lastState(recording), notes };
+  return { recording, state: state ?? lastState(recording), notes, isControl: group === undefined };
 }

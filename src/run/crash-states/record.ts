@@ -43,7 +43,10 @@ export async function record(options: RunOptions): Promise<CrashRecording | Unre
   const after = await control.offsetTo(own.clock);
   // The clock of another machine may have drifted in between.
   const offset = { least: Math.min(before.least, after.least), most: Math.max(before.most, after.most) };
-  const proven = provenRecording({ subnet: control.subnet, events: [...events], offset }, await control.finish());
+  const proven = provenRecording(
+    { subnet: control.subnet, leftOut: control.leftOut, events: [...events], offset },
+    await control.finish(),
+  );
   return typeof proven === 'string' ? unrecorded(proven) : proven;
 }
 

@@ -4,11 +4,11 @@ import { present } from '../../base/assert.ts';
 import type { Nanos, NodeName } from '../../base/names.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import type { ClockOffset } from '../../runtime/crash-states.ts';
-import { IncompleteLog, type NodeLog, readLog } from './call-log.ts';
-import { countBefore } from './calls.ts';
+import { IncompleteLog, type NodeLog, readLog, type Unseen } from './call-log.ts';
+import { type Call, countBefore, type FileId, labelOf } from './calls.ts';
 import { durabilityOf } from './durability.ts';
 import { type Loss, layoutAt, noLoss } from './folder.ts';
-import { type CrashState, type DurableLog, models } from './models.ts';
+import { type CrashState, type DurableLog, fileSystemsOf, lossOf } from './models.ts';
 import { firstDifference } from './proof.ts';
 
 /** Everything but the logs. It is plain JSON. */
@@ -16,6 +16,8 @@ export interface RecordingFacts {
   readonly subnet: string;
   readonly events: readonly HistoryEvent[];
   readonly offset: ClockOffset;
+  /** See `CrashStateControl`. */
+  readonly leftOut?: readonly string[] | undefined;
   /** Set if this is the recovery from a crash state, at which the history ends. */
   readonly firstCrash?: { readonly time: Nanos; readonly group: string; readonly description: string };
 }
@@ -28,6 +30,10 @@ export interface CrashRecording extends RecordingFacts {
   readonly to: Nanos;
   /** Names a file that a node has changed outside its data folder. It may be a log, or state that is not turned back. */
   readonly changedOutside: string | undefined;
+  /** Of all nodes, in order and without overlaps. */
+  readonly unseen: readonly Unseen[];
+  /** The calls for asynchronous I/O that were declined. */
+  readonly declined: readonly string[];
 }
 
 /** It holds no data, and a real crash leaves a stale one too. PostgreSQL syncs the one of its socket. */
@@ -35,28 +41,78 @@ const lockFile = /\.(?:lock|pid)$/;
 
 /** Returns why the logs cannot be trusted, if so. */
 export function provenRecording(facts: RecordingFacts, bytes: ReadonlyMap<NodeName, Buffer>): CrashRecording | string {
-  const logs = new Map<NodeName, DurableLog>();
+  const proven = new Map<NodeName, NodeLog>();
   const workload = workloadTimes(facts);
   let { from, to } = facts.firstCrash ? { from: 0, to: Infinity } : workload;
+  // People have installed their store long before the power fails.
+  const installedAt = (log: NodeLog): Nanos => (facts.firstCrash ? log.startedAt : workload.beganAt);
   let changedOutside: string | undefined;
   for (const [node, own] of bytes) {
     const log = provenLog(own);
     if (typeof log === 'string') return `${node} ${log}`;
-    // People have installed their store long before the power fails.
-    const installedAt = facts.firstCrash ? log.startedAt : workload.beganAt;
-    const outside = log.syncedOutside.find(({ time, path }) => time >= installedAt && !lockFile.test(path));
+    const outside = log.syncedOutside.find(({ time, path }) => time >= installedAt(log) && !lockFile.test(path));
     if (outside) return `${node} keeps state outside its data folder, in ${outside.path}`;
     const changed = log.changedOutside.findLast(path => !lockFile.test(path));
     if (changed !== undefined) changedOutside = `${node} changes files outside its data folder, such as ${changed}`;
-    const { calls, files } = log;
-    logs.set(node, { calls, files, durability: durabilityOf(log, countBefore(calls, installedAt)) });
+    proven.set(node, log);
     from = Math.max(from, log.startedAt);
     to = Math.min(to, log.endedAt);
   }
   if (from === Infinity) return 'an operation of the workload never succeeded';
   if (from >= to) return 'the recording was full before the workload had begun';
-  const hasCalls = [...logs.values()].some(({ calls }) => calls.some(({ time }) => time >= from && time < to));
-  return hasCalls ? { ...facts, bytes, logs, from, to, changedOutside } : 'the store wrote nothing to its data folder';
+  const all = [...proven.values()];
+  if (!all.some(({ calls }) => countBefore(calls, from) < countBefore(calls, to)))
+    return 'the store wrote nothing to its data folder';
+  const unseen = joined(all.flatMap(log => log.unseen));
+  if (lastKnown(unseen, to) < from)
+    return 'its mapped files change without a pause, so no state is known to lose nothing';
+  const used = new Set(
+    all.flatMap(({ read, calls }) => [...read, ...calls.filter(isSync).map(({ pattern }) => pattern)]),
+  );
+  const logs = new Map<NodeName, DurableLog>();
+  for (const [node, log] of proven) {
+    const durability = durabilityOf(log, countBefore(log.calls, installedAt(log)));
+    logs.set(node, { calls: log.calls, files: log.files, durability, minorFiles: minorFilesOf(log, used) });
+  }
+  const declined = [...new Set(all.flatMap(log => [...log.declined]))];
+  return { ...facts, bytes, logs, from, to, changedOutside, unseen, declined };
+}
+
+const isSync = ({ type }: Call): boolean => type === 'sync';
+
+/** A file that is synced may be read after a crash that the recording did not have. */
+function minorFilesOf({ calls, files }: NodeLog, used: ReadonlySet<string>): ReadonlySet<FileId> {
+  const minor = new Set([...files.keys()].filter(file => files[file]?.kind === 'file'));
+  for (const call of calls)
+    if (used.has(call.pattern) || (call.type === 'rename' && used.has(call.to.pattern))) minor.delete(call.file);
+  return minor;
+}
+
+function joined(periods: readonly Unseen[]): readonly Unseen[] {
+  const all: { time: Nanos; until: Nanos }[] = [];
+  for (const period of periods.toSorted((one, other) => one.time - other.time)) {
+    const last = all.at(-1);
+    if (last && period.time < last.until) last.until = Math.max(last.until, period.until);
+    else all.push({ ...period });
+  }
+  return all;
+}
+
+/** The last instant up to this one at which the logs have every write. */
+export function lastKnown(unseen: readonly Unseen[], instant: Nanos): Nanos {
+  const period = unseen[countBefore(unseen, instant) - 1];
+  return period && instant < period.until ? period.time : instant;
+}
+
+type Place = Pick<CrashState, 'node' | 'cut' | 'at'>;
+
+/** The state at this cut that loses nothing. Null if mapped memory was changing all that time. */
+export function killAt(recording: CrashRecording, place: Place): CrashState | null {
+  const { node, cut } = place;
+  const at = lastKnown(recording.unseen, instantOf(recording, place));
+  if (at === instantOf(recording, { node, cut })) return { model: 'kill', node, cut };
+  const isAtCut = at >= recording.from && countBefore(logOf(recording, node).calls, at) === cut;
+  return isAtCut ? { model: 'kill', node, cut, at } : null;
 }
 
 function provenLog(bytes: Buffer): NodeLog | string {
@@ -90,8 +146,8 @@ function workloadTimes({ events, offset }: RecordingFacts): Readonly<Record<'beg
 }
 
 /** The last instant of a state: its node is about to make the next call. So as many operations as possible are acknowledged. */
-export function instantOf({ logs, to }: CrashRecording, { node, cut }: CrashState): Nanos {
-  return Math.min(to, logs.get(node)?.calls[cut]?.time ?? to);
+export function instantOf({ logs, to }: CrashRecording, { node, cut, at }: Place): Nanos {
+  return Math.min(to, at ?? logs.get(node)?.calls[cut]?.time ?? to);
 }
 
 /** When the history ends, as a time of the logs. */
@@ -109,10 +165,16 @@ export interface NodeState {
 /** All nodes stop at the same instant. */
 export function nodeStates(recording: CrashRecording, state: CrashState): readonly NodeState[] {
   const instant = instantOf(recording, state);
+  const { shape: _shape, syncAfter = [], ...plain } = state;
+  // An added sync takes a moment.
+  const isSynced = (call: Call): boolean => call.time + 1 < instant && syncAfter.includes(labelOf(call));
   return Array.from(recording.logs, ([node, log]) => {
-    if (node === state.node) return { node, log, cut: state.cut, loss: models[state.model](log, state) };
+    const synced =
+      syncAfter.length > 0 ? { ...log, durability: durabilityOf(log, log.durability.installed, isSynced) } : log;
+    if (node === state.node)
+      return { node, log, cut: state.cut, loss: lossOf(synced, state, fileSystemsOf(log, state)[0]) };
     const cut = countBefore(log.calls, instant);
-    return { node, log, cut, loss: state.model === 'unsynced-data' ? models[state.model](log, { cut }) : noLoss };
+    return { node, log, cut, loss: state.model === 'unsynced-data' ? lossOf(synced, { ...plain, cut }) : noLoss };
   });
 }
 
@@ -122,15 +184,24 @@ export function digestOf(recording: CrashRecording, state: CrashState): string {
   const digest = createHash('sha256');
   digest.update(`${recording.events.filter(({ type, time }) => type === 'ok' && time < end).length}`);
   for (const { log, cut, loss } of nodeStates(recording, state)) {
-    const tear = loss.tear && [[...loss.tear.keptPages], loss.tear.keepsSize];
+    const tear = loss.torn?.size ? [[...loss.torn], loss.keepsSize] : null;
     digest.update(JSON.stringify([layoutAt(log, cut, loss), tear]));
   }
   return digest.digest('hex');
 }
 
-/** Whether the logs lack writes until they are synced. Then no state is that of a mere kill. */
-export function hasMappedFiles({ logs }: CrashRecording): boolean {
-  return [...logs.values()].some(({ files }) => files.some(({ isMapped }) => isMapped));
+/** How the recorded store differs from the real one. */
+export function notesOn({ declined, leftOut = [] }: CrashRecording): readonly string[] {
+  return [
+    ...(declined.length > 0
+      ? [
+          `crash states test the store without asynchronous I/O: ${declined.join(' and ')} failed, as on an older kernel`,
+        ]
+      : []),
+    ...(leftOut.length > 0
+      ? [`crash states do not reach ${leftOut.join(', ')}; list every data folder under data`]
+      : []),
+  ];
 }
 
 export function logOf({ logs }: CrashRecording, node: NodeName): DurableLog {

@@ -29,7 +29,7 @@ import { explain } from './explanation.ts';
 import { copyPrefix, type Prefix } from './history-prefix.ts';
 import { givenState, type Prepared, recordedState } from './prepare.ts';
 import type { Unrecorded } from './record.ts';
-import { historyEndOf } from './recording.ts';
+import { historyEndOf, notesOn } from './recording.ts';
 import { finishRecovery, type Restart, restartFrom } from './restart.ts';
 import { workloadAfter } from './workload-result.ts';
 
@@ -178,6 +178,8 @@ function withTrouble(own: Healed, recorded: Healed | null, notReady: string | nu
 
 function factsOf(prepared: Prepared | Unrecorded): PhaseResult {
   if ('reason' in prepared) return { facts: { notCovered: prepared.reason } };
-  const { recording, state, notes, controlsFor } = prepared;
-  return { facts: { crashState: explain(recording, state), notes, ...(controlsFor && { controlsFor }) } };
+  const { recording, state, isControl, controlsFor } = prepared;
+  const explained = { ...explain(recording, state), ...(isControl && { isControl }) };
+  const notes = [...prepared.notes, ...notesOn(recording)];
+  return { facts: { crashState: explained, notes, ...(controlsFor && { controlsFor }) } };
 }

@@ -64,7 +64,8 @@ export function loadRecording({ folder, state }: SavedState): CrashRecording | n
   }
   if (typeof recording === 'string') throw malformed(recording);
   const length = recording.logs.get(state.node)?.calls.length ?? -1;
-  if (state.cut > length || (state.change ?? -1) >= state.cut) throw malformed('the recording has no such state');
+  if (state.cut > length || (state.change ?? state.write ?? -1) >= state.cut)
+    throw malformed('the recording has no such state');
   return recording;
 }
 

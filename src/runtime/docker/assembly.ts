@@ -30,7 +30,7 @@ import { holderImage } from './pod/holder-image.ts';
 import { createOwnDisks, type OwnDisks } from './pod/own-disks.ts';
 import type { PodParts } from './pod/pod.ts';
 import type { RealDisk } from './pod/real-disk.ts';
-import { createVolumes, handOver, type Volume } from './pod/volumes.ts';
+import { createVolumes, handOver, otherVolumes, type Volume } from './pod/volumes.ts';
 import { installWrapper, wrapped } from './points/wrap.ts';
 import type { ContainerSpec, ImageSpec, NetworkWishes, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
 import { createSupport, type SupportContainer } from './support.ts';
@@ -198,7 +198,7 @@ async function withVolumes(
     described.map(async ({ node, spec }) => ({
       node,
       spec,
-      volumes: await createVolumes(node.name, spec, { ...options, disk: byNode.get(node.name) ?? null }),
+      volumes: await createVolumes(node.name, spec, { ...options, disks: byNode.get(node.name) ?? [] }),
     })),
   );
 }
@@ -221,19 +221,21 @@ async function createNode(
   const { engine, run, directory, images, copies, inOwnGroup, upgrades, skewsClocks } = options;
   const { docker } = engine;
   const { name } = node;
-  const data = await handOver(volumes, holder);
+  const handed = await handOver(volumes, holder);
   const spec = await withFaketimeFound(given, { docker, run, image: imageIn(images, given.image) });
   const common = { docker, copies, inOwnGroup, network: { mode: `container:${holder.container.id}` } };
   const system = {
     ...common,
     belonging: { run, role: 'system', node: name },
-    ...(skewsClocks &&
-      spec.faketimeLibrary !== undefined && { environment: faketimeEnvironment(spec.faketimeLibrary) }),
   } as const;
   const isWrapped = options.wraps && spec.data !== undefined;
   const startedFrom = async (wanted: ImageSpec) => {
     const image = imageIn(images, wanted);
-    return { image, spec: isWrapped ? wrapped(spec, (await docker.getImage(image).inspect()).Config) : spec };
+    const library = skewsClocks ? spec.faketimeLibrary : undefined;
+    if (!isWrapped && library === undefined) return { image, spec };
+    const { Config: config } = await docker.getImage(image).inspect();
+    const environment = library === undefined ? {} : faketimeEnvironment(library, spec, config);
+    return { image, environment, spec: isWrapped ? wrapped(spec, config) : spec };
   };
   const container = await createContainer({
     ...system,
@@ -263,6 +265,7 @@ async function createNode(
       }),
     ),
   );
+  const data = handed && { ...handed, leftOut: await otherVolumes(container, volumes) };
   const log = new ContainerLog(join(directory, 'nodes', `${name}.log`));
   return { node, spec, holder, container, upgraded, beside, data, log, isWrapped };
 }

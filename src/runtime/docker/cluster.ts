@@ -124,6 +124,7 @@ export class DockerCluster implements Cluster {
       await cluster.crashStates?.begin();
       await cluster.functions?.begin();
       await cluster.startAll(options, signal);
+      await cluster.crashStates?.noteStarted();
       signal.throwIfAborted();
       const [first] = launched.parts.nodes;
       if (first) cluster.memoryWatch = watchAvailableMemory(first.holder.shell, options.clock);
@@ -169,9 +170,9 @@ export class DockerCluster implements Cluster {
     this.resources = supervisor.resources(resourceControl(find, engine));
     this.disks = supervisor.disks(diskControl(find));
     this.damage = supervisor.damage(damageControl(find));
-    const diskOf = (name: NodeName) => present(find(name).parts.data?.disk, `${name} has a real disk`);
-    this.stalls = stallControl(diskOf);
-    this.power = powerControl(diskOf, name => shellOf(find(name)));
+    const dataOf = (name: NodeName) => present(find(name).parts.data, `${name} has a data folder`);
+    this.stalls = stallControl(name => dataOf(name).disks);
+    this.power = powerControl(dataOf, name => shellOf(find(name)));
     this.versions = supervisor.versions(versionControl(find));
     if (options.membership) this.membership = supervisor.membership(options.membership(this));
     if (this.membership && options.spares?.length) {
@@ -244,9 +245,9 @@ export class DockerCluster implements Cluster {
 
   /** Ends the installation: notes its time, and syncs what the nodes have written. */
   async sync(): Promise<void> {
-    const nodes = this.launched.parts.nodes.filter(({ spec }) => spec.data);
+    const nodes = [...this.pods.values()].filter(({ parts }) => parts.data);
     const script = this.launched.realDisks ? `${markInstalled} && ${syncVolume}` : markInstalled;
-    await Promise.all(nodes.map(({ holder }) => holder.shell.run(script)));
+    await Promise.all(nodes.map(pod => shellOf(pod)(script)));
   }
 
   /** The nodes and the other containers that run now. Jobs that have finished are left out. */

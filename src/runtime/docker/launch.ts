@@ -119,7 +119,7 @@ function startRelay(
 }
 
 function hasDataInMemory({ spec, data }: PodParts): boolean {
-  return data?.disk === null && spec.data?.on !== 'disk';
+  return data?.disks.length === 0 && spec.data?.on !== 'disk';
 }
 
 function isNodeError(error: unknown): boolean {
@@ -128,7 +128,7 @@ function isNodeError(error: unknown): boolean {
 
 async function hiddenDisks({ nodes }: Parts): Promise<LaunchedCluster['without']> {
   const reason = "ordeal cannot see the engine's mounts, as with Docker from a Snap package or in a virtual machine";
-  return await Promise.all(nodes.flatMap(({ data }) => data?.disk ?? []).map(requireVisible)).then(
+  return await Promise.all(nodes.flatMap(({ data }) => data?.disks ?? []).map(requireVisible)).then(
     () => ({}),
     () => withoutRealDisks(reason),
   );

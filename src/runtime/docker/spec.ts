@@ -113,7 +113,9 @@ export interface PodSpec extends ContainerSpec {
    */
   readonly data?: {
     readonly path: string;
-    /** @default 256 MiB */
+    /** Further folders, each on a volume of its own. */
+    readonly more?: readonly string[];
+    /** Of each volume. @default 256 MiB */
     readonly sizeBytes?: number;
     /** `disk` is for stores that need what tmpfs lacks, such as `O_DIRECT` before Linux 6.6. @default 'memory' */
     readonly on?: 'memory' | 'disk';
@@ -211,4 +213,9 @@ export interface BackupCommands {
   readonly take: string;
   /** In a new container with the image and the volumes of a dead node: fills its empty data folder from `$ORDEAL_BACKUP`. */
   readonly restore: string;
+}
+
+/** A folder comes before those inside it. */
+export function dataPaths({ data }: Pick<PodSpec, 'data'>): readonly string[] {
+  return data ? [...new Set([data.path, ...(data.more ?? [])])].toSorted() : [];
 }

@@ -17,6 +17,7 @@ import { maintenanceSetting, maintenanceTuning } from '../docker/maintenance-set
 
 const ports = { client: zooKeeperPort, peers: 2888, election: 3888 };
 const dataPath = '/data';
+const logPath = '/datalog';
 
 const settings = zooKeeperProtocol.settings.extend({
   version: z
@@ -33,6 +34,10 @@ const settings = zooKeeperProtocol.settings.extend({
     .enum(['default', '8K'])
     .default('default')
     .describe('the size after which a new transaction log begins (txnLogSizeLimitInKb, preAllocSize)'),
+  'log-folder': z
+    .enum(['shared', 'separate'])
+    .default('shared')
+    .describe('separate: the transaction log has a disk of its own (dataLogDir)'),
   autopurge: z
     .enum(['off', 'on'])
     .default('off')
@@ -98,7 +103,7 @@ function pod(context: PodContext<Settings>): NodeSpec {
       CLASS_PATH: classPath.join(':'),
     },
     files: { '/zookeeper/zoo.cfg': configuration(context), '/zookeeper/log4j.properties': logging },
-    data: { path: dataPath },
+    data: { path: dataPath, ...(context.settings['log-folder'] === 'separate' && { more: [logPath] }) },
     // The variant for programs with several threads.
     faketimeLibrary: '/usr/local/lib/libfaketimeMT.so.1',
   };
@@ -111,6 +116,7 @@ function configuration({ nodes, needs, settings: { maintenance, ...chosen } }: P
     'initLimit=20',
     'syncLimit=4',
     `dataDir=${dataPath}`,
+    ...(chosen['log-folder'] === 'separate' ? [`dataLogDir=${logPath}`] : []),
     `clientPort=${ports.client}`,
     'admin.enableServer=false',
     '4lw.commands.whitelist=srvr',

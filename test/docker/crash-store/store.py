@@ -1,4 +1,5 @@
 """A set in a log and a snapshot, behind HTTP. VARIANT plants one mistake, or chooses another engine."""
+import ctypes
 import json
 import mmap
 import os
@@ -10,6 +11,12 @@ import zlib
 VARIANT = os.environ.get('VARIANT', 'correct')
 SNAPSHOT_EVERY = 25
 os.chdir('/data')
+libc = ctypes.CDLL(None)
+
+if VARIANT.startswith('asynchronous'):
+    io_setup = {'x86_64': 206, 'aarch64': 0}[os.uname().machine]
+    if libc.syscall(io_setup, 1, ctypes.create_string_buffer(8)) < 0 and VARIANT == 'asynchronous-only':
+        raise SystemExit('no asynchronous I/O')
 
 
 def sync_folder():
@@ -98,6 +105,23 @@ class OutsideStore(LogStore):
         super().compact()
 
 
+class SecondFolderStore:
+    """Has its log in a second data folder. `second-unsynced` syncs only the file system of the first."""
+
+    def __init__(self):
+        self.log = open('/var/wal/log', 'a+', buffering=1)
+        self.synced = os.open('.' if VARIANT == 'second-unsynced' else '/var/wal', os.O_RDONLY)
+
+    def read(self):
+        self.log.seek(0)
+        return [json.loads(line.strip('\0')) for line in self.log if line.endswith('\n')]
+
+    def add(self, element, acknowledge):
+        self.log.write(f'{json.dumps(element):>31}\n')
+        libc.syncfs(self.synced)
+        acknowledge()
+
+
 class MappedStore:
     """One byte for each small number, in mapped memory."""
 
@@ -137,7 +161,7 @@ class SqliteStore:
         acknowledge()
 
 
-engines = {'outside': OutsideStore, 'mapped': MappedStore, 'sqlite': SqliteStore}
+engines = {'outside': OutsideStore, 'second': SecondFolderStore, 'mapped': MappedStore, 'sqlite': SqliteStore}
 store = engines.get(VARIANT.split('-')[0], LogStore)()
 lock = threading.Lock()
 

@@ -7,7 +7,10 @@ import { aimAt, Chooser } from '../../../src/run/crash-states/chooser.ts';
 import { explain } from '../../../src/run/crash-states/explanation.ts';
 import { folderAt } from '../../../src/run/crash-states/folder.ts';
 import { digestOf, instantOf, nodeStates } from '../../../src/run/crash-states/recording.ts';
-import { candidateFor, milderStates, statesOf } from '../../../src/run/crash-states/states.ts';
+import { candidateFor } from '../../../src/run/crash-states/groups.ts';
+import { advise } from '../../../src/run/crash-states/shrink.ts';
+import { labelOf } from '../../../src/run/crash-states/calls.ts';
+import { earlyQuietState, lastState, statesOf } from '../../../src/run/crash-states/states.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import { anySteps, diskAfter, LoggedDisk, recordingOf, viewOf } from './logged-disk.ts';
 
@@ -25,7 +28,7 @@ describe('every state', () => {
       const recording = recordingOf([diskAfter(steps)]);
       for (const { state } of statesOf(recording)) {
         const [{ log, cut, loss }] = nodeStates(recording, state);
-        for (const index of [...loss.calls, ...(loss.tear?.calls ?? [])]) {
+        for (const index of [...loss.calls, ...(loss.torn?.keys() ?? [])]) {
           const { file, at, to } = log.calls[index];
           const savers = at ? [at.folder, to?.folder] : [file];
           const later = log.calls.slice(index, cut);
@@ -136,24 +139,104 @@ describe('a file that is replaced, and a log that is emptied afterwards', () => 
     expect(mildestFailure(replace).model).toBe(model);
   });
 
-  test('a failure under a harsh model leads to the milder one, and to the sync that is missing', () => {
-    const early = mildestFailure(disk => emptied(written(disk).resize('log', 5).rename('new', 'data').sync('log')));
-    const harsh = early.failing.find(({ model }) => model === 'directory');
-    expect(milderStates(early.recording, harsh).find(early.fails)).toMatchObject({ model: 'unsynced-data' });
-
-    const { recording, failing } = mildestFailure(disk => emptied(written(disk).sync('new').rename('new', 'data')));
-    const { files, remedy } = explain(recording, failing[0]);
-    expect(files[0].calls.at(-1)).toMatchObject({ text: 'rename new to data', fate: 'lost' });
-    expect(remedy).toContain('directory');
-    for (const state of failing.filter(({ model }) => model === 'directory'))
-      expect(explain(recording, state).lost).toContain('rename new to data');
+  test.each([
+    [
+      'unsynced-data',
+      'write new',
+      /^Sync new after "write 9,000/,
+      disk => emptied(written(disk).rename('new', 'data').sync('data').sync('.')),
+    ],
+    [
+      'directory',
+      'rename new to data',
+      /^Sync the directory .\/ after "rename new to data", before/,
+      disk => emptied(renamed(disk)),
+    ],
+    [
+      'kill',
+      'the calls after resize log',
+      /"resize log to 0 bytes" comes before "rename new to data"/,
+      disk => renamed(emptied(disk)).sync('.'),
+    ],
+    ['torn-write', 'write data', /must detect an incomplete write to data/, disk => emptied(overwritten(disk))],
+  ])('every failure shrinks to the model %s, and to %s', async (model, cause, advice, replace) => {
+    const { recording, failing, fails } = mildestFailure(replace);
+    const onLinux = failing.filter(state => state.model !== 'posix');
+    expect(onLinux).not.toEqual([]);
+    for (const failed of onLinux) {
+      const { state } = await advise(recording, failed, async each => fails(each));
+      expect(fails(state)).toBe(true);
+      expect(explain(recording, state)).toMatchObject({ model, lost: [cause], remedy: expect.stringMatching(advice) });
+      expect(explain(recording, failed)).toMatchObject({ lost: expect.arrayContaining([cause]), remedy: '' });
+    }
   });
+
+  test('two missing syncs are both named', async () => {
+    const { recording, failing, fails } = mildestFailure(disk => emptied(written(disk).rename('new', 'data')));
+    const failed = failing.findLast(
+      ({ model, change }) => model === 'directory' && recording.logs.get('n1').calls[change].type === 'rename',
+    );
+    const { syncAfter } = await advise(recording, failed, async each => fails(each));
+    expect(syncAfter.toSorted()).toEqual(['rename new to data', 'write new']);
+  });
+});
+
+test('the advice names the unsynced log, and not the sync that follows a later copy anyway', async () => {
+  const disk = new LoggedDisk().create('log').sync('.');
+  const from = disk.time + 1;
+  const acknowledgedAt = disk.write('log', 0, Buffer.from('x')).time + 5;
+  disk.create('new').write('new', 0, Buffer.from('x')).sync('new').rename('new', 'table').sync('.');
+  const recording = recordingOf([disk], { from });
+  const fails = state => {
+    const { log, table } = viewIn(recording, state);
+    return instantOf(recording, state) > acknowledgedAt && log !== 'x' && table !== 'x';
+  };
+  const failing = statesOf(recording).filter(({ state }) => fails(state));
+  expect(failing.flatMap(({ subjects }) => subjects)).toContain('rename new to table');
+  for (const { state } of failing)
+    expect(await advise(recording, state, async each => fails(each))).toMatchObject({
+      state: { cause: 'write log' },
+      syncAfter: ['write log'],
+    });
+});
+
+test('a sync that is added to a recording only takes losses away', () => {
+  const property = fc.property(anySteps, fc.nat(), (steps, at) => {
+    const recording = recordingOf([diskAfter(steps)]);
+    const { calls } = recording.logs.get('n1');
+    const label = labelOf(calls[at % calls.length]);
+    for (const { state } of statesOf(recording).filter(each => !each.state.shape)) {
+      const [{ loss: before }] = nodeStates(recording, state);
+      const [{ loss }] = nodeStates(recording, { ...state, syncAfter: [label] });
+      expect([...loss.calls].filter(index => !before.calls.has(index) || labelOf(calls[index]) === label)).toEqual([]);
+    }
+  });
+  fc.assert(property, { numRuns: fuzzRuns(100) });
+});
+
+test('no kill is placed where any node has mapped changes that its log lacks', () => {
+  const property = fc.property(anySteps, anySteps, fc.nat(200), (one, other, length) => {
+    const mapped = diskAfter(other);
+    const since = Math.max(45, mapped.time - length);
+    mapped.log('unseen', '', { offset: since });
+    const until = mapped.time;
+    const recording = recordingOf([diskAfter(one), mapped]);
+    const controls = [lastState(recording), earlyQuietState(recording)];
+    const kills = statesOf(recording).flatMap(({ state }) => (state.model === 'kill' ? state : []));
+    for (const state of [...controls, ...kills]) {
+      const instant = instantOf(recording, state);
+      expect([state.model, instant > since && instant < until]).toEqual(['kill', false]);
+    }
+  });
+  fc.assert(property, { numRuns: fuzzRuns(100) });
 });
 
 describe('choosing', () => {
   test('tries every distinct state once, and one of each group before a second of any', () => {
     const property = fc.property(anySteps, steps => {
-      const recording = recordingOf([diskAfter(steps)], { acknowledged: [100, 200, 300] });
+      const disk = diskAfter(steps);
+      for (const path of ['a', ...steps.flat().filter(part => typeof part === 'string')]) disk.log('read', path);
+      const recording = recordingOf([disk], { acknowledged: [100, 200, 300] });
       const chooser = new Chooser(recording, random.fork('order'), { tries: new Map() });
       const tried = [];
       for (let next = chooser.next(); next; next = chooser.next()) tried.push(next);
@@ -182,6 +265,19 @@ describe('choosing', () => {
     expect(new Chooser(busy('1'), random.fork('first'), { tries: new Map([[group, Infinity]]) }).next().group).not.toBe(
       group,
     );
+  });
+
+  test('leaves a file for later that the store neither reads nor syncs', () => {
+    const disk = new LoggedDisk().create('wal').create('text').sync('.');
+    const from = disk.time + 1;
+    disk.log('read', 'wal');
+    for (let turn = 0; turn < 60; turn++) disk.write(turn % 9 ? 'wal' : 'text', turn * 3000, Buffer.alloc(3000, 1));
+    const chooser = new Chooser(recordingOf([disk], { from }), random.fork('minor'), { tries: new Map() });
+    const groups = [];
+    for (let next = chooser.next(); next; next = chooser.next()) groups.push(next.group);
+    const first = groups.findIndex(group => group.includes('text'));
+    expect(first).toBeGreaterThan(15);
+    expect(groups.slice(0, first)).toContain('torn-write: gap write wal (running)');
   });
 
   test('finds the same group in another recording, unless its call is gone', () => {

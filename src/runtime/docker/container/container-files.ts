@@ -102,6 +102,10 @@ interface Stat {
 }
 const goFolder = 2 ** 31;
 
+export async function isFolderIn(container: Docker.Container, path: string): Promise<boolean> {
+  return ((await statOf(container, path))?.mode ?? 0) >= goFolder;
+}
+
 /** Null when the container has nothing at this path. */
 export async function statOf(container: Docker.Container, path: string): Promise<Stat | null> {
   const answer = (await container.infoArchive({ path }).catch(nullIfMissing)) as IncomingMessage | null;

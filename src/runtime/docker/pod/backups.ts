@@ -11,7 +11,7 @@ import { type Clock, withDeadline } from '../../../base/time.ts';
 import type { BackupControl, DiskControl } from '../../cluster.ts';
 import { type CommandControl, requireSuccess } from '../../command-result.ts';
 import type { ContainerFiles, PackedFolder } from '../container/container-files.ts';
-import { holderData } from './holder.ts';
+import { shellOf, syncVolume } from '../storage/scripts.ts';
 import type { Pod } from './pod.ts';
 
 interface BackupOptions {
@@ -59,7 +59,7 @@ export function backupControl({ find, cluster, docker, clock }: BackupOptions): 
         await restorer.remove({ force: true });
       }
       // Otherwise a loss of power could take the restored files, and the store would be blamed.
-      await parts.holder.shell.run(`sync --file-system ${holderData}`);
+      await shellOf(find(node))(syncVolume);
       return (await disks.space(node)).entries;
     },
   };

@@ -27,9 +27,16 @@ const offsetReader: GivenFile = {
 };
 
 /** libfaketime reads the file by itself in a program that has its own `getenv`, or another architecture. */
-export function faketimeEnvironment(library: string): Readonly<Record<string, string>> {
+export function faketimeEnvironment(
+  library: string,
+  { environment }: PodSpec,
+  image: { readonly Env?: readonly string[] | null },
+): Readonly<Record<string, string>> {
+  const prefix = 'LD_PRELOAD=';
+  const own = environment?.['LD_PRELOAD'] ?? image.Env?.findLast(each => each.startsWith(prefix))?.slice(prefix.length);
   return {
-    LD_PRELOAD: `${offsetReader.path} ${library}`,
+    // An allocator or a sanitizer of the store must stay first.
+    LD_PRELOAD: [own, offsetReader.path, library].filter(Boolean).join(' '),
     FAKETIME_TIMESTAMP_FILE: `${holderClock}/${clockFile}`,
     FAKETIME_NO_CACHE: '1',
   };

@@ -12,7 +12,7 @@ import { present } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/time.ts';
 import { labelsOf } from '../labels.ts';
 import type { Peer } from '../network/direct/rules.ts';
-import type { NodeAddress, PodSpec } from '../spec.ts';
+import { dataPaths, type NodeAddress, type PodSpec } from '../spec.ts';
 import { HolderShell } from './holder-shell.ts';
 
 export interface HolderOptions {
@@ -87,7 +87,7 @@ function holderConfig(options: HolderOptions): Docker.ContainerCreateOptions {
       CapAdd: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER', 'CHOWN'],
       PidsLimit: mostProcesses,
       // What fills the disk of the node counts as memory of the holder.
-      Memory: ownBytes + (spec.data?.sizeBytes ?? defaultDataBytes),
+      Memory: ownBytes + Math.max(1, dataPaths(spec).length) * (spec.data?.sizeBytes ?? defaultDataBytes),
       Binds: options.volumes.map(({ name, inHolder }) => `${name}:${inHolder}`),
       ...(overlay && {
         Devices: [{ PathOnHost: tun, PathInContainer: tun, CgroupPermissions: 'rwm' }],

@@ -6,7 +6,7 @@
  */
 import type { NodeName } from '../../../base/names.ts';
 import { messageOfEngine, statusOf } from '../engine/engine.ts';
-import type { NodeAddress, PodSpec } from '../spec.ts';
+import { dataPaths, type NodeAddress, type PodSpec } from '../spec.ts';
 import { type TrialOptions, withTrialContainer } from '../trials/trials.ts';
 import { defaultDataBytes } from './holder.ts';
 import { HolderShell } from './holder-shell.ts';
@@ -26,7 +26,7 @@ interface DiskOptions extends TrialOptions {
 }
 
 export interface OwnDisks {
-  readonly byNode: ReadonlyMap<NodeName, OwnDisk>;
+  readonly byNode: ReadonlyMap<NodeName, readonly OwnDisk[]>;
   /** The faults that are unavailable for lack of disks, each with the reason. */
   readonly without?: Readonly<Partial<Record<'stall' | 'power' | 'disk', string>>>;
 }
@@ -42,7 +42,7 @@ export async function createOwnDisks(
 ): Promise<OwnDisks> {
   const { engine, realDisks, disks } = options;
   const without = (why: string): OwnDisks => {
-    const byNode = new Map<NodeName, OwnDisk>();
+    const byNode = new Map<NodeName, OwnDisk[]>();
     if (!nodes.some(({ spec }) => spec.data?.on === 'disk')) return { byNode, without: withoutRealDisks(why) };
     const disk = `data-on: disk uses the engine's own disk, with no size limit and no disk-full, because ${why}`;
     options.onNote?.(disk);
@@ -50,18 +50,23 @@ export async function createOwnDisks(
   };
   const noMount = whyNoMount(engine);
   if (noMount !== null) return without(noMount);
-  const created = new Map<NodeName, RealDisk>();
+  const created = new Map<NodeName, RealDisk[]>();
   const attempts = await Promise.allSettled(
-    nodes.map(async ({ node, spec: { data } }) => {
-      if (data && (realDisks || data.on === 'disk'))
-        created.set(node.name, await createDisk(data.sizeBytes ?? defaultDataBytes));
+    nodes.map(async ({ node, spec }) => {
+      if (!spec.data || !(realDisks || spec.data.on === 'disk')) return;
+      const own: RealDisk[] = [];
+      while (own.length < dataPaths(spec).length) {
+        const disk = await createDisk(spec.data.sizeBytes ?? defaultDataBytes);
+        disks.push(disk);
+        own.push(disk);
+      }
+      created.set(node.name, own);
     }),
   );
-  disks.push(...created.values());
   const failed = attempts.find(attempt => attempt.status === 'rejected');
   if (failed) return without((failed.reason as Error).message);
-  const why = created.size === 0 ? null : await whyUnseen([...created.values()], options);
-  if (why === null) return { byNode: created as Map<NodeName, OwnDisk> };
+  const why = created.size === 0 ? null : await whyUnseen([...created.values()].flat(), options);
+  if (why === null) return { byNode: created as Map<NodeName, OwnDisk[]> };
   return without(`the engine is not known to share this machine's loop devices: ${why}`);
 }
 

@@ -1,5 +1,5 @@
 /**
- * Takes from the disk of a dead node what was not synced, as when the power of its machine fails.
+ * Takes from the disks of a dead node what was not synced, as when the power of its machine fails.
  *
  *     copy the medium → shut the file system down → unmount → put the copy back → mount, which replays the journal
  *
@@ -13,14 +13,15 @@ import { type FileHandle, open } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { execa } from 'execa';
+import { assert } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { uniqueFolder } from '../../../base/own-folder.ts';
 import type { PowerControl } from '../../cluster.ts';
 import { perl, type Shell } from '../storage/scripts.ts';
 import { tearWrites } from '../storage/torn-writes.ts';
-import { holderData } from './holder.ts';
 import { OwnMount } from './own-mount.ts';
 import { type MountedDisk, mountOptions } from './real-disk.ts';
+import type { OwnData } from './volumes.ts';
 
 /** A power loss in progress, on a disk that was found where the engine says that it is mounted. */
 interface Outage {
@@ -29,7 +30,7 @@ interface Outage {
   readonly namespace: FileHandle;
   /** The medium at the moment of the loss. */
   readonly copy: FileHandle;
-  /** The script that makes the disk usable again, as long as it is not. */
+  /** The script that prepares the disk for being mounted again, as long as it is not usable. */
   repair: string | null;
 }
 
@@ -41,10 +42,11 @@ const keptByTear =
 const trace = '.ordeal-unsynced';
 
 export function powerControl(
-  diskOf: (node: NodeName) => MountedDisk,
+  dataOf: (node: NodeName) => Pick<OwnData, 'disks' | 'leftOut'>,
   shellOf: (node: NodeName) => Shell,
 ): Required<PowerControl> {
-  const outages = new Map<NodeName, Outage>();
+  const outages = new Map<NodeName, readonly Outage[]>();
+  const spared = new Set<string>();
   let hasTorn = false;
 
   async function restore(node: NodeName): Promise<void> {
@@ -54,19 +56,28 @@ export function powerControl(
     await shellOf(node)('true');
     await remount(outage);
     outages.delete(node);
-    await Promise.all([outage.namespace.close(), outage.copy.close()]);
+    await Promise.all(outage.flatMap(({ namespace, copy }) => [namespace.close(), copy.close()]));
   }
-  async function during<T>(node: NodeName, act: (outage: Outage) => Promise<T>): Promise<T> {
-    const outage = await outageOf(diskOf(node));
+  async function during<T>(node: NodeName, act: (outage: readonly Outage[]) => Promise<T>): Promise<T> {
+    const { disks, leftOut } = dataOf(node);
+    assert(disks.length > 0, `${node} has a real disk`);
+    const outage: Outage[] = [];
     outages.set(node, outage);
-    await onHost(outage, copyMedium);
+    for (const disk of disks) outage.push(await outageOf(disk));
+    for (const each of outage) await onHost(each, copyMedium);
+    for (const path of leftOut) spared.add(path);
     const result = await act(outage);
     await restore(node);
     return result;
   }
   return {
     restore,
-    limits: () => (hasTorn ? [keptByTear] : []),
+    limits: () => [
+      ...(hasTorn ? [keptByTear] : []),
+      ...(spared.size > 0
+        ? [`power losses did not reach ${[...spared].join(', ')}; list every data folder under data`]
+        : []),
+    ],
     lose: node => during(node, outage => cutPower(outage, dropDriveCache)),
     tear: (node, random) =>
       during(node, async outage => {
@@ -79,8 +90,8 @@ export function powerControl(
 }
 
 /** Rejects with `NOT_OWNED` unless the disk is mounted where the engine says, both for us and for the holder. */
-export async function requireVisible({ device, folder, holderPid }: MountedDisk): Promise<void> {
-  for (const path of [folder, `/proc/${holderPid}/root${holderData}`]) {
+export async function requireVisible({ device, folder, inHolder, holderPid }: MountedDisk): Promise<void> {
+  for (const path of [folder, `/proc/${holderPid}/root${inHolder}`]) {
     await using _ = await OwnMount.open({ device, folder: path });
   }
 }
@@ -97,19 +108,23 @@ async function outageOf(disk: MountedDisk): Promise<Outage> {
   }
 }
 
-async function cutPower(outage: Outage, whileUnmounted = ''): Promise<boolean> {
-  {
+async function cutPower(outages: readonly Outage[], whileUnmounted = ''): Promise<boolean> {
+  for (const outage of outages.toReversed()) {
     await using own = await OwnMount.open(outage.disk);
-    outage.repair = [unmount, whileUnmounted, mount].join('\n');
+    outage.repair = [unmount, whileUnmounted].join('\n');
     await onHost(outage, shutDown, own);
   }
-  await remount(outage);
-  return (await onHost(outage, isTraceGone)) === 'gone';
+  await remount(outages);
+  return (await Promise.all(outages.map(outage => onHost(outage, isTraceGone)))).every(word => word === 'gone');
 }
 
-async function remount(outage: Outage): Promise<void> {
-  if (outage.repair !== null) await onHost(outage, outage.repair);
-  outage.repair = null;
+/** A disk may be mounted inside an earlier one. */
+async function remount(outages: readonly Outage[]): Promise<void> {
+  for (const outage of outages.toReversed()) if (outage.repair !== null) await onHost(outage, outage.repair);
+  for (const outage of outages) {
+    if (outage.repair !== null) await onHost(outage, mount);
+    outage.repair = null;
+  }
 }
 
 /** `mirror` writes the chunks in which the medium and its copy differ, and counts them. Seeking with 3, SEEK_DATA, skips holes. */
@@ -154,15 +169,15 @@ const unmount = `
 name=$(basename "$device")
 number=$(cat "/sys/class/block/$name/dev")
 unmount='while [ "$(mountpoint -d "$0")" = "$1" ]; do umount "$0" 2>/dev/null || sleep 0.02; done'
-in_holder sh -c "$unmount" ${holderData} "$number"
+in_holder sh -c "$unmount" "$held" "$number"
 sh -c "$unmount" "$folder" "$number"
 while test -e "/sys/fs/ext4/$name"; do sleep 0.02; done`;
 
 const mount = `
 mount -t ext4 -o ${mountOptions} "$device" "$folder"
-in_holder sh -ec 'rm -f /dev/data; mknod /dev/data b $0 $1; mount -t ext4 -o ${mountOptions} /dev/data ${holderData}; rm /dev/data' $(echo "$number" | tr : ' ')`;
+in_holder sh -ec 'rm -f /dev/data; mknod /dev/data b $0 $1; mount -t ext4 -o ${mountOptions} /dev/data "$held"; rm /dev/data' $(tr : ' ' <"/sys/class/block/$(basename "$device")/dev")`;
 
-const isTraceGone = `in_holder sh -c 'test -e $0 && rm $0 || echo gone' ${holderData}/${trace}`;
+const isTraceGone = `in_holder sh -c 'test -e "$0" && rm "$0" || echo gone' "$held"/${trace}`;
 
 /**
  * In a process group of its own: a Ctrl-C must not end it halfway, and when its time is over, nothing of it goes on. The script
@@ -174,7 +189,7 @@ async function onHost({ disk, namespace, copy }: Outage, script: string, own?: O
     'timeout',
     ['--signal=KILL', String(scriptMs / 1000), 'sh', '-ec', `${inHolder}\n${script}`],
     {
-      env: { device: disk.device, folder: disk.folder, LC_ALL: 'C' },
+      env: { device: disk.device, folder: disk.folder, held: disk.inHolder, LC_ALL: 'C' },
       stdio: [
         'ignore',
         'pipe',

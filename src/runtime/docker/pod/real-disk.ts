@@ -57,6 +57,7 @@ export interface RealDisk extends AsyncDisposable {
 export interface MountedDisk extends Pick<RealDisk, 'device' | 'medium'> {
   /** Where the engine says that it is mounted. */
   readonly folder: string;
+  readonly inHolder: string;
   /** The process whose mounts are those of the holder, according to the engine. */
   readonly holderPid: number;
 }
@@ -97,20 +98,26 @@ export async function createDisk(wantedBytes: number): Promise<RealDisk> {
   }
 }
 
-export function stallControl(diskOf: (node: NodeName) => Pick<MountedDisk, 'device' | 'folder'>): StallControl {
+export function stallControl(
+  disksOf: (node: NodeName) => readonly Pick<MountedDisk, 'device' | 'folder'>[],
+): StallControl {
   return {
     async stall(node) {
-      await using mount = await OwnMount.open(diskOf(node));
-      await mount.freeze();
+      for (const disk of disksOf(node)) {
+        await using mount = await OwnMount.open(disk);
+        await mount.freeze();
+      }
     },
-    async isStalled(node) {
-      await using mount = await OwnMount.open(diskOf(node));
-      const wasMoving = await mount.freeze();
-      if (wasMoving) await mount.thaw();
-      return !wasMoving;
-    },
-    resume: async node => await thaw(diskOf(node)),
+    isStalled: async node => (await Promise.all(disksOf(node).map(isFrozen))).some(Boolean),
+    resume: async node => void (await Promise.all(disksOf(node).map(thaw))),
   };
+}
+
+async function isFrozen(disk: Pick<MountedDisk, 'device' | 'folder'>): Promise<boolean> {
+  await using mount = await OwnMount.open(disk);
+  const wasMoving = await mount.freeze();
+  if (wasMoving) await mount.thaw();
+  return !wasMoving;
 }
 
 /** Idempotent. */

@@ -1,9 +1,13 @@
 /** The volumes of a node, which its holder mounts as well: for its data, the offset of its clock, and its wrapper. */
+import type Docker from 'dockerode';
+import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
+import { shellWord } from '../../../base/text.ts';
+import { isFolderIn } from '../container/container-files.ts';
 import type { Engine } from '../engine/engine.ts';
 import { createOwnVolume, type OwnVolume } from '../ownership.ts';
 import { controlFolder } from '../points/channel.ts';
-import type { PodSpec } from '../spec.ts';
+import { dataPaths, type PodSpec } from '../spec.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData } from './holder.ts';
 import type { OwnDisk } from './own-disks.ts';
 import { type MountedDisk, mountOptions } from './real-disk.ts';
@@ -17,20 +21,25 @@ export interface Volume extends OwnVolume {
   readonly inSystem: string;
 }
 
-/** The data of a node, on a volume that the run created. Filling, wiping and damaging it need this handle. */
+/** The data of a node, on volumes that the run created. Filling, wiping and damaging it need this handle. */
 export interface OwnData {
-  /** Has the volume at `holderData`, and no folder of the host. */
+  /** Has the volumes, and no folder of the host. */
   readonly shell: Holder['shell'];
-  /** Null for a volume in memory or on the engine's own disk. */
-  readonly disk: MountedDisk | null;
-  /** Null if the volume has no limit, and so must not be filled. */
+  /** Where the holder has them: one at `holderData`, and several at their own paths below it. */
+  readonly folders: readonly string[];
+  /** None for volumes in memory or on the engine's own disk. */
+  readonly disks: readonly MountedDisk[];
+  /** The store's other writable volumes. */
+  readonly leftOut: readonly string[];
+  /** Of each volume. Null if they have no limit, and so must not be filled. */
   readonly sizeBytes: number | null;
 }
 
 interface VolumeOptions {
   readonly engine: Engine;
   readonly run: string;
-  readonly disk: OwnDisk | null;
+  /** One for each data folder, or none. */
+  readonly disks: readonly OwnDisk[];
   readonly wraps: boolean;
 }
 
@@ -44,8 +53,8 @@ const journalBytes = 512 * 1024 * 1024;
  */
 export async function createVolumes(
   node: NodeName,
-  { data, faketimeLibrary }: PodSpec,
-  { engine, run, disk, wraps }: VolumeOptions,
+  spec: PodSpec,
+  { engine, run, disks, wraps }: VolumeOptions,
 ): Promise<readonly Volume[]> {
   const create = (kind: string, DriverOpts: DriverOptions): Promise<OwnVolume> =>
     createOwnVolume(
@@ -54,9 +63,19 @@ export async function createVolumes(
       { Name: `ordeal-${run}-${node}-${kind}`, Driver: 'local', DriverOpts },
     );
   const volumes: Volume[] = [];
-  if (data) {
-    const { options, ...size } = storageOf(data, disk);
-    volumes.push({ ...(await create('data', options)), ...size, disk, inHolder: holderData, inSystem: data.path });
+  const { data, faketimeLibrary } = spec;
+  const paths = dataPaths(spec);
+  for (const [at, inSystem] of paths.entries()) {
+    const disk = disks[at] ?? null;
+    const { options, ...size } = storageOf(present(data), disk);
+    const inHolder = paths.length === 1 ? holderData : holderData + inSystem;
+    volumes.push({
+      ...(await create(at === 0 ? 'data' : `data${at + 1}`, options)),
+      ...size,
+      disk,
+      inHolder,
+      inSystem,
+    });
   }
   if (faketimeLibrary !== undefined) {
     const own = await create('clock', inMemory(clockBytes));
@@ -83,16 +102,34 @@ function inMemory(sizeBytes: number): DriverOptions {
   return { type: 'tmpfs', device: 'tmpfs', o: `size=${sizeBytes},mode=1777` };
 }
 
-/** Prepares the data volume for the store. Undefined for a node without one. */
-export async function handOver(volumes: readonly Volume[], { shell, container }: Holder): Promise<OwnData | undefined> {
-  const volume = volumes.find(({ inHolder }) => inHolder === holderData);
-  if (!volume) return undefined;
-  const { sizeBytes = null } = volume;
-  // On a disk, a new volume belongs to root.
-  if (volume.disk || sizeBytes === null) await shell.run(`chmod 1777 ${holderData}`);
-  if (!volume.disk) return { shell, sizeBytes, disk: null };
-  // A store may take this folder for data.
-  await shell.run(`rmdir ${holderData}/lost+found`);
-  const { State } = await container.inspect();
-  return { shell, sizeBytes, disk: { ...volume.disk, folder: volume.mountpoint, holderPid: State.Pid } };
+/** Prepares the data volumes for the store. Undefined for a node without one. */
+export async function handOver(
+  volumes: readonly Volume[],
+  { shell, container }: Holder,
+): Promise<Omit<OwnData, 'leftOut'> | undefined> {
+  const own = volumes.filter(({ inHolder }) => inHolder.startsWith(holderData));
+  if (own.length === 0) return undefined;
+  const disks: MountedDisk[] = [];
+  for (const { disk, sizeBytes, inHolder, mountpoint } of own) {
+    // On a disk, a new volume belongs to root.
+    if (disk || sizeBytes === undefined) await shell.run(`chmod 1777 ${shellWord(inHolder)}`);
+    if (!disk) continue;
+    // A store may take this folder for data.
+    await shell.run(`rmdir ${shellWord(inHolder)}/lost+found`);
+    disks.push({ ...disk, folder: mountpoint, inHolder, holderPid: (await container.inspect()).State.Pid });
+  }
+  return { shell, disks, sizeBytes: own[0]?.sizeBytes ?? null, folders: own.map(({ inHolder }) => inHolder) };
+}
+
+/** The paths of the container's writable volumes, except these. They include those that its image declares. */
+export async function otherVolumes(
+  container: Docker.Container,
+  volumes: readonly Volume[],
+): Promise<readonly string[]> {
+  const { Mounts: mounts } = await container.inspect();
+  const paths = mounts.filter(({ RW, Type }) => RW && Type !== 'tmpfs').map(({ Destination }) => Destination);
+  const others = paths.filter(path => volumes.every(({ inSystem }) => inSystem !== path)).toSorted();
+  // A single file is configuration. If a mount is broken, the start of the node says so.
+  const areFolders = await Promise.all(others.map(path => isFolderIn(container, path).catch(() => true)));
+  return others.filter((_, at) => areFolders[at]);
 }

@@ -25,6 +25,8 @@ const finishSignal = '63';
 const killSignal = '64';
 
 const order = `${controlFolder}/record`;
+/** While it exists, a store that ends after it was declined asynchronous I/O starts again without a recording. */
+const firstStart = `${controlFolder}/first-start`;
 const log = `${controlFolder}/calls`;
 const finishing = { withinMs: 60_000, everyMs: 30 };
 const chunkBytes = 6 * 1024 * 1024;
@@ -33,16 +35,23 @@ const bootId = '/proc/sys/kernel/random/boot_id';
 
 export class DockerRecorder implements CrashStateControl {
   readonly subnet: string;
+  readonly leftOut: readonly string[];
   private readonly options: RecorderOptions;
 
   constructor(options: RecorderOptions) {
     this.options = options;
     this.subnet = options.subnet;
+    this.leftOut = [...new Set(options.pods.flatMap(({ parts }) => parts.data?.leftOut ?? []))];
   }
 
   /** Call before the nodes start. */
   async begin(): Promise<void> {
     await Promise.all(this.options.pods.map(pod => orderRecording(pod, true)));
+    await Promise.all(this.options.pods.map(({ parts }) => parts.holder.shell.run(`touch ${firstStart}`)));
+  }
+
+  async noteStarted(): Promise<void> {
+    await Promise.all(this.options.pods.map(({ parts }) => parts.holder.shell.run(`rm ${firstStart}`)));
   }
 
   async unrecorded(): Promise<readonly NodeName[]> {

@@ -2,13 +2,12 @@
  * Puts the seccomp wrapper (`wrapper/`) in front of a container's entry point. The image is not changed.
  */
 import type Docker from 'dockerode';
-import { present } from '../../../base/assert.ts';
 import { OrdealError } from '../../../base/errors.ts';
 import { packageFile } from '../../../base/package-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from '../container/give-file.ts';
 import { ensureImage } from '../engine/image.ts';
 import type { PodParts } from '../pod/pod.ts';
-import type { PodSpec } from '../spec.ts';
+import { dataPaths, type PodSpec } from '../spec.ts';
 import { remembered } from '../trials/remembered.ts';
 import { type TrialOptions, withTrialContainer } from '../trials/trials.ts';
 import { controlFolder, createChannel } from './channel.ts';
@@ -66,7 +65,7 @@ export function wrapped(spec: PodSpec, image: ImageCommand): PodSpec {
   const ptrace = capAdd.some(name => /^(CAP_)?(SYS_PTRACE|ALL)$/i.test(name)) ? 'keep-ptrace' : 'drop-ptrace';
   return {
     ...spec,
-    entrypoint: [wrapper.path, present(spec.data).path, controlFolder, ptrace],
+    entrypoint: [wrapper.path, dataPaths(spec).join(':'), controlFolder, ptrace],
     command: commandLine(spec, image),
     capAdd: [...capAdd, 'SYS_PTRACE'],
     // The wrapper is an init process itself.

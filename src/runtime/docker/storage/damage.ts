@@ -41,7 +41,7 @@ function listFiles(pattern: string): string {
   const print = String.raw`\( -newer ${installedAt} -printf '%s 1 %P\0' -o -printf '%s 0 %P\0' \)`;
   const encode = String.raw`$/ = "\0"; print sort map { /^(\d+ \d) (.*)\0/s; unpack("H*", $2) . " $1\n" } <STDIN>`;
   return `test -e ${installedAt} || ${markInstalled}
-(set -o pipefail; cd ${holderData} && find . -xdev -type f -size +0 ! -name '.ordeal-*' ${matches} ${print} | ${perl(encode)})`;
+(set -o pipefail; cd ${holderData} && find . -type f -size +0 ! -name '.ordeal-*' ${matches} ${print} | ${perl(encode)})`;
 }
 
 /** Stores preallocate with holes, 0x00 or 0xff. Shorter runs of those bytes belong to the data around them. 3 is SEEK_DATA. */

@@ -1,16 +1,16 @@
 /** Replaces the content of a node's data volume. One script in the holder reads the entries and their bytes from its input. */
 import { type Content, type FolderEntry, type FolderImage, pageBytes } from '../../crash-states.ts';
 import { notOwned } from '../ownership.ts';
-import { holderData } from '../pod/holder.ts';
 import type { Pod } from '../pod/pod.ts';
-import { perl } from './scripts.ts';
+import { findEntries, perl } from './scripts.ts';
 
 const restoreMs = 120_000;
 
 /** The node must be dead. Throws `NOT_OWNED` unless its data is on a volume of the run. */
-export async function restoreFolder({ name, parts: { data } }: Pod, image: FolderImage): Promise<void> {
-  if (!data) throw notOwned(`the data of ${name}`);
-  const script = `find ${holderData} -mindepth 1 -delete && ${perl(writeEntries)}`;
+export async function restoreFolder(pod: Pod, image: FolderImage): Promise<void> {
+  const { data } = pod.parts;
+  if (!data) throw notOwned(`the data of ${pod.name}`);
+  const script = `${findEntries(pod)} -delete && ${perl(writeEntries)}`;
   await data.shell.run(script, restoreMs, Buffer.concat(image.flatMap(inputFor)));
 }
 
@@ -45,7 +45,7 @@ while (my $line = <STDIN>) {
   my $path = data($id);
   if ($kind eq "symbolic-link") { symlink(pack("H*", $last), $path) or die "$path: $!\n"; next }
   if ($kind eq "hard-link") { link(data($last), $path) or die "$path: $!\n"; next }
-  if ($kind eq "folder") { $id eq "" or mkdir($path) or die "$path: $!\n" }
+  if ($kind eq "folder") { -d $path or mkdir($path) or die "$path: $!\n" }
   else {
     my $file = opened($path, O_WRONLY | O_CREAT | O_EXCL);
     truncate($file, $last) or die "$path: $!\n";

@@ -7,7 +7,7 @@ import { notOwned } from '../ownership.ts';
 import { holderData } from '../pod/holder.ts';
 import type { Pod } from '../pod/pod.ts';
 
-/** Runs a script in the holder of one node. */
+/** Runs a script in the holder of one node. The array `folders` has the paths of its data volumes. */
 export type Shell = (script: string) => Promise<string>;
 
 /** A script may have to read the whole volume. */
@@ -16,7 +16,16 @@ const scriptMs = 60_000;
 /** Throws `NOT_OWNED` for a node whose data is not on a volume of the run. */
 export function shellOf({ name, parts: { data } }: Pod): Shell {
   if (!data) throw notOwned(`the data of ${name}`);
-  return script => data.shell.run(script, scriptMs);
+  return script => data.shell.run(`folders=(${data.folders.map(shellWord).join(' ')})\n${script}`, scriptMs);
+}
+
+/** A `find` command for all that is on the volumes, except the folders that lead to one. */
+export function findEntries({ parts: { data } }: Pod): string {
+  const fixed = data?.folders.flatMap(folder =>
+    Array.from(`${folder}/`.matchAll(/(?!^)\//g), ({ index }) => folder.slice(0, index)),
+  );
+  const tests = Array.from(new Set(fixed), path => `! -samefile ${shellWord(path)}`);
+  return `find ${holderData} -mindepth 1 ${tests.join(' ')}`;
 }
 
 export const pageBytes = 4096;
@@ -39,9 +48,10 @@ export function perl(program: string, ...values: readonly (string | number)[]): 
 
 /** Only reads the volume, so unsynced pages stay unsynced. */
 export const saveCopy = `rm -rf ${copyFolder} && mkdir ${copyFolder} &&
-(cd ${holderData} && find . -xdev -type f -exec cp -P --parents --sparse=always --reflink=never -t ${copyFolder} {} +)`;
+(cd ${holderData} && find . -type f -exec cp -P --parents --sparse=always --reflink=never -t ${copyFolder} {} +)`;
 
-export const syncVolume = `sync --file-system ${holderData}`;
+export const eachFolder = `"\${folders[@]}"`;
+export const syncVolume = `sync --file-system ${eachFolder}`;
 
 export function pathOf(id: string): string {
   return Buffer.from(id, 'hex')

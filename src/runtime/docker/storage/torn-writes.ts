@@ -13,11 +13,11 @@ import type { Random } from '../../../base/random.ts';
 import { groupBy } from '../../../base/group-by.ts';
 import type { TornWrites } from '../../storage.ts';
 import { holderData } from '../pod/holder.ts';
-import { pageBytes, pathOf, perl, rowsOf, saveCopy, type Shell, syncVolume } from './scripts.ts';
+import { eachFolder, pageBytes, pathOf, perl, rowsOf, saveCopy, type Shell, syncVolume } from './scripts.ts';
 
 export async function tearWrites(run: Shell, losePower: () => Promise<boolean>, random: Random): Promise<TornWrites> {
   // On ext4, syncing a directory commits the journal without flushing the files.
-  await run(`${saveCopy} && touch ${holderData} && sync ${holderData}`);
+  await run(`${saveCopy} && touch ${eachFolder} && sync ${eachFolder}`);
   const isLost = await losePower();
   const unsynced = rowsOf(await run(listLostPages)).flatMap(([id = '', ...offsets]) => offsets.map(at => ({ id, at })));
   const kept = survivors(unsynced, random);
@@ -43,7 +43,7 @@ const comparePages = String.raw`
 $/ = "\0";
 my %seen;
 for my $id (sort map { chomp; unpack("H*", $_) } <STDIN>) {
-  next if !-f copy($id) || $seen{(lstat data($id))[1]}++;
+  next if !-f copy($id) || $seen{join " ", (lstat data($id))[0, 1]}++;
   my ($latest, $durable) = map { opened($_, O_RDONLY) } copy($id), data($id);
   my ($size, @lost) = (-s $latest || 0);
   for (my $chunk = 0; $chunk < $size; $chunk += 65536) {
@@ -58,7 +58,7 @@ for my $id (sort map { chomp; unpack("H*", $_) } <STDIN>) {
   print "$id @lost\n" if @lost;
 }`;
 
-const listLostPages = String.raw`find ${holderData} -xdev -type f -printf '%P\0' | ${perl(comparePages)}`;
+const listLostPages = String.raw`find ${holderData} -type f -printf '%P\0' | ${perl(comparePages)}`;
 
 const writeBack = `
 while (<STDIN>) {

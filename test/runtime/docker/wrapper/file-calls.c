@@ -11,9 +11,10 @@ void fail(const char *what) {
 
 static void print_patterns(void) {
   char *path = NULL;
+  strcpy(folders[folder_count++].path, "/data");
   for (size_t room = 0; getdelim(&path, &room, 0, stdin) > 0;) {
     char pattern[NAME_BYTES] = "(outside)";
-    const char *inside = relative_to("/data", path);
+    const char *inside = data_name(path);
     if (inside) pattern_of_path(inside, false, pattern);
     puts(pattern);
   }

@@ -14,7 +14,7 @@ import { buildSanitized } from './sanitized.ts';
 const folder = temporaryFolder('wrapper');
 let program;
 beforeAll(() => {
-  const parts = ['calls.c', 'open-files.c', 'unsynced.c'];
+  const parts = ['calls.c', 'folders.c', 'open-files.c', 'unsynced.c'];
   program = buildSanitized({ folder: folder.path, name: 'file-calls', parts });
 });
 afterAll(() => folder[Symbol.dispose]());

@@ -1,9 +1,10 @@
 /**
- * The state from which the nodes were started: the last calls on each file, which of them were lost, and which acknowledged writes
+ * The state from which the nodes were started: the last file calls in the order of time, which of them were lost, and which acknowledged writes
  * depended on them.
  */
+import { sum } from '../../../../base/sum.ts';
 import { countOf } from '../../../../base/text.ts';
-import type { ExplainedFile, ExplainedState } from '../../../../run/crash-states/explanation.ts';
+import type { ExplainedState } from '../../../../run/crash-states/explanation.ts';
 import { showDuration, showForeign } from '../../../format.ts';
 import { crashStateHeadline, fateWords } from '../../../terminal/crash-state.ts';
 import { element } from '../../parts/dom.ts';
@@ -19,15 +20,16 @@ const mostWrites = 8;
 export function crashState(context: Context): HTMLElement | null {
   const crash = context.report.data.run?.facts.crashState;
   if (!crash) return null;
-  const headings = [numberHeading('before the crash'), 'call', 'afterwards'];
-  const rows = crash.files.flatMap(file => rowsOf(file, crash));
+  const headings = [numberHeading('before the crash'), 'node', 'call', 'afterwards'];
+  const moreLost = sum(crash.files.map(file => file.moreLost));
   return frame(
     { id: 'crash-state', title: 'Crash state', state: context.state },
     element('p', {}, element('strong', {}, showForeign(crashStateHeadline(crash), longest))),
     element('p', {}, showForeign(crash.sentences.join(' '), longest)),
     dependentWrites(context, crash),
-    element('p', { class: 'remedy' }, showForeign(crash.remedy, longest)),
-    element('div', { class: 'wide' }, dataTable('file-calls', headings, rows)),
+    crash.remedy ? element('p', { class: 'remedy' }, showForeign(crash.remedy, longest)) : null,
+    element('div', { class: 'wide' }, dataTable('file-calls', headings, rowsOf(crash))),
+    moreLost > 0 ? element('p', {}, `${countOf(moreLost, 'more lost call')} not shown.`) : null,
   );
 }
 
@@ -47,19 +49,18 @@ function dependentWrites({ report, state }: Context, { time }: ExplainedState): 
   return element('div', {}, 'Acknowledged writes that did not survive it:', element('ul', {}, ...items));
 }
 
-function rowsOf({ node, path, calls, moreLost }: ExplainedFile, crash: ExplainedState): readonly HTMLElement[] {
-  const more = moreLost > 0 ? ` (${countOf(moreLost, 'earlier lost call')} not shown)` : '';
-  const heading = element('th', { colspan: 3 }, showForeign(`${node}: ${path}${more}`, longest));
-  return [
-    element('tr', { class: 'file' }, heading),
-    ...calls.map(({ time, text, fate }) =>
+function rowsOf(crash: ExplainedState): readonly HTMLElement[] {
+  return crash.files
+    .flatMap(({ node, calls }) => calls.map(call => ({ node, ...call })))
+    .toSorted((one, other) => one.time - other.time)
+    .map(({ node, time, text, fate }) =>
       element(
         'tr',
         { class: `fate-${fate}` },
         numberCell(fate === 'next' ? '' : showDuration(Math.max(0, crash.time - time))),
+        element('td', {}, showForeign(node, longest)),
         element('td', {}, showForeign(text, longest)),
         element('td', {}, fateWords[fate]),
       ),
-    ),
-  ];
+    );
 }

@@ -1,7 +1,6 @@
 // Writes the log of a recording. It grows in `calls.part` over all restarts, and becomes `calls` when it is closed.
 #include "recording.h"
 #include <sys/uio.h>
-#include <time.h>
 
 #define MAGIC 0x6f63
 #define MOST_BYTES (128L << 20)
@@ -17,7 +16,6 @@ struct record {
   __u64 time_ns, inode, offset, length;
 };
 
-const char *data_folder;
 static int control, file = -1;
 static off_t cost;
 static __u64 time_ns;
@@ -38,11 +36,21 @@ bool is_log_full(void) {
   return cost > MOST_BYTES;
 }
 
-// Sets the time of the following records. All containers of an engine have this clock.
-void stamp_log(void) {
+long clock_ns(clockid_t clock) {
   struct timespec now;
-  clock_gettime(CLOCK_MONOTONIC, &now);
-  time_ns = now.tv_sec * 1000000000ULL + now.tv_nsec;
+  clock_gettime(clock, &now);
+  return now.tv_sec * 1000000000L + now.tv_nsec;
+}
+
+// Sets the time of the following records. All containers of an engine have this clock.
+long stamp_log(void) {
+  return time_ns = clock_ns(CLOCK_MONOTONIC);
+}
+
+// Each data folder has inode numbers of its own, so the highest byte tells the folder.
+__u64 identity_of(const struct subject *subject) {
+  __u64 folder = (folder_of(subject->path) ?: folders) - folders;
+  return folder << 56 | (subject->status.st_ino & ((1ULL << 56) - 1));
 }
 
 void close_log(void) {
@@ -65,7 +73,7 @@ static void append(struct record record, const char *text, const void *bytes) {
 
 // Adds the path within the data folder, and its pattern. Returns the end of the text.
 static char *add_path(char *text, const char *path, mode_t mode) {
-  const char *inside = relative_to(data_folder, path) ?: path;
+  const char *inside = data_name(path) ?: path;
   text = stpcpy(text, inside) + 1;
   pattern_of_path(inside, S_ISDIR(mode), text);
   return text + strlen(text) + 1;
@@ -77,7 +85,7 @@ static void append_about(struct record record, const struct subject *subject, co
   char *end = add_path(text, subject->path, status->st_mode);
   if (second) end = record.type == RENAMED ? add_path(end, second, status->st_mode) : stpcpy(end, second) + 1;
   record.text_bytes = end - text;
-  record.inode = status->st_ino;
+  record.inode = identity_of(subject);
   record.mode = status->st_mode;
   record.user = status->st_uid;
   record.group = status->st_gid;
@@ -106,6 +114,27 @@ void log_rename(const struct subject *subject, const char *to) {
   append_about((struct record){.type = RENAMED}, subject, to, NULL);
 }
 
+void log_written(const struct subject *subject, struct range range, const char *bytes) {
+  struct record record = {.type = WRITTEN, .offset = range.offset, .length = range.length};
+  if (bytes[0] || memcmp(bytes, bytes + 1, range.length - 1)) record.data_bytes = range.length;
+  append_about(record, subject, NULL, bytes);
+}
+
+void log_hole(const struct subject *subject, struct range range) {
+  append_about((struct record){.type = PUNCHED, .offset = range.offset, .length = range.length}, subject, NULL, NULL);
+}
+
+// The record has the time of the return, and its bytes are the time of the entry.
+void log_sync(const struct subject *subject, struct range range, int flags, long entry_ns) {
+  struct record record = {.type = SYNCED, .flags = flags, .offset = range.offset, .length = range.length, .data_bytes = sizeof entry_ns};
+  append_about(record, subject, NULL, &entry_ns);
+}
+
+// From then until now, mapped files had changes that were not logged yet.
+void log_unseen(long since_ns) {
+  append((struct record){.type = UNSEEN, .offset = since_ns}, NULL, NULL);
+}
+
 // Logs this part of the file, as far as it exists.
 void log_bytes(const struct subject *subject, int fd, off_t offset, off_t length) {
   static char bytes[CHUNK_BYTES];
@@ -113,8 +142,7 @@ void log_bytes(const struct subject *subject, int fd, off_t offset, off_t length
     ssize_t count = pread(fd, bytes, MIN(CHUNK_BYTES, end - offset), offset);
     if (count < 0) log_gap("unreadable", subject->path);
     if (count <= 0) return;
-    bool is_zero = bytes[0] == 0 && !memcmp(bytes, bytes + 1, count - 1);
-    append_about((struct record){.type = WRITTEN, .offset = offset, .length = count, .data_bytes = is_zero ? 0 : count}, subject, NULL, bytes);
+    log_written(subject, (struct range){offset, count}, bytes);
     offset += count;
   }
 }

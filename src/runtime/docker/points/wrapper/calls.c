@@ -65,7 +65,7 @@ ssize_t read_memory(pid_t thread, __u64 address, void *into, size_t bytes) {
   return length;
 }
 
-bool path_of_mapping(pid_t thread, __u64 address, char *path) {
+static bool path_of_mapping(pid_t thread, __u64 address, char *path) {
   char line[PATH_MAX];
   sprintf(line, "/proc/%d/maps", thread);
   FILE *maps = fopen(line, "r");
@@ -107,13 +107,6 @@ static bool path_argument(const struct seccomp_notif *request, enum form form, i
   return path_at(request->pid, arguments[2 * which], arguments[2 * which + 1], path);
 }
 
-// NULL for a path outside the data folder.
-const char *relative_to(const char *data, const char *path) {
-  size_t length = strlen(data);
-  if (strncmp(path, data, length)) return NULL;
-  return path[length] == '/' ? path + length + 1 : path[length] ? NULL : ".";
-}
-
 bool is_open_call(const struct seccomp_notif *request) {
 #ifdef SYS_open
   if (request->data.nr == SYS_open) return true;
@@ -121,8 +114,8 @@ bool is_open_call(const struct seccomp_notif *request) {
   return request->data.nr == SYS_openat;
 }
 
-bool opens_data_file(const struct seccomp_notif *request, const char *data, char *path) {
-  return path_argument(request, request->data.nr == SYS_openat ? PATH_AT : PATH, 0, path) && relative_to(data, path);
+bool opens_data_file(const struct seccomp_notif *request, char *path) {
+  return path_argument(request, request->data.nr == SYS_openat ? PATH_AT : PATH, 0, path) && data_name(path);
 }
 
 // Characters that are special in JSON or in a glob become the wildcard `?`.
@@ -170,10 +163,10 @@ static unsigned long removals;
 
 // NULL unless it is an existing file or folder in the data folder. If the path was just read from a descriptor, the file
 // exists, or the path would end with " (deleted)". Then a regular file that was seen lately needs no system call.
-static const struct file *data_file(const char *data, const char *path, bool is_open) {
+static const struct file *data_file(const char *path, bool is_open) {
   static struct file recent[16];
   static size_t turn;
-  const char *inside = relative_to(data, path);
+  const char *inside = data_name(path);
   if (!inside) return NULL;
   for (const struct file *file = recent; is_open && file < recent + COUNT(recent); file++) {
     if (file->removals == removals && !file->is_folder && !strcmp(file->path, path)) return file;
@@ -190,7 +183,7 @@ static const struct file *data_file(const char *data, const char *path, bool is_
 }
 
 // False unless the call is on an existing file or folder in the data folder.
-bool describe(const struct seccomp_notif *request, const char *data, struct call *call) {
+bool describe(const struct seccomp_notif *request, struct call *call) {
   const struct known *kind = known;
   while (kind->number != request->data.nr) kind++;
   const __u64 *arguments = request->data.args;
@@ -203,14 +196,14 @@ bool describe(const struct seccomp_notif *request, const char *data, struct call
     : kind->form == MAPPING ? path_of_mapping(request->pid, arguments[0], path)
     : path_argument(request, kind->form, 0, path);
   if (!found && has_descriptor && errno == EACCES) record_unreadable();
-  const struct file *file = found ? data_file(data, path, has_descriptor) : NULL;
+  const struct file *file = found ? data_file(path, has_descriptor) : NULL;
   if (!file) return false;
   strcpy(call->path, file->name);
   strcpy(call->pattern, file->pattern);
   call->to[0] = 0;
   bool renames = !strcmp(kind->name, "rename");
   if (renames && path_argument(request, kind->form, 1, path)) {
-    copy_name(call->to, relative_to(data, path) ?: path, file->is_folder);
+    copy_name(call->to, data_name(path) ?: path, file->is_folder);
   }
   if (renames || !strcmp(kind->name, "unlink")) removals++;
   return true;

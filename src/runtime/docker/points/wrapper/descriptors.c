@@ -68,11 +68,11 @@ static int open_as(pid_t thread, const char *path, int flags, mode_t mode) {
 }
 
 // Carries out an open call on a data file. False if the call still needs a response.
-bool place_descriptor(int listener, const struct seccomp_notif *request, const char *data) {
+bool place_descriptor(int listener, const struct seccomp_notif *request) {
   const __u64 *rest = request->data.args + (request->data.nr == SYS_openat ? 2 : 1);
   char path[PATH_MAX];
   struct stat file;
-  if (!opens_data_file(request, data, path) || (!lstat(path, &file) && !S_ISREG(file.st_mode))) return false;
+  if (!opens_data_file(request, path) || (!lstat(path, &file) && !S_ISREG(file.st_mode))) return false;
   int flags = rest[0], number = free_number(request->pid);
   if (number < 0 || ioctl(listener, SECCOMP_IOCTL_NOTIF_ID_VALID, &request->id)) return false;
   int own = open_as(request->pid, path, flags, rest[1]);

@@ -9,7 +9,9 @@
 // The call that runs now.
 static struct {
   char path[PATH_MAX], target[PATH_MAX];
-  bool is_found, existed, syncs;
+  bool is_found, existed;
+  // O_SYNC, O_DSYNC or 0.
+  int syncs;
   struct stat status;
   // Our own descriptor for its file, or -1.
   int own;
@@ -32,13 +34,13 @@ static void before_write(const struct stopped *call, int fd) {
   sprintf(info, "/proc/%d/fdinfo/%d", call->thread, fd);
   long flags = field_of(info, "flags:");
   now.offset = offset_of_write(call, flags, field_of(info, "pos:"));
-  now.syncs = flags & O_DSYNC || (call->number == SYS_pwritev2 && call->arguments[5] & (RWF_DSYNC | RWF_SYNC));
+  int own = call->number == SYS_pwritev2 ? call->arguments[5] : 0;
+  now.syncs = (flags & O_SYNC) | (own & RWF_SYNC ? O_SYNC : 0) | (own & RWF_DSYNC ? O_DSYNC : 0);
   // Its thread has just been killed, so the call never runs.
   if (flags < 0 || now.offset < 0) now.is_found = false;
 }
 
-void before_call(const struct stopped *call) {
-  const struct watched *kind = watched_call(call->number);
+static void find_file(const struct stopped *call, const struct watched *kind) {
   now.own = -1;
   now.is_found = path_of_call(call, kind->file, now.path);
   if (!now.is_found) return;
@@ -56,63 +58,78 @@ void before_call(const struct stopped *call) {
   if (now.is_found && kind->watch == WRITE) before_write(call, fd);
 }
 
-static void log_sync(const struct subject *subject, int flags) {
-  log_mapped_pages(subject->status.st_ino);
-  log_file(SYNCED, flags, subject);
+void before_call(const struct stopped *call) {
+  const struct watched *kind = watched_call(call->number);
+  find_file(call, kind);
+  if (kind->watch == SYNC_ALL) now.is_found = begin_folder_syncs(call);
+  if (kind->watch == SYNC_MAPPING) now.is_found = begin_mapping_syncs(call);
+  if (!now.is_found || (kind->watch != FULL_SYNC && kind->watch != DATA_SYNC)) return;
+  begin_sync(call->thread, &(struct subject){now.path, now.status}, WHOLE_FILE, kind->watch == FULL_SYNC ? 0 : DATA_ONLY);
 }
 
-static void after_write(const struct subject *subject, const long *result) {
-  off_t length = result ? *result : UNKNOWN_WRITE_BYTES;
-  log_bytes(subject, now.own, now.offset, length);
-  forget_pages(subject->status.st_ino, now.offset, length);
-  // Such a write saves only its own bytes. Taking it for more leaves out states, but invents none.
-  if (now.syncs) log_sync(subject, 0);
+// A page of a mapped file is logged whole, because it may have other changes too.
+static void log_range(const struct subject *subject, struct range range) {
+  if (range.length <= 0) return;
+  if (forget_pages(subject, range, false)) log_mapped_pages(subject, range);
+  else log_bytes(subject, now.own, range.offset, range.length);
+}
+
+static void after_write(pid_t thread, const struct subject *subject, const long *result) {
+  struct range range = {now.offset, result ? *result : UNKNOWN_WRITE_BYTES};
+  log_range(subject, range);
+  if (now.syncs && range.length > 0) begin_sync(thread, subject, range, RANGED | (now.syncs == O_SYNC ? 0 : DATA_ONLY));
+}
+
+// The file system frees whole pages. At the edges, it writes zeros.
+static void after_punch(const struct subject *subject, off_t start, off_t end) {
+  off_t from = MIN(roundup(start, PAGE_BYTES), end), to = MAX(from, end - end % PAGE_BYTES);
+  log_range(subject, (struct range){start, from - start});
+  log_range(subject, (struct range){to, end - to});
+  if (from == to || from >= subject->status.st_size) return;
+  log_hole(subject, (struct range){from, to - from});
+  forget_pages(subject, (struct range){from, to - from}, true);
 }
 
 static void after_resize(const struct stopped *call, const struct subject *subject) {
   off_t size = subject->status.st_size;
-  if (size != now.status.st_size) {
-    log_file(RESIZED, 0, subject);
-    forget_pages(subject->status.st_ino, MIN(size, now.status.st_size), MAX(size, now.status.st_size));
-  }
+  if (size != now.status.st_size) log_file(RESIZED, 0, subject);
+  if (size < now.status.st_size) forget_pages(subject, (struct range){size, now.status.st_size - size}, true);
   int mode = call->number == SYS_fallocate ? call->arguments[1] & ~FALLOC_FL_KEEP_SIZE : 0;
-  if (mode == 0) return;
-  if (mode & ~(FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) return log_gap("fallocate", now.path);
-  log_bytes(subject, now.own, call->arguments[2], call->arguments[3]);
-  forget_pages(subject->status.st_ino, call->arguments[2], call->arguments[3]);
+  if (mode & ~(FALLOC_FL_PUNCH_HOLE | FALLOC_FL_ZERO_RANGE)) log_gap("fallocate", now.path);
+  else if (mode) after_punch(subject, call->arguments[2], call->arguments[2] + call->arguments[3]);
 }
 
 static void after_rename(bool still_exists, const struct subject *at_old_path) {
   struct subject moved = {now.path, now.status};
   if (still_exists && at_old_path->status.st_ino == now.status.st_ino) return;
-  if (still_exists || !relative_to(data_folder, now.target)) log_gap("rename", now.path);
+  if (still_exists || !data_name(now.target)) log_gap("rename", now.path);
   else log_rename(&moved, now.target);
+  rename_mapping(&moved, now.target);
 }
 
 static void log_effect(const struct stopped *call, const long *result) {
   enum watch watch = watched_call(call->number)->watch;
-  if (watch == ASYNCHRONOUS) return log_gap("asynchronous", "");
-  if (watch == SYNC_ALL) {
-    log_mapped_pages(0);
-    return log_mark(SYNCED, EVERY_FILE, "");
-  }
-  if (!now.is_found) return;
+  bool is_sync = watch == FULL_SYNC || watch == DATA_SYNC || watch == SYNC_ALL || watch == SYNC_MAPPING;
+  if (is_sync && result && !now.is_found) log_gap("sync", "");
+  if (is_sync || !now.is_found) return;
   struct subject subject = {.path = now.path};
   bool exists = !(now.own >= 0 ? fstat(now.own, &subject.status) : lstat(now.path, &subject.status));
   if (!now.existed) {
     if (exists) log_name(watch == LINK ? LINKED : CREATED, &subject);
   } else if (watch == RENAME) after_rename(exists, &subject);
   else if (!exists) log_name(REMOVED, &(struct subject){now.path, now.status});
-  else if (watch == WRITE) after_write(&subject, result);
+  else if (watch == WRITE) after_write(call->thread, &subject, result);
   else if ((watch == RESIZE || watch == OPEN) && S_ISREG(subject.status.st_mode)) after_resize(call, &subject);
-  else if (is_sync(call)) log_sync(&subject, watch == FULL_SYNC ? 0 : DATA_ONLY);
   else if (watch == MAP) note_mapping(&subject, now.own);
   else if (watch == CHANGE_ATTRIBUTES) log_file(ATTRIBUTES, 0, &subject);
   else if (watch == EXTEND_ATTRIBUTES) log_gap("attributes", now.path);
 }
 
-// `result` is NULL if the thread has died.
-void after_call(const struct stopped *call, const long *result) {
-  if (!result || *result >= 0) log_effect(call, result);
+// `result` is NULL if the thread has died. Returns whether the thread must stay stopped, because it syncs.
+bool after_call(const struct stopped *call, const long *result) {
+  // msync reports an unmapped part of its range, but syncs the others.
+  bool has_effect = !result || *result >= 0 || (call->number == SYS_msync && *result == -ENOMEM);
+  if (has_effect) log_effect(call, result);
   if (now.own >= 0) close(now.own);
+  return delay_syncs(has_effect);
 }

@@ -1,4 +1,4 @@
-// ordeal-wrapper DATA CONTROL keep-ptrace|drop-ptrace PROGRAM [ARGUMENT...]
+// ordeal-wrapper DATA[:DATA...] CONTROL keep-ptrace|drop-ptrace PROGRAM [ARGUMENT...]
 //
 // The wrapper is the container's init process: it forwards signals, reaps orphans and exits with the program's code. It
 // must be an ancestor of the store, because Yama lets no other process read the paths in the store's memory.
@@ -12,7 +12,6 @@
 // Stores compare their pid with that in a stale lock file, so it must be the same after every restart.
 #define PROGRAM_PID 32
 
-static char data[PATH_MAX];
 static int control, listener;
 static bool has_breakpoints;
 
@@ -59,14 +58,15 @@ static void prepare_child(bool drops_ptrace, const sigset_t *mask) {
   if (drops_ptrace) prctl(PR_CAPBSET_DROP, CAP_SYS_PTRACE, 0, 0, 0);
 }
 
-// The child waits until it is traced, because its filter makes calls fail without a tracer.
-static _Noreturn void run_recorded(char **command, bool drops_ptrace, const sigset_t *mask) {
+// The child waits until it is traced, because its filter makes calls fail without a tracer. Returns if the program must run
+// again, without a recording.
+static void run_recorded(char **command, bool drops_ptrace, const sigset_t *mask) {
   int go[2];
   if (pipe2(go, O_CLOEXEC)) fail("pipe");
   use_up_low_pids();
   pid_t pid = fork();
   if (pid < 0) fail("fork");
-  if (pid > 0) trace(pid, go[1]);
+  if (pid > 0) return trace(pid, go[1]);
   prepare_child(drops_ptrace, mask);
   bool is_traced;
   if (read(go[0], &is_traced, 1) != 1 || (is_traced && install_trace_filter())) fail("cannot record");
@@ -106,7 +106,7 @@ static void keep_listener_open(void) {
 
 static void *run_supervisor(void *unused) {
   (void)unused;
-  supervise(listener, data, control);
+  supervise(listener, control);
 }
 
 int main(int count, char **arguments) {
@@ -114,7 +114,7 @@ int main(int count, char **arguments) {
   if (count < 5) fail("the container has no command");
   // end_container relies on this.
   if (getpid() != WRAPPER_PID) fail("must be the first process of a container");
-  if (!realpath(arguments[1], data)) fail(arguments[1]);
+  set_folders(arguments[1]);
   if ((control = open(arguments[2], O_PATH | O_CLOEXEC)) < 0) fail(arguments[2]);
   open_journal(control);
 
@@ -122,7 +122,7 @@ int main(int count, char **arguments) {
   sigfillset(&all);
   sigprocmask(SIG_SETMASK, &all, &original);
   bool drops_ptrace = !strcmp(arguments[3], "drop-ptrace");
-  if (starts_recording(data, control)) run_recorded(arguments + 4, drops_ptrace, &original);
+  if (starts_recording(control)) run_recorded(arguments + 4, drops_ptrace, &original);
   has_breakpoints = traces_functions(control);
   pid_t program = start_program(arguments + 4, drops_ptrace, &original);
   keep_listener_open();

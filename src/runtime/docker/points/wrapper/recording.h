@@ -4,13 +4,20 @@
 // A seccomp listener never learns how a call ended, so the program is traced instead. One call on the data folder runs at a
 // time, and what it changed is read from the files afterwards.
 #include "wrapper.h"
+#include <time.h>
+
+#define PAGE_BYTES 4096
 
 enum record_type {
   STARTED, ENDED, SNAPSHOT, SNAPSHOT_END, GAP,
-  CREATED, LINKED, REMOVED, RENAMED, WRITTEN, RESIZED, SYNCED, ATTRIBUTES, MAPPED, SYNCED_OUTSIDE, CHANGED_OUTSIDE
+  CREATED, LINKED, REMOVED, RENAMED, WRITTEN, RESIZED, SYNCED, ATTRIBUTES, MAPPED, SYNCED_OUTSIDE, CHANGED_OUTSIDE,
+  PUNCHED, UNSEEN, READ, DECLINED
 };
 
-enum record_flag { DATA_ONLY = 1, EVERY_FILE = 2, WITHOUT_NAME = 4 };
+enum record_flag { DATA_ONLY = 1, EVERY_FILE = 2, WITHOUT_NAME = 4, RANGED = 8 };
+
+struct range { off_t offset, length; };
+#define WHOLE_FILE ((struct range){0, 1L << 62})
 
 // What a record is about. `path` is absolute.
 struct subject { const char *path; struct stat status; };
@@ -32,34 +39,55 @@ struct place { signed char fd, path; };
 
 struct watched { int number; enum watch watch; struct place file, target; };
 
+// asynchronous.c
+extern bool has_declined;
+void decline_call(const struct stopped *call);
+
 // call-log.c
-extern const char *data_folder;
 bool open_log(int control);
 bool is_logging(void);
 bool is_log_full(void);
-void stamp_log(void);
+long clock_ns(clockid_t clock);
+long stamp_log(void);
+__u64 identity_of(const struct subject *subject);
 void log_mark(enum record_type type, int flags, const char *text);
 void log_file(enum record_type type, int flags, const struct subject *subject);
 void log_name(enum record_type type, const struct subject *subject);
 void log_rename(const struct subject *subject, const char *to);
 void log_bytes(const struct subject *subject, int fd, off_t offset, off_t length);
+void log_written(const struct subject *subject, struct range range, const char *bytes);
+void log_hole(const struct subject *subject, struct range range);
+void log_sync(const struct subject *subject, struct range range, int flags, long entry_ns);
+void log_unseen(long since_ns);
 void log_gap(const char *what, const char *path);
 void close_log(void);
 
 // effects.c
 void before_call(const struct stopped *call);
-void after_call(const struct stopped *call, const long *result);
+bool after_call(const struct stopped *call, const long *result);
 
 // mappings.c
 void note_mapping(const struct subject *subject, int fd);
-void forget_pages(ino_t inode, off_t offset, off_t length);
-void log_mapped_pages(ino_t inode);
+void rename_mapping(const struct subject *subject, const char *path);
+bool forget_pages(const struct subject *subject, struct range range, bool is_freed);
+bool log_mapped_pages(const struct subject *subject, struct range range);
+long next_scan_ns(void);
+void scan_mappings(bool is_last);
 
 // snapshot.c
 void log_snapshot(void);
 
+// syncs.c
+void begin_sync(pid_t thread, const struct subject *subject, struct range range, int flags);
+// These two return whether they could tell what the call syncs.
+bool begin_folder_syncs(const struct stopped *call);
+bool begin_mapping_syncs(const struct stopped *call);
+bool delay_syncs(bool has_succeeded);
+long next_return_ns(void);
+void finish_syncs(long until_ns);
+
 // watched.c
 const struct watched *watched_call(int number);
-bool is_sync(const struct stopped *call);
+void note_outside_sync(const char *path);
 bool path_of_call(const struct stopped *call, struct place place, char *path);
 bool concerns_log(const struct stopped *call);

@@ -4,21 +4,18 @@
 #include "recording.h"
 #include <sys/ptrace.h>
 #include <sys/wait.h>
-#include <time.h>
 
 // Closes the log with a snapshot. The program runs on.
 #define SIGNAL_FINISH 63
 // As SIGKILL, but between two calls, so that the log misses none.
 #define SIGNAL_KILL 64
 
-// A sync in memory takes no time. This pause lets clients hear of a write that was acknowledged before its sync.
-#define SYNC_NS 2000000L
 // A call that takes longer may be waiting for one that we hold back.
 #define LONGEST_CALL_NS 5000000000L
 // Under load there is always another stop to handle.
 #define STOPS_PER_SIGNAL 64
 
-struct waiting { struct waiting *next; struct stopped call; long due_ns; };
+struct waiting { struct waiting *next; struct stopped call; };
 
 // In order of arrival.
 static struct waiting *queue;
@@ -26,19 +23,18 @@ static struct waiting *queue;
 static struct stopped running;
 static long running_since_ns;
 static bool is_finishing;
+static int control;
 // The exit code, once the container is to end.
 static int ending = -1;
 
 static long now_ns(void) {
-  struct timespec now;
-  clock_gettime(CLOCK_MONOTONIC, &now);
-  return now.tv_sec * 1000000000L + now.tv_nsec;
+  return clock_ns(CLOCK_MONOTONIC);
 }
 
 // Opens the log if a recording was ordered and is not finished.
-bool starts_recording(const char *data, int control) {
+bool starts_recording(int given_control) {
+  control = given_control;
   if (faccessat(control, "record", F_OK, 0) || !faccessat(control, "calls", F_OK, 0)) return false;
-  data_folder = data;
   if (open_log(control)) log_snapshot();
   stamp_log();
   log_mark(STARTED, 0, "");
@@ -57,15 +53,17 @@ static void enter_call(pid_t thread) {
   struct waiting **last = &queue;
   while (*last) last = &(*last)->next;
   if (!(*last = malloc(sizeof **last))) fail("malloc");
-  **last = (struct waiting){NULL, call, is_sync(&call) ? now_ns() + SYNC_NS : 0};
+  **last = (struct waiting){NULL, call};
 }
 
-static void leave_call(pid_t thread) {
-  if (thread != running.thread) return;
+// Returns whether the thread must stay stopped.
+static bool leave_call(pid_t thread) {
+  if (thread != running.thread) return false;
   struct __ptrace_syscall_info info;
   bool is_known = ptrace(PTRACE_GET_SYSCALL_INFO, thread, sizeof info, &info) > 0 && info.op == PTRACE_SYSCALL_INFO_EXIT;
-  after_call(&running, is_known ? &(long){info.exit.rval} : NULL);
+  bool stays = after_call(&running, is_known ? &(long){info.exit.rval} : NULL);
   running.thread = 0;
+  return stays;
 }
 
 static void forget_thread(pid_t thread) {
@@ -83,34 +81,32 @@ static void handle_stop(pid_t thread, int status) {
   if (event == PTRACE_EVENT_SECCOMP) return enter_call(thread);
   // The whole process was stopped, and stays so until SIGCONT.
   if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) return (void)ptrace(PTRACE_LISTEN, thread, 0, 0);
-  if (is_call_end) leave_call(thread);
+  if (is_call_end && leave_call(thread)) return;
   ptrace(PTRACE_CONT, thread, 0, event || is_call_end ? 0 : signal);
 }
 
-static void start_due_calls(void) {
-  for (struct waiting **link = &queue, *waiting; !running.thread && (waiting = *link);) {
-    if (is_logging() && waiting->due_ns > now_ns()) {
-      link = &waiting->next;
-      continue;
-    }
-    *link = waiting->next;
+static void start_next_call(void) {
+  for (struct waiting *waiting; !running.thread && (waiting = queue);) {
+    queue = waiting->next;
     if (is_logging()) {
       running = waiting->call;
-      running_since_ns = now_ns();
+      scan_mappings(false);
       before_call(&running);
-      stamp_log();
+      running_since_ns = now_ns();
     }
     ptrace(running.thread ? PTRACE_SYSCALL : PTRACE_CONT, waiting->call.thread, 0, 0);
     free(waiting);
   }
 }
 
-static _Noreturn void end_program(void) {
+// Returns if the program has failed before it was first ready, perhaps for lack of asynchronous I/O.
+static void end_program(void) {
   kill(-1, SIGKILL);
   // Threads change mapped memory until they are gone.
   while (waitpid(-1, NULL, __WALL) > 0) continue;
-  stamp_log();
-  log_mapped_pages(0);
+  if (has_declined && !faccessat(control, "first-start", F_OK, 0)) return log_gap("asynchronous", "");
+  finish_syncs(LONG_MAX);
+  scan_mappings(true);
   log_mark(ENDED, 0, "");
   end_container(ending);
 }
@@ -122,12 +118,19 @@ static void advance(void) {
     leave_call(running.thread);
   }
   if (running.thread) return;
-  if (ending >= 0) end_program();
+  if (ending >= 0) return;
+  finish_syncs(now_ns());
+  if (now_ns() >= next_scan_ns()) scan_mappings(false);
   if (is_logging() && (is_finishing || is_log_full())) {
     log_snapshot();
     close_log();
   }
-  start_due_calls();
+  start_next_call();
+}
+
+static long idle_ns(void) {
+  long due_ns = running.thread ? LONG_MAX : MIN(next_return_ns(), next_scan_ns()), left_ns = due_ns - now_ns();
+  return MAX(0, MIN(left_ns, LONGEST_CALL_NS));
 }
 
 static void receive_signal(pid_t program, long within_ns) {
@@ -135,7 +138,7 @@ static void receive_signal(pid_t program, long within_ns) {
   sigfillset(&all);
   int received = sigtimedwait(&all, NULL, &(struct timespec){within_ns / 1000000000L, within_ns % 1000000000L});
   if (received == SIGNAL_FINISH) is_finishing = true;
-  else if (received == SIGNAL_KILL) ending = 128 + SIGKILL;
+  else if (received == SIGNAL_KILL) ending = 128 + SIGKILL, has_declined = false;
   else forward_signal(program, received);
 }
 
@@ -145,10 +148,10 @@ void trace(pid_t program, int go) {
   bool is_traced = !ptrace(PTRACE_SEIZE, program, 0, options);
   if (!is_traced) log_gap("untraced", "");
   if (write(go, &is_traced, 1) != 1) fail("cannot start the program");
-  for (unsigned long stops = 1;; stops++) {
+  for (unsigned long stops = 1; ending < 0 || running.thread; stops++) {
     int status;
     pid_t thread = waitpid(-1, &status, WNOHANG | __WALL);
-    if (thread <= 0) receive_signal(program, queue ? SYNC_NS / 2 : LONGEST_CALL_NS);
+    if (thread <= 0) receive_signal(program, idle_ns());
     else if (WIFSTOPPED(status)) handle_stop(thread, status);
     else forget_thread(thread);
     if (thread == program && !WIFSTOPPED(status)) ending = exit_code_of(status);
@@ -156,4 +159,5 @@ void trace(pid_t program, int go) {
     for (int turn = 0; turn < 2 && stops % STOPS_PER_SIGNAL == 0; turn++) receive_signal(program, 0);
     advance();
   }
+  end_program();
 }

@@ -161,7 +161,7 @@ static void ask_for_short_slices(void) {
   syscall(SYS_sched_setattr, 0, &wishes, 0);
 }
 
-void supervise(int given_listener, const char *data, int given_control) {
+void supervise(int given_listener, int given_control) {
   listener = given_listener;
   control = given_control;
   map_revision();
@@ -174,9 +174,9 @@ void supervise(int given_listener, const char *data, int given_control) {
       if (errno != EINTR && errno != ENOENT) fail("cannot receive a call");
     } else if (is_open_call(&request)) {
       char path[PATH_MAX];
-      if (is_dying && opens_data_file(&request, data, path)) continue;
-      if (!place_descriptor(listener, &request, data)) respond(&request, 0);
-    } else if (describe(&request, data, &call)) {
+      if (is_dying && opens_data_file(&request, path)) continue;
+      if (!place_descriptor(listener, &request)) respond(&request, 0);
+    } else if (describe(&request, &call)) {
       pthread_mutex_lock(&lock);
       handle(&request, &call);
       pthread_mutex_unlock(&lock);

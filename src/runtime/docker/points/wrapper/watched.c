@@ -28,7 +28,7 @@ static const struct watched watched[] = {
   {SYS_fchown, CHANGE_ATTRIBUTES, FD(0), NONE}, {SYS_fchownat, CHANGE_ATTRIBUTES, PATH_AT(0), NONE},
   {SYS_fsetxattr, EXTEND_ATTRIBUTES, FD(0), NONE}, {SYS_setxattr, EXTEND_ATTRIBUTES, PATH(0), NONE},
   {SYS_lsetxattr, EXTEND_ATTRIBUTES, PATH(0), NONE},
-  {SYS_io_submit, ASYNCHRONOUS, NONE, NONE}, {SYS_io_uring_setup, ASYNCHRONOUS, NONE, NONE},
+  {SYS_io_setup, ASYNCHRONOUS, NONE, NONE}, {SYS_io_uring_setup, ASYNCHRONOUS, NONE, NONE},
 #ifdef SYS_open
   {SYS_open, OPEN, PATH(0), NONE}, {SYS_creat, OPEN, PATH(0), NONE},
   {SYS_mkdir, CREATE, PATH(0), NONE}, {SYS_mknod, CREATE, PATH(0), NONE}, {SYS_symlink, CREATE, PATH(1), NONE},
@@ -49,10 +49,6 @@ int install_trace_filter(void) {
     LOAD(nr),
     TRACE_IF_SET(SYS_mmap, args[3], MAP_SHARED),
     TRACE_IF_SET(SYS_msync, args[2], MS_SYNC),
-    TRACE_IF_SET(SYS_openat, args[2], O_CREAT | O_TRUNC),
-#ifdef SYS_open
-    TRACE_IF_SET(SYS_open, args[1], O_CREAT | O_TRUNC),
-#endif
   };
   struct sock_filter code[COUNT(head) + COUNT(watched) + 2] = {[COUNT(head) + COUNT(watched)] = ALLOW, TRACE};
   memcpy(code, head, sizeof head);
@@ -69,14 +65,8 @@ const struct watched *watched_call(int number) {
   return NULL;
 }
 
-bool is_sync(const struct stopped *call) {
-  enum watch watch = watched_call(call->number)->watch;
-  return watch == FULL_SYNC || watch == DATA_SYNC || watch == SYNC_ALL || watch == SYNC_MAPPING;
-}
-
 bool path_of_call(const struct stopped *call, struct place place, char *path) {
   enum watch watch = watched_call(call->number)->watch;
-  if (watch == SYNC_MAPPING) return path_of_mapping(call->thread, call->arguments[0], path);
   int fd = place.fd < 0 ? AT_FDCWD : (int)call->arguments[place.fd];
   if (place.path < 0) return fd >= 0 && path_of_descriptor(call->thread, fd, path);
   if (!path_at(call->thread, fd, call->arguments[place.path], path)) return false;
@@ -100,11 +90,26 @@ static void note_outside(const char *path) {
   }
 }
 
+void note_outside_sync(const char *path) {
+  struct subject subject = {.path = path};
+  if (!stat(path, &subject.status) && S_ISREG(subject.status.st_mode)) log_file(SYNCED_OUTSIDE, 0, &subject);
+}
+
+static int flags_of_open(const struct stopped *call, struct place file) {
+  __u64 flags = call->arguments[file.path + 1];
+#ifdef SYS_creat
+  if (call->number == SYS_creat) return O_WRONLY | O_CREAT | O_TRUNC;
+#endif
+  if (call->number == SYS_openat2 && read_memory(call->thread, flags, &flags, sizeof flags) < 0) return O_RDWR | O_CREAT;
+  return flags;
+}
+
 // Whether the call must wait for its turn, and be observed.
 bool concerns_log(const struct stopped *call) {
   const struct watched *kind = watched_call(call->number);
   if (!kind) return false;
-  if (kind->watch == SYNC_ALL || kind->watch == ASYNCHRONOUS) return true;
+  if (kind->watch == ASYNCHRONOUS) decline_call(call);
+  if (kind->watch == SYNC_ALL || kind->watch == SYNC_MAPPING) return true;
   if (kind->watch == MAP && !(call->arguments[2] & PROT_WRITE)) return false;
   char path[PATH_MAX];
   errno = 0;
@@ -113,10 +118,14 @@ bool concerns_log(const struct stopped *call) {
     return false;
   }
   struct subject subject = {.path = path};
-  if (!relative_to(data_folder, path)) {
-    if (!is_sync(call) && kind->watch != CHANGE_ATTRIBUTES) note_outside(path);
-    if (!is_sync(call) || stat(path, &subject.status) || !S_ISREG(subject.status.st_mode)) return false;
-    log_file(SYNCED_OUTSIDE, 0, &subject);
+  if (kind->watch == OPEN) {
+    int flags = flags_of_open(call, kind->file);
+    if (folder_of(path) && !(flags & (O_WRONLY | O_DIRECTORY | O_PATH))) log_file(READ, 0, &subject);
+    if (!(flags & (O_CREAT | O_TRUNC))) return false;
+  }
+  if (!folder_of(path)) {
+    if (kind->watch == FULL_SYNC || kind->watch == DATA_SYNC) note_outside_sync(path);
+    else if (kind->watch != CHANGE_ATTRIBUTES) note_outside(path);
     return false;
   }
   // A call on a pipe may wait for another call.

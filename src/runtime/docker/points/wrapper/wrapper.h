@@ -35,7 +35,7 @@ struct call {
 };
 
 // main.c
-_Noreturn void fail(const char *what);
+__attribute__((noreturn)) void fail(const char *what);
 _Noreturn void end_container(int code);
 void start_thread(void *(*run)(void *), void *argument);
 void forward_signal(pid_t program, int received);
@@ -44,18 +44,26 @@ _Noreturn void end_with_program(int status);
 
 // calls.c
 int install_filter(void);
-bool describe(const struct seccomp_notif *request, const char *data, struct call *call);
+bool describe(const struct seccomp_notif *request, struct call *call);
 ssize_t read_memory(pid_t thread, __u64 address, void *into, size_t bytes);
 bool path_at(pid_t thread, int folder, __u64 address, char *path);
-bool path_of_mapping(pid_t thread, __u64 address, char *path);
-const char *relative_to(const char *data, const char *path);
 void pattern_of_path(const char *inside, bool is_folder, char *pattern);
 bool is_open_call(const struct seccomp_notif *request);
-bool opens_data_file(const struct seccomp_notif *request, const char *data, char *path);
+bool opens_data_file(const struct seccomp_notif *request, char *path);
 
 // descriptors.c
 bool can_place_descriptors(void);
-bool place_descriptor(int listener, const struct seccomp_notif *request, const char *data);
+bool place_descriptor(int listener, const struct seccomp_notif *request);
+
+// folders.c
+#define MOST_FOLDERS 16
+// `path` has no symbolic links, and `name` is as it was given.
+extern struct folder { char path[PATH_MAX]; const char *name; } folders[MOST_FOLDERS];
+extern int folder_count;
+void set_folders(char *list);
+bool is_within(const struct folder *folder, const char *path);
+const struct folder *folder_of(const char *path);
+const char *data_name(const char *path);
 
 // holds.c
 bool traces_functions(int control);
@@ -74,14 +82,14 @@ bool path_of_descriptor(pid_t thread, int fd, char *path);
 long field_of(const char *path, const char *label);
 
 // tracer.c
-bool starts_recording(const char *data, int control);
-_Noreturn void trace(pid_t program, int go);
+bool starts_recording(int control);
+void trace(pid_t program, int go);
 
 // watched.c
 int install_trace_filter(void);
 
 // traps.c
-_Noreturn void supervise(int listener, const char *data, int control);
+_Noreturn void supervise(int listener, int control);
 void await_journal(void);
 
 // unsynced.c

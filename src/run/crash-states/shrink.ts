@@ -1,0 +1,178 @@
+/**
+ * Shrinks a crash state that fails, and finds what would prevent it. Advice is given only after it has been tried.
+ *
+ * A sync is tried by adding it to the recording. That only takes losses away, so a state that fails with it is still one of the
+ * real store. The searches assume that losing less does no more harm. Where that is wrong, they find a cause, but not the last one.
+ */
+import { present } from '../../base/assert.ts';
+import type { NodeName } from '../../base/names.ts';
+import { tearShapes } from '../../fault/kinds/crash-state.ts';
+import { orderAdvice, syncAdvice, tearAdvice } from './advice.ts';
+import { type Call, changesMetadata, countBefore, labelOf } from './calls.ts';
+import { afterLabel, lostIn } from './lost-calls.ts';
+import { type CrashState, unsynced } from './models.ts';
+import { type CrashRecording, instantOf, killAt, logOf } from './recording.ts';
+
+/** Whether the store fails. It rejects if that cannot be found out. */
+export type Fails = (state: CrashState) => Promise<boolean>;
+
+interface Shrunk {
+  readonly state: CrashState;
+  /** The lost call with which the store would have passed. */
+  readonly cause?: { readonly node: NodeName; readonly index: number; readonly call: Call } | undefined;
+}
+
+const mostSyncs = 3;
+/** Of each node, on each side of a kill that fails. */
+const nearbyCalls = 64;
+
+/** The state at the same instant that fails with the mildest model. */
+export async function mildest(recording: CrashRecording, state: CrashState, fails: Fails): Promise<CrashState> {
+  const { model, change = 0, shape: _shape, write: _write, ...place } = state;
+  if (model === 'kill') return state;
+  const isLater = (call: Call, index: number): boolean => changesMetadata(call) && index >= change;
+  const [onLinux] = model === 'posix' ? unsynced(logOf(recording, state.node), state.cut, isLater) : [];
+  const milder: readonly (CrashState | null)[] = [
+    killAt(recording, state),
+    { ...place, model: 'unsynced-data' },
+    onLinux === undefined ? null : { ...place, model: 'directory', change: onLinux },
+  ];
+  return (await firstFailing(milder, fails)) ?? state;
+}
+
+export interface Advised {
+  /** It has `advice` if some has worked. */
+  readonly state: CrashState;
+  /** The calls after which it recommends a sync, by label. */
+  readonly syncAfter: readonly string[];
+}
+
+/** A call that lacks a sync, and the state that shows it. */
+interface Missing {
+  readonly call: Call;
+  readonly state: CrashState;
+}
+
+export async function advise(recording: CrashRecording, failed: CrashState, fails: Fails): Promise<Advised> {
+  const tests = [failed];
+  const labelsOf = (some: readonly Missing[]): readonly string[] => [
+    ...(failed.syncAfter ?? []),
+    ...some.map(({ call }) => labelOf(call)),
+  ];
+  const failingDespite = (some: readonly Missing[]): Promise<CrashState | null> =>
+    firstFailing(
+      tests.map(each => ({ ...each, syncAfter: labelsOf(some) })),
+      fails,
+    );
+
+  let missing: readonly Missing[] = [];
+  for (let next: CrashState | null = failed; next; next = await failingDespite(missing)) {
+    const { state, cause } = await shrink(recording, next, fails);
+    if (state.model === 'kill') return { state: await withWrongOrder(recording, state, fails), syncAfter: [] };
+    if (!cause || missing.length === mostSyncs) return { state, syncAfter: [] };
+    if (labelsOf(missing).includes(labelOf(cause.call)))
+      return {
+        state: state.model === 'torn-write' ? { ...state, advice: tearAdvice(cause.call) } : state,
+        syncAfter: [],
+      };
+    missing = [...missing, { call: cause.call, state }];
+    tests.unshift(...earlierStates(recording, state, cause));
+  }
+  // The first cause may only have been the last copy of data that an earlier sync should have saved.
+  for (const each of missing.slice(0, -1)) {
+    const others = missing.filter(other => other !== each);
+    if (!(await failingDespite(others))) missing = others;
+  }
+  const advice = syncAdvice(missing.map(({ call }) => call));
+  return { state: { ...present(missing[0]).state, advice }, syncAfter: labelsOf(missing) };
+}
+
+/** Keeps as many of the lost calls as it can, from the earliest on, and then all writes to other files. */
+async function shrink(recording: CrashRecording, failed: CrashState, fails: Fails): Promise<Shrunk> {
+  const state = await mildest(recording, failed, fails);
+  const losesNames = state.change !== undefined;
+  const suspects = lostIn(recording, state)
+    .filter(({ call, index }) =>
+      state.model === 'posix' ? index === state.change : changesMetadata(call) === losesNames,
+    )
+    .toReversed();
+  const states = suspects.map(({ index, call }) =>
+    losesNames ? { ...state, change: index } : { ...state, since: call.time },
+  );
+  const found = await firstWhere(states, fails);
+  const [smaller, cause] = [states[found], suspects[found]];
+  if (!smaller || !cause) return { state };
+  const label = labelOf(cause.call);
+  const alone = { ...smaller, losing: label };
+  return { state: { ...(!losesNames && (await fails(alone)) ? alone : smaller), cause: label }, cause };
+}
+
+/** A sync after the cause cannot help before that call, nor until it returns. And the store must survive on the way to the failure. */
+function earlierStates(
+  recording: CrashRecording,
+  state: CrashState,
+  cause: NonNullable<Shrunk['cause']>,
+): readonly CrashState[] {
+  const { node, index, call } = cause;
+  const end = countBefore(logOf(recording, node).calls, instantOf(recording, state));
+  const cuts = [index, index + 1, Math.ceil((index + end) / 2), Math.max(index, end - 1)];
+  const during = { model: 'torn-write', node, cut: index + 1, at: call.time + 1, write: index } as const;
+  const states: readonly CrashState[] = [
+    ...cuts.flatMap(cut => killAt(recording, { node, cut }) ?? []),
+    ...cuts.map(cut => ({ model: 'unsynced-data', node, cut }) as const),
+    ...(state.model === 'torn-write' ? tearShapes.map(shape => ({ ...during, shape })) : []),
+  ];
+  return states.filter(each => instantOf(recording, each) >= recording.from);
+}
+
+/** Finds the call from which on a kill fails, and the one after which it passes again. */
+async function withWrongOrder(recording: CrashRecording, state: CrashState, fails: Fails): Promise<CrashState> {
+  const instant = instantOf(recording, state);
+  const kills = killsAround(recording, instant);
+  const passes: Fails = async each => !(await fails(each));
+  const before = kills.filter(each => instantOf(recording, each) < instant).toReversed();
+  const after = kills.filter(each => instantOf(recording, each) >= instant);
+  const good = await firstWhere(before, passes);
+  const lastGood = before[good];
+  const lastBad = lastGood && after[(await firstWhere(after, passes)) - 1];
+  if (!lastGood || !lastBad) return state;
+  const nextCall = ({ node, cut }: CrashState): Call => present(logOf(recording, node).calls[cut]);
+  const [early, late] = [nextCall(lastGood), nextCall(lastBad)];
+  // If the call alone does no harm, a response to a client has come too early.
+  const atOnce = killAt(recording, { node: lastGood.node, cut: lastGood.cut + 1, at: early.time + 1 });
+  const isResponse = atOnce !== null && (await passes(atOnce));
+  return {
+    ...(before[good - 1] ?? state),
+    cause: afterLabel(early),
+    advice: orderAdvice(isResponse ? null : early, late),
+  };
+}
+
+/** One before each call that changes a folder, and one at the end, in the order of time. */
+function killsAround(recording: CrashRecording, instant: number): readonly CrashState[] {
+  const kills = [...recording.logs].flatMap(([node, { calls }]) => {
+    const middle = countBefore(calls, instant);
+    const first = Math.max(middle - nearbyCalls, countBefore(calls, recording.from));
+    const last = Math.min(middle + nearbyCalls, countBefore(calls, recording.to));
+    const cuts = Array.from({ length: last + 1 - first }, (_, at) => first + at);
+    return cuts.filter(cut => calls[cut]?.type !== 'sync').flatMap(cut => killAt(recording, { node, cut }) ?? []);
+  });
+  return kills.toSorted((one, other) => instantOf(recording, one) - instantOf(recording, other));
+}
+
+async function firstFailing(states: readonly (CrashState | null)[], fails: Fails): Promise<CrashState | null> {
+  for (const state of states) if (state && (await fails(state))) return state;
+  return null;
+}
+
+/** The position from which on it holds, or -1. It is usually near the start, so the steps double before they halve. */
+async function firstWhere(states: readonly CrashState[], holds: Fails): Promise<number> {
+  let low = -1;
+  let high = Infinity;
+  while (low + 1 < Math.min(high, states.length)) {
+    const at = high === Infinity ? Math.min(Math.max(0, 2 * low + 1), states.length - 1) : Math.floor((low + high) / 2);
+    if (await holds(present(states[at]))) high = at;
+    else low = at;
+  }
+  return high === Infinity ? -1 : high;
+}
