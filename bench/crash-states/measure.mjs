@@ -1,11 +1,13 @@
 /**
  * Audits stores, and prints for each the crash states tried, their rate, when the first one failed, and the memory and disk used.
  *
- *     node bench/crash-states/measure.mjs GROUP [--for 1m] [--jobs 2] [--seeds 1,2,3] [--only NAME] [--out FOLDER]
+ *     node bench/crash-states/measure.mjs GROUP [--for 1m] [--jobs 2] [--seeds 1,2,3] [--only NAME,...] [--out FOLDER]
  *
  * mistakes   the six mistakes of test/docker/crash-store, each until it is found, and its correct variant
  * coverage   variants of that store that only get a warning, or cannot be recorded
- * healthy    SQLite, PostgreSQL and Redis, 500 states each
+ * broken     stores of ./store that break one rule of the page cache each, and engines in unsafe settings
+ * twins      their correct twins, 40 states each
+ * healthy    six engines in their safe settings, 300 states each
  * rate       three nodes of etcd
  * size       etcd 3.5.34 until its first failure, with the usual recording and with one that is ten times as long
  * audit      ordinary audits of etcd 3.5.34 and 3.5.35, until their crash states end or show etcd's issue 22340
@@ -45,6 +47,8 @@ const mistakes = [
   'no-checksum',
   'overwrite-in-place',
 ];
+const rules = ['group', 'dsync', 'msync', 'syncfs', 'order', 'punch'];
+const notDurable = 'claims: {except: [{guarantees: durability, under: [power-loss, torn-write], reason: documented}]}';
 const isFailure = ({ verdict }) => verdict === 'fail';
 const is22340 = state => isFailure(state) && /failed to recover v3 backend/.test(state.facts.crashed);
 const tenTimes = { name: 'ten-times', words: [...etcd('3.5.34').words, '--slower', '10'] };
@@ -57,8 +61,29 @@ const groups = {
   },
   healthy: {
     time: '1h',
-    flags: [...onlyStates, '--episodes', '500'],
-    stores: [variant('sqlite-wal-full'), builtIn('postgres'), builtIn('redis')],
+    flags: [...onlyStates, '--episodes', '300'],
+    stores: [
+      ...['sqlite:wal,full', 'lmdb:sync', 'leveldb:sync', 'rocksdb:sync'].map(name => small(name)),
+      builtIn('postgres'),
+      builtIn('mariadb'),
+    ],
+  },
+  broken: {
+    time: '2m',
+    flags: [...onlyStates, '--bail'],
+    stores: [
+      ...[...rules, 'rocksdb:no'].map(name => small(name)),
+      small('sqlite:wal,off', { environment: 'LOG_FILE: /tmp/log' }),
+      ...['sqlite:delete,off', 'lmdb:nosync,writemap'].map(name => small(name, { more: notDurable })),
+    ],
+  },
+  twins: {
+    time: '10m',
+    flags: [...onlyStates, '--episodes', '40'],
+    stores: [
+      ...['segments', 'calls:ring', ...rules.map(name => `${name}:ok`)].map(name => small(name)),
+      small('sqlite:wal,normal', { more: notDurable }),
+    ],
   },
   rate: { time: '2m', flags: onlyStates, stores: [builtIn('etcd')] },
   size: { time: '10m', flags: onlyStates, until: isFailure, stores: [etcd('3.5.34'), tenTimes] },
@@ -74,12 +99,18 @@ function etcd(version) {
 }
 
 function variant(name) {
+  return small(name, { folder: fixture });
+}
+
+function small(given, { folder = fileURLToPath(new URL('store', import.meta.url)), environment = '', more = '' } = {}) {
+  const name = given.replaceAll(/\W/g, '-');
   const file = join(out, `${name}.yaml`);
-  const original = readFileSync(join(fixture, 'ordeal.yaml'), 'utf8');
-  writeFileSync(
-    file,
-    original.replace('build: .', `build: ${fixture}`).replace('VARIANT: correct', `VARIANT: ${name}`),
-  );
+  const configuration = readFileSync(join(fixture, 'ordeal.yaml'), 'utf8')
+    .replace('build: .', `build: ${folder}`)
+    .replace('VARIANT: correct', `VARIANT: '${given}', ${environment}`)
+    // Only concurrent writes are committed as a group.
+    .replace('rate: 40', `rate: ${name.startsWith('group') ? 400 : 40}`);
+  writeFileSync(file, configuration + more);
   return { name, words: [file] };
 }
 
@@ -139,6 +170,7 @@ async function measure({ name, words }, { time, flags, until = () => false }, se
     firstFailureSeconds: secondsTo(failed[0]),
     ...(until === is22340 && { secondsTo22340: secondsTo(states.find(is22340)) }),
     findings: [...new Set(failed.map(({ cause, facts }) => `${cause} (${facts.crashState.model})`))],
+    advice: [...new Set(failed.map(({ facts }) => facts.crashState.remedy).filter(Boolean))],
     memoryMiB,
     diskMiB: sizeMiB(folder),
     recordingsMiB: sizeMiB(folder, path => path.endsWith('.calls')),
@@ -149,5 +181,5 @@ async function measure({ name, words }, { time, flags, until = () => false }, se
 const group = groups[positionals[0]];
 if (!group) throw new Error(`name one of ${Object.keys(groups).join(', ')}`);
 console.log(`results: ${String(out)}`);
-for (const store of group.stores.filter(({ name }) => name === (values.only ?? name)))
+for (const store of group.stores.filter(({ name }) => values.only?.split(',').includes(name) ?? true))
   for (const seed of (values.seeds ?? '1').split(',')) console.log(JSON.stringify(await measure(store, group, seed)));

@@ -14,20 +14,14 @@
  *
  * The second form makes the recorded calls of a saved crash state, and says whether a power loss leaves that state, byte for byte.
  */
-import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { dirname, resolve } from 'node:path';
 import { parseArgs } from 'node:util';
 import fc from 'fast-check';
 import { load } from '../load.mjs';
-import { fileSystems, RealDisk } from './real-disk.mjs';
+import { fileSystems, RealDisk, useOwnMounts } from './real-disk.mjs';
 
-// In a mount namespace of its own, no mount outlives the process.
-if (process.env.ORDEAL_OWN_MOUNTS === undefined) {
-  const env = { ...process.env, ORDEAL_OWN_MOUNTS: '1' };
-  const { status } = spawnSync('unshare', ['--mount', ...process.argv], { stdio: 'inherit', env });
-  process.exit(status ?? 1);
-}
+useOwnMounts();
 
 const text = { type: 'string' };
 const { values } = parseArgs({
@@ -37,10 +31,11 @@ const { anySteps, changesMetadata, contentOf, diskAfter, layoutAt, loadRecording
   'src/run/crash-states/calls.ts',
   'src/run/crash-states/folder.ts',
   'src/run/crash-states/models.ts',
+  'src/run/crash-states/recording.ts',
   'src/run/crash-states/saved.ts',
   'test/run/crash-states/logged-disk.ts',
 );
-const { directoryLoss, models, noLoss, recordingOf } = ordeal;
+const { lossOf, noLoss, recordingOf } = ordeal;
 const pageBytes = 4096;
 
 function compareRandomCalls(disk, name) {
@@ -65,7 +60,7 @@ function compareRandomCalls(disk, name) {
     if (change < 0 || other > change) continue;
 
     // The commit has also saved the earlier writes, which a state would lose.
-    const lost = [...directoryLoss(log, { cut, change }, name).calls].filter(index => index >= change);
+    const lost = [...lossOf(log, { model: 'directory', cut, change }, name).calls].filter(index => index >= change);
     const predicted = fits(observed, log, new Set(lost.filter(index => changesMetadata(log.calls[index]))));
     counts.undisturbed++;
     counts.predicted += Number(predicted);
@@ -79,8 +74,9 @@ function compareRandomCalls(disk, name) {
 function compareSavedState(disk) {
   const { savedState } = JSON.parse(readFileSync(values.plan, 'utf8'));
   const { state } = savedState;
-  const log = loadRecording({ state, folder: resolve(dirname(values.plan), savedState.folder) }).logs.get(state.node);
-  const loss = models[state.model](log, state);
+  const recording = loadRecording({ state, folder: resolve(dirname(values.plan), savedState.folder) });
+  const log = recording.logs.get(state.node);
+  const loss = ordeal.nodeStates(recording, state).find(({ node }) => node === state.node).loss;
   const installed = log.durability.linux.findLastIndex(sync => sync < 0) + 1;
   const differ = change =>
     differences(afterPowerLoss(disk, log, { ...state, installed, change }), log, { ...state, loss });
@@ -147,7 +143,7 @@ function differences(observed, log, { cut, loss }) {
   const layout = layoutAt(log, cut, loss).slice(1);
   const isSame = ({ path, file, changes }) =>
     log.files[file].kind === 'file'
-      ? observed.get(path)?.equals(bytesOf(contentOf(log, changes, loss.tear)))
+      ? observed.get(path)?.equals(bytesOf(contentOf(log, changes, loss)))
       : observed.get(path) === null;
   const same = new Set(layout.filter(isSame).map(({ path }) => path));
   return [...new Set([...layout.map(({ path }) => path), ...observed.keys()])].filter(path => !same.has(path));
@@ -172,7 +168,7 @@ function describe(title, { log, change, other, lost = [], observed }) {
 }
 
 for (const name of values.fs?.split(',') ?? Object.keys(fileSystems)) {
-  const disk = new RealDisk(name);
+  const disk = new RealDisk(name, values.plan ? 512 : undefined);
   try {
     const result = values.plan ? compareSavedState(disk) : compareRandomCalls(disk, name);
     console.log(JSON.stringify({ fileSystem: name, ...result }));

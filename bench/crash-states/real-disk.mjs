@@ -2,7 +2,7 @@
  * A file system on a loop device of its own, on which recorded calls are made again. A power loss copies the device as it is, and
  * mounts the copy: what was only in the page cache is gone, and the journal is replayed.
  */
-import { execFileSync } from 'node:child_process';
+import { execFileSync, spawnSync } from 'node:child_process';
 import * as fs from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -14,7 +14,12 @@ export const fileSystems = {
   btrfs: ['mkfs.btrfs', '-q'],
 };
 
-const diskBytes = 512 * 1024 ** 2;
+/** Starts this program again in a mount namespace of its own, where no mount outlives it. */
+export function useOwnMounts() {
+  if (process.env.ORDEAL_OWN_MOUNTS !== undefined) return;
+  const env = { ...process.env, ORDEAL_OWN_MOUNTS: '1' };
+  process.exit(spawnSync('unshare', ['--mount', ...process.argv], { stdio: 'inherit', env }).status ?? 1);
+}
 
 function run(program, ...words) {
   execFileSync(program, words, { stdio: ['ignore', 'ignore', 'pipe'] });
@@ -28,12 +33,16 @@ export class RealDisk {
   /** By the id of the file. A store may go on using a file that it has deleted. */
   #descriptors = new Map();
 
-  constructor(name) {
+  constructor(name, sizeMiB = name === 'ext4' ? 16 : 512) {
     const [program, ...flags] = fileSystems[name];
     fs.mkdirSync(this.#mount);
     fs.writeFileSync(this.#image('empty'), '');
-    fs.truncateSync(this.#image('empty'), diskBytes);
+    fs.truncateSync(this.#image('empty'), sizeMiB * 1024 ** 2);
     run(program, ...flags, this.#image('empty'));
+  }
+
+  get data() {
+    return this.#data;
   }
 
   /** Starts again with an empty data folder. */
@@ -57,6 +66,7 @@ export class RealDisk {
     else if (call.type === 'resize') fs.ftruncateSync(descriptor, call.size);
     else if (call.type === 'write')
       fs.writeSync(descriptor, call.bytes ?? Buffer.alloc(call.length), 0, call.length, call.offset);
+    else if (call.type === 'punch') run('fallocate', '-p', '-o', `${call.offset}`, '-l', `${call.length}`, path);
     else if (call.scope === 'everything') this.syncEverything();
     else (call.scope === 'data' ? fs.fdatasyncSync : fs.fsyncSync)(descriptor);
   }
@@ -76,7 +86,14 @@ export class RealDisk {
 
   /** Returns the bytes of each file by its path, and null for anything else. */
   losePower() {
-    run('cp', '--sparse=always', this.#image('live'), this.#image('after'));
+    // The kernel may still be writing. The copy is that of one moment once it equals the device.
+    run(
+      'sh',
+      '-ec',
+      'until cmp -s "$0" "$1"; do cp --sparse=always "$0" "$1"; done',
+      this.#image('live'),
+      this.#image('after'),
+    );
     this.#unmount();
     this.#mountImage('after');
     const bytesOf = path => (fs.lstatSync(path).isFile() ? fs.readFileSync(path) : null);

@@ -5,13 +5,37 @@
  */
 import { join } from 'node:path';
 import { execa } from 'execa';
-import { expect, test } from 'vitest';
+import { beforeAll, describe, expect, test } from 'vitest';
 
-const bench = join(import.meta.dirname, '../../bench/crash-states/power-loss.mjs');
+async function bench(name, ...flags) {
+  const { stdout } = await execa(process.execPath, [
+    join(import.meta.dirname, '../../bench/crash-states', name),
+    ...flags,
+  ]);
+  return JSON.parse(stdout);
+}
 
-test.each([1, 2, 3])('ext4 leaves only states that the rules allow, seed %d', async seed => {
-  const { stdout } = await execa(process.execPath, [bench, '--fs', 'ext4', '--trials', '15', '--seed', `${seed}`]);
-  const { allowed, lostNames } = JSON.parse(stdout);
-  expect(allowed).toBe(15);
+test('ext4 leaves only names that the rules allow', async () => {
+  const { allowed, lostNames } = await bench('power-loss.mjs', '--fs', 'ext4', '--trials', '30');
+  expect(allowed).toBe(30);
   expect(lostNames).toBeGreaterThan(0);
+});
+
+describe('random programs under the wrapper', () => {
+  let result;
+  beforeAll(async () => {
+    result = await bench('programs.mjs', '--trials', '40');
+  }, 300_000);
+
+  test('leave only states that the model allows', () => {
+    expect(result.allowed).toBe(40);
+  });
+
+  test('suffer no kind of loss that the search does not offer', () => {
+    const kinds = Object.keys(result.observed);
+    expect(kinds).toEqual(
+      expect.arrayContaining(['torn file', 'one file before another', 'early page of a mapped file']),
+    );
+    expect(kinds.filter(kind => !result.offered[kind])).toEqual([]);
+  });
 });
