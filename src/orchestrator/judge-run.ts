@@ -84,6 +84,7 @@ export async function judgeRun(
   }));
   const lastFaults = found.crashed === null ? [] : faultsBeforeCrash(faults);
   const blamesCrash = found.crashState !== undefined && isCrashToBlame(judged);
+  const namesState = blamesCrash || found.crashState?.isControl === true;
   const suspected = blamesCrash ? faults.filter(({ fault }) => fault.kind === crashState.name) : faults;
   const scope = { ...scopeOf(planned, suspected, found.dataKinds), ...functionScope(planned, found, judged.coverage) };
   const observations = observationsOf(planned, judged, found.skipped);
@@ -108,10 +109,7 @@ export async function judgeRun(
       ...checked,
       problems: [...checked.problems, ...overdue],
       scope,
-      observations:
-        blamesCrash || found.crashState?.isControl
-          ? { ...observations, crashState: observedState(facts, checked) }
-          : observations,
+      observations: namesState ? { ...observations, crashState: observedState(facts, checked) } : observations,
       ...(hasHostFailed && { disturbed: error.message }),
     };
     const record = withControls(error ? abortedBy(error, own) : own, controls);
