@@ -35,8 +35,12 @@ export const subcommand = new Command('bundle')
   .description('Packs a run into one archive for a bug report, from which it can be reproduced on another machine.')
   .argument('[run]', 'a run directory (default: the most severe finding of the last invocation in .ordeal)')
   .option('-o, --out <file>', 'the .tar.gz file to write (default: ordeal-RUN.tar.gz)', somePath)
-  .option('--data', "add the nodes' data folders and binary files, which cannot be redacted")
-  .option('--include <path>', 'add a file or folder that the plan needs; repeatable', collect)
+  .option('--data', "add the nodes' data folders, and binary or large files, which cannot be scanned for secrets")
+  .option(
+    '--include <path>',
+    'add a file or folder that the plan needs, even if it cannot be scanned; repeatable',
+    collect,
+  )
   .option('--no-project', 'omit build contexts, mounted files and programs')
   .addHelpText('after', examples)
   .action(async (path: string | undefined, flags: BundleFlags) => {

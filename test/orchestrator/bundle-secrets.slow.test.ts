@@ -315,3 +315,26 @@ test('project files lose their credentials, and files with private keys are omit
   ]);
   expect(variables.get('project/client.py')).toEqual(['PASSWORD', 'API_TOKEN']);
 });
+
+test.each([false, true])('files that cannot be scanned are listed, and included only on request (%s)', isRequested => {
+  using folder = temporaryFolder('bundle');
+  const [cwd, out] = [join(folder.path, 'in'), join(folder.path, 'out')];
+  const login = `password=${head}${tail}\n`;
+  const unscanned = {
+    'app.db': `SQLite format 3\0${login}`,
+    'dump.sql': `${'select 1;\n'.repeat(110_000)}${login}`,
+    'twice.gz': gzipSync(gzipSync(login.repeat(9))),
+  };
+  mkdirSync(cwd);
+  for (const [name, content] of Object.entries({ ...unscanned, 'words.gz': gzipSync('plain') }))
+    writeFileSync(join(cwd, name), content);
+  const project = new Project({ cwd, folders: [], isOutput: () => false });
+  project.add(cwd);
+  const redact = redactorFor(base, secretsOfProject(project));
+  const { notes } = copyProject(project, { folder: out, redact, withoutPaths: String, isRequested: () => isRequested });
+  const names = Object.keys(unscanned);
+  expect(readdirSync(join(out, 'project'))).toEqual([...(isRequested ? names : []), 'words.gz']);
+  expect(isRequested ? notes.slice(1) : [...project.omitted.keys()]).toEqual(
+    names.map(name => expect.stringContaining(name)),
+  );
+});

@@ -73,7 +73,10 @@ export function fillBundle(from: RunDirectory, options: BundleOptions): Bundle {
     writeJson(join(to.path, name), storedPlan(plan));
   }
   const hasData = copyRun({ from, to, index, scrub, withData: options.withData });
-  const copied = options.withProject ? copyProject(project, { folder: to.path, redact, withoutPaths }) : null;
+  const isRequested = (path: string): boolean => options.withData || include.some(each => isWithin(each, path));
+  const copied = options.withProject
+    ? copyProject(project, { folder: to.path, redact, withoutPaths, isRequested })
+    : null;
   const toRestore = new Map(
     [...(copied?.variables ?? [])].filter(([place, names]) => needed.has(place) && names.length > 0),
   );

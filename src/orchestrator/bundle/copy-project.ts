@@ -53,7 +53,16 @@ function hasEncodedSecret(path: string, content: Buffer, redact: CopyOptions['re
   return hasPrivateKey(text) || redact(text) !== text || (isSettings && secretsInFile(path, text).length > 0);
 }
 
+/** Null if its whole text is searched for credentials. */
+function whyUnscanned(content: Buffer): string | null {
+  const text = encodedText(content);
+  if (text === '' ? content.includes(0) : text.includes('\0')) return 'it is binary';
+  return (text || content).length > mostSettingsBytes ? `it is larger than ${formatBytes(mostSettingsBytes)}` : null;
+}
+
 interface CopyOptions {
+  /** Whether the user asked for a file even if it cannot be scanned. @default never */
+  readonly isRequested?: (path: string) => boolean;
   readonly folder: string;
   readonly redact: (text: string) => string;
   readonly withoutPaths: (text: string) => string;
@@ -67,7 +76,7 @@ interface CopiedProject {
 
 export function copyProject(
   { entries, omitted, secretFiles }: Project,
-  { folder, redact, withoutPaths }: CopyOptions,
+  { folder, redact, withoutPaths, isRequested }: CopyOptions,
 ): CopiedProject {
   const bytes = sum([...entries.values()].filter(isFile).map(path => statSync(path).size));
   if (bytes > mostProjectBytes) {
@@ -80,6 +89,7 @@ export function copyProject(
     );
   }
   const copied: string[] = [];
+  const unscanned: string[] = [];
   const variables = new Map<string, readonly string[]>();
   for (const [place, path] of entries) {
     const target = join(folder, place);
@@ -93,6 +103,12 @@ export function copyProject(
       omitted.set(place, 'it holds credentials');
       continue;
     }
+    const doubt = whyUnscanned(content);
+    if (doubt !== null && !isRequested?.(path)) {
+      omitted.set(place, `${doubt}, so it cannot be scanned for secrets; --include or --data adds it`);
+      continue;
+    }
+    if (doubt !== null) unscanned.push(`included, but not scanned for secrets: ${place} (${doubt})`);
     writeFileSync(target, clean === text ? content : clean, { mode: statSync(path).mode | 0o200 });
     copied.push(place);
     if (clean !== text) variables.set(place, marksAdded(text, clean));
@@ -101,6 +117,7 @@ export function copyProject(
   const notes = [
     ...(copied.length > 0 ? [`files of the project, as they were when it was packed: ${enumerate(copied, 8)}`] : []),
     ...(changed.length > 0 ? [`secrets or paths were replaced in ${enumerate(changed, 8)}`] : []),
+    ...unscanned,
   ];
   return { notes, variables };
 }
