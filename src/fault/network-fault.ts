@@ -21,7 +21,7 @@ export interface NetworkFaultOptions extends Pick<Fault, 'description' | 'target
   /** At most one for each link. */
   readonly rules: readonly LinkRule[];
   /** The counter that shows that the rules had an effect. */
-  readonly effect: Exclude<keyof LinkCounters, 'sent'>;
+  readonly effect: Exclude<keyof LinkCounters, 'sent' | 'crossed'>;
 }
 
 /** How long it may take until nothing passes a cut link, and until a healed link is open. */
@@ -107,7 +107,12 @@ function effectOf({ rules, effect, context }: NetworkFaultOptions, counted: read
 
 function measure(counted: readonly Counted[], effect: NetworkFaultOptions['effect']): Effect {
   const growth = (counter: keyof LinkCounters): number[] =>
-    counted.map(({ before, after }) => after[counter] - (before?.[counter] ?? 0));
+    counted.map(({ before, after }) => (after[counter] ?? 0) - (before?.[counter] ?? 0));
+  const crossed = sum(growth('crossed'));
+  if (crossed > 0) {
+    const advice = "let the members use their pods' addresses, as with a headless Service";
+    return { tookEffect: false, evidence: `${countOf(crossed, 'masqueraded packet')} crossed the cut; ${advice}` };
+  }
   const hits = growth(effect);
   const total = sum(hits);
   if (total > 0) {

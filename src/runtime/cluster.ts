@@ -139,6 +139,8 @@ export interface LinkCounters {
   readonly corrupted: number;
   /** Messages that had to wait because the bandwidth was limited. */
   readonly throttled: number;
+  /** Packets that passed a cut under another address. Omitted where that cannot happen. */
+  readonly crossed?: number;
 }
 
 export interface Network {

@@ -9,6 +9,8 @@ import { PassThrough } from 'node:stream';
 import Docker from 'dockerode';
 import { afterAll, beforeAll, describe, expect, test } from 'vitest';
 import { systemClock } from '../../src/base/time.ts';
+import { LinkTable } from '../../src/fault/link-table.ts';
+import { networkFault } from '../../src/fault/network-fault.ts';
 import { everyClient, type LinkRule } from '../../src/runtime/cluster.ts';
 import { DirectNetwork } from '../../src/runtime/docker/network/direct/direct-network.ts';
 import { HolderShell } from '../../src/runtime/docker/pod/holder-shell.ts';
@@ -143,6 +145,26 @@ describe('in a routed network', () => {
     });
   });
 
+  test('a cut that masqueraded packets cross has not taken effect, although it drops others', async () => {
+    const context = { cluster: { network }, links: new LinkTable(network), clock: systemClock() };
+    const rules = [{ ...n1n2, cut: true }];
+    const fault = networkFault({ context, rules, effect: 'dropped', description: '', targets: [] });
+    const request = (word: string) => shells['n1']!.run(`echo ${word} >/dev/udp/${service}/7000`);
+    await fault.begin();
+    await request('plain');
+    await expect.poll(() => fault.effect(), patience).toMatchObject({ tookEffect: true });
+    const machine = addressOf('n1').replace(/\d+$/, '250');
+    await shells['n2']!.run(`nft -f - <<END
+      table ip hidden {
+        chain arriving { type filter hook prerouting priority 0; udp dport 7000 ip saddr set ${machine}; }
+      }\nEND`);
+    await request('masqueraded');
+    await expect.poll(() => fixture.heard('n2'), patience).toContain('masqueraded');
+    await shells['n2']!.run('nft delete table ip hidden');
+    expect([(await fault.effect()).tookEffect, (await network.counters(n1n2)).crossed]).toEqual([false, 1]);
+    await fault.end();
+  });
+
   test('TCP is silent under a cut of either direction, and refused under a rejection', async () => {
     const dial = (seconds: number) =>
       shells['n1']!.run(`timeout ${seconds} bash -c ': </dev/tcp/${addressOf('n2')}/${echoPort}'`);
@@ -156,4 +178,9 @@ describe('in a routed network', () => {
     await network.apply([]);
     await dial(9);
   });
+});
+
+test('a lost tunnel is a lost engine, and no silence of the store', async () => {
+  await new Docker().getContainer(`ordeal-${fixture.cluster.run}-.tunnel`).kill();
+  await expect.poll(() => fixture.cluster.crashes().catch(error => error.code), patience).toBe('DOCKER_LOST');
 });

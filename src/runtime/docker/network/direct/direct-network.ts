@@ -96,6 +96,7 @@ export class DirectNetwork implements Network, ConnectionControl {
       ...nothingSent,
       sent: Math.max(0, total('sent') - probes.sent),
       dropped: Math.max(0, total('dropped') - (probes.sent - probes.arrived)),
+      ...(isRouted && { crossed: total('crossed') }),
       ...queue,
     };
   }

@@ -146,7 +146,40 @@ function routed({ node, peers, rules }: NodeRules): Table {
     ];
   });
   const links = peers.flatMap(({ name }) => [name, toPeer(name)]);
-  return { counters: links.flatMap(countersOf), chains: { incoming, outgoing, lose } };
+  const hidden = masqueraded({ node, peers, rules });
+  return {
+    counters: [...links.flatMap(countersOf), ...peers.map(({ name }) => `crossed_${name}`)],
+    chains: { incoming: [...hidden.incoming, ...incoming], outgoing: [...hidden.outgoing, ...outgoing], lose },
+  };
+}
+
+/** Below `markedHops`, each sender has a band of hop limits. In a larger cluster, several share one. */
+const bands = { highest: 199, width: 8, count: 8 };
+
+/**
+ * Where both addresses are rewritten, neither end recognises a packet, and it crosses a cut. So a sender that is cut off signs its
+ * packets with its band, and the receiver counts those that come from an unknown address. That is too little proof to drop them.
+ */
+function masqueraded({ node, peers, rules }: Omit<NodeRules, 'others'>): Record<'incoming' | 'outgoing', string[]> {
+  const names = [node, ...peers.map(({ name }) => name)].toSorted();
+  const topOf = (name: NodeName): number => bands.highest - (names.indexOf(name) % bands.count) * bands.width;
+  const isCut = (link: Link): boolean => rulesOn(link, rules).some(({ cut }) => cut);
+  const families = [
+    { hops: 'ip ttl', source: 'ip saddr', known: peers.map(({ address }) => address) },
+    { hops: 'ip6 hoplimit', source: 'ip6 saddr', known: peers.flatMap(({ address6 }) => address6 ?? []) },
+  ];
+  const incoming = peers
+    .filter(({ name }) => isCut({ from: name, to: node }))
+    .flatMap(({ name }) => {
+      const band = `${topOf(name) - bands.width + 1}-${topOf(name)}`;
+      return families.map(
+        ({ hops, source, known }) =>
+          `${notOneOf(source, [...new Set(known)])} ${hops} ${band} counter name "crossed_${name}"`,
+      );
+    });
+  // Programs that choose a very low or high limit depend on it.
+  const signing = families.map(({ hops }) => `oifname != "lo" ${hops} 32-128 ${hops} set ${topOf(node)}`);
+  return { incoming, outgoing: peers.some(({ name }) => isCut({ from: node, to: name })) ? signing : [] };
 }
 
 function countersOf(name: string): readonly string[] {
