@@ -19,19 +19,33 @@ export function isGuessed({ workload }: PlannedRun, subject: Subject): boolean {
   // It differs from the base only in its fault and its checker.
   if (faultCheckedBy(workload) && workload.operationsOf === base.plan.workload) return isGuessed(base, subject);
   const listed = listedWorkloads(base);
-  return listed.length > 0 ? !listed.includes(workload.name) : areWorkloadsGuessed(base) || mayLackCommands(base);
+  return listed.length > 0 ? !listed.includes(workload.name) : areWorkloadsGuessed(base) || onlySpeaksProtocol(base);
 }
 
-/** A store that speaks a known protocol, and is configured for get and put, may implement nothing else of it. */
-function mayLackCommands({ plan: { system }, workload }: PlannedRun): boolean {
-  const isUnlisted = 'described' in system && system.described.workloads.length === 0;
-  return isUnlisted && workload.functions.every(f => f === 'read' || f === 'write');
+/** A custom store that speaks a known protocol may implement only a part of it. */
+function onlySpeaksProtocol({ plan: { system } }: PlannedRun): boolean {
+  return 'described' in system && system.described.workloads.length === 0;
 }
 
-export function guessOf({ workload, system }: PlannedRun, facts: StoreFacts): Guess {
+/**
+ * Whether the configured workload is only a guess after all, as `init` writes one when it fails: our own client has found that the store
+ * ignores the conditions of writes. No fault is needed for that, so none may be blamed.
+ */
+export function isRefuted(planned: PlannedRun, facts: StoreFacts): boolean {
+  const answer = facts.workloads.find(({ name }) => name === planned.workload.name)?.answer;
+  return onlySpeaksProtocol(planned) && answer === 'wrong' && answerTo(facts, 'compare-and-set') === 'wrong';
+}
+
+/** A store that is configured for more than get and put of a known protocol is held to its fresh reads. */
+function promisesFreshReads(base: PlannedRun): boolean {
+  const isPlain = base.workload.functions.every(f => f === 'read' || f === 'write');
+  return base.system.clientIsKnown === true || (onlySpeaksProtocol(base) && !isPlain);
+}
+
+export function guessOf({ workload }: PlannedRun, facts: StoreFacts, { base }: Subject): Guess {
   const { answer, reason, evidence, isViolation } = present(facts.workloads.find(({ name }) => name === workload.name));
   // The Maelstrom protocol says which operations are linearizable. A custom client says nothing of the kind.
-  const needsFreshReads = !system.clientIsKnown && (workload.audit?.needsConsistency ?? workload.model !== null);
+  const needsFreshReads = !promisesFreshReads(base) && (workload.audit?.needsConsistency ?? workload.model !== null);
   const isDoubted =
     (answer === 'wrong' && !isViolation) || (needsFreshReads && answerTo(facts, 'fresh-read') === 'wrong');
   const shown = answer === 'wrong' ? `${reason} (${evidence.join('; ')})` : reason;

@@ -18,7 +18,7 @@ import { carriesAnyValue } from '../data-and-load.ts';
 import { recipeFaults } from '../planner/recipes.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
-import { guessOf, isGuessed, whyLeftOut } from './guesses.ts';
+import { guessOf, isGuessed, isRefuted, whyLeftOut } from './guesses.ts';
 import { candidateWorkloads, faultCheckedBy, rankOf } from '../../orchestrator/applicable/workloads.ts';
 
 export interface WorkloadSurveyOptions {
@@ -55,10 +55,12 @@ export async function surveyWorkloads(
     return only || isChosen(planned) ? null : whyTooWeak(planned, plans);
   });
   const left = (): readonly PlannedRun[] => plans.filter((_, at) => reasons[at] === null);
-  const guessed = only ? [] : left().filter(planned => isGuessed(planned, subject));
+  const guessed = only
+    ? []
+    : left().filter(planned => isGuessed(planned, subject) || (facts && isRefuted(planned, facts)));
   const guesses: Guess[] = [];
   for (const planned of facts ? guessed : []) {
-    const guess = guessOf(planned, present(facts));
+    const guess = guessOf(planned, present(facts), subject);
     guesses.push(guess);
     reasons[plans.indexOf(planned)] = whyLeftOut(guess, planned);
   }

@@ -33,6 +33,8 @@ export interface FoundProject {
   readonly jobs?: readonly string[] | undefined;
   /** The services that looked like nodes, but were seen to only support them. */
   readonly supporters?: readonly string[];
+  /** Set if the nodes were slow to start. */
+  readonly readyWithin?: string | undefined;
   /** Whether a run without faults has passed. */
   readonly isProven?: boolean;
 }
@@ -120,7 +122,7 @@ function supporterFact(name: string): string {
 
 function nodeLines(
   { front, behind, rivals }: Layout,
-  { primary, isProven }: FoundProject,
+  { primary, isProven, readyWithin }: FoundProject,
   needsPorts: boolean,
 ): readonly string[] {
   const unseen = isProven ? null : portDoubt(front) && 'from images, commands and depends_on';
@@ -135,6 +137,7 @@ function nodeLines(
     dataLine(front, isProven),
     ...(primary ? [`primary: ${inYaml(primary)}${guess(isProven ? null : 'it matched one node')}`] : []),
   ];
+  if (readyWithin) lines.push(`ready: {within: ${readyWithin}}  # the nodes were slow to start`);
   if (behind.length === 0) return lines;
   const name = behind.some(group => group.name === 'store') ? 'front' : 'store';
   return ['groups:', ...indented([`${name}:`, ...indented(lines), ...behind.map(groupLine)])];

@@ -11,6 +11,10 @@ export interface FoundSystem {
   readonly system: string;
   /** The workloads to try, the most likely first. @default the usual one of the system, then simpler ones */
   readonly workloads?: readonly string[];
+  /** Takes the place of the usual one. */
+  readonly likelyWorkload?: string;
+  /** Whether the user chose the workload, so that no weaker one may replace it. */
+  readonly isChosen?: boolean;
   /** What experiments have shown, in sentences. */
   readonly facts?: readonly string[] | undefined;
   /** What is left for the user to do before the first run. */

@@ -1,9 +1,10 @@
 /**
  * `ordeal init`: writes a configuration for what is in the current folder, and says what it found and how to go on.
  */
-import { existsSync, writeFileSync } from 'node:fs';
+import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { isAbsolute, join, relative, resolve } from 'node:path';
 import { Command, Option } from 'commander';
+import { present } from '../../base/assert.ts';
 import { conflict, OrdealError } from '../../base/errors.ts';
 import { packageFile } from '../../base/package-files.ts';
 import { hide } from '../../base/secrets/secrets.ts';
@@ -22,6 +23,7 @@ import { guessGate } from './gate.ts';
 import { variablesOf, withExamples } from './http-store.ts';
 import { imageSystem } from './image-system.ts';
 import { missingFaults } from './missing-faults.ts';
+import { resume } from './resume.ts';
 import { neverStarted, plannedFrom, type Proof } from './self-test.ts';
 import { describeStatefulSet, type StatefulSetFlags } from './stateful-set.ts';
 import { rejectUncompiled, stdioProgram } from './stdio-program.ts';
@@ -29,6 +31,7 @@ import { mayObserve, type Trial, tryProgram, tryProject } from './trial-run.ts';
 
 interface Flags extends StatefulSetFlags {
   readonly force?: boolean;
+  readonly resume?: boolean;
   readonly observe?: boolean;
   readonly curl?: readonly string[];
   readonly client?: LanguageName;
@@ -62,9 +65,14 @@ export const subcommand = new Command('init')
   .option('--context <name>', 'with --statefulset: the context of the kubeconfig')
   .option('--agent-image <image>', 'with --statefulset: the image that injects network and process faults')
   .option('--force', `overwrite an existing ${file}, and write it even if Antithesis tests are found`)
+  .option(
+    '--resume',
+    `self-test the ${file} that you have edited, and replace its guessed workload with one that works`,
+  )
   .action(init);
 
 async function init(files: readonly string[], flags: Flags): Promise<void> {
+  if (flags.resume) return await initFromFile(files, flags);
   const { force = false } = flags;
   const isOnKubernetes = (flags.statefulset ?? flags.context ?? flags.agentImage) !== undefined;
   const tests = force || isOnKubernetes || flags.curl || flags.client || files.length > 0 ? null : foundTests('.');
@@ -75,7 +83,10 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
     return;
   }
   if (!force && existsSync(file))
-    throw new OrdealError(`${file} already exists`, { code: 'FILE_EXISTS', hint: '--force replaces it' });
+    throw new OrdealError(`${file} already exists`, {
+      code: 'FILE_EXISTS',
+      hint: '--resume goes on from it; --force replaces it',
+    });
   if (flags.client && (flags.curl || isOnKubernetes))
     throw conflict('--client cannot be combined with --curl or --statefulset', 'omit one of them');
   if (isOnKubernetes) return await initStatefulSet(files, flags);
@@ -109,6 +120,7 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
       !neverStarted(proof) &&
       !flags.curl &&
       `to do: if this is the wrong client and the store has an HTTP API, run npx ordeal init --force ${curlHint}`,
+    proof && !proof.works && resumeAdvice,
     ...program,
     `next:  npx ordeal run ${file} --profile gate`,
     `night: ${audit}`,
@@ -117,6 +129,31 @@ async function init(files: readonly string[], flags: Flags): Promise<void> {
   process.stdout.write(hide(`${lines.filter(Boolean).join('\n')}\n`));
   if (guessed === toy) process.stderr.write(`warning: ${file} tests ordeal's toy store, and none of your code\n`);
   if (proof?.failure) throw proof.failure;
+}
+
+const resumeAdvice = `to do: correct ${file}, then run npx ordeal init --resume`;
+
+async function initFromFile(files: readonly string[], flags: Flags): Promise<void> {
+  if (files.length > 0 || Object.keys(flags).length > 1)
+    throw conflict(`--resume takes everything from ${file}`, 'omit the other arguments');
+  if (!existsSync(file)) throw conflict(`there is no ${file} to resume from`, 'omit --resume');
+  const before = readFileSync(file, 'utf8');
+  const { text, found, gate, ...trial } = await resume(before);
+  const proof = present(trial.proof);
+  // The user may have gone on editing.
+  const writes = text !== before && readFileSync(file, 'utf8') === before;
+  if (writes) write(text, true);
+  const lines = [
+    `found: ${file}`,
+    ...(found.facts ?? []).map(fact => `       ${fact}`),
+    `${writes ? 'wrote:' : 'kept: '} ${file} (${proof.workload}: ${resultOf(proof)})`,
+    ...(gate?.mangled?.length
+      ? [`to do: omit from data-kinds what did not come back: ${gate.mangled.join(', ')}`]
+      : []),
+    proof.works ? `next:  npx ordeal run ${file} --profile gate\nnight: ${audit}` : resumeAdvice,
+  ];
+  process.stdout.write(hide(`${lines.join('\n')}\n`));
+  if (proof.failure) throw proof.failure;
 }
 
 async function initStatefulSet(files: readonly string[], flags: Flags): Promise<void> {

@@ -13,6 +13,7 @@ import type { Candidate } from './candidates.ts';
 import { type FoundProject, withoutSupporters } from './compose-system.ts';
 import { JobWatch } from './job-watch.ts';
 import { layoutOf } from './layout.ts';
+import { StartWatch } from './start-watch.ts';
 import { isSettled, type Sighting, withSighting } from './sighting.ts';
 import { silentSupporters } from './supporters.ts';
 
@@ -42,7 +43,8 @@ export async function observe(
   const watched = project.candidates.filter(({ name }) => cluster.nodes.some(node => node.name === name));
   const seen = new Map<Candidate, Sighting>();
   const jobs = new JobWatch(project, expected, { ...options, cluster });
-  const begin = clock.now();
+  const starts = new StartWatch(options);
+  let begin = clock.now();
   let changed = begin;
   const settled = (each: Candidate): boolean => !seen.has(each) || isSettled(each, present(seen.get(each)));
   const sighted = (): readonly Candidate[] =>
@@ -59,18 +61,17 @@ export async function observe(
       }),
     );
     const silent = silentSupporters(sighted()).map(({ name }) => name);
-    const stage = !expected.every(each => settled(each) || silent.includes(each.name))
-      ? 'none'
-      : watched.every(each => each.isAuxiliary || settled(each))
-        ? 'all'
-        : 'nodes';
+    const unsettled = expected.filter(each => !settled(each) && !silent.includes(each.name));
+    const stage =
+      unsettled.length > 0 ? 'none' : watched.every(each => each.isAuxiliary || settled(each)) ? 'all' : 'nodes';
+    if (starts.isWorthWaiting(unsettled, seen)) begin = changed = clock.now();
     // What is sent to a cluster that has not been set up may spoil it.
     if (await jobs.areBusy(seen, stage !== 'none')) changed = clock.now();
     if (clock.now() > Math.min(changed + quietMs[stage] * nanosPerMs, begin + longestMs * nanosPerMs)) break;
     await sleep(clock, 500, signal);
   }
   const candidates = sighted();
-  const observed = { ...project, candidates, jobs: jobs.found() };
+  const observed = { ...project, candidates, jobs: jobs.found(), readyWithin: starts.readyWithin };
   return await inquire(withoutSupporters(observed, silentSupporters(candidates)), cluster);
 }
 

@@ -23,7 +23,7 @@ const simpler = ['lin-kv', 'rw-kv', 'write-once'];
 
 export async function surveySystem(found: FoundSystem, options: ObserveOptions): Promise<Surveyed> {
   const { directory, signal, onProgress } = options;
-  const usual = found.workloads?.[0] ?? (await plannedFrom(found.system)).plan.workload;
+  const usual = found.workloads?.[0] ?? found.likelyWorkload ?? (await plannedFrom(found.system)).plan.workload;
   const planned = await plannedFrom(shortRun(found, usual));
   const runnable = runnableWith(planned.system.workloads);
   const names = new Set(found.workloads ?? [usual, ...simpler.filter(name => runnable.includes(name))]);

@@ -112,7 +112,7 @@ async function prove(found: FoundSystem, surveyed: Surveyed, options: ObserveOpt
   const { workload, facts, failure } = surveyed;
   if (failure) return { proof: { workload, works: false, hasLeader: false, failure } };
   const { system } = await plannedFrom(shortRun(found, workload));
-  const mayBeEventual = !system.clientIsKnown && (workload === 'rw-kv' || workload === 'lin-kv');
+  const mayBeEventual = !found.isChosen && !system.clientIsKnown && (workload === 'rw-kv' || workload === 'lin-kv');
   const isStale = facts !== null && answerTo(facts, 'fresh-read') === 'wrong';
   if (!mayBeEventual || !isStale) {
     const strict = await proveGate(found, workload, options);

@@ -29,6 +29,7 @@ export class Bucket implements AsyncDisposable {
   private readonly signal: AbortSignal | undefined;
   /** MinIO closes the connection after rejecting a put, without saying so. The next write would be lost with it. */
   private mustReconnect = false;
+  private hasRejectedCondition = false;
 
   constructor(
     options: ConnectOptions,
@@ -68,6 +69,22 @@ export class Bucket implements AsyncDisposable {
 
   async put(key: string, body: string, condition?: Condition): Promise<void> {
     await this.send({ method: 'PUT', path: `${this.path}/${key}`, headers: { ...condition }, body });
+  }
+
+  /**
+   * Puts with a tag that no object has, until the store has rejected that once. So one that ignores conditions shows in the
+   * self-test, and not only in a race, for which a fault would be blamed.
+   */
+  async putsDespiteCondition(key: string, body: string): Promise<boolean> {
+    if (this.hasRejectedCondition) return false;
+    try {
+      await this.put(key, body, { 'if-match': `"${'0'.repeat(32)}"` });
+      return true;
+    } catch (error) {
+      if (s3CodeOf(error) !== 'PreconditionFailed') throw error;
+      this.hasRejectedCondition = true;
+      return false;
+    }
   }
 
   async delete(key: string): Promise<void> {

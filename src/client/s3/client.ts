@@ -40,7 +40,10 @@ const cas = redirectable(async (options, { key, value }) => {
   if (from === null)
     return await bucket.put(name, text, { 'if-none-match': '*' }).then(() => ({ type: 'ok' }), refusedCreate);
   const held = await withoutEffect(bucket.get(name));
-  if (held?.text !== JSON.stringify(from)) return { type: 'fail', value: 'refused', error: 'the value is different' };
+  if (held?.text !== JSON.stringify(from)) {
+    if (held && (await bucket.putsDespiteCondition(name, text))) return { type: 'ok' };
+    return { type: 'fail', value: 'refused', error: 'the value is different' };
+  }
   if (held.etag === undefined) throw new DefiniteError('the object has no ETag; use the workload rw-kv');
   await bucket.put(name, text, { 'if-match': held.etag });
   return { type: 'ok' };

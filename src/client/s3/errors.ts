@@ -24,6 +24,7 @@ const s3Errors: readonly KnownError<string>[] = [
   { code: 'XMinioServerNotInitialized', meaning: 'the node or one of its subsystems is starting', definite: false },
 ];
 
+const wrongRegion = 'AuthorizationHeaderMalformed';
 const loginErrors: ReadonlySet<unknown> = new Set([
   'AccessDenied',
   'InvalidAccessKeyId',
@@ -32,8 +33,7 @@ const loginErrors: ReadonlySet<unknown> = new Set([
   'InvalidToken',
   'InvalidTokenId',
   'TokenRefreshRequired',
-  // A signature for the wrong region.
-  'AuthorizationHeaderMalformed',
+  wrongRegion,
 ]);
 
 export interface S3Failure {
@@ -50,7 +50,10 @@ export function errorFor({ status, headers, body }: HttpAnswer, document: JsonOb
     typeof each === 'string' ? each : undefined,
   );
   const said = s3Code === undefined ? body.trim() : `${s3Code}: ${text ?? ''}`;
-  const message = `${hide(said).slice(0, 200)} (HTTP ${status})`;
+  const named = document?.['Region'];
+  const region = headers['x-amz-bucket-region']?.toString() ?? (typeof named === 'string' ? named : undefined);
+  const advice = s3Code === wrongRegion ? `; set the store's region with settings: {region: ${region ?? 'NAME'}}` : '';
+  const message = `${hide(said).slice(0, 200)} (HTTP ${status})${advice}`;
   const redirect = status === 307 ? headers.location : undefined;
   const isDefinite = redirect !== undefined || isDefiniteIn(s3Errors, s3Code);
   const Kind = loginErrors.has(s3Code) ? LoginRejected : isDefinite ? DefiniteError : Error;
@@ -58,7 +61,7 @@ export function errorFor({ status, headers, body }: HttpAnswer, document: JsonOb
     s3Code,
     status,
     redirect,
-    region: headers['x-amz-bucket-region']?.toString(),
+    region,
   });
 }
 

@@ -274,7 +274,7 @@ export class SupervisedNode {
     const late = `${name} is not ready after ${deadlineMs / 1000} s: ${missing}; ${details}; ${readiness.log.lastWords()}`;
     throw new OrdealError(life.ending ?? late, {
       code: 'NODE_NOT_READY',
-      hint: 'the full log is in the run directory; for a custom system, check ports and ready, and put nodes with another role in a group with clients: false',
+      hint: 'the full log is in the run directory; for a custom system, check ports and ready, give a slow starter ready: {within: 5m}, and put nodes with another role in a group with clients: false',
       place: { file: readiness.log.path },
     });
   }

@@ -4,6 +4,7 @@ import { hide } from '../../../src/base/secrets/secrets.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import { completionOfError } from '../../../src/client/client.ts';
 import { addressOf } from '../../../src/client/s3/address.ts';
+import { errorFor } from '../../../src/client/s3/errors.ts';
 import { s3Protocol } from '../../../src/client/s3/s3.ts';
 import { signerFor } from '../../../src/client/s3/signing.ts';
 import { contextOf } from '../context.ts';
@@ -46,7 +47,8 @@ test.each([
   ['a wrong secret', write, [error(403, 'SignatureDoesNotMatch')], { type: 'fail', errorCode: 'login-rejected' }],
   ['a redirect', read, [[307, '', { location: 'n2' }]], { type: 'fail', errorCode: 'wrong-node', redirect: 'n2' }],
   ['a cas', cas(5), [five, [200, '']], { type: 'ok' }],
-  ['a cas from another value', cas(4), [five], refused],
+  ['a cas from another value', cas(4), [five, conflict], refused],
+  ['a cas whose condition is ignored', cas(4), [five, [200, '']], { type: 'ok' }],
   ['an overtaken cas', cas(5), [five, conflict], { type: 'fail' }],
   ['a cas whose read is lost', cas(5), ['reset'], { type: 'fail' }],
   ['a cas whose put is lost', cas(5), [five, 'reset'], { type: 'info' }],
@@ -133,4 +135,9 @@ test('a bucket in another region is a configuration error that names the region'
     code: 'BAD_SETTING',
     hint: expect.stringContaining('region=eu-west-1'),
   });
+});
+
+test('a signature for the wrong region names the setting', () => {
+  const document = { Code: 'AuthorizationHeaderMalformed', Region: 'garage' };
+  expect(errorFor({ status: 400, headers: {}, body: '' }, document).message).toContain('settings: {region: garage}');
 });

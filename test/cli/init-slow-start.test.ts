@@ -1,0 +1,43 @@
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { composeSystem, findProject } from '../../src/cli/init/compose-system.ts';
+import { StartWatch } from '../../src/cli/init/start-watch.ts';
+import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
+import { makePlan } from '../../src/config/plan/plan.ts';
+import { parseRunFile } from '../../src/config/run-file.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+
+const node = { name: 'a', port: 6379, portFrom: 'declared' };
+
+/** Looks once a second at a node that listens after this time. */
+function watch(startSeconds: number, others = []) {
+  let seconds = 0;
+  const progress: string[] = [];
+  const starts = new StartWatch({ clock: { now: () => seconds * 1e9 }, onProgress: line => progress.push(line) });
+  const seen = new Map([[node, { exitCode: null, ports: new Map() }], ...others]);
+  while (starts.isWorthWaiting(seconds < startSeconds ? [node] : [], seen)) seconds++;
+  return { seconds, progress, readyWithin: starts.readyWithin };
+}
+
+test('init waits for a slow starter with progress, and writes a deadline of at least twice its start', () => {
+  using folder = temporaryFolder('init');
+  writeFileSync(join(folder.path, 'compose.yaml'), 'services: {a: {image: redis}}');
+  const project = findProject(folder.path);
+  fc.assert(
+    fc.property(fc.integer({ min: 1, max: 300 }), startSeconds => {
+      const { seconds, progress, readyWithin } = watch(startSeconds);
+      expect([seconds, progress.length]).toEqual([startSeconds, Math.floor((startSeconds - 1) / 15)]);
+      const { system } = composeSystem({ ...project, readyWithin });
+      const { request } = parseRunFile(system, join(folder.path, 'ordeal.yaml'), { environment: {} });
+      expect(makePlan(request).system.described.readyDeadlineMs ?? 60_000).toBeGreaterThanOrEqual(2_000 * startSeconds);
+    }),
+    { numRuns: fuzzRuns(100) },
+  );
+});
+
+test('it gives up on a node that never listens, and at once if another has failed', () => {
+  expect(watch(Infinity)).toMatchObject({ seconds: 301, readyWithin: undefined });
+  expect(watch(Infinity, [[{ name: 'b' }, { exitCode: 1, ports: new Map() }]]).seconds).toBe(0);
+});
