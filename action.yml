@@ -14,6 +14,9 @@ inputs:
   artifact:
     description: Name of the artifact with the reports of all runs. Each run of a matrix needs its own.
     default: ordeal
+  sudo:
+    description: With true, ordeal runs through the runner's sudo, which adds power-loss, torn-write and disk-stall. Its files still belong to the runner's user.
+    default: 'false'
 outputs:
   result:
     description: Path of the result as JSON (docs/result.schema.json).

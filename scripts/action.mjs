@@ -7,8 +7,8 @@
 import { spawn, spawnSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
 import { once } from 'node:events';
-import { appendFileSync, existsSync, mkdirSync, openSync, rmSync } from 'node:fs';
-import { constants } from 'node:os';
+import { appendFileSync, existsSync, mkdirSync, openSync, rmSync, writeFileSync } from 'node:fs';
+import { constants, homedir } from 'node:os';
 import { join } from 'node:path';
 import { expandWords } from './action-words.mjs';
 
@@ -22,9 +22,12 @@ const images = join(env.RUNNER_TEMP, 'ordeal-images.tar');
 // Neither the cache nor the tags of images tell architectures apart.
 const keyPrefix = `ordeal-images-${env.RUNNER_ARCH ?? process.arch}-`;
 const interrupted = 130;
+const usesSudo = inputs.sudo === 'true' && process.getuid?.() !== 0;
+const rootSince = join(env.RUNNER_TEMP, 'ordeal-root-since');
 
 if (inputs.audit && inputs.report) reject('the inputs "audit" and "report" cannot be combined');
 if (/^\.*$|["\\/:<>|*?\r\n]/.test(inputs.artifact)) reject('the input "artifact" must be a plain file name');
+if (!['true', 'false', ''].includes(inputs.sudo ?? '')) reject('the input "sudo" must be true or false');
 process.exitCode = await { prepare, run, finish }[process.argv[2]]();
 
 async function prepare() {
@@ -44,10 +47,32 @@ async function run() {
   if (existsSync(images) && (await execute('docker', ['load', '--quiet', '--input', images])) === interrupted)
     return interrupted;
   const reporters = ['github', `json=${result}`, `junit=${out}/junit.xml`, `html=${out}/index.html`];
-  return await ordeal([command, ...words, '--out', out, ...reporters.flatMap(name => ['--reporter', name])]);
+  const all = [command, ...words, '--out', out, ...reporters.flatMap(name => ['--reporter', name])];
+  return await (usesSudo ? ordealAsRoot(all) : ordeal(all));
+}
+
+async function ordealAsRoot(words) {
+  // sudo replaces these two even when it preserves the rest. The tools for disks are in sbin.
+  const sudo = ['-n', '--preserve-env', 'env', `PATH=${env.PATH}:/usr/sbin:/sbin`, `HOME=${homedir()}`];
+  if ((await execute('sudo', [...sudo, 'true'])) !== 0)
+    reject('the input "sudo" needs sudo without a password; without the input, crash states cover power loss');
+  writeFileSync(rootSince, '');
+  // Only root may signal sudo, which ignores signals from its own process group.
+  const kill = ({ pid }, signal) =>
+    spawn('sudo', ['-n', 'sh', '-c', `kill -${constants.signals[signal]} ${pid}`], { detached: true, stdio: 'ignore' });
+  return await execute('sudo', [...sudo, process.execPath, program, ...words], { kill });
+}
+
+/** Gives the runner's user what root has written: reports, bug files, and the caches of ordeal, Docker and Go. */
+async function handBack() {
+  const caches = ['.cache', '.config', '.docker', '.local', 'go'].map(name => join(homedir(), name));
+  const folders = [out, process.cwd(), ...caches].filter(existsSync);
+  const chown = ['-exec', 'chown', '--no-dereference', `${process.getuid()}:${process.getgid()}`, '{}', '+'];
+  await execute('sudo', ['-n', 'find', ...folders, '-xdev', '-uid', '0', '-cnewer', rootSince, ...chown]);
 }
 
 async function finish() {
+  if (usesSudo && existsSync(rootSince)) await handBack();
   // The upload follows links, so the last run would be in the artifact twice.
   rmSync(join(out, 'latest'), { force: true });
   if (!existsSync(result) && existsSync(join(out, 'runs'))) await report(out);
@@ -87,14 +112,18 @@ function ordeal(words, options) {
 }
 
 /** Forwards signals to the command, and returns its exit status as a shell would. */
-async function execute(command, words, options = {}) {
+async function execute(command, words, { kill = (child, signal) => child.kill(signal), ...options } = {}) {
   const child = spawn(command, words, { stdio: 'inherit', ...options });
   const signals = ['SIGINT', 'SIGTERM', 'SIGHUP'];
-  const forward = signal => child.kill(signal);
+  let isInterrupted = false;
+  const forward = signal => {
+    isInterrupted = true;
+    kill(child, signal);
+  };
   for (const signal of signals) process.on(signal, forward);
   try {
     const [status, signal] = await once(child, 'exit');
-    return child.killed ? interrupted : (status ?? 128 + constants.signals[signal]);
+    return isInterrupted ? interrupted : (status ?? 128 + constants.signals[signal]);
   } catch (error) {
     console.error(`cannot start ${command}: ${error.message}`);
     return 127;
