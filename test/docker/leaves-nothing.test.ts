@@ -13,6 +13,7 @@ import { readHistory } from '../../src/history/read/read.ts';
 import { ensureImage } from '../../src/runtime/docker/engine/image.ts';
 import { label } from '../../src/runtime/docker/labels.ts';
 import { holderImage } from '../../src/runtime/docker/pod/holder-image.ts';
+import { removeRun } from '../../src/runtime/docker/leftovers.ts';
 import { ownerOf } from '../../src/runtime/processes/owner.ts';
 import { type Ending, end } from '../promises/endings.ts';
 import { entry, Workplace } from '../promises/ordeal.ts';
@@ -157,3 +158,31 @@ function recorded(workplace: Workplace): number {
     return 0;
   }
 }
+
+test('a clean-up that fails is reported, and leaves the verdict alone', async () => {
+  using workplace = new Workplace();
+  const engine = createServer(client => {
+    const server = connect('/var/run/docker.sock');
+    for (const socket of [client, server]) socket.on('error', () => undefined);
+    client.on('close', () => server.destroy());
+    client.on('data', text => {
+      if (/^DELETE \S+\/networks\//.test(String(text)))
+        client.end('HTTP/1.1 500 Error\r\n\r\n{"message": "it is busy"}');
+      else server.write(text);
+    });
+    server.pipe(client);
+  });
+  const path = join(workplace.out, 'engine');
+  await new Promise<void>(resolve => engine.listen(path, resolve));
+  const { options, out } = workplace;
+  const flags = ['--nodes', '1', '--fault', 'none', '--time-limit', '1s', '--out', out];
+  const env = { ...options.env, DOCKER_HOST: `unix://${path}` };
+  const { exitCode, stdout, stderr } = await execa(process.execPath, [entry, 'run', 'redis', ...flags], {
+    ...options,
+    env,
+  });
+  engine.close();
+  const [, run = ''] = /warning: the clean-up of run (\w+) failed: it is busy/.exec(stderr) ?? [];
+  await removeRun(new Docker(), run);
+  expect([exitCode, run.length, stdout]).toEqual([0, 8, expect.stringContaining('PASS')]);
+}, 90_000);

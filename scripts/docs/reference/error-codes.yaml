@@ -14,7 +14,7 @@ BAD_THRESHOLD: A [threshold](thresholds.md) has an unknown metric or an invalid 
 BIN_NOT_STARTED: The `--bin` program could not be executed. Check its path and permissions.
 BUG_OF_ANOTHER_STORE: The planted bug does not apply to this workload. Omit `--workload`.
 BUNDLE_TOO_LARGE: The project files that the plan uses exceed 256 MiB. Pass `--no-project`, or extend `.dockerignore`.
-CANNOT_COPY: A writable bind mount could not be copied for the run. Mount it with `:ro`.
+CANNOT_COPY: A bind mount could not be copied or uploaded. Mount less, or with `:ro`.
 CANNOT_IMPORT: A custom module failed to load or lacks the required export. TypeScript needs Node 22.18.
 CANNOT_READ_BUGS: The folder of bug files, or a file in it, is unreadable.
 CANNOT_READ_COMPOSE: The Compose file is missing or unreadable. Its path is relative to the configuration.
@@ -49,7 +49,7 @@ ENDPOINT_SILENT: Nothing is listening at `--endpoint`. Start your store first.
 FALSE_ALARM: Recorded in `verdict.json` when `--bail` stopped a run whose history is linearizable. This is a bug in ordeal.
 FAULT_IMPOSSIBLE: A fault does not fit this cluster, such as a bridge partition with fewer than three nodes.
 FAULT_UNAVAILABLE: The system or host lacks a capability that the nemesis needs. Run `ordeal doctor`, or choose another nemesis.
-FILE_EXISTS: "`ordeal init` would overwrite a file. Pass `--force` to allow it."
+FILE_EXISTS: "`ordeal init` would overwrite a file. Pass `--force`, or `--resume`."
 FIXED_ADDRESSES: Fixed container addresses bypass the overlay. Remove `ipv4_address` or `--network overlay`.
 GO_MISSING: This store version is compiled from source. Install Go, or use an image.
 HISTORY_TOO_LARGE: The history exceeds available memory or the decompression limit. Decompress it first, or record a shorter run.
@@ -125,8 +125,8 @@ OUTPUT_IS_INPUT: The output would overwrite the input history. Choose another pa
 OUTPUT_LOST: Writing to standard output failed, so the output is incomplete.
 OUTPUT_NOT_WRITABLE: The run directory could not be created. Choose another with `--out`.
 OVERLAY_SILENT: The overlay cannot reach some nodes. A host firewall may be dropping UDP from containers.
-OVERLAY_UNAVAILABLE: The overlay needs Linux and a local Docker Engine. Use `--network direct`.
-PORT_NOT_PUBLISHED: The host cannot reach container addresses, so the client's port must be published.
+OVERLAY_UNAVAILABLE: The overlay needs Linux and a local Docker Engine.
+PORT_NOT_PUBLISHED: The host cannot reach container addresses, so the client's port must be in `ports` or `expose`.
 POST_START_FAILED: A Compose `post_start` command failed. It runs immediately after its container starts.
 PROGRAM_NOT_BUILT: The folder has the source of a Maelstrom node but no program. Build it before running `ordeal init`.
 PROJECT_IN_USE: Another run is attached to this Compose project. Wait for it to finish.

@@ -4,10 +4,12 @@
  * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
  * @covers src/config/compose src/system/described
  */
+import { execa } from 'execa';
 import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import { temporaryFolder } from '../../../src/cli/temporary-folder.ts';
+import { kill } from '../../../src/fault/kinds/process.ts';
 import { DockerCluster, type DockerClusterOptions } from '../../../src/runtime/docker/cluster.ts';
 import type { PodSpec } from '../../../src/runtime/docker/spec.ts';
 
@@ -89,4 +91,45 @@ test.each(['node', 'support'])('the death of a %s is named before a node that wa
     },
   );
   await expect(starting).rejects.toThrow(/^monitor exited with code 5.*no such role/);
+});
+
+/** The file /s/NAME shows that a node is up. b depends on a through a job. */
+async function startPair(directory: string, before: Record<'a' | 'b', string>, readyDeadlineMs = 60_000) {
+  const node = (name: 'a' | 'b', more: Partial<PodSpec>) =>
+    script(`${countStart}; ${before[name]}; touch /s/${name}; echo up; exec sleep 999`, { volumes: ['s:/s'], ...more });
+  const pods = { a: node('a', { healthy: check('test -e /s/a') }), b: node('b', { dependsOn: { job: 'completed' } }) };
+  const up = new Set<string>();
+  const cluster = await start(directory, pods, {
+    restartsInOrder: true,
+    readyDeadlineMs,
+    support: { job: script('true', { dependsOn: { a: 'healthy' } }) },
+    onCreated: async created => ['a', 'b'].forEach(name => created.onLog(name, line => line === 'up' && up.add(name))),
+    ready: async name => (up.has(name) ? null : 'it is down'),
+  });
+  async function killAll(parameters: object): Promise<void> {
+    await execa('docker', ['exec', `ordeal-${cluster.run}-a`, 'rm', '/s/a', '/s/b']);
+    const fault = kill.prepare({ cluster, clock: systemClock(), targets: ['b', 'a'] }, parameters);
+    await fault.begin();
+    up.clear();
+    await fault.end();
+  }
+  return { cluster, killAll, [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose]() };
+}
+
+test('nodes restart in the declared order, and a death after another order names it', async () => {
+  using folder = temporaryFolder('start-up');
+  const a = 'sleep 1; [ $n != 3 ] || until [ -e /s/dead ]; do sleep 0.1; done';
+  await using pair = await startPair(folder.path, { a, b: '[ -e /s/a ] || { touch /s/dead; exit 3; }' });
+  await pair.killAll({});
+  expect(await pair.cluster.crashes()).toEqual([]);
+  await expect(pair.killAll({ order: 'any' })).rejects.toThrow('b exited with code 3');
+  expect(await pair.cluster.crashed).toContain('restarted before a was healthy');
+});
+
+test('a node that needs its dependants to recover gets them', async () => {
+  using folder = temporaryFolder('start-up');
+  const a = '[ $n = 1 ] || until [ -e /s/b ]; do sleep 0.1; done';
+  await using pair = await startPair(folder.path, { a, b: 'true' }, 8_000);
+  await pair.killAll({});
+  expect(await pair.cluster.crashes()).toEqual([]);
 });
