@@ -28,27 +28,43 @@ function onlySpeaksProtocol({ plan: { system } }: PlannedRun): boolean {
 }
 
 /**
- * Whether the configured workload is only a guess after all, as `init` writes one when it fails: our own client has found that the store
- * ignores the conditions of writes. No fault is needed for that, so none may be blamed.
+ * Whether it fails because the store ignores the conditions that our own client sends. No fault is needed for that, so none may be
+ * blamed, even if the workload is configured: `init` writes a guess when it fails.
  */
 export function isRefuted(planned: PlannedRun, facts: StoreFacts): boolean {
-  const answer = facts.workloads.find(({ name }) => name === planned.workload.name)?.answer;
-  return onlySpeaksProtocol(planned) && answer === 'wrong' && answerTo(facts, 'compare-and-set') === 'wrong';
+  const own = facts.workloads.find(({ name }) => name === planned.workload.name);
+  const needsCas = planned.workload.audit?.needs?.some(need => need === 'compare-and-set' || need === 'create');
+  const isIgnored = answerTo(facts, 'compare-and-set') === 'wrong';
+  return onlySpeaksProtocol(planned) && needsCas === true && isIgnored && own?.answer === 'wrong';
 }
 
 /** A store that is configured for more than get and put of a known protocol is held to its fresh reads. */
 function promisesFreshReads(base: PlannedRun): boolean {
-  const isPlain = base.workload.functions.every(f => f === 'read' || f === 'write');
-  return base.system.clientIsKnown === true || (onlySpeaksProtocol(base) && !isPlain);
+  return base.system.clientIsKnown === true || (onlySpeaksProtocol(base) && !isPlain(base));
 }
 
-export function guessOf({ workload }: PlannedRun, facts: StoreFacts, { base }: Subject): Guess {
+function isPlain({ workload }: PlannedRun): boolean {
+  return workload.functions.every(f => f === 'read' || f === 'write');
+}
+
+export function guessOf(planned: PlannedRun, facts: StoreFacts, { base }: Subject): Guess {
+  const { workload } = planned;
+  const lacksCas = isRefuted(planned, facts);
+  // Either the configuration asks for no conditions, or its own workload keeps the audit from passing.
+  if (lacksCas && workload.name !== base.workload.name && (isPlain(base) || isRefuted(base, facts)))
+    return {
+      workload: workload.name,
+      answer: 'unsupported',
+      reason: 'the store ignores the conditions of writes',
+      isDoubted: false,
+    };
   const { answer, reason, evidence, isViolation } = present(facts.workloads.find(({ name }) => name === workload.name));
   // The Maelstrom protocol says which operations are linearizable. A custom client says nothing of the kind.
   const needsFreshReads = !promisesFreshReads(base) && (workload.audit?.needsConsistency ?? workload.model !== null);
   const isDoubted =
     (answer === 'wrong' && !isViolation) || (needsFreshReads && answerTo(facts, 'fresh-read') === 'wrong');
-  const shown = answer === 'wrong' ? `${reason} (${evidence.join('; ')})` : reason;
+  const advice = lacksCas ? '; for a store without conditional writes, set workload: rw-kv' : '';
+  const shown = answer === 'wrong' ? `${reason} (${evidence.join('; ')})${advice}` : reason;
   return { workload: workload.name, answer, reason: shown, isDoubted };
 }
 

@@ -46,7 +46,8 @@ test('an audit drops the workloads that need conditional writes, says why, and a
   const flags = ['--fault', 'pause', '--episodes', '1', '--jobs', '1', '--seed', '1'];
   const { exit, stdout, stderr } = await workplace.ordeal('audit', 'ordeal.yaml', ...flags);
   expect(stderr).toContain('compare-and-set is wrong');
-  expect(stdout).toContain('--exclude-workload lin-kv');
+  expect(stdout).toContain('set workload: rw-kv');
+  expect(stdout.match(/guessed workload \S+/g)).toEqual(['guessed workload lin-kv']);
   expect(stdout + stderr).not.toMatch(/FAIL|fix the client|MaxListeners/);
   expect(exit).toBe(2);
 });
