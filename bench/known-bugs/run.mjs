@@ -137,7 +137,7 @@ async function zookeeper() {
   const failures = {
     purge: () => replay('purge'),
     'log-gap': () => replay('log-gap'),
-    epoch: seed => crashStates('zookeeper', '3.9.6', seed),
+    epoch: seed => [...crashStates('zookeeper', '3.9.6', seed), '--bail'],
   };
   for (const [failure, command] of Object.entries(failures)) {
     for (let number = 1; number <= 4; number++) {
@@ -155,7 +155,8 @@ async function etcd() {
   mkdirSync(known, { recursive: true });
   const audit = async (version, seed) => {
     const name = `etcd/${version}-${seed}`;
-    const result = await step(name, [...crashStates('etcd', version, seed), '--known-bugs', known]);
+    const flags = ['--known-bugs', known, ...(version === '3.5.34' ? ['--bail'] : [])];
+    const result = await step(name, [...crashStates('etcd', version, seed), ...flags]);
     if (result) console.log(`${name}: exit ${result.exit}; see its output.txt for the findings`);
     return result?.exit === 1 ? name : null;
   };
