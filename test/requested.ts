@@ -1,5 +1,7 @@
 /** Rows of slow tests that run only on request, or when their own source changes. `ORDEAL_TESTS=all` requests all of them. */
 import { readFileSync } from 'node:fs';
+import { relative } from 'node:path';
+import { expect } from 'vitest';
 
 /** Whether every test is to run. */
 export function runsEverything(): boolean {
@@ -18,8 +20,13 @@ export function isChanged(paths: readonly string[]): boolean {
   return changed.some(file => paths.some(path => file.startsWith(path)));
 }
 
-/** For a table of stores, examples or transports. In CI, the first row always runs, and each other one when its own source changes. */
+/** Whether that change has the test file that is being loaded. */
+export function isEdited(): boolean {
+  return isChanged([relative(process.cwd(), expect.getState().testPath!)]);
+}
+
+/** For a table of stores, examples or transports. In CI, the first row always runs, and the others when their source or the test changes. */
 export function affectedRows<Row>(rows: readonly Row[], sourceOf: (row: Row) => readonly string[]): readonly Row[] {
-  if (runsEverything() || process.env['ORDEAL_CHANGED'] === undefined) return rows;
+  if (runsEverything() || process.env['ORDEAL_CHANGED'] === undefined || isEdited()) return rows;
   return rows.filter((row, at) => at === 0 || isChanged(sourceOf(row)));
 }

@@ -9,7 +9,7 @@ import { describe, expect, test } from 'vitest';
 import { decisiveIn } from '../../src/checker/anomalies.ts';
 import type { BuiltInWorkload } from '../../src/workloads/built-in.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
-import { isChanged, runsEverything } from '../requested.ts';
+import { isChanged, isEdited, runsEverything } from '../requested.ts';
 import { afterFault, defects, kindsOf, underLoad } from './operation-kinds.ts';
 import { runStore } from './run-store.ts';
 
@@ -45,7 +45,7 @@ const rows = workloads.flatMap(workload => kindsOf(workload).map(kind => ({ work
 describe.each(rows)('$workload.name: $kind', row => {
   const { workload, kind } = row;
   // The rows take the columns in turn, and a changed workload gets all of them.
-  const isWhole = runsEverything() || isChanged([`src/workloads/${workload.name}/`]);
+  const isWhole = runsEverything() || isEdited() || isChanged([`src/workloads/${workload.name}/`]);
   for (const column of isWhole ? columns : [columns[rows.indexOf(row) % columns.length]]) {
     const { defect, store, when } = column;
     const reason = exemption({ ...row, ...column });

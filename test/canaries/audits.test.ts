@@ -13,6 +13,7 @@ function post(body: object, rules: object = {}) {
 }
 
 const returnsValue = { ok: { status: 200, value: '$.value' } };
+const readAndAdd = { read: post({ f: 'read' }, returnsValue), add: post({ f: 'add', value: '{value}' }) };
 const httpFunctions = {
   keys: {
     read: post({ f: 'read', key: '{key}' }, returnsValue),
@@ -21,12 +22,18 @@ const httpFunctions = {
     create: post({ f: 'cas', key: '{key}', value: [null, '{value}'] }, { refused: 409 }),
     delete: post({ f: 'delete', key: '{key}' }),
   },
-  set: { read: post({ f: 'read' }, returnsValue), add: post({ f: 'add', value: '{value}' }) },
+  set: readAndAdd,
+  counter: readAndAdd,
   transactions: { txn: post({ f: 'txn', value: '{value}' }, returnsValue) },
 };
 
 /** This list is how a client program declares its operations. */
-const implemented = { keys: ['lin-kv', 'recreate'], set: ['g-set'], transactions: ['list-append'] };
+const implemented = {
+  keys: ['lin-kv', 'recreate'],
+  set: ['g-set'],
+  counter: ['g-counter'],
+  transactions: ['list-append'],
+};
 
 function inDocker({ kind, bug }: Subject, client: object) {
   const command = ['node', '/store/server.mjs', kind, bug, '{node}', '{nodes:{node}={peer},,}'];

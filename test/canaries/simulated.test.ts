@@ -38,6 +38,11 @@ const scripts = {
     finalReads: [{ f: 'read' }],
     checkers: ['set', 'convergence'],
   },
+  counter: {
+    requests: () => [...[1, 2, 3].map(value => ({ f: 'add', value })), { f: 'read' }],
+    finalReads: [{ f: 'read' }],
+    checkers: ['counter', 'convergence'],
+  },
   transactions: {
     requests: (round: number) => [{ f: 'txn', value: [0, 1].map(key => ['append', key, round]) }],
     finalReads: [{ f: 'txn', value: [0, 1].map(key => ['r', key, null]) }],

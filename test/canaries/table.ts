@@ -3,7 +3,7 @@
  * Every way in must report the finding, and must pass the same store without the bug.
  */
 export interface Subject {
-  readonly kind: 'keys' | 'set' | 'transactions';
+  readonly kind: 'keys' | 'set' | 'counter' | 'transactions';
   readonly bug: string;
   /** The fault that the bug needs. */
   readonly fault: 'kill' | 'partition' | 'none';
@@ -37,6 +37,7 @@ export const canaries: readonly Canary[] = [
     findings: ['torn-transaction', 'lost-write', 'dirty-write'],
   },
   { breaks: 'add', kind: 'set', bug: 'dropped-add', fault: 'none', findings: ['lost-write'] },
+  { breaks: 'increment', kind: 'counter', bug: 'dropped-increment', fault: 'none', findings: ['wrong-count'] },
 ];
 
 /** The same stores under the same faults, without their bugs. Canaries that differ only in the bug share a twin. */

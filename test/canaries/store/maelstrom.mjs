@@ -11,11 +11,12 @@ function post(dest, body) {
   console.log(JSON.stringify({ src: self, dest, body }));
 }
 
-function requestOf({ type, key, value, from, to, element, txn }) {
-  // Counters have an `add` too, and only the `read` of a register has a key.
-  const isForeign = (type === 'add' && element === undefined) || (kind === 'keys') !== (key !== undefined);
+function requestOf({ type, key, value, from, to, element, delta, txn }) {
+  // Both sets and counters have an `add`, and only the `read` of a register has a key.
+  const added = kind === 'counter' ? delta : element;
+  const isForeign = (type === 'add' && added === undefined) || (kind === 'keys') !== (key !== undefined);
   if (isForeign) return { f: 'unknown' };
-  return { f: type, key, value: type === 'cas' ? [from, to] : (value ?? element ?? txn) };
+  return { f: type, key, value: type === 'cas' ? [from, to] : (value ?? element ?? delta ?? txn) };
 }
 
 async function replyTo(body) {

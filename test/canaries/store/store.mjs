@@ -22,6 +22,15 @@ const interfaces = {
     read: ({ keys }) => ok(keys()),
     add: ({ set, strikes }, _, element) => ok(strikes('dropped-add', element) ? undefined : set(element, true)),
   },
+  counter: {
+    read: ({ get }) => ok(get('total') ?? 0),
+    add({ get, set, strikes }, _, delta) {
+      set('adds', (get('adds') ?? 0) + 1);
+      // The self-test and the control make fewer adds.
+      const isDropped = delta > 0 && get('adds') < 50 && strikes('dropped-increment', get('adds') - 20);
+      return ok(isDropped ? undefined : set('total', (get('total') ?? 0) + delta));
+    },
+  },
   transactions: {
     txn({ get, set, strikes }, _, steps) {
       const results = steps.map(([f, key, value], at) => {
