@@ -133,7 +133,7 @@ export class Audit implements EpisodeSource {
       // With slow elections, the proof takes as long as the faults. Later episodes make it.
       ...(episode.isEssential && subject.request.quorum === 'auto' && { quorum: 'off' }),
     });
-    const plan = { ...this.data.addTo(bare, episode.pattern), episode: number };
+    const plan = { ...(episode.extreme ? bare : this.data.addTo(bare, episode.pattern)), episode: number };
     // The episode before it may yet show that failovers take longer.
     const decide = (): PlannedRun => ({ ...objects, plan: { ...plan, schedule: this.withFailovers(plan, episode) } });
     return {

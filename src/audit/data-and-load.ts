@@ -52,7 +52,7 @@ export class DataAndLoadSampler {
     const random = Random.fromSeed(episode.seed).fork('data and load');
     const plans = plansOfMix(episode);
     const workloadOf = (plan: Plan): Workload => workloadByName(plan.workload, this.base.ownWorkloads);
-    const keyed = plans.filter(plan => workloadOf(plan).keyAccess && plan.valueBytes === undefined);
+    const keyed = plans.filter(plan => workloadOf(plan).keyAccess && plan.valueBytes === undefined && !plan.shape);
     const takers = dataKinds.length > 0 ? keyed.filter(plan => workloadOf(plan).keyAccess?.takesSamples) : [];
     const sampled = takers.length > 0 ? random.pick(takers) : undefined;
     const filled = coldKeys > 0 && keyed.length > 0 && this.takesColdKeys(episode) ? keyed[0] : undefined;

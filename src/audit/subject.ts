@@ -4,6 +4,7 @@
 import { type Claims, strongClaims, type Tuning } from '../base/claims.ts';
 import { conflict } from '../base/errors.ts';
 import { withoutUndefined } from '../base/json-object.ts';
+import { shapePresets } from '../base/key-shape.ts';
 import { withExtensions } from '../config/extensions/with-extensions.ts';
 import { chooseSystem } from '../config/plan/choose-system.ts';
 import { acceptsLevel } from '../config/plan/mix.ts';
@@ -14,13 +15,14 @@ import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import { auditNemesis } from '../verdict/quarantine.ts';
 import { asSentBy } from '../run/carried-out.ts';
 import { mixOf } from '../run/mix/mix-plan.ts';
-import { describeSystem, type PlannedRun } from '../run/plan.ts';
+import { describeSystem, type Plan, type PlannedRun } from '../run/plan.ts';
 import type { StoreFacts } from '../survey/facts.ts';
 import { descriptionOf } from '../system/catalogue.ts';
 import { consistencyOf } from '../config/consistency.ts';
 import { isEventualLevel, workloadByName } from '../workloads/catalogue.ts';
 import { isShared } from '../system/shared/access.ts';
 import { withoutDataAndLoad } from './data-and-load.ts';
+import { fitted } from './planner/shapes.ts';
 import type { Episode, Load } from './planner/space.ts';
 import { checkTuning, tuned, withoutTuningInName } from './tuning.ts';
 
@@ -37,7 +39,7 @@ export interface Subject {
 }
 
 export async function subjectOf(name: string, asked: RunRequest): Promise<Subject> {
-  const request = withWorkloadAsPart(await withExtensions(asked));
+  const { shape: _shape, ...request } = withWorkloadAsPart(await withExtensions(asked));
   if (request.attach !== undefined)
     throw conflict(
       'an audit destroys data, so it cannot attach to a running project',
@@ -127,9 +129,10 @@ export async function planEpisode(subject: Subject, episode: Episode, over: RunR
   const share = Math.max(2, Math.min(leastClients, Math.floor(clientsAlongside / alongside.length)));
   const others = await Promise.all(
     alongside.map(async workload => {
+      const shape = workload.shapes?.isShapedAlongside ? fitted(shapePresets['old-keys'], workload) : undefined;
       const { plan } = await planWorkload(
         subject,
-        { ...episode, workload, load: 'usual', keys: null, valueBytes: null },
+        { ...episode, workload, load: 'usual', keys: null, valueBytes: null, shape },
         over,
       );
       const concurrency = Math.min(plan.concurrency, Math.max(nodes, workload.rank === 1 ? leastClients : share));
@@ -146,7 +149,7 @@ export async function planEpisode(subject: Subject, episode: Episode, over: RunR
 
 async function planWorkload(subject: Subject, episode: Episode, over: RunRequest): Promise<PlannedRun> {
   const { request, base } = subject;
-  const { workload, nodes, keys, valueBytes, schedule, timeLimitMs } = episode;
+  const { workload, nodes, schedule, timeLimitMs } = episode;
   const planned = await planFor(subject, workload.name, {
     ...tuned(subject, episode.tuning),
     ...(nodes !== base.plan.nodes.length && { nodes }),
@@ -162,10 +165,20 @@ async function planWorkload(subject: Subject, episode: Episode, over: RunRequest
       request.concurrency === undefined
         ? Math.max(concurrency, base.plan.concurrency, leastClients) * load.clients
         : concurrency,
-    ...withoutUndefined({ activeKeys: keys ?? undefined, valueBytes: valueBytes ?? undefined }),
+    ...keysOf(episode),
     schedule: request.overlap === false ? schedule.map(fault => ({ ...fault, alone: true as const })) : schedule,
     timeLimitMs,
     isElastic: true,
   };
   return { ...planned, plan };
+}
+
+/** A tenth of a node's usual disk, since a store writes each byte several times. */
+const bytesPerEpisode = 24e6;
+
+function keysOf({ workload, keys, valueBytes, shape, timeLimitMs }: Episode): Partial<Plan> {
+  if (!shape || !workload.shapes)
+    return withoutUndefined({ activeKeys: keys ?? undefined, valueBytes: valueBytes ?? undefined });
+  const bytesPerSecond = Math.round((1000 * bytesPerEpisode) / timeLimitMs);
+  return withoutUndefined({ shape: { ...shape, bytesPerSecond }, sentAs: workload.shapes.sentAs });
 }

@@ -62,6 +62,8 @@ export interface RunRequest {
   readonly dataKinds?: readonly string[];
   readonly maxValueBytes?: number;
   readonly coldKeys?: number;
+  /** Long-lived keys: a preset, fields, or both, as in `grow,bytes=100000`. */
+  readonly shape?: string;
   /** Patterns of uneven load, or `all` or `none`. */
   readonly load?: readonly string[];
   /** A duration without requests between healing and the final reads. */

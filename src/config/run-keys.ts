@@ -10,6 +10,7 @@ import { dataKinds, loadPatterns, mostColdKeys, mostValueBytes } from '../base/d
 import { mapAll, type Place } from '../base/errors.ts';
 import { type Import, type Importable, isImportable, isModulePath } from '../base/imports.ts';
 import { isJsonObject } from '../base/json-object.ts';
+import { shapePresets } from '../base/key-shape.ts';
 import { shownPath } from '../base/shown-path.ts';
 import type { Checker } from '../checker/checker.ts';
 import type { FaultKind } from '../fault/fault.ts';
@@ -216,6 +217,12 @@ const keys = {
     audit: 'search',
     auditHelp:
       'keys that some episodes write first and read back at the end (default: 20000 with a built-in client or any data kind)',
+  }),
+  shape: key('shape', text, {
+    help: `long-lived keys for rw-kv: ${Object.keys(shapePresets).join(', ')}, or fields, as in keys=1000,skew=1,reads=0.5,deletes=0.2,bytes=4096`,
+    flag: '--shape <shape>',
+    unusedBy: { audit: 'it tries many shapes' },
+    run: 'workload',
   }),
   load: key('load', some(text), {
     help: `patterns that interrupt the even rate: none, or some of ${loadPatterns.join(', ')}; all omits impatience (default: none; in an audit, varied)`,

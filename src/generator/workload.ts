@@ -4,6 +4,7 @@
 import type { Guarantee } from '../base/claims.ts';
 import type { ClientFeature } from '../base/data-kinds.ts';
 import type { Importable } from '../base/imports.ts';
+import type { KeyShape } from '../base/key-shape.ts';
 import type { Key, Nanos, NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import type { Checker } from '../checker/checker.ts';
@@ -25,6 +26,10 @@ export interface WorkloadOptions {
   readonly concurrency: number;
   /** How many keys a workload with `isKeyed` uses at a time. @default as it sees fit */
   readonly activeKeys?: number | undefined;
+  /** For the built-in workloads that take one. @default their usual keys */
+  readonly shape?: KeyShape | undefined;
+  /** With `shape`: keys that hold values from earlier runs on the cluster. @default none */
+  readonly earlierKeys?: readonly Key[] | undefined;
   /** Values of the run's data kinds that the store has accepted. @default none */
   readonly samples?: readonly unknown[] | undefined;
   /** The optional forms of operation that the client implements. @default none */

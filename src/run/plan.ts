@@ -6,6 +6,7 @@ import type { Claims } from '../base/claims.ts';
 import type { DataAndLoad } from '../base/data-kinds.ts';
 import type { EvidenceWishes } from '../base/evidence.ts';
 import type { FormatVersion } from '../base/format-version.ts';
+import type { KeyShape } from '../base/key-shape.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Import, Importable } from '../base/imports.ts';
@@ -64,6 +65,8 @@ export interface Plan extends DataAndLoad {
   readonly batchSize?: number;
   /** How many keys are in use at a time. @default as the workload sees fit */
   readonly activeKeys?: number;
+  /** Gives the workload keys that live for the whole run. */
+  readonly shape?: KeyShape;
   /** Pads register values to about this size. @default no padding */
   readonly valueBytes?: number;
   /** Whether that padding is noise. @default it repeats the value, and so compresses to almost nothing */

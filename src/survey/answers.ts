@@ -67,6 +67,19 @@ export class Answers {
     );
   }
 
+  /** See `StoreFacts`. */
+  valueBytes(): Readonly<Record<string, number>> {
+    const largest: Record<string, number> = {};
+    for (const { spoken, questions } of this.dialects.filter(each => this.hasWorked(each))) {
+      for (const question of questions) {
+        if (!('valueBytes' in question.about)) continue;
+        largest[spoken.name] ??= 0;
+        if (this.results.get(question) === works) largest[spoken.name] = question.about.valueBytes;
+      }
+    }
+    return largest;
+  }
+
   /** When no question is open. */
   workloads(): readonly WorkloadFact[] {
     return this.dialects.flatMap(dialect =>

@@ -1,7 +1,7 @@
 /** What a survey has found out about a store. */
 import { groupBy } from '../base/group-by.ts';
 import type { NodeName } from '../base/names.ts';
-import { enumerate } from '../base/text.ts';
+import { enumerate, showCount } from '../base/text.ts';
 import type { Ability } from '../generator/ability.ts';
 
 /**
@@ -49,6 +49,8 @@ export interface StoreFacts {
   /** Empty if no operation worked. */
   readonly nodes: readonly NodeFact[];
   readonly operations: readonly OperationFact[];
+  /** By the workload whose operations were used, the largest text that came back intact; 0 if none did. */
+  readonly valueBytes?: Readonly<Record<string, number>> | undefined;
   readonly workloads: readonly WorkloadFact[];
 }
 
@@ -69,7 +71,13 @@ function bestOf(same: readonly OperationFact[]): OperationFact | undefined {
 }
 
 export function factsInWords(facts: StoreFacts): readonly string[] {
-  return [startInWords(facts), ...nodesInWords(facts), ...operationsInWords(facts), ...workloadsInWords(facts)];
+  return [
+    startInWords(facts),
+    ...nodesInWords(facts),
+    ...operationsInWords(facts),
+    ...valuesInWords(facts),
+    ...workloadsInWords(facts),
+  ];
 }
 
 function startInWords({ startMs, firstAnswerMs }: StoreFacts): string {
@@ -100,6 +108,13 @@ function operationsInWords({ operations }: StoreFacts): readonly string[] {
     ...listed('unsupported operations', best, 'unsupported'),
     ...failed.flatMap(({ reason, evidence }) => [`${reason}`, ...indented(evidence)]),
   ];
+}
+
+function valuesInWords({ valueBytes = {} }: StoreFacts): readonly string[] {
+  const sizes = Object.values(valueBytes);
+  if (sizes.length === 0) return [];
+  const largest = Math.max(...sizes);
+  return [`values: ${largest === 0 ? 'only numbers' : `texts of up to ${showCount(largest)} bytes`}`];
 }
 
 function workloadsInWords({ workloads, operations }: StoreFacts): readonly string[] {

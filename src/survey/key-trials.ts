@@ -3,6 +3,7 @@ import type { Key } from '../base/names.ts';
 import type { Ability } from '../generator/ability.ts';
 import { accepted, deleted, notFound, refused, returned, type Trial, unusedNumber } from '../generator/trial.ts';
 import type { Workload } from '../generator/workload.ts';
+import { textOf } from '../run/shaped-values.ts';
 
 /** What a client calls its operations on keys. */
 export interface KeyOperations {
@@ -45,6 +46,12 @@ export function trialsOf(ability: Ability, operations: KeyOperations): readonly 
     delete: remove === undefined ? null : [...written(key), ...deleting({ read, remove, key })],
   };
   return trials[ability];
+}
+
+export function sizeTrials(bytes: number, { read, write, keyOf }: KeyOperations): readonly Trial[] {
+  const key = keyOf(0);
+  const value = textOf(101, bytes);
+  return [optional(accepted({ f: write, key, value })), returned({ f: read, key }, value)];
 }
 
 type On<Operation extends string> = Readonly<Record<'read' | Operation, string>> & { readonly key: Key };

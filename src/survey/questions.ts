@@ -6,8 +6,10 @@
  */
 import { present } from '../base/assert.ts';
 import { groupBy } from '../base/group-by.ts';
+import { valueSizes } from '../base/key-shape.ts';
 import { type Ability, abilities } from '../generator/ability.ts';
 import type { Probe, ProbeClient } from '../generator/probe.ts';
+import { takesShape } from '../generator/shaped-keys.ts';
 import type { Trial } from '../generator/trial.ts';
 import type { CarryOut, Workload } from '../generator/workload.ts';
 import type { Completion } from '../history/event.ts';
@@ -15,7 +17,7 @@ import { askedOperations } from '../run/carried-out.ts';
 import { declaredProbe } from '../run/liveness/declared-probe.ts';
 import type { System } from '../system/system.ts';
 import { workloads as builtIn } from '../workloads/catalogue.ts';
-import { type KeyOperations, keyOperationsOf, trialsOf } from './key-trials.ts';
+import { type KeyOperations, keyOperationsOf, sizeTrials, trialsOf } from './key-trials.ts';
 import type { Round } from './round.ts';
 import { confirmMiss } from './undeclared-delete.ts';
 
@@ -30,7 +32,10 @@ export interface Dialect {
 }
 
 export interface Question {
-  readonly about: { readonly ability: Ability } | { readonly workload: string; readonly sentAs?: string };
+  readonly about:
+    | { readonly ability: Ability }
+    | { readonly valueBytes: number }
+    | { readonly workload: string; readonly sentAs?: string };
   /** It is asked only if these work. */
   readonly needs: readonly Question[];
   /** Whether the first wrong response is the answer. Otherwise the store gets time to catch up, and further rounds. */
@@ -39,18 +44,21 @@ export interface Question {
   ask(round: Round): Promise<void>;
 }
 
-/** In the order of the workloads. `undeclared` are further ways to send some of them. */
-export function dialectsOf(
-  system: System,
-  workloads: readonly Workload[],
-  undeclared: readonly Workload[],
-): readonly Dialect[] {
-  const byDialect = groupBy([...workloads, ...undeclared], workload => askedOperations(workload, system).of);
+interface Extras {
+  /** Further ways to send some of the workloads. */
+  readonly undeclared: readonly Workload[];
+  /** The largest value to try. */
+  readonly mostBytes: number;
+}
+
+/** In the order of the workloads. */
+export function dialectsOf(system: System, workloads: readonly Workload[], extras: Extras): readonly Dialect[] {
+  const byDialect = groupBy([...workloads, ...extras.undeclared], workload => askedOperations(workload, system).of);
   return Array.from(byDialect, ([of, users]) => {
     const user = present(users[0]);
     const spoken = builtIn.find(({ name }) => name === of) ?? user;
     const keys = keyOperationsOf(spoken);
-    const questions = keys ? keyQuestions(keys, users, { system, undeclared }) : plainQuestions(spoken, users, system);
+    const questions = keys ? keyQuestions(keys, users, { system, ...extras }) : plainQuestions(spoken, users, system);
     return { user, spoken, keys, questions };
   });
 }
@@ -58,7 +66,7 @@ export function dialectsOf(
 function keyQuestions(
   keys: KeyOperations,
   users: readonly Workload[],
-  { system, undeclared }: { readonly system: System; readonly undeclared: readonly Workload[] },
+  { system, undeclared, mostBytes }: Extras & { readonly system: System },
 ): readonly Question[] {
   const able = abilityQuestions(keys, { guessesDelete: users.some(each => undeclared.includes(each)) });
   const own = users.map(workload => {
@@ -68,7 +76,18 @@ function keyQuestions(
     if (!undeclared.includes(workload)) return question;
     return { ...question, about: { ...question.about, sentAs: askedOperations(workload, system).of } };
   });
-  return [...able.values(), ...own];
+  const sizes = users.some(takesShape) ? sizeQuestions(keys, present(able.get('write')), mostBytes) : [];
+  return [...able.values(), ...own, ...sizes];
+}
+
+/** A size is tried only if the smaller ones work. */
+function sizeQuestions(keys: KeyOperations, control: Question, mostBytes: number): readonly Question[] {
+  const questions: Question[] = [];
+  for (const valueBytes of valueSizes.filter(size => size <= mostBytes)) {
+    const ask: Question['ask'] = round => expectAll(sizeTrials(valueBytes, keys), round);
+    questions.push({ about: { valueBytes }, needs: [questions.at(-1) ?? control], ask });
+  }
+  return questions;
 }
 
 /** Workloads that borrow the operations of the dialect share its answer, unless that is "works". */

@@ -26,14 +26,17 @@ export interface SurveyOptions extends Omit<StoreOptions, 'clock'> {
   readonly running?: RunningStore;
   /** How long a store that has served nothing yet may be silent or unavailable. @default 45_000 */
   readonly warmUpMs?: number;
+  /** The largest text to try as a value. @default only numbers */
+  readonly mostBytes?: number | undefined;
   /** @default that of this machine */
   readonly clock?: Clock;
 }
 
 /** Rejects if the store or its client does not start, if the login is rejected, and after the abort. */
 export async function surveyStore(planned: PlannedRun, options: SurveyOptions): Promise<StoreFacts> {
-  const { clock = systemClock(), running, signal } = options;
-  const dialects = dialectsOf(planned.system, options.workloads, undeclaredWays(planned, options.workloads));
+  const { clock = systemClock(), running, mostBytes = 0, signal } = options;
+  const undeclared = undeclaredWays(planned, options.workloads);
+  const dialects = dialectsOf(planned.system, options.workloads, { undeclared, mostBytes });
   const answers = new Answers(dialects);
   const patience = new Patience(clock, options.warmUpMs);
   let number = 0;
@@ -72,6 +75,7 @@ export async function surveyStore(planned: PlannedRun, options: SurveyOptions): 
     firstAnswerMs,
     nodes: answers.nodes,
     operations: answers.operations(),
+    ...(mostBytes > 0 && { valueBytes: answers.valueBytes() }),
     workloads: withBestWays(answers.workloads()),
   };
 }

@@ -44,6 +44,7 @@ const samples: Record<string, [value: unknown, context?: object]> = {
   'data-kinds': ['unicode'],
   'max-value-bytes': [77, { 'data-kinds': 'large' }],
   'cold-keys': [77],
+  shape: ['hot-key'],
   load: ['silence'],
   idle: ['7s'],
   timeout: ['7s'],

@@ -19,6 +19,7 @@ function apply(store, { f, key, value }) {
 
 function stageWith(invoke) {
   return {
+    plan: {},
     open: { connect: async () => ({ invoke }) },
     workload: { name: 'recreate', inventory: {} },
     recorder: { phase() {}, invoke() {}, complete() {} },
@@ -46,4 +47,43 @@ test('a later run expects only values that a correct store still holds', async (
     { numRuns: 500 },
   );
   expect(recalled).toBeGreaterThan(0);
+});
+
+test('shaped registers are recalled with the value that a correct store holds, however their writes overlapped', async () => {
+  const shaped = invoke => ({
+    ...stageWith(invoke),
+    plan: { shape: { keys: 100 } },
+    workload: { name: 'rw-kv', model: {} },
+  });
+  const write = fc.record({
+    key: fc.nat(3),
+    value: fc.option(fc.nat()),
+    type: fc.constantFrom('ok', 'ok', 'ok', 'info', 'fail'),
+  });
+  let overwritten = 0;
+  await fc.assert(
+    fc.asyncProperty(fc.array(write), fc.array(write), fc.scheduler(), async (one, other, scheduler) => {
+      const [store, earlier] = [new Map(), new EarlierData()];
+      const first = shaped(async ({ key, value, type }) => {
+        const applied = scheduler.schedule(Promise.resolve()).then(() => type !== 'fail' && store.set(key, value));
+        if (type === 'ok') await applied;
+        return await scheduler.schedule(Promise.resolve({ type }));
+      });
+      earlier.recall(first, 0);
+      const client = await first.open.connect('n1', 1);
+      const send = async writes => {
+        for (const each of writes) await client.invoke({ f: 'write', ...each });
+      };
+      await scheduler.waitFor(Promise.all([send(one), send(other)]));
+      await scheduler.waitIdle();
+
+      for (const { key: name, value } of earlier.recall(shaped(), 0)?.writes ?? []) {
+        const key = Number(name.replace('earlier-1/', ''));
+        expect(store.get(key)).toBe(value);
+        if ([...one, ...other].filter(each => each.key === key).length > 1) overwritten++;
+      }
+    }),
+    { numRuns: 300 },
+  );
+  expect(overwritten).toBeGreaterThan(0);
 });

@@ -10,6 +10,7 @@ BAD_ENDPOINT: "`--endpoint` must have the form `6379=127.0.0.1:6379`."
 BAD_INITIAL_VALUE: "`--initial` is not a valid history value. Strings need JSON quotes."
 BAD_LATENCY: Latency must be `exponential:2ms`, `uniform:5ms` or `constant:0ms`, with at most 10 s.
 BAD_SETTING: A [setting](systems.md) is not `key=value`, has an invalid value or conflicts with another.
+BAD_SHAPE: "`shape` must be a preset, fields, or both, such as `grow,bytes=4096`."
 BAD_THRESHOLD: A [threshold](thresholds.md) has an unknown metric or an invalid bound.
 BIN_NOT_STARTED: The `--bin` program could not be executed. Check its path and permissions.
 BUG_OF_ANOTHER_STORE: The planted bug does not apply to this workload. Omit `--workload`.

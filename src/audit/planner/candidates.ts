@@ -7,6 +7,7 @@ import type { Random } from '../../base/random.ts';
 import { sum } from '../../base/sum.ts';
 import { weightOf } from './coverage.ts';
 import { layOut } from './layout.ts';
+import { randomShape } from './shapes.ts';
 import { canMix, type Episode, fits, type Move, type Setup, type Space, type WorkloadChoice } from './space.ts';
 
 const mostFaults = 8;
@@ -107,6 +108,7 @@ function randomSetup(space: Space, random: Random): Setup {
     // Large values at a high rate would fill the disk, which is a fault of its own.
     valueBytes: load === 'usual' ? mostlyFirst(workload.valueSizes) : null,
     tuning: randomTuning(space, random),
+    shape: randomShape(workload, random),
   };
 }
 

@@ -3,7 +3,7 @@
  * Picking the best of a few random candidates approximates a pairwise covering array.
  */
 import { sum } from '../../base/sum.ts';
-import { type Episode, nameOf } from './space.ts';
+import { type Episode, type Move, nameOf } from './space.ts';
 
 /** Starting, settling and stopping a cluster. */
 export const overheadMs = 5_000;
@@ -31,17 +31,19 @@ export class Coverage {
   }
 }
 
-/** How much more often something of this rank is tried. */
-export function weightOf({ rank }: { readonly rank: number }): number {
-  return 2.5 ** (1 - rank);
+/** How much more often something is tried, by its rank and by the claims that it can refute. */
+export function weightOf({ rank, refutable = 1 }: Pick<Move, 'rank' | 'refutable'>): number {
+  return 2.5 ** (1 - rank) * refutable;
 }
 
 function pairsOf(episode: Episode): ReadonlyMap<string, number> {
-  const { workload, nodes, load, stretch, keys, valueBytes, tuning, moves, schedule } = episode;
+  const { workload, nodes, load, stretch, keys, valueBytes, shape, tuning, moves, schedule } = episode;
   const pairs = new Map<string, number>();
   // A fault counts for less under a workload that would hardly notice what it does.
   const add = (pair: string, weight: number): void => void pairs.set(pair, weight * Math.sqrt(weightOf(workload)));
-  const details = [`${keys} keys`, `${valueBytes} bytes`, ...Object.entries(tuning).map(entry => entry.join('='))];
+  const details = [...Object.entries(shape ?? { keys, valueBytes }), ...Object.entries(tuning)].map(entry =>
+    entry.join('='),
+  );
   for (const choice of [`${nodes} nodes`, load, ...details]) add(`${workload.name} with ${choice}`, 0.5);
   for (const [at, move] of moves.entries()) {
     const weight = weightOf(move);

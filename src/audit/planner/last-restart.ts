@@ -20,6 +20,6 @@ export function withLastRestart(episode: Episode, { space, random, allows, suits
 }
 
 /** A graceful stop would let the nodes write down what they hold. Faults that need a prepared cluster wait for a point. */
-function restartsAll({ family, rank, aim, when, needsFreshCluster }: Move): boolean {
+export function restartsAll({ family, rank, aim, when, needsFreshCluster }: Move): boolean {
   return family === 'crash' && rank === 1 && aim.target === 'all' && !when && !needsFreshCluster;
 }

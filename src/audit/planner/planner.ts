@@ -18,6 +18,7 @@ import { pickKind, pickNodes, randomEpisode, variationOf } from './candidates.ts
 import { Coverage, overheadMs } from './coverage.ts';
 import { Discoveries } from './discoveries.ts';
 import { essentials } from './essentials.ts';
+import { extremes } from './extremes.ts';
 import { withLastRestart } from './last-restart.ts';
 import { alongside } from './mixes.ts';
 import { Novelty } from './novelty.ts';
@@ -84,11 +85,17 @@ export class Planner {
   constructor(space: Space, random: Random, { index, count } = { index: 1, count: 1 }) {
     this.space = space;
     this.random = random.fork('shard', index);
-    const all = inOrder([[firstStorm(space)], workloadSingles(space), scenariosOf(space), faultSingles(space)]);
-    this.length = all.length;
-    this.openings = all
-      .map((opening, position) => ({ ...opening, position }))
-      .filter(({ position }) => position % count === index - 1);
+    const added = extremes(space);
+    const usual = inOrder([[firstStorm(space)], workloadSingles(space), scenariosOf(space), faultSingles(space)]);
+    this.length = usual.length;
+    // Journals store positions, so the extremes are numbered after all others.
+    this.openings = [
+      ...usual.map((opening, position) => ({ ...opening, position })),
+      ...added.map((opening, at) => ({ ...opening, position: usual.length + essentials.length + at })),
+    ]
+      .filter(({ position }) => position % count === index - 1)
+      .map(opening => ({ ...opening, rank: this.rankOf(opening) }))
+      .toSorted((one, other) => one.rank - other.rank);
     this.repeatable = new Map(this.openings.map(opening => [opening.position, opening]));
   }
 
@@ -203,6 +210,12 @@ export class Planner {
       workloads: workloads.filter(({ name }) => name !== region.workload),
       nodeCounts: nodeCounts.filter(nodes => nodes !== region.nodes),
     };
+  }
+
+  /** An opening whose faults waive guarantees waits. A short audit still takes the first of each family; see `tour.ts`. */
+  private rankOf(opening: Opening): number {
+    const moves = opening.episode(this.contextWith(this.random.fork('estimate')))?.moves ?? [];
+    return opening.rank / Math.min(1, ...moves.map(({ refutable = 1 }) => refutable));
   }
 
   private contextWith(random: Random): OpeningContext {

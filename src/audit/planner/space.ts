@@ -4,6 +4,7 @@
  */
 import type { Tuning } from '../../base/claims.ts';
 import type { LoadPattern } from '../../base/data-kinds.ts';
+import type { KeyShape, ShapeName } from '../../base/key-shape.ts';
 import type { Timetable } from '../../fault/part-of-schedule.ts';
 import type { NamedFault } from '../../verdict/scope.ts';
 import type { Alignment, Move } from '../../orchestrator/applicable/move.ts';
@@ -44,6 +45,17 @@ export interface WorkloadChoice {
   /** Null stands for the workload's default. */
   readonly keyCounts: readonly (number | null)[];
   readonly valueSizes: readonly (number | null)[];
+  /** Set for the one workload that gets long-lived keys. */
+  readonly shapes?: ShapeLimits;
+}
+
+export interface ShapeLimits {
+  readonly hasDeletes: boolean;
+  readonly mostBytes: number;
+  /** Whether it has old keys in a mix too, because another workload covers its usual ones. */
+  readonly isShapedAlongside: boolean;
+  /** See `Plan`. */
+  readonly sentAs?: string;
 }
 
 export interface Spacing {
@@ -61,6 +73,8 @@ export interface Setup {
   readonly stretch: number;
   readonly keys: number | null;
   readonly valueBytes: number | null;
+  /** Replaces `keys` and `valueBytes`. */
+  readonly shape?: KeyShape | undefined;
   readonly tuning: Readonly<Record<string, string>>;
   /** Faults that last as long as all the others. They come last in an episode's `moves`. */
   readonly background?: readonly Move[];
@@ -73,6 +87,8 @@ export interface Episode extends Setup, Timetable {
   readonly rateAlongside?: number;
   /** Whether its workload must have the cluster to itself. */
   readonly isAlone?: boolean;
+  /** See `extremes.ts`. */
+  readonly extreme?: ShapeName | undefined;
   /** How many faults at the end of `schedule` are a storm. They wait for no failover. */
   readonly stormLength?: number;
   /** Whether it may be the only one of its audit. Its faults then wait longer for a failover. */

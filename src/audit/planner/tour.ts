@@ -19,15 +19,20 @@ export interface Time {
 }
 
 const tourShare = 0.5;
+const safeShare = 0.8;
 /** Overlapping faults wait until no opening of a lower rank is left. */
 const tourRank = 1;
 
 export function orderedForTime<O extends Opening>(openings: readonly O[], context: OpeningContext, time: Time): O[] {
-  const fits = (some: readonly O[]): boolean => {
+  const fits = (some: readonly O[], share = tourShare): boolean => {
     const episodes = some.flatMap(opening => opening.episode(context) ?? []);
-    return sum(episodes.map(({ timeLimitMs }) => timeLimitMs + time.overheadMs)) <= tourShare * time.budgetMs;
+    return sum(episodes.map(({ timeLimitMs }) => timeLimitMs + time.overheadMs)) <= share * time.budgetMs;
   };
-  const tour = firstOfEachTopic(openings, context, new Set(time.seen));
+  const whole = firstOfEachTopic(openings, context, new Set(time.seen));
+  // The extremes fill no row of the matrix, so they yield to a family that might otherwise go untested.
+  const isExtreme = (opening: O): number => Number(opening.episode(context)?.extreme !== undefined);
+  const hasTime = fits(whole.map(withoutClosingStorm), safeShare);
+  const tour = hasTime ? whole : whole.toSorted((one, other) => isExtreme(one) - isExtreme(other));
   const last = openings.findLastIndex(opening => tour.includes(opening));
   if (fits(openings.slice(0, last + 1))) return [...openings];
   const ordered = [
@@ -57,9 +62,10 @@ function firstOfEachTopic<O extends Opening>(
 
 /**
  * The rows of the matrix that it fills, and two situations whose bugs nothing else shows: a deletion, which can be lost although every
- * write is kept, and the crash of a node that has no replica to repair it.
+ * write is kept, and the crash of a node that has no replica to repair it. Each extreme is a topic of its own.
  */
-export function topicsOf({ moves, workload, isAlone, nodes }: Episode, space: Space): readonly string[] {
+export function topicsOf({ moves, workload, isAlone, nodes, extreme }: Episode, space: Space): readonly string[] {
+  if (extreme) return [extreme];
   const topics: string[] = moves.length === 0 ? ['none'] : moves.map(({ family }) => family);
   const workloads = isAlone ? [workload] : [workload, ...peersOf(workload, space)];
   if (workloads.some(({ deletes }) => deletes)) topics.push('delete');

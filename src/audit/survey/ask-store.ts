@@ -15,6 +15,8 @@ export interface AskOptions {
   readonly name: string;
   /** The cluster is prepared for these, although none is injected. @default none */
   readonly faults?: Plan['schedule'];
+  /** See `SurveyOptions`. */
+  readonly mostBytes?: number;
   readonly pool: Pick<Pool, 'lend'>;
   /** Gets a folder with the logs of the nodes, which stays if nothing works. */
   readonly out: string;
@@ -37,6 +39,7 @@ export function askStore(plans: readonly PlannedRun[], options: AskOptions): Pro
     try {
       const facts = await surveyStore(planned, {
         workloads: plans.map(({ workload }) => workload),
+        mostBytes: options.mostBytes,
         directory: logs.path,
         warmUpMs: Math.min(usualWarmUpMs, leftMs()),
         open: (workload, given) => cluster.openForQuestions({ ...planned, plan, workload }, given),

@@ -1,6 +1,7 @@
 /**
  * Builds the planner's space for a system from the catalogues and from what its store was found to do, and records why the rest does not apply.
  */
+import { guaranteeNames } from '../../base/claims.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import { OrdealError } from '../../base/errors.ts';
 import { familyOf } from '../../fault/family.ts';
@@ -8,7 +9,7 @@ import type { FaultKind } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import { targetSize } from '../../fault/target.ts';
-import { isExcepted } from '../../verdict/claims.ts';
+import { exceptionFor, isExcepted } from '../../verdict/claims.ts';
 import type { AuditRecord } from '../../journal/audit-schema.ts';
 import { changesNodes } from '../../run/nemesis/overlap.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -28,6 +29,7 @@ import {
   whyUnavailable,
 } from '../../orchestrator/applicable/moves.ts';
 import { rejectionOf } from '../../orchestrator/applicable/rejection.ts';
+import { shapesFor } from './shapes.ts';
 import { choiceOf, surveyWorkloads, type WorkloadSurvey, type WorkloadSurveyOptions } from './survey-workloads.ts';
 import { suits } from '../../orchestrator/applicable/workloads.ts';
 
@@ -62,7 +64,10 @@ export async function survey(subject: Subject, options: SurveyOptions): Promise<
   const { moves, ...found } = await surveyFaults(subject, { ...options, usable, clusters });
   const isOfNodes = ({ kind }: Pick<Move, 'kind'>): boolean => changesNodes(faultKind(kind, usable[0].faults).holds);
   const space: Space = {
-    workloads: usable.map(planned => choiceOf(planned, subject)),
+    workloads: usable.map(planned => ({
+      ...choiceOf(planned, subject),
+      ...shapesFor(planned, { subject, usable, facts: options.facts }),
+    })),
     moves,
     nodeCounts: clusters.map(({ plan }) => plan.nodes.length),
     // Others depend on a shared store, so it gets only the configured load.
@@ -154,7 +159,7 @@ async function surveyFaults(
     workloads: workloadsFor(move),
     nodeCounts: clusters.filter(cluster => whyImpossible(move, cluster) === null).map(({ plan }) => plan.nodes.length),
     isExcepted: isExcepted(move, subject.claims),
-    ...(isClaimedOnce(move, subject) && { isExclusive: true }),
+    ...(isClaimedOnce(move, subject) ? { isExclusive: true } : { refutable: refutableShare(move, subject) }),
   });
   const possible = (some: readonly Move[]): readonly Move[] => some.filter(move => whyNot(move) === null).map(placed);
   const faults = kindNames(usual.faults).map(kind => {
@@ -193,4 +198,11 @@ function discoveredMoves(directory: string, planned: PlannedRun): readonly Move[
 function isClaimedOnce(move: Move, { claims, base }: Subject): boolean {
   const isMinority = 2 * targetSize(move.aim.target, base.plan.nodes.length) < base.plan.nodes.length;
   return isExcepted(move, claims) && !isExcepted({ ...move, isMinority }, claims);
+}
+
+/** A fault that can refute nothing is still tried, because the matrix shows what it does. */
+function refutableShare(move: Move, { claims, base }: Subject): number {
+  const claimedUnder = (faults: readonly Move[]): number =>
+    guaranteeNames.filter(each => !exceptionFor(claims, each, { workload: base.plan.workload, faults })).length;
+  return Math.max(1, claimedUnder([move])) / Math.max(1, claimedUnder([]));
 }

@@ -5,6 +5,7 @@
 import type { Audit } from '../../audit/audit.ts';
 import type { Subject } from '../../audit/subject.ts';
 import { askStore } from '../../audit/survey/ask-store.ts';
+import { allowedBytes } from '../../audit/survey/shapes.ts';
 import type { SurveyOptions } from '../../audit/survey/survey.ts';
 import { countOf } from '../../base/text.ts';
 import { decideJob } from '../../journal/decision.ts';
@@ -66,7 +67,8 @@ export async function withSurvey(
   const signal = context.discard ? AbortSignal.any([context.signal, context.discard]) : context.signal;
   try {
     const { pool } = context.shown;
-    const facts = await askStore(survey.usable, { ...context, signal, name: subject.name, faults, pool });
+    const mostBytes = allowedBytes(subject.base);
+    const facts = await askStore(survey.usable, { ...context, signal, name: subject.name, faults, mostBytes, pool });
     if (facts === null) return null;
     const audit = await start({ capabilitiesOf, facts });
     enter(prepared, audit, context);

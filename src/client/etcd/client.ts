@@ -29,6 +29,14 @@ const registers: WorkloadOperations<EtcdClientOptions> = {
   },
   write: ({ connection, namespace }, { key, value }) =>
     put(connection, register({ namespace }, key), base64(storedText(value))),
+  async delete({ connection, namespace }, invocation) {
+    const keys = bulkDeletedKeys(invocation);
+    await call(connection, 'kv/deleterange', {
+      key: register({ namespace }, keys?.[0] ?? invocation.key),
+      ...(keys && { range_end: register({ namespace }, `${keys.at(-1)}\0`) }),
+    });
+    return { type: 'ok' };
+  },
 };
 
 export const operations: Operations<EtcdClientOptions> = {
@@ -47,17 +55,7 @@ export const operations: Operations<EtcdClientOptions> = {
       return done ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the current value differs' };
     },
   },
-  recreate: {
-    ...registers,
-    async delete({ connection, namespace }, invocation) {
-      const keys = bulkDeletedKeys(invocation);
-      await call(connection, 'kv/deleterange', {
-        key: register({ namespace }, keys?.[0] ?? invocation.key),
-        ...(keys && { range_end: register({ namespace }, `${keys.at(-1)}\0`) }),
-      });
-      return { type: 'ok' };
-    },
-  },
+  recreate: registers,
   'list-append': { txn: transaction },
   'rw-register': { txn: transaction },
   'range-txn': { txn: transaction },

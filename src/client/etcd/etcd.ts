@@ -55,7 +55,7 @@ export const etcdProtocol = {
   settings,
   workloads: () => Object.keys(prefixes),
   dataKinds,
-  clientFeatures: ['bulk-delete', 'back-pressure'],
+  clientFeatures: ['bulk-delete', 'register-delete', 'back-pressure'],
   ports: [etcdPort],
   connectionKeys: ['user', 'password', 'tls'],
   operationTimeoutMs: workload => (workload in lockDeadlinesMs ? lockedTimeoutMs : null),

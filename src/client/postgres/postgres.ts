@@ -80,7 +80,7 @@ export const postgresProtocol = {
   workloads: () => sqlWorkloads,
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],
   dataKinds,
-  clientFeatures: ['bulk-delete'],
+  clientFeatures: ['bulk-delete', 'register-delete'],
   ports: [postgresPort],
   connectionKeys,
   takesPasswordAlone: true,

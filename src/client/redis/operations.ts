@@ -23,6 +23,10 @@ const registers: Readonly<Record<string, Exchange>> = {
     command: ({ key, value }) => ['SET', registerKey(key), storedText(value)],
     completion: reply => okIf(reply === 'OK', reply),
   },
+  delete: {
+    command: invocation => ['DEL', ...(bulkDeletedKeys(invocation) ?? [invocation.key]).map(registerKey)],
+    completion: reply => okIf(typeof reply === 'number' && reply >= 0, reply),
+  },
 };
 
 /** By workload and operation. All but `read` may change data, so that a lost reply leaves their outcome open. */
@@ -52,13 +56,7 @@ export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange
     },
   },
   'rw-kv': registers,
-  recreate: {
-    ...registers,
-    delete: {
-      command: invocation => ['DEL', ...(bulkDeletedKeys(invocation) ?? [invocation.key]).map(registerKey)],
-      completion: reply => okIf(typeof reply === 'number' && reply >= 0, reply),
-    },
-  },
+  recreate: registers,
   'lin-kv': {
     ...registers,
     cas: {

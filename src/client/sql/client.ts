@@ -53,6 +53,11 @@ const registers: WorkloadOperations<Numbered> = {
     await changeText(options, { key: key ?? '', first: JSON.stringify(value) });
     return { type: 'ok' };
   },
+  async delete(options, invocation) {
+    const keys = bulkDeletedKeys(invocation);
+    await (keys ? deleteRows(options, keys, options.next()) : deleteRow(options, invocation.key ?? ''));
+    return { type: 'ok' };
+  },
 };
 
 const operations: Operations<Numbered> = {
@@ -82,21 +87,14 @@ const operations: Operations<Numbered> = {
     ...registers,
     async cas(options, { key, value }) {
       const [from, to] = (value as readonly unknown[]).map(each => JSON.stringify(each)) as [string, string];
-      // A missing row reads as null. Rows are never deleted, so once the insert finds one, the update decides.
+      // A missing row reads as null. No workload with cas deletes rows, so once the insert finds one, the update decides.
       if (from === 'null' && (await insertText(options, { key: key ?? '', text: to }))) return { type: 'ok' };
       const isReplaced = await replaceText(options, { key: key ?? '', from, to });
       return isReplaced ? { type: 'ok' } : { type: 'fail', value: 'refused', error: 'the current value differs' };
     },
   },
   'rw-kv': registers,
-  recreate: {
-    ...registers,
-    async delete(options, invocation) {
-      const keys = bulkDeletedKeys(invocation);
-      await (keys ? deleteRows(options, keys, options.next()) : deleteRow(options, invocation.key ?? ''));
-      return { type: 'ok' };
-    },
-  },
+  recreate: registers,
   'g-set': {
     async add(options, { value }) {
       await addRow(options, JSON.stringify(value));

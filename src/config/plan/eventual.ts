@@ -16,8 +16,8 @@ import {
 import type { RunRequest } from '../request.ts';
 
 /** The workloads for linearizable keys give way to `conflicts`, as does the default of a store that has keys. */
-export function workloadFor({ workload, consistency, described }: RunRequest, usual: string): string | Workload {
-  if (!isEventualLevel(consistency)) return workload ?? usual;
+export function workloadFor({ workload, consistency, described, shape }: RunRequest, usual: string): string | Workload {
+  if (!isEventualLevel(consistency)) return workload ?? (shape === undefined ? usual : 'rw-kv');
   if (workload !== undefined) return workload === 'rw-kv' || workload === 'lin-kv' ? conflicts.name : workload;
   const known = described?.choice.described.workloads ?? [];
   return known.length === 0 || runnableWith(known).includes(conflicts.name) ? conflicts.name : usual;

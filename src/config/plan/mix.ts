@@ -15,7 +15,7 @@ import { makePlan, type PlanRequest } from './plan.ts';
 /** The other workloads get the same options, and the chosen consistency level if it applies to their data. */
 export function makeMixPlan(request: PlanRequest): Plan {
   const plan = makePlan(request);
-  const { alongside: _alongside, consistency, topology: _, ...common } = request;
+  const { alongside: _alongside, consistency, topology: _, shape: _shape, ...common } = request;
   const others = [...new Set(withConflicts(request))]
     .filter(name => name !== plan.workload)
     .map(name => {

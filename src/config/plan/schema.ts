@@ -15,6 +15,7 @@ import { networkKinds } from '../../runtime/docker/spec.ts';
 import { topologyNames } from '../../system/maelstrom/topology.ts';
 import { describedSchema } from '../described/schema.ts';
 import { commandName } from '../evidence.ts';
+import { shapeSchema } from './key-shape.ts';
 
 const milliseconds = z.number().nonnegative();
 const names = z.array(z.string().min(1));
@@ -102,6 +103,7 @@ const oneRun = {
   batchSize: z.int().positive().exactOptional(),
   isElastic: z.boolean().exactOptional(),
   activeKeys: z.int().positive().exactOptional(),
+  shape: shapeSchema.exactOptional(),
   valueBytes: z
     .int()
     .positive()

@@ -30,6 +30,8 @@ export interface Move
   readonly alsoInjects?: string;
   /** Whether a claim has an exception for it. It would then hide violations that other kinds cause. */
   readonly isExcepted?: boolean;
+  /** The share of the store's guarantees that it still claims under this fault, and never 0. @default 1 */
+  readonly refutable?: number;
 }
 
 /** The second of two faults begins with the first and outlasts it, ends with it, or begins shortly before it ends. */

@@ -53,10 +53,12 @@ function shorterPast({ plan: { earlier: all = [], ...plan } }: PlannedRun): read
 }
 
 function plainerData({ plan }: PlannedRun): readonly PlanStep[] {
-  const { idleMs, coldKeys, load = [], dataKinds = [] } = plan;
+  const { idleMs, coldKeys, shape, load = [], dataKinds = [] } = plan;
   return [
     ...(idleMs ? [{ words: 'no idle time', plan: { ...plan, idleMs: 0 } }] : []),
     ...(coldKeys ? [{ words: 'no cold keys', plan: { ...plan, coldKeys: 0 } }] : []),
+    ...(shape?.bytes ? [{ words: 'small values', plan: { ...plan, shape: { ...shape, bytes: 0 } } }] : []),
+    ...(shape?.deletes ? [{ words: 'no deletes', plan: { ...plan, shape: { ...shape, deletes: 0 } } }] : []),
     ...partsOf(load).map(part => ({ words: `load: ${part.join(', ') || 'even'}`, plan: { ...plan, load: part } })),
     ...partsOf(dataKinds).map(part => ({
       words: `data kinds: ${part.join(', ') || 'none'}`,
@@ -187,7 +189,7 @@ function fewerClients({ plan }: PlannedRun): readonly PlanStep[] {
 }
 
 function fewerKeys({ plan, workload }: PlannedRun): readonly PlanStep[] {
-  return workload.isKeyed && plan.activeKeys !== 1
+  return workload.isKeyed && !plan.shape && plan.activeKeys !== 1
     ? [{ words: 'one key at a time', plan: { ...plan, activeKeys: 1 } }]
     : [];
 }

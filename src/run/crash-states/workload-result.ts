@@ -4,6 +4,7 @@ import type { Key, ProcessId } from '../../base/names.ts';
 import { keysForFinalReads } from '../../generator/keys.ts';
 import { keysOf } from '../../generator/workload.ts';
 import type { HistoryEvent, InvokeEvent } from '../../history/event.ts';
+import { inventoryOf } from '../key-shape.ts';
 import type { StartedRun } from '../phases/phase.ts';
 import type { WorkloadResult } from '../phases/workload.ts';
 
@@ -12,7 +13,7 @@ export function workloadAfter(run: StartedRun, events: readonly HistoryEvent[]):
   const keys = new Set<Key>();
   const pending = new Map<ProcessId, InvokeEvent>();
   const accounts = system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
-  const inventory = workload.inventory?.();
+  const inventory = inventoryOf(run);
   const main = events.findIndex(event => event.type === 'phase' && event.name === 'main');
   for (const event of events.slice(main)) {
     if (event.type === 'invoke') {

@@ -1,6 +1,6 @@
 /**
  * A sample of what earlier runs wrote to a cluster, which later runs read back after their own faults. Compaction and snapshots may
- * lose old data and keep the new.
+ * lose old data and keep the new. A run with shaped registers also overwrites and deletes them, so they live as long as the cluster.
  *
  * The earlier writes are copied to the start of the later history, under keys such as `earlier-2/17`, so the usual checker finds a
  * loss. Their place in the order is true; their times are not.
@@ -18,7 +18,7 @@ import type { Stage } from '../stage.ts';
 interface Written {
   readonly workload: string;
   readonly connect: OpenSystem['connect'];
-  /** Null for a key whose value is not certain, because it had another write or none was acknowledged. */
+  /** Null for a key whose value is not certain, because its last write was not acknowledged, or another may have won. */
   readonly keys: Map<Key, { readonly node: NodeName; readonly value: unknown } | null>;
 }
 
@@ -29,6 +29,7 @@ export interface Recalled {
 
 const rememberedKeys = 200;
 const sampleSize = 20;
+const rememberedShapedKeys = 5_000;
 
 export function isEarlierKey(key: Key | null): boolean {
   return /^earlier-\d+\//.test(String(key));
@@ -47,12 +48,13 @@ export class EarlierData {
    * earlier run, whose writes are recorded as those of `process`.
    */
   recall(
-    { open, workload, recorder, random }: Stage & { readonly random: Random },
+    { open, plan, workload, recorder, random }: Stage & { readonly random: Random },
     process: ProcessId,
   ): Recalled | null {
-    if (!workload.inventory) return null;
+    const shape = workload.model ? plan.shape : undefined;
+    if (!shape && (!workload.inventory || plan.shape)) return null;
     const earlier = this.runs.filter(run => run.workload === workload.name);
-    const own = remembering(workload.name, open.connect.bind(open));
+    const own = remembering(workload.name, open.connect.bind(open), { isShaped: shape !== undefined });
     this.runs.push(own);
     open.connect = own.connect;
     if (earlier.length === 0) return null;
@@ -60,7 +62,10 @@ export class EarlierData {
     const certain = [...run.keys].flatMap(([key, write]) =>
       write ? [{ ...write, key, name: `earlier-${earlier.indexOf(run) + 1}/${key}` }] : [],
     );
-    const sample = random.fork('earlier keys').shuffle(certain).slice(0, sampleSize);
+    const sample = random
+      .fork('earlier keys')
+      .shuffle(certain)
+      .slice(0, shape ? shape.keys / 2 : sampleSize);
     if (sample.length === 0) return null;
     const keys = new Map<Key | null, Key>(sample.map(({ name, key }) => [name, key]));
     const { clientIsProgram } = open;
@@ -77,9 +82,15 @@ export class EarlierData {
   }
 }
 
-function remembering(workload: string, connect: OpenSystem['connect']): Written {
+/** Shaped registers are linearizable, so the later of two writes wins unless they overlap. */
+function remembering(
+  workload: string,
+  connect: OpenSystem['connect'],
+  { isShaped }: { readonly isShaped: boolean },
+): Written {
   const keys: Written['keys'] = new Map();
-  const rewritten = new Set<Key>();
+  const mostKeys = isShaped ? rememberedShapedKeys : rememberedKeys;
+  const doubtful = new Set<Key>();
   return {
     workload,
     keys,
@@ -88,15 +99,15 @@ function remembering(workload: string, connect: OpenSystem['connect']): Written 
       return withInvoke(client, async (invocation, context) => {
         const { f, key, value } = invocation;
         for (const deleted of bulkDeletedKeys(invocation)?.filter(each => keys.has(each)) ?? []) {
-          rewritten.add(deleted);
+          doubtful.add(deleted);
           keys.set(deleted, null);
         }
-        if (f === 'read' || key === null || (!keys.has(key) && keys.size >= rememberedKeys))
+        if (f === 'read' || key === null || (!keys.has(key) && keys.size >= mostKeys))
           return await client.invoke(invocation, context);
-        if (keys.has(key)) rewritten.add(key);
+        if (isShaped ? keys.get(key) === null : keys.has(key)) doubtful.add(key);
         keys.set(key, null);
         const completion = await client.invoke(invocation, context);
-        if (f === 'write' && completion.type === 'ok' && !rewritten.has(key)) keys.set(key, { node, value });
+        if (f === 'write' && completion.type === 'ok' && !doubtful.has(key)) keys.set(key, { node, value });
         return completion;
       });
     },

@@ -1,10 +1,12 @@
 /** Load data: writes what precedes the workload, and records what earlier runs left on the cluster. */
-import type { ProcessId } from '../../base/names.ts';
+import type { Key, ProcessId } from '../../base/names.ts';
 import type { Invocation } from '../../history/event.ts';
 import { askedOperations, carryOutBy } from '../carried-out.ts';
 import { type ColdData, writeColdData } from '../cold-data.ts';
+import { canDelete } from '../key-shape.ts';
 import { padValues } from '../padded-values.ts';
 import { noteServedFunctions } from '../served-functions.ts';
+import { shapeValues } from '../shaped-values.ts';
 import type { Control } from './control.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 
@@ -12,6 +14,8 @@ export interface LoadedData extends PhaseResult {
   readonly cold: ColdData | null;
   /** Acknowledged in the control, or in earlier runs on this cluster. They must survive this run too. */
   readonly earlierWrites: readonly Invocation[];
+  /** The keys of those earlier runs. */
+  readonly earlierKeys: readonly Key[];
   readonly nextProcess: ProcessId;
 }
 
@@ -23,19 +27,24 @@ export async function loadData(run: StartedRun, control: Control): Promise<Loade
 
   const notes: string[] = [];
   if (earlier) notes.push(earlier.note);
+  if (run.plan.shape?.deletes && !canDelete(run))
+    notes.push('no key was deleted, because the client declares no delete');
   if (cold) notes.push(...cold.notes);
   return {
     cold,
     earlierWrites: [...control.writes, ...(earlier?.writes ?? [])],
+    earlierKeys: earlier?.writes.flatMap(({ key }) => key ?? []) ?? [],
     nextProcess: cold?.nextProcess ?? control.nextProcess,
     facts: cold ? { notes, dataKinds: cold.kinds } : { notes },
   };
 }
 
 /** From here on, clients pad values and translate the workload's operations. The client check needed them as they are. */
-function wrapClients({ plan, workload, system, open, touched }: StartedRun): void {
+function wrapClients(run: StartedRun): void {
+  const { plan, workload, system, open, touched } = run;
   if (!system.clientIsKnown) noteServedFunctions(open, touched.functions);
   if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes, plan);
   const { carryOut } = askedOperations(workload, system);
   if (carryOut) carryOutBy(carryOut, open);
+  if (plan.shape) shapeValues(run, plan.shape);
 }

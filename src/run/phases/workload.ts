@@ -21,6 +21,7 @@ import { keysOf } from '../../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../../history/event.ts';
 import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
 import { QuickControl } from '../control/quick-control.ts';
+import { inventoryOf, keyOptions } from '../key-shape.ts';
 import { declaredProbe } from '../liveness/declared-probe.ts';
 import { SharedFaults } from '../mix/shared-faults.ts';
 import type { RunningNemesis } from '../nemesis/nemesis.ts';
@@ -83,12 +84,7 @@ export async function runWorkload(run: StartedRun, { data, faults }: Inputs): Pr
     await tests.main();
     return null;
   }
-  const result = await runClients({ ...run, signal: endOfWorkload(run, faults.nemesis) }, { data, faults });
-  for (const write of data.earlierWrites) {
-    result.inventory?.take(write, 'ok');
-    result.accounts?.take(write, 'ok');
-  }
-  return result;
+  return await runClients({ ...run, signal: endOfWorkload(run, faults.nemesis) }, { data, faults });
 }
 
 function endOfWorkload({ plan, signal, wrapUp }: StartedRun, nemesis: RunningNemesis): AbortSignal {
@@ -104,14 +100,19 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   const keys = new Set<Key>();
   const pending = new Map<ProcessId, InvokeEvent>();
   const accounts = system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
-  const inventory = workload.inventory?.();
-  const { nodes, concurrency, activeKeys } = plan;
+  const inventory = inventoryOf(run);
+  for (const write of data.earlierWrites) {
+    inventory?.take(write, 'ok');
+    accounts?.take(write, 'ok');
+  }
+  const { nodes, concurrency } = plan;
   const load = loadOf(run);
   let generator = workload.main({
     random,
     nodes,
     concurrency,
-    activeKeys,
+    ...keyOptions(run),
+    earlierKeys: data.earlierKeys,
     samples: data.cold?.values,
     clientFeatures: system.clientFeatures,
     isFlood: load.isFlood,

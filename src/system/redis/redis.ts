@@ -51,7 +51,7 @@ const storageDirectives: Readonly<Record<z.output<typeof settings>['storage'], r
 export const redis = {
   ...redisProtocol,
   // Not part of the protocol, because a sharded server rejects a DEL of keys in several slots.
-  clientFeatures: ['bulk-delete'],
+  clientFeatures: ['bulk-delete', 'register-delete'],
   summary: 'Redis, a single server',
   oldRelease,
   claims: () => ({ except: [tornLog] }),

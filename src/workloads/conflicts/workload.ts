@@ -3,6 +3,7 @@ import { present } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
 import type { Accounts } from '../../generator/accounts.ts';
 import { registerAccess } from '../../generator/key-access.ts';
+import { orShaped, type ShapeTraits } from '../../generator/shaped-keys.ts';
 import { unchanged } from '../../generator/workload.ts';
 import { valueKey } from '../../model/value.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
@@ -12,6 +13,8 @@ import { probe } from '../rw-kv/probe.ts';
 import { throughMap } from '../write-once/workload.ts';
 import { eventual, lastWriteWins } from './checker.ts';
 import { conflictingChanges } from './generate.ts';
+
+const withRivals: ShapeTraits = { deletesBy: 'delete', hasOneWriter: () => false };
 
 export const conflicts: BuiltInWorkload = {
   name: 'conflicts',
@@ -29,7 +32,7 @@ export const conflicts: BuiltInWorkload = {
   keyAccess: registerAccess,
   model: null,
   checkers: ['eventual', 'convergence'],
-  main: ({ random }) => conflictingChanges(random, { canDelete: false }),
+  main: orShaped(({ random }) => conflictingChanges(random, { canDelete: false }), withRivals),
   selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
   finalReads: keys => keys.map(key => ({ f: 'read', key, value: null })),
   accounts,
@@ -41,7 +44,7 @@ export const conflictsWithDeletes: BuiltInWorkload = {
   ...conflicts,
   audit: { rank: 1, needs: ['overwrite', 'delete'] },
   functions: ['read', 'write', 'delete'],
-  main: ({ random }) => conflictingChanges(random, { canDelete: true }),
+  main: orShaped(({ random }) => conflictingChanges(random, { canDelete: true }), withRivals),
   selfTest: present(recreate.selfTest),
 };
 

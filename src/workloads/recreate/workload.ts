@@ -6,6 +6,7 @@
  */
 import type { Random } from '../../base/random.ts';
 import type { Generator } from '../../generator/generator.ts';
+import { orShaped } from '../../generator/shaped-keys.ts';
 import { eachThread } from '../../generator/threads.ts';
 import { accepted, deleted, type Trial, unusedNumber } from '../../generator/trial.ts';
 import type { WorkloadOptions } from '../../generator/workload.ts';
@@ -27,7 +28,10 @@ export const recreate: BuiltInWorkload = {
   through: { 'lww-map': throughMap },
   // A client program may have only `put` and `remove`. The survey finds out whether it has `delete`.
   isDerived: true,
-  main: options => eachThread(thread => rounds(round => lives(options, { thread, round }))),
+  main: orShaped(options => eachThread(thread => rounds(round => lives(options, { thread, round }))), {
+    deletesBy: 'delete',
+    hasOneWriter: () => true,
+  }),
   kindsOf: ({ f, key, input: value }) => [bulkDeletedKeys({ f, key, value }) ? 'bulk delete' : f],
   selfTest: { isRecorded: false, trials: round => [...trials(round, () => []), ...deleting(unusedNumber + 2 * round)] },
   probe: {

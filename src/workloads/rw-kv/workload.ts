@@ -1,4 +1,5 @@
 /** Linearizable keys, for stores without compare-and-set. */
+import { orShaped } from '../../generator/shaped-keys.ts';
 import { unchanged } from '../../generator/workload.ts';
 import type { BuiltInWorkload } from '../built-in.ts';
 import { linKv, registers, trials } from '../lin-kv/workload.ts';
@@ -12,7 +13,12 @@ export const rwKv: BuiltInWorkload = {
   audit: { rank: 2, canPadValues: true, faults: ['clock'], needs: ['overwrite'] },
   functions: ['read', 'write'],
   through: { 'lin-kv': unchanged },
-  main: options => registers(options, { reads: 0.5, writes: 0.5 }),
+  main: orShaped(options => registers(options, { reads: 0.5, writes: 0.5 }), {
+    deletesBy: 'write',
+    // Concurrent writes of the same value, null, would make the check expensive.
+    hasOneWriter: ({ deletes }) => deletes > 0,
+  }),
+  kindsOf: ({ f, input }) => [f === 'write' && input === null ? 'delete' : f],
   selfTest: { isRecorded: false, trials: round => trials(round, () => []) },
   maelstrom,
   probe,
