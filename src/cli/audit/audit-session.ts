@@ -12,6 +12,7 @@ import { allFaults } from '../../config/nemesis/named-faults.ts';
 import { freshSeed } from '../../config/plan/plan.ts';
 import type { RunRequest } from '../../config/request.ts';
 import type { RunFile } from '../../config/run-file.ts';
+import { pinBuilds } from '../../runtime/docker/engine/pinned-builds.ts';
 import { expectsPass } from '../../verdict/policy.ts';
 import { Audit } from '../../audit/audit.ts';
 import { withCrashShare } from '../../audit/crash-states/share.ts';
@@ -46,6 +47,7 @@ const usualBudgetMs = 600_000;
 const shownInDryRun = 20;
 
 export async function auditSession(target: string | undefined, asked: AuditFlags): Promise<ExitCode> {
+  using _builds = pinBuilds();
   const reading = readAudited(target, asked);
   const flags = await withConfiguration('audit', asked, reading);
   const { workload: _workload, claims: _claims, bail: _bail, ...shared } = flags;

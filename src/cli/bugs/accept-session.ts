@@ -19,6 +19,7 @@ import { everyOutcome } from '../../orchestrator/mix/outcomes.ts';
 import { loadPlan } from '../../config/plan/load-plan.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import type { PlannedRun } from '../../run/plan.ts';
+import { pinBuilds } from '../../runtime/docker/engine/pinned-builds.ts';
 import { defaultPolicy } from '../../verdict/policy.ts';
 import { decideRun } from '../../verdict/run.ts';
 import { onInterrupt } from '../interrupt.ts';
@@ -44,6 +45,7 @@ const failureShare = 0.6;
 const controlRuns = 3;
 
 export async function acceptSession(path: string, flags: AcceptFlags): Promise<ExitCode> {
+  using _builds = pinBuilds();
   const { expires, knownBugs: folder } = flags;
   if (expires !== undefined && (!isDay(expires) || expires < today()))
     throw conflict(`--expires ${expires} is not a date in the future`, `write it like ${today()}`);

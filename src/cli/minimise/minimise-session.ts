@@ -17,6 +17,7 @@ import { policyOf } from '../../config/policy.ts';
 import { storePromises } from '../../config/store-promises.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { suspectsIn } from '../../orchestrator/suspects.ts';
+import { pinBuilds } from '../../runtime/docker/engine/pinned-builds.ts';
 import { waivedSignatures } from '../../verdict/quarantine.ts';
 import { runAgain } from '../../report/commands.ts';
 import { showHours } from '../../report/many-runs/show.ts';
@@ -57,6 +58,7 @@ export interface MinimiseFlags extends ReadingFlags {
 type Limits = Pick<MinimiseOptions, 'signal' | 'budget'>;
 
 export async function minimiseSession(path: string | undefined, flags: MinimiseFlags): Promise<ExitCode> {
+  using _builds = pinBuilds();
   const target = path === undefined ? await lastResult() : followLatest(path);
   const isRun =
     statSync(target, { throwIfNoEntry: false })?.isDirectory() ?? (path === undefined || target === '.ordeal/latest');

@@ -8,6 +8,7 @@ import type { RunRequest } from '../../config/request.ts';
 import { isOneRun } from '../../run/mix/mix-plan.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { onlyShard } from '../../orchestrator/episodes/draw.ts';
+import { pinBuilds } from '../../runtime/docker/engine/pinned-builds.ts';
 import { announcePlans } from './announce-plans.ts';
 import { withConfiguration } from './configured-flags.ts';
 import { type EpisodeFlags, episodesOf } from './episodes.ts';
@@ -48,6 +49,7 @@ export async function runSession(
   given: RunFlags,
   onOutcome?: (outcome: CaseOutcome) => void,
 ): Promise<ExitCode> {
+  using _builds = pinBuilds();
   const reading = readAsked(target, given);
   const flags = await withConfiguration('run', given, reading);
   const planned = await announcePlans(() => planWork(target, flags, reading), { ...flags, target });

@@ -19,6 +19,7 @@ import { archiveOf, type BuildContext, contextOf, dockerfileOf } from './build-c
 import { type Builder, buildKitOf } from './buildkit.ts';
 import { messageOfEngine, statusOf } from './engine.ts';
 import { compileGo } from './go-program.ts';
+import { pinnedBuilds } from './pinned-builds.ts';
 import { isForPlatform } from './platform.ts';
 import { loginFor, type RegistryLogin, registryOf } from './registry-login.ts';
 
@@ -35,6 +36,16 @@ export interface ImageOptions {
  */
 export async function ensureImage(spec: ImageSpec, options: ImageOptions): Promise<string> {
   options.signal.throwIfAborted();
+  const pinned = pinnedBuilds();
+  const key = JSON.stringify(spec);
+  const known = pinned?.get(key);
+  if (known !== undefined && (await exists(options.docker, known))) return known;
+  const name = await obtain(spec, options);
+  if (spec.build) pinned?.set(key, name);
+  return name;
+}
+
+async function obtain(spec: ImageSpec, options: ImageOptions): Promise<string> {
   const { go, platform, onlyFor } = spec;
   if (onlyFor && (await options.docker.version()).Arch !== onlyFor.architecture)
     return await ensureImage({ name: onlyFor.otherwise }, options);
