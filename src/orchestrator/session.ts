@@ -129,14 +129,15 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
       ...planned,
       ...options,
       crashTrial,
-      system: evidence.system,
       policy,
       clock,
       signal,
       directory,
     });
     const survives: RunOptions['survives'] = ({ fingerprint }) => isUnavoidableCrash(policy, fingerprint);
-    recorded = await supervision.recorded(run({ ...supervision.options, survives }));
+    const onOpened: RunOptions['onOpened'] = open => evidence.retain(open);
+    recorded = await supervision.recorded(run({ ...supervision.options, survives, onOpened }));
+    evidence.endRecording();
     await options.beforeCheck?.();
     options.onProgress?.('checking the history');
     const ended = { ...planned, directory, policy, facts: recorded.facts };

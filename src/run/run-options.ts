@@ -1,6 +1,7 @@
 /** What a run is given: its plan, where it records, what ends it early, and whom it tells. */
 import type { Clock } from '../base/time.ts';
 import type { HistoryEvent } from '../history/event.ts';
+import type { OpenSystem } from '../system/system.ts';
 import type { EarlierData } from './mix/earlier-data.ts';
 import type { Participant } from './mix/barrier.ts';
 import type { PlannedRun } from './plan.ts';
@@ -24,6 +25,8 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   readonly earlierData?: EarlierData;
   /** Ends the main phase early. Healing, final reads and checks follow as usual. */
   readonly wrapUp?: AbortSignal | undefined;
+  /** Called when the system has started in time. */
+  readonly onOpened?: (open: OpenSystem) => void;
   /** Called with every event that was recorded, for live progress. */
   readonly onEvent?: (event: HistoryEvent) => void;
   /** Called instead of rejecting when the run was complete and only stopping it failed, so that its facts survive. */

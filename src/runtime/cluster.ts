@@ -9,7 +9,7 @@ import type { CommandControl } from './command-result.ts';
 import type { CrashStateControl } from './crash-states.ts';
 import type { Crash } from './crashes/crash.ts';
 import type { FunctionControl } from './functions.ts';
-import type { Hold } from './holds.ts';
+import type { Hold } from './retention.ts';
 import type { MaintenanceControl } from './maintenance.ts';
 import type { SpareControl } from './spares.ts';
 import type { DamageControl, TornWrites } from './storage.ts';

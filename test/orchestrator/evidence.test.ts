@@ -7,7 +7,7 @@ import type { RunFacts } from '../../src/run/facts.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
 import { EvidenceKeeper } from '../../src/orchestrator/evidence/evidence.ts';
 import { redactorFor, usesSecrets, withoutLiterals } from '../../src/orchestrator/evidence/redaction.ts';
-import type { OpenOptions, OpenSystem } from '../../src/system/system.ts';
+import type { OpenSystem } from '../../src/system/system.ts';
 
 function plannedWith(container: object) {
   const text = JSON.stringify({ system: { image: 'kv', client: 'redis', ...container } });
@@ -50,10 +50,9 @@ test.each([
   const leaveRunning = vi.fn(async () => []);
   const hold = () => ({ collect, leaveRunning, [Symbol.asyncDispose]: async () => undefined });
   const planned = await plannedWith({});
-  const system = { ...planned.system, open: async () => ({ cluster: { hold } }) as unknown as OpenSystem };
   const { signal } = new AbortController();
-  const keeper = new EvidenceKeeper({ ...planned, system, leaveRunning: true }, { signal });
-  await keeper.system.open({ signal } as OpenOptions);
+  const keeper = new EvidenceKeeper({ ...planned, leaveRunning: true }, { signal });
+  keeper.retain({ cluster: { hold } } as unknown as OpenSystem);
   const decision = { blocking: [] } as unknown as Decision;
   await keeper.finish(decision, runDirectory(`${folder.path}/run`), facts as RunFacts);
   expect([collect.mock.calls.length, leaveRunning.mock.calls.length]).toEqual([times, times]);

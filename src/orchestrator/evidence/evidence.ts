@@ -19,8 +19,8 @@ import type { RunFacts } from '../../run/facts.ts';
 import { makeFolder } from '../../run/make-folder.ts';
 import { describeSystem, type Plan, type PlannedRun } from '../../run/plan.ts';
 import { causeOfEnd, type RunDirectory, writeJson } from '../../run/run-directory.ts';
-import type { Hold } from '../../runtime/holds.ts';
-import type { System } from '../../system/system.ts';
+import type { Hold } from '../../runtime/retention.ts';
+import type { OpenSystem } from '../../system/system.ts';
 import { secretsInFile } from './literal-secrets.ts';
 import { redactedConfiguration, redactorFor, usesSecrets } from './redaction.ts';
 
@@ -41,8 +41,6 @@ const runsByFinding = new Map<string, number>();
 const leftRunning = new Set<string>();
 
 export class EvidenceKeeper implements AsyncDisposable {
-  /** To be run in place of the planned one. */
-  readonly system: System;
   private readonly planned: PlannedRun;
   private readonly options: EvidenceOptions;
   private hold: Hold | undefined;
@@ -50,20 +48,16 @@ export class EvidenceKeeper implements AsyncDisposable {
   constructor(planned: PlannedRun, options: EvidenceOptions) {
     this.planned = planned;
     this.options = options;
-    const open: System['open'] = async given => {
-      const opened = await planned.system.open(given);
-      const hold = given.signal.aborted ? undefined : opened.cluster.hold?.();
-      if (!hold) return opened;
-      this.hold = hold;
-      const dispose = async (): Promise<void> => {
-        hold.endRecording();
-        await opened[Symbol.asyncDispose]();
-      };
-      return { ...opened, [Symbol.asyncDispose]: dispose };
-    };
-    // A copy would break a custom system that is an instance of a class.
-    const isHeld = Object.hasOwn(planned.system, 'open') && !options.isTrial && !options.stopsEarly;
-    this.system = isHeld ? { ...planned.system, open } : planned.system;
+  }
+
+  /** For `RunOptions.onOpened`. */
+  retain({ cluster }: OpenSystem): void {
+    if (!this.options.isTrial && !this.options.stopsEarly) this.hold ??= cluster.hold?.();
+  }
+
+  /** The run sends no more requests. */
+  endRecording(): void {
+    this.hold?.endRecording();
   }
 
   /** Ends the hold. Rejects only if the cluster cannot be removed. */

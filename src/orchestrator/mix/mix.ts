@@ -16,7 +16,7 @@ import { type CrashControl, crashControl } from '../crash-control.ts';
 import { changesCluster, mixKind, mustRunAlone } from '../pool/cluster-kind.ts';
 import { WarmCluster } from '../pool/warm-cluster.ts';
 import { type Attempt, type AttemptOptions, attemptRun } from '../session.ts';
-import { onOneCluster } from './one-cluster.ts';
+import { withKeyRanges } from './key-ranges.ts';
 import { withoutUndefined } from '../../base/json-object.ts';
 import { type BugControl, bugControl } from '../bugs/controls.ts';
 
@@ -128,7 +128,7 @@ async function attemptTogether(
   const phases = new Barrier();
   const checks = new Barrier();
   const separate = cluster.systemsFor(runs);
-  const systems = runs.length > 1 && !runs[0]?.system.isReusable ? onOneCluster(separate) : separate;
+  const systems = runs.length > 1 && !runs[0]?.system.isReusable ? withKeyRanges(separate) : separate;
   const control = bugControlFor(present(runs[0]), options);
   const told = new Set<string>();
   const onNotice = (sentence: string): void => {

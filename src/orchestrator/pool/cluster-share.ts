@@ -1,17 +1,4 @@
-/** One run's view of a cluster that serves several: its own namespace or range of keys, and the logs that were written meanwhile. */
-import {
-  closeSync,
-  createReadStream,
-  createWriteStream,
-  mkdirSync,
-  openSync,
-  readdirSync,
-  readSync,
-  statSync,
-  writeFileSync,
-} from 'node:fs';
-import { dirname, join } from 'node:path';
-import { pipeline } from 'node:stream/promises';
+/** One run's view of a cluster that serves several: its own range of keys, and the space that it takes. */
 import { type Client, withInvoke } from '../../client/client.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import { type EntryWrite, mostPaddingBytes } from '../../history/watch.ts';
@@ -47,45 +34,4 @@ export function metered(client: Client, onBytes: (bytes: number) => void): Clien
     if ((value as EntryWrite | null)?.padded) onBytes(mostPaddingBytes);
     return client.invoke(invocation, context);
   });
-}
-
-export interface ClusterLogs {
-  readonly folder: string;
-  /** How much of each file has been copied. */
-  readonly copiedBytes: Map<string, number>;
-}
-
-/** Copies what was written after `since`. */
-export async function copyNewLogs(
-  { folder, copiedBytes }: ClusterLogs,
-  since: ReadonlyMap<string, number>,
-  directory: string,
-): Promise<void> {
-  // All files are measured at once, so that a log and its arrival times are cut at the same place.
-  const parts = readdirSync(folder, { recursive: true, encoding: 'utf8' }).flatMap(name => {
-    const [found, copied] = [statSync(join(folder, name), { throwIfNoEntry: false }), since.get(name) ?? 0];
-    if (!found?.isFile()) return [];
-    // A log shrinks when it reaches its size limit.
-    const start = found.size < copied ? 0 : copied;
-    copiedBytes.set(name, found.size);
-    return found.size > start ? [{ name, start, end: found.size - 1 }] : [];
-  });
-  for (const { name, ...range } of parts) {
-    mkdirSync(dirname(join(directory, name)), { recursive: true });
-    const [from, to] = [join(folder, name), join(directory, name)];
-    if (range.end - range.start < smallBytes) writeFileSync(to, readRange(from, range));
-    else await pipeline(createReadStream(from, range), createWriteStream(to));
-  }
-}
-
-/** Streams cost more than the copy of such a part, and a mix has hundreds. */
-const smallBytes = 1024 * 1024;
-
-function readRange(path: string, { start, end }: { readonly start: number; readonly end: number }): Buffer {
-  const [file, bytes] = [openSync(path, 'r'), Buffer.allocUnsafe(end + 1 - start)];
-  try {
-    return bytes.subarray(0, readSync(file, bytes, { position: start }));
-  } finally {
-    closeSync(file);
-  }
 }

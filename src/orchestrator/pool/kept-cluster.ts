@@ -5,7 +5,7 @@
 import { cpSync } from 'node:fs';
 import { join } from 'node:path';
 import { removeIfOwn, uniqueFolder } from '../../base/own-folder.ts';
-import { type ClusterLogs, copyNewLogs } from './cluster-share.ts';
+import { type ClusterLogs, copyNewLogs } from '../../system/lease/logs.ts';
 import type { OpenOptions, OpenSystem, System } from '../../system/system.ts';
 
 interface Started extends ClusterLogs {

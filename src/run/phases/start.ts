@@ -61,6 +61,7 @@ async function openSystem(options: RunOptions, random: Random): Promise<OpenSyst
     });
     // The deadline has passed, so nobody else will stop this system.
     if (stop.aborted) await open[Symbol.asyncDispose]();
+    else options.onOpened?.(open);
     return open;
   });
 }

@@ -21,7 +21,7 @@ import type {
   ShardControl,
 } from '../cluster.ts';
 import type { RuntimeEnvironment } from '../environment.ts';
-import { type Hold, Holds } from '../holds.ts';
+import { type Hold, Holds } from '../retention.ts';
 import type { MaintenanceControl } from '../maintenance.ts';
 import { Supervisor } from '../nodes/supervisor.ts';
 import { LocalClientProcesses } from '../processes/client-processes.ts';

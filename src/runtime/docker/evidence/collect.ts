@@ -17,7 +17,7 @@ import { hide } from '../../../base/secrets/secrets.ts';
 import { type Clock, withDeadline } from '../../../base/time.ts';
 import type { ProcessControl } from '../../cluster.ts';
 import type { Command } from '../../command-result.ts';
-import type { EvidenceRequest } from '../../holds.ts';
+import type { EvidenceRequest } from '../../retention.ts';
 import { statOf } from '../container/container-files.ts';
 import { exitCodeOf } from '../container/container.ts';
 import { holderData } from '../pod/holder.ts';

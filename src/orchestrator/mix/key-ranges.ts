@@ -8,30 +8,26 @@ import { join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { orElse } from '../../base/or-else.ts';
 import { runDirectory } from '../../run/run-directory.ts';
-import type { OpenSystem, System } from '../../system/system.ts';
+import { ClusterOwner } from '../../system/lease/lease.ts';
+import type { System } from '../../system/system.ts';
 import { keyRange } from '../pool/cluster-share.ts';
 
 /** The systems are those of one cluster, which `forWorkload` lets serve all of them. All are opened before any is disposed of. */
-export function onOneCluster(systems: readonly System[]): readonly System[] {
+export function withKeyRanges(systems: readonly System[]): readonly System[] {
   const directories: string[] = [];
-  const users = new Set<number>();
-  let starting: Promise<OpenSystem> | undefined;
-  async function leave(open: OpenSystem, at: number): Promise<void> {
-    if (!users.delete(at) || users.size > 0) return;
-    await open[Symbol.asyncDispose]();
-    for (const to of directories.slice(1)) shareFiles({ from: present(directories[0]), to });
-  }
-  return systems.map((system, at) => ({
-    ...system,
-    async open(options) {
-      directories.push(options.directory);
-      users.add(at);
-      starting ??= system.open(options);
-      const open = await starting;
-      const clients = await present(open.forWorkload?.(options));
-      return { ...open, ...keyRange({ ...open, ...clients }, at), [Symbol.asyncDispose]: () => leave(open, at) };
+  const owner = new ClusterOwner({
+    afterLastLease() {
+      for (const to of directories.slice(1)) shareFiles({ from: present(directories[0]), to });
     },
-  }));
+  });
+  return systems.map((system, at) =>
+    owner.leasing(system, {
+      async view(open, options) {
+        directories.push(options.directory);
+        return keyRange({ ...open, ...(await present(open.forWorkload?.(options))) }, at);
+      },
+    }),
+  );
 }
 
 function shareFiles({ from, to }: { readonly from: string; readonly to: string }): void {

@@ -1,0 +1,29 @@
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { ClusterOwner } from '../../src/system/lease/lease.ts';
+
+test('every cluster is ended exactly once, whenever leases and their owner end', async () => {
+  const steps = fc.array(fc.constantFrom('lease', 'lease', 'dispose'), { minLength: 1 });
+  await fc.assert(
+    fc.asyncProperty(steps, fc.boolean(), fc.scheduler(), async (all, endsWithLastLease, scheduler) => {
+      const turn = () => scheduler.schedule(Promise.resolve());
+      const ends = [];
+      const open = async () => {
+        await turn();
+        const number = ends.push(0) - 1;
+        return { cluster: { crashed: new Promise(() => {}) }, [Symbol.asyncDispose]: async () => void ends[number]++ };
+      };
+      const owner = new ClusterOwner(endsWithLastLease ? { afterLastLease() {} } : {});
+      const take = async step => {
+        await turn();
+        await using _ = step === 'lease' ? await owner.leasing({ open }).open({}) : owner;
+        await turn();
+      };
+      await scheduler.waitFor(Promise.all(all.map(take)));
+      if (!endsWithLastLease) await owner[Symbol.asyncDispose]();
+
+      expect(ends).toEqual(ends.map(() => 1));
+      if (!endsWithLastLease && !all.includes('dispose')) expect(ends).toHaveLength(1);
+    }),
+  );
+});
