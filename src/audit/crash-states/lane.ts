@@ -7,7 +7,6 @@ import { Random } from '../../base/random.ts';
 import { symptomOf } from '../../diagnosis/signature.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
-import { KeptCluster } from '../../orchestrator/pool/kept-cluster.ts';
 import { Chooser, setback } from '../../run/crash-states/chooser.ts';
 import type { CrashState } from '../../run/crash-states/models.ts';
 import { type Candidate, candidateFor } from '../../run/crash-states/groups.ts';
@@ -16,6 +15,8 @@ import { type CrashRecording, digestOf, notesOn } from '../../run/crash-states/r
 import { advise, type Fails, mildest } from '../../run/crash-states/shrink.ts';
 import type { CrashTrial } from '../../run/crash-states/trial.ts';
 import type { PlannedRun } from '../../run/plan.ts';
+import { ClusterOwner } from '../../system/lease/lease.ts';
+import type { System } from '../../system/system.ts';
 import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
 import { aimed } from './plans.ts';
 import type { Search } from './search.ts';
@@ -32,7 +33,7 @@ class NoResult extends Error {}
 export class Lane implements AsyncDisposable {
   private readonly search: Search;
   private readonly planned: PlannedRun;
-  private readonly cluster: KeptCluster;
+  private readonly cluster: ClusterOwner;
   /** The lost calls of each accepted bug. */
   private readonly known: readonly (readonly string[])[];
   private sinceRecovery = 0;
@@ -43,8 +44,8 @@ export class Lane implements AsyncDisposable {
   /** `planned` is the run that records. */
   constructor(search: Search, planned: PlannedRun) {
     this.search = search;
-    this.cluster = new KeptCluster(search.journal.out);
-    this.planned = { ...planned, system: this.cluster.serving(planned.system) };
+    this.cluster = new ClusterOwner({ out: search.journal.out });
+    this.planned = { ...planned, system: forEveryState(this.cluster, planned.system) };
     const causes = planned.known?.bugs.filter(({ status }) => status === 'open').flatMap(bug => bug.causes) ?? [];
     this.known = causes.flatMap(({ fingerprint }) => (fingerprint?.lost ? [fingerprint.lost] : []));
     for (const label of this.known.flat()) search.unsynced.add(label);
@@ -199,4 +200,15 @@ function symptomIn(outcome: CaseOutcome): string | undefined {
 
 function symptomsIn({ blocking, waived, observed, plan }: CaseOutcome): readonly string[] {
   return [...blocking, ...waived, ...observed].map(each => symptomOf({ ...each, workload: plan.workload }));
+}
+
+/** Each state replaces the data of every node, so the cluster is also kept after a failure, unless a node has crashed. */
+function forEveryState(owner: ClusterOwner, system: System): System {
+  return owner.leasing(system, {
+    async before(options) {
+      // A run that asks for no subnet records, which takes nodes that have never run.
+      if (!owner.isIntact || options.subnet === undefined) await owner[Symbol.asyncDispose]();
+      return options;
+    },
+  });
 }

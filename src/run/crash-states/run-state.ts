@@ -11,7 +11,8 @@ import { crashState } from '../../fault/kinds/crash-state.ts';
 import { tornWrite } from '../../fault/kinds/torn-write.ts';
 import { powerLoss } from '../../fault/kinds/power-loss.ts';
 import type { FaultRecord, HistoryEvent } from '../../history/event.ts';
-import type { OpenSystem, System } from '../../system/system.ts';
+import { ClusterOwner } from '../../system/lease/lease.ts';
+import type { System } from '../../system/system.ts';
 import type { RunFacts } from '../facts.ts';
 import { SharedFaults } from '../mix/shared-faults.ts';
 import { finalReads } from '../phases/final-reads.ts';
@@ -37,9 +38,9 @@ export async function runCrashState({ earlierData: _earlier, ...given }: RunOpti
   const ending: { stopped?: Stopped } = {};
   try {
     const known = givenState(given);
-    await using cluster = oneCluster(given, known?.recording.subnet);
-    const options = { ...given, system: cluster.system };
-    const prepared = known ?? (await recordedState(options, cluster.opened));
+    await using owner = new ClusterOwner();
+    const options = { ...given, system: recordedOn(owner, given, known?.recording.subnet) };
+    const prepared = known ?? (await recordedState(options, () => present(owner.open)));
     if ('state' in prepared && given.crashTrial) {
       given.crashTrial.recording = prepared.recording;
       given.crashTrial.state = prepared.state;
@@ -102,25 +103,14 @@ async function check(
 }
 
 /** The recording and the state share one cluster, which is started for the first of them. */
-function oneCluster(
-  { system, directory }: RunOptions,
-  subnet: string | undefined,
-): AsyncDisposable & { readonly system: System; readonly opened: () => OpenSystem } {
-  let open: OpenSystem | undefined;
-  return {
-    system: {
-      ...system,
-      async open(options) {
-        // Built-in stores keep a shorter log for a snapshot transfer.
-        const needs = new Set([...(options.needs ?? []), 'snapshot-transfer' as const]);
-        open ??= await system.open({ ...options, directory: directory.path, needs, isRecorded: true, subnet });
-        if (options.signal.aborted) await open[Symbol.asyncDispose]();
-        return { ...open, [Symbol.asyncDispose]: async () => undefined };
-      },
+function recordedOn(owner: ClusterOwner, { system, directory }: RunOptions, subnet: string | undefined): System {
+  return owner.leasing(system, {
+    before(options) {
+      // Built-in stores keep a shorter log for a snapshot transfer.
+      const needs = new Set([...(options.needs ?? []), 'snapshot-transfer' as const]);
+      return { ...options, directory: directory.path, needs, isRecorded: true, subnet };
     },
-    opened: () => present(open),
-    [Symbol.asyncDispose]: async () => await open?.[Symbol.asyncDispose](),
-  };
+  });
 }
 
 function prefixOf(prepared: Prepared | Unrecorded): Prefix {
