@@ -2,13 +2,14 @@
  * Audits stores, and prints for each the crash states tried, their rate, when the first one failed, and the memory and disk used.
  *
  *     node bench/crash-states/measure.mjs GROUP [--for 1m] [--jobs 2] [--seeds 1,2,3] [--only NAME,...] [--out FOLDER]
+ *                                         [--ordeal OTHER/dist/ordeal.cjs]
  *
  * mistakes   the six mistakes of test/docker/crash-store, each until it is found, and its correct variant
  * coverage   variants of that store that only get a warning, or cannot be recorded
  * broken     stores of ./store that break one rule of the page cache each, and engines in unsafe settings
  * twins      their correct twins, 40 states each
  * healthy    six engines in their safe settings, 300 states each
- * rate       three nodes of etcd
+ * rate       one node of test/docker/crash-store, and three nodes of etcd
  * size       etcd 3.5.34 until its first failure, with the usual recording and with one that is ten times as long
  * audit      ordinary audits of etcd 3.5.34 and 3.5.35, until their crash states end or show etcd's issue 22340
  */
@@ -22,7 +23,6 @@ import {
   openSync,
   readdirSync,
   readFileSync,
-  statSync,
   writeFileSync,
 } from 'node:fs';
 import { loadavg, tmpdir } from 'node:os';
@@ -31,9 +31,9 @@ import { fileURLToPath } from 'node:url';
 import { parseArgs } from 'node:util';
 
 const text = { type: 'string' };
-const options = { for: text, jobs: text, seeds: text, only: text, out: text };
+const options = { for: text, jobs: text, seeds: text, only: text, out: text, ordeal: text };
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
-const ordeal = fileURLToPath(new URL('../../dist/ordeal.cjs', import.meta.url));
+const ordeal = values.ordeal ?? fileURLToPath(new URL('../../dist/ordeal.cjs', import.meta.url));
 const fixture = fileURLToPath(new URL('../../test/docker/crash-store', import.meta.url));
 const out = values.out ?? mkdtempSync(join(tmpdir(), 'crash-states-'));
 mkdirSync(out, { recursive: true });
@@ -50,7 +50,7 @@ const mistakes = [
 const rules = ['group', 'dsync', 'msync', 'syncfs', 'order', 'punch'];
 const notDurable = 'claims: {except: [{guarantees: durability, under: [power-loss, torn-write], reason: documented}]}';
 const isFailure = ({ verdict }) => verdict === 'fail';
-const is22340 = state => isFailure(state) && /failed to recover v3 backend/.test(state.facts.crashed);
+const is22340 = state => isFailure(state) && /failed to recover v3 backend/.test(JSON.stringify(state));
 const tenTimes = { name: 'ten-times', words: [...etcd('3.5.34').words, '--slower', '10'] };
 const groups = {
   mistakes: { time: '1m', flags: onlyStates, until: isFailure, stores: [...mistakes, 'correct'].map(variant) },
@@ -61,7 +61,7 @@ const groups = {
   },
   healthy: {
     time: '1h',
-    flags: [...onlyStates, '--episodes', '300'],
+    flags: [...onlyStates, '--episodes', '305'],
     stores: [
       ...['sqlite:wal,full', 'lmdb:sync', 'leveldb:sync', 'rocksdb:sync'].map(name => small(name)),
       builtIn('postgres'),
@@ -85,7 +85,7 @@ const groups = {
       small('sqlite:wal,normal', { more: notDurable }),
     ],
   },
-  rate: { time: '2m', flags: onlyStates, stores: [builtIn('etcd')] },
+  rate: { time: '2m', flags: onlyStates, stores: [variant('correct'), builtIn('etcd')] },
   size: { time: '10m', flags: onlyStates, until: isFailure, stores: [etcd('3.5.34'), tenTimes] },
   audit: { time: '10m', flags: [], until: is22340, stores: [etcd('3.5.34'), etcd('3.5.35')] },
 };
@@ -114,15 +114,15 @@ function small(given, { folder = fileURLToPath(new URL('store', import.meta.url)
   return { name, words: [file] };
 }
 
-/** Adds the states that have ended since the last call. */
-function collectStates(folder, states) {
-  const runs = join(folder, 'runs');
-  for (const run of existsSync(runs) ? readdirSync(runs) : []) {
-    const file = join(runs, run, 'verdict.json');
-    if (states.has(run) || !run.includes('-states-') || !existsSync(file)) continue;
-    const verdict = JSON.parse(readFileSync(file, 'utf8'));
-    if (verdict.facts?.crashState) states.set(run, { ...verdict, endedAt: statSync(file).mtimeMs });
-  }
+/** Those that have ended, without the controls and the tries of shrinking. */
+function statesIn(folder) {
+  const journals = join(folder, 'journals');
+  const [file] = existsSync(journals) ? readdirSync(journals).filter(name => name.endsWith('.jsonl')) : [];
+  const lines = file ? readFileSync(join(journals, file), 'utf8').split('\n').slice(0, -1) : [];
+  const runs = lines.flatMap(line => (line.includes('"crashState"') ? [JSON.parse(line)] : []));
+  return runs
+    .filter(({ role, crashState }) => role === 'episode' && !crashState.isControl)
+    .map(run => ({ ...run, ...run.result }));
 }
 
 function peakMemoryMiB(pid) {
@@ -137,29 +137,25 @@ function sizeMiB(folder, isWanted = () => true) {
   return Number(([...sizes.values()].reduce((total, size) => total + size, 0) / 2 ** 20).toFixed(1));
 }
 
-async function measure({ name, words }, { time, flags, until = () => false }, seed) {
+async function measure({ name, words }, { time, flags, until }, seed) {
   const folder = join(out, `${name}-${seed}`);
   const jobs = values.jobs ? ['--jobs', values.jobs] : [];
   const command = ['audit', ...words, ...flags, ...jobs, '--for', values.for ?? time, '--seed', seed, '--out', folder];
-  const startedAt = Date.now();
   const log = openSync(`${folder}.log`, 'w');
   const child = spawn(process.execPath, [ordeal, ...command], { stdio: ['ignore', log, log] });
-  const found = new Map();
   let memoryMiB = 0;
   const watch = setInterval(() => {
     memoryMiB = Math.max(memoryMiB, peakMemoryMiB(child.pid));
-    collectStates(folder, found);
     const isOver = flags.length === 0 && /^crash states of /m.test(readFileSync(`${folder}.log`, 'utf8'));
-    if (!child.killed && (isOver || [...found.values()].some(until))) child.kill('SIGINT');
+    if (!child.killed && (isOver || (until && statesIn(folder).some(until)))) child.kill('SIGINT');
   }, 1000);
   const [status] = await once(child, 'exit');
   clearInterval(watch);
-  collectStates(folder, found);
 
-  const states = [...found.values()].toSorted((one, other) => one.endedAt - other.endedAt);
+  const states = statesIn(folder);
   const failed = states.filter(isFailure);
-  const minutes = (states.at(-1)?.endedAt - states[0]?.endedAt) / 60_000;
-  const secondsTo = state => Math.round((state?.endedAt - startedAt) / 1000);
+  const minutes = (states.at(-1)?.spentMs - states[0]?.spentMs) / 60_000;
+  const secondsTo = state => Math.round(state?.spentMs / 1000);
   return {
     name,
     seed,
@@ -169,8 +165,7 @@ async function measure({ name, words }, { time, flags, until = () => false }, se
     perMinute: Math.round((states.length - 1) / minutes),
     firstFailureSeconds: secondsTo(failed[0]),
     ...(until === is22340 && { secondsTo22340: secondsTo(states.find(is22340)) }),
-    findings: [...new Set(failed.map(({ cause, facts }) => `${cause} (${facts.crashState.model})`))],
-    advice: [...new Set(failed.map(({ facts }) => facts.crashState.remedy).filter(Boolean))],
+    findings: [...new Set(failed.map(({ cause, crashState }) => `${cause}: ${crashState.explanation}`))],
     memoryMiB,
     diskMiB: sizeMiB(folder),
     recordingsMiB: sizeMiB(folder, path => path.endsWith('.calls')),

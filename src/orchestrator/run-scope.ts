@@ -75,12 +75,13 @@ interface Applicable {
   readonly moves: readonly Move[];
 }
 
-/** The plans of a mix have the very same schedule and nodes. What applies to them is slow to find, so they share it. */
-const ofMixes = new WeakMap<Plan['schedule'], Applicable>();
+/** The plans of a mix have the very same schedule and nodes, and crash states their recording. What applies is slow to find, so they share it. */
+const shared = new WeakMap<object, Applicable>();
 
 function applicableTo(planned: PlannedRun): Applicable {
   const { schedule, nodes, alongside, workload: own } = planned.plan;
-  const known = alongside && ofMixes.get(schedule);
+  const recording = planned.crashTrial?.recording;
+  const known = recording ? shared.get(recording) : alongside && shared.get(schedule);
   if (known?.nodes === nodes && known.workloads.some(({ name }) => name === own)) return known;
   const available = orElse(() => bestCapabilities(planned), null);
   const workloads = supportedWorkloads(planned);
@@ -91,7 +92,7 @@ function applicableTo(planned: PlannedRun): Applicable {
       whyUnavailable(move, planned, available) === null &&
       whyImpossible(move, planned) === null,
   );
-  ofMixes.set(schedule, { nodes, workloads, moves });
+  shared.set(recording ?? schedule, { nodes, workloads, moves });
   return { nodes, workloads, moves };
 }
 

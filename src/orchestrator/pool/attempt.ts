@@ -184,7 +184,11 @@ function enter(outcome: CaseOutcome, { each, round, place, isCutShort }: Circums
   const purpose = purposeOf(each);
   const wasStopped = isStopped(outcome, place);
   // An audit has thousands of these, and the journal has their results.
-  const isSpare = round.planned.isExploratory === true && outcome.alongside !== undefined;
+  const isState =
+    outcome.record?.observations?.crashState !== undefined &&
+    !outcome.run?.facts.crashState?.isControl &&
+    outcome.observed.length === 0;
+  const isSpare = round.planned.isExploratory === true && (outcome.alongside !== undefined || isState);
   const isEmpty = outcome.blocking.length === 0 && (outcome.run?.judgement.operationCount ?? 0) === 0;
   const hasPassed = outcome.isClean && outcome.waived.length === 0;
   const hasNothing = (wasStopped && isEmpty) || ((isTrial(purpose) || isSpare) && hasPassed);

@@ -17,6 +17,8 @@ export interface Loss {
 
 export const noLoss: Loss = { calls: new Set() };
 
+const copies = new WeakSet<Buffer>();
+
 /** A name in the folder, and the surviving calls that make up the content of its file. */
 export interface Placed {
   readonly path: string;
@@ -95,18 +97,31 @@ export function contentOf({ calls }: CallLog, changes: readonly number[], loss: 
 
 /** The numbers of the pages that a write touches. */
 export function pagesOf({ offset, length }: WriteCall): readonly number[] {
-  const first = Math.floor(offset / pageBytes);
-  return Array.from({ length: Math.ceil((offset + length) / pageBytes) - first }, (_, at) => first + at);
+  const pages: number[] = [];
+  for (let page = Math.floor(offset / pageBytes); page * pageBytes < offset + length; page++) pages.push(page);
+  return pages;
 }
 
 function writePage(pages: Map<number, Buffer>, number: number, { offset, length, bytes }: WriteCall): void {
   const start = number * pageBytes;
   const from = Math.max(offset, start);
   const to = Math.min(offset + length, start + pageBytes);
-  if (bytes === null) return void pages.get(number)?.fill(0, from - start, to - start);
-  const page = pages.get(number) ?? Buffer.alloc(pageBytes);
-  bytes.copy(page, from - start, from - offset, to - offset);
+  if (bytes === null && (to - from === pageBytes || !pages.has(number))) return void pages.delete(number);
+  if (bytes !== null && to - from === pageBytes)
+    return void pages.set(number, bytes.subarray(from - offset, to - offset));
+  if (bytes === null) ownPage(pages, number).fill(0, from - start, to - start);
+  else bytes.copy(ownPage(pages, number), from - start, from - offset, to - offset);
+}
+
+/** A page that was written whole is a view of the log, and must be copied before it changes. */
+function ownPage(pages: Map<number, Buffer>, number: number): Buffer {
+  const known = pages.get(number);
+  if (known && copies.has(known)) return known;
+  const page = Buffer.alloc(pageBytes);
+  known?.copy(page);
+  copies.add(page);
   pages.set(number, page);
+  return page;
 }
 
 function truncate(pages: Map<number, Buffer>, size: number): void {
@@ -115,5 +130,6 @@ function truncate(pages: Map<number, Buffer>, size: number): void {
 }
 
 function zeroTail(pages: Map<number, Buffer>, size: number): void {
-  pages.get(Math.floor(size / pageBytes))?.fill(0, size % pageBytes);
+  const number = Math.floor(size / pageBytes);
+  if (pages.has(number)) ownPage(pages, number).fill(0, size % pageBytes);
 }

@@ -21,6 +21,7 @@ export interface Settled {
 }
 
 const settleMs = 300;
+const afterCrashMs = 50;
 /** As long as for a node that does not answer, in units of the time to converge. */
 const secondChance = 3;
 
@@ -43,7 +44,10 @@ async function idle({ plan, clock, signal, wrapUp = signal }: StartedRun): Promi
 async function settleOnce(runs: readonly (StartedRun | null)[]): Promise<string | null> {
   for (const run of runs) {
     if (run === null) continue;
-    const missing = await awaitSettled(run, run.plan.convergenceDeadlineMs);
+    // Nodes that have all just started have no earlier agreement that they could still report.
+    const missing = await (run.crashTrial?.state
+      ? pollSettled(run, { withinMs: run.plan.convergenceDeadlineMs, everyMs: afterCrashMs })
+      : awaitSettled(run, run.plan.convergenceDeadlineMs));
     if (!run.signal.aborted) return missing;
   }
   return null;
@@ -51,8 +55,19 @@ async function settleOnce(runs: readonly (StartedRun | null)[]): Promise<string 
 
 /** Returns what is still missing when the time is up; null when nothing is, and after the abort. `absent` defaults to the damaged nodes that have exited. */
 export async function awaitSettled(
-  { open, clock, signal }: Stage,
+  stage: Stage,
   withinMs: number,
+  absent?: readonly NodeName[],
+): Promise<string | null> {
+  return await sleep(stage.clock, settleMs, stage.signal).then(
+    () => pollSettled(stage, { withinMs, everyMs: settleMs }, absent),
+    () => null,
+  );
+}
+
+async function pollSettled(
+  { open, clock, signal }: Stage,
+  times: Record<'withinMs' | 'everyMs', number>,
   absent?: readonly NodeName[],
 ): Promise<string | null> {
   const limit = { clock, signal, deadlineMs: deadlines.askMs, what: 'the system' };
@@ -61,9 +76,7 @@ export async function awaitSettled(
       limit,
       async stop => (await open.settled?.(stop, absent ?? (await stoppedByDamage({ open, clock })))) ?? null,
     ).catch((error: Error) => error.message);
-  return await sleep(clock, settleMs, signal)
-    .then(() => repeatUntil({ clock, signal, withinMs, everyMs: settleMs }, missing, answer => answer === null))
-    .catch(() => null);
+  return await repeatUntil({ clock, signal, ...times }, missing, answer => answer === null).catch(() => null);
 }
 
 /** For a system that had not settled before its final reads: a sentence if it does not after them either. */

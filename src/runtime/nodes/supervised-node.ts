@@ -106,6 +106,15 @@ export class SupervisedNode {
     });
   }
 
+  /** Runs an action that ends the store's processes, but not the node. The next `start` waits until they are ready again. */
+  stopWithin<T>(action: () => Promise<T>): Promise<T> {
+    return this.inTurn(() => {
+      void this.checkChildren();
+      delete this.life.readyAt;
+      return action();
+    });
+  }
+
   pause(what: 'all' | 'main' = 'all'): Promise<void> {
     return this.inTurn(async () => {
       if (!this.awaitsAdoption) await this.driver.pause(what);

@@ -28,6 +28,9 @@ const order = `${controlFolder}/record`;
 /** While it exists, a store that ends after it was declined asynchronous I/O starts again without a recording. */
 const firstStart = `${controlFolder}/first-start`;
 const log = `${controlFolder}/calls`;
+/** The pipes of `wrapper/restarts.c`. */
+const restart = `${controlFolder}/restart`;
+const stopped = `${controlFolder}/stopped`;
 const finishing = { withinMs: 60_000, everyMs: 30 };
 const chunkBytes = 6 * 1024 * 1024;
 const chunkMs = 60_000;
@@ -37,6 +40,9 @@ export class DockerRecorder implements CrashStateControl {
   readonly subnet: string;
   readonly leftOut: readonly string[];
   private readonly options: RecorderOptions;
+  /** The nodes whose wrappers can restart their stores, and those that wait to do so. */
+  private readonly restartable = new Set<NodeName>();
+  private readonly waiting = new Map<NodeName, Pod>();
 
   constructor(options: RecorderOptions) {
     this.options = options;
@@ -85,13 +91,27 @@ export class DockerRecorder implements CrashStateControl {
     const pod = present(this.options.pods.find(each => each.name === name));
     const node = this.options.supervisor.node(name);
     pod.killSignal = null;
+    this.waiting.delete(name);
+    if (!records && this.restartable.has(name) && (await node.stopWithin(() => stopStore(pod)))) {
+      this.waiting.set(name, pod);
+      return await restoreFolder(pod, image);
+    }
     await node.kill();
     await node.whileDead('only the data of a dead node may be replaced', () => restoreFolder(pod, image));
     await orderRecording(pod, records);
+    // Only containers start in the order of their dependencies.
+    if (records || this.options.pods.some(({ parts }) => Object.keys(parts.spec.dependsOn ?? {}).length > 0))
+      this.restartable.delete(name);
+    else this.restartable.add(name);
   }
 
-  start(name: NodeName, signal: AbortSignal): Promise<void> {
-    return this.options.supervisor.node(name).start(signal);
+  async start(name: NodeName, signal: AbortSignal): Promise<void> {
+    const { log: output, holder } = this.waiting.get(name)?.parts ?? {};
+    this.waiting.delete(name);
+    output?.recent.clear();
+    output?.mark('start');
+    await holder?.shell.run(`printf g 1<>${restart}`);
+    await this.options.supervisor.node(name).start(signal);
   }
 
   /** Empty if the wrapper does not close its log. */
@@ -106,8 +126,18 @@ export class DockerRecorder implements CrashStateControl {
   }
 }
 
+/** Resolves with whether all its processes have ended, and have left nothing behind that a new container would lack. */
+async function stopStore(pod: Pod): Promise<boolean> {
+  const { State: state } = await pod.container.inspect();
+  // The engine would go on reporting the health of the old store.
+  if (!state.Running || state.Paused || state.Health) return false;
+  const ask = `{ printf s >&3; read -r -t 5 -u 4 answer; echo "$answer"; } 3<>${restart} 4<>${stopped}`;
+  return (await pod.parts.holder.shell.run(ask)) === 'yes';
+}
+
 async function orderRecording(pod: Pod, records: boolean): Promise<void> {
-  await pod.parts.holder.shell.run(`rm -f ${order} ${log} ${log}.part${records ? ` && touch ${order}` : ''}`);
+  const next = records ? `touch ${order}` : `mkfifo -m 666 ${restart} ${stopped}`;
+  await pod.parts.holder.shell.run(`rm -f ${order} ${log} ${log}.part ${restart} ${stopped} && ${next}`);
   pod.killSignal = records ? killSignal : null;
 }
 

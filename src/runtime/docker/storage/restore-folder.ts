@@ -5,8 +5,9 @@ import type { Pod } from '../pod/pod.ts';
 import { findEntries, perl } from './scripts.ts';
 
 const restoreMs = 120_000;
+const zeros = Buffer.alloc(pageBytes);
 
-/** The node must be dead. Throws `NOT_OWNED` unless its data is on a volume of the run. */
+/** The store must be dead. Throws `NOT_OWNED` unless its data is on a volume of the run. */
 export async function restoreFolder(pod: Pod, image: FolderImage): Promise<void> {
   const { data } = pod.parts;
   if (!data) throw notOwned(`the data of ${pod.name}`);
@@ -25,10 +26,12 @@ function inputFor(entry: FolderEntry): readonly Buffer[] {
 
 /** Each page follows its offset. An empty line ends the file. */
 function pagesOf({ size, pages }: Content): readonly Buffer[] {
-  const parts = Array.from(pages, ([number, page]) => {
-    const bytes = page.subarray(0, size - number * pageBytes);
-    return [Buffer.from(`${number * pageBytes},${bytes.length}\n`), bytes];
-  });
+  const parts = [...pages]
+    .filter(([, page]) => !page.equals(zeros))
+    .map(([number, page]) => {
+      const bytes = page.subarray(0, size - number * pageBytes);
+      return [Buffer.from(`${number * pageBytes},${bytes.length}\n`), bytes];
+    });
   return [...parts.flat(), Buffer.from('\n')];
 }
 

@@ -74,6 +74,17 @@ static void run_recorded(char **command, bool drops_ptrace, const sigset_t *mask
   fail(command[0]);
 }
 
+static _Noreturn void run_restartable(char **command, bool drops_ptrace, const sigset_t *mask) {
+  // It may be in a data folder, and so be replaced.
+  const char *directory = get_current_dir_name();
+  use_up_low_pids();
+  for (pid_t pid; (pid = fork()); await_restart(pid, control)) if (pid < 0) fail("fork");
+  prepare_child(drops_ptrace, mask);
+  if (directory && folder_of(directory) && chdir(directory)) fail(directory);
+  execvp(command[0], command);
+  fail(command[0]);
+}
+
 // The child shares our descriptors until its exec, which is how the listener gets here. It cannot print, because nothing
 // answers its writes yet.
 static pid_t start_program(char **command, bool drops_ptrace, const sigset_t *mask) {
@@ -123,6 +134,7 @@ int main(int count, char **arguments) {
   sigprocmask(SIG_SETMASK, &all, &original);
   bool drops_ptrace = !strcmp(arguments[3], "drop-ptrace");
   if (starts_recording(control)) run_recorded(arguments + 4, drops_ptrace, &original);
+  if (!faccessat(control, "restart", F_OK, 0)) run_restartable(arguments + 4, drops_ptrace, &original);
   has_breakpoints = traces_functions(control);
   pid_t program = start_program(arguments + 4, drops_ptrace, &original);
   keep_listener_open();

@@ -81,6 +81,9 @@ void record_unreadable(void);
 bool path_of_descriptor(pid_t thread, int fd, char *path);
 long field_of(const char *path, const char *label);
 
+// restarts.c
+void await_restart(pid_t program, int control);
+
 // tracer.c
 bool starts_recording(int control);
 void trace(pid_t program, int go);
