@@ -128,6 +128,7 @@ export const auditRecordSchema = z.object({
   mostNodes: count.exactOptional().describe('the size of its largest cluster'),
   functions: functionsSchema.exactOptional(),
   notes: z.array(text),
+  caveats: z.array(text).exactOptional().describe('what its storage faults did not reach'),
   obligations: z.array(settledSchema).exactOptional().describe('what the audit had to test, and what became of each'),
   baseline: z
     .object({

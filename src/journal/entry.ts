@@ -84,6 +84,7 @@ export function entryOf(run: EndedRun): Omit<Execution, keyof Purpose | 'path'> 
       ...decision.waived.map(each => sightingOf(each, 'quarantined', record)),
       ...decision.observed.map(each => sightingOf(each, 'observed', record)),
     ],
+    caveats: observed?.caveats,
     crashState: observed?.crashState,
     verified,
     held: [...new Set(verified.map(({ guarantee }) => guarantee))],

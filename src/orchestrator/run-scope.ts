@@ -17,7 +17,7 @@ import type { FaultWindow } from '../history/history.ts';
 import { ownTestsWorkload } from '../history/own-tests/test-command.ts';
 import type { RunScope, TriedFault } from '../verdict/scope.ts';
 import { ordealCommand } from '../report/commands.ts';
-import { describeSystem, type Plan, type PlannedRun } from '../run/plan.ts';
+import { describeSystem, type PlannedRun } from '../run/plan.ts';
 import { bestCapabilities } from './applicable/capabilities.ts';
 import type { Move } from './applicable/move.ts';
 import { catalogueMoves, whyImpossible, whyUnavailable } from './applicable/moves.ts';

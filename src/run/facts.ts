@@ -50,6 +50,8 @@ export interface RunFacts {
   readonly crashState?: ExplainedState;
   /** Why no crash state was tried, although the plan has one. */
   readonly notCovered?: string;
+  /** Those of the notes that limit what a pass means. An audit repeats them in its result. */
+  readonly caveats?: readonly string[];
   /** Set if the crash state is a control, because the store changes files outside its data folder. It names one. */
   readonly controlsFor?: string;
   /** Notes to show with the verdict, if any. */

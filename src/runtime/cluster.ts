@@ -260,6 +260,8 @@ export interface StallControl {
 export interface PowerControl {
   /** What the faults so far could not discard, as notes for the verdict. */
   limits?(): readonly string[];
+  /** The writable volumes that the losses so far did not reach. */
+  leftOut?(): readonly string[];
   /** The node must be dead. Resolves with whether something is gone that was never synced, when the disk can be used again. */
   lose(node: NodeName): Promise<boolean>;
   /** As `lose`, but a seeded part of the unsynced pages survives. */

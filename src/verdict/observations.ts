@@ -26,6 +26,8 @@ export interface Observations {
   readonly idleFaults: readonly IdleFault[];
   /** By signature, the planned kinds of the faults that the diagnosis names. */
   readonly suspects: Readonly<Record<string, readonly string[]>>;
+  /** See `RunFacts`. */
+  readonly caveats?: readonly string[] | undefined;
   /** The crash state that it tried, unless a violation showed before that. */
   readonly crashState?:
     | { readonly group: string; readonly explanation?: string | undefined; readonly isControl?: boolean | undefined }

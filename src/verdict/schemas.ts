@@ -75,6 +75,7 @@ const observationsSchema: z.ZodType<Observations> = z.object({
   noFailoverWithinMs: count.optional(),
   idleFaults: z.array(z.object({ kind: text, isDeclared: z.boolean(), hasFailed: z.boolean(), reason: text })),
   suspects: z.record(text, texts),
+  caveats: z.array(text).readonly().optional(),
   crashState: z.object({ group: text, explanation: text.optional(), isControl: z.boolean().optional() }).optional(),
   verified: z.array(z.object({ guarantee: z.enum(guaranteeNames), count, family: z.enum(faultFamilies).optional() })),
 });

@@ -46,8 +46,8 @@ const cases = {
   },
 
   async 'asynchronous I/O is declined, and the control alone is no pass'(workplace: Workplace) {
-    const { exit, stdout, stderr } = await audit(workplace, 'asynchronous', ['--episodes', '1']);
-    expect(stdout + stderr).toContain('io_setup failed');
+    const { exit, stdout } = await audit(workplace, 'asynchronous', ['--episodes', '1']);
+    expect(stdout).toContain('io_setup failed');
     expect(stdout).not.toMatch(/ held|do not cover/);
     expect(exit).toBe(3);
   },

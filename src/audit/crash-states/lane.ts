@@ -11,7 +11,7 @@ import { Chooser, setback } from '../../run/crash-states/chooser.ts';
 import type { CrashState } from '../../run/crash-states/models.ts';
 import { type Candidate, candidateFor } from '../../run/crash-states/groups.ts';
 import { lostCalls } from '../../run/crash-states/lost-calls.ts';
-import { type CrashRecording, digestOf, notesOn } from '../../run/crash-states/recording.ts';
+import { type CrashRecording, digestOf } from '../../run/crash-states/recording.ts';
 import { advise, type Fails, mildest } from '../../run/crash-states/shrink.ts';
 import type { CrashTrial } from '../../run/crash-states/trial.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -57,7 +57,6 @@ export class Lane implements AsyncDisposable {
     const control = this.search.mayTry() ? await this.execute(this.planned, trial) : null;
     if (control) this.search.report(control);
     if (!trial.recording || !control || !hasResult(control) || control.blocking.length > 0) return false;
-    for (const note of notesOn(trial.recording)) this.search.tell(note);
     this.search.noteRecorded();
     await this.tryStates(trial.recording, mostTries);
     return true;

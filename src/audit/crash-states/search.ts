@@ -152,7 +152,7 @@ export class Search implements Disposable {
   }
 
   /** Each sentence only once. */
-  tell(sentence: string): void {
+  private tell(sentence: string): void {
     if (!this.told.has(sentence)) this.options.onNotice(sentence);
     this.told.add(sentence);
   }

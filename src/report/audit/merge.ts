@@ -11,6 +11,7 @@ import { intoJobs } from '../../journal/jobs.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { ordealCommand, runAgain } from '../commands.ts';
 import { baselineOf, mergeBaselines } from './baseline.ts';
+import { caveatsIn } from './caveats.ts';
 import { mergeFindings } from './findings.ts';
 import { foldFindings } from './fold.ts';
 import { mergeFunctions } from './functions.ts';
@@ -68,6 +69,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     ...(first.mostNodes !== undefined && { mostNodes: Math.max(...shards.map(({ mostNodes = 0 }) => mostNodes)) }),
     inconclusive: shards.flatMap(({ inconclusive }) => inconclusive),
     ...(functions.length > 0 && { functions }),
+    ...caveatsIn(shards),
     notes: [...new Set(shards.flatMap(({ notes }) => notes))],
     obligations: mergeObligations(shards),
     baseline: mergeBaselines(baselines.length === 0 && earlier ? [earlier] : baselines, findings),

@@ -13,6 +13,7 @@ import type { Standing } from '../../journal/standing.ts';
 import { testedFamilies } from '../../journal/verified-cells.ts';
 import { hasFailure } from '../../verdict/suite.ts';
 import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
+import { caveatsIn } from './caveats.ts';
 import { factsOf, type PlacedExecution, stateOf } from '../../journal/journal.ts';
 import { type EntryOf, entriesOfType, type Journal } from '../../journal/schema.ts';
 import { withReplays } from '../../journal/baseline.ts';
@@ -86,6 +87,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     ...(audit.survey && { survey: audit.survey }),
     mostNodes: tests.reduce((most, { nodes }) => Math.max(most, nodes), 0),
     ...(functions && { functions }),
+    ...caveatsIn(standings.map(({ execution }) => execution)),
     notes: Array.from(
       failedSizes,
       ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`,

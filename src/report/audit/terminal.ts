@@ -72,6 +72,7 @@ function briefLines(audit: AuditReport, headline: Headline, screen: Screen): rea
   return [
     ...matrixLines(audit, screen),
     ...(untested === null ? [] : paragraph(`${untested} (--verbose)`, screen)),
+    ...(audit.caveats ?? []).flatMap(line => paragraph(line, screen)),
     ...fatesInWords(audit).flatMap(line => paragraph(`earlier finding ${line}`, screen)),
     ...(others.length === 0 ? [] : ['']),
     ...others.flatMap(finding => findingLines(finding, screen)),

@@ -144,7 +144,7 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
       ),
     },
     { title: 'Function coverage', lines: functionsInWords(audit.functions) },
-    { title: 'Untested', lines: [...gapsInWords(audit), ...notes] },
+    { title: 'Untested', lines: [...gapsInWords(audit), ...(audit.caveats ?? []), ...notes] },
   ].filter(({ lines }) => lines.length > 0);
 }
 

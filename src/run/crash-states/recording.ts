@@ -191,7 +191,7 @@ export function digestOf(recording: CrashRecording, state: CrashState): string {
 }
 
 /** How the recorded store differs from the real one. */
-export function notesOn({ declined, leftOut = [] }: CrashRecording): readonly string[] {
+export function caveatsOf({ declined, leftOut = [] }: CrashRecording): readonly string[] {
   return [
     ...(declined.length > 0
       ? [

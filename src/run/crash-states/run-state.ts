@@ -30,7 +30,7 @@ import { explain } from './explanation.ts';
 import { copyPrefix, type Prefix } from './history-prefix.ts';
 import { givenState, type Prepared, recordedState } from './prepare.ts';
 import type { Unrecorded } from './record.ts';
-import { historyEndOf, notesOn } from './recording.ts';
+import { historyEndOf, caveatsOf } from './recording.ts';
 import { finishRecovery, type Restart, restartFrom } from './restart.ts';
 import { workloadAfter } from './workload-result.ts';
 
@@ -168,8 +168,15 @@ function withTrouble(own: Healed, recorded: Healed | null, notReady: string | nu
 
 function factsOf(prepared: Prepared | Unrecorded): PhaseResult {
   if ('reason' in prepared) return { facts: { notCovered: prepared.reason } };
-  const { recording, state, isControl, controlsFor } = prepared;
+  const { recording, state, notes, isControl, controlsFor } = prepared;
   const explained = { ...explain(recording, state), ...(isControl && { isControl }) };
-  const notes = [...prepared.notes, ...notesOn(recording)];
-  return { facts: { crashState: explained, notes, ...(controlsFor && { controlsFor }) } };
+  const caveats = caveatsOf(recording);
+  return {
+    facts: {
+      crashState: explained,
+      notes,
+      ...(caveats.length > 0 && { caveats }),
+      ...(controlsFor && { controlsFor }),
+    },
+  };
 }

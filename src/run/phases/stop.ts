@@ -51,6 +51,10 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   const untouched = run.touched.untouched(services);
   if (untouched.length > 0) facts.untouched = untouched;
   if (run.touched.functions.size > 0) facts.servedFunctions = [...run.touched.functions].toSorted();
+  const leftOut = open.cluster.power?.leftOut?.() ?? [];
+  if (leftOut.length > 0)
+    facts.caveats = [`power losses did not reach ${leftOut.join(', ')}; list every data folder under data`];
+  if (facts.caveats) facts.notes = [...(facts.notes ?? []), ...facts.caveats];
   facts.reach = reachOf(run);
   if (enough?.aborted) facts.endedEarly = (enough.reason as Error).message;
   return { facts, recorded: open.tests?.recorded() ?? [] };

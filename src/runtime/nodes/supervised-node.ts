@@ -107,12 +107,14 @@ export class SupervisedNode {
   }
 
   /** Runs an action that ends the store's processes, but not the node. The next `start` waits until they are ready again. */
-  stopWithin<T>(action: () => Promise<T>): Promise<T> {
-    return this.inTurn(() => {
+  async stopWithin(action: () => Promise<boolean>): Promise<boolean> {
+    let hasStopped = false;
+    await this.inTurn(async () => {
       void this.checkChildren();
       delete this.life.readyAt;
-      return action();
+      hasStopped = await action();
     });
+    return hasStopped;
   }
 
   pause(what: 'all' | 'main' = 'all'): Promise<void> {

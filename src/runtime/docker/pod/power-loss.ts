@@ -72,12 +72,8 @@ export function powerControl(
   }
   return {
     restore,
-    limits: () => [
-      ...(hasTorn ? [keptByTear] : []),
-      ...(spared.size > 0
-        ? [`power losses did not reach ${[...spared].join(', ')}; list every data folder under data`]
-        : []),
-    ],
+    limits: () => (hasTorn ? [keptByTear] : []),
+    leftOut: () => [...spared],
     lose: node => during(node, outage => cutPower(outage, dropDriveCache)),
     tear: (node, random) =>
       during(node, async outage => {
