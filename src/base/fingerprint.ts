@@ -72,7 +72,7 @@ export function distinctTitle(found: {
   readonly fingerprint?: Fingerprint | undefined;
 }): string {
   const { title, fingerprint = {} } = found;
-  return crashKey(fingerprint) ? `${title} (${describeFingerprint(fingerprint)})` : title;
+  return crashKey(fingerprint) ? `${title}: ${describeFingerprint(fingerprint)}` : title;
 }
 
 /** `KeyError: # in rebuild_index`, for titles and lists. */

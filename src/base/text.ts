@@ -95,3 +95,9 @@ export function escapeHtml(text: string): string {
 export function shellWord(text: string): string {
   return /^[\w./:@%+,=-]+$/.test(text) ? text : `'${text.replaceAll("'", "'\\''")}'`;
 }
+
+/** For a text that will stand in brackets itself: `kill n0 (the leader)` becomes `kill n0, the leader`. */
+export function withoutBrackets(text: string): string {
+  const flat = text.replaceAll(/ \(([^()]*)\)( ?)/g, (_, aside: string, space: string) => `, ${aside}${space && ', '}`);
+  return flat === text ? text : withoutBrackets(flat);
+}

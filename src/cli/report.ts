@@ -30,13 +30,15 @@ import { followLatest } from './follow-latest.ts';
 import { journalsIn, lastInvocation } from './report-sources.ts';
 import { textWidth, usesColour } from './screen.ts';
 import { describeError } from './failure.ts';
-import { bugsText } from '../report/known-bugs.ts';
+import { somePath } from './flag-values.ts';
+import { nightsKeeper } from './nights-keeper.ts';
 
 const examples = `
 Examples:
   $ ordeal report                                  the last run, or the whole of the last audit
   $ ordeal report .ordeal                          every run in a directory, with an index page
   $ ordeal report .ordeal/runs/20261121-*-etcd-*   only some of them
+  $ ordeal report night --nights nights.json       merge the shards of a night, and say what is new
   $ ordeal report night-1 night-2 --out nights.html
   $ ordeal report .ordeal --format markdown >> "$GITHUB_STEP_SUMMARY"
 
@@ -46,7 +48,8 @@ For a history that another tool recorded: ordeal check history.edn --model regis
 `;
 
 interface ReportFlags {
-  readonly format: 'html' | 'markdown' | 'text';
+  readonly format: 'html' | 'markdown' | 'text' | 'json';
+  readonly nights?: string;
   readonly out?: string;
   readonly open?: boolean;
   readonly exitCode?: boolean;
@@ -55,12 +58,12 @@ interface ReportFlags {
 
 export const subcommand = new Command('report')
   .description(
-    'Writes the HTML report of a run (timeline, counterexample, operations, logs), or an index of many runs (nightly results, trends, new findings).',
+    'Writes the HTML report of a run (timeline, counterexample, operations, logs), or an overview of many runs, with one row per bug.',
   )
   .argument('[run...]', 'run directories, or directories that contain runs (default: the last invocation in .ordeal)')
   .addOption(
-    new Option('-f, --format <name>', 'html writes a file; markdown and text go to standard output')
-      .choices(['html', 'markdown', 'text'])
+    new Option('-f, --format <name>', 'html writes a file; the others go to standard output; json has the verdict and one row per bug')
+      .choices(['html', 'markdown', 'text', 'json'])
       .default('html'),
   )
   .option(
@@ -71,6 +74,7 @@ export const subcommand = new Command('report')
     '--exit-code',
     'exit with the code of the most severe run, taking expected verdicts and missing shards into account',
   )
+  .option('--nights <file>', 'the history of nights, which tells what is new; it is read and updated', somePath)
   .option('--open', 'open the page in the default browser, or in the program that BROWSER names')
   .option('--verbose', 'for an audit, explain every finding and every gap')
   .addHelpText('after', examples)
@@ -96,7 +100,8 @@ async function reportOn(paths: readonly string[], flags: ReportFlags): Promise<R
   if (last) return await reportLast(last, flags);
   const [first = followLatest('.ordeal/latest'), ...others] = paths.map(followLatest);
   // Another run may become the latest while this one is read.
-  if (others.length === 0 && isRun(runDirectory(first))) return await reportRun(realpathSync(first), flags);
+  const wantsRows = flags.format === 'json' || flags.nights !== undefined;
+  if (others.length === 0 && !wantsRows && isRun(runDirectory(first))) return await reportRun(realpathSync(first), flags);
   for (const path of paths) refuseFile(followLatest(path));
   return await reportMany(await journalsIn([first, ...others]), {
     ...flags,
@@ -154,20 +159,22 @@ async function reportMany(
   if (format === 'html') await writeMissingReports(journals.flatMap(shownDirectories).map(runDirectory));
   // Loads the faults, which the report of one run does not need.
   const { singleFaults } = await import('../config/nemesis/single-faults.ts');
+  const { bugsOnFileFor } = await import('./bugs/evidence.ts');
   const index = (format === 'html' ? writeIndex : makeIndex)({
     journals,
     isOneInvocation,
     offers: singleFaults,
     path,
+    nightsFile: flags.nights,
+    onNights: nightsKeeper(flags.nights),
+    onFile: bugsOnFileFor(journals),
     decidesAll: flags.exitCode === true,
   });
-  const { summary } = index;
+  const { summary, overview, scope, verdict } = index;
   const screen = { colour: usesColour(), width: textWidth(), verbose: flags.verbose === true, page: null };
-  const { bugsInReport } = await import('./bugs/evidence.ts');
-  const bugs = bugsInReport(journals);
-  const text =
-    bugsText(bugs) + (summary ? summaryText(summary, { ...screen, scope: index.scope }) : indexText(index, screen));
-  const texts = { markdown: index.markdown + bugsText(bugs, '- '), text, html: `${text}${shownPath(path)}\n` };
+  const text = summary ? summaryText(summary, { ...screen, scope, overview }) : indexText(index, screen);
+  const json = `${JSON.stringify({ verdict, overview })}\n`;
+  const texts = { markdown: index.markdown, text, json, html: `${text}${shownPath(path)}\n` };
   process.stdout.write(texts[format]);
   if (flags.open) await show(path);
   const ending = { isIncomplete: index.missingShards.length > 0, problems: index.problems ?? [] };

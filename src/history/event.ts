@@ -10,6 +10,7 @@ import type { Key, Nanos, NodeName, ProcessId } from '../base/names.ts';
 import type { OperationErrorCode } from './error-code.ts';
 import type { Imported } from './imported.ts';
 import type { LivenessRecord } from './liveness.ts';
+import { withoutBrackets } from '../base/text.ts';
 
 /**
  * `ok`: the operation took effect. `fail`: it did not and never will. `info`: unknown; it may still take effect at any
@@ -128,7 +129,7 @@ export function actualKind({ kind, actedAs }: Pick<FaultRecord, 'kind' | 'actedA
 
 /** `fault #3 (kill n2)`: how sentences name a fault. */
 export function nameFault(fault: Pick<FaultRecord, 'id' | 'kind' | 'description'>): string {
-  return `fault #${fault.id} (${describeFault(fault)})`;
+  return `fault #${fault.id} (${withoutBrackets(describeFault(fault))})`;
 }
 
 /** `kill n2`, `loss: 20 % of messages lost on all links`. Some descriptions begin with the kind. */

@@ -9,6 +9,7 @@ import { obligationSchema } from './obligations/obligation.ts';
 import { shardRecordSchema } from './obligations/shard-record.ts';
 import { guessSchema, surveySchema } from './survey-schema.ts';
 import { bugStatuses } from '../diagnosis/known-bug.ts';
+import { buildSchema } from './build-schema.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
@@ -28,6 +29,8 @@ export const journalHeaderSchema = z.object({
   shard: auditRecordSchema.shape.shard,
   /** A digest of the command line and the configuration; see `ShardRecord`. */
   selection: text.optional(),
+  /** The history of nights, relative to the output directory. */
+  nights: text.optional(),
 });
 
 /** A bug that was on file when the invocation began. */
@@ -50,6 +53,8 @@ const entries = {
   run: executionSchema.extend({ type: z.literal('run'), ...stamp, ...traceShape }),
   obligations: z.object({ type: z.literal('obligations'), ...stamp, obligations: z.array(obligationSchema) }),
   bugs: z.object({ type: z.literal('bugs'), ...stamp, bugs: z.array(listedBug) }),
+  /** Written when a session begins, and when a run has a new image. */
+  build: buildSchema.extend({ type: z.literal('build'), ...stamp }),
   /** Written when a shard begins, and again when it ends. */
   shard: z.object({ type: z.literal('shard'), ...stamp, record: shardRecordSchema }),
   audit: auditRecordSchema.pick({ name: true, claims: true, workloads: true, faults: true, baseline: true }).extend({

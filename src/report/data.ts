@@ -22,6 +22,7 @@ import type { History } from '../history/history.ts';
 import type { Plan } from '../run/plan.ts';
 import type { RunFacts } from '../run/facts.ts';
 import type { RuntimeEnvironment } from '../runtime/environment.ts';
+import type { Commit } from '../base/commit.ts';
 
 export interface Report {
   readonly data: ReportData;
@@ -61,7 +62,7 @@ export interface ReportData extends Pick<History, 'header' | 'truncated' | 'note
   readonly run: {
     readonly plan: Plan;
     readonly facts: RunFacts;
-    readonly host: Readonly<Record<string, string | number>>;
+    readonly host: Readonly<Record<string, string | number>> & Commit;
     readonly environment: RuntimeEnvironment | null;
   } | null;
   readonly logs: readonly NodeLogText[];

@@ -17,6 +17,7 @@ import { wallTime } from '../base/time.ts';
 import { makeFolder } from './make-folder.ts';
 import type { Plan } from './plan.ts';
 import { storedPlan } from './saved-password.ts';
+import { commitUnderTest } from '../base/commit.ts';
 
 export type RunDirectory = Readonly<ReturnType<typeof runDirectory>>;
 
@@ -36,7 +37,7 @@ export function createRunDirectory(
     const directory = runDirectory(newFolder(join(root, folder, usual), onPath));
     mkdirSync(directory.logs);
     writeJson(directory.plan, storedPlan(plan));
-    writeJson(directory.host, { version: formatVersion, ...hostFacts() });
+    writeJson(directory.host, { version: formatVersion, ...hostFacts(), ...commitUnderTest() });
     if (isLatest) pointLatest(root, directory.path);
     return directory;
   });

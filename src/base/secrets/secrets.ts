@@ -84,3 +84,8 @@ export function replaceSecrets(next: readonly Secret[]): void {
   secrets = next;
   [forAll, forUnusual] = [null, null];
 }
+
+/** For values that turn out to be public. */
+export function dropSecrets(isPublic: (value: string) => boolean): void {
+  replaceSecrets(secrets.filter(({ value }) => !isPublic(value)));
+}

@@ -55,9 +55,9 @@ export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<
     },
     run: context => runAudits(audits, { ...context, flags }),
     conclude: (_, { journal }) => void saveRecords(journal, sentence => process.stderr.write(`${sentence}\n`)),
-    closingText({ summary, scope }, { verbose }) {
+    closingText({ summary, scope, overview }, { verbose }) {
       const page = shownPath(auditPage(flags.out));
-      return summaryText(present(summary), { colour: usesColour(), width: textWidth(), verbose, page, scope });
+      return summaryText(present(summary), { colour: usesColour(), width: textWidth(), verbose, page, scope, overview });
     },
   };
 }

@@ -75,6 +75,22 @@ const flags: readonly Flag[] = [
     perShard: true,
     fallback: '.ordeal',
   },
+  {
+    flag: '--commit <name>',
+    help: 'the commit under test (default: ORDEAL_COMMIT, or else what git says)',
+    run: 'output',
+    audit: 'output',
+    perShard: true,
+  },
+  {
+    flag: '--nights <file>',
+    help: 'the history of nights, which tells what is new; it is read and updated (default for an audit: nights.json in --out)',
+    run: 'output',
+    audit: 'output',
+    perShard: true,
+    parse: somePath,
+    conflicts: ['shard'],
+  },
   { flag: '-q, --quiet', help: 'print only the result', run: 'output', audit: 'output', perShard: true },
   {
     flag: '--verbose',

@@ -12,6 +12,8 @@ export type CommandLine = Omit<WrittenJob, 'configuration'>;
 export interface SessionFlags extends JournalFlags, Pick<EpisodeFlags, 'for' | 'shard' | 'dryRun'> {
   readonly regressions?: string;
   readonly jobs?: number;
+  readonly commit?: string;
+  readonly nights?: string;
   readonly explain?: boolean;
   readonly bail?: boolean;
   readonly quiet?: boolean;

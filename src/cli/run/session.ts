@@ -2,7 +2,7 @@
  * What `ordeal run` and `ordeal audit` share while their work runs: the journal, interruption, the time budget, shard records,
  * regression plans and the final report. The command itself runs the work, between `startBudget` and `finish`.
  */
-import { basename } from 'node:path';
+import { basename, relative } from 'node:path';
 import { present } from '../../base/assert.ts';
 import type { ExitCode } from '../../base/errors.ts';
 import { nanosPerMs, signalAfter, systemClock } from '../../base/time.ts';
@@ -20,7 +20,7 @@ import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import { failureKeeper } from '../../orchestrator/keep-plan.ts';
 import { type Interrupt, onInterrupt } from '../interrupt.ts';
 import { pointLatestAtWorst } from '../last-result.ts';
-import { usesColour } from '../screen.ts';
+import { textWidth, usesColour } from '../screen.ts';
 import type { AnnouncedWork } from './announce-plans.ts';
 import { openJournal } from './open-journal.ts';
 import { reportCall } from './reporters.ts';
@@ -31,6 +31,9 @@ import type { PlannedWork, WorkContext } from './work.ts';
 import { acceptHint, bugsText } from '../../report/known-bugs.ts';
 import { gateBudget, replayBugs } from '../bugs/replays.ts';
 import { enterBugs } from '../bugs/evidence.ts';
+import { nightsFileOf, usualNightsFile } from '../../journal/nights/file.ts';
+import { nightsKeeper } from '../nights-keeper.ts';
+import { identifyCommit } from './commit.ts';
 
 interface Opened {
   readonly journal: JournalWriter;
@@ -54,6 +57,8 @@ export class Session implements Disposable {
     const { works, seed, startedAt } = planned;
     const { target, given, resumable, shard } = request;
     const identity = (shard ?? resumable) && identityOf(planned, present(given));
+    const commit = identifyCommit(request);
+    const usualNights = resumable && !shard ? usualNightsFile : undefined;
     const header = {
       startedAt,
       command: given?.command ?? 'run',
@@ -61,9 +66,11 @@ export class Session implements Disposable {
       seed,
       shard: shard ?? onlyShard,
       selection: identity?.selection,
+      nights: request.nights === undefined ? usualNights : relative(request.out, request.nights),
       ...(resumable && { target, flags: resumable }),
     };
     const journal = await openJournal(header, request);
+    if (commit.commit !== undefined) journal.append({ type: 'build', ...commit });
     const obligations = works.flatMap(work => work.obligations);
     appendObligations(journal, obligations);
     enterBugs(journal, planned.replays ?? []);
@@ -131,12 +138,12 @@ export class Session implements Disposable {
     this.endJournal();
     const { works, isSingle, reporters, stream } = this.planned;
     const { journal } = this.opened;
-    const call = journalResult(journal);
+    const call = journalResult(journal, nightsKeeper(nightsFileOf([journal])));
     const { runs, problems = [], scope = [] } = call;
     if (!isOnlyRun(this.planned)) pointLatestAtWorst(journal, call.audits);
     for (const work of works) work.conclude?.(call, this.untimed);
     if (!isSingle) stream.write(warningsText(runs));
-    stream.write(bugsText(call.bugs ?? []) + acceptHint(journal));
+    stream.write(bugsText(call, textWidth()) + acceptHint(journal));
     await reportCall(call, [...reporters, ...works.flatMap(work => work.reporters ?? [])], journal);
     const suite = decideJob([journal]);
     const remarks = [...problems.map(problemInWords), ...(isSingle ? [] : scope)];

@@ -60,11 +60,10 @@ function missingShards(records: readonly ShardRecord[], { names, since }: Merged
     const sharesSeed = calls.some(other => other !== call && other[0]?.seed === seed);
     const label = sharesSeed && cases?.length ? `${enumerate(cases, 3)}, seed ${seed}` : `seed ${seed}`;
     const others = calls.filter(other => couldComplete(call, other)).flat();
-    const unmerged =
-      others.length > 0
-        ? `; not merged with ${shardsInWords(others)}, because of ${differences([...call, ...others])}`
-        : '';
-    return gapsIn(call, names).map(gap => `${gap} (${label})${unmerged}`);
+    const gaps = gapsIn(call, names, indexesOf(others)).map(gap => `${gap} (${label})`);
+    if (others.length === 0) return gaps;
+    const why = differences([...call, ...others]);
+    return [...gaps, `${shardsInWords(call)} cannot be merged with ${shardsInWords(others)}, because of ${why} (${label})`];
   });
 }
 
@@ -132,7 +131,8 @@ function isEarlier(call: readonly ShardRecord[], { from, seeds }: LastNight): bo
   return beganEarlier && !seeds.some(each => each.startsWith(`${call[0]?.seed}-`));
 }
 
-function gapsIn(call: readonly ShardRecord[], names: ReadonlySet<string>): readonly string[] {
+/** `unmerged`: the shards that did report, but with other flags. */
+function gapsIn(call: readonly ShardRecord[], names: ReadonlySet<string>, unmerged: readonly number[]): readonly string[] {
   const [{ count, withoutTurn = [] }] = call as [ShardRecord];
   const all = Array.from({ length: count }, (_, at) => at + 1);
   const byIndex = groupBy(call, ({ index }) => index);
@@ -143,6 +143,7 @@ function gapsIn(call: readonly ShardRecord[], names: ReadonlySet<string>): reado
   const invocations = Math.max(1, ...all.map(index => shardsAt(index).length));
   const byFate = groupBy(all, (index): string => {
     const shards = shardsAt(index);
+    if (unmerged.includes(index)) return 'unmerged';
     if (shards.length < invocations) return 'absent';
     if (!shards.every(attempts => attempts.some(({ hasEnded }) => hasEnded))) return 'unfinished';
     return shards.flat().every(({ runs = [] }) => runs.every(name => names.has(name))) ? 'complete' : 'partial';

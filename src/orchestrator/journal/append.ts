@@ -5,12 +5,15 @@ import { entryOf } from '../../journal/entry.ts';
 import type { Execution, Purpose } from '../../journal/execution.ts';
 import { factsOf } from '../../journal/journal.ts';
 import { type Obligation, obligationKey } from '../../journal/obligations/obligation.ts';
-import { type EntryOf, type Unstamped } from '../../journal/schema.ts';
+import { type EntryOf, entriesOfType, type Unstamped } from '../../journal/schema.ts';
 import { traceFields } from '../../report/leads/leads.ts';
 import { tellingRuns } from '../../report/leads/telling-runs.ts';
 import { endedRun, notStarted } from '../ended-run.ts';
 import type { CaseOutcome } from '../case.ts';
 import type { JournalWriter } from './writer.ts';
+import { readJsonFile } from '../../journal/directories/read-files.ts';
+import { environmentSchema } from '../../journal/directories/run-files.ts';
+import { runDirectory } from '../../run/run-directory.ts';
 
 export interface Circumstances extends Purpose, Pick<Execution, 'isCutShort' | 'isRemoved'> {
   readonly replaces?: CaseOutcome | undefined;
@@ -34,7 +37,16 @@ export function appendRun(journal: JournalWriter, outcome: CaseOutcome, circumst
     ...(alongside && { alongside: journal.pathOf(alongside) }),
     ...entryOf({ ...endedRun(outcome), isCutShort }),
   };
+  if (directory !== null) appendNewImages(journal, directory);
   journal.append({ ...entry, ...(run?.trace && traceFields(entry, run.trace, tellingRuns(journal))) });
+}
+
+function appendNewImages(journal: JournalWriter, directory: string): void {
+  const { environment } = runDirectory(directory);
+  const used = readJsonFile(environment, environmentSchema).value?.images ?? [];
+  const known = entriesOfType(journal, 'build').flatMap(each => each.images ?? []);
+  const images = used.filter(({ digest }) => !known.some(each => each.digest === digest));
+  if (images.length > 0) journal.append({ type: 'build', images });
 }
 
 /** Stands for runs that never began. Without an error, the reason is that no time was left. */

@@ -17,14 +17,16 @@ import type { Appearance, AuditFinding, AuditRecord } from '../../journal/audit-
 import { appearancesOf } from './appearances.ts';
 
 type Shrunk = readonly EntryOf<'shrunk'>[];
+type Filter = (seen: Sighting) => boolean;
 
 export function findingsIn(
   standings: readonly Standing<PlacedExecution>[],
   shrunk: Shrunk,
+  isWanted: Filter = () => true,
 ): Required<Pick<AuditRecord, 'findings' | 'failed'>> {
   const failing = standings.filter(({ execution }) => execution.violations.length > 0);
   const episodes = groupBy(failing, ({ execution }) => execution.alongside ?? execution.path ?? execution);
-  const byEpisode = Array.from(episodes.values(), runs => sightingsIn(runs, shrunk));
+  const byEpisode = Array.from(episodes.values(), runs => sightingsIn(runs, shrunk, isWanted));
   const executions = standings.map(({ execution }) => execution);
   const findings = mergeFindings(byEpisode.flat()).map(finding => {
     const example = failing.find(({ execution }) => runName(execution.path) === finding.run)?.execution;
@@ -34,9 +36,9 @@ export function findingsIn(
 }
 
 /** The violations of one episode. A symptom counts once, however many of its workloads show it. */
-function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk): readonly AuditFinding[] {
+function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk, isWanted: Filter): readonly AuditFinding[] {
   const all = runs.flatMap(({ execution, isGuess }) =>
-    execution.violations.map(sighting => {
+    execution.violations.filter(isWanted).map(sighting => {
       const symptom = symptomOf({ ...sighting, workload: execution.result.workload });
       return { ...sighting, symptom, execution, isGuess };
     }),

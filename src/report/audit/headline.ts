@@ -12,6 +12,9 @@ import { largestGap } from './gaps.ts';
 import type { AuditReport, ReportedFinding } from './schema.ts';
 import type { AuditSummary, Obstacle } from './summary.ts';
 import { alsoInWords, factsOfFinding, titleOfFinding } from './words.ts';
+import { exitOf } from '../../verdict/verdict.ts';
+import type { Overview } from '../overview/schema.ts';
+import { bugsHeadline, hasPast } from '../overview/words.ts';
 
 export interface Headline {
   readonly tone: 'good' | 'bad' | 'doubt';
@@ -37,6 +40,16 @@ export function headlineOf(summary: AuditSummary): Headline {
   const { tone, meaning } = verdicts[verdict];
   const title = 'The audit has no result';
   return { tone, title, facts: null, sentences: [meaning], notes: [], next: null, finding: null };
+}
+
+/** For the page and Markdown, where the rows of the bugs follow and explain the findings. */
+export function openingOf(summary: AuditSummary, overview: Overview): Headline {
+  const headline = headlineOf(summary);
+  const title = bugsHeadline(overview);
+  if (title === null) return summary.verdict === 'pass' && hasPast(overview) ? { ...headline, title: 'No new bugs' } : headline;
+  const others = summary.obstacles.filter(({ exit, command }) => exit !== exitOf.fail || command === undefined);
+  const notes = [...guessesOf(summary.audits), ...others.map(problemInWords)];
+  return { ...headline, title, facts: null, sentences: [], notes, next: null };
 }
 
 /** The most severe finding that prevents a pass. */
@@ -108,13 +121,15 @@ function ofPass({ audits, remarks }: AuditSummary): Headline {
   return { tone: 'good', title, facts: null, sentences, notes: remarks, next: null, finding: null };
 }
 
-/** Of the guarantees that held somewhere on every system, and were broken nowhere. */
+/** Of the guarantees that held in every row with a result, on every system. */
 function heldInWords(audits: readonly AuditReport[]): string {
   const held = guaranteeNames.filter(guarantee =>
     audits.every(({ cells }) => {
       const own = cells.filter(cell => cell.guarantee === guarantee);
       const isBroken = own.some(({ findings, explainedBy }) => findings.length > 0 || explainedBy !== undefined);
-      return !isBroken && own.some(({ state }) => state === 'held');
+      const tested = new Set(cells.filter(hasResult).map(({ family }) => family));
+      const hasGap = own.some(({ family, state }) => tested.has(family) && state !== 'held');
+      return !isBroken && !hasGap && own.some(({ state }) => state === 'held');
     }),
   );
   if (held.length === 0 || audits.length === 0) return 'No new violation of a claim';

@@ -2,32 +2,27 @@
  * An audit as Markdown.
  */
 import { guaranteeNames } from '../../base/claims.ts';
-import { showForeign } from '../format.ts';
-import { leadsInWords } from '../leads/words.ts';
-import { markdownBlock, markdownLine, markdownRow } from '../markdown/escape.ts';
+import { markdownBlock, markdownLine, markdownRow, markdownText } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import { cellInWords, lookOf, rowsOf } from './cell-words.ts';
-import { countsInWords, headlineOf } from './headline.ts';
-import type { AuditCell, AuditReport, ReportedFinding } from './schema.ts';
+import { countsInWords, openingOf } from './headline.ts';
+import type { AuditCell, AuditReport } from './schema.ts';
 import type { AuditSummary } from './summary.ts';
-import {
-  appearancesInWords,
-  auditHeadline,
-  commandsOf,
-  findingInWords,
-  reproductionInWords,
-  sectionsOf,
-} from './words.ts';
+import { auditHeadline, sectionsOf } from './words.ts';
+import type { Overview } from '../overview/schema.ts';
+import { bugsMarkdown } from '../overview/words.ts';
 
 /** The headline, and then each system. `scope` is that of a pass. */
-export function summaryMarkdown(summary: AuditSummary, scope: readonly string[]): string {
-  const { title, facts, sentences, notes, next } = headlineOf(summary);
-  const lines = new Set([...(facts === null ? [] : [facts]), sentences.join(' '), ...notes, ...scope]);
+export function summaryMarkdown(summary: AuditSummary, overview: Overview, scope: readonly string[]): string {
+  const { title, facts, sentences, notes, next } = openingOf(summary, overview);
+  const lines = new Set([...(facts === null ? [] : [facts]), sentences.join(' '), ...notes]);
   return [
     `## ${summary.verdict.toUpperCase()}: ${markdownLine(title)}`,
     '',
-    ...[...lines].filter(line => line !== '').flatMap(line => [markdownLine(line, 2_000), '']),
+    ...[...lines].filter(line => line !== '').flatMap(line => [markdownText(line), '']),
     ...(next === null ? [] : [markdownBlock(next.command), '']),
+    ...bugsMarkdown(overview),
+    ...scope.filter(line => !lines.has(line)).flatMap(line => [markdownLine(line), '']),
     `${verdicts[summary.verdict].emoji} ${countsInWords(summary)}`,
     '',
     ...summary.audits.map(auditMarkdown),
@@ -45,27 +40,17 @@ export function auditMarkdown(audit: AuditReport): string {
       markdownRow(cells, 400),
     ),
     '',
-    ...audit.findings.flatMap(findingLines),
+    '<details><summary>Claims, changes and notes</summary>',
+    '',
     ...sectionsOf(audit).flatMap(({ title, lines }) => [
       `#### ${markdownLine(title)}`,
       '',
       ...lines.map(line => `- ${markdownLine(line, 500)}`),
       '',
     ]),
+    '</details>',
+    '',
   ].join('\n');
-}
-
-function findingLines(finding: ReportedFinding): readonly string[] {
-  const leads = leadsInWords(finding).map(line => showForeign(line, 500));
-  return [
-    `**${markdownLine(findingInWords(finding))}**; ${markdownLine(reproductionInWords(finding))}`,
-    '',
-    ...(finding.sentences?.length ? [markdownLine(finding.sentences.join(' '), 2_000), ''] : []),
-    ...appearancesInWords(finding).flatMap(line => [`- ${markdownLine(line, 500)}`, '']),
-    markdownBlock(commandsOf(finding).join('\n')),
-    '',
-    ...(leads.length === 0 ? [] : [markdownBlock(leads.join('\n')), '']),
-  ];
 }
 
 function cellText(cell: AuditCell, { findings }: AuditReport): string {

@@ -22,6 +22,8 @@ import {
   reproductionInWords,
   sectionsOf,
 } from './words.ts';
+import type { Overview } from '../overview/schema.ts';
+import { bugLines, buildInWords, hasPast } from '../overview/words.ts';
 
 export interface Screen {
   readonly colour: boolean;
@@ -34,6 +36,7 @@ export interface SummaryOptions extends Screen {
   readonly verbose: boolean;
   /** The path of the HTML report, if one was written. */
   readonly page: string | null;
+  readonly overview?: Overview | undefined;
   /** What a pass tested and what it did not, in full. */
   readonly scope?: readonly string[] | undefined;
 }
@@ -51,9 +54,15 @@ export function summaryText(summary: AuditSummary, options: SummaryOptions): str
   ]);
   const lines = options.verbose ? (options.scope ?? []).flatMap(line => paragraph(line, options)) : [];
   const scope = lines.length === 0 ? [] : ['Scope', ...lines, ''];
-  return ['', ...audits, ...scope, ...headlineLines(headline, options), '', verdictLine(summary, options), ''].join(
-    '\n',
-  );
+  const ending = [...headlineLines(headline, options), '', verdictLine(summary, options), ''];
+  return ['', ...audits, ...scope, ...overviewLines(options), ...ending].join('\n');
+}
+
+function overviewLines({ overview, ...screen }: SummaryOptions): readonly string[] {
+  if (!overview) return [];
+  const notes = [...buildInWords(overview), ...overview.notes].flatMap(line => hanging(line, screen));
+  const lines = [...notes, ...(hasPast(overview) ? bugLines(overview, screen.width) : [])];
+  return lines.length === 0 ? [] : [...lines, ''];
 }
 
 /** `FAIL 1 finding, 3 of 6 episodes passed (exit code 1)` */
@@ -61,19 +70,21 @@ export function verdictLine(summary: AuditSummary, { colour }: Pick<Screen, 'col
   return `${verdictLabel(summary.verdict, colour)} ${countsInWords(summary)} (exit code ${summary.exit})`;
 }
 
-/** Everything about one system. */
-export function auditText(audit: AuditReport, screen: Screen): string {
-  return [...detailLines(audit, screen), ''].join('\n');
+/** One system, without its findings unless `verbose` is set. */
+export function auditText(audit: AuditReport, screen: Screen, verbose = true): string {
+  return [...(verbose ? detailLines : matrixLines)(audit, screen), ''].join('\n');
 }
 
-function briefLines(audit: AuditReport, headline: Headline, screen: Screen): readonly string[] {
+function briefLines(audit: AuditReport, headline: Headline, screen: SummaryOptions): readonly string[] {
+  const { overview } = screen;
   const untested = untestedInWords(audit);
-  const others = audit.findings.filter(finding => finding !== headline.finding);
+  const others = overview && hasPast(overview) ? [] : audit.findings.filter(finding => finding !== headline.finding);
+  const fates = overview && overview.nights.length > 1 ? [] : fatesInWords(audit);
   return [
     ...matrixLines(audit, screen),
     ...(untested === null ? [] : paragraph(`${untested} (--verbose)`, screen)),
     ...(audit.caveats ?? []).flatMap(line => paragraph(line, screen)),
-    ...fatesInWords(audit).flatMap(line => paragraph(`earlier finding ${line}`, screen)),
+    ...fates.flatMap(line => paragraph(`earlier finding ${line}`, screen)),
     ...(others.length === 0 ? [] : ['']),
     ...others.flatMap(finding => findingLines(finding, screen)),
   ];
@@ -162,8 +173,10 @@ function atMost(lines: readonly string[], most: number): readonly string[] {
   return lines.length <= most ? lines : [...lines.slice(0, most - 1), '  … (see --verbose)'];
 }
 
+/** The lines after the first are those of a log or a stack trace, and stay lines. */
 function paragraph(text: string, { width }: Screen): readonly string[] {
-  return wrap(`  ${safe(text).trim()}`, width);
+  const [first = '', ...log] = text.split('\n');
+  return [...wrap(`  ${safe(first).trim()}`, width), ...log.map(line => `  ${safe(line)}`)];
 }
 
 /** Only the first line is not indented. */

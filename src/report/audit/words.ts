@@ -1,9 +1,9 @@
 /**
  * The wording that the terminal, Markdown and the page share for an audit.
  */
-import { distinctTitle } from '../../base/fingerprint.ts';
+import { crashKey, distinctTitle } from '../../base/fingerprint.ts';
 import { groupBy } from '../../base/group-by.ts';
-import { countOf, enumerate, times } from '../../base/text.ts';
+import { countOf, enumerate, times, withoutBrackets } from '../../base/text.ts';
 import { showHours, showMinute } from '../many-runs/show.ts';
 import type { Appearance, AuditFinding, EarlierFinding } from '../../journal/audit-schema.ts';
 import { appearancesOf, isRepetition } from './appearances.ts';
@@ -16,7 +16,7 @@ export function auditHeadline({ name, episodes, seconds, seed }: AuditReport): s
 }
 
 export function findingInWords(finding: AuditFinding): string {
-  return `${distinctTitle(finding)}: ${finding.workload}, ${faultsOfFinding(finding)}${labelOf(finding)}`;
+  return `${distinctTitle(finding)}${crashKey(finding.fingerprint) ? ';' : ':'} ${finding.workload}, ${faultsOfFinding(finding)}${labelOf(finding)}`;
 }
 
 export function titleOfFinding(finding: AuditFinding): string {
@@ -109,7 +109,7 @@ export function sectionsOf(audit: AuditReport): readonly Section[] {
   );
   const exceptions = claims.except.map(
     ({ guarantees, under, majority, workloads: only, reason }) =>
-      `not claimed: ${guarantees.join(', ')}${only ? ` of ${only.join(', ')}` : ''}${under ? ` under ${under.join(', ')}` : ''}${majority ? ' of a majority' : ''} (${reason})`,
+      `not claimed: ${guarantees.join(', ')}${only ? ` of ${only.join(', ')}` : ''}${under ? ` under ${under.join(', ')}` : ''}${majority ? ' of a majority' : ''} (${withoutBrackets(reason)})`,
   );
   return [
     { title: 'Guessed workloads', lines: guesses },
@@ -193,11 +193,12 @@ function fateInWords({ state, clean, cleanBefore, needed, setup }: EarlierFindin
   }[state];
 }
 
-/** What became of the findings of the baseline. */
+const worstFirst: readonly EarlierFinding['state'][] = ['still failing', 'not retried', 'not reproduced', 'fixed'];
+
+/** What became of the findings of the baseline. Each has the worst fate of its plans. */
 export function fatesInWords({ baseline }: AuditReport): readonly string[] {
-  return byReason(
-    (baseline?.findings ?? []).map(each => [`${each.signature} ${faultsOfFinding(each)}`, fateInWords(each)]),
-  );
+  const all = (baseline?.findings ?? []).toSorted((a, b) => worstFirst.indexOf(a.state) - worstFirst.indexOf(b.state));
+  return Array.from(groupBy(all, ({ title }) => title), ([title, [worst]]) => `"${title}": ${fateInWords(worst!)}`);
 }
 
 function changesOf(audit: AuditReport): readonly Section[] {

@@ -15,6 +15,7 @@ import { auditReportSchema } from '../audit/schema.ts';
 import { untestedClaims } from '../audit/gaps.ts';
 import type { AuditSummary } from '../audit/summary.ts';
 import { bugStateSchema } from '../../journal/bugs.ts';
+import { overviewSchema } from '../overview/schema.ts';
 
 export const callSchema = z.strictObject({
   version: z.literal(1),
@@ -41,6 +42,7 @@ export const callSchema = z.strictObject({
     .exactOptional()
     .describe('shrinking runs, replaced attempts and other runs that did not pass, and do not count'),
   bugs: z.array(bugStateSchema).readonly().exactOptional().describe('the bugs on file, and what became of each'),
+  overview: overviewSchema.exactOptional().describe('the build under test, and each bug with its status'),
   audits: z.array(auditReportSchema).exactOptional().describe('from ordeal audit: one entry per audited system'),
 });
 

@@ -15,8 +15,11 @@ import { type CallResult, type CallRun, callResult } from './call.ts';
 import { factsOf, type PlacedExecution } from '../../journal/journal.ts';
 import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import { bugStates } from '../../journal/bugs.ts';
+import { nightsFileOf } from '../../journal/nights/file.ts';
+import { rowsOf } from '../many-runs/rows.ts';
+import { type OverviewOptions, overviewOf } from '../overview/overview.ts';
 
-export function journalResult(journal: Journal): CallResult {
+export function journalResult(journal: Journal, onNights?: OverviewOptions['onNights']): CallResult {
   const { startedAt, command } = journal.header;
   const decision = decideJob([journal]);
   const { standings, obligations, ending } = decision;
@@ -35,7 +38,8 @@ export function journalResult(journal: Journal): CallResult {
     ...(uncounted.length > 0 && { uncounted }),
     ...(command === 'audit' && { audits: latestAudits(auditRecordsOf(journal)) }),
   });
-  const call = bugs.length > 0 ? { ...result, bugs } : result;
+  const { overview } = overviewOf(rowsOf([journal]).jobs, { nightsFile: nightsFileOf([journal]), onNights });
+  const call = { ...result, ...(bugs.length > 0 && { bugs }), overview: hideInOwnWords(overview) };
   if (!call.audits) return call;
   const obstacles = [...obstaclesIn(decision.counted), ...ending.problems, ...unfinishedJob([journal], decision)];
   const words = hideInOwnWords({ obstacles, remarks: gapsOf(decision) });

@@ -10,30 +10,32 @@ import { summaryMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
 import { verdicts } from '../verdicts.ts';
 import type { CallResult, CallRun } from './call.ts';
-import { bugLine } from '../known-bugs.ts';
+import { bugsMarkdown, hasPast } from '../overview/words.ts';
 
 const mostRows = 100;
 
 /** `summaryOf`: the Markdown that a run has left in its directory; null when there is none. */
 export function callMarkdown(
-  { runs, exit, scope = [], summary, problems = [], bugs = [] }: CallResult,
+  { runs, exit, scope = [], summary, problems = [], overview }: CallResult,
   summaryOf: (run: CallRun) => string | null,
 ): string {
+  if (summary && overview) return summaryMarkdown(summary, overview, scope);
+  const rows = overview && (hasPast(overview) || runs.length > 1) ? bugsMarkdown(overview) : [];
   const bad = runs.filter(({ asExpected }) => !asExpected);
-  const isLong = runs.length > mostRows || summary !== undefined;
+  const isLong = runs.length > mostRows;
   // Of many runs, one for each thing that went wrong.
   const examples = isLong
     ? Array.from(groupBy(bad, run => `${run.system} ${run.title}`).values(), ([first]) => present(first))
     : bad;
   const describe = (run: CallRun): string => summaryOf(run) ?? withoutSummary(run);
-  if (summary) return [summaryMarkdown(summary, scope), ...examples.map(describe)].join('\n');
   const label = labelOfExit(exit);
-  if (runs.length === 1 && runs[0]?.verdict === label) return describe(runs[0]);
+  if (runs.length === 1 && runs[0]?.verdict === label) return [describe(runs[0]), ...rows].join('\n');
   const good = runs.length - bad.length;
   return [
     `## ${label.toUpperCase()}: ${good} of ${countOf(runs.length, 'run')} as expected`,
     '',
-    ...[...problems.map(problemInWords), ...scope, ...bugs.map(bugLine)].flatMap(line => [markdownLine(line), '']),
+    ...rows,
+    ...[...problems.map(problemInWords), ...scope].flatMap(line => [markdownLine(line), '']),
     '| | run | expected | got | |',
     '| --- | --- | --- | --- | --- |',
     ...(isLong ? examples : runs).map(row),

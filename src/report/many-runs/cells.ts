@@ -61,14 +61,14 @@ export interface FailedCell {
   readonly reason: string;
 }
 
-/** Combinations with a run that did not pass last night, the gravest first. */
+/** Combinations with a run that did not pass last night although it shows no bug, the gravest first. */
 export function failedLastNight(data: Runs): readonly FailedCell[] {
   return cellsOf(data)
     .flatMap((nights, at): readonly FailedCell[] => {
       const runs = nights.at(-1) ?? [];
       const counts = countVerdicts(runs);
       const { exit, counted } = decideSuite(runs);
-      const worst = counted.find(run => run.exit === exit);
+      const worst = counted.find(run => run.exit === exit && (run.verdict !== 'fail' || run.findings.length === 0));
       if (!worst || exit === 0) return [];
       const { reasons, reasonsLeftOut } = worst;
       const reason = [...reasons, ...(reasonsLeftOut > 0 ? [`and ${reasonsLeftOut} more`] : [])].join('; ');

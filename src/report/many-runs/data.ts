@@ -10,6 +10,7 @@ import type { SuiteProblem, SuiteRun } from '../../verdict/suite.ts';
 import type { AuditSummary } from '../audit/summary.ts';
 import type { AuditReport } from '../audit/schema.ts';
 import type { AnyVerdict } from '../verdicts.ts';
+import type { Overview } from '../overview/schema.ts';
 
 export interface IndexData {
   /** Version of ordeal that made the index. */
@@ -26,8 +27,7 @@ export interface IndexData {
   readonly combinations: readonly Combination[];
   /** In order of their beginning. */
   readonly runs: readonly IndexRun[];
-  /** The most newsworthy first. */
-  readonly findings: readonly IndexFinding[];
+  readonly overview: Overview;
   /** For each system, what was tested and what never was. */
   readonly tested: readonly Tested[];
   /** Sentences about shards of last night that did not come back, or did not get to their end. */
@@ -85,7 +85,7 @@ export interface IndexRun extends Pick<SuiteRun, 'exit' | 'wasRetried'> {
   readonly measures: Measures;
   /** Null if the run has no coverage. */
   readonly faults: { readonly begun: number; readonly effective: number } | null;
-  /** Indexes into `findings`. */
+  /** Indexes into `overview.bugs`. */
   readonly findings: readonly number[];
   /** `5 nodes, 10 clients, 100/s, 15 s` */
   readonly setup: string;
@@ -133,63 +133,13 @@ export interface Measures {
   readonly convergedMs: number | null;
 }
 
-/**
- * Whether a finding is news. A night *tested* for it if one of its runs could have found it.
- *
- * - `single`: there is only one night.
- * - `new`: seen last night for the first time, although earlier nights tested for it.
- * - `first-look`: seen last night, and no earlier night tested for it.
- * - `back`: seen last night and before, but not in the last night before that tested for it.
- * - `still`: seen last night and in the last night before that tested for it.
- * - `untested`: last night did not test for it.
- * - `quiet`: last night tested for it and did not see it.
- * - `fixed`: and it has stayed away for so many runs that this is hardly chance.
- */
-export type FindingStatus = 'single' | 'new' | 'back' | 'first-look' | 'still' | 'untested' | 'quiet' | 'fixed';
-
-/** The findings of all runs that have the same signature and the same system. */
-export interface IndexFinding {
-  readonly system: string;
-  /** Whether the system has a planted bug. */
-  readonly planted: boolean;
-  /** `Stale reads` */
-  readonly title: string;
-  readonly signature: string;
-  /** The last day of its quarantine, if it had one in every run of the last night that saw it. */
-  readonly quarantinedUntil?: string;
-  /** What happened in the first run that had it. Missing where a node died. */
-  readonly example?: string;
-  /** Indexes of the combinations in which it was seen. */
-  readonly combinations: readonly number[];
-  /** Indexes of the runs in which it was seen. */
-  readonly runs: readonly number[];
-  readonly status: FindingStatus;
-  /** Runs that could have found it: those that did, and those of its combinations that tested something and in which its checker came to a result. */
-  readonly tested: RunSum;
-  /** For each night, in how many runs it was seen, and how many could have found it. */
-  readonly nights: readonly { readonly seen: number; readonly tested: number }[];
-  /** Runs of `tested` before it was first seen. */
-  readonly before: RunSum;
-  /** Runs of `tested` after it was last seen. */
-  readonly since: RunSum;
-  /** Null if no plan of its runs can be read. */
-  readonly smallest: SmallPlan | null;
-}
-
 /** A plan that has shown a finding. */
 export interface SmallPlan {
   /** `1 fault, 3 nodes, 3 clients, 100/s, 2s` */
   readonly size: string;
-  readonly timeLimitMs: number;
   /** How often it fails; null if nobody has counted that. */
   readonly rate: { readonly failed: number; readonly runs: number } | null;
   readonly command: string;
-}
-
-export interface RunSum {
-  readonly runs: number;
-  /** Their total duration. */
-  readonly ms: number;
 }
 
 export const undated = 'undated';

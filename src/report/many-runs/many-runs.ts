@@ -17,14 +17,15 @@ import { encodeIndex } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { lastNightRuns } from './cells.ts';
 import { type Combination, type IndexData, type IndexRun, undated } from './data.ts';
-import { findingsOf } from './findings.ts';
+import { nightsFileOf } from '../../journal/nights/file.ts';
+import { type OverviewOptions, overviewOf } from '../overview/overview.ts';
 import { testedBySystem } from './gaps.ts';
 import { indexMarkdown } from './markdown.ts';
 import { nightOf, startOfNight } from './night.ts';
 import { type JobRemarks, type ReadRun, type RowOptions, rowsOf } from './rows.ts';
 import { headline } from './words.ts';
 
-export interface IndexSource extends RowOptions {
+export interface IndexSource extends RowOptions, OverviewOptions {
   readonly journals: readonly Journal[];
   /** Which faults the systems could have had. @default none, and then nothing is said about what was never tested */
   readonly offers?: FaultOffers;
@@ -52,7 +53,8 @@ export function makeIndex(source: IndexSource): IndexData {
   const { journals } = source;
   const { runs, jobs } = rowsOf(journals, source);
   const audits = source.audits ?? latestAudits(journals.flatMap(auditRecordsOf));
-  return indexOfRuns({ ...source, read: runs, jobs, audits, madeAt: wallTime() });
+  const nightsFile = source.nightsFile ?? nightsFileOf(journals);
+  return indexOfRuns({ ...source, nightsFile, read: runs, jobs, audits, madeAt: wallTime() });
 }
 
 interface ReadSource extends Omit<IndexSource, 'journals'>, Pick<IndexData, 'madeAt'> {
@@ -78,7 +80,7 @@ export function indexOfRuns(source: ReadSource): IndexData {
     night: nights.indexOf(nightName(run)),
     combination: names.indexOf(nameOf(run.about)),
   }));
-  const findings = findingsOf(placed, nights.length);
+  const { overview, runsOf } = overviewOf(source.jobs ?? [], source);
   const night = nights.findLast(name => name !== undated) ?? '';
   const jobs = (source.jobs ?? []).filter(({ at }) => decidesAll || (nightOf(at) ?? night) >= night);
   const seeds = ordered.flatMap(run => (nightName(run) === night ? [run.seed] : []));
@@ -87,12 +89,12 @@ export function indexOfRuns(source: ReadSource): IndexData {
     madeAt,
     nights,
     combinations: [...combinations.values()],
-    runs: placed.map(({ run, ...place }, at): IndexRun => {
+    runs: placed.map(({ run, ...place }): IndexRun => {
       const report = run.hasReport ? addressFrom(path, join(run.path, 'report.html')) : null;
-      const found = [...findings.keys()].filter(finding => findings[finding]?.runs.includes(at));
+      const found = [...runsOf.keys()].filter(at => runsOf[at]?.has(run));
       return { ...shownFields(run), ...place, report, findings: found };
     }),
-    findings,
+    overview,
     ...(isOneInvocation && { isOneInvocation }),
     problems: jobs.flatMap(({ problems }) => problems),
     tested: offers ? testedBySystem(ordered, offers) : [],
@@ -134,7 +136,7 @@ function isOneAudit(
   { runs, audits = [], mixedShards = [] }: Pick<IndexData, 'runs' | 'audits' | 'mixedShards'>,
 ): boolean {
   const [job, other] = jobs.filter(({ audit }) => audit);
-  if (!job || other || job.runCount < runs.length || mixedShards.length > 0) return false;
+  if (!job || other || job.runs.length < runs.length || mixedShards.length > 0) return false;
   return audits.length > 0 && audits.every(({ seed }) => seed === job.audit?.seed);
 }
 

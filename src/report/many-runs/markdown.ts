@@ -3,20 +3,11 @@
  */
 import { auditMarkdown, summaryMarkdown } from '../audit/markdown.ts';
 import { markdownLine, markdownRow } from '../markdown/escape.ts';
-import { verdictOfTone, verdicts } from '../verdicts.ts';
+import { verdicts } from '../verdicts.ts';
 import { failedLastNight } from './cells.ts';
-import {
-  chanceInWords,
-  findingTitle,
-  frequencyInWords,
-  planInWords,
-  seenInWords,
-  statusInWords,
-  statusWords,
-} from './finding-words.ts';
+import { bugsMarkdown } from '../overview/words.ts';
 import { gapCommand, gapsOf, testedInWords } from './gap-words.ts';
 import { newsLines } from './news.ts';
-import { outliers } from './trends.ts';
 import { versionHeads, versionTables } from './versions.ts';
 import {
   combinationName,
@@ -24,28 +15,16 @@ import {
   headline,
   type IndexFacts,
   lastNightInWords,
-  listedFindings,
+  effortInWords,
   verdictsInWords,
 } from './words.ts';
 
 const mostRows = 20;
 
 export function indexMarkdown(index: IndexFacts): string {
-  if (index.summary) return summaryMarkdown(index.summary, index.scope ?? []);
+  if (index.summary) return summaryMarkdown(index.summary, index.overview, index.scope ?? []);
   const worst = index.verdict;
-  const news = newsLines(index, outliers(index)).map(
-    ({ text, weight }) => `- ${verdictOfTone[weight].emoji} ${markdownLine(text)}`,
-  );
-  const findings = listedFindings(index).map(finding => [
-    statusWords[finding.status],
-    findingTitle(finding),
-    `${frequencyInWords(finding)}; ${chanceInWords(finding)}`,
-    seenInWords(finding, index),
-    statusInWords(finding),
-  ]);
-  const plans = listedFindings(index).flatMap(finding =>
-    finding.smallest ? [[findingTitle(finding), planInWords(finding.smallest), finding.smallest.command]] : [],
-  );
+  const news = newsLines(index).map(text => `- ${verdicts.unknown.emoji} ${markdownLine(text)}`);
   const failed = failedLastNight(index).map(({ combination, counts, reason }) => [
     countMarks(counts),
     combinationName(combination),
@@ -61,12 +40,11 @@ export function indexMarkdown(index: IndexFacts): string {
     '',
     `${verdicts[worst].emoji} ${markdownLine(lastNightInWords(index))}`,
     '',
-    `Total: ${verdictsInWords(index, index.runs)}.`,
+    ...bugsMarkdown(index.overview),
+    `${effortInWords(index)}: ${verdictsInWords(index, index.runs)}.`,
     ...(news.length === 0 ? [] : ['', ...news]),
     ...(index.scope ?? []).flatMap(line => ['', markdownLine(line)]),
     ...(index.audits ?? []).flatMap(audit => ['', auditMarkdown(audit)]),
-    ...table('Findings', ['', 'finding', 'frequency', 'seen', ''], findings),
-    ...table('To reproduce', ['finding', '', 'command'], plans),
     ...table(
       `Not passed${index.isOneInvocation ? '' : ' in the latest nightly run'}`,
       ['runs', 'system, workload, nemesis', 'reason'],

@@ -21,10 +21,6 @@ export function startOfNight(night: string): string {
   return `${night}T12:00:00.000Z`;
 }
 
-export function nextDay(date: string): string {
-  return dateOf(Date.parse(date) + dayMs);
-}
-
 function dateOf(time: number): string {
   calendar ??= new Intl.DateTimeFormat('en-US', { timeZone: 'UTC', year: 'numeric', month: '2-digit', day: '2-digit' });
   const parts = Object.fromEntries(calendar.formatToParts(time).map(({ type, value }) => [type, value]));

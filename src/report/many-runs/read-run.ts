@@ -69,10 +69,9 @@ export function readSmallPlan(directory: RunDirectory, signature: string): Small
   const file = findingPlan(directory, signature);
   const plan = readJsonFile(file, planSchema).value;
   if (!plan) return null;
-  const { schedule, timeLimitMs, failure } = plan;
+  const { schedule, failure } = plan;
   return {
     size: `${countOf(schedule.length, 'fault')}, ${setupOf(plan)}`,
-    timeLimitMs,
     rate: failure && signaturesOf(failure).includes(signature) ? { failed: failure.failed, runs: failure.runs } : null,
     command: runAgain(file),
   };

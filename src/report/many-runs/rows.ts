@@ -5,16 +5,15 @@ import { existsSync } from 'node:fs';
 import { basename, resolve } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { exitCode } from '../../base/errors.ts';
-import { distinctTitle } from '../../base/fingerprint.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { cut } from '../../base/text.ts';
-import { type Identified, identityOf } from '../../diagnosis/signature.ts';
+import type { Identified } from '../../diagnosis/signature.ts';
 import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
-import { isTrial, knownBugOf } from '../../journal/execution.ts';
+import { isTrial, type Sighting } from '../../journal/execution.ts';
 import { jobsOf } from '../../journal/jobs.ts';
 import { factsOf, lastActivity, type PlacedExecution } from '../../journal/journal.ts';
 import { guessInWords } from '../../journal/survey-schema.ts';
-import type { Journal } from '../../journal/schema.ts';
+import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import { excuses, type Standing, standingsOf } from '../../journal/standing.ts';
 import type { Scoped } from '../../verdict/scope.ts';
 import { mostSevere, type SuiteProblem } from '../../verdict/suite.ts';
@@ -24,6 +23,12 @@ import type { Obstacle } from '../audit/summary.ts';
 import { obstaclesIn, unfinishedJob } from '../audit/obstacles.ts';
 import type { IndexRun, SmallPlan } from './data.ts';
 import { type Measured, type RunDetails, readRunDetails, readSmallPlan, theRun } from './read-run.ts';
+import type { AuditFinding } from '../../journal/audit-schema.ts';
+import { type BugState, bugStates, listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
+import { type Build, mergeBuilds } from '../../journal/build-schema.ts';
+import { type Replayed, shortId } from '../../journal/nights/track.ts';
+import { bugOf, findingsOfSightings } from '../overview/symptoms.ts';
+import { nightOf } from './night.ts';
 
 type Result = Pick<IndexRun, 'verdict' | 'exit' | 'wasRetried' | 'reasons' | 'reasonsLeftOut' | 'surprises'>;
 
@@ -42,21 +47,33 @@ export interface ReadFinding extends Identified {
   readonly checker: string;
   readonly title: string;
   readonly quarantinedUntil?: string;
-  readonly knownBug?: string | undefined;
-  /** The sentences of its clearest case. */
-  readonly example?: string;
+  readonly status: Sighting['status'];
+  /** The bug on file that it is. */
+  readonly bug?: string | undefined;
+  /** Those of its clearest case. */
+  readonly sentences: readonly string[];
+  /** The finding of its job of which it is a symptom. */
+  readonly partOf?: AuditFinding | undefined;
   /** See `findingPlan`. */
   readonly plan?: SmallPlan | null;
 }
 
-/** What a report says of a job besides its runs. */
-export interface JobRemarks {
+/** What the history of nights needs of a job. */
+export interface JobFacts {
+  readonly id: string;
   /** Decides its night. Empty if it belongs to all. */
   readonly at: string;
+  readonly build: Build;
+  readonly runs: readonly ReadRun[];
+  /** Its bugs on file, and what became of them. */
+  readonly listed?: readonly Replayed[];
+  readonly states?: readonly BugState[];
+}
+
+export interface JobRemarks extends JobFacts {
   readonly problems: readonly SuiteProblem[];
   /** What a pass did not test. */
   readonly gaps: readonly string[];
-  readonly runCount: number;
   /** Set for an audit. `obstacles` are its runs that prevent a pass without showing one of its findings. */
   readonly audit?: { readonly seed: string | undefined; readonly obstacles: readonly Obstacle[] };
 }
@@ -69,6 +86,7 @@ export interface RowOptions {
 }
 
 type Entered = Standing<PlacedExecution>;
+type Groups = ReadonlyMap<Sighting, AuditFinding | undefined>;
 
 const mostReasons = 3;
 const longestReason = 300;
@@ -78,7 +96,7 @@ export function rowsOf(
   options: RowOptions = {},
 ): { readonly runs: readonly ReadRun[]; readonly jobs: readonly JobRemarks[] } {
   const jobs = jobsOf(journals).map(job => rowsOfJob(job, options));
-  return { runs: jobs.flatMap(({ runs }) => runs), jobs: jobs.map(({ remarks }) => remarks) };
+  return { runs: jobs.flatMap(({ runs }) => runs), jobs };
 }
 
 /** The directories that a report lists: all but the trials that do not count. */
@@ -93,19 +111,20 @@ export function shownDirectories(journal: Journal): readonly string[] {
 function rowsOfJob(
   job: readonly Journal[],
   { isOneInvocation = false, details = readRunDetails }: RowOptions,
-): { readonly runs: readonly ReadRun[]; readonly remarks: JobRemarks } {
+): JobRemarks {
   const decision = decideJob(job);
   const counted = new Set(decision.counted);
   const byDirectory = groupBy(decision.standings, ({ execution }) => execution.directory);
   const removed = decision.counted.filter(({ execution }) => execution.isRemoved);
   const mixes = groupBy(removed, ({ execution }) => execution.alongside);
   const shown = new Set(job.flatMap(shownDirectories));
+  const groups = findingsOfSightings(decision.standings, job.flatMap(each => entriesOfType(each, 'shrunk')));
   const rows = Array.from(shown, (path): ReadRun => {
     const standings = present(byDirectory.get(path));
     const own = present(standings[0]);
     const others = mixes.get(own.execution.path ?? '') ?? [];
     return {
-      ...rowOf(standings, details(runDirectory(path))),
+      ...rowOf(standings, details(runDirectory(path)), groups),
       wasRetried: !counted.has(own),
       tested: testedBy(own.execution, decision.obligations),
       alongside: others.flatMap(({ execution }) => execution.result.tested ?? []),
@@ -117,21 +136,25 @@ function rowsOfJob(
     .at(-1);
   const runs = rows.map(row => (lastStart === undefined ? row : { ...row, nightAt: lastStart }));
   const at = lastStart ?? present(job.map(lastActivity).toSorted().at(-1));
-  const runCount = runs.length;
-  if (job.some(({ chosen }) => chosen)) return { runs, remarks: { at, runCount, problems: [], gaps: [] } };
-  const { command, seed, shard } = present(job[0]).header;
+  const { command, seed, shard, selection, startedAt } = present(job[0]).header;
+  const build = mergeBuilds(job.flatMap(each => entriesOfType(each, 'build')));
+  // Shards may arrive in any order, and one may be retried.
+  const id = shard.count > 1 ? shortId(seed, selection, nightOf(at), build.commit) : shortId(startedAt, runs[0]?.seed, runs[0]?.about);
+  const executions = runsInOrder(job);
+  const replayed = listedBugs(job).map(bug => ({ ...bug, ...stateOf(bug, executions) }));
+  const facts = { id, at, build, runs, listed: replayed, states: bugStates(job) };
+  if (job.some(({ chosen }) => chosen)) return { ...facts, problems: [], gaps: [] };
   const absent = decision.counted.filter(({ execution }) => !shown.has(execution.directory ?? ''));
   // Among other invocations, the records of shards say which are unfinished.
   const endings = isOneInvocation || shard.count === 1 ? unfinishedJob(job, decision) : [];
   const problems = [...absent.flatMap(missingRun), ...decision.ending.problems, ...endings];
   const listed = decision.counted.filter(({ execution }) => shown.has(execution.directory ?? ''));
-  const remarks = { at, runCount, problems, gaps: gapsOf(decision) };
-  if (command !== 'audit') return { runs, remarks };
-  return { runs, remarks: { ...remarks, audit: { seed, obstacles: obstaclesIn(listed) } } };
+  const remarks = { ...facts, problems, gaps: gapsOf(decision) };
+  return command === 'audit' ? { ...remarks, audit: { seed, obstacles: obstaclesIn(listed) } } : remarks;
 }
 
 /** The first standing is that of the run, and the others are those of cases that checked its history again. */
-function rowOf(standings: readonly Entered[], { measured, checkers, ...details }: RunDetails): ReadRun {
+function rowOf(standings: readonly Entered[], { measured, checkers, ...details }: RunDetails, groups: Groups): ReadRun {
   const own = present(standings[0]);
   const { verdict, reasons: all, surprises } = resultOf(standings);
   const reasons = own.excuse === null ? all : [`not counted: ${excuses[own.excuse]}`, ...all];
@@ -144,7 +167,7 @@ function rowOf(standings: readonly Entered[], { measured, checkers, ...details }
     reasons: reasons.slice(0, mostReasons).map(reason => cut(reason, longestReason)),
     reasonsLeftOut: Math.max(0, reasons.length - mostReasons),
     surprises,
-    findings: hasResult ? findingsOf(own.execution, checkers) : [],
+    findings: hasResult ? findingsOf(own.execution, checkers, groups) : [],
   };
 }
 
@@ -175,32 +198,24 @@ function resultOf(standings: readonly Entered[]): Pick<Result, 'verdict' | 'reas
 function findingsOf(
   { result, violations, directory }: PlacedExecution,
   checkers: RunDetails['checkers'],
+  groups: Groups,
 ): readonly ReadFinding[] {
-  const diagnosed = result.findings
-    .filter(({ claimed }) => claimed !== false)
-    .map(({ signature, title, sentences, quarantinedUntil, knownBug }) => ({
-      knownBug,
-      signature,
-      title,
-      ...(sentences.length > 0 && { example: cut(sentences.join(' '), longestReason) }),
+  // The runs of early releases have only their diagnosis.
+  const unlisted = result.findings.filter(({ signature }) => !violations.some(each => each.signature === signature));
+  const found = [
+    ...violations.map(seen => ({ ...seen, bug: bugOf(seen), partOf: groups.get(seen) })),
+    ...unlisted.map(each => ({ ...each, status: each.quarantinedUntil ? 'quarantined' : 'violated' }) as const),
+  ];
+  return found.map(each => {
+    const { sentences, quarantinedUntil } = result.findings.find(({ signature }) => signature === each.signature) ?? {};
+    return {
+      ...each,
+      sentences: sentences ?? each.sentences ?? [],
       ...(quarantinedUntil !== undefined && { quarantinedUntil }),
-    }));
-  const others = violations
-    .filter(({ status }) => status !== 'observed')
-    .map(seen => ({
-      signature: seen.signature,
-      fingerprint: seen.fingerprint,
-      title: distinctTitle(seen),
-      knownBug: knownBugOf(seen),
-    }));
-  const distinct = [...groupBy([...diagnosed, ...others], each => each.knownBug ?? identityOf(each)).values()].flatMap(
-    same => same.slice(0, 1),
-  );
-  return distinct.map(found => ({
-    ...found,
-    checker: checkers.get(found.signature) ?? theRun,
-    plan: readSmallPlan(runDirectory(present(directory)), found.signature),
-  }));
+      checker: checkers.get(each.signature) ?? theRun,
+      plan: readSmallPlan(runDirectory(present(directory)), each.signature),
+    };
+  });
 }
 
 function missingRun({ exit, execution: { result, path } }: Entered): readonly SuiteProblem[] {

@@ -2,67 +2,34 @@
  * The index on a terminal: how much was tested, what was found, what is new, and what did not pass last night. The page
  * has the rest.
  */
-import { auditText } from '../audit/terminal.ts';
+import { auditText, type SummaryOptions } from '../audit/terminal.ts';
 import { showForeign } from '../format.ts';
 import { verdictLabel } from '../terminal/terminal.ts';
-import { verdictOfTone } from '../verdicts.ts';
 import { failedLastNight } from './cells.ts';
 import type { IndexData } from './data.ts';
-import {
-  chanceInWords,
-  findingTitle,
-  frequencyInWords,
-  planInWords,
-  seenInWords,
-  statusInWords,
-  statusWords,
-} from './finding-words.ts';
+import { bugLines, buildInWords } from '../overview/words.ts';
 import { newsLines } from './news.ts';
-import { outliers } from './trends.ts';
-import { combinationName, countMarks, headline, lastNightInWords, listedFindings, verdictsInWords } from './words.ts';
+import { combinationName, countMarks, effortInWords, headline, lastNightInWords, verdictsInWords } from './words.ts';
 
-const mostFindings = 10;
 const mostFailed = 10;
 
-export function indexText(data: IndexData, { colour }: { readonly colour: boolean }): string {
-  const news = newsLines(data, outliers(data)).map(
-    ({ text, weight }) => `  ${verdictOfTone[weight].mark} ${safe(text)}`,
-  );
-  const findings = listedFindings(data).map(finding =>
-    row(statusWords[finding.status], [
-      findingTitle(finding),
-      `${frequencyInWords(finding)}; ${seenInWords(finding, data)}`,
-      chanceInWords(finding),
-      statusInWords(finding),
-      ...(finding.smallest ? [planInWords(finding.smallest), finding.smallest.command] : []),
-      data.runs[finding.runs.at(-1) ?? -1]?.path ?? '',
-    ]),
-  );
-  const failed = failedLastNight(data).map(({ combination, counts, reason }) =>
-    row(countMarks(counts), [`${combinationName(combination)}: ${reason}`]),
+export function indexText(data: IndexData, screen: Pick<SummaryOptions, 'colour' | 'width' | 'verbose'>): string {
+  const { overview, audits = [], scope = [] } = data;
+  const failed = failedLastNight(data).map(
+    ({ combination, counts, reason }) => `  ${countMarks(counts)}  ${safe(`${combinationName(combination)}: ${reason}`)}`,
   );
   return [
     '',
-    `${safe(headline(data))}: ${verdictsInWords(data, data.runs)}`,
+    `${effortInWords(data)}: ${verdictsInWords(data, data.runs)}`,
     '',
-    ...(data.audits ?? []).map(audit => auditText(audit, { colour, width: Infinity })),
-    ...section('findings', findings, mostFindings),
+    ...audits.map(audit => auditText(audit, screen, screen.verbose)),
+    ...section('bugs', bugLines(overview, screen.width), Infinity),
     ...section(`not passed${data.isOneInvocation ? '' : ' in the latest nightly run'}`, failed, mostFailed),
-    `${verdictLabel(data.verdict, colour)} ${safe(lastNightInWords(data))}`,
-    ...news,
-    ...(data.scope ?? []).map(line => `  ${safe(line)}`),
+    `${verdictLabel(data.verdict, screen.colour)} ${safe(headline(data))}. ${safe(lastNightInWords(data))}`,
+    ...[...newsLines(data), ...overview.notes].map(line => `  ? ${safe(line)}`),
+    ...[...buildInWords(overview), ...scope].map(line => `  ${safe(line)}`),
     '',
   ].join('\n');
-}
-
-const labelWidth = Math.max(...Object.values(statusWords).map(words => words.length));
-
-/** The label, and beside it the lines that are not empty. */
-function row(label: string, lines: readonly string[]): string {
-  return lines
-    .filter(line => line !== '')
-    .map((line, at) => `  ${(at === 0 ? label : '').padEnd(labelWidth)}  ${safe(line)}`)
-    .join('\n');
 }
 
 /** Nothing at all if there are no rows. */

@@ -4,7 +4,8 @@
  * They contain names of systems and runs as they are. Whoever prints them must make them safe for that place.
  */
 import { countOf, showCount } from '../../base/text.ts';
-import { headlineOf } from '../audit/headline.ts';
+import { openingOf } from '../audit/headline.ts';
+import { bugsHeadline } from '../overview/words.ts';
 import { verdicts } from '../verdicts.ts';
 import { countVerdicts, isJudged, lastNightRuns, type VerdictCount } from './cells.ts';
 import { type Combination, type IndexData, undated } from './data.ts';
@@ -13,21 +14,18 @@ import { showHours } from './show.ts';
 
 export type IndexFacts = Omit<IndexData, 'markdown'>;
 
-/** `213 runs in 9 nights, 71 h tested`, or the headline of an audit. */
-export function headline({ runs, nights, isOneInvocation, summary }: IndexFacts): string {
-  if (summary) return headlineOf(summary).title;
+/** What is new. Only a pass may say that nothing is. */
+export function headline({ summary, overview, verdict }: IndexFacts): string {
+  if (summary) return openingOf(summary, overview).title;
+  return bugsHeadline(overview) ?? (verdict === 'pass' ? 'No new bugs' : 'Not every test passed');
+}
+
+/** `213 runs in 9 nights, 71 h tested` */
+export function effortInWords({ runs, nights, isOneInvocation }: IndexFacts): string {
   const dated = nights.filter(night => night !== undated).length;
   const when = dated === 0 || isOneInvocation ? '' : ` in ${countOf(dated, 'night')}`;
   const testedMs = runs.filter(isJudged).reduce((sum, { durationMs }) => sum + (durationMs ?? 0), 0);
   return `${countOf(runs.length, 'run')}${when}, ${showHours(testedMs)} tested`;
-}
-
-/** The page of one audit has its findings below the matrix, so they are not listed again. */
-export function listedFindings({ findings, summary, audits = [] }: IndexFacts): IndexFacts['findings'] {
-  const shown = audits.flatMap(audit => audit.findings.flatMap(({ appearances = [] }) => appearances));
-  const isShown = ({ signature }: { readonly signature: string }): boolean =>
-    shown.some(each => each.signature === signature);
-  return summary ? findings.filter(each => !isShown(each)) : findings;
 }
 
 /** `3 fail (1 planted), 1 unknown, 209 pass` */
@@ -38,7 +36,7 @@ export function verdictsInWords(index: IndexFacts, runs: IndexFacts['runs']): st
 }
 
 /** ` (2 expected)` or ` (2 planted)`: the failures that are no surprise. */
-export function plantedWords(
+function plantedWords(
   { combinations }: IndexFacts,
   runs: IndexFacts['runs'],
   verdict: VerdictCount['verdict'],
@@ -79,7 +77,7 @@ export function lastNightTitle(index: IndexFacts): string {
 }
 
 /** How many nights without runs there were between the last night with runs and the making of the index. */
-export function nightsWithout({ nights, madeAt, isOneInvocation }: IndexFacts): number {
+function nightsWithout({ nights, madeAt, isOneInvocation }: IndexFacts): number {
   const made = nightOf(madeAt);
   const last = nights.at(-1);
   if (isOneInvocation || made === null || last === undefined || last === undated) return 0;

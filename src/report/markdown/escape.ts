@@ -19,3 +19,10 @@ export function markdownBlock(text: string): string {
   const fence = '`'.repeat(longest + 1);
   return `${fence}text\n${text}\n${fence}`;
 }
+
+/** The lines after the first are those of a log or a stack trace, and stay lines. */
+export function markdownText(text: string): string {
+  const [first = '', ...lines] = text.split('\n');
+  const block = lines.length === 0 ? '' : `\n\n${markdownBlock(lines.map(line => showForeign(line, 500)).join('\n'))}\n`;
+  return markdownLine(first) + block;
+}

@@ -4,11 +4,11 @@
 import type { Operation } from '../../history/operation.ts';
 import { labelOf } from '../../verdict/verdict.ts';
 import type { ReportData } from '../data.ts';
-import { showForeign } from '../format.ts';
+import { commitInWords } from '../../base/commit.ts';
 import { problems } from '../problems.ts';
 import { drawingOf, inAll, valuesOf } from '../terminal/finding-text.ts';
 import { markOf } from '../verdicts.ts';
-import { markdownBlock, markdownLine } from './escape.ts';
+import { markdownBlock, markdownLine, markdownText } from './escape.ts';
 import { crashStateSummary } from '../terminal/crash-state.ts';
 
 interface Summary extends Omit<ReportData, 'markdown'> {
@@ -22,11 +22,11 @@ export function markdownSummary(summary: Summary): string {
   return [
     `## ${labelOf(verdict).toUpperCase()}: ${markdownLine(verdict.title)}`,
     '',
-    markdownLine(title),
+    markdownLine(run?.host.commit ? `${title}, commit ${commitInWords(run.host)}` : title),
     '',
     ...(verdict.scope ?? []).flatMap(line => [markdownLine(line), '']),
     ...describe(summary),
-    ...problems(summary).flatMap(describeProblem),
+    ...problems(summary).flatMap(problem => [`⚠️ ${markdownText(problem).trimEnd()}`, '']),
     ...results.map(result => `- ${markOf(result).emoji} **${result.checker}**: ${markdownLine(result.summary)}`),
     ...(run?.facts.crashState ? [`- ${markdownLine(crashStateSummary(run.facts.crashState))}`] : []),
     ...(run?.facts.notes ?? []).map(note => `- Note: ${markdownLine(note)}`),
@@ -36,13 +36,6 @@ export function markdownSummary(summary: Summary): string {
     markdownBlock(reproduce),
     '',
   ].join('\n');
-}
-
-/** The lines after the first are those of a log or a stack trace, and stay lines. */
-function describeProblem(problem: string): readonly string[] {
-  const [first = '', ...lines] = problem.split('\n');
-  const block = lines.length === 0 ? [] : [markdownBlock(lines.map(line => showForeign(line, 500)).join('\n')), ''];
-  return [`⚠️ ${markdownLine(first)}`, '', ...block];
 }
 
 /** The clearest case of the gravest finding, and in a line what else was found. */

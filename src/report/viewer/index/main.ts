@@ -1,51 +1,54 @@
 /**
- * The page of many runs. Its panels are in the order in which a reader asks: how was last night, what is new, where,
- * since when, what was left out, and everything else.
+ * The overview of an audit, a night or a month: the verdict, the bugs, and then in tabs the guarantees and the runs.
  */
 import { decodeIndex } from '../../page/decode.ts';
 import { openPage } from '../parts/open-page.ts';
-import { bindShortcuts, type Shortcut } from '../parts/shortcuts.ts';
+import { bindShortcuts, focusSearch, type Shortcut } from '../parts/shortcuts.ts';
 import { sharedState } from '../parts/state.ts';
 import { toggleTheme } from '../parts/theme.ts';
 import { audit } from './audit/audit.ts';
-import { banner } from './banner/banner.ts';
+import { banner } from './banner.ts';
+import { bugs } from './bugs/bugs.ts';
+import { tabs } from '../parts/tabs.ts';
 import { filterBar } from './filter-bar/filter-bar.ts';
-import { findings } from './findings/findings.ts';
 import { gaps } from './gaps/gaps.ts';
-import { grid } from './grid/grid.ts';
-import type { Context, CreatePanel } from './panel.ts';
+import type { Context } from './panel.ts';
 import { shownRuns } from './shown.ts';
-import { first, unfiltered } from './state.ts';
+import { filters, first, unfiltered } from './state.ts';
 import { table } from './table/table.ts';
 import { trends } from './trends/trends.ts';
 import { versions } from './versions/versions.ts';
-
-const panels: readonly CreatePanel[] = [banner, audit, findings, filterBar, grid, trends, versions, gaps, table];
+import { fill } from '../parts/dom.ts';
 
 /** Everything that the mouse can do has a key; `?` lists them. */
 const shortcuts: readonly Shortcut<Context>[] = [
-  { keys: ['1'], does: 'findings', act: ({ state }) => state.set({ at: 'findings' }) },
-  { keys: ['2'], does: 'results by night', act: ({ state }) => state.set({ at: 'grid' }) },
+  { keys: ['1'], does: 'bugs', act: ({ state }) => state.set({ at: 'findings' }) },
+  { keys: ['2'], does: 'guarantees', act: ({ state }) => state.set({ at: 'audit' }) },
   { keys: ['3'], does: 'trends', act: ({ state }) => state.set({ at: 'trends' }) },
   { keys: ['4'], does: 'all runs', act: ({ state }) => state.set({ at: 'runs' }) },
-  {
-    keys: ['g'],
-    does: 'focus the results grid',
-    act: () => document.querySelector<HTMLElement>('.cell[tabindex="0"]')?.focus(),
-  },
-  { keys: ['←', '↑', '→', '↓'], does: 'move between cells; Enter opens one' },
-  { keys: ['/'], does: 'search the runs', act: () => document.querySelector<HTMLElement>('#filter-text')?.focus() },
+  { keys: ['/'], does: 'search the runs', act: ({ state }) => focusSearch(state, 'runs') },
   { keys: ['x'], does: 'clear all filters', act: ({ state }) => state.set(unfiltered) },
   { keys: ['d'], does: 'toggle the dark theme', act: toggleTheme },
-  { keys: ['Escape'], does: 'close the open run or cell', act: ({ state }) => state.set({ cell: '', run: '' }) },
+  { keys: ['Escape'], does: 'close the open run', act: ({ state }) => state.set({ run: '' }) },
 ];
+
+/** For the links of earlier releases. */
+const formerPlaces: Readonly<Record<string, string>> = { grid: 'runs', finding: 'findings' };
 
 openPage(async (payload, main) => {
   const data = await decodeIndex(payload);
-  const state = sharedState({ first });
+  const state = sharedState({ first, fit: view => ({ ...view, at: formerPlaces[view.at.split('-')[0] ?? ''] ?? view.at }) });
   const context: Context = { data, state, shown: shownRuns(data, state) };
   main.classList.add('index');
-  main.replaceChildren(...panels.map(create => create(context)).filter(panel => panel !== null));
+  const shared = filterBar(context);
+  const groups = [
+    { title: 'Guarantees', panels: [audit(context)] },
+    { title: 'Runs', shared, panels: [table(context)] },
+    { title: 'Trends', shared, panels: [trends(context), versions(context)] },
+    { title: 'Never tested', panels: [gaps(context)] },
+  ];
+  const isAboutRuns = state.view.run !== '' || filters.some(name => state.view[name] !== '');
+  fill(main, banner(context), bugs(context), ...tabs(groups, state, isAboutRuns ? 'Runs' : undefined));
   bindShortcuts(shortcuts, context);
   return state;
 });

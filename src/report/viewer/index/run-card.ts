@@ -9,6 +9,7 @@ import { combinationName } from '../../many-runs/words.ts';
 import { command } from '../parts/copy.ts';
 import { element } from '../parts/dom.ts';
 import { verdictWord } from './verdict-mark.ts';
+import { withLog } from '../parts/text.ts';
 
 export function runCard(data: IndexData, run: IndexRun): HTMLElement {
   const { verdict, reasons, reasonsLeftOut, startedAt, path, seed, report, reproduce } = run;
@@ -28,7 +29,7 @@ export function runCard(data: IndexData, run: IndexRun): HTMLElement {
     element(
       'ul',
       { class: 'reasons' },
-      ...reasons.map(reason => element('li', {}, showForeign(reason, 400))),
+      ...reasons.map(reason => element('li', {}, ...withLog(reason))),
       reasonsLeftOut === 0 ? null : element('li', {}, `${reasonsLeftOut} more in verdict.json`),
     ),
     element('p', { class: 'facts' }, showForeign(factsOf(run), 400)),

@@ -1,15 +1,10 @@
 /**
  * Which runs pass the filters. All panels below the filters ask here, so they always show the same runs.
  */
-import type { IndexData, IndexFinding, IndexRun } from '../../many-runs/data.ts';
+import type { IndexData, IndexRun } from '../../many-runs/data.ts';
 import { combinationName } from '../../many-runs/words.ts';
 import { remembered } from '../parts/remembered.ts';
 import { filters, type State, type View } from './state.ts';
-
-/** The name of a finding in links. */
-export function findingName({ signature, system }: IndexFinding): string {
-  return `${signature} on ${system}`;
-}
 
 /** The result is the same array as long as the filters are the same. */
 export function shownRuns(data: IndexData, state: State): () => readonly IndexRun[] {
@@ -22,14 +17,15 @@ export function shownRuns(data: IndexData, state: State): () => readonly IndexRu
 function select(data: IndexData, view: View, textOf: (at: number) => string): readonly IndexRun[] {
   const { finding, text } = view;
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
-  const found = finding === '' ? null : new Set(data.findings.find(each => findingName(each) === finding)?.runs ?? []);
-  return data.runs.filter(({ verdict, combination, night }, at) => {
+  // Earlier releases named a finding by its signature and system.
+  const bug = data.overview.bugs.findIndex(({ id, signatures, system }) => id === finding || signatures.some(each => finding.startsWith(`${each} on ${system}`)));
+  return data.runs.filter(({ verdict, combination, night, findings }, at) => {
     const facts = { verdict, ...data.combinations[combination], night: data.nights[night] };
     return (
       (['verdict', 'system', 'workload', 'nemesis', 'night'] as const).every(
         name => view[name] === '' || view[name] === facts[name],
       ) &&
-      (found === null || found.has(at)) &&
+      (finding === '' || findings.includes(bug)) &&
       words.every(word => textOf(at).includes(word))
     );
   });
@@ -37,7 +33,7 @@ function select(data: IndexData, view: View, textOf: (at: number) => string): re
 
 function searchedText(data: IndexData, run: IndexRun): string {
   const about = data.combinations[run.combination];
-  const found = run.findings.map(at => data.findings[at]?.title ?? '');
+  const found = run.findings.map(at => data.overview.bugs[at]?.title ?? '');
   const { verdict, seed, path, setup, startedAt, reasons } = run;
   return [verdict, seed, path, setup, startedAt, about && combinationName(about), ...reasons, ...found]
     .join('\n')

@@ -7,8 +7,6 @@ import type { SharedState } from '../parts/state.ts';
 export const first = {
   /** The panel that a link leads to; "" for none. */
   at: '',
-  /** The cell of the grid whose runs are listed; see `cellName`. */
-  cell: '',
   /** Path of the run that is open in the table. */
   run: '',
   /** Filters of the runs in all panels; "" shows all. */
@@ -17,7 +15,7 @@ export const first = {
   workload: '',
   nemesis: '',
   night: '',
-  /** See `findingName`. */
+  /** The id of a bug. */
   finding: '',
   /** Words that must occur in what is known of a run. */
   text: '',

@@ -57,3 +57,12 @@ function helpDialog(shortcuts: readonly Pick<Shortcut<never>, 'keys' | 'does'>[]
   dialog.append(button('close', () => dialog.close()));
   return dialog;
 }
+
+/** `at` is a panel of the tab with the search field. The tab opens in the next frame, but the reader types now. */
+export function focusSearch(state: { set(patch: { at: string }): void }, at: string): void {
+  const field = document.querySelector<HTMLElement>('#filter-text');
+  const hidden = field?.closest('.in-other-tab');
+  if (hidden) state.set({ at });
+  hidden?.classList.remove('in-other-tab');
+  field?.focus();
+}

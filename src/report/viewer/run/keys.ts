@@ -2,7 +2,7 @@
  * Keyboard shortcuts of the page of a run. Everything that the mouse can do has a key; `?` lists them.
  */
 import { countBelow } from '../../../base/bisect.ts';
-import type { Shortcut } from '../parts/shortcuts.ts';
+import { focusSearch, type Shortcut } from '../parts/shortcuts.ts';
 import { toggleTheme } from '../parts/theme.ts';
 import { pan, resetSpan, zoom } from './chart/show-span.ts';
 import { anomaliesOf, showAnomaly } from './operations/anomalies.ts';
@@ -20,11 +20,7 @@ export const shortcuts: readonly Shortcut<Context>[] = [
   { keys: ['p', 'k'], does: 'previous operation', act: context => selectNext(context, -1) },
   { keys: ['a'], does: 'next anomaly', act: context => showNextAnomaly(context, 1) },
   { keys: ['A'], does: 'previous anomaly', act: context => showNextAnomaly(context, -1) },
-  {
-    keys: ['/'],
-    does: 'search the operations',
-    act: () => document.querySelector<HTMLElement>('#filter-text')?.focus(),
-  },
+  { keys: ['/'], does: 'search the operations', act: ({ state }) => focusSearch(state, 'lanes') },
   { keys: ['d'], does: 'toggle the dark theme', act: toggleTheme },
   { keys: ['Escape'], does: 'clear the selection', act: ({ state }) => state.set({ operation: null }) },
 ];

@@ -6,10 +6,11 @@
  */
 import { assertionsFunction } from '../../../history/own-tests/assertions.ts';
 import { decodeReport } from '../../page/decode.ts';
-import { element } from '../parts/dom.ts';
+import { fill } from '../parts/dom.ts';
 import { openPage } from '../parts/open-page.ts';
 import { bindShortcuts } from '../parts/shortcuts.ts';
-import { viewLink } from '../parts/state.ts';
+import { tabs } from '../parts/tabs.ts';
+import { checks } from './finding/checks.ts';
 import { hatchPattern } from './chart/hatch.ts';
 import { convergence } from './convergence/convergence.ts';
 import { counterexample } from './counterexample/counterexample.ts';
@@ -32,33 +33,10 @@ import type { Context, CreatePanel } from './panel.ts';
 import { properties } from './properties.ts';
 import { setup } from './setup/setup.ts';
 import { staleness } from './staleness/staleness.ts';
-import { createState, type State } from './state.ts';
+import { createState } from './state.ts';
 import { table } from './table/table.ts';
 import { throughput } from './throughput/throughput.ts';
 import { timeline } from './timeline/timeline.ts';
-
-const panels: readonly CreatePanel[] = [
-  crashState,
-  neighbours,
-  counterexample,
-  properties,
-  timeline,
-  nodes,
-  errors,
-  throughput,
-  latency,
-  faults,
-  lanes,
-  detail,
-  convergence,
-  staleness,
-  latencyDistribution,
-  messages,
-  logs,
-  table,
-  files,
-  setup,
-];
 
 /** A system whose tests run by themselves has no client that we know of. */
 const ofClients: ReadonlySet<CreatePanel> = new Set([throughput, latency, lanes, detail, latencyDistribution, table]);
@@ -71,19 +49,26 @@ openPage(async (payload, main) => {
     state.set({ anomaly: Math.max(0, anomalyOfCase(report, state.view.case)) });
   const context: Context = { report, state };
   const hasClients = report.operations.functions.some(name => name !== assertionsFunction);
-  const shown = panels
-    .filter(create => hasClients || !ofClients.has(create))
-    .map(create => create(context))
-    .filter(panel => panel !== null);
-  main.replaceChildren(finding(context), contents(shown, state), ...shown, hatchPattern());
+  const panels = (...all: readonly CreatePanel[]): readonly (HTMLElement | null)[] =>
+    all.filter(create => hasClients || !ofClients.has(create)).map(create => create(context));
+  const shared = timeline(context);
+  const groups = [
+    { title: 'Evidence', panels: panels(crashState, checks, neighbours, counterexample, properties, convergence, staleness) },
+    { title: 'Timeline', panels: [shared, ...panels(nodes, throughput, latency, faults, latencyDistribution)] },
+    { title: 'Operations', shared, panels: panels(errors, lanes, table) },
+    { title: 'Logs', shared, panels: panels(logs, messages) },
+    { title: 'Setup', panels: panels(setup, files) },
+  ];
+  fill(main, finding(context), ...tabs(groups, state, firstTab(context)), ...panels(detail), hatchPattern());
   bindShortcuts(shortcuts, context);
   return state;
 });
 
-/** Links to the panels, below the verdict. */
-function contents(shown: readonly HTMLElement[], state: State): HTMLElement {
-  const links = shown.flatMap(({ id, firstElementChild: title }) =>
-    title?.tagName === 'H2' ? [viewLink(state, { at: id }, title.firstChild?.textContent ?? '')] : [],
-  );
-  return element('nav', { class: 'contents flow screen-only', 'aria-label': 'on this page' }, ...links);
+/** A link may name a filter or a time, and no panel. The evidence for a crash is in the logs. */
+function firstTab({ report }: Context): string {
+  if (/[#&](f|key|node|outcome|process|text|group)=/.test(location.hash)) return 'Operations';
+  if (/[#&](anomaly|case|order|step|axis)=/.test(location.hash)) return 'Evidence';
+  if (/[#&](from|to)=/.test(location.hash)) return 'Timeline';
+  const { crashed, crashState: state } = report.data.run?.facts ?? {};
+  return crashed && !state ? 'Logs' : 'Evidence';
 }

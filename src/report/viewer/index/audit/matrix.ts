@@ -38,7 +38,7 @@ function cellPart(cell: AuditCell, report: AuditReport, data: IndexData): HTMLEl
     'td',
     { 'data-state': state, 'data-tone': tone, title: words },
     ...(href ? [element('a', { href }, ...content)] : content),
-    was && was !== 'untested' && element('span', { class: 'tag' }, `was ${was}`),
+    was && was !== 'untested' && state !== 'untested' && element('span', { class: 'tag' }, `was ${was}`),
   );
 }
 

@@ -10,7 +10,7 @@ import { gravestFirst } from '../../../verdicts.ts';
 import { button, element, select } from '../../parts/dom.ts';
 import { boundField } from '../../parts/state.ts';
 import type { Context } from '../panel.ts';
-import { findingName } from '../shown.ts';
+import { titleOfRow } from '../../../overview/words.ts';
 import { filters, type State, unfiltered } from '../state.ts';
 
 export function filterBar(context: Context): HTMLElement | null {
@@ -47,7 +47,7 @@ type Name = Exclude<(typeof filters)[number], 'text'>;
 type Choice = Parameters<typeof select>[1][number];
 
 function choicesOf(data: IndexData): readonly (readonly [Name, readonly Choice[]])[] {
-  const { combinations, runs, nights, findings } = data;
+  const { combinations, runs, nights, overview } = data;
   const occurs = new Set(runs.map(({ verdict }) => verdict));
   return [
     ['verdict', plain(gravestFirst.filter(verdict => occurs.has(verdict)))],
@@ -57,7 +57,7 @@ function choicesOf(data: IndexData): readonly (readonly [Name, readonly Choice[]
     ['night', nights.toReversed().map(night => ({ value: night, label: nightLabel(night) }))],
     [
       'finding',
-      findings.map(finding => ({ value: findingName(finding), label: `${finding.title} on ${finding.system}` })),
+      overview.bugs.map(row => ({ value: row.id, label: titleOfRow(row, overview) })),
     ],
   ];
 }

@@ -9,7 +9,7 @@ import { combinationName } from '../../../many-runs/words.ts';
 import { element, fill } from '../../parts/dom.ts';
 import { frame } from '../../parts/frame.ts';
 import { whenVisible } from '../../parts/when-visible.ts';
-import { type Context, placeName } from '../panel.ts';
+import { type Context } from '../panel.ts';
 import { filters } from '../state.ts';
 import { chart } from './chart.ts';
 
@@ -30,7 +30,7 @@ export function trends(context: Context): HTMLElement | null {
     };
     const node = element(
       'div',
-      { class: 'trend', id: placeName('trend', combinationName(about)) },
+      { class: 'trend', id: `trend-${combinationName(about).replaceAll(/\W+/g, '-')}` },
       title(about),
       charts,
     );

@@ -16,7 +16,8 @@ export function counterexample(context: Context): HTMLElement | null {
   const { report, state } = context;
   const undecided = undecidedCheckers(report.data.results);
   if (anomaliesOf(report).length > 0) return explorer(context, undecided);
-  if (undecided.length === 0) return null;
+  // A crash ends the run, so of course the checkers had too little.
+  if (undecided.length === 0 || report.data.run?.facts.crashed) return null;
   const hadNoData = report.data.results.every(result => result.validity !== 'unknown' || result.reason === 'no-data');
   const words = report.data.results.some(({ properties = [] }) => properties.length > 0)
     ? { title: 'Not everything was tested', hint: 'Some required events never occurred, so this is not a pass.' }

@@ -10,10 +10,13 @@ import type { Context } from '../panel.ts';
 import type { ListedCase } from './cases.ts';
 import { findingPicture, nameWidthFor } from './picture.ts';
 import { findingScene } from './scene.ts';
+import { waterfall } from './waterfall.ts';
 
 /** The likeliest causes; more would hide the operations. */
 const mostFaults = 2;
 const longestWords = 24;
+/** Below these, the rows of the nodes cannot be read. */
+const [leastRoom, leastScale] = [560, 0.85];
 
 /** `leads, term 3`; "" for a node that did not believe that it led. */
 function roleAt(roles: ReportData['roles'], node: string, index: number): string {
@@ -63,6 +66,7 @@ export function casePicture(
     heal: heal?.index ?? null,
     room: room - nameWidthFor(data.header.nodes),
   });
+  if (room < Math.max(leastRoom, leastScale * (scene.width + nameWidthFor(data.header.nodes)))) return waterfall(scene, room);
   const moment = Math.min(...causes.map(({ end }) => end ?? last), last);
   return findingPicture(scene, {
     hasTimes: data.hasTimes,

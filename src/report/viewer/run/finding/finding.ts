@@ -1,5 +1,5 @@
 /**
- * The first screen: the gravest finding in words and as a picture, what else was found, what was tested, and what to do next.
+ * The first screen: the gravest finding in words and as a picture, and one command.
  */
 import type { Claim } from '../../../../diagnosis/finding.ts';
 import { isNew } from '../../../../verdict/quarantine.ts';
@@ -9,78 +9,52 @@ import { problems } from '../../../problems.ts';
 import { verdicts } from '../../../verdicts.ts';
 import { command } from '../../parts/copy.ts';
 import { element, fill } from '../../parts/dom.ts';
-import { pageButtons } from '../../parts/page-buttons.ts';
+import { pageMenu } from '../../parts/page-buttons.ts';
 import { type Definition, definitions } from '../../parts/pairs.ts';
 import { sentence } from '../counterexample/sentence.ts';
 import { bindOperations } from '../operations/point.ts';
 import type { Context } from '../panel.ts';
 import { casePicture } from './case-picture.ts';
 import { type ListedCase, shownCase } from './cases.ts';
-import { chips } from './chips.ts';
+import { withLog } from '../../parts/text.ts';
 import { imageButtons } from './image-buttons.ts';
 import { incidentLine } from './incident.ts';
 import { otherCases } from './others.ts';
-import { runFacts } from './run-facts.ts';
+import { commitInWords } from '../../../../base/commit.ts';
 
 export function finding(context: Context): HTMLElement {
   const { report, state } = context;
   const { data } = report;
   const verdict = labelOf(data.verdict);
   const place = element('div', { class: 'case' });
+  const incident = element('div', {});
+  const overview = data.files?.audit && element('a', { href: data.files.audit }, 'audit page');
+  const facts = [data.verdict.cause, data.title, data.run?.host.commit && `commit ${commitInWords(data.run.host)}`];
   const header = element(
     'header',
     { id: 'verdict', class: `banner ${verdicts[verdict].tone}` },
+    pageMenu(data.markdown, ...imageButtons(context, place)),
     element('p', { class: 'word' }, verdict.toUpperCase()),
     place,
-    ...problems(data).flatMap(complaint),
-    chips(data),
-    ...runFacts(data).map(text => element('p', { class: 'facts' }, showForeign(text, 1000))),
-    element(
-      'p',
-      { class: 'actions' },
-      ...command(data.reproduce),
-      ...imageButtons(context, place),
-      ...pageButtons(data.markdown),
-      data.files?.audit && element('a', { href: data.files.audit, class: 'screen-only' }, 'audit page'),
-    ),
+    ...problems(data).flatMap(text => withLog(text, { class: 'complaint' })),
+    element('p', { class: 'actions' }, ...command(data.reproduce)),
+    incident,
+    shownCase(context) && otherCases(context),
+    ...(data.verdict.scope ?? []).map(text => element('p', { class: 'facts' }, showForeign(text, 1000))),
+    element('p', { class: 'facts' }, showForeign(facts.filter(Boolean).join(' · '), 600), overview && ' · ', overview),
   );
   bindOperations(context, header);
   let width = 0;
   const show = (): void => {
     width = place.clientWidth;
-    const hadFocus = place.querySelector('.others :focus') !== null;
     fill(place, ...contentOf(context, width));
-    fitPicture(place);
-    showWrongAnswer(place, '.finding-picture .wrong');
-    const current = place.querySelector<HTMLElement>('.others [aria-current="true"]');
-    current?.closest('details')?.setAttribute('open', '');
-    if (hadFocus) current?.focus();
+    fill(incident, incidentLine(context));
   };
   state.watch(['case'], show);
   new ResizeObserver(() => {
     if (place.clientWidth !== width) show();
   }).observe(header);
   return header;
-}
-
-/** The lines after the first are those of a log or a stack trace, and stay lines. */
-function complaint(text: string): readonly HTMLElement[] {
-  const [first, ...lines] = text.split('\n').map(line => showForeign(line, 1000));
-  const block = lines.length === 0 ? [] : [element('pre', { class: 'log-lines' }, lines.join('\n'))];
-  return [element('p', { class: 'complaint' }, first ?? ''), ...block];
-}
-
-/** Smaller text cannot be read. */
-const leastScale = 0.6;
-
-/** On a narrow screen the picture shrinks, so that the operations that prove the violation are seen together. */
-function fitPicture(place: HTMLElement): void {
-  const picture = place.querySelector('.finding-picture');
-  const [width, height] = ['width', 'height'].map(name => Number(picture?.getAttribute(name)));
-  if (!picture || !width || !height || width <= place.clientWidth) return;
-  const scale = Math.max(leastScale, place.clientWidth / width);
-  picture.setAttribute('width', String(Math.floor(width * scale)));
-  picture.setAttribute('height', String(Math.floor(height * scale)));
 }
 
 /** A picture that is wider than the window is scrolled to what went wrong. */
@@ -90,31 +64,19 @@ export function showWrongAnswer(place: HTMLElement, selector: string): void {
 }
 
 /** Without a width there is no picture yet. */
-function contentOf(context: Context, width: number): readonly (HTMLElement | null)[] {
+function contentOf(context: Context, width: number): readonly (Element | null)[] {
   const { report } = context;
   const shown = shownCase(context);
   const title = shown && `${isNew(shown.finding) ? '' : 'Known: '}${shown.finding.title}`;
   const heading = element('h1', {}, showForeign(title ?? report.data.verdict.title, 300));
-  if (!shown) return [heading, incidentLine(context)];
+  if (!shown) return [heading];
   const picture = width === 0 ? null : casePicture(context, shown, width);
   return [
     heading,
     sentence(shown.sentences.join('\n'), report.operations.length),
     claims(shown),
-    picture && scrolling(picture),
-    incidentLine(context),
-    otherCases(context),
+    picture,
   ];
-}
-
-/** The names of the nodes stay in place while the rest scrolls. */
-function scrolling(picture: SVGSVGElement): HTMLElement {
-  const frame = element('div', { class: 'scroll' }, picture);
-  frame.addEventListener('scroll', () => {
-    const scale = picture.width.baseVal.value / picture.viewBox.baseVal.width;
-    frame.style.setProperty('--scrolled', `${frame.scrollLeft / scale}px`);
-  });
-  return frame;
 }
 
 function claims({ expected, actual }: ListedCase): HTMLElement | null {

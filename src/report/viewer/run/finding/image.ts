@@ -69,12 +69,10 @@ function withOwnStyles(picture: SVGSVGElement): SVGSVGElement {
     const style = getComputedStyle(originals[at] as SVGElement);
     for (const name of drawnProperties) node.setAttribute(name, style.getPropertyValue(name));
   }
-  // It only hides what scrolls behind the names.
-  copy.querySelector('.names rect')?.remove();
   return copy;
 }
 
-function wrapped(text: string, width: number): readonly string[] {
+export function wrapped(text: string, width: number): readonly string[] {
   const lines = [''];
   for (const word of text.split(' ')) {
     const longer = `${lines.at(-1)} ${word}`.trim();

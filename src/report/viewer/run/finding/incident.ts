@@ -23,7 +23,7 @@ export function incidentLine(context: Context): HTMLElement | null {
   const view = logView(incident);
   return element(
     'p',
-    { class: 'incident flow' },
+    { class: 'incident actions links' },
     element(
       'span',
       {},

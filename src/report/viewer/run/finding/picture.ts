@@ -32,8 +32,6 @@ export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGEleme
   const { width, height, rows, faults, cuts, healed } = scene;
   const nameWidth = nameWidthFor(rows.map(({ node }) => node));
   const size = { width: nameWidth + width, height: height + 8 };
-  // Longer names would leave no room in a narrow window if they stayed in place.
-  const namesStay = nameWidth <= 1.5 * usualNameWidth;
   return svg(
     'svg',
     {
@@ -55,13 +53,8 @@ export function findingPicture(scene: FindingScene, labels: Labels): SVGSVGEleme
       ...scene.bars.map(operation),
       ...faults.map(fault => faultLabel(fault, labels)),
     ),
-    svg(
-      'g',
-      { class: namesStay ? 'names' : undefined },
-      namesStay && svg('rect', { width: nameWidth, height: size.height }),
-      svg('text', { class: 'scale', x: 0, y: 14 }, 'not to scale'),
-      ...rows.flatMap(row => nameOf(row, labels.roleOf(row.node))),
-    ),
+    svg('text', { class: 'scale', x: 0, y: 14 }, 'not to scale'),
+    ...rows.flatMap(row => nameOf(row, labels.roleOf(row.node))),
   );
 }
 

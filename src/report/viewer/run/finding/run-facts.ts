@@ -14,7 +14,6 @@ export function runFacts(data: ReportData): readonly string[] {
   return [
     [title, ...faults, ...images, `ordeal ${ordeal}`].join(' · '),
     size(data),
-    ...(data.verdict.scope ?? []),
     ...[...notes, ...(run?.facts.notes ?? [])].map(note => `Note: ${note}`),
     ...(leftOut.values > 0
       ? [`${countOf(leftOut.values, 'long value')} truncated; the history has them in full.`]

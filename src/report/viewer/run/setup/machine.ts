@@ -9,7 +9,7 @@ import { dataTable, tableRow } from '../../parts/table.ts';
 import { block } from './block.ts';
 
 export function machineBlock({ run, ordeal, header }: ReportData): HTMLElement | null {
-  const { ordeal: runBy, memoryBytes, ...host } = run?.host ?? {};
+  const { ordeal: runBy, memoryBytes, isDirty, ...host } = run?.host ?? {};
   return block(
     'Environment',
     pairs([
@@ -17,6 +17,7 @@ export function machineBlock({ run, ordeal, header }: ReportData): HTMLElement |
       ['runtime', run?.environment?.runtime],
       ['Docker Engine', run?.environment?.engine],
       ...Object.entries(host).map((pair): Pair => pair),
+      ['tracked files', isDirty ? 'changed since the commit' : null],
       ['memory', typeof memoryBytes === 'number' ? `${(memoryBytes / 1024 ** 3).toFixed(1)} GiB` : null],
       ['run by', runBy === undefined ? null : `ordeal ${runBy}`],
       ['report by', `ordeal ${ordeal}`],

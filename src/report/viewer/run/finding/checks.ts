@@ -1,5 +1,5 @@
 /**
- * What else is known about a run, each fact in a few words.
+ * What each checker said, and what was tested.
  */
 import { countOf, showCount, showPercent } from '../../../../base/text.ts';
 import type { CheckResult } from '../../../../checker/checker.ts';
@@ -7,17 +7,17 @@ import type { ReportData } from '../../../data.ts';
 import { showDuration, showForeign } from '../../../format.ts';
 import { markOf } from '../../../verdicts.ts';
 import { element } from '../../parts/dom.ts';
+import { frame } from '../../parts/frame.ts';
+import type { Context } from '../panel.ts';
+import { runFacts } from './run-facts.ts';
 
-export function chips(data: ReportData): HTMLElement {
-  return element(
-    'ul',
-    { class: 'chips flow plain-list' },
-    ...data.results.filter(({ isMeasure }) => !isMeasure).map(resultChip),
-    ...measured(data).map(text => element('li', {}, text)),
-  );
+export function checks({ report: { data }, state }: Context): HTMLElement {
+  const results = data.results.filter(({ isMeasure }) => !isMeasure).map(resultLine);
+  const facts = [...measured(data), ...runFacts(data)].map(text => element('p', { class: 'facts' }, showForeign(text, 1000)));
+  return frame({ id: 'checks', title: 'Checks', state }, element('ul', { class: 'plain-list' }, ...results), ...facts);
 }
 
-function resultChip(result: CheckResult): HTMLElement {
+function resultLine(result: CheckResult): HTMLElement {
   const { checker, validity, summary } = result;
   return element(
     'li',

@@ -7,10 +7,8 @@ import { type Child, element } from '../../parts/dom.ts';
 import { logView } from '../../parts/log-view.ts';
 import { hashOf } from '../../parts/state.ts';
 
-const mostAtOnce = 5;
-
 /** `page` is the address of the run's report, if it has one. */
-export function leadsPart({ incident, leads }: AuditFinding, page: string | null): HTMLElement | null {
+export function leadsPart({ incident, leads }: Pick<AuditFinding, 'incident' | 'leads'>, page: string | null): HTMLElement | null {
   if (!incident || !leads) return null;
   const link = (words: string, moment?: number): Child =>
     page === null
@@ -25,20 +23,12 @@ export function leadsPart({ incident, leads }: AuditFinding, page: string | null
       element('code', {}, showForeign(lead.text, 400)),
     ),
   );
-  const rest = items.splice(mostAtOnce);
-  const summary =
-    countOf(rest.length, 'more lead') + (leads.more > 0 ? `; at least ${leads.more} others are not listed` : '');
   return element(
     'div',
     { class: 'leads' },
-    element(
-      'p',
-      {},
-      `It first went wrong ${incidentInWords(incident)}. `,
-      page !== null && link('Logs at the incident'),
-    ),
+    element('p', {}, `It first went wrong ${incidentInWords(incident)}.`),
     element('p', {}, showForeign(leadsHeading(leads), 400)),
     items.length > 0 && element('ul', {}, ...items),
-    rest.length > 0 && element('details', {}, element('summary', {}, summary), element('ul', {}, ...rest)),
+    leads.more > 0 && element('p', {}, `At least ${countOf(leads.more, 'more lead')} not listed.`),
   );
 }

@@ -1,0 +1,62 @@
+/** The history of nights: what each job tested, and what it showed of each bug. It has facts only; see `status.ts` for their meaning. */
+import { z } from 'zod';
+import { fingerprintSchema } from '../../base/fingerprint-schema.ts';
+import { bugStateSchema } from '../bugs.ts';
+import { buildSchema } from '../build-schema.ts';
+
+const text = z.string();
+const texts = z.array(text).readonly();
+const count = z.int().nonnegative();
+
+const job = z.object({
+  id: text,
+  at: text.describe('when its last run began'),
+  night: text.describe('the date on which its night began'),
+  build: buildSchema,
+  systems: texts.describe('those for which a run came to a result'),
+});
+
+const result = z.object({
+  seen: count.describe('runs that showed it'),
+  tested: count.describe('runs that could have shown it'),
+  state: z.enum([...bugStateSchema.shape.state.options, 'failing', 'not claimed']),
+  setups: z
+    .record(text, z.tuple([count, count]))
+    .optional()
+    .describe('by workload and nemesis: the runs with it, and those without it that were long enough'),
+  replays: z.array(z.object({ plan: text, clean: count, needed: count })).optional().describe('the evidence for a fix so far'),
+});
+
+const bug = z.object({
+  id: text,
+  title: text,
+  system: text.describe('empty for a bug on file'),
+  symptoms: texts.describe('the most severe first'),
+  fingerprint: fingerprintSchema.optional(),
+  trigger: texts,
+  isTriggerConfirmed: z.boolean(),
+  sentences: texts,
+  seenIn: z
+    .object({ setups: texts, workloads: texts, families: texts, kinds: texts, checker: text, lengthMs: z.number() })
+    .optional()
+    .describe('for a bug that is not on file'),
+  file: z
+    .object({
+      name: text,
+      plans: texts,
+      causes: z.array(z.object({ trigger: texts, symptoms: texts, fingerprint: fingerprintSchema.exactOptional() })),
+      isClosed: z.boolean(),
+      rate: z.number(),
+      owner: text.optional(),
+      issue: text.optional(),
+    })
+    .optional(),
+  results: z.record(text, result).describe('by the id of the job'),
+});
+
+export const nightsSchema = z.object({ jobs: z.array(job).describe('the oldest first'), bugs: z.array(bug) });
+
+export type Nights = z.infer<typeof nightsSchema>;
+export type NightJob = z.infer<typeof job>;
+export type TrackedBug = z.infer<typeof bug>;
+export type BugResult = z.infer<typeof result>;

@@ -1,0 +1,87 @@
+/** Joins some jobs with the history of nights, and makes one row for each bug. */
+import { shortCommit } from '../../base/commit.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { enumerate } from '../../base/text.ts';
+import { severityOf } from '../../diagnosis/signature.ts';
+import type { ListedBug } from '../../journal/bugs.ts';
+import { mergeBuilds } from '../../journal/build-schema.ts';
+import { readNights, withOnlyJobs } from '../../journal/nights/file.ts';
+import type { NightJob, Nights } from '../../journal/nights/schema.ts';
+import { type BugStanding, bugStandings, isSeen, nightsUpTo, statuses } from '../../journal/nights/status.ts';
+import { lastingName, trackFile } from '../../journal/nights/track.ts';
+import { isJudged } from '../many-runs/cells.ts';
+import { undated } from '../many-runs/data.ts';
+import { nightOf } from '../many-runs/night.ts';
+import type { JobFacts, ReadRun } from '../many-runs/rows.ts';
+import { enterJob } from './enter-job.ts';
+import { nightOfJob, rowOf } from './row.ts';
+import type { Overview } from './schema.ts';
+
+export interface OverviewOptions {
+  /** The file with the history. */
+  readonly nightsFile?: string | undefined;
+  /** Today's bug files. They add names and owners, and change no verdict. */
+  readonly onFile?: readonly ListedBug[];
+  /** Receives the history with these jobs in it. */
+  readonly onNights?: ((nights: Nights) => void) | undefined;
+}
+
+/** A bug without a file has no row after so many nights without it. */
+const longestAbsence = 30;
+
+/** `runsOf` has the runs of each row. */
+export function overviewOf(
+  given: readonly JobFacts[],
+  { nightsFile, onFile = [], onNights }: OverviewOptions = {},
+): { readonly overview: Overview; readonly runsOf: readonly ReadonlySet<ReadRun>[] } {
+  const { nights: stored, problem } = readNights(nightsFile);
+  const telling = given.filter(({ runs, states = [] }) => runs.length + states.length > 0).toSorted(byTime);
+  const facts = new Map(telling.map(each => [jobOf(each), each]));
+  // A job that is reported again replaces its entry.
+  const others = stored.jobs.filter(({ id }) => !telling.some(each => each.id === id));
+  const nights = { ...withOnlyJobs(stored, others), jobs: [...others, ...facts.keys()].toSorted(byTime) };
+  const sightings = new Map(Array.from(facts, ([job, own]) => [job, enterJob(nights, job, own)]));
+  onNights?.(nights);
+
+  const latest = [...facts.keys()].filter(({ night }, _, all) => night === all.at(-1)?.night);
+  const jobs = nightsUpTo(nights, latest);
+  const today = Array.from(groupBy(onFile, ({ name }) => name).values(), own => trackFile(nights, own, onFile));
+  const systems = new Set(telling.flatMap(({ runs }) => runs.map(({ about }) => lastingName(about.system))));
+  const current = nights.bugs.filter(bug =>
+    bug.file ? today.includes(bug) || latest.some(({ id }) => bug.results[id]) : systems.has(bug.system),
+  );
+  const states = latest.flatMap(job => facts.get(job)?.states ?? []);
+  const rows = bugStandings(current, jobs)
+    .toSorted(byUrgency)
+    .flatMap(standing => {
+      const results = standing.nights.flat().toReversed();
+      const seen = results.flatMap(({ job, bug }) => sightings.get(job)?.get(bug) ?? []);
+      const isShown = standing.bug.file ?? (seen.length > 0 || standing.nights.slice(-longestAbsence).some(isSeen));
+      return isShown ? { row: rowOf(standing, { seen, jobs, states }), runs: new Set(seen.map(({ run }) => run)) } : [];
+    });
+  const build = mergeBuilds((latest.length > 0 ? latest : given).map(each => each.build));
+  const isMissed = jobs.length === 1 && (nightsFile !== undefined || rows.some(({ row }) => row.status === 'new'));
+  const notes = [
+    problem ?? (isMissed && 'no history of earlier nights was found, so any bug that is not on file counts as new'),
+    build.otherCommits && `some of these runs tested another commit: ${enumerate(build.otherCommits.map(shortCommit), 3)}`,
+  ].filter(note => typeof note === 'string');
+  const dates = jobs.flatMap(night => night.slice(-1)).map(nightOfJob);
+  return { overview: { build, nights: dates, notes, bugs: rows.map(({ row }) => row) }, runsOf: rows.map(({ runs }) => runs) };
+}
+
+function jobOf({ id, at, build, runs }: JobFacts): NightJob {
+  const systems = new Set(runs.filter(isJudged).map(({ about }) => lastingName(about.system)));
+  return { id, at, night: nightOf(at) ?? undated, build, systems: [...systems] };
+}
+
+function byTime(one: Pick<NightJob, 'at'>, other: Pick<NightJob, 'at'>): number {
+  return one.at.localeCompare(other.at);
+}
+
+function byUrgency(one: BugStanding, other: BugStanding): number {
+  return (
+    Number(other.isFailing) - Number(one.isFailing) ||
+    statuses.indexOf(one.status) - statuses.indexOf(other.status) ||
+    severityOf(one.bug.symptoms[0] ?? '') - severityOf(other.bug.symptoms[0] ?? '')
+  );
+}

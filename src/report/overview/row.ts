@@ -1,0 +1,133 @@
+/** The row of one bug: why it has its status, and what to do next. */
+import { commitInWords, shortCommit } from '../../base/commit.ts';
+import { distinctTitle } from '../../base/fingerprint.ts';
+import { withoutUndefined } from '../../base/json-object.ts';
+import { shownPath } from '../../base/shown-path.ts';
+import { sum } from '../../base/sum.ts';
+import { countOf } from '../../base/text.ts';
+import type { BugState } from '../../journal/bugs.ts';
+import { commitSchema } from '../../journal/build-schema.ts';
+import type { NightJob } from '../../journal/nights/schema.ts';
+import { type BugStanding, isSeen, isTested } from '../../journal/nights/status.ts';
+import { appearancesInWords } from '../audit/words.ts';
+import { ordealCommand } from '../commands.ts';
+import type { Sighting } from './enter-job.ts';
+import type { BugRow, Overview } from './schema.ts';
+
+interface Evidence {
+  /** Those of the latest job come first. */
+  readonly seen: readonly Sighting[];
+  readonly jobs: readonly (readonly NightJob[])[];
+  /** Of the bugs on file, in the last night. */
+  readonly states: readonly BugState[];
+}
+
+export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): BugRow {
+  const { bug, status, isFailing, nights, arrival } = standing;
+  const { id, system, trigger, isTriggerConfirmed, file } = bug;
+  const sightings = nights.flat().filter(each => each.seen > 0);
+  const [first, last] = [sightings[0], sightings.at(-1)];
+  const [example] = seen;
+  const hadSystem = (job: NightJob): boolean => job.systems.includes(first?.bug.system || (job.systems[0] ?? ''));
+  const before = jobs.flat().filter(job => arrival && job.at < arrival.at && hadSystem(job));
+  const strip = nights.map((night, at) => {
+    const wasAbsent = night.length === 0 && first?.bug.seenIn && jobs[at]?.some(job => job.at < first.job.at && hadSystem(job));
+    return isSeen(night) ? 'x' : isTested(night) || wasAbsent ? 'o' : '-';
+  });
+  const good = lastGoodCommit(before, arrival);
+  const obstacle = states.findLast(({ name }) => name === file?.name)?.reason;
+  const since = good && arrival && isFailing && commitInWords(arrival.build);
+  return {
+    id,
+    status,
+    isFailing,
+    title: file ? bug.title : distinctTitle(bug),
+    system,
+    signatures: [...new Set(seen.map(({ signature }) => signature))],
+    trigger,
+    isTriggerConfirmed,
+    strip: strip.join(''),
+    reason: reasonOf(standing, { example, obstacle }) + (since ? ` It appeared after ${good}, by ${since}.` : ''),
+    sentences: sightings.findLast(each => each.bug.sentences.length > 0)?.bug.sentences ?? [],
+    details: example ? detailsOf(example) : [],
+    ...withoutUndefined({
+      name: file?.name,
+      owner: file?.owner,
+      issue: file?.issue,
+      first: first && nightOfJob(first.job),
+      last: last && nightOfJob(last.job),
+      run: example?.run.path,
+      incident: example?.partOf?.incident,
+      leads: example?.partOf?.leads,
+      next: nextStep(standing, example, good),
+    }),
+  };
+}
+
+export function nightOfJob({ night, build }: NightJob): Overview['nights'][number] {
+  return { night, ...commitSchema.parse(build) };
+}
+
+/** None if the bug came with uncommitted changes. */
+function lastGoodCommit(before: readonly NightJob[], arrival: NightJob | undefined): string | undefined {
+  const { commit: bad, isDirty } = arrival?.build ?? {};
+  const commits = before.flatMap(({ build }) => build.commit ?? []);
+  if (bad === undefined || (isDirty && commits.at(-1) === bad)) return undefined;
+  const good = commits.findLast(commit => commit !== bad);
+  return good && shortCommit(good);
+}
+
+function reasonOf(
+  { status, isFailing, nights, bug: { file } }: BugStanding,
+  { example, obstacle }: { readonly example: Sighting | undefined; readonly obstacle: string | undefined },
+): string {
+  const last = nights.at(-1) ?? [];
+  const [replays] = (last.at(-1)?.replays ?? []).toSorted((a, b) => a.clean / a.needed - b.clean / b.needed);
+  const runs = countOf(sum(last.map(({ seen }) => seen)), 'run');
+  const since = nights.slice(nights.findLastIndex(isSeen) + 1).flat();
+  const clean = replays
+    ? `${countOf(replays.clean, 'clean replay')} since it was last seen; a fix needs ${replays.needed}`
+    : `Absent from the last ${countOf(sum(since.map(({ tested }) => tested)), 'run')} that could have shown it`;
+  const until = example?.quarantinedUntil;
+  const excuse = until ? `quarantined until ${until}` : (file ?? example?.bug) ? 'accepted' : 'expected';
+  const shown = `Seen in ${runs}, and ${isFailing ? (file ? 'accepted since then' : 'not accepted') : excuse}.`;
+  const guess = example?.partOf?.isGuess ? ' Its workload was only guessed to apply.' : '';
+  return {
+    new: shown + guess,
+    returned: `It was fixed, and is back in ${runs}.`,
+    worse: 'It is much worse than when it was accepted.',
+    expired: `Seen in ${runs}, after the last day for which it was accepted.`,
+    'still failing': shown + guess,
+    rare: isSeen(last) ? shown : `${clean}.`,
+    known: shown,
+    'not seen': `${clean}.`,
+    'not tested': file ? `Not replayed, because ${obstacle ?? 'it was not on file yet'}.` : 'No run could have shown it.',
+    fixed: file?.isClosed ? `Closed${obstacle ? `; not replayed, because ${obstacle}` : ''}.` : `${clean}.`,
+    'not claimed': `Seen in ${runs}, where the store does not claim this guarantee.`,
+  }[status];
+}
+
+function detailsOf({ partOf, plan, run }: Sighting): readonly string[] {
+  const rate = partOf?.rate ?? plan?.rate;
+  const frequency = rate ? `; it fails in ${rate.failed} of ${countOf(rate.runs, 'run')}` : '';
+  return [
+    ...(run.about.planted ? ['the system has a planted bug'] : []),
+    ...(partOf ? appearancesInWords(partOf) : []),
+    ...(plan ? [`smallest plan: ${plan.size}${frequency}`] : []),
+  ];
+}
+
+function nextStep(standing: BugStanding, example: Sighting | undefined, good: string | undefined): BugRow['next'] {
+  const { bug, status, isFailing, arrival } = standing;
+  const name = bug.file?.name ?? (example && shownPath(example.run.path));
+  if (name === undefined || (status === 'fixed' && bug.file?.isClosed !== false)) return undefined;
+  if (status === 'fixed') return { label: 'Close it', command: ordealCommand('close', name) };
+  if (good !== undefined && status !== 'worse' && (isFailing || bug.file)) {
+    const bad = shortCommit(arrival?.build.commit ?? '');
+    return { label: 'Find the commit', command: ordealCommand('bisect', name, '--good', good, '--bad', bad) };
+  }
+  if (isFailing && !bug.file && !example?.partOf?.isGuess)
+    return { label: 'Find its cause and accept it', command: ordealCommand('accept', name) };
+  if (example?.plan) return { label: 'Run it again', command: example.plan.command };
+  return bug.file && { label: 'Check a fix', command: ordealCommand('close', name) };
+}

@@ -1,0 +1,98 @@
+/** The rows of bugs in words, for the page, the terminal and Markdown. */
+import { commitInWords, shortCommit } from '../../base/commit.ts';
+import { groupBy } from '../../base/group-by.ts';
+import { countOf, wrap } from '../../base/text.ts';
+import { showForeign } from '../format.ts';
+import { leadsInWords } from '../leads/words.ts';
+import { nightLabel } from '../many-runs/night.ts';
+import { markdownBlock, markdownLine, markdownRow, markdownText } from '../markdown/escape.ts';
+import type { BugRow, Overview } from './schema.ts';
+
+export const columnNames = ['Status', 'Bug', 'Trigger', 'First seen', 'Last seen', 'Nights', 'Owner'];
+
+/** `1 new bug, 2 still failing`. Null if no bug fails the result. */
+export function bugsHeadline({ bugs }: Overview): string | null {
+  const urgent = bugs.filter(({ isFailing, status }) => isFailing || status === 'returned');
+  const counts = Array.from(groupBy(urgent, ({ status }) => status), ([status, { length }]) => {
+    if (status === 'new' || status === 'rare') return countOf(length, `${status} bug`);
+    return `${countOf(length, 'bug')} ${status === 'worse' ? 'got worse' : status}`;
+  });
+  return counts.join(', ') || null;
+}
+
+export function buildInWords({ build }: Overview): readonly string[] {
+  const images = (build.images ?? []).map(({ name, digest }) => `${name} ${digest?.slice(0, 19) ?? ''}`);
+  return [...(build.commit === undefined ? [] : [`commit ${commitInWords(build)}`]), ...images.slice(0, 3)];
+}
+
+export function titleOfRow({ title, system }: BugRow, { bugs }: Overview): string {
+  return system !== '' && bugs.some(other => ![system, ''].includes(other.system)) ? `${title} on ${system}` : title;
+}
+
+export function triggerOfRow({ trigger, isTriggerConfirmed }: BugRow): string {
+  if (trigger.length === 0) return isTriggerConfirmed ? 'no fault' : '';
+  return `${isTriggerConfirmed ? '' : 'seen with '}${trigger.join(' + ')}`;
+}
+
+/** `3f2a91c0` and `21 Nov`. A plus marks uncommitted changes. */
+export function seenAt(at: BugRow['first']): readonly string[] {
+  const commit = at?.commit === undefined ? [] : [shortCommit(at.commit) + (at.isDirty ? '+' : '')];
+  return at ? [...commit, nightLabel(at.night)] : [];
+}
+
+function stripOf({ strip }: BugRow): string {
+  return strip.slice(-14).replaceAll('x', '■').replaceAll('o', '□').replaceAll('-', '·');
+}
+
+/** Whether the rows say more than the findings of the runs themselves. */
+export function hasPast({ nights, bugs }: Overview): boolean {
+  return nights.length > 1 || bugs.some(({ name }) => name !== undefined);
+}
+
+/** Only a bug that needs attention has its command, which is never broken. */
+export function bugLines(overview: Overview, width: number): readonly string[] {
+  const labelWidth = Math.max(...overview.bugs.map(({ status }) => status.length));
+  const indented = (text: string): string => ' '.repeat(labelWidth + 4) + showForeign(text.replaceAll('\n', ' '), 1000);
+  return overview.bugs.flatMap(row => {
+    const { status, isFailing, name, owner, reason, next } = row;
+    const seen = [...new Set([row.first, row.last].map(at => seenAt(at)[0]))].join(' to ');
+    const past = overview.nights.length > 1 && `${stripOf(row)} ${seen}`;
+    const facts = [name, triggerOfRow(row), past, owner].filter(Boolean).join(' · ');
+    const [first = '', ...rest] = [titleOfRow(row, overview), facts, reason].filter(Boolean).flatMap(text => wrap(indented(text), width));
+    const mark = isFailing ? '✗' : status === 'fixed' ? '✓' : '·';
+    const command = next && mark !== '·' ? [indented(next.command)] : [];
+    return [`${mark} ${status.padEnd(labelWidth)}  ${first.trimStart()}`, ...rest, ...command];
+  });
+}
+
+/** The table, and then each bug that needs attention, ready for an issue. */
+export function bugsMarkdown(overview: Overview): readonly string[] {
+  const { bugs, notes } = overview;
+  const lines = [buildInWords(overview).join(' · '), ...notes].flatMap(line => (line ? [markdownLine(line), ''] : []));
+  if (bugs.length === 0) return lines;
+  const rows = bugs.map(row => [
+    `${row.isFailing ? '❌ ' : row.status === 'fixed' ? '✅ ' : ''}${row.status}`,
+    [row.name, titleOfRow(row, overview)].filter(Boolean).join(': '),
+    triggerOfRow(row),
+    ...[row.first, row.last].map(at => seenAt(at).join(', ')),
+    stripOf(row),
+    [row.owner, row.issue].filter(Boolean).join(', '),
+  ]);
+  const table = [columnNames, columnNames.map(() => '---'), ...rows].map(cells => markdownRow(cells, 400));
+  const urgent = bugs.filter(({ isFailing, status, next }) => isFailing || (status === 'fixed' && next));
+  return [...lines, ...table, '', ...urgent.map(row => bugMarkdown(row, overview))];
+}
+
+export function bugMarkdown(row: BugRow, overview: Overview): string {
+  const { status, reason, sentences, details, next } = row;
+  const leads = leadsInWords(row).map(line => showForeign(line, 500));
+  const parts = [
+    `### ${status}: ${markdownLine(titleOfRow(row, overview))}`,
+    markdownLine(reason),
+    sentences.map(markdownText).join('\n'),
+    next && `${next.label}:\n\n${markdownBlock(next.command)}`,
+    details.map(line => `- ${markdownLine(line, 500)}`).join('\n'),
+    leads.length > 0 && markdownBlock(leads.join('\n')),
+  ];
+  return `${parts.filter(Boolean).join('\n\n')}\n`;
+}

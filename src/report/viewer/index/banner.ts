@@ -1,0 +1,41 @@
+/**
+ * The top of the overview: the verdict, what is new, which build was tested, and what else needs a look.
+ */
+import { countsInWords, openingOf } from '../../audit/headline.ts';
+import { showForeign } from '../../format.ts';
+import { failedLastNight } from '../../many-runs/cells.ts';
+import { newsLines } from '../../many-runs/news.ts';
+import { showMinute } from '../../many-runs/show.ts';
+import { combinationName, headline, lastNightInWords } from '../../many-runs/words.ts';
+import { buildInWords } from '../../overview/words.ts';
+import { verdicts } from '../../verdicts.ts';
+import { command } from '../parts/copy.ts';
+import { element } from '../parts/dom.ts';
+import { pageMenu } from '../parts/page-buttons.ts';
+import { list, withLog } from '../parts/text.ts';
+import type { Context } from './panel.ts';
+
+const mostNotes = 3;
+
+export function banner({ data }: Context): HTMLElement {
+  const { verdict, summary, overview } = data;
+  const opening = summary && openingOf(summary, overview);
+  const audits = summary?.audits.map(({ name, startedAt }) => `Audit of ${name}, ${showMinute(startedAt)} UTC`) ?? [];
+  const facts = summary ? [...audits, countsInWords(summary)] : [lastNightInWords(data)];
+  const failed = failedLastNight(data).map(({ combination, reason }) => `${combinationName(combination)}: ${reason}`);
+  const notes = [...overview.notes, ...(opening?.notes ?? [...newsLines(data), ...failed])];
+  const rest = list(notes.splice(mostNotes), { class: 'notes' });
+  const sentences = opening ? [opening.facts ?? [], opening.sentences].flat() : (data.scope ?? []);
+  return element(
+    'header',
+    { id: 'verdict', class: `banner ${verdicts[verdict].tone}` },
+    pageMenu(data.markdown),
+    element('p', { class: 'word' }, verdict.toUpperCase()),
+    element('h1', {}, showForeign(headline(data), 300)),
+    element('p', { class: 'facts' }, showForeign([...buildInWords(overview), ...facts].join(' · '), 800)),
+    ...sentences.flatMap(text => withLog(text, { class: 'scope' })),
+    opening?.next && element('p', { class: 'actions' }, ...command(opening.next.command)),
+    list(notes, { class: 'notes' }),
+    rest && element('details', {}, element('summary', {}, `${rest.children.length} more`), rest),
+  );
+}
