@@ -11,6 +11,9 @@ inputs:
   report:
     description: A folder with the runs of shards. They are merged into one verdict, and nothing is run.
     default: ''
+  nights:
+    description: With "report", the file with the history of nights. It is read and updated.
+    default: ''
   artifact:
     description: Name of the artifact with the reports of all runs. Each run of a matrix needs its own.
     default: ordeal

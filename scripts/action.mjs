@@ -90,10 +90,11 @@ function wordsOf(input) {
 }
 
 async function report(folder) {
-  const status = await ordeal(['report', '--', folder]);
+  const nights = inputs.nights ? ['--nights', inputs.nights] : [];
+  const status = await ordeal(['report', ...nights, '--', folder]);
   if (status !== 0) return status;
   const stdio = ['ignore', openSync(env.GITHUB_STEP_SUMMARY, 'a'), 'inherit'];
-  return await ordeal(['report', '--format', 'markdown', '--exit-code', '--', folder], { stdio });
+  return await ordeal(['report', ...nights, '--format', 'markdown', '--exit-code', '--', folder], { stdio });
 }
 
 async function saveImages() {

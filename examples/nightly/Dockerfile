@@ -5,3 +5,6 @@ FROM $BASE
 WORKDIR /work
 ENV PATH=/work/node_modules/.bin:$PATH
 COPY . .
+# The image has no git, so build it with --build-arg COMMIT="$(git rev-parse HEAD)".
+ARG COMMIT
+ENV ORDEAL_COMMIT=$COMMIT

@@ -1,5 +1,5 @@
 # GitHub Actions: save it as .github/workflows/ordeal-nightly.yml. The job "report" has the summary of the night, and its artifact
-# the whole reports. It fails when a shard found something or did not come back.
+# the whole reports. It fails when a shard found something or did not come back. The cache carries the history of nights.
 name: ordeal-nightly
 on:
   schedule:
@@ -13,6 +13,7 @@ on:
 env:
   ORDEAL_AUDIT: ${{ inputs.audit || 'ordeal.yaml --for 2h' }}
   SHARDS: ${{ inputs.shards || 4 }}
+  NIGHTS: nights-of-${{ github.workflow }}-run-
 jobs:
   plan:
     runs-on: ubuntu-latest
@@ -45,7 +46,18 @@ jobs:
         with:
           pattern: ordeal-shard-*
           path: night
+      - uses: actions/cache/restore@v5
+        with:
+          path: night/nights.json
+          key: ${{ env.NIGHTS }}${{ github.run_id }}-${{ github.run_attempt }}
+          restore-keys: ${{ env.NIGHTS }}
       - uses: owner/ordeal@v1
         with:
           report: night
+          nights: night/nights.json
           artifact: ordeal-night
+      - uses: actions/cache/save@v5
+        if: always()
+        with:
+          path: night/nights.json
+          key: ${{ env.NIGHTS }}${{ github.run_id }}-${{ github.run_attempt }}

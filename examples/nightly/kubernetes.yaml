@@ -1,7 +1,7 @@
 # Name your image below, then run "kubectl apply -n NAMESPACE -f kubernetes.yaml". To start an audit now:
 #   kubectl create job -n NAMESPACE --from=cronjob/ordeal first
 # Each night is an Indexed Job. The last pod waits for the others, which are the shards, and writes /nights/JOB-ID/index.html.
-# The Job fails if a shard finds a violation or is lost.
+# The Job fails if a shard finds a violation or is lost. /nights/nights.json is the history of nights.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata: {name: ordeal-nights}
@@ -68,7 +68,7 @@ spec:
                   mkdir -p "/nights/$name"
                   job=$(node /etc/ordeal/job.mjs)
                   read -r shards seconds <<<"$job"
-                  [ "$shard" -le "$shards" ] || exec ordeal report "/nights/$name" --exit-code
+                  [ "$shard" -le "$shards" ] || exec ordeal report "/nights/$name" --nights /nights/nights.json --exit-code
                   exec timeout --foreground --kill-after 120 "$seconds" \
                     ordeal audit --seed "$name" --shard "$shard/$shards" --out "/nights/$name/shard-$shard" $ORDEAL_AUDIT
               resources:

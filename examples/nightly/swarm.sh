@@ -2,7 +2,8 @@
 # A night on a Docker Swarm, one shard on each machine. Call it on a manager, in a folder where ordeal is installed.
 # It fails when a shard found something or did not come back. Ctrl-C ends the night and reports the shards that are back.
 # usage: swarm.sh IMAGE [what follows "ordeal audit"; default: ordeal.yaml --for 2h]
-# variables: SHARDS (one for each machine), DEADLINE_SECONDS (three hours), OUT (a new folder in .ordeal)
+# variables: SHARDS (one for each machine), DEADLINE_SECONDS (three hours), OUT (a new folder in .ordeal),
+#   NIGHTS (the history of nights, .ordeal/nights.json)
 set -euo pipefail
 PATH=$PWD/node_modules/.bin:$PATH
 command -v ordeal >/dev/null || { echo "ordeal is not installed; run npm ci" >&2; exit 69; }
@@ -58,5 +59,5 @@ while [ ${#waiting[@]} -gt 0 ] && [ "$SECONDS" -lt "$deadline" ]; do
 done
 for shard in "${!waiting[@]}"; do echo "gave up waiting for shard $shard of $shards"; done
 
-ordeal report "$out" --exit-code
+ordeal report "$out" --nights "${NIGHTS:-.ordeal/nights.json}" --exit-code
 [ ${#waiting[@]} -eq 0 ] || exit 2

@@ -35,6 +35,7 @@ const commands: Readonly<Record<string, CommandEntry>> = {
     summary: 'record a failure as a known bug, so that only new bugs fail the gate',
     load: () => import('./bugs/accept.ts'),
   },
+  bisect: { summary: 'find the commit that brought a bug', load: () => import('./bisect/bisect.ts') },
   close: {
     summary: 'confirm that a known bug is fixed, so that its return fails the gate',
     load: () => import('./bugs/close.ts'),
@@ -80,7 +81,7 @@ Start here:
   $ ordeal check history.jsonl --model cas-register
                                         check a history that another tool recorded
   $ ordeal record -- npm test           find lost updates in your own code, if it uses PostgreSQL with the pg package
-  $ ordeal report .ordeal               one report of all runs: nightly results, trends, new findings
+  $ ordeal report .ordeal               one overview of all runs: which bugs are new, known or fixed
   $ ordeal convert history.jsonl --to edn
                                         write a history for Jepsen's checkers
 

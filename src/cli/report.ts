@@ -62,7 +62,10 @@ export const subcommand = new Command('report')
   )
   .argument('[run...]', 'run directories, or directories that contain runs (default: the last invocation in .ordeal)')
   .addOption(
-    new Option('-f, --format <name>', 'html writes a file; the others go to standard output; json has the verdict and one row per bug')
+    new Option(
+      '-f, --format <name>',
+      'html writes a file; the others go to standard output; json has the verdict and one row per bug',
+    )
       .choices(['html', 'markdown', 'text', 'json'])
       .default('html'),
   )
@@ -101,7 +104,8 @@ async function reportOn(paths: readonly string[], flags: ReportFlags): Promise<R
   const [first = followLatest('.ordeal/latest'), ...others] = paths.map(followLatest);
   // Another run may become the latest while this one is read.
   const wantsRows = flags.format === 'json' || flags.nights !== undefined;
-  if (others.length === 0 && !wantsRows && isRun(runDirectory(first))) return await reportRun(realpathSync(first), flags);
+  if (others.length === 0 && !wantsRows && isRun(runDirectory(first)))
+    return await reportRun(realpathSync(first), flags);
   for (const path of paths) refuseFile(followLatest(path));
   return await reportMany(await journalsIn([first, ...others]), {
     ...flags,

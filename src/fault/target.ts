@@ -114,7 +114,10 @@ export function namesIn(target: string): readonly NodeName[] | null {
 function resolveByRole(target: TargetWord, free: readonly NodeName[], context: TargetContext): Targets {
   const primaries = inOrder(context.primaries, context.nodes);
   if (primaries.length === 0)
-    return { targets: free.slice(0, 1), note: context.nodes.length > 1 ? 'chosen at random because no primary is known' : null };
+    return {
+      targets: free.slice(0, 1),
+      note: context.nodes.length > 1 ? 'chosen at random because no primary is known' : null,
+    };
   if (target === 'primaries') return withoutBusy(primaries, context);
   const targets = free.filter(node => !primaries.includes(node)).slice(0, 1);
   return { targets, note: targets.length > 0 ? null : 'another fault is acting on every follower' };

@@ -10,6 +10,7 @@ import { shardRecordSchema } from './obligations/shard-record.ts';
 import { guessSchema, surveySchema } from './survey-schema.ts';
 import { bugStatuses } from '../diagnosis/known-bug.ts';
 import { buildSchema } from './build-schema.ts';
+import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
@@ -33,12 +34,21 @@ export const journalHeaderSchema = z.object({
   nights: text.optional(),
 });
 
+export const causeSchema = z.object({
+  trigger: texts,
+  symptoms: texts,
+  fingerprint: fingerprintSchema.exactOptional(),
+});
+
 /** A bug that was on file when the invocation began. */
 const listedBug = z.object({
   name: text,
   title: text,
   folder: text.optional(),
   status: z.enum(bugStatuses),
+  owner: text.optional(),
+  issue: text.optional(),
+  cause: causeSchema.optional(),
   rate: rateSchema,
   /** A digest of one cause and its plan, which survives renaming and merging. A bug is listed once for each. */
   plan: text,

@@ -57,7 +57,14 @@ export function auditWork(pending: readonly PendingAudit[], flags: Flags): Omit<
     conclude: (_, { journal }) => void saveRecords(journal, sentence => process.stderr.write(`${sentence}\n`)),
     closingText({ summary, scope, overview }, { verbose }) {
       const page = shownPath(auditPage(flags.out));
-      return summaryText(present(summary), { colour: usesColour(), width: textWidth(), verbose, page, scope, overview });
+      return summaryText(present(summary), {
+        colour: usesColour(),
+        width: textWidth(),
+        verbose,
+        page,
+        scope,
+        overview,
+      });
     },
   };
 }

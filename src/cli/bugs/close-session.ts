@@ -15,7 +15,7 @@ import { journalsFolder } from '../../journal/file.ts';
 import { factsOf } from '../../journal/journal.ts';
 import type { Journal } from '../../journal/schema.ts';
 import { onlyShard } from '../../orchestrator/episodes/draw.ts';
-import { bugLine } from '../../report/known-bugs.ts';
+import { usualNightsFile } from '../../journal/nights/file.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { openJournal } from '../run/open-journal.ts';
@@ -52,7 +52,10 @@ export async function closeSession(named: Named, flags: CloseFlags): Promise<Exi
   );
   const { signal } = interrupt;
   const journal = await openJournal({ startedAt: wallTime(), command: 'close', shard: onlyShard }, { out });
-  enterBugs(journal, replays, outs);
+  enterBugs(journal, replays, {
+    outs,
+    nightsFile: findRecords(from, name => name === usualNightsFile).at(-1) ?? join(out, usualNightsFile),
+  });
   journal.startBudget();
   process.stderr.write(`replaying the plan of ${bug.name}\n`);
   const context = { journal, out, jobs, signal, quiet: false, stream: process.stdout, onShown: () => undefined };
@@ -101,8 +104,12 @@ function conclude({ name, file }: BugRecord, journal: Journal): ExitCode {
     );
     return exitCode.pass;
   }
-  process.stdout.write(`${bugLine(now)}\n`);
-  if (now.state === 'still fixed') return exitCode.pass;
+  if (now.state === 'still fixed') {
+    process.stdout.write(`✓ ${name} is still fixed\n`);
+    return exitCode.pass;
+  }
+  const progress = now.reason ?? `it has ${now.clean} of the ${now.needed} clean replays that show a fix`;
+  process.stdout.write(`? ${name} was not closed, because ${progress}\n`);
   process.stdout.write('It stays open. Clean replays add up: run this again, or increase --budget.\n');
   return exitCode.unknown;
 }

@@ -4,10 +4,12 @@ import { dirname } from 'node:path';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { usualBugFolder } from '../../config/bugs/known-bugs.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
-import { type BugState, type ListedBug, listedBugs, runsInOrder, stateOf, statesOf } from '../../journal/bugs.ts';
+import { type ListedBug, listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
 import { journalFiles, readJournal } from '../../journal/file.ts';
-import { jobsOf } from '../../journal/jobs.ts';
-import { entriesOfType, type Journal } from '../../journal/schema.ts';
+import { nightsFileOf, readNights } from '../../journal/nights/file.ts';
+import type { Nights } from '../../journal/nights/schema.ts';
+import { cleanReplaysOf } from '../../journal/nights/track.ts';
+import { causeSchema, entriesOfType, type Journal } from '../../journal/schema.ts';
 import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import type { BugRecord, MeasuredCause, PlannedRun } from '../../run/plan.ts';
 import { describeError } from '../failure.ts';
@@ -27,23 +29,32 @@ export function planId({ plan, trigger, symptoms, fingerprint = {} }: MeasuredCa
 }
 
 function listed(bug: BugRecord, cause: MeasuredCause): ListedBug {
-  const { name, title, status } = bug;
-  return { name, title, status, rate: cause.rate, folder: dirname(bug.file), plan: planId(cause), cleanBefore: 0 };
+  const { name, title, status, owner, issue } = bug;
+  const ofCause = { cause: causeSchema.parse(cause), rate: cause.rate, plan: planId(cause) };
+  return { name, title, status, owner, issue, folder: dirname(bug.file), ...ofCause, cleanBefore: 0 };
 }
 
 /** Each journal carries on the count of those before it. */
 const journalsRead = 20;
 
-/** Lists the bugs in the journal, with the clean replays that the journals in `outs` have gathered. */
-export function enterBugs(journal: JournalWriter, replays: readonly Replay[], outs = [journal.out]): void {
+/** Lists the bugs in the journal, with the clean replays that the journals in `outs` and the history of nights have gathered. */
+export function enterBugs(
+  journal: JournalWriter,
+  replays: readonly Replay[],
+  { outs = [journal.out], nightsFile = nightsFileOf([journal]) } = {},
+): void {
   if (replays.length === 0 || entriesOfType(journal, 'bugs').length > 0) return;
   const files = outs.flatMap(out => journalFiles(out).slice(-journalsRead));
   const read = files.flatMap(file => readJournal(file, () => undefined) ?? []);
   // Copies of one journal count once.
   const earlier = [...new Map(read.map(each => [canonicalJson(each.header), each])).values()];
+  const { nights } = readNights(nightsFile);
   const bugs = replays.map(({ bug, cause, planned }) => ({
     ...listed(bug, cause),
-    cleanBefore: cleanReplaysIn(earlier, listed(bug, cause)),
+    cleanBefore: Math.max(
+      cleanReplaysIn(earlier, listed(bug, cause)),
+      cleanReplaysAfter(nights, earlier, listed(bug, cause)),
+    ),
     ...(typeof planned === 'string' && { obstacle: planned }),
   }));
   journal.append({ type: 'bugs', bugs });
@@ -58,24 +69,15 @@ function cleanReplaysIn(journals: readonly Journal[], bug: ListedBug): number {
   return stateOf({ ...bug, cleanBefore: oldest?.cleanBefore ?? 0 }, runsInOrder(journals)).clean;
 }
 
-/**
- * As the last job found them, with the clean replays of all jobs. Today's files add the bugs that were accepted
- * since, but change no verdict.
- */
-export function bugsInReport(journals: readonly Journal[]): readonly BugState[] {
-  const listing = journals.filter(each => entriesOfType(each, 'bugs').length > 0);
-  const last = listing.toSorted((one, other) => one.header.startedAt.localeCompare(other.header.startedAt)).at(-1);
-  const job = jobsOf(listing).find(each => last !== undefined && each.includes(last)) ?? [];
-  const earlier = listing.filter(each => !job.includes(each));
-  const entered = listedBugs(job);
-  const later = readableBugs(entered[0]?.folder ?? usualBugFolder)
-    .flatMap(bug => bug.causes.map(cause => ({ ...listed(bug, cause), obstacle: 'it was not on file for these runs' })))
-    .filter(({ name, plan }) => !entered.some(each => each.name === name || each.plan === plan));
-  const all = [...entered, ...later].map(bug => ({
-    ...bug,
-    cleanBefore: Math.max(bug.cleanBefore, cleanReplaysIn(earlier, bug)),
-  }));
-  return statesOf(all, runsInOrder(job));
+function cleanReplaysAfter(nights: Nights, journals: readonly Journal[], bug: ListedBug): number {
+  const later = journals.filter(({ header }) => header.startedAt > (nights.jobs.at(-1)?.at ?? ''));
+  return stateOf({ ...bug, cleanBefore: cleanReplaysOf(bug.plan, nights) }, runsInOrder(later)).clean;
+}
+
+/** Today's files, in the folder that these invocations used. */
+export function bugsOnFileFor(journals: readonly Journal[]): readonly ListedBug[] {
+  const bugs = readableBugs(listedBugs(journals).at(-1)?.folder ?? usualBugFolder);
+  return bugs.flatMap(bug => bug.causes.map(cause => listed(bug, cause)));
 }
 
 function readableBugs(folder: string): readonly BugRecord[] {

@@ -3,6 +3,7 @@ import { z } from 'zod';
 import { fingerprintSchema } from '../../base/fingerprint-schema.ts';
 import { bugStateSchema } from '../bugs.ts';
 import { buildSchema } from '../build-schema.ts';
+import { causeSchema } from '../schema.ts';
 
 const text = z.string();
 const texts = z.array(text).readonly();
@@ -24,7 +25,10 @@ const result = z.object({
     .record(text, z.tuple([count, count]))
     .optional()
     .describe('by workload and nemesis: the runs with it, and those without it that were long enough'),
-  replays: z.array(z.object({ plan: text, clean: count, needed: count })).optional().describe('the evidence for a fix so far'),
+  replays: z
+    .array(z.object({ plan: text, clean: count, needed: count }))
+    .optional()
+    .describe('the evidence for a fix so far'),
 });
 
 const bug = z.object({
@@ -44,7 +48,7 @@ const bug = z.object({
     .object({
       name: text,
       plans: texts,
-      causes: z.array(z.object({ trigger: texts, symptoms: texts, fingerprint: fingerprintSchema.exactOptional() })),
+      causes: z.array(causeSchema),
       isClosed: z.boolean(),
       rate: z.number(),
       owner: text.optional(),

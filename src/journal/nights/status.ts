@@ -67,7 +67,9 @@ function heirsOf(
   const wasThere = (kind: string): boolean =>
     seenIn.kinds.includes(kind) || (kind === 'kill' && seenIn.families.includes('crash'));
   return bugs
-    .filter(({ file }) => file?.causes.some(each => looksLike(each, { symptom, fingerprint }) && each.trigger.every(wasThere)))
+    .filter(({ file }) =>
+      file?.causes.some(each => looksLike(each, { symptom, fingerprint }) && each.trigger.every(wasThere)),
+    )
     .map(heir => ({ heir, since: jobs.find(({ id }) => heir.results[id])?.at }))
     .toSorted((one, other) => Number(one.since === undefined) - Number(other.since === undefined));
 }
@@ -103,7 +105,13 @@ function statusOf({ file }: TrackedBug, life: readonly Night[], hasReturned: boo
   if (last.every(({ seen, state }) => seen === 0 || state === 'not claimed')) return 'not claimed';
   if (hasReturned && life.length === 1) return 'returned';
   if (!isFailing(last)) return isRare ? 'rare' : 'known';
-  if (life.slice(0, -1).flat().every(({ seen, state }) => seen === 0 || state === 'not claimed')) return 'new';
+  if (
+    life
+      .slice(0, -1)
+      .flat()
+      .every(({ seen, state }) => seen === 0 || state === 'not claimed')
+  )
+    return 'new';
   return isRare ? 'rare' : 'still failing';
 }
 

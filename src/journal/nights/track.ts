@@ -80,7 +80,11 @@ function added(bugs: TrackedBug[], fields: Omit<TrackedBug, 'id' | 'results'>): 
 export type Replayed = ListedBug & Pick<BugState, 'clean' | 'needed'>;
 
 /** A job on a new machine knows no earlier replays, so they add up here. `earlier` has the jobs before it. */
-export function resultOfReplays({ state, seen, replays }: BugState, own: readonly Replayed[], earlier: Nights): BugResult {
+export function resultOfReplays(
+  { state, seen, replays }: BugState,
+  own: readonly Replayed[],
+  earlier: Nights,
+): BugResult {
   const totals = own.map(({ plan, clean, cleanBefore, needed }) => {
     const missing = seen > 0 ? 0 : Math.max(0, cleanReplaysOf(plan, earlier) - cleanBefore);
     return { plan, clean: clean + missing, needed };

@@ -63,7 +63,10 @@ function missingShards(records: readonly ShardRecord[], { names, since }: Merged
     const gaps = gapsIn(call, names, indexesOf(others)).map(gap => `${gap} (${label})`);
     if (others.length === 0) return gaps;
     const why = differences([...call, ...others]);
-    return [...gaps, `${shardsInWords(call)} cannot be merged with ${shardsInWords(others)}, because of ${why} (${label})`];
+    return [
+      ...gaps,
+      `${shardsInWords(call)} cannot be merged with ${shardsInWords(others)}, because of ${why} (${label})`,
+    ];
   });
 }
 
@@ -132,7 +135,11 @@ function isEarlier(call: readonly ShardRecord[], { from, seeds }: LastNight): bo
 }
 
 /** `unmerged`: the shards that did report, but with other flags. */
-function gapsIn(call: readonly ShardRecord[], names: ReadonlySet<string>, unmerged: readonly number[]): readonly string[] {
+function gapsIn(
+  call: readonly ShardRecord[],
+  names: ReadonlySet<string>,
+  unmerged: readonly number[],
+): readonly string[] {
   const [{ count, withoutTurn = [] }] = call as [ShardRecord];
   const all = Array.from({ length: count }, (_, at) => at + 1);
   const byIndex = groupBy(call, ({ index }) => index);

@@ -126,7 +126,10 @@ async function runTrial(trial: Trial, failure: Failure, options: ExperimentOptio
   return outcome;
 }
 
-export async function runExperiment(planned: PlannedRun, options: ExperimentOptions): Promise<CaseOutcome | null> {
+export async function runExperiment(
+  planned: PlannedRun,
+  options: Omit<ExperimentOptions, 'runs' | 'onStep'>,
+): Promise<CaseOutcome | null> {
   const { known: _, ...own } = planned;
   const each = { name: 'replay', planned: { ...own, skipsControls: true }, expect: null, sameHistoryAs: null };
   const { pool, timeIsUp, discard } = options;
@@ -139,7 +142,10 @@ export async function runExperiment(planned: PlannedRun, options: ExperimentOpti
   return outcome;
 }
 
-export function causeOf({ violation, planned }: Failure, trigger: readonly string[]): Cause {
+export function causeOf(
+  { violation, planned }: Pick<Failure, 'violation'> & { readonly planned: Pick<PlannedRun, 'plan'> },
+  trigger: readonly string[],
+): Cause {
   const { held, lost, ...crash }: Fingerprint = violation.fingerprint ?? {};
   const fingerprint = {
     ...crash,

@@ -36,7 +36,11 @@ export function findingsIn(
 }
 
 /** The violations of one episode. A symptom counts once, however many of its workloads show it. */
-function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk, isWanted: Filter): readonly AuditFinding[] {
+function sightingsIn(
+  runs: readonly Standing<PlacedExecution>[],
+  shrunk: Shrunk,
+  isWanted: Filter,
+): readonly AuditFinding[] {
   const all = runs.flatMap(({ execution, isGuess }) =>
     execution.violations.filter(isWanted).map(sighting => {
       const symptom = symptomOf({ ...sighting, workload: execution.result.workload });

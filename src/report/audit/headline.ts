@@ -46,7 +46,8 @@ export function headlineOf(summary: AuditSummary): Headline {
 export function openingOf(summary: AuditSummary, overview: Overview): Headline {
   const headline = headlineOf(summary);
   const title = bugsHeadline(overview);
-  if (title === null) return summary.verdict === 'pass' && hasPast(overview) ? { ...headline, title: 'No new bugs' } : headline;
+  if (title === null)
+    return summary.verdict === 'pass' && hasPast(overview) ? { ...headline, title: 'No new bugs' } : headline;
   const others = summary.obstacles.filter(({ exit, command }) => exit !== exitOf.fail || command === undefined);
   const notes = [...guessesOf(summary.audits), ...others.map(problemInWords)];
   return { ...headline, title, facts: null, sentences: [], notes, next: null };

@@ -198,7 +198,10 @@ const worstFirst: readonly EarlierFinding['state'][] = ['still failing', 'not re
 /** What became of the findings of the baseline. Each has the worst fate of its plans. */
 export function fatesInWords({ baseline }: AuditReport): readonly string[] {
   const all = (baseline?.findings ?? []).toSorted((a, b) => worstFirst.indexOf(a.state) - worstFirst.indexOf(b.state));
-  return Array.from(groupBy(all, ({ title }) => title), ([title, [worst]]) => `"${title}": ${fateInWords(worst!)}`);
+  return Array.from(
+    groupBy(all, ({ title }) => title),
+    ([title, [worst]]) => `"${title}": ${fateInWords(worst!)}`,
+  );
 }
 
 function changesOf(audit: AuditReport): readonly Section[] {

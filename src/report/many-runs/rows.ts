@@ -118,7 +118,10 @@ function rowsOfJob(
   const removed = decision.counted.filter(({ execution }) => execution.isRemoved);
   const mixes = groupBy(removed, ({ execution }) => execution.alongside);
   const shown = new Set(job.flatMap(shownDirectories));
-  const groups = findingsOfSightings(decision.standings, job.flatMap(each => entriesOfType(each, 'shrunk')));
+  const groups = findingsOfSightings(
+    decision.standings,
+    job.flatMap(each => entriesOfType(each, 'shrunk')),
+  );
   const rows = Array.from(shown, (path): ReadRun => {
     const standings = present(byDirectory.get(path));
     const own = present(standings[0]);
@@ -139,7 +142,10 @@ function rowsOfJob(
   const { command, seed, shard, selection, startedAt } = present(job[0]).header;
   const build = mergeBuilds(job.flatMap(each => entriesOfType(each, 'build')));
   // Shards may arrive in any order, and one may be retried.
-  const id = shard.count > 1 ? shortId(seed, selection, nightOf(at), build.commit) : shortId(startedAt, runs[0]?.seed, runs[0]?.about);
+  const id =
+    shard.count > 1
+      ? shortId(seed, selection, nightOf(at), build.commit)
+      : shortId(startedAt, runs[0]?.seed, runs[0]?.about);
   const executions = runsInOrder(job);
   const replayed = listedBugs(job).map(bug => ({ ...bug, ...stateOf(bug, executions) }));
   const facts = { id, at, build, runs, listed: replayed, states: bugStates(job) };

@@ -16,7 +16,8 @@ const mostFailed = 10;
 export function indexText(data: IndexData, screen: Pick<SummaryOptions, 'colour' | 'width' | 'verbose'>): string {
   const { overview, audits = [], scope = [] } = data;
   const failed = failedLastNight(data).map(
-    ({ combination, counts, reason }) => `  ${countMarks(counts)}  ${safe(`${combinationName(combination)}: ${reason}`)}`,
+    ({ combination, counts, reason }) =>
+      `  ${countMarks(counts)}  ${safe(`${combinationName(combination)}: ${reason}`)}`,
   );
   return [
     '',

@@ -23,6 +23,7 @@ export function markdownBlock(text: string): string {
 /** The lines after the first are those of a log or a stack trace, and stay lines. */
 export function markdownText(text: string): string {
   const [first = '', ...lines] = text.split('\n');
-  const block = lines.length === 0 ? '' : `\n\n${markdownBlock(lines.map(line => showForeign(line, 500)).join('\n'))}\n`;
+  const block =
+    lines.length === 0 ? '' : `\n\n${markdownBlock(lines.map(line => showForeign(line, 500)).join('\n'))}\n`;
   return markdownLine(first) + block;
 }

@@ -71,7 +71,8 @@ function resultOf(bug: TrackedBug, sightings: readonly Sighting[], runs: readonl
   const without = runs.filter(run => !seen.includes(run) && wouldHaveShown(bug, run));
   // Runs of the same plan differ a little in length.
   const clean = without.filter(run => setupOf(run) === auditNemesis || lengthMs(run) >= 0.9 * seenIn.lengthMs);
-  const countIn = (some: readonly ReadRun[], setup: string): number => some.filter(run => setupOf(run) === setup).length;
+  const countIn = (some: readonly ReadRun[], setup: string): number =>
+    some.filter(run => setupOf(run) === setup).length;
   const isFailing = sightings.some(({ status, run }) => status === 'violated' && run.exit !== 0);
   const excuse = sightings.every(({ status }) => status === 'observed') ? 'not claimed' : 'known';
   return {

@@ -63,10 +63,14 @@ export function overviewOf(
   const isMissed = jobs.length === 1 && (nightsFile !== undefined || rows.some(({ row }) => row.status === 'new'));
   const notes = [
     problem ?? (isMissed && 'no history of earlier nights was found, so any bug that is not on file counts as new'),
-    build.otherCommits && `some of these runs tested another commit: ${enumerate(build.otherCommits.map(shortCommit), 3)}`,
+    build.otherCommits &&
+      `some of these runs tested another commit: ${enumerate(build.otherCommits.map(shortCommit), 3)}`,
   ].filter(note => typeof note === 'string');
   const dates = jobs.flatMap(night => night.slice(-1)).map(nightOfJob);
-  return { overview: { build, nights: dates, notes, bugs: rows.map(({ row }) => row) }, runsOf: rows.map(({ runs }) => runs) };
+  return {
+    overview: { build, nights: dates, notes, bugs: rows.map(({ row }) => row) },
+    runsOf: rows.map(({ runs }) => runs),
+  };
 }
 
 function jobOf({ id, at, build, runs }: JobFacts): NightJob {

@@ -31,7 +31,8 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
   const hadSystem = (job: NightJob): boolean => job.systems.includes(first?.bug.system || (job.systems[0] ?? ''));
   const before = jobs.flat().filter(job => arrival && job.at < arrival.at && hadSystem(job));
   const strip = nights.map((night, at) => {
-    const wasAbsent = night.length === 0 && first?.bug.seenIn && jobs[at]?.some(job => job.at < first.job.at && hadSystem(job));
+    const wasAbsent =
+      night.length === 0 && first?.bug.seenIn && jobs[at]?.some(job => job.at < first.job.at && hadSystem(job));
     return isSeen(night) ? 'x' : isTested(night) || wasAbsent ? 'o' : '-';
   });
   const good = lastGoodCommit(before, arrival);
@@ -101,7 +102,9 @@ function reasonOf(
     rare: isSeen(last) ? shown : `${clean}.`,
     known: shown,
     'not seen': `${clean}.`,
-    'not tested': file ? `Not replayed, because ${obstacle ?? 'it was not on file yet'}.` : 'No run could have shown it.',
+    'not tested': file
+      ? `Not replayed, because ${obstacle ?? 'it was not on file yet'}.`
+      : 'No run could have shown it.',
     fixed: file?.isClosed ? `Closed${obstacle ? `; not replayed, because ${obstacle}` : ''}.` : `${clean}.`,
     'not claimed': `Seen in ${runs}, where the store does not claim this guarantee.`,
   }[status];

@@ -20,9 +20,16 @@ export function findingsOfSightings(
   const found = new Map<Sighting, AuditFinding | undefined>();
   const counted = standings.filter(({ excuse }) => excuse === null);
   for (const own of groupBy(counted, ({ execution }) => execution.result.system).values()) {
-    for (const [bug, sightings] of groupBy(own.flatMap(({ execution }) => execution.violations), bugOf)) {
+    for (const [bug, sightings] of groupBy(
+      own.flatMap(({ execution }) => execution.violations),
+      bugOf,
+    )) {
       const findings = foldFindings(findingsIn(own, shrunk, seen => bugOf(seen) === bug).findings);
-      for (const seen of sightings) found.set(seen, findings.find(finding => isPartOf(seen, finding)));
+      for (const seen of sightings)
+        found.set(
+          seen,
+          findings.find(finding => isPartOf(seen, finding)),
+        );
     }
   }
   return found;

@@ -13,10 +13,13 @@ export const columnNames = ['Status', 'Bug', 'Trigger', 'First seen', 'Last seen
 /** `1 new bug, 2 still failing`. Null if no bug fails the result. */
 export function bugsHeadline({ bugs }: Overview): string | null {
   const urgent = bugs.filter(({ isFailing, status }) => isFailing || status === 'returned');
-  const counts = Array.from(groupBy(urgent, ({ status }) => status), ([status, { length }]) => {
-    if (status === 'new' || status === 'rare') return countOf(length, `${status} bug`);
-    return `${countOf(length, 'bug')} ${status === 'worse' ? 'got worse' : status}`;
-  });
+  const counts = Array.from(
+    groupBy(urgent, ({ status }) => status),
+    ([status, { length }]) => {
+      if (status === 'new' || status === 'rare') return countOf(length, `${status} bug`);
+      return `${countOf(length, 'bug')} ${status === 'worse' ? 'got worse' : status}`;
+    },
+  );
   return counts.join(', ') || null;
 }
 
@@ -58,7 +61,9 @@ export function bugLines(overview: Overview, width: number): readonly string[] {
     const seen = [...new Set([row.first, row.last].map(at => seenAt(at)[0]))].join(' to ');
     const past = overview.nights.length > 1 && `${stripOf(row)} ${seen}`;
     const facts = [name, triggerOfRow(row), past, owner].filter(Boolean).join(' · ');
-    const [first = '', ...rest] = [titleOfRow(row, overview), facts, reason].filter(Boolean).flatMap(text => wrap(indented(text), width));
+    const [first = '', ...rest] = [titleOfRow(row, overview), facts, reason]
+      .filter(Boolean)
+      .flatMap(text => wrap(indented(text), width));
     const mark = isFailing ? '✗' : status === 'fixed' ? '✓' : '·';
     const command = next && mark !== '·' ? [indented(next.command)] : [];
     return [`${mark} ${status.padEnd(labelWidth)}  ${first.trimStart()}`, ...rest, ...command];

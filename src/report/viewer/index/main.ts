@@ -37,7 +37,10 @@ const formerPlaces: Readonly<Record<string, string>> = { grid: 'runs', finding: 
 
 openPage(async (payload, main) => {
   const data = await decodeIndex(payload);
-  const state = sharedState({ first, fit: view => ({ ...view, at: formerPlaces[view.at.split('-')[0] ?? ''] ?? view.at }) });
+  const state = sharedState({
+    first,
+    fit: view => ({ ...view, at: formerPlaces[view.at.split('-')[0] ?? ''] ?? view.at }),
+  });
   const context: Context = { data, state, shown: shownRuns(data, state) };
   main.classList.add('index');
   const shared = filterBar(context);

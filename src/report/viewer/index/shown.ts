@@ -18,7 +18,10 @@ function select(data: IndexData, view: View, textOf: (at: number) => string): re
   const { finding, text } = view;
   const words = text.toLowerCase().split(/\s+/).filter(Boolean);
   // Earlier releases named a finding by its signature and system.
-  const bug = data.overview.bugs.findIndex(({ id, signatures, system }) => id === finding || signatures.some(each => finding.startsWith(`${each} on ${system}`)));
+  const bug = data.overview.bugs.findIndex(
+    ({ id, signatures, system }) =>
+      id === finding || signatures.some(each => finding.startsWith(`${each} on ${system}`)),
+  );
   return data.runs.filter(({ verdict, combination, night, findings }, at) => {
     const facts = { verdict, ...data.combinations[combination], night: data.nights[night] };
     return (

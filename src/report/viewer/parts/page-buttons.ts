@@ -13,5 +13,10 @@ export function pageMenu(markdown: string, ...more: readonly Child[]): HTMLEleme
     button('dark / light', toggleTheme),
     button('keyboard shortcuts', () => {}, { id: 'show-keys' }),
   ];
-  return element('details', { class: 'menu screen-only' }, element('summary', {}, 'More'), element('div', {}, ...items));
+  return element(
+    'details',
+    { class: 'menu screen-only' },
+    element('summary', {}, 'More'),
+    element('div', {}, ...items),
+  );
 }

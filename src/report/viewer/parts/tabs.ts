@@ -28,7 +28,8 @@ export function tabs(
   const first = open;
   const show = (): void => {
     const { at } = state.view;
-    const isNamed = (node: HTMLElement | null): boolean => node?.id === at || Boolean(node?.querySelector(`#${CSS.escape(at)}`));
+    const isNamed = (node: HTMLElement | null): boolean =>
+      node?.id === at || Boolean(node?.querySelector(`#${CSS.escape(at)}`));
     open = at === '' ? first : (shown.find(({ own }) => own.some(isNamed)) ?? open);
     for (const tab of shown) tab.link.setAttribute('aria-current', String(tab === open));
     for (const panel of panels) panel.classList.toggle('in-other-tab', !open?.content.includes(panel));

@@ -10,5 +10,7 @@ export function withLog(text: string, attributes: Attributes = {}): readonly HTM
 }
 
 export function list(lines: readonly string[], attributes: Attributes = {}): HTMLElement | null {
-  return lines.length === 0 ? null : element('ul', attributes, ...lines.map(line => element('li', {}, ...withLog(line))));
+  return lines.length === 0
+    ? null
+    : element('ul', attributes, ...lines.map(line => element('li', {}, ...withLog(line))));
 }

@@ -53,7 +53,10 @@ openPage(async (payload, main) => {
     all.filter(create => hasClients || !ofClients.has(create)).map(create => create(context));
   const shared = timeline(context);
   const groups = [
-    { title: 'Evidence', panels: panels(crashState, checks, neighbours, counterexample, properties, convergence, staleness) },
+    {
+      title: 'Evidence',
+      panels: panels(crashState, checks, neighbours, counterexample, properties, convergence, staleness),
+    },
     { title: 'Timeline', panels: [shared, ...panels(nodes, throughput, latency, faults, latencyDistribution)] },
     { title: 'Operations', shared, panels: panels(errors, lanes, table) },
     { title: 'Logs', shared, panels: panels(logs, messages) },

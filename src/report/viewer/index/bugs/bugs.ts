@@ -18,7 +18,11 @@ const marks: Readonly<Record<string, string>> = { x: 'seen', o: 'absent', '-': '
 export function bugs(context: Context): HTMLElement | null {
   const all = context.data.overview.bugs;
   if (all.length === 0) return null;
-  const head = element('div', { class: 'bug-columns', 'aria-hidden': 'true' }, ...columnNames.map(name => element('span', {}, name)));
+  const head = element(
+    'div',
+    { class: 'bug-columns', 'aria-hidden': 'true' },
+    ...columnNames.map(name => element('span', {}, name)),
+  );
   const rows = all.map((row, at) => bugRow(row, context, at === 0 && (row.isFailing || row.status === 'returned')));
   return element('section', { id: 'findings', 'aria-label': 'bugs' }, head, ...rows);
 }
@@ -30,7 +34,12 @@ function bugRow(row: BugRow, context: Context, isOpen: boolean): HTMLElement {
     'summary',
     { class: 'bug-columns' },
     element('span', { class: 'status' }, status),
-    element('span', { class: 'what' }, showForeign(titleOfRow(row, overview)), name && element('small', {}, showForeign(name))),
+    element(
+      'span',
+      { class: 'what' },
+      showForeign(titleOfRow(row, overview)),
+      name && element('small', {}, showForeign(name)),
+    ),
     element('span', {}, showForeign(triggerOfRow(row), 80)),
     sighting('first', row.first),
     sighting('last', row.last),
@@ -49,20 +58,28 @@ function bugRow(row: BugRow, context: Context, isOpen: boolean): HTMLElement {
 function sighting(which: string, at: BugRow['first']): HTMLElement {
   const [main, date] = seenAt(at).map(text => showForeign(text, 40));
   const title = at && showForeign(commitInWords(at));
-  return element('span', { 'data-seen': at && which, title }, date ? element('code', {}, main) : main, date && element('small', {}, date));
+  return element(
+    'span',
+    { 'data-seen': at && which, title },
+    date ? element('code', {}, main) : main,
+    date && element('small', {}, date),
+  );
 }
 
 function strip(row: BugRow, { nights }: Overview, most: number): HTMLElement {
   const shown = nights.map((night, at) => ({ ...night, mark: marks[row.strip[at] ?? ''] ?? '' })).slice(-most);
   const label = `seen in ${shown.filter(({ mark }) => mark === 'seen').length} of ${countOf(shown.length, 'night')}`;
-  const cells = shown.map(each => element('i', { class: each.mark, title: showForeign(`${each.night}: ${each.mark}\n${commitInWords(each)}`) }));
+  const cells = shown.map(each =>
+    element('i', { class: each.mark, title: showForeign(`${each.night}: ${each.mark}\n${commitInWords(each)}`) }),
+  );
   return element('span', { class: 'strip', role: 'img', 'aria-label': label }, ...cells);
 }
 
 function explanation(row: BugRow, { data, state }: Context): readonly Child[] {
   const { id, reason, sentences, details, next, incident, issue } = row;
   const page = data.runs.find(({ path }) => path === row.run)?.report ?? null;
-  const link = (words: string, view: object): Child => page && element('a', { href: page + hashOf({ ...view, case: incident?.case ?? 0 }) }, words);
+  const link = (words: string, view: object): Child =>
+    page && element('a', { href: page + hashOf({ ...view, case: incident?.case ?? 0 }) }, words);
   const more = [list(details), leadsPart(row, page)];
   return [
     element('p', { class: 'faint' }, showForeign(issue ? `${reason} Issue: ${issue}` : reason, 800)),

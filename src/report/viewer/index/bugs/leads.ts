@@ -8,7 +8,10 @@ import { logView } from '../../parts/log-view.ts';
 import { hashOf } from '../../parts/state.ts';
 
 /** `page` is the address of the run's report, if it has one. */
-export function leadsPart({ incident, leads }: Pick<AuditFinding, 'incident' | 'leads'>, page: string | null): HTMLElement | null {
+export function leadsPart(
+  { incident, leads }: Pick<AuditFinding, 'incident' | 'leads'>,
+  page: string | null,
+): HTMLElement | null {
   if (!incident || !leads) return null;
   const link = (words: string, moment?: number): Child =>
     page === null

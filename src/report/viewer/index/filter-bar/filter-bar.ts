@@ -55,10 +55,7 @@ function choicesOf(data: IndexData): readonly (readonly [Name, readonly Choice[]
     ['workload', plain(combinations.map(({ workload }) => workload))],
     ['nemesis', plain(combinations.map(({ nemesis }) => nemesis))],
     ['night', nights.toReversed().map(night => ({ value: night, label: nightLabel(night) }))],
-    [
-      'finding',
-      overview.bugs.map(row => ({ value: row.id, label: titleOfRow(row, overview) })),
-    ],
+    ['finding', overview.bugs.map(row => ({ value: row.id, label: titleOfRow(row, overview) }))],
   ];
 }
 

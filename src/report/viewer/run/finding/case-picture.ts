@@ -66,7 +66,8 @@ export function casePicture(
     heal: heal?.index ?? null,
     room: room - nameWidthFor(data.header.nodes),
   });
-  if (room < Math.max(leastRoom, leastScale * (scene.width + nameWidthFor(data.header.nodes)))) return waterfall(scene, room);
+  if (room < Math.max(leastRoom, leastScale * (scene.width + nameWidthFor(data.header.nodes))))
+    return waterfall(scene, room);
   const moment = Math.min(...causes.map(({ end }) => end ?? last), last);
   return findingPicture(scene, {
     hasTimes: data.hasTimes,

@@ -13,7 +13,9 @@ import { runFacts } from './run-facts.ts';
 
 export function checks({ report: { data }, state }: Context): HTMLElement {
   const results = data.results.filter(({ isMeasure }) => !isMeasure).map(resultLine);
-  const facts = [...measured(data), ...runFacts(data)].map(text => element('p', { class: 'facts' }, showForeign(text, 1000)));
+  const facts = [...measured(data), ...runFacts(data)].map(text =>
+    element('p', { class: 'facts' }, showForeign(text, 1000)),
+  );
   return frame({ id: 'checks', title: 'Checks', state }, element('ul', { class: 'plain-list' }, ...results), ...facts);
 }
 

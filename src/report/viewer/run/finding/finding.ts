@@ -71,12 +71,7 @@ function contentOf(context: Context, width: number): readonly (Element | null)[]
   const heading = element('h1', {}, showForeign(title ?? report.data.verdict.title, 300));
   if (!shown) return [heading];
   const picture = width === 0 ? null : casePicture(context, shown, width);
-  return [
-    heading,
-    sentence(shown.sentences.join('\n'), report.operations.length),
-    claims(shown),
-    picture,
-  ];
+  return [heading, sentence(shown.sentences.join('\n'), report.operations.length), claims(shown), picture];
 }
 
 function claims({ expected, actual }: ListedCase): HTMLElement | null {

@@ -17,7 +17,11 @@ export function otherCases({ report, state }: Context): HTMLElement | null {
       .flatMap((one, at) => (one.finding === finding ? [{ key: one.key, at }] : []))
       .toSorted((left, right) => inNumericOrder(String(left.key), String(right.key)))
       .map(({ key, at }, place) =>
-        element('option', { value: String(at) }, key === null ? `example ${place + 1}` : `key ${showForeign(String(key), 24)}`),
+        element(
+          'option',
+          { value: String(at) },
+          key === null ? `example ${place + 1}` : `key ${showForeign(String(key), 24)}`,
+        ),
       );
     return Object.assign(element('optgroup', {}, ...options), { label: finding.title });
   });
@@ -27,5 +31,10 @@ export function otherCases({ report, state }: Context): HTMLElement | null {
     const anomaly = anomalyOfCase(report, Number(field.value));
     state.set({ case: Number(field.value), ...(anomaly >= 0 && { anomaly, order: 0, step: null }) });
   });
-  return element('label', { class: 'others facts' }, `In all: ${showForeign(findings.map(inOneLine).join('; '), 400)}. Show `, field);
+  return element(
+    'label',
+    { class: 'others facts' },
+    `In all: ${showForeign(findings.map(inOneLine).join('; '), 400)}. Show `,
+    field,
+  );
 }

@@ -18,23 +18,40 @@ export function waterfall({ bars, faults, healed, width }: FindingScene, room: n
     group: { class: `cited ${bar.part}`, ...operationButton(bar.id) },
   }));
   const others = [
-    ...faults.map(({ fault, from, to }) => ({ from, to, words: `#${fault.id} ${faultWords(fault)}`, style: 'fault-name' })),
+    ...faults.map(({ fault, from, to }) => ({
+      from,
+      to,
+      words: `#${fault.id} ${faultWords(fault)}`,
+      style: 'fault-name',
+    })),
     ...(healed === null ? [] : [{ from: healed, to: healed, words: 'final healing', style: 'healed-name' }]),
   ].map(step => ({ ...step, group: { class: step.style } }));
-  const place = (from: number, to: number) => ({ x: 2 + (from * (room - 8)) / width, width: Math.max(3, ((to - from) * (room - 8)) / width) });
+  const place = (from: number, to: number) => ({
+    x: 2 + (from * (room - 8)) / width,
+    width: Math.max(3, ((to - from) * (room - 8)) / width),
+  });
   let y = 0;
   const steps = [...operations, ...others]
     .toSorted((one, other) => one.from - other.from)
     .map(({ from, to, words, style, group }) => {
       // Bold text is wider than measured.
-      const lines = wrapped(words, room / 1.2).map(line => svg('text', { class: style, x: 0, y: (y += lineHeight) }, line));
+      const lines = wrapped(words, room / 1.2).map(line =>
+        svg('text', { class: style, x: 0, y: (y += lineHeight) }, line),
+      );
       y += barHeight + 6;
       return svg('g', group, ...lines, svg('rect', { ...place(from, to), y: y - barHeight, height: barHeight, rx: 3 }));
     });
   const height = y + 4;
   return svg(
     'svg',
-    { width: room, height, viewBox: `0 0 ${room} ${height}`, role: 'group', class: 'finding-picture', 'aria-label': 'what happened, in order' },
+    {
+      width: room,
+      height,
+      viewBox: `0 0 ${room} ${height}`,
+      role: 'group',
+      class: 'finding-picture',
+      'aria-label': 'what happened, in order',
+    },
     ...faults.map(({ from, to }) => svg('rect', { class: 'fault', ...place(from, to), height })),
     ...steps,
   );

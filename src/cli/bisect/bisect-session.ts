@@ -1,0 +1,146 @@
+/** What `ordeal bisect` does: it tests the commits that the bisection asks for until the budget ends, and says what is known then. */
+import { join } from 'node:path';
+import { commitInWords, shortCommit } from '../../base/commit.ts';
+import { formatDurationMs } from '../../base/duration.ts';
+import { type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
+import { withoutUndefined } from '../../base/json-object.ts';
+import { countOf } from '../../base/text.ts';
+import { signalAfter, systemClock, yieldToEventLoop } from '../../base/time.ts';
+import { Bisection, type Ends, type Tally, wantedConfidence } from '../../orchestrator/bisect/bisection.ts';
+import { showForeign } from '../../report/format.ts';
+import { commitAt, git } from '../../runtime/git/git.ts';
+import { required, Worktree } from '../../runtime/git/worktree.ts';
+import { onInterrupt } from '../interrupt.ts';
+import { configurationHere } from '../run/run.ts';
+import type { RunFlags } from '../run/run-session.ts';
+import { temporaryFolder } from '../temporary-folder.ts';
+import { soughtBug } from './sought.ts';
+import { type Bench, tryCommit } from './try-commit.ts';
+
+export interface BisectFlags extends Ends, Pick<RunFlags, 'jobs' | 'profile' | 'bin' | 'set' | 'knownBugs' | 'json'> {
+  /** In milliseconds. */
+  readonly budget: number;
+  readonly build?: string;
+}
+
+const mostListed = 20;
+
+export async function bisectSession(
+  named: { readonly bug: string; readonly target: string | undefined },
+  given: BisectFlags,
+): Promise<ExitCode> {
+  const repository = required('.', ['rev-parse', '--show-toplevel']);
+  const ends = endsOf(given);
+  const sought = await soughtBug(named.bug, { knownBugs: given.knownBugs, target: named.target });
+  const { jobs, profile, set, build, bin = named.target === undefined ? sought.bin : undefined } = given;
+  const configuration = sought.configuration && join(sought.folder, '..', sought.configuration);
+  const target =
+    named.target ?? (bin === undefined ? (configuration ?? configurationHere({}) ?? sought.system) : undefined);
+  using interrupt = onInterrupt(() => process.stderr.write('interrupted: removing the nodes and the worktree\n'));
+  using budget = signalAfter(systemClock(), given.budget);
+  using parent = temporaryFolder('bisect');
+  try {
+    using worktree = new Worktree({ repository, parent: parent.path });
+    const commits = countOf(worktree.between([ends.good], ends.bad).length, 'commit');
+    process.stderr.write(
+      `${sought.title}\nSearching ${commits}, for at most ${formatDurationMs(given.budget)} (--budget).\n`,
+    );
+    const signal = AbortSignal.any([interrupt.signal, budget.signal]);
+    const flags = withoutUndefined({ jobs, profile, bin, set });
+    const bisection = new Bisection(worktree, ends, sought.cause.rate);
+    const tested = await search(bisection, { sought, target, flags, repository, worktree, build, signal });
+    const { text, isFound, ...result } = conclusion(bisection, ends, signal.aborted);
+    (given.json ? process.stderr : process.stdout).write(`\n${text}\n`);
+    if (given.json) process.stdout.write(`${JSON.stringify({ ...result, tested })}\n`);
+    return interrupt.signal.aborted ? exitCode.interrupted : isFound ? exitCode.pass : exitCode.unknown;
+  } catch (error) {
+    // Ctrl-C ends a git command before this process hears of it.
+    await yieldToEventLoop();
+    await yieldToEventLoop();
+    if (interrupt.signal.aborted) return exitCode.interrupted;
+    throw error;
+  }
+}
+
+function endsOf(given: Ends): Ends {
+  const rejection = (message: string, hint: string): Error => new OrdealError(message, { code: 'CANNOT_BISECT', hint });
+  const resolved = (end: keyof Ends): string => {
+    const { commit } = commitAt('.', given[end]);
+    if (commit !== undefined) return commit;
+    throw rejection(
+      `--${end} ${given[end]} is not a commit of this repository`,
+      'run git fetch, with --unshallow in a shallow clone',
+    );
+  };
+  const [good, bad] = [resolved('good'), resolved('bad')];
+  if (good !== bad && git('.', ['merge-base', '--is-ancestor', good, bad]).isOk) return { good, bad };
+  throw rejection(
+    `--good ${given.good} does not come before ${given.bad}`,
+    'name one of its ancestors, such as their merge base',
+  );
+}
+
+/** Returns the commits that were tested. */
+async function search(bisection: Bisection, bench: Bench): Promise<readonly (Tally & { readonly commit: string })[]> {
+  const tested = new Set<string>();
+  for (let trial = bisection.next(); trial && !bench.signal.aborted; trial = bisection.next()) {
+    const { commit } = trial;
+    process.stderr.write(`  ${described(commit)}\n`);
+    const tally = await tryCommit(trial, bench);
+    // The few clean runs of a commit that was cut short would narrow the range on too little evidence.
+    if (bench.signal.aborted && tally.shown === 0 && !tested.has(commit)) break;
+    bisection.add(commit, tally);
+    tested.add(commit);
+    process.stderr.write(`    ${tallyInWords(bisection.tallyOf(commit))}\n`);
+  }
+  return Array.from(tested, commit => ({ commit, ...bisection.tallyOf(commit) }));
+}
+
+function tallyInWords({ shown, clean, obstacle = 'no run came to a result' }: Tally): string {
+  if (shown > 0) return `bad: it showed in ${shown} of ${countOf(shown + clean, 'run')}`;
+  const [why, ...log] = obstacle.split('\n');
+  return clean > 0 ? `good in ${countOf(clean, 'run')}` : [`skipped: ${why}`, ...log.slice(-5)].join('\n      ');
+}
+
+interface Conclusion {
+  readonly suspects: readonly string[];
+  readonly confidence: number;
+  readonly isFound: boolean;
+  readonly text: string;
+}
+
+function conclusion(bisection: Bisection, ends: Ends, wasStopped: boolean): Conclusion {
+  const end = bisection.doubtfulEnd();
+  if (end) {
+    const text = wasStopped
+      ? 'There was no time to check both ends. Increase --budget.'
+      : wrongEnd(end, bisection.tallyOf(ends[end]));
+    return { suspects: [], confidence: 0, isFound: false, text };
+  }
+  const [suspects, confidence] = [bisection.suspects(), bisection.confidence()];
+  const isFound = suspects.length === 1 && confidence >= wantedConfidence;
+  const what = suspects.length === 1 ? 'This commit' : `One of these ${suspects.length} commits`;
+  const range = `--good ${shortCommit(suspects.at(-1) ?? '')}~ --bad ${shortCommit(suspects[0] ?? '')}`;
+  const advice = wasStopped
+    ? `The search was cut short. Continue with ${range}`
+    : 'Skipped commits prevent a better result.';
+  const lines = [
+    `${what} brought the bug, with a confidence of ${Math.floor(100 * confidence)}%:`,
+    ...suspects.slice(0, mostListed).map(commit => `  ${described(commit)}`),
+    ...(suspects.length > mostListed ? [`  and ${suspects.length - mostListed} more`] : []),
+    ...(isFound ? [] : [advice]),
+  ];
+  return { suspects, confidence, isFound, text: lines.join('\n') };
+}
+
+function wrongEnd(end: keyof Ends, { shown, clean }: Tally): string {
+  if (shown + clean === 0)
+    return `The --${end} commit cannot be tested. Name another, or say with --build how to build it.`;
+  return end === 'bad'
+    ? 'The bug did not show at the --bad commit. It may be fixed there, or need uncommitted changes.'
+    : 'The bug shows at the --good commit too. Name an older one, and check that the store is built from the repository.';
+}
+
+function described(commit: string): string {
+  return showForeign(commitInWords(commitAt('.', commit)));
+}

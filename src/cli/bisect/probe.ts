@@ -1,0 +1,117 @@
+/**
+ * Runs the plan of a bug on one commit. It has a process of its own, because a configuration may import modules of that commit.
+ * The tally is saved after each run, so that none is lost when the budget ends.
+ */
+import { readFileSync } from 'node:fs';
+import { conflict } from '../../base/errors.ts';
+import { guaranteeOf } from '../../checker/violations.ts';
+import { planRun } from '../../config/plan/plan-run.ts';
+import { type Cause, isTriggeredBy, type KnownBug, looksLike } from '../../diagnosis/known-bug.ts';
+import { signaturesOf } from '../../diagnosis/signature.ts';
+import { entryOf } from '../../journal/entry.ts';
+import type { Trial } from '../../orchestrator/bisect/bisection.ts';
+import { isExistingStore } from '../../orchestrator/bugs/controls.ts';
+import { withoutTrigger } from '../../orchestrator/bugs/faults.ts';
+import { runExperiment } from '../../orchestrator/bugs/find-cause.ts';
+import type { CaseOutcome } from '../../orchestrator/case.ts';
+import { endedRun } from '../../orchestrator/ended-run.ts';
+import { Pool } from '../../orchestrator/pool/pool.ts';
+import type { PlannedRun } from '../../run/plan.ts';
+import { writeJson } from '../../run/run-directory.ts';
+import { faultsBefore, symptomIn } from '../../verdict/bugs/matches.ts';
+import { isConclusive } from '../../verdict/verdict.ts';
+import { replayOn, storesOf } from '../bugs/todays-store.ts';
+import { onInterrupt } from '../interrupt.ts';
+import { readAsked, type RunFlags } from '../run/run-session.ts';
+import { casesOrOnlyRun } from '../run/work.ts';
+import type { Sought } from './sought.ts';
+
+export interface ProbeRequest {
+  readonly sought: Sought;
+  readonly trial: Trial;
+  readonly target: string | undefined;
+  readonly flags: Pick<RunFlags, 'jobs' | 'profile' | 'bin' | 'set'>;
+  readonly out: string;
+  /** Receives the `Tally`. */
+  readonly result: string;
+}
+
+/** A commit is given up when so many more of its runs had no result than had one. */
+const mostUnclear = 3;
+
+export async function probe(file: string): Promise<void> {
+  const request = JSON.parse(readFileSync(file, 'utf8')) as ProbeRequest;
+  const { sought, trial, out, flags, result } = request;
+  using interrupt = onInterrupt(() => undefined);
+  const { signal } = interrupt;
+  const planned = await planHere(request);
+  await using pool = new Pool({ out, jobs: flags.jobs, signal, onNotice: () => undefined });
+  const options = { pool, timeIsUp: signal, onOutcome: () => undefined };
+  const tally = { shown: 0, clean: 0 };
+  const unclear: string[] = [];
+  const runOnce = async (): Promise<void> => {
+    const outcome = await runExperiment(planned, options);
+    if (!outcome) return;
+    const hasShown = shows(outcome, sought.cause);
+    const doubt = hasShown ? await whyAnotherBug(planned, sought.cause, options) : whyNotClean(outcome);
+    if (doubt === null) tally[hasShown ? 'shown' : 'clean']++;
+    else unclear.push(doubt);
+    writeJson(result, tally);
+  };
+  while (!signal.aborted && tally.shown < trial.shown && tally.clean < trial.clean) {
+    if (unclear.length >= mostUnclear + tally.shown + tally.clean)
+      return writeJson(result, { ...tally, obstacle: unclear.at(-1) });
+    await Promise.all(Array.from({ length: Math.min(Math.max(1, pool.freeJobs), trial.clean - tally.clean) }, runOnce));
+  }
+}
+
+async function planHere({ sought, target, flags }: ProbeRequest): Promise<PlannedRun> {
+  const file = await readAsked(target, { ...flags, knownBugs: 'none', case: sought.case ? [sought.case] : [] });
+  const [store] = await storesOf(casesOrOnlyRun(file).map(({ request }) => request));
+  const planned = await replayOn(
+    store ?? { request: file.request, base: await planRun(file.request) },
+    sought.cause.plan,
+  );
+  if (isExistingStore(planned))
+    throw conflict(
+      'a store that is already running does not change with the commit',
+      'name a configuration that starts it',
+    );
+  const own: KnownBug = { name: 'sought', title: sought.title, status: 'open', causes: [sought.cause] };
+  const others = sought.others.map(({ name, title, causes }): KnownBug => ({ name, title, causes, status: 'open' }));
+  return { ...planned, plan: { ...planned.plan, isElastic: true }, quarantines: [], savedBugs: [own, ...others] };
+}
+
+/** Only its main symptom counts, because other bugs have the same consequences. */
+function shows({ record }: CaseOutcome, cause: Cause): boolean {
+  if (!record) return false;
+  const main = signaturesOf({ signature: cause.symptoms[0] ?? '' });
+  return record.problems.some(problem => {
+    if (problem.kind !== 'violation') return false;
+    const seen = symptomIn(record, problem);
+    return main.includes(seen.symptom) && looksLike(cause, seen) && isTriggeredBy(cause, faultsBefore(record, problem));
+  });
+}
+
+/** Without a fingerprint, only a control tells the bug from another with its symptom. */
+async function whyAnotherBug(
+  planned: PlannedRun,
+  cause: Cause,
+  options: Parameters<typeof runExperiment>[1],
+): Promise<string | null> {
+  if (cause.fingerprint || cause.trigger.length === 0) return null;
+  const control = await runExperiment({ ...planned, plan: withoutTrigger(planned, cause.trigger) }, options);
+  if (!control) return 'its control was stopped';
+  return shows(control, { ...cause, trigger: [] })
+    ? `another bug has the same symptom without ${cause.trigger.join(' and ')}`
+    : null;
+}
+
+/** Another bug does not spoil a run, unless it takes the store down. */
+function whyNotClean(outcome: CaseOutcome): string | null {
+  const { result, planned, end } = entryOf(endedRun(outcome));
+  const outage = [...outcome.blocking, ...outcome.waived].find(({ id }) => guaranteeOf(id) === 'recovery');
+  if (outage) return `another bug ends its runs: ${outage.messages[0] ?? outage.title}`;
+  if (end !== 'complete' || !isConclusive(result.verdict)) return result.reasons[0] ?? result.title;
+  return planned.find(({ error }) => error)?.error ?? null;
+}
