@@ -24,6 +24,8 @@ export interface OpenPage extends AsyncDisposable {
 export interface OpenOptions {
   /** The part of the address after `#`. */
   readonly hash?: string;
+  /** The tab to click on. */
+  readonly tab?: string;
   readonly followsLinks?: boolean;
   readonly dark?: boolean;
   readonly width?: number;
@@ -31,7 +33,7 @@ export interface OpenOptions {
 }
 
 /** Call it at the top of a test file. Its pages open in one browser, which is closed after the last test. */
-export function useBrowser(): {
+export function useBrowser(usual: OpenOptions = {}): {
   /** Writes the page, opens it, and waits until it is drawn. */
   readonly openHtml: (html: string, options?: OpenOptions) => Promise<OpenPage>;
   /** Opens a page where it is. It may link to other files. */
@@ -55,7 +57,7 @@ export function useBrowser(): {
   const openHtml = async (html: string, options: OpenOptions = {}): Promise<OpenPage> => {
     const path = join(directory, `${++count}.html`);
     writeFileSync(path, html);
-    return await open(browser, pathToFileURL(path).href, options);
+    return await open(browser, pathToFileURL(path).href, { ...usual, ...options });
   };
   return {
     openHtml,
@@ -105,6 +107,7 @@ async function open(browser: Browser, url: string, options: OpenOptions): Promis
   });
   await page.goto(options.hash === undefined ? url : `${url}#${options.hash}`);
   await page.waitForSelector('html[data-ready]', { state: 'attached', timeout: 60_000 });
+  if (options.tab) await openTab(page, options.tab);
   return {
     page,
     url,
@@ -116,19 +119,33 @@ async function open(browser: Browser, url: string, options: OpenOptions): Promis
   };
 }
 
+export async function openTab(page: Page, name: string): Promise<void> {
+  await page.locator('.tabs').getByText(name).click();
+  await settled(page);
+}
+
 /** Waits until everything is drawn and the address is up to date. */
 export async function settled(page: Page): Promise<void> {
   await page.evaluate(() => new Promise(resolve => requestAnimationFrame(() => requestAnimationFrame(resolve))));
   await page.waitForSelector('html:not([data-address-is-late])', { state: 'attached' });
 }
 
-/** What axe-core rates as serious or critical, once every panel has been drawn. */
+/** What axe-core rates as serious or critical, in any tab. */
 export async function accessibilityViolations(page: Page): Promise<readonly string[]> {
+  const violations: string[] = [];
+  await page.evaluate(axe.source);
+  for (const name of await page.locator('.tabs a').allInnerTexts()) {
+    await openTab(page, name);
+    violations.push(...(await visibleViolations(page)));
+  }
+  return violations;
+}
+
+async function visibleViolations(page: Page): Promise<readonly string[]> {
   for (const panel of await page.locator('section.panel:visible').all()) {
     await panel.evaluate(node => node.scrollIntoView());
     await settled(page);
   }
-  await page.evaluate(axe.source);
   return await page.evaluate(async () => {
     scrollTo(0, 0);
     const { violations } = await (window as unknown as { axe: typeof axe }).axe.run({

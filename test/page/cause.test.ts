@@ -1,12 +1,12 @@
 /** The way from a finding to the log line that explains it, on the pages of real runs. */
-import { statSync } from 'node:fs';
+import { statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { Workplace } from '../promises/ordeal.ts';
 import { accessibilityViolations, settled, useBrowser } from './browser.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 import { latestAudits } from '../../src/report/audit/merge.ts';
-import { writeIndex } from '../../src/report/many-runs/many-runs.ts';
+import { indexHtml, makeIndex } from '../../src/report/many-runs/many-runs.ts';
 import { runDirectory } from '../../src/run/run-directory.ts';
 import { auditRecord, lostWrites } from '../report/audit-records.ts';
 import { readTrace } from '../../src/report/leads/trace.ts';
@@ -31,16 +31,19 @@ test('an error in the middle of a 50 MB log is one click from the audit page, an
   );
   const findings = [{ ...lostWrites, run: 'latest', incident, leads: { compared: 1, unmatched: [], lines, more: 0 } }];
   const path = join(workplace.out, 'audit.html');
-  writeIndex({
+  const index = makeIndex({
     path,
     journals: journalsOfLooseRuns([directory.path]),
     audits: latestAudits([auditRecord({ findings })]),
   });
+  Object.assign(present(index.overview.bugs[0]), { incident, leads: findings[0]?.leads });
+  writeFileSync(path, indexHtml(index));
 
   await using opened = await openFile(path);
   const { page } = opened;
   expect(await page.locator('#audit .folded').textContent()).toContain('clock: no libfaketime');
   expect(await accessibilityViolations(page)).toEqual([]);
+  await page.getByText('Symptoms and leads').click();
   await page.locator('.leads li', { hasText: 'ERROR' }).getByRole('link').click();
   const error = 'ERROR dropped 10 elements';
   expect(await page.locator('#logs .linked .severe').textContent()).toBe(error);

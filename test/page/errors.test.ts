@@ -5,7 +5,7 @@ import { expect, test } from 'vitest';
 import { settled, useBrowser } from './browser.ts';
 import { reportOfStory } from './reports.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Operations' });
 
 const report = reportOfStory(`
   0ms phase main

@@ -6,7 +6,7 @@ import { expect, test } from 'vitest';
 import { useBrowser } from './browser.ts';
 import { reportOfStory } from './reports.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Timeline' });
 
 /** One client that is answered every 50 ms, but not from `silent.from` to `silent.to`, in milliseconds. */
 function story(lines: readonly string[], silent: { readonly from: number; readonly to: number }, until: number) {

@@ -3,7 +3,7 @@
  */
 import { readFileSync } from 'node:fs';
 import { expect, test } from 'vitest';
-import { settled, useBrowser } from './browser.ts';
+import { openTab, settled, useBrowser } from './browser.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 
 const { openReport } = useBrowser();
@@ -68,21 +68,31 @@ test('every key that is affected is one press away, and a link leads back to it'
   const { page } = opened;
   const sentence = page.locator('.banner .sentence');
   const first = await sentence.textContent();
-  await page.locator('.others [aria-current="false"]').first().click();
+  await page.locator('.others select').selectOption('1');
   await expect.poll(() => sentence.textContent()).not.toBe(first);
   expect(page.url()).toContain('case=1');
 });
 
-test('the keyboard keeps its place among the keys, and a narrow window shows the wrong answer', async () => {
+test('a narrow window shows the whole picture in text of the usual size', async () => {
+  await using opened = await openReport(splitBrain, { width: 390 });
+  await settled(opened.page);
+  const texts = opened.page.locator('.finding-picture text');
+  expect((await texts.allTextContents()).join(' ')).toMatch(/partition.*then lost.*expected 2/);
+  const boxes = await texts.evaluateAll(all => all.map(text => text.getBoundingClientRect().toJSON()));
+  expect(boxes.filter(({ left, right, height }) => left < 0 || right > 370 || height < 12)).toEqual([]);
+});
+
+test('a link to any panel opens its tab, and Back returns to the tab before', async () => {
   await using opened = await openReport(splitBrain);
-  const { page } = opened;
-  await page.setViewportSize({ width: 390, height: 800 });
-  await expect
-    .poll(() => page.evaluate(() => document.querySelector('.finding-picture .wrong')?.getBoundingClientRect().right))
-    .toBeLessThan(390);
-  await expect.poll(async () => (await page.locator('.finding-picture .names').boundingBox())?.x).toBeGreaterThan(0);
-  await page.locator('.others [aria-current="false"]').first().press('Enter');
-  await expect.poll(() => page.locator('.others [aria-current="true"]:focus').count()).toBe(1);
+  const { page, url } = opened;
+  for (const id of await page.locator('section.panel').evaluateAll(all => all.map(each => each.id))) {
+    await page.goto(`${url}#at=${id}`);
+    await page.locator(`#${id}`).waitFor();
+  }
+  await openTab(page, 'Timeline');
+  expect(await page.locator('#setup').isVisible()).toBe(false);
+  await page.goBack();
+  await page.locator('#setup').waitFor();
 });
 
 test('long names of nodes have a row each, and room beside the operations', async () => {
@@ -163,9 +173,9 @@ test('the operations around it show the whole name of a fault that began long be
 test('examples without a key are counted within their finding', async () => {
   const story = 'p0@n1 invoke read\np0 ok [7,7]\np0 invoke read\np0 ok [8]';
   await using opened = await openReport(reportOfStory(story, { checkers: ['set'] }));
-  expect(await opened.page.locator('.others li').allTextContents()).toEqual([
-    'Duplicatesexample 1',
-    'A read returned a value that was never written (2 cases)example 1example 2',
+  expect(await opened.page.locator('.others optgroup').allTextContents()).toEqual([
+    'example 1',
+    'example 1example 2',
   ]);
 });
 
@@ -180,6 +190,7 @@ test('the counterexample opens on the key of the finding', async () => {
 test('the finding can be copied as an image', async () => {
   await using opened = await openReport(splitBrain);
   const { page } = opened;
+  await page.click('.menu summary');
   await page.getByText('copy as image').click();
   await page.getByText('copied').waitFor();
   const size = await page.evaluate(async () => {
@@ -198,6 +209,7 @@ test('no text of the image is cut off', async () => {
   });
   await using opened = await openReport(report);
   const { page } = opened;
+  await page.click('.menu summary');
   const [download] = await Promise.all([page.waitForEvent('download'), page.getByText('save as SVG').click()]);
   const image = readFileSync(await download.path(), 'utf8');
   const viewer = await page.context().newPage();

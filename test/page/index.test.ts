@@ -8,7 +8,7 @@ import type { IndexData } from '../../src/report/many-runs/data.ts';
 import { indexHtml } from '../../src/report/many-runs/many-runs.ts';
 import { auditRecord, lostWrites } from '../report/audit-records.ts';
 import { indexOf, lostWrite, staleRead, type Told, told, unfinished } from '../report/many-runs/runs.ts';
-import { accessibilityViolations, type OpenOptions, settled, useBrowser } from './browser.ts';
+import { accessibilityViolations, type OpenOptions, openTab, settled, useBrowser } from './browser.ts';
 
 const { openHtml } = useBrowser();
 
@@ -43,20 +43,10 @@ test('the first screen shows the verdict of last night, what is new and how much
   await using opened = await openIndex(week);
   const { page } = opened;
   expect(await words(page, '.banner .word')).toBe('FAIL');
-  expect(await words(page, 'h1')).toBe('9 runs in 3 nights, 8.0 h tested');
-  expect(
-    await page
-      .locator('.chips')
-      .allInnerTexts()
-      .then(lines => lines.map(line => line.replaceAll(/\s+/g, ' '))),
-  ).toEqual([
-    'Latest nightly run, 21 Nov 4 runs: ✗1 fail …1 unfinished ✓2 pass',
-    'All 3 nights 9 runs: ✗2 fail …1 unfinished ✓6 pass',
-  ]);
-  expect(await page.locator('.news li').allInnerTexts()).toEqual([
-    '✗new: Stale reads on redis-sentinelopen the run',
-    '?in the previous nightly run but not in the latest: zookeeper, g-set, none',
-  ]);
+  expect(await words(page, 'h1')).toBe('1 new bug');
+  expect(await words(page, '.banner .facts')).toContain('4 runs, 1 fail, 1 unfinished, 2 pass');
+  expect(await words(page, '.notes')).toMatch(/not in the latest: zookeeper.*the run was killed/);
+  await page.click('.menu summary');
   await page.getByText('copy as Markdown').click();
   await page.getByText('copied').waitFor();
   expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(week.markdown);
@@ -65,88 +55,21 @@ test('the first screen shows the verdict of last night, what is new and how much
 test('a finding says whether it is new and how often it was seen, and a button shows its runs', async () => {
   await using opened = await openIndex(week);
   const { page } = opened;
-  const rows = page.locator('.findings tbody tr');
-  expect(
-    await rows
-      .first()
-      .innerText()
-      .then(text => text.replaceAll(/\s+/g, ' ').trim()),
-  ).toBe(
-    'new Stale reads on redis-sentinel lin-kv, pause-one stale-read:lin-kv 1 of 4 runs in 4.0 h, 0.3 per hour ' +
-      'probably in 4.6 to 70 % of such runs ' +
-      'first seen in the latest nightly run, after 2.0 h (2 runs) without it show 1 run seen 2026-11-22 01:00',
-  );
-  expect(await rows.locator('.badge').allInnerTexts()).toEqual(['new', 'not seen again']);
-  expect(await rows.first().locator('.strip rect.seen, .strip rect.tested').count()).toBe(3);
-  await rows.first().getByRole('button', { name: 'show 1 run' }).click();
+  expect(await page.locator('.bug .status').allInnerTexts()).toEqual(['new', 'not seen']);
+  const marks = await page.locator('.bug[open] .strip i').evaluateAll(all => all.map(each => each.className));
+  expect(marks).toEqual(['absent', 'absent', 'seen']);
+  expect(await page.getByText('Open the run').getAttribute('href')).toContain('./runs/2026-11-22T01%3A00-i/report.html');
+  await page.getByRole('button', { name: 'All its runs' }).click();
   await settled(page);
   expect(await seeds(page)).toEqual(['i']);
-  expect(page.url()).toContain('finding=stale-read');
+  await using old = await openIndex(week, { hash: 'at=grid&finding=stale-read:lin-kv on redis-sentinel' });
+  expect(await seeds(old.page)).toEqual(['i']);
   await page.getByRole('button', { name: 'clear filters' }).click();
   await settled(page);
   expect(await seeds(page)).toEqual(['j', 'i', 'h', 'g', 'e', 'd', 'c', 'b', 'a']);
 });
 
-test('the grid has a cell for each night and combination, and a click on it shows its runs', async () => {
-  await using opened = await openIndex(week);
-  const { page } = opened;
-  expect(
-    await page
-      .locator('.grid tr')
-      .allInnerTexts()
-      .then(rows => rows.map(row => row.replaceAll(/\s+/g, ' ').trim())),
-  ).toEqual([
-    'workload, nemesis 19 Nov 20 Nov 21 Nov last',
-    'etcd',
-    'lin-kv, kill-one ✓ ✓ 1… 1✓',
-    'redis-sentinel',
-    'lin-kv, pause-one ✗ ✓ 1✗ 1✓',
-    'zookeeper',
-    'g-set, none · ✓ ·',
-  ]);
-  await page.getByRole('button', { name: '21 Nov, redis-sentinel, lin-kv, pause-one: 1 fail, 1 pass' }).click();
-  await settled(page);
-  const titles = page.locator('.opened .run-title');
-  expect(await titles.allInnerTexts().then(all => all.map(title => title.replaceAll(/\s+/g, ' ')))).toEqual([
-    '✗fail redis-sentinel, lin-kv, pause-one, seed i 2026-11-22 01:00 UTC',
-    '✓pass redis-sentinel, lin-kv, pause-one, seed j 2026-11-22 02:00 UTC',
-  ]);
-  expect(await titles.first().locator('a').getAttribute('href')).toBe('./runs/2026-11-22T01%3A00-i/report.html');
-  await page.locator('.opened').getByText('copy command').first().click();
-  await page.getByText('copied').waitFor();
-  expect(await page.evaluate(() => navigator.clipboard.readText())).toBe(
-    'ordeal run --plan runs/2026-11-22T01:00-i/plan.json',
-  );
-  await using again = await openIndex(week, { hash: new URL(page.url()).hash.slice(1) });
-  expect(await again.page.locator('.opened .run-title').count()).toBe(2);
-});
-
-test('the arrow keys move through the grid and skip empty cells; Enter shows the runs, Escape hides them', async () => {
-  await using opened = await openIndex(week);
-  const { page } = opened;
-  const focused = () => page.evaluate(() => document.activeElement?.getAttribute('data-cell'));
-  await page.keyboard.press('g');
-  expect(await focused()).toBe('2026-11-21, redis-sentinel, lin-kv, pause-one');
-  await page.keyboard.press('ArrowUp');
-  expect(await focused()).toBe('2026-11-21, etcd, lin-kv, kill-one');
-  await page.keyboard.press('ArrowLeft');
-  await page.keyboard.press('ArrowDown');
-  await page.keyboard.press('ArrowDown');
-  expect(await focused()).toBe('2026-11-20, zookeeper, g-set, none');
-  await page.keyboard.press('ArrowRight');
-  expect(await focused()).toBe('2026-11-20, zookeeper, g-set, none');
-  await page.keyboard.press('Enter');
-  await settled(page);
-  expect(await page.locator('.opened .run-title').count()).toBe(1);
-  expect(await focused()).toBe('2026-11-20, zookeeper, g-set, none');
-  await page.keyboard.press('Escape');
-  await settled(page);
-  expect(await page.locator('.opened').count()).toBe(0);
-  await page.keyboard.press('?');
-  expect(await page.locator('dialog[open]').count()).toBe(1);
-});
-
-test('filters apply to the grid, the trends and the table, and are part of the address', async () => {
+test('filters apply to the trends and the table, and are part of the address', async () => {
   await using opened = await openIndex(week);
   const { page } = opened;
   await page.locator('#filter-system').selectOption('redis-sentinel');
@@ -155,7 +78,6 @@ test('filters apply to the grid, the trends and the table, and are part of the a
   await settled(page);
   expect(await seeds(page)).toEqual(['j', 'i']);
   expect(await words(page, '.filter-count')).toBe('2 of 9 runs');
-  expect(await page.locator('.cell').count()).toBe(1);
   expect(await page.locator('.trend').count()).toBe(1);
   const { hash } = new URL(page.url());
   expect(hash).toBe('#system=redis-sentinel&text=2026-11-22');
@@ -165,7 +87,7 @@ test('filters apply to the grid, the trends and the table, and are part of the a
   // Enter submits nothing, which the page would refuse with an error.
   await page.keyboard.press('Enter');
   await settled(page);
-  expect(await words(page, '#grid .grid-scroll')).toBe('No runs match the filters.');
+  expect(await words(page, '.filter-count')).toBe('0 of 9 runs');
   await page.locator('#filter-text').blur();
   await page.keyboard.press('x');
   await settled(page);
@@ -194,7 +116,7 @@ test('the table can be sorted by any column, and shows a run in full', async () 
 test('a trend has a point for each run, a cross for a failed one, and the median of last night', async () => {
   await using opened = await openIndex(week);
   const { page } = opened;
-  await page.locator('#trends').scrollIntoViewIfNeeded();
+  await openTab(page, 'Trends');
   const chart = page.locator('.trend', { hasText: 'redis-sentinel' }).locator('.chart').first();
   await chart.locator('svg').waitFor();
   expect(
@@ -214,7 +136,7 @@ test('an index of one run has no panels that need several', async () => {
   await using opened = await openIndex(indexOf([told({ at: '2026-11-21T22:00', seed: 'only' })]), { dark: true });
   const { page } = opened;
   expect(await words(page, '.banner .word')).toBe('PASS');
-  expect(await page.locator('section').evaluateAll(all => all.map(({ id }) => id))).toEqual(['grid', 'runs']);
+  expect(await page.locator('section').evaluateAll(all => all.map(({ id }) => id))).toEqual(['runs']);
 });
 
 test('texts from directories, plans and verdicts are only shown as text', async () => {
@@ -232,10 +154,15 @@ test('texts from directories, plans and verdicts are only shown as text', async 
     ...told(one),
     about: { system: evil, workload: evil, nemesis: evil, planted: false },
   }));
-  await using opened = await openIndex(indexOf(runs));
+  const index = indexOf(runs);
+  const commit = { commit: evil, subject: evil, night: evil };
+  const texts = { title: evil, name: evil, owner: evil, issue: evil, reason: evil, sentences: [`${evil}\n${evil}`] };
+  const bugs = index.overview.bugs.map(row => ({ ...row, ...texts, first: commit, last: commit }));
+  await using opened = await openIndex({ ...index, overview: { ...index.overview, build: commit, bugs } });
+  expect(await opened.page.locator('.bug pre').count()).toBe(1);
   const { page } = opened;
   expect(await page.locator('img').count()).toBe(0);
-  for (const button of await page.locator('.open-run, .cell').all()) await button.click();
+  for (const button of await page.locator('.open-run').all()) await button.click();
   await settled(page);
   expect(await page.innerText('body')).toContain('<img src=x onerror=alert(1)>"\'⟨U+202E⟩␀</script>');
   const addresses = await page.locator('a').evaluateAll(all => all.map(one => one.getAttribute('href') ?? ''));
@@ -295,7 +222,9 @@ test('versions stand side by side, and a click on a gap shows a command that tri
   ];
   await using opened = await openIndex({ ...indexOf([run('3.5.4'), run('3.5.5')]), tested });
   const { page } = opened;
+  await openTab(page, 'Trends');
   expect(await page.locator('#versions td:first-child').allInnerTexts()).toEqual(['3.5.4', '3.5.5']);
+  await openTab(page, 'Never tested');
   expect(await words(page, '#gaps summary')).toBe('etcd: tested in 2 of 4 combinations; none with the workload g-set');
   await page.locator('#gaps summary').click();
   await page.getByLabel('kill, on a follower under g-set was never tested').click();
@@ -313,7 +242,6 @@ test('an audit shows the state of each guarantee, its findings as text, and what
   const cells = (state: string) => opened.page.locator(`#audit td[data-state="${state}"]`);
   expect(await Promise.all(['held', 'violated', 'not claimed'].map(state => cells(state).count()))).toEqual([1, 1, 2]);
   expect(await cells('violated').getAttribute('title')).toContain(lostWrites.title);
-  expect(await words(opened.page, '.audit-finding h3')).toContain(lostWrites.title);
   expect(await cells('violated').locator('.tag').innerText()).toContain('held');
 });
 

@@ -7,7 +7,7 @@ import { settled, useBrowser } from './browser.ts';
 import { manyOperations } from './many-operations.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Operations' });
 
 /** The time of the reads, so that their bars are wide. */
 const closer = 'from=1990000000&to=2130000000';

@@ -7,7 +7,7 @@ import type { NodeLogText, Report } from '../../src/report/data.ts';
 import { type OpenPage, settled, useBrowser } from './browser.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Logs' });
 
 type Line = readonly [ms: number | null, text: string];
 

@@ -7,7 +7,7 @@ import type { Report, ReportMessages } from '../../src/report/data.ts';
 import { type OpenPage, settled, useBrowser } from './browser.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Logs' });
 
 type Sent = readonly [from: string, to: string, sentMs: number, arrivedMs: number | null, body: string, fate?: 1 | 2];
 

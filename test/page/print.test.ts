@@ -20,11 +20,12 @@ test('paper has the verdict in its colour, and no logs, messages or single opera
     .locator('section.panel')
     .evaluateAll(all => all.filter(panel => (panel as HTMLElement).offsetHeight > 0).map(({ id }) => id));
   expect(shown).toEqual([
+    'checks',
     'counterexample',
+    'staleness',
     'throughput',
     'latency',
     'faults',
-    'staleness',
     'latency-distribution',
     'setup',
   ]);
@@ -40,7 +41,7 @@ test('the picture of the finding and the table of faults fit on paper, although 
   await page.emulateMedia({ media: 'print' });
   await settled(page);
   // As in printing, the page becomes narrower and no script draws it again.
-  const cutOff = await page.locator('#verdict .scroll, #faults .wide').evaluateAll(frames => {
+  const cutOff = await page.locator('#verdict .case, #faults .wide').evaluateAll(frames => {
     document.body.style.width = '700px';
     return frames.map(frame => frame.scrollWidth - frame.clientWidth);
   });

@@ -7,7 +7,7 @@ import type { Plan } from '../../src/run/plan.ts';
 import { useBrowser } from './browser.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Setup' });
 
 const plan: Plan = {
   version: 1,

@@ -12,7 +12,7 @@ import { expect, test } from 'vitest';
 import { settled, useBrowser } from './browser.ts';
 import { manyOperations } from './many-operations.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Operations' });
 /** A few frames show that zooming works. Set `ORDEAL_FRAMES=120` for useful figures. */
 const frames = Number(process.env['ORDEAL_FRAMES'] ?? 10);
 

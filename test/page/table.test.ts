@@ -7,7 +7,7 @@ import { settled, useBrowser } from './browser.ts';
 import { manyOperations } from './many-operations.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Operations' });
 
 const rows = '.operation-table .rows [role=row]:not([hidden])';
 

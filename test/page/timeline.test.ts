@@ -7,7 +7,7 @@ import { settled, useBrowser } from './browser.ts';
 import { manyOperations } from './many-operations.ts';
 import { reportOfStory, staleRead } from './reports.ts';
 
-const { openReport } = useBrowser();
+const { openReport } = useBrowser({ tab: 'Timeline' });
 /** The plot is between the labels and a margin. */
 const [gutter, margin] = [132, 14];
 const withPhases = manyOperations(3000, { seconds: 27, faults: 5 });

@@ -15,6 +15,7 @@ BAD_THRESHOLD: A [threshold](thresholds.md) has an unknown metric or an invalid 
 BIN_NOT_STARTED: The `--bin` program could not be executed. Check its path and permissions.
 BUG_OF_ANOTHER_STORE: The planted bug does not apply to this workload. Omit `--workload`.
 BUNDLE_TOO_LARGE: The project files that the plan uses exceed 256 MiB. Pass `--no-project`, or extend `.dockerignore`.
+CANNOT_BISECT: Git failed, or `--good` and `--bad` are not a range of its commits.
 CANNOT_COPY: A bind mount could not be copied or uploaded. Mount less, or with `:ro`.
 CANNOT_IMPORT: A custom module failed to load or lacks the required export. TypeScript needs Node 22.18.
 CANNOT_READ_BUGS: The folder of bug files, or a file in it, is unreadable.
@@ -116,7 +117,7 @@ NO_READY_SIGNAL: No container of the test template called `setup_complete` in ti
 NO_RUNS: The directories given to `ordeal report` contain no runs.
 NO_SUBNET: Docker could not allocate the run's network. Another run may be using the same fixed subnet, or all private ranges are in use.
 NO_SUCH_BEGINNING: The model or checker does not accept this initial value. Change or omit `--initial`.
-NO_SUCH_BUG: No bug file has the name given to `ordeal close`.
+NO_SUCH_BUG: No bug file has the name given to `ordeal close` or `ordeal bisect`, or the run has no new failure.
 NO_SUCH_DIRECTORY: A path given to `ordeal report` or `ordeal prune` is missing or is not a directory.
 NO_SUCH_NODE: A simulated episode refers to a node outside its cluster.
 NO_SUCH_PEER: A simulated node sent a message to a name that is not one of its peers.

@@ -29,13 +29,13 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
   const [first, last] = [sightings[0], sightings.at(-1)];
   const [example] = seen;
   const hadSystem = (job: NightJob): boolean => job.systems.includes(first?.bug.system || (job.systems[0] ?? ''));
-  const before = jobs.flat().filter(job => arrival && job.at < arrival.at && hadSystem(job));
+  const before = jobs.flat().filter(job => arrival && job.at < arrival.at && job.systems.length > 0);
   const strip = nights.map((night, at) => {
     const wasAbsent =
       night.length === 0 && first?.bug.seenIn && jobs[at]?.some(job => job.at < first.job.at && hadSystem(job));
     return isSeen(night) ? 'x' : isTested(night) || wasAbsent ? 'o' : '-';
   });
-  const good = lastGoodCommit(before, arrival);
+  const good = lastGoodCommit(before.some(hadSystem) ? before.filter(hadSystem) : before, arrival);
   const obstacle = states.findLast(({ name }) => name === file?.name)?.reason;
   const since = good && arrival && isFailing && commitInWords(arrival.build);
   return {

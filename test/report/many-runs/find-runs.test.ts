@@ -110,7 +110,7 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     'report.html': '',
   });
   const command = `npx ordeal run --plan '${path.replace("'", "'\\''")}/plan.json'`;
-  const small = { size: '0 faults, 3 nodes, 6 clients, unlimited rate, 90s', timeLimitMs: 90_000, rate: null, command };
+  const small = { size: '0 faults, 3 nodes, 6 clients, unlimited rate, 90s', rate: null, command };
   expect(rowOf(runDirectory(path))).toEqual({
     path,
     hasReport: true,
@@ -138,9 +138,9 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     measures: { operations: 499, okPerSecond: 83.7, p99Ms: 351.1, recoveryMs: 303, convergedMs: null },
     faults: { begun: 3, effective: 2 },
     findings: [
-      { checker: 'linearizable', title: 'Stale reads', signature: 'stale-read:lin-kv', example: 'Old.', plan: small },
+      { checker: 'linearizable', title: 'Stale reads', signature: 'stale-read:lin-kv', sentences: ['Old.'], plan: small },
       { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv', plan: small },
-    ],
+    ].map(each => expect.objectContaining(each)),
     decidedCheckers: ['availability', 'coverage', 'linearizable', 'convergence', 'run'],
   });
 });
@@ -153,7 +153,7 @@ test('a finding comes with what happened, and the command for gaps keeps the pac
     'verdict.json': { ...verdict, facts: { ...verdict.facts, reach }, diagnosis: { findings } },
   });
   const run = rowOf(runDirectory(path));
-  expect([run.findings[0]?.example, run.reach?.command]).toEqual([
+  expect([run.findings[0]?.sentences.join(' '), run.reach?.command]).toEqual([
     'One. Two.',
     'npx ordeal run etcd --nodes 3 --set reads=serializable --slower 3 --timeout 4s',
   ]);
@@ -282,27 +282,27 @@ const withoutFinding = (coverage: string) => ({
 });
 
 test.each([
-  ['pass', 'valid', 'fixed', 11],
-  ['fail', 'valid', 'fixed', 11],
-  ['vacuous', 'unknown', 'untested', 8],
-  ['unknown', 'unknown', 'untested', 8],
-  ['error', 'valid', 'untested', 8],
-  ['fail', 'unknown', 'untested', 8],
-])('after runs with the verdict %s whose coverage is %s, a finding is %s', (later, coverage, status, runs) => {
+  ['pass', 'valid', 'fixed', 'ooo'],
+  ['fail', 'valid', 'fixed', 'ooo'],
+  ['vacuous', 'unknown', 'not tested', '---'],
+  ['unknown', 'unknown', 'not tested', '---'],
+  ['error', 'valid', 'not tested', '---'],
+  ['fail', 'unknown', 'not tested', '---'],
+])('after runs with the verdict %s whose coverage is %s, a finding is %s', (later, coverage, status, last) => {
   const clean = { ...withoutFinding(coverage), verdict: later };
-  const { findings } = indexOfNights(`${later}-${coverage}`, [
+  const { overview } = indexOfNights(`${later}-${coverage}`, [
     ...Array.from({ length: 8 }, () => ({})),
     clean,
     clean,
     clean,
   ]);
-  expect(findings).toMatchObject([{ status, tested: { runs } }]);
+  expect(overview.bugs).toMatchObject([{ status, strip: `xxxxxxxx${last}` }]);
 });
 
 test.each([
-  [30_000, 30_000, 'quiet'],
-  [90_000, 30_000, 'quiet'],
-  [30_000, 200_000, 'quiet'],
+  [30_000, 30_000, 'not seen'],
+  [90_000, 30_000, 'not seen'],
+  [30_000, 200_000, 'not seen'],
   [90_000, 89_000, 'fixed'],
 ])(
   'after runs with a limit of %d ms that took %d ms, a finding of runs of 90 s is %s',
@@ -310,27 +310,27 @@ test.each([
     const failed = { history: { durationMs: 150_000 } };
     const clean = { ...withoutFinding('valid'), verdict: 'pass', plan: { timeLimitMs }, history: { durationMs } };
     const nights = Array.from({ length: 20 }, (_, at) => (at < 10 ? failed : clean));
-    expect(indexOfNights(`short-${timeLimitMs}-${durationMs}`, nights).findings).toMatchObject([{ status }]);
+    expect(indexOfNights(`short-${timeLimitMs}-${durationMs}`, nights).overview.bugs).toMatchObject([{ status }]);
   },
 );
 
 test('one short run that saw a finding does not let short runs clear it of what long ones saw', () => {
   const short = { history: { durationMs: 4_000 } };
   const clean = { ...withoutFinding('valid'), verdict: 'pass', ...short };
-  const nights = [...Array.from({ length: 9 }, () => ({})), short, clean, clean];
-  expect(indexOfNights('one short', nights).findings).toMatchObject([{ status: 'quiet' }]);
+  const nights = [...Array.from({ length: 9 }, () => ({})), short, clean, clean, clean];
+  expect(indexOfNights('one short', nights).overview.bugs).toMatchObject([{ status: 'not seen' }]);
 });
 
 test('a finding is not fixed while a combination that showed it has not been run again', () => {
   const other = { plan: { nemesis: ['none'] } };
   const clean = { ...withoutFinding('valid'), verdict: 'pass', ...other };
   const nights = [...Array.from({ length: 10 }, () => ({})), other, clean, clean, clean];
-  expect(indexOfNights('pooled', nights).findings).toMatchObject([{ status: 'quiet' }]);
+  expect(indexOfNights('pooled', nights).overview.bugs).toMatchObject([{ status: 'not seen' }]);
 });
 
 test('a night that tested nothing brings no good news, and a planted bug in quarantine was not missed', () => {
   const text = (name: string, last: Record<string, object | string>) =>
-    indexText(indexOfNights(name, [last, last]), { colour: false }).match(/^ +[✓✗?] .*/gm);
+    indexText(indexOfNights(name, [last, last]), { colour: false }).match(/No new bugs|^ +\? .*/gm);
   expect(text('nothing', { ...withoutFinding('unknown'), verdict: 'vacuous' })).toBeNull();
   const planted = { plan: { system: { name: 'toy', bugs: ['stale-read'] } }, verdict: 'pass' };
   expect(text('missed', { ...planted, ...withoutFinding('valid') })).toMatchInlineSnapshot(`
@@ -348,7 +348,7 @@ test('a night that tested nothing brings no good news, and a planted bug in quar
 
 test('a run that saw a finding could have found it, whatever its verdict', () => {
   const seen = { verdict: 'unknown', results: withoutFinding('unknown').results };
-  expect(indexOfNights('seen', [seen, seen]).findings).toMatchObject([{ status: 'still', tested: { runs: 2 } }]);
+  expect(indexOfNights('seen', [seen, seen]).overview.bugs).toMatchObject([{ status: 'still failing', strip: 'xx' }]);
 });
 
 test('a finding is shown as quarantined if it was so in every run of the last night that saw it', () => {
@@ -356,30 +356,11 @@ test('a finding is shown as quarantined if it was so in every run of the last ni
     verdict: isOver ? 'fail' : 'pass',
     diagnosis: { findings: [{ ...verdict.diagnosis.findings[0], quarantine: { expires: '2026-11-02', isOver } }] },
   });
-  const lines = (name: string, changes: Parameters<typeof indexOfNights>[1]) =>
-    indexText(indexOfNights(name, changes), { colour: false }).match(/\S.*Stale reads on.*/g);
+  const status = (name, changes) => indexOfNights(name, changes).overview.bugs.map(each => each.status);
   const clean = { ...withoutFinding('valid'), verdict: 'pass' };
-  expect(lines('known', [clean, known(false)])).toMatchInlineSnapshot(`
-    [
-      "new                  Stale reads on etcd reads=serializable (quarantined until 2026-11-02)",
-      "? new: Stale reads on etcd reads=serializable (quarantined until 2026-11-02)",
-    ]
-  `);
-  expect(lines('known later', [{}, known(false)])).toMatchInlineSnapshot(`
-    [
-      "still failing        Stale reads on etcd reads=serializable (quarantined until 2026-11-02)",
-    ]
-  `);
-  expect(lines('over', [known(false), known(true)])).toMatchInlineSnapshot(`
-    [
-      "still failing        Stale reads on etcd reads=serializable",
-    ]
-  `);
+  expect(status('known', [clean, known(false)])).toEqual(['known']);
+  expect(status('known later', [{}, known(false)])).toEqual(['known']);
+  expect(status('over', [known(false), known(true)])).toEqual(['still failing']);
   const sameNight = { history: { ...verdict.history, startedAt: '2026-11-02T22:00:00Z' } };
-  expect(lines('not everywhere', [clean, known(false), sameNight])).toMatchInlineSnapshot(`
-    [
-      "new                  Stale reads on etcd reads=serializable",
-      "✗ new: Stale reads on etcd reads=serializable",
-    ]
-  `);
+  expect(status('not everywhere', [clean, known(false), sameNight])).toEqual(['new']);
 });

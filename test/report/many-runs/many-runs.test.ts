@@ -2,15 +2,13 @@
  * What an index says about many runs: findings, news, nights, and their texts.
  */
 import { expect, test } from 'vitest';
-import type { IndexFinding } from '../../../src/report/many-runs/data.ts';
-import { chanceInWords, frequencyInWords, statusInWords } from '../../../src/report/many-runs/finding-words.ts';
 import { nightLabel, nightOf } from '../../../src/report/many-runs/night.ts';
 import { indexText } from '../../../src/report/many-runs/terminal.ts';
 import { outliers } from '../../../src/report/many-runs/trends.ts';
 import { lastNightTitle } from '../../../src/report/many-runs/words.ts';
 import { decodeIndex } from '../../../src/report/page/decode.ts';
 import { encodeIndex } from '../../../src/report/page/encode.ts';
-import { indexOf, lostWrite, staleRead, type Told, told, unfinished } from './runs.ts';
+import { indexOf, lostWrite, staleRead, told, unfinished } from './runs.ts';
 
 test('a night goes from noon to noon and is named by the day on which it begins', () => {
   expect(nightOf('2026-11-21T12:00:00Z')).toBe('2026-11-21');
@@ -21,94 +19,26 @@ test('a night goes from noon to noon and is named by the day on which it begins'
   expect(nightLabel('2026-12-31')).toBe('31 Dec');
 });
 
-/** The only finding of these runs. */
-function finding(runs: readonly Told[]): IndexFinding {
-  const [found, ...others] = indexOf(runs.map(told)).findings;
-  expect(others).toEqual([]);
-  return found as IndexFinding;
-}
-
-test('a first night that still goes on is not last night, one run gives no rate, and a node that died comes last', () => {
-  const run = told({ at: '2026-11-22T05:00', found: [staleRead] });
-  const died = { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv' };
-  const index = indexOf([{ ...run, findings: [died, ...run.findings] }]);
-  expect(lastNightTitle({ ...index, madeAt: '2026-11-22T05:10:00Z' })).toBe('Since 21 Nov, 12:00 UTC');
-  expect(index.findings.map(found => `${found.signature}: ${chanceInWords(found)}`)).toMatchInlineSnapshot(`
-    [
-      "stale-read:lin-kv: one run is too few to estimate a rate",
-      "node-died:lin-kv: one run is too few to estimate a rate",
-    ]
-  `);
+test('a first night that still goes on is not last night', () => {
+  const index = indexOf([told({ at: '2026-11-22T05:00' })], '2026-11-22T05:10:00Z');
+  expect(lastNightTitle(index)).toBe('Since 21 Nov, 12:00 UTC');
 });
 
-test('a finding is new if it was first seen last night, after tests without it', () => {
-  const found = finding([
-    { at: '2026-11-19T23:00' },
-    { at: '2026-11-20T23:00' },
-    // A run with another nemesis, or in which the checker was undecided, did not test for it.
-    { at: '2026-11-20T23:30', about: 'toy, lin-kv, none' },
-    { at: '2026-11-20T23:40', decidedCheckers: ['run'], verdict: 'unknown' },
-    { at: '2026-11-22T01:00', found: [staleRead] },
-    { at: '2026-11-22T02:00' },
+test('a run with another nemesis, or an undecided checker, did not test for a bug', () => {
+  const { overview } = indexOf([
+    told({ at: '2026-11-20T23:00', found: [staleRead] }),
+    told({ at: '2026-11-21T23:30', about: 'toy, lin-kv, none' }),
+    told({ at: '2026-11-21T23:40', decidedCheckers: ['run'], verdict: 'unknown' }),
   ]);
-  expect(found).toMatchObject({
-    status: 'new',
-    title: 'Stale reads',
-    runs: [4],
-    tested: { runs: 4, ms: 4 * 3_600_000 },
-    before: { runs: 2 },
-    since: { runs: 1 },
-    nights: [
-      { seen: 0, tested: 1 },
-      { seen: 0, tested: 1 },
-      { seen: 1, tested: 2 },
-    ],
-  });
-  expect(statusInWords(found)).toMatchInlineSnapshot(
-    `"first seen in the latest nightly run, after 2.0 h (2 runs) without it"`,
-  );
-  expect(frequencyInWords(found)).toMatchInlineSnapshot(`"1 of 4 runs in 4.0 h, 0.3 per hour"`);
+  expect(overview.bugs).toMatchObject([{ status: 'not tested', strip: 'x-' }]);
 });
 
-test('a finding is a first look if no night tested for it before, and back if it was absent between', () => {
-  const elsewhere: Told = { at: '2026-11-19T23:00', about: 'etcd, lin-kv, none' };
-  expect(finding([elsewhere, { at: '2026-11-21T23:00', found: [staleRead] }]).status).toBe('first-look');
-  const away = [
-    { at: '2026-11-18T23:00', found: [staleRead] },
-    { at: '2026-11-19T23:00' },
-    { at: '2026-11-21T23:00', found: [staleRead] },
-  ];
-  expect(finding(away).status).toBe('back');
-  // A night that did not test for it is not a night without it.
-  expect(finding([...away.filter((_, at) => at !== 1), { ...elsewhere, at: '2026-11-20T23:00' }]).status).toBe('still');
-  expect(finding([{ at: '2026-11-21T23:00', found: [staleRead] }]).status).toBe('single');
-});
-
-test('a finding that is no longer seen says how often it would have been seen at the earlier rate', () => {
-  const quiet = finding([
-    { at: '2026-11-18T20:00', found: [staleRead] },
-    { at: '2026-11-18T22:00', found: [staleRead] },
-    { at: '2026-11-19T22:00', hours: 2 },
-    { at: '2026-11-21T22:00', hours: 5.2 },
+test('the same anomaly on two systems is two bugs', () => {
+  const { overview } = indexOf([
+    told({ at: '2026-11-21T20:00', about: 'etcd, lin-kv, none', found: [staleRead] }),
+    told({ at: '2026-11-21T21:00', about: 'redis, lin-kv, none', found: [staleRead] }),
   ]);
-  expect(quiet.status).toBe('quiet');
-  expect(statusInWords(quiet)).toMatchInlineSnapshot(
-    `"not seen since, in 7.2 h (2 runs); at the earlier rate it would have been seen about 7.2 times"`,
-  );
-  const untested = finding([
-    { at: '2026-11-18T20:00', found: [staleRead] },
-    { at: '2026-11-21T22:00', about: 'etcd, lin-kv, none' },
-  ]);
-  expect(untested.status).toBe('untested');
-});
-
-test('the same anomaly on two systems is two findings, and less than an hour has no rate', () => {
-  const { findings } = indexOf([
-    told({ at: '2026-11-21T20:00', about: 'etcd, lin-kv, none', found: [staleRead], hours: 0.1 }),
-    told({ at: '2026-11-21T21:00', about: 'redis, lin-kv, none', found: [staleRead], hours: 0.1 }),
-  ]);
-  expect(findings.map(({ system }) => system).toSorted()).toEqual(['etcd', 'redis']);
-  expect(frequencyInWords(findings[0] as IndexFinding)).toMatchInlineSnapshot(`"1 of 1 run in 6 min"`);
+  expect(overview.bugs).toMatchObject([{ system: 'etcd', status: 'new' }, { system: 'redis', status: 'new' }]);
 });
 
 test('a median is unusual if it is 1.5 times as bad as in each of at least three nights before', () => {
@@ -252,8 +182,8 @@ test('a failure decides the verdict of the night unless its case expected it', (
     found: [staleRead],
   });
   expect(indexOf([planted, told({ at: '2026-11-21T23:00' })]).verdict).toBe('fail');
-  expect(indexOf([{ ...planted, exit: 0 }, told({ at: '2026-11-21T23:00' })]).markdown).toMatch(/^## PASS: 2 runs/);
-  expect(indexOf([planted]).markdown).toMatch(/^## FAIL: 1 run /);
+  expect(indexOf([{ ...planted, exit: 0 }, told({ at: '2026-11-21T23:00' })]).markdown).toMatch(/^## PASS: No new bugs/);
+  expect(indexOf([planted]).markdown).toMatch(/^## FAIL: 1 new bug/);
 });
 
 test('runs without a date come before all nights and are not counted as a night', () => {
@@ -266,7 +196,7 @@ test('runs without a date come before all nights and are not counted as a night'
     ['lost', 0],
     ['dated', 1],
   ]);
-  expect(data.markdown).toMatch(/^## PASS: 2 runs in 1 night, /);
+  expect(data.markdown).toMatch(/^2 runs in 1 night, /m);
 });
 
 test('addresses of reports are relative and escaped', () => {

@@ -45,6 +45,8 @@ export function told({ at, about = 'toy, lin-kv, kill-one', planted = false, fou
       checker: 'linearizable',
       title: violationTitle(signature.split(':')[0] as Violation),
       signature,
+      status: 'violated',
+      sentences: [],
     })),
     decidedCheckers: ['linearizable', 'convergence', 'run'],
     ...given,
@@ -64,7 +66,8 @@ export function unfinished(run: Told): ReadRun {
 }
 
 export function indexOf(runs: readonly ReadRun[], madeAt = '2026-11-22T07:10:00.000Z'): IndexData {
-  return indexOfRuns({ read: runs, path: 'index.html', madeAt });
+  const jobs = runs.map(run => ({ id: run.path, at: run.startedAt ?? '', build: {}, runs: [run], problems: [], gaps: [] }));
+  return indexOfRuns({ read: runs, jobs, path: 'index.html', madeAt });
 }
 
 export const staleRead = 'stale-read:lin-kv';

@@ -1,0 +1,103 @@
+/** The status of each bug, morning by morning. Only the file with the history passes from one night to the next. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { nameFault } from '../../src/history/event.ts';
+import { saveNights } from '../../src/journal/nights/file.ts';
+import { overviewOf } from '../../src/report/overview/overview.ts';
+import { bugLines, bugsHeadline, bugsMarkdown } from '../../src/report/overview/words.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { lostWrite, staleRead, told } from './many-runs/runs.ts';
+
+const cause = { trigger: [], symptoms: ['lost-write'] };
+const file = { name: 'loss', title: 'Loss', status: 'open', plan: 'p', cause, rate: { failed: 9, runs: 10 } };
+const replays = { k: 'known', w: 'worse', c: 'not seen', f: 'still fixed', r: 'returned' };
+
+/** `x`: every run loses writes. `o`: none does. `-`: none has a result. The letters of `replays` have the bug on file. */
+function night(mark, day, { filed = {}, ...run } = {}) {
+  const at = new Date(Date.UTC(2026, 0, 1 + day, 23)).toISOString();
+  const fields = { x: { found: [lostWrite] }, '-': { verdict: 'vacuous', decidedCheckers: [] } }[mark];
+  const runs = Array.from({ length: 10 }, (_, seed) => told({ at: at.slice(0, 16), seed: `${seed}`, ...fields, ...run }));
+  const job = { id: at, at, build: { commit: `c${day}` }, runs };
+  if (!replays[mark]) return job;
+  const seen = Number('kwr'.includes(mark));
+  const status = 'fr'.includes(mark) ? 'fixed' : 'open';
+  const bug = { ...file, status, state: replays[mark], seen, replays: 1, clean: 1 - seen, cleanBefore: 0, needed: 3, ...filed };
+  return { ...job, listed: [bug], states: [bug] };
+}
+
+function mornings(jobs) {
+  using place = new Workplace();
+  const nightsFile = join(place.out, 'nights.json');
+  return jobs.map(job => overviewOf([job], { nightsFile, onNights: all => saveNights(nightsFile, all) }).overview);
+}
+
+const nightsOf = story => Array.from(story, (mark, day) => night(mark, day));
+const statusesOf = jobs => mornings(jobs).map(({ bugs }) => bugs.map(({ status }) => status).join(' and ') || 'none');
+
+test.each([
+  ['oxx-x', 'none, new, still failing, not tested, still failing'],
+  ['xooxoooo', 'new, not seen, not seen, rare, rare, rare, rare, rare'],
+  ['xxoooxx', 'new, still failing, not seen, not seen, fixed, returned, still failing'],
+  ['x----', 'new, not tested, not tested, not tested, not tested'],
+  ['xkwkcccfrr', 'new, known, worse, known, not seen, not seen, fixed, fixed, returned, returned'],
+  ['kkkkckcc', 'known, known, known, known, not seen, known, not seen, not seen'],
+  ['kccck', 'known, not seen, not seen, fixed, returned'],
+])('the nights %s', (story, statuses) => {
+  expect(statusesOf(nightsOf(story)).join(', ')).toBe(statuses);
+});
+
+test('an accepted and renamed bug keeps its past, and a return is bisected from the last night without it', () => {
+  const jobs = [...nightsOf('ooxkff'), night('r', 6, { filed: { name: 'tail' } })];
+  const next = { command: 'npx ordeal bisect tail --good c5 --bad c6' };
+  expect(mornings(jobs).at(-1).bugs).toMatchObject([{ strip: 'ooxxoox', first: { commit: 'c2' }, next }]);
+});
+
+test('a loss that the bug on file does not excuse is new', () => {
+  expect(statusesOf([...nightsOf('xk'), night('k', 2, { found: [lostWrite] })]).at(-1)).toBe('new and known');
+});
+
+test('another crash is new, and another image tag changes nothing', () => {
+  const crash = (message, day) => {
+    const found = { signature: 'node-died:lin-kv', title: 'Died', status: 'violated', checker: 'run', sentences: [] };
+    return night('x', day, { about: `store:${day}, lin-kv, kill`, findings: [{ ...found, fingerprint: { message } }] });
+  };
+  expect(statusesOf(['a', 'a', 'b'].map(crash))).toEqual(['new', 'still failing', 'new and not tested']);
+});
+
+test('nights give the same rows one by one, twice each, or all at once, and a failure always has a failing row', () => {
+  const anyNight = fc.tuple(fc.constantFrom(...'o-kwcfr'), fc.subarray([lostWrite, staleRead]));
+  const gist = ({ bugs }) => bugs.map(({ status, strip, first, isFailing }) => ({ status, strip, first, isFailing }));
+  const property = fc.property(fc.array(anyNight, { minLength: 1, maxLength: 8 }), story => {
+    const jobs = story.map(([mark, found], day) => night(mark, day, { found }));
+    const last = mornings(jobs).at(-1);
+    expect(gist(mornings(jobs.flatMap(job => [job, job])).at(-1))).toEqual(gist(last));
+    expect(gist(overviewOf(jobs).overview)).toEqual(gist(last));
+    const [mark, found] = story.at(-1);
+    expect(last.bugs.filter(({ isFailing }) => isFailing)).toHaveLength(found.length + Number('wr'.includes(mark)));
+    if (found.length > 0) expect(bugsHeadline(last)).not.toBeNull();
+    for (const lines of [bugLines(last, 100), bugsMarkdown(last)])
+      for (const { status } of last.bugs) expect(lines.join('\n')).toContain(status);
+  });
+  fc.assert(property, { numRuns: fuzzRuns(500, 40) });
+});
+
+test('a missing history is named', () => {
+  expect(mornings(nightsOf('oo')).map(({ notes }) => notes.length)).toEqual([1, 0]);
+});
+
+test.each(['{"jobs": [', '{"name": "another file"}', '{"version": 99, "jobs": [], "bugs": []}'])('the history %s is named, and kept', text => {
+  using place = new Workplace();
+  const nightsFile = join(place.out, 'nights.json');
+  writeFileSync(nightsFile, text);
+  const { overview } = overviewOf(nightsOf('x'), { nightsFile, onNights: all => saveNights(nightsFile, all) });
+  expect(overview).toMatchObject({ notes: [expect.stringContaining('nights.json')], bugs: [{ status: 'new' }] });
+  expect(readFileSync(nightsFile, 'utf8')).toBe(text);
+});
+
+test('the name of a fault has no nested brackets', () => {
+  const fault = { id: 3, kind: 'kill', description: 'n0 (the leader (term 2)) twice' };
+  expect(nameFault(fault)).toBe('fault #3 (kill n0, the leader, term 2, twice)');
+});
