@@ -32,9 +32,14 @@ jobs:
     timeout-minutes: 180
     steps:
       - uses: actions/checkout@v5
+      - uses: actions/cache/restore@v5
+        with:
+          path: night/nights.json
+          key: ${{ env.NIGHTS }}
+          restore-keys: ${{ env.NIGHTS }}
       - uses: owner/ordeal@v1        # the address of the repository of ordeal
         with:
-          audit: --seed ${{ github.run_id }} --shard ${{ matrix.shard }}/${{ env.SHARDS }} ${{ env.ORDEAL_AUDIT }}
+          audit: --seed ${{ github.run_id }} --shard ${{ matrix.shard }}/${{ env.SHARDS }} --nights night/nights.json ${{ env.ORDEAL_AUDIT }}
           artifact: ordeal-shard-${{ matrix.shard }}
   report:
     needs: shard
@@ -49,7 +54,7 @@ jobs:
       - uses: actions/cache/restore@v5
         with:
           path: night/nights.json
-          key: ${{ env.NIGHTS }}${{ github.run_id }}-${{ github.run_attempt }}
+          key: ${{ env.NIGHTS }}
           restore-keys: ${{ env.NIGHTS }}
       - uses: owner/ordeal@v1
         with:

@@ -32,6 +32,7 @@ import { textWidth, usesColour } from './screen.ts';
 import { describeError } from './failure.ts';
 import { somePath } from './flag-values.ts';
 import { nightsKeeper } from './nights-keeper.ts';
+import { usualNightsFile } from '../journal/nights/file.ts';
 
 const examples = `
 Examples:
@@ -111,6 +112,7 @@ async function reportOn(paths: readonly string[], flags: ReportFlags): Promise<R
     ...flags,
     out: flags.out ?? join(first, 'index.html'),
     isOneInvocation: false,
+    foundNights: paths.map(path => join(path, usualNightsFile)).findLast(existsSync),
   });
 }
 
@@ -157,19 +159,20 @@ function runText(run: RecordedRun): string {
 
 async function reportMany(
   journals: readonly Journal[],
-  flags: ReportFlags & { readonly out: string; readonly isOneInvocation: boolean },
+  flags: ReportFlags & { readonly out: string; readonly isOneInvocation: boolean; readonly foundNights?: string | undefined },
 ): Promise<Reported> {
   const { format, out: path, isOneInvocation } = flags;
   if (format === 'html') await writeMissingReports(journals.flatMap(shownDirectories).map(runDirectory));
   // Loads the faults, which the report of one run does not need.
   const { singleFaults } = await import('../config/nemesis/single-faults.ts');
   const { bugsOnFileFor } = await import('./bugs/evidence.ts');
+  const nightsFile = flags.nights ?? flags.foundNights;
   const index = (format === 'html' ? writeIndex : makeIndex)({
     journals,
     isOneInvocation,
     offers: singleFaults,
     path,
-    nightsFile: flags.nights,
+    ...(nightsFile !== undefined && { nightsFile, isNamed: flags.nights !== undefined }),
     onNights: nightsKeeper(flags.nights),
     onFile: bugsOnFileFor(journals),
     decidesAll: flags.exitCode === true,

@@ -30,7 +30,7 @@ export const journalHeaderSchema = z.object({
   shard: auditRecordSchema.shape.shard,
   /** A digest of the command line and the configuration; see `ShardRecord`. */
   selection: text.optional(),
-  /** The history of nights, relative to the output directory. */
+  /** `--nights`, relative to the output directory. */
   nights: text.optional(),
 });
 

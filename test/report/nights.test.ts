@@ -31,7 +31,7 @@ function night(mark, day, { filed = {}, ...run } = {}) {
 function mornings(jobs) {
   using place = new Workplace();
   const nightsFile = join(place.out, 'nights.json');
-  return jobs.map(job => overviewOf([job], { nightsFile, onNights: all => saveNights(nightsFile, all) }).overview);
+  return jobs.map(job => overviewOf([job], { nightsFile, isNamed: true, onNights: all => saveNights(nightsFile, all) }).overview);
 }
 
 const nightsOf = story => Array.from(story, (mark, day) => night(mark, day));
@@ -82,6 +82,11 @@ test('nights give the same rows one by one, twice each, or all at once, and a fa
       for (const { status } of last.bugs) expect(lines.join('\n')).toContain(status);
   });
   fc.assert(property, { numRuns: fuzzRuns(500, 40) });
+});
+
+test('jobs of one day that test different commits are different nights', () => {
+  const sameDay = nightsOf('xoox').map((job, hour) => ({ ...job, at: `2026-01-01T1${3 + hour}:00:00.000Z` }));
+  expect(mornings(sameDay).at(-1).bugs).toMatchObject([{ status: 'rare', strip: 'xoox' }]);
 });
 
 test('a missing history is named', () => {

@@ -1,6 +1,7 @@
 /**
  * The types of the files in a run directory. The policy, the verdict and each case also have a format `version`. The
- * output of `ordeal run --json` is described by `docs/result.schema.json`. Read that instead of the files in `journals/`.
+ * output of `ordeal run --json` is described by `docs/result.schema.json`. Read that instead of the files in `journals/`
+ * and `nights.json`.
  *
  * | File | Type |
  * | --- | --- |

@@ -6,7 +6,7 @@ import { usualBugFolder } from '../../config/bugs/known-bugs.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
 import { type ListedBug, listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
 import { journalFiles, readJournal } from '../../journal/file.ts';
-import { nightsFileOf, readNights } from '../../journal/nights/file.ts';
+import { nightsOf, readNights } from '../../journal/nights/file.ts';
 import type { Nights } from '../../journal/nights/schema.ts';
 import { cleanReplaysOf } from '../../journal/nights/track.ts';
 import { causeSchema, entriesOfType, type Journal } from '../../journal/schema.ts';
@@ -41,7 +41,7 @@ const journalsRead = 20;
 export function enterBugs(
   journal: JournalWriter,
   replays: readonly Replay[],
-  { outs = [journal.out], nightsFile = nightsFileOf([journal]) } = {},
+  { outs = [journal.out], nightsFile = nightsOf([journal]).nightsFile } = {},
 ): void {
   if (replays.length === 0 || entriesOfType(journal, 'bugs').length > 0) return;
   const files = outs.flatMap(out => journalFiles(out).slice(-journalsRead));

@@ -84,12 +84,11 @@ const flags: readonly Flag[] = [
   },
   {
     flag: '--nights <file>',
-    help: 'the history of nights, which tells what is new; it is read and updated (default for an audit: nights.json in --out)',
+    help: 'the history of nights, which tells what is new; it is updated, except by a shard (default for an audit: nights.json in --out)',
     run: 'output',
     audit: 'output',
     perShard: true,
     parse: somePath,
-    conflicts: ['shard'],
   },
   { flag: '-q, --quiet', help: 'print only the result', run: 'output', audit: 'output', perShard: true },
   {

@@ -31,7 +31,7 @@ import type { PlannedWork, WorkContext } from './work.ts';
 import { acceptHint, bugsText } from '../../report/known-bugs.ts';
 import { gateBudget, replayBugs } from '../bugs/replays.ts';
 import { enterBugs } from '../bugs/evidence.ts';
-import { nightsFileOf, usualNightsFile } from '../../journal/nights/file.ts';
+import { nightsOf } from '../../journal/nights/file.ts';
 import { nightsKeeper } from '../nights-keeper.ts';
 import { identifyCommit } from './commit.ts';
 
@@ -58,7 +58,6 @@ export class Session implements Disposable {
     const { target, given, resumable, shard } = request;
     const identity = (shard ?? resumable) && identityOf(planned, present(given));
     const commit = identifyCommit(request);
-    const usualNights = resumable && !shard ? usualNightsFile : undefined;
     const header = {
       startedAt,
       command: given?.command ?? 'run',
@@ -66,7 +65,7 @@ export class Session implements Disposable {
       seed,
       shard: shard ?? onlyShard,
       selection: identity?.selection,
-      nights: request.nights === undefined ? usualNights : relative(request.out, request.nights),
+      nights: request.nights && relative(request.out, request.nights),
       ...(resumable && { target, flags: resumable }),
     };
     const journal = await openJournal(header, request);
@@ -138,7 +137,9 @@ export class Session implements Disposable {
     this.endJournal();
     const { works, isSingle, reporters, stream } = this.planned;
     const { journal } = this.opened;
-    const call = journalResult(journal, nightsKeeper(nightsFileOf([journal])));
+    // Only the merged shards know what a night found.
+    const onNights = journal.header.shard.count === 1 ? nightsKeeper(nightsOf([journal]).nightsFile) : undefined;
+    const call = journalResult(journal, onNights);
     const { runs, problems = [], scope = [] } = call;
     if (!isOnlyRun(this.planned)) pointLatestAtWorst(journal, call.audits);
     for (const work of works) work.conclude?.(call, this.untimed);

@@ -12,9 +12,17 @@ import { type Nights, nightsSchema } from './schema.ts';
 export const usualNightsFile = 'nights.json';
 const mostJobs = 500;
 
-/** The file that the last of these invocations used. */
-export function nightsFileOf(journals: readonly Journal[]): string | undefined {
-  return journals.flatMap(({ out, header }) => (header.nights === undefined ? [] : resolve(out, header.nights))).at(-1);
+export interface NightsPlace {
+  readonly nightsFile?: string | undefined;
+  /** Whether the user named it, and so expects earlier nights. */
+  readonly isNamed?: boolean;
+}
+
+/** The file that the last of these invocations used. An audit always has one. */
+export function nightsOf(journals: readonly Journal[]): NightsPlace {
+  const last = journals.findLast(({ header }) => header.nights !== undefined || header.command === 'audit');
+  const named = last?.header.nights;
+  return last ? { nightsFile: resolve(last.out, named ?? usualNightsFile), isNamed: named !== undefined } : {};
 }
 
 export function readNights(file: string | undefined): { readonly nights: Nights; readonly problem?: string } {

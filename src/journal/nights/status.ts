@@ -1,5 +1,4 @@
 /** The status of each bug after a night. The terminal, the pages, Markdown and JSON all take it from `bugStandings`. */
-import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { looksLike } from '../../diagnosis/known-bug.ts';
 import { isFixed } from '../../verdict/fixed.ts';
@@ -36,10 +35,16 @@ export interface BugStanding {
   readonly arrival: NightJob | undefined;
 }
 
-/** The jobs of each night. `latest` is a night of its own, and whatever came after it is omitted. */
+/** The jobs of each night. Another commit begins another, as does `latest`. Whatever came after that is omitted. */
 export function nightsUpTo({ jobs }: Nights, latest: readonly NightJob[]): readonly (readonly NightJob[])[] {
   const earlier = jobs.filter(job => !latest.includes(job) && job.at <= (latest.at(-1)?.at ?? ''));
-  return [...groupBy(earlier, ({ night }) => night).values(), latest];
+  const nights: NightJob[][] = [];
+  for (const job of earlier) {
+    const current = nights.at(-1);
+    if (current?.every(({ night, build }) => night === job.night && build.commit === job.build.commit)) current.push(job);
+    else nights.push([job]);
+  }
+  return [...nights, latest];
 }
 
 export function bugStandings(bugs: readonly TrackedBug[], jobs: readonly (readonly NightJob[])[]): BugStanding[] {
@@ -79,8 +84,9 @@ const alarms = ['returned', 'worse', 'expired'] as const;
 function standingOf(bug: TrackedBug, nights: readonly Night[]): BugStanding {
   // Each return begins a new life, with a rate of its own.
   let start = Math.max(0, nights.findIndex(isSeen));
+  const isFirstReturn = (at: number): boolean => nights.findIndex(night => night.some(({ state }) => state === 'returned')) === at;
   for (let at = start + 1; at < nights.length; at++)
-    if (isSeen(nights[at]) && !isSeen(nights[at - 1]) && isGone(nights.slice(start, at))) start = at;
+    if (isSeen(nights[at]) && !isSeen(nights[at - 1]) && (isFirstReturn(at) || isGone(nights.slice(start, at)))) start = at;
   const states = (nights.at(-1) ?? []).map(({ state }) => state);
   const alarm = alarms.find(each => states.includes(each));
   const hasReturned = nights.slice(0, start).some(isSeen);

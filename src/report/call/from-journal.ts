@@ -15,7 +15,7 @@ import { type CallResult, type CallRun, callResult } from './call.ts';
 import { factsOf, type PlacedExecution } from '../../journal/journal.ts';
 import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import { bugStates } from '../../journal/bugs.ts';
-import { nightsFileOf } from '../../journal/nights/file.ts';
+import { nightsOf } from '../../journal/nights/file.ts';
 import { rowsOf } from '../many-runs/rows.ts';
 import { type OverviewOptions, overviewOf } from '../overview/overview.ts';
 
@@ -38,7 +38,7 @@ export function journalResult(journal: Journal, onNights?: OverviewOptions['onNi
     ...(uncounted.length > 0 && { uncounted }),
     ...(command === 'audit' && { audits: latestAudits(auditRecordsOf(journal)) }),
   });
-  const { overview } = overviewOf(rowsOf([journal]).jobs, { nightsFile: nightsFileOf([journal]), onNights });
+  const { overview } = overviewOf(rowsOf([journal]).jobs, { ...nightsOf([journal]), onNights });
   const call = { ...result, ...(bugs.length > 0 && { bugs }), overview: hideInOwnWords(overview) };
   if (!call.audits) return call;
   const obstacles = [...obstaclesIn(decision.counted), ...ending.problems, ...unfinishedJob([journal], decision)];

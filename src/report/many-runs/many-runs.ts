@@ -17,7 +17,7 @@ import { encodeIndex } from '../page/encode.ts';
 import { pageHtml, writeWhole } from '../page/page.ts';
 import { lastNightRuns } from './cells.ts';
 import { type Combination, type IndexData, type IndexRun, undated } from './data.ts';
-import { nightsFileOf } from '../../journal/nights/file.ts';
+import { nightsOf } from '../../journal/nights/file.ts';
 import { type OverviewOptions, overviewOf } from '../overview/overview.ts';
 import { testedBySystem } from './gaps.ts';
 import { indexMarkdown } from './markdown.ts';
@@ -53,8 +53,7 @@ export function makeIndex(source: IndexSource): IndexData {
   const { journals } = source;
   const { runs, jobs } = rowsOf(journals, source);
   const audits = source.audits ?? latestAudits(journals.flatMap(auditRecordsOf));
-  const nightsFile = source.nightsFile ?? nightsFileOf(journals);
-  return indexOfRuns({ ...source, nightsFile, read: runs, jobs, audits, madeAt: wallTime() });
+  return indexOfRuns({ ...nightsOf(journals), ...source, read: runs, jobs, audits, madeAt: wallTime() });
 }
 
 interface ReadSource extends Omit<IndexSource, 'journals'>, Pick<IndexData, 'madeAt'> {

@@ -5,7 +5,7 @@ import { enumerate } from '../../base/text.ts';
 import { severityOf } from '../../diagnosis/signature.ts';
 import type { ListedBug } from '../../journal/bugs.ts';
 import { mergeBuilds } from '../../journal/build-schema.ts';
-import { readNights, withOnlyJobs } from '../../journal/nights/file.ts';
+import { type NightsPlace, readNights, withOnlyJobs } from '../../journal/nights/file.ts';
 import type { NightJob, Nights } from '../../journal/nights/schema.ts';
 import { type BugStanding, bugStandings, isSeen, nightsUpTo, statuses } from '../../journal/nights/status.ts';
 import { lastingName, trackFile } from '../../journal/nights/track.ts';
@@ -17,9 +17,7 @@ import { enterJob } from './enter-job.ts';
 import { nightOfJob, rowOf } from './row.ts';
 import type { Overview } from './schema.ts';
 
-export interface OverviewOptions {
-  /** The file with the history. */
-  readonly nightsFile?: string | undefined;
+export interface OverviewOptions extends NightsPlace {
   /** Today's bug files. They add names and owners, and change no verdict. */
   readonly onFile?: readonly ListedBug[];
   /** Receives the history with these jobs in it. */
@@ -32,7 +30,7 @@ const longestAbsence = 30;
 /** `runsOf` has the runs of each row. */
 export function overviewOf(
   given: readonly JobFacts[],
-  { nightsFile, onFile = [], onNights }: OverviewOptions = {},
+  { nightsFile, isNamed, onFile = [], onNights }: OverviewOptions = {},
 ): { readonly overview: Overview; readonly runsOf: readonly ReadonlySet<ReadRun>[] } {
   const { nights: stored, problem } = readNights(nightsFile);
   const telling = given.filter(({ runs, states = [] }) => runs.length + states.length > 0).toSorted(byTime);
@@ -60,7 +58,7 @@ export function overviewOf(
       return isShown ? { row: rowOf(standing, { seen, jobs, states }), runs: new Set(seen.map(({ run }) => run)) } : [];
     });
   const build = mergeBuilds((latest.length > 0 ? latest : given).map(each => each.build));
-  const isMissed = jobs.length === 1 && (nightsFile !== undefined || rows.some(({ row }) => row.status === 'new'));
+  const isMissed = isNamed && jobs.length === 1;
   const notes = [
     problem ?? (isMissed && 'no history of earlier nights was found, so any bug that is not on file counts as new'),
     build.otherCommits &&

@@ -13,6 +13,9 @@ import { appearancesInWords } from '../audit/words.ts';
 import { ordealCommand } from '../commands.ts';
 import type { Sighting } from './enter-job.ts';
 import type { BugRow, Overview } from './schema.ts';
+import { join } from 'node:path';
+import { readOutcome } from '../../journal/directories/read-outcome.ts';
+import { runDirectory } from '../../run/run-directory.ts';
 
 interface Evidence {
   /** Those of the latest job come first. */
@@ -48,7 +51,7 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
     trigger,
     isTriggerConfirmed,
     strip: strip.join(''),
-    reason: reasonOf(standing, { example, obstacle }) + (since ? ` It appeared after ${good}, by ${since}.` : ''),
+    reason: reasonOf(standing, { example, obstacle }) + (since ? ` It came between ${good} and ${since}.` : ''),
     sentences: sightings.findLast(each => each.bug.sentences.length > 0)?.bug.sentences ?? [],
     details: example ? detailsOf(example) : [],
     ...withoutUndefined({
@@ -87,14 +90,14 @@ function reasonOf(
   const runs = countOf(sum(last.map(({ seen }) => seen)), 'run');
   const since = nights.slice(nights.findLastIndex(isSeen) + 1).flat();
   const clean = replays
-    ? `${countOf(replays.clean, 'clean replay')} since it was last seen; a fix needs ${replays.needed}`
-    : `Absent from the last ${countOf(sum(since.map(({ tested }) => tested)), 'run')} that could have shown it`;
+    ? `${countOf(replays.clean, 'clean replay')} since it was last seen; a fix needs ${status === 'fixed' || replays.clean < replays.needed ? replays.needed : 'more nights too'}`
+    : `Absent from ${countOf(sum(since.map(({ tested }) => tested)), 'later run')} that could have shown it`;
   const until = example?.quarantinedUntil;
   const excuse = until ? `quarantined until ${until}` : (file ?? example?.bug) ? 'accepted' : 'expected';
   const shown = `Seen in ${runs}, and ${isFailing ? (file ? 'accepted since then' : 'not accepted') : excuse}.`;
   const guess = example?.partOf?.isGuess ? ' Its workload was only guessed to apply.' : '';
   return {
-    new: shown + guess,
+    new: shown + guess + (nights.length === 1 ? ' No earlier night is on record.' : ''),
     returned: `It was fixed, and is back in ${runs}.`,
     worse: 'It is much worse than when it was accepted.',
     expired: `Seen in ${runs}, after the last day for which it was accepted.`,
@@ -130,7 +133,13 @@ function nextStep(standing: BugStanding, example: Sighting | undefined, good: st
     return { label: 'Find the commit', command: ordealCommand('bisect', name, '--good', good, '--bad', bad) };
   }
   if (isFailing && !bug.file && !example?.partOf?.isGuess)
-    return { label: 'Find its cause and accept it', command: ordealCommand('accept', name) };
+    return { label: 'Find its cause and accept it', command: acceptCommand(name) };
   if (example?.plan) return { label: 'Run it again', command: example.plan.command };
   return bug.file && { label: 'Check a fix', command: ordealCommand('close', name) };
+}
+
+/** The paths in its plan may be those of another machine, so it runs on the store of its configuration. */
+function acceptCommand(run: string): string {
+  const { folder = '', configuration } = readOutcome(runDirectory(run)).policy?.filing ?? {};
+  return ordealCommand('accept', run, ...(configuration ? ['--config', join(folder, '..', configuration)] : []));
 }

@@ -335,13 +335,13 @@ test('a night that tested nothing brings no good news, and a planted bug in quar
   const planted = { plan: { system: { name: 'toy', bugs: ['stale-read'] } }, verdict: 'pass' };
   expect(text('missed', { ...planted, ...withoutFinding('valid') })).toMatchInlineSnapshot(`
     [
-      "  ✓ no new findings",
+      "No new bugs",
       "  ? planted bug not found: toy with stale-read, lin-kv, sequential, kill-one + pause-one",
     ]
   `);
   expect(text('found', planted)).toMatchInlineSnapshot(`
     [
-      "  ✓ no new findings",
+      "No new bugs",
     ]
   `);
 });

@@ -73,29 +73,22 @@ test('the terminal shows findings, runs that did not pass, and at the end what i
     "
     10 runs in 3 nights, 9.0 h tested: 3 fail (1 planted), 1 unfinished, 6 pass
 
-    findings
-      new                  Stale reads on redis-sentinel
-                           1 of 3 runs in 3.0 h, 0.3 per hour; 2026-11-22 01:00
-                           probably in 6.1 to 79 % of such runs
-                           first seen in the latest nightly run, after 2.0 h (2 runs) without it
-                           runs/2026-11-22T01:00-i
-      not seen again       Acknowledged writes were lost on redis-sentinel
-                           1 of 3 runs in 3.0 h, 0.3 per hour; 2026-11-19 23:00
-                           probably in 6.1 to 79 % of such runs; found in the first run
-                           not seen since, in 2.0 h (2 runs)
-                           runs/2026-11-19T23:00-b
-      not seen again       Stale reads on toy with stale-read (planted)
-                           1 of 2 runs in 2.0 h, 0.5 per hour; 2026-11-20 23:40
-                           probably in 9.5 to 91 % of such runs; found in the first run
-                           not seen since, in 60 min (1 run)
-                           runs/2026-11-20T23:40-f
+    bugs
+    ✗ new       Stale reads on redis-sentinel
+                □□■ 21 Nov
+                Seen in 1 run, and not accepted.
+                npx ordeal accept runs/2026-11-22T01:00-i
+    · not seen  Acknowledged writes were lost on redis-sentinel
+                ■□□ 19 Nov
+                Absent from 2 later runs that could have shown it.
+    · not seen  Stale reads on toy with stale-read
+                ·■□ 20 Nov
+                Absent from 1 later run that could have shown it.
 
     not passed in the latest nightly run
-      1✗                   redis-sentinel, lin-kv, pause-one: linearizable: no order explains the answers on key 7
-      1… 1✓                etcd, lin-kv, kill-one: no verdict.json: the run was killed, or is still in progress
+      1… 1✓  etcd, lin-kv, kill-one: no verdict.json: the run was killed, or is still in progress
 
-    FAIL Latest nightly run, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
-      ✗ new: Stale reads on redis-sentinel
+    FAIL 1 new bug. Latest nightly run, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
       ? planted bug not found: toy with stale-read, lin-kv, none
       ? in the previous nightly run but not in the latest: zookeeper, lin-kv, none
     "
@@ -104,29 +97,35 @@ test('the terminal shows findings, runs that did not pass, and at the end what i
 
 test('Markdown has the same facts, and foreign text cannot be markup', () => {
   expect(indexOf(week).markdown).toMatchInlineSnapshot(`
-    "## FAIL: 10 runs in 3 nights, 9.0 h tested
+    "## FAIL: 1 new bug
 
     ❌ Latest nightly run, 21 Nov: 4 runs, 1 fail, 1 unfinished, 2 pass.
 
-    Total: 3 fail (1 planted), 1 unfinished, 6 pass.
+    | Status | Bug | Trigger | First seen | Last seen | Nights | Owner |
+    | --- | --- | --- | --- | --- | --- | --- |
+    | ❌ new | Stale reads on redis-sentinel |  | 21 Nov | 21 Nov | □□■ |  |
+    | not seen | Acknowledged writes were lost on redis-sentinel |  | 19 Nov | 19 Nov | ■□□ |  |
+    | not seen | Stale reads on toy with stale-read |  | 20 Nov | 20 Nov | ·■□ |  |
 
-    - ❌ new: Stale reads on redis-sentinel
+    ### new: Stale reads on redis-sentinel
+
+    Seen in 1 run, and not accepted.
+
+    Find its cause and accept it:
+
+    \`\`\`text
+    npx ordeal accept runs/2026-11-22T01:00-i
+    \`\`\`
+
+    10 runs in 3 nights, 9.0 h tested: 3 fail (1 planted), 1 unfinished, 6 pass.
+
     - ❔ planted bug not found: toy with stale-read, lin-kv, none
     - ❔ in the previous nightly run but not in the latest: zookeeper, lin-kv, none
-
-    ### Findings
-
-    |  | finding | frequency | seen |  |
-    | --- | --- | --- | --- | --- |
-    | new | Stale reads on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour; probably in 6.1 to 79 % of such runs | 2026-11-22 01:00 | first seen in the latest nightly run, after 2.0 h (2 runs) without it |
-    | not seen again | Acknowledged writes were lost on redis-sentinel | 1 of 3 runs in 3.0 h, 0.3 per hour; probably in 6.1 to 79 % of such runs; found in the first run | 2026-11-19 23:00 | not seen since, in 2.0 h (2 runs) |
-    | not seen again | Stale reads on toy with stale-read (planted) | 1 of 2 runs in 2.0 h, 0.5 per hour; probably in 9.5 to 91 % of such runs; found in the first run | 2026-11-20 23:40 | not seen since, in 60 min (1 run) |
 
     ### Not passed in the latest nightly run
 
     | runs | system, workload, nemesis | reason |
     | --- | --- | --- |
-    | 1✗ | redis-sentinel, lin-kv, pause-one | linearizable: no order explains the answers on key 7 |
     | 1… 1✓ | etcd, lin-kv, kill-one | no verdict.json: the run was killed, or is still in progress |
     "
   `);
@@ -149,9 +148,9 @@ test('a run that did not pass last night is listed with all its reasons', () => 
     1 run in 1 night, 0 s tested: 1 unknown
 
     not passed in the latest nightly run
-      1?                   toy, lin-kv, kill-one: the machine was too busy; n1 did not get ready
+      1?  toy, lin-kv, kill-one: the machine was too busy; n1 did not get ready
 
-    UNKNOWN Since 21 Nov, 12:00 UTC: 1 run, 1 unknown.
+    UNKNOWN Not every test passed. Since 21 Nov, 12:00 UTC: 1 run, 1 unknown.
     "
   `);
 });
@@ -169,7 +168,7 @@ test('says how many nights since the last one had no runs', () => {
     "
     1 run in 1 night, 60 min tested: 1 pass
 
-    PASS Nightly run of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.
+    PASS No new bugs. Nightly run of 18 Nov: 1 run, 1 pass. No runs in the 2 nights since then.
     "
   `);
 });

@@ -36,7 +36,7 @@ test('shards of last night that did not come back, or not to their end, are name
     journals,
   });
   expect(index.verdict).toBe('unknown');
-  expect(newsLines(index, []).map(({ text }) => text)).toMatchInlineSnapshot(`
+  expect(newsLines(index)).toMatchInlineSnapshot(`
     [
       "shard 2 of 2 did not report results (seed noon)",
       "shards 2 and 4 of 5 did not report results (seed a)",
@@ -98,24 +98,7 @@ test('a finding is fixed when it has stayed away for longer than chance explains
   const before = Array.from({ length: 10 }, (_, run) =>
     told({ at: `2026-11-20T23:0${run}`, found: run % 2 ? [staleRead] : [] }),
   );
-  const after = (length: number) => indexOf([...before, ...Array.from({ length }, () => told({ at }))]);
-  expect([after(6), after(7)].map(({ findings }) => findings[0]?.status)).toEqual(['quiet', 'fixed']);
-  expect(after(7).markdown).toContain('fixed: Stale reads on toy');
-  expect(after(7).markdown).toMatchInlineSnapshot(`
-    "## PASS: 17 runs in 2 nights, 17 h tested
-
-    ✅ Latest nightly run, 21 Nov: 7 runs, 7 pass.
-
-    Total: 5 fail, 12 pass.
-
-    - ✅ no new findings
-    - ✅ fixed: Stale reads on toy
-
-    ### Findings
-
-    |  | finding | frequency | seen |  |
-    | --- | --- | --- | --- | --- |
-    | fixed | Stale reads on toy | 5 of 17 runs in 17 h, 0.3 per hour; probably in 24 to 76 % of such runs; first found after 60 min (1 run) | 2026-11-20 23:01 to 2026-11-20 23:09 | not seen since, in 7.0 h (7 runs); at the earlier rate it would have been seen about 3.5 times |
-    "
-  `);
+  const clean = (_, run) => told({ at: `2026-11-2${1 + (run % 3)}T23:00` });
+  const after = (length: number) => indexOf([...before, ...Array.from({ length }, clean)]);
+  expect([after(6), after(7)].map(({ overview }) => overview.bugs[0]?.status)).toEqual(['not seen', 'fixed']);
 });

@@ -9,6 +9,6 @@ runs:
       run: |
         found=$(ls "$STORE/cache" 2>/dev/null | grep "^$KEYS" | tail -1 || true)
         [ -n "$found" ] || exit 0
-        cp "$STORE/cache/$found" "$TO"
+        install -D -m 644 "$STORE/cache/$found" "$TO"
         echo "key=$found" >>"$GITHUB_OUTPUT"
       env: {KEYS: "${{ inputs.restore-keys }}", TO: "${{ inputs.path }}"}
