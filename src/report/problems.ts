@@ -6,7 +6,10 @@ import type { ReportData } from './data.ts';
 
 export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData, 'markdown'>): readonly string[] {
   const { crashed, errors = [], notReady = [], endedEarly, interrupted, starved } = run?.facts ?? {};
-  const isExplainedElsewhere = verdict.cause || ['pass', 'vacuous', !starved && 'unknown'].includes(verdict.verdict);
+  // A crash has no diagnosis, and a pass that found something must say what excuses it.
+  const isExplainedElsewhere = verdict.cause
+    ? diagnosis.findings.some(({ signature }) => signature === verdict.cause)
+    : [diagnosis.findings.length === 0 && 'pass', 'vacuous', !starved && 'unknown'].includes(verdict.verdict);
   const all = [
     ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),
     ...(isExplainedElsewhere ? [] : verdict.reasons),

@@ -148,7 +148,7 @@ describe('anomalies without an order', () => {
     await settled(page);
     expect(await page.textContent('.anomalies .which')).toBe('Anomaly 2 of 2');
     expect(await texts(page, '.bar .words')).toEqual(['add 2#1', 'read → [2]#2', 'read → [1]#3']);
-    await page.locator('#counterexample .anomalies .list button').first().click();
+    await page.selectOption('#anomaly', '0');
     await settled(page);
     expect(page.url()).toContain('anomaly=0');
   });

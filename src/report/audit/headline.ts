@@ -42,7 +42,7 @@ export function headlineOf(summary: AuditSummary): Headline {
   return { tone, title, facts: null, sentences: [meaning], notes: [], next: null, finding: null };
 }
 
-/** For the page and Markdown, where the rows of the bugs follow and explain the findings. */
+/** Where the rows of the bugs explain the findings. */
 export function openingOf(summary: AuditSummary, overview: Overview): Headline {
   const headline = headlineOf(summary);
   const title = bugsHeadline(overview);

@@ -10,7 +10,7 @@ import { verdictLabel } from '../terminal/terminal.ts';
 import { verdictOfTone } from '../verdicts.ts';
 import { countInCell, legendOf, lookOf, rowsOf } from './cell-words.ts';
 import { untestedInWords } from './gaps.ts';
-import { countsInWords, type Headline, headlineOf } from './headline.ts';
+import { countsInWords, type Headline, headlineOf, openingOf } from './headline.ts';
 import type { AuditReport, ReportedFinding } from './schema.ts';
 import type { AuditSummary } from './summary.ts';
 import {
@@ -47,7 +47,8 @@ const mostNoteLines = 4;
 
 /** The end of `ordeal audit`. */
 export function summaryText(summary: AuditSummary, options: SummaryOptions): string {
-  const headline = headlineOf(summary);
+  const { overview } = options;
+  const headline = overview && hasPast(overview) ? openingOf(summary, overview) : headlineOf(summary);
   const audits = summary.audits.flatMap(audit => [
     ...(options.verbose ? detailLines(audit, options) : briefLines(audit, headline, options)),
     '',
@@ -156,7 +157,7 @@ function headlineLines(headline: Headline, options: SummaryOptions): readonly st
   return [
     ...hanging(`${verdictOfTone[tone].mark} ${title}`, options).map(line => painted(line, tone, options, 'bold')),
     ...(facts === null ? [] : paragraph(facts, options)),
-    '',
+    ...(sentences.length === 0 ? [] : ['']),
     ...(isWhole ? explanation : atMost(explanation, mostSentenceLines)),
     ...(isWhole || options.width === Infinity ? noteLines : atMost(noteLines, mostNoteLines)),
     ...(links.length === 0 ? [] : ['', ...links]),

@@ -38,7 +38,9 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
       night.length === 0 && first?.bug.seenIn && jobs[at]?.some(job => job.at < first.job.at && hadSystem(job));
     return isSeen(night) ? 'x' : isTested(night) || wasAbsent ? 'o' : '-';
   });
-  const good = lastGoodCommit(before.some(hadSystem) ? before.filter(hadSystem) : before, arrival);
+  const comparable = before.some(hadSystem) ? before.filter(hadSystem) : before;
+  // A rare bug was probably there for some nights before it showed.
+  const good = lastGoodCommit(status === 'rare' ? comparable.slice(-7).slice(0, 1) : comparable, arrival);
   const obstacle = states.findLast(({ name }) => name === file?.name)?.reason;
   const since = good && arrival && isFailing && commitInWords(arrival.build);
   return {
@@ -51,7 +53,7 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
     trigger,
     isTriggerConfirmed,
     strip: strip.join(''),
-    reason: reasonOf(standing, { example, obstacle }) + (since ? ` It came between ${good} and ${since}.` : ''),
+    reason: reasonOf(standing, { example, obstacle }) + (since ? ` It began to show at ${since}.` : ''),
     sentences: sightings.findLast(each => each.bug.sentences.length > 0)?.bug.sentences ?? [],
     details: example ? detailsOf(example) : [],
     ...withoutUndefined({

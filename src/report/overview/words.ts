@@ -52,11 +52,11 @@ export function hasPast({ nights, bugs }: Overview): boolean {
   return nights.length > 1 || bugs.some(({ name }) => name !== undefined);
 }
 
-/** Only a bug that needs attention has its command, which is never broken. */
+/** A terminal leaves the reader at the end, so the most urgent bug is last. A command is never broken. */
 export function bugLines(overview: Overview, width: number): readonly string[] {
   const labelWidth = Math.max(...overview.bugs.map(({ status }) => status.length));
   const indented = (text: string): string => ' '.repeat(labelWidth + 4) + showForeign(text.replaceAll('\n', ' '), 1000);
-  return overview.bugs.flatMap(row => {
+  return overview.bugs.toReversed().flatMap(row => {
     const { status, isFailing, name, owner, reason, next } = row;
     const seen = [...new Set([row.first, row.last].map(at => seenAt(at)[0]))].join(' to ');
     const past = overview.nights.length > 1 && `${stripOf(row)} ${seen}`;

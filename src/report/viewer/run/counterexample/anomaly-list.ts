@@ -4,7 +4,7 @@
 import { countOf, showCount } from '../../../../base/text.ts';
 import type { FoundAnomaly } from '../../../anomalies.ts';
 import { showForeign } from '../../../format.ts';
-import { button, element } from '../../parts/dom.ts';
+import { button, element, select } from '../../parts/dom.ts';
 import type { Context } from '../panel.ts';
 import { clamped } from './orders.ts';
 
@@ -12,29 +12,21 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   const current = () => clamped(state.view.anomaly, found.length);
   const show = (anomaly: number): void => state.set({ anomaly, order: 0, step: null });
   const turn = (by: number): void => show((current() + by + found.length) % found.length);
-  const items = found.map((anomaly, index) => {
-    const label = [
-      element('strong', {}, anomalyName(anomaly)),
-      element('span', { class: 'faint' }, ` ${anomaly.checker}, ${countOf(anomaly.operations.length, 'operation')}`),
-      element('span', { class: 'beginning faint' }, showForeign(anomaly.explanation.split('\n')[0] ?? '', 120)),
-    ];
-    return button(label, () => show(index));
-  });
+  const labels = found.map(each => `${anomalyName(each)}: ${each.checker}, ${countOf(each.operations.length, 'operation')}`);
   const which = element('span', { class: 'which', 'aria-live': 'polite' });
-  const list = element('ol', { class: 'list' }, ...items.map(item => element('li', {}, item)));
+  const list = select('anomaly', labels.map((label, at) => ({ value: String(at), label })));
+  list.setAttribute('aria-label', 'anomaly');
+  list.addEventListener('input', () => show(Number(list.value)));
   const { anomalies: leftOut } = report.data.leftOut;
   state.watch(['anomaly'], () => {
     which.textContent = `Anomaly ${current() + 1} of ${found.length}`;
-    items.forEach((item, index) => item.setAttribute('aria-current', String(index === current())));
-    const item = items[current()];
-    if (item) list.scrollTop = item.offsetTop - list.clientHeight / 2;
+    list.value = String(current());
   });
   const turns = [button('‹ previous', () => turn(-1)), button('next ›', () => turn(1))];
   return element(
     'nav',
     { class: 'anomalies', 'aria-label': 'anomalies' },
-    element('div', { class: 'turns flow' }, which, element('span', { class: 'group flow screen-only' }, ...turns)),
-    list,
+    element('div', { class: 'turns flow' }, which, element('span', { class: 'group flow screen-only' }, ...turns), list),
     leftOut > 0 ? element('p', { class: 'hint' }, `${showCount(leftOut)} more in verdict.json.`) : null,
   );
 }

@@ -67,7 +67,8 @@ export function showWrongAnswer(place: HTMLElement, selector: string): void {
 function contentOf(context: Context, width: number): readonly (Element | null)[] {
   const { report } = context;
   const shown = shownCase(context);
-  const title = shown && `${isNew(shown.finding) ? '' : 'Known: '}${shown.finding.title}`;
+  const isKnown = shown && (!isNew(shown.finding) || report.data.verdict.verdict === 'pass');
+  const title = shown && `${isKnown ? 'Known: ' : ''}${shown.finding.title}`;
   const heading = element('h1', {}, showForeign(title ?? report.data.verdict.title, 300));
   if (!shown) return [heading];
   const picture = width === 0 ? null : casePicture(context, shown, width);

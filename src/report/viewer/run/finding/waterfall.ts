@@ -5,8 +5,9 @@ import { faultWords } from '../chart/fault-words.ts';
 import { operationButton } from '../operations/point.ts';
 import { wrapped } from './image.ts';
 import type { FindingScene } from './scene.ts';
+import { textWidth } from '../chart/cut-text.ts';
 
-const lineHeight = 16;
+const lineHeight = 18;
 const barHeight = 9;
 
 export function waterfall({ bars, faults, healed, width }: FindingScene, room: number): SVGSVGElement {
@@ -35,8 +36,9 @@ export function waterfall({ bars, faults, healed, width }: FindingScene, room: n
     .toSorted((one, other) => one.from - other.from)
     .map(({ from, to, words, style, group }) => {
       // Bold text is wider than measured.
+      const x = Math.max(0, Math.min(place(from, to).x, room - 1.2 * textWidth(words)));
       const lines = wrapped(words, room / 1.2).map(line =>
-        svg('text', { class: style, x: 0, y: (y += lineHeight) }, line),
+        svg('text', { class: style, x, y: (y += lineHeight) }, line),
       );
       y += barHeight + 6;
       return svg('g', group, ...lines, svg('rect', { ...place(from, to), y: y - barHeight, height: barHeight, rx: 3 }));
