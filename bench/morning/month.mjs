@@ -6,7 +6,10 @@ import { repository } from './repository.mjs';
 
 const { write, commit, ordeal } = repository(process.argv[2], 'os.environ.get("UNLUCKY")');
 for (const fault of ['kill', 'pause'])
-  write(`${fault}.yaml`, `hypothesis: It survives.\nsteps: [wait: 1s, {fault: ${fault}, target: one, for: 200ms}, wait: 1m]\n`);
+  write(
+    `${fault}.yaml`,
+    `hypothesis: It survives.\nsteps: [wait: 1s, {fault: ${fault}, target: one, for: 200ms}, wait: 1m]\n`,
+  );
 const cases = 'time-limit: 2500ms\nmatrix: {fault: [./kill.yaml, ./pause.yaml]}';
 write('ordeal.yaml', `bin: python3 store.py\nnodes: 1\nworkload: lin-kv\nrate: 100\n${cases}\n`);
 const changes = new Map([

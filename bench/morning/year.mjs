@@ -33,8 +33,12 @@ const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? 
 for (let round = 0; round < 5; round++) {
   const page = await browser.newPage();
   await page.addInitScript(() => {
-    const ready = new Promise(done => new MutationObserver(done).observe(document, { subtree: true, attributeFilter: ['data-ready'] }));
-    window.drawn = ready.then(() => new Promise(done => requestAnimationFrame(() => setTimeout(() => done(performance.now())))));
+    const ready = new Promise(done =>
+      new MutationObserver(done).observe(document, { subtree: true, attributeFilter: ['data-ready'] }),
+    );
+    window.drawn = ready.then(
+      () => new Promise(done => requestAnimationFrame(() => setTimeout(() => done(performance.now())))),
+    );
   });
   await page.goto(`file://${resolve('year.html')}`);
   const ms = Math.round(await page.evaluate(() => window.drawn));

@@ -159,7 +159,11 @@ function runText(run: RecordedRun): string {
 
 async function reportMany(
   journals: readonly Journal[],
-  flags: ReportFlags & { readonly out: string; readonly isOneInvocation: boolean; readonly foundNights?: string | undefined },
+  flags: ReportFlags & {
+    readonly out: string;
+    readonly isOneInvocation: boolean;
+    readonly foundNights?: string | undefined;
+  },
 ): Promise<Reported> {
   const { format, out: path, isOneInvocation } = flags;
   if (format === 'html') await writeMissingReports(journals.flatMap(shownDirectories).map(runDirectory));

@@ -4,15 +4,24 @@
 import { quarantineInWords } from '../verdict/quarantine.ts';
 import type { ReportData } from './data.ts';
 
-export function problems({ truncated, run, verdict, diagnosis }: Omit<ReportData, 'markdown'>): readonly string[] {
+export function problems({
+  truncated,
+  run,
+  verdict,
+  diagnosis,
+  results,
+}: Omit<ReportData, 'markdown'>): readonly string[] {
   const { crashed, errors = [], notReady = [], endedEarly, interrupted, starved } = run?.facts ?? {};
   // A crash has no diagnosis, and a pass that found something must say what excuses it.
   const isExplainedElsewhere = verdict.cause
     ? diagnosis.findings.some(({ signature }) => signature === verdict.cause)
     : [diagnosis.findings.length === 0 && 'pass', 'vacuous', !starved && 'unknown'].includes(verdict.verdict);
+  const summaries = results.flatMap(({ checker, summary, validity }) =>
+    validity === 'valid' ? `${checker}: ${summary}` : [],
+  );
   const all = [
     ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),
-    ...(isExplainedElsewhere ? [] : verdict.reasons),
+    ...(isExplainedElsewhere ? [] : verdict.reasons.filter(reason => !summaries.includes(reason))),
     ...(crashed ? [crashed] : []),
     ...quarantineInWords(diagnosis.findings),
     ...errors,

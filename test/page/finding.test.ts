@@ -173,10 +173,7 @@ test('the operations around it show the whole name of a fault that began long be
 test('examples without a key are counted within their finding', async () => {
   const story = 'p0@n1 invoke read\np0 ok [7,7]\np0 invoke read\np0 ok [8]';
   await using opened = await openReport(reportOfStory(story, { checkers: ['set'] }));
-  expect(await opened.page.locator('.others optgroup').allTextContents()).toEqual([
-    'example 1',
-    'example 1example 2',
-  ]);
+  expect(await opened.page.locator('.others optgroup').allTextContents()).toEqual(['example 1', 'example 1example 2']);
 });
 
 test('the counterexample opens on the key of the finding', async () => {

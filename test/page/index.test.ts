@@ -58,7 +58,9 @@ test('a finding says whether it is new and how often it was seen, and a button s
   expect(await page.locator('.bug .status').allInnerTexts()).toEqual(['new', 'not seen']);
   const marks = await page.locator('.bug[open] .strip i').evaluateAll(all => all.map(each => each.className));
   expect(marks).toEqual(['absent', 'absent', 'seen']);
-  expect(await page.getByText('Open the run').getAttribute('href')).toContain('./runs/2026-11-22T01%3A00-i/report.html');
+  expect(await page.getByText('Open the run').getAttribute('href')).toContain(
+    './runs/2026-11-22T01%3A00-i/report.html',
+  );
   await page.getByRole('button', { name: 'All its runs' }).click();
   await settled(page);
   expect(await seeds(page)).toEqual(['i']);

@@ -18,7 +18,8 @@ test('the command of a new row finds its commit behind another bug, and leaves n
   for (const folder of [cwd, TMPDIR]) mkdirSync(folder);
   const options = { ...place.options, cwd, env: { ...place.options.env, TMPDIR } };
   const ordeal = (words, ...more) => execa(process.execPath, [entry, ...words.split(' '), ...more], options);
-  const git = (...words) => execaSync('git', ['-c', 'user.name=o', '-c', 'user.email=o@localhost', ...words], { cwd }).stdout;
+  const git = (...words) =>
+    execaSync('git', ['-c', 'user.name=o', '-c', 'user.email=o@localhost', ...words], { cwd }).stdout;
   const write = (name, text) => writeFileSync(join(cwd, name), text);
   const commit = bugs => {
     write('bugs', bugs);
@@ -38,7 +39,14 @@ test('the command of a new row finds its commit behind another bug, and leaves n
   const { build, bugs } = await night();
   expect([build, bugs]).toMatchObject([{ commit: culprit, isDirty: true }, [{ status: 'new', strip: 'ox' }]]);
 
-  const traces = () => [git('status', '--short', '--branch'), git('diff'), git('for-each-ref'), readdirSync(join(cwd, '.git'))];
+  const traces = () => [
+    git('status', '--short', '--branch'),
+    git('diff'),
+    git('for-each-ref'),
+    readdirSync(join(cwd, '.git')),
+  ];
+  // Git creates this file whenever it deletes a ref.
+  git('pack-refs');
   const before = traces();
   const bisect = bugs[0].next.command.replace('npx ordeal ', '');
   const found = await ordeal(`${bisect} --jobs 2 --json --build`, '! grep broken bugs');

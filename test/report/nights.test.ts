@@ -19,19 +19,33 @@ const replays = { k: 'known', w: 'worse', c: 'not seen', f: 'still fixed', r: 'r
 function night(mark, day, { filed = {}, ...run } = {}) {
   const at = new Date(Date.UTC(2026, 0, 1 + day, 23)).toISOString();
   const fields = { x: { found: [lostWrite] }, '-': { verdict: 'vacuous', decidedCheckers: [] } }[mark];
-  const runs = Array.from({ length: 10 }, (_, seed) => told({ at: at.slice(0, 16), seed: `${seed}`, ...fields, ...run }));
+  const runs = Array.from({ length: 10 }, (_, seed) =>
+    told({ at: at.slice(0, 16), seed: `${seed}`, ...fields, ...run }),
+  );
   const job = { id: at, at, build: { commit: `c${day}` }, runs };
   if (!replays[mark]) return job;
   const seen = Number('kwr'.includes(mark));
   const status = 'fr'.includes(mark) ? 'fixed' : 'open';
-  const bug = { ...file, status, state: replays[mark], seen, replays: 1, clean: 1 - seen, cleanBefore: 0, needed: 3, ...filed };
+  const bug = {
+    ...file,
+    status,
+    state: replays[mark],
+    seen,
+    replays: 1,
+    clean: 1 - seen,
+    cleanBefore: 0,
+    needed: 3,
+    ...filed,
+  };
   return { ...job, listed: [bug], states: [bug] };
 }
 
 function mornings(jobs) {
   using place = new Workplace();
   const nightsFile = join(place.out, 'nights.json');
-  return jobs.map(job => overviewOf([job], { nightsFile, isNamed: true, onNights: all => saveNights(nightsFile, all) }).overview);
+  return jobs.map(
+    job => overviewOf([job], { nightsFile, isNamed: true, onNights: all => saveNights(nightsFile, all) }).overview,
+  );
 }
 
 const nightsOf = story => Array.from(story, (mark, day) => night(mark, day));
@@ -93,14 +107,17 @@ test('a missing history is named', () => {
   expect(mornings(nightsOf('oo')).map(({ notes }) => notes.length)).toEqual([1, 0]);
 });
 
-test.each(['{"jobs": [', '{"name": "another file"}', '{"version": 99, "jobs": [], "bugs": []}'])('the history %s is named, and kept', text => {
-  using place = new Workplace();
-  const nightsFile = join(place.out, 'nights.json');
-  writeFileSync(nightsFile, text);
-  const { overview } = overviewOf(nightsOf('x'), { nightsFile, onNights: all => saveNights(nightsFile, all) });
-  expect(overview).toMatchObject({ notes: [expect.stringContaining('nights.json')], bugs: [{ status: 'new' }] });
-  expect(readFileSync(nightsFile, 'utf8')).toBe(text);
-});
+test.each(['{"jobs": [', '{"name": "another file"}', '{"version": 99, "jobs": [], "bugs": []}'])(
+  'the history %s is named, and kept',
+  text => {
+    using place = new Workplace();
+    const nightsFile = join(place.out, 'nights.json');
+    writeFileSync(nightsFile, text);
+    const { overview } = overviewOf(nightsOf('x'), { nightsFile, onNights: all => saveNights(nightsFile, all) });
+    expect(overview).toMatchObject({ notes: [expect.stringContaining('nights.json')], bugs: [{ status: 'new' }] });
+    expect(readFileSync(nightsFile, 'utf8')).toBe(text);
+  },
+);
 
 test('the name of a fault has no nested brackets', () => {
   const fault = { id: 3, kind: 'kill', description: 'n0 (the leader (term 2)) twice' };

@@ -41,7 +41,8 @@ export function nightsUpTo({ jobs }: Nights, latest: readonly NightJob[]): reado
   const nights: NightJob[][] = [];
   for (const job of earlier) {
     const current = nights.at(-1);
-    if (current?.every(({ night, build }) => night === job.night && build.commit === job.build.commit)) current.push(job);
+    if (current?.every(({ night, build }) => night === job.night && build.commit === job.build.commit))
+      current.push(job);
     else nights.push([job]);
   }
   return [...nights, latest];
@@ -84,9 +85,11 @@ const alarms = ['returned', 'worse', 'expired'] as const;
 function standingOf(bug: TrackedBug, nights: readonly Night[]): BugStanding {
   // Each return begins a new life, with a rate of its own.
   let start = Math.max(0, nights.findIndex(isSeen));
-  const isFirstReturn = (at: number): boolean => nights.findIndex(night => night.some(({ state }) => state === 'returned')) === at;
+  const isFirstReturn = (at: number): boolean =>
+    nights.findIndex(night => night.some(({ state }) => state === 'returned')) === at;
   for (let at = start + 1; at < nights.length; at++)
-    if (isSeen(nights[at]) && !isSeen(nights[at - 1]) && (isFirstReturn(at) || isGone(nights.slice(start, at)))) start = at;
+    if (isSeen(nights[at]) && !isSeen(nights[at - 1]) && (isFirstReturn(at) || isGone(nights.slice(start, at))))
+      start = at;
   const states = (nights.at(-1) ?? []).map(({ state }) => state);
   const alarm = alarms.find(each => states.includes(each));
   const hasReturned = nights.slice(0, start).some(isSeen);

@@ -138,7 +138,13 @@ test('the index keeps what it shows of a run, and each anomaly once', () => {
     measures: { operations: 499, okPerSecond: 83.7, p99Ms: 351.1, recoveryMs: 303, convergedMs: null },
     faults: { begun: 3, effective: 2 },
     findings: [
-      { checker: 'linearizable', title: 'Stale reads', signature: 'stale-read:lin-kv', sentences: ['Old.'], plan: small },
+      {
+        checker: 'linearizable',
+        title: 'Stale reads',
+        signature: 'stale-read:lin-kv',
+        sentences: ['Old.'],
+        plan: small,
+      },
       { checker: 'run', title: 'A node died', signature: 'node-died:lin-kv', plan: small },
     ].map(each => expect.objectContaining(each)),
     decidedCheckers: ['availability', 'coverage', 'linearizable', 'convergence', 'run'],

@@ -38,7 +38,10 @@ test('the same anomaly on two systems is two bugs', () => {
     told({ at: '2026-11-21T20:00', about: 'etcd, lin-kv, none', found: [staleRead] }),
     told({ at: '2026-11-21T21:00', about: 'redis, lin-kv, none', found: [staleRead] }),
   ]);
-  expect(overview.bugs).toMatchObject([{ system: 'etcd', status: 'new' }, { system: 'redis', status: 'new' }]);
+  expect(overview.bugs).toMatchObject([
+    { system: 'etcd', status: 'new' },
+    { system: 'redis', status: 'new' },
+  ]);
 });
 
 test('a median is unusual if it is 1.5 times as bad as in each of at least three nights before', () => {
@@ -181,7 +184,9 @@ test('a failure decides the verdict of the night unless its case expected it', (
     found: [staleRead],
   });
   expect(indexOf([planted, told({ at: '2026-11-21T23:00' })]).verdict).toBe('fail');
-  expect(indexOf([{ ...planted, exit: 0 }, told({ at: '2026-11-21T23:00' })]).markdown).toMatch(/^## PASS: No new bugs/);
+  expect(indexOf([{ ...planted, exit: 0 }, told({ at: '2026-11-21T23:00' })]).markdown).toMatch(
+    /^## PASS: No new bugs/,
+  );
   expect(indexOf([planted]).markdown).toMatch(/^## FAIL: 1 new bug/);
 });
 

@@ -66,7 +66,14 @@ export function unfinished(run: Told): ReadRun {
 }
 
 export function indexOf(runs: readonly ReadRun[], madeAt = '2026-11-22T07:10:00.000Z'): IndexData {
-  const jobs = runs.map(run => ({ id: run.path, at: run.startedAt ?? '', build: {}, runs: [run], problems: [], gaps: [] }));
+  const jobs = runs.map(run => ({
+    id: run.path,
+    at: run.startedAt ?? '',
+    build: {},
+    runs: [run],
+    problems: [],
+    gaps: [],
+  }));
   return indexOfRuns({ read: runs, jobs, path: 'index.html', madeAt });
 }
 

@@ -12,9 +12,14 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   const current = () => clamped(state.view.anomaly, found.length);
   const show = (anomaly: number): void => state.set({ anomaly, order: 0, step: null });
   const turn = (by: number): void => show((current() + by + found.length) % found.length);
-  const labels = found.map(each => `${anomalyName(each)}: ${each.checker}, ${countOf(each.operations.length, 'operation')}`);
+  const labels = found.map(
+    each => `${anomalyName(each)}: ${each.checker}, ${countOf(each.operations.length, 'operation')}`,
+  );
   const which = element('span', { class: 'which', 'aria-live': 'polite' });
-  const list = select('anomaly', labels.map((label, at) => ({ value: String(at), label })));
+  const list = select(
+    'anomaly',
+    labels.map((label, at) => ({ value: String(at), label })),
+  );
   list.setAttribute('aria-label', 'anomaly');
   list.addEventListener('input', () => show(Number(list.value)));
   const { anomalies: leftOut } = report.data.leftOut;
@@ -26,7 +31,13 @@ export function anomalyList({ report, state }: Context, found: readonly FoundAno
   return element(
     'nav',
     { class: 'anomalies', 'aria-label': 'anomalies' },
-    element('div', { class: 'turns flow' }, which, element('span', { class: 'group flow screen-only' }, ...turns), list),
+    element(
+      'div',
+      { class: 'turns flow' },
+      which,
+      element('span', { class: 'group flow screen-only' }, ...turns),
+      list,
+    ),
     leftOut > 0 ? element('p', { class: 'hint' }, `${showCount(leftOut)} more in verdict.json.`) : null,
   );
 }
