@@ -137,6 +137,8 @@ test('shards have the same identity exactly if they differ only in their checkou
     'retryErrors',
     'out',
     'quiet',
+    'commit',
+    'nights',
     'verbose',
     'json',
     'reporter',

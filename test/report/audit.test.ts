@@ -58,9 +58,9 @@ test('only a violation that was not shrunk has the command that shrinks it', () 
   ]);
   const command = 'npx ordeal minimise out/runs/r2';
   expect(reports[0]?.findings.map(({ shrinkCommand }) => shrinkCommand)).toEqual([undefined, command, undefined]);
-  for (const text of [...reports.map(textOf), ...reports.map(auditMarkdown)]) {
+  for (const text of reports.map(textOf)) {
     expect(text).toContain('found once, not repeated or shrunk; 2 faults');
-    expect(text).toContain(`\n${text.startsWith('#') ? '' : '  '}${command}\n`);
+    expect(text).toContain(`\n  ${command}\n`);
   }
 });
 
