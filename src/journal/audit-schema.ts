@@ -6,7 +6,7 @@ import { faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 import { adviceSchema } from './advice.ts';
 import { findingStatuses } from './execution.ts';
-import { claimsSchema } from '../verdict/schemas.ts';
+import { claimsSchema, workSchema } from '../verdict/schemas.ts';
 import { incidentSchema, leadsSchema } from './leads-schema.ts';
 import { settledSchema } from './obligations/obligation.ts';
 import { surveySchema } from './survey-schema.ts';
@@ -101,6 +101,7 @@ export const auditRecordSchema = z.object({
   seconds: z.number(),
   episodes: count,
   passed: count.exactOptional().describe('the episodes in which every workload that counts passed'),
+  work: workSchema.exactOptional(),
   claims: claimsSchema,
   workloads: z.array(z.object({ name: text, consistency: text.nullable(), episodes: count, unavailable, noResult })),
   faults: z.array(

@@ -70,6 +70,7 @@ export function entryOf(run: EndedRun): Omit<Execution, keyof Purpose | 'path'> 
     succeeded: observed?.succeeded,
     served: observed?.served,
     writes: observed?.writes ?? 0,
+    work: observed?.work,
     unanswered: observed?.unanswered ?? [],
     unsupported: observed?.unsupported,
     declined: observed?.declined,

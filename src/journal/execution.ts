@@ -5,6 +5,7 @@ import { z } from 'zod';
 import { faultFamilies, guaranteeNames } from '../base/claims.ts';
 import { fingerprintSchema } from '../base/fingerprint-schema.ts';
 import { endings } from '../verdict/record.ts';
+import { workSchema } from '../verdict/schemas.ts';
 import { resultSchema } from './result.ts';
 import type { Guess } from './survey-schema.ts';
 import { markStates } from '../diagnosis/known-bug.ts';
@@ -98,6 +99,7 @@ export const executionSchema = purposeSchema.extend({
   succeeded: count.optional(),
   served: count.optional(),
   writes: count,
+  work: workSchema.optional(),
   failovers: z
     .array(z.object({ kind: text, ms: count }))
     .readonly()

@@ -6,6 +6,7 @@ import { type Clock, nanosPerSecond, noticeSignals, systemClock } from '../base/
 import { policyOf } from '../config/policy.ts';
 import type { HistoryEvent } from '../history/event.ts';
 import type { Origin } from '../journal/execution.ts';
+import { WorkMeter } from '../run/work-meter.ts';
 import { defaultPolicy, type Policy } from '../verdict/policy.ts';
 import { failedStart, uncheckedRun } from '../verdict/problems.ts';
 import type { Control, RunRecord } from '../verdict/record.ts';
@@ -136,11 +137,13 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
     });
     const survives: RunOptions['survives'] = ({ fingerprint }) => isUnavoidableCrash(policy, fingerprint);
     const onOpened: RunOptions['onOpened'] = open => evidence.retain(open);
-    recorded = await supervision.recorded(run({ ...supervision.options, survives, onOpened }));
+    const workMeter = planned.isExploratory ? new WorkMeter() : undefined;
+    recorded = await supervision.recorded(run({ ...supervision.options, survives, onOpened, workMeter }));
     evidence.endRecording();
     await options.beforeCheck?.();
     options.onProgress?.('checking the history');
-    const ended = { ...planned, directory, policy, facts: recorded.facts };
+    const facts = recorded.facts && workMeter ? { ...recorded.facts, work: workMeter.take() } : recorded.facts;
+    const ended = { ...planned, directory, policy, facts };
     const decide = await judgeRun(ended);
     const { decision: first, record } = decide(recorded.error);
     const unremoved = await evidence.finish(first, directory, recorded.facts).catch(asError);

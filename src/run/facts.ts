@@ -1,4 +1,5 @@
 /** What a run hands to the outcome and the reports. These fields are stored, so they must stay compatible. */
+import type { StoreWork } from '../base/work.ts';
 import type { FaultRecord } from '../history/event.ts';
 import type { SkippedFault } from '../history/skipped-fault.ts';
 import type { Crash } from '../runtime/crashes/crash.ts';
@@ -42,6 +43,8 @@ export interface RunFacts {
   readonly untouched?: readonly string[];
   /** The functions of a custom client that succeeded after its self-test. */
   readonly servedFunctions?: readonly string[];
+  /** Counted only in audits. */
+  readonly work?: StoreWork;
   /** How often the store crossed each of its maintenance thresholds. Missing if it declares none. */
   readonly crossings?: Crossings;
   /** The kinds of data that the store accepted, and `cold-keys` if it got most of them. */

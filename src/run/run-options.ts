@@ -7,6 +7,7 @@ import type { Participant } from './mix/barrier.ts';
 import type { PlannedRun } from './plan.ts';
 import type { RunDirectory } from './run-directory.ts';
 import type { Crash } from '../runtime/crashes/crash.ts';
+import type { WorkMeter } from './work-meter.ts';
 
 export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   /** Whether the run goes on after this crash, with its node restarted. @default it ends */
@@ -25,6 +26,8 @@ export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   readonly earlierData?: EarlierData;
   /** Ends the main phase early. Healing, final reads and checks follow as usual. */
   readonly wrapUp?: AbortSignal | undefined;
+  /** Set for the episodes of an audit. */
+  readonly workMeter?: WorkMeter | undefined;
   /** Called when the system has started in time. */
   readonly onOpened?: (open: OpenSystem) => void;
   /** Called with every event that was recorded, for live progress. */

@@ -172,6 +172,8 @@ export interface ProcessState {
 export interface ProcessControl {
   /** From now on, a node is restarted after such a crash, which `Cluster.crashes` lists but `Cluster.crashed` does not announce. */
   readonly survive?: (isKnown: (crash: Crash) => boolean) => void;
+  /** How often nodes were started again since the last call. */
+  readonly takeRestarts?: () => number;
   /** Sends SIGKILL: whatever was only in memory is lost. */
   kill(node: NodeName): Promise<void>;
   /** Sends SIGTERM, and SIGKILL if the process still runs after the grace period. Needs the capability `terminate`. */

@@ -4,6 +4,7 @@
  * A new rule about an invocation stores its facts here, and decides in `journal`.
  */
 import type { FaultFamily, Guarantee } from '../base/claims.ts';
+import type { StoreWork } from '../base/work.ts';
 
 export interface Observations {
   readonly operations: number;
@@ -13,6 +14,7 @@ export interface Observations {
   readonly served: number;
   /** The writes that succeeded. */
   readonly writes: number;
+  readonly work?: StoreWork | undefined;
   /** The functions that the store never served. */
   readonly unanswered: readonly string[];
   /** Those of them that it said it does not implement. */

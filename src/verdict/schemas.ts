@@ -62,6 +62,10 @@ export const scopeSchema: z.ZodType<RunScope> = z.object({
   command: text.nullable(),
 });
 
+export const workSchema = z
+  .object({ writes: z.int(), bytes: z.int(), restarts: z.int() })
+  .describe('acknowledged writes, the size of their values, and restarts of nodes');
+
 const count = z.number();
 const observationsSchema: z.ZodType<Observations> = z.object({
   operations: count,
@@ -76,6 +80,7 @@ const observationsSchema: z.ZodType<Observations> = z.object({
   idleFaults: z.array(z.object({ kind: text, isDeclared: z.boolean(), hasFailed: z.boolean(), reason: text })),
   suspects: z.record(text, texts),
   caveats: z.array(text).readonly().optional(),
+  work: workSchema.optional(),
   crashState: z.object({ group: text, explanation: text.optional(), isControl: z.boolean().optional() }).optional(),
   verified: z.array(z.object({ guarantee: z.enum(guaranteeNames), count, family: z.enum(faultFamilies).optional() })),
 });

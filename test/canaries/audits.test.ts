@@ -82,6 +82,8 @@ for (const [column, [way, configure]] of ways.entries()) {
     async (twin, { expect }) => {
       const { exit, result, output } = await audit(configure(twin), twin);
       expect(exit, output).toBe(0);
+      const { writes, bytes, restarts } = result.audits[0].work;
+      expect([writes > 0, bytes > 0, restarts > 0]).toEqual([true, true, twin.fault === 'kill']);
       const underFaults = result.audits[0].cells.filter(({ family }) => family !== 'none' || twin.fault === 'none');
       expect(underFaults, output).toContainEqual(expect.objectContaining({ state: 'held' }));
     },

@@ -6,6 +6,7 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { sum } from '../../base/sum.ts';
+import { totalWork } from '../../base/work.ts';
 import { findingPlan } from '../../journal/finding-plan.ts';
 import { intoJobs } from '../../journal/jobs.ts';
 import { runDirectory } from '../../run/run-directory.ts';
@@ -48,6 +49,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     seconds: Math.max(...shards.map(({ seconds }) => seconds)),
     episodes: sum(shards.map(({ episodes }) => episodes)),
     ...(shards.every(({ passed }) => passed !== undefined) && { passed: sum(shards.map(({ passed = 0 }) => passed)) }),
+    ...totalWork(shards),
     workloads: summed(
       shards.flatMap(({ workloads }) => workloads),
       ({ name }) => name,

@@ -5,6 +5,7 @@ import { present } from '../../base/assert.ts';
 import type { FaultFamily, Guarantee } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
+import { totalWork } from '../../base/work.ts';
 import { adviceFrom } from '../../journal/advice.ts';
 import { type Execution, isTrial, onePerEpisode } from '../../journal/execution.ts';
 import { guessInWords } from '../../journal/survey-schema.ts';
@@ -52,6 +53,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     ...{ out: journal.out, name, seed, shard, startedAt, claims },
     seconds: Math.round((standings.at(-1)?.execution.spentMs ?? 0) / 100) / 10,
     episodes: episodes.length,
+    ...totalWork(tests),
     passed: episodes.filter(runs => hasPassed(runs, counted)).length,
     workloads: audit.workloads.map(each => ({
       ...each,

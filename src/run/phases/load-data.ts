@@ -1,6 +1,8 @@
 /** Load data: writes what precedes the workload, and records what earlier runs left on the cluster. */
 import type { Key, ProcessId } from '../../base/names.ts';
 import type { Invocation } from '../../history/event.ts';
+import { workloads } from '../../workloads/catalogue.ts';
+import { readFunctionsOf } from '../../workloads/writes.ts';
 import { askedOperations, carryOutBy } from '../carried-out.ts';
 import { type ColdData, writeColdData } from '../cold-data.ts';
 import { canDelete } from '../key-shape.ts';
@@ -42,9 +44,11 @@ export async function loadData(run: StartedRun, control: Control): Promise<Loade
 /** From here on, clients pad values and translate the workload's operations. The client check needed them as they are. */
 function wrapClients(run: StartedRun): void {
   const { plan, workload, system, open, touched } = run;
+  const { of, carryOut } = askedOperations(workload, system);
+  const spoken = (carryOut && workloads.find(({ name }) => name === of)) ?? workload;
+  run.workMeter?.watch(open, readFunctionsOf(spoken, []));
   if (!system.clientIsKnown) noteServedFunctions(open, touched.functions);
   if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes, plan);
-  const { carryOut } = askedOperations(workload, system);
   if (carryOut) carryOutBy(carryOut, open);
   if (plan.shape) shapeValues(run, plan.shape);
 }

@@ -18,6 +18,7 @@ export interface Supervision {
   readonly closing: AbortSignal;
   /** `recover` lets the node serve again. */
   readonly onCrash: (sentence: string, death: Death, recover?: () => Promise<void>) => void;
+  readonly onRestart?: () => void;
   /** Called when the first start takes long, with what is missing. */
   readonly onLate: (sentence: string) => void;
 }
@@ -189,6 +190,7 @@ export class SupervisedNode {
   private async launchNow(signal?: AbortSignal): Promise<void> {
     const life: Life = { isKilled: false, isOver: true };
     this.life = life;
+    if (this.hasRun) this.supervision.onRestart?.();
     const { exited } = await this.driver.launch(signal).catch(async (error: unknown) => {
       // At the first start, that is a mistake in the setup.
       if (this.hasRun && this.driver.earlyExit) await this.classify(life, this.driver.earlyExit);

@@ -24,6 +24,11 @@ export class Supervisor {
     pause: (name, what) => this.node(name).pause(what),
     resume: name => this.node(name).resume(),
     inspect: name => this.node(name).inspect(),
+    takeRestarts: () => {
+      const { restarts } = this;
+      this.restarts = 0;
+      return restarts;
+    },
     survive: isKnown => void (this.isKnown = isKnown),
   };
   /** See `Cluster.crashed`. */
@@ -32,6 +37,7 @@ export class Supervisor {
   private readonly seen = new Map<string, Crash>();
   private readonly closing = new AbortController();
   private readonly supervision: Supervision;
+  private restarts = 0;
   private isKnown: (crash: Crash) => boolean = () => false;
 
   constructor(clock: Clock, onLate: Supervision['onLate'] = () => undefined) {
@@ -44,7 +50,7 @@ export class Supervisor {
       if (recover && this.isKnown({ sentence, fingerprint })) recover().catch(() => announce(sentence));
       else announce(sentence);
     };
-    this.supervision = { clock, closing: this.closing.signal, onCrash, onLate };
+    this.supervision = { clock, closing: this.closing.signal, onCrash, onLate, onRestart: () => this.restarts++ };
   }
 
   /** The node is watched from its first start, which a node that already runs needs too. */
