@@ -47,7 +47,7 @@ const mistakes = [
   'no-checksum',
   'overwrite-in-place',
 ];
-const rules = ['group', 'dsync', 'msync', 'syncfs', 'order', 'punch'];
+const rules = ['group', 'dsync', 'msync', 'syncfs', 'order', 'punch', 'parallel'];
 const notDurable = 'claims: {except: [{guarantees: durability, under: [power-loss, torn-write], reason: documented}]}';
 const isFailure = ({ verdict }) => verdict === 'fail';
 const is22340 = state => isFailure(state) && /failed to recover v3 backend/.test(JSON.stringify(state));
@@ -72,7 +72,7 @@ const groups = {
     time: '2m',
     flags: [...onlyStates, '--bail'],
     stores: [
-      ...[...rules, 'rocksdb:no'].map(name => small(name)),
+      ...[...rules, 'backwards', 'rocksdb:no'].map(name => small(name)),
       small('sqlite:wal,off', { environment: 'LOG_FILE: /tmp/log' }),
       ...['sqlite:delete,off', 'lmdb:nosync,writemap'].map(name => small(name, { more: notDurable })),
     ],
@@ -81,7 +81,9 @@ const groups = {
     time: '10m',
     flags: [...onlyStates, '--episodes', '40'],
     stores: [
-      ...['segments', 'calls:ring', ...rules.map(name => `${name}:ok`)].map(name => small(name)),
+      ...['segments', 'calls:ring', 'rotate', 'protect:format', ...rules.map(name => `${name}:ok`)].map(name =>
+        small(name),
+      ),
       small('sqlite:wal,normal', { more: notDurable }),
     ],
   },

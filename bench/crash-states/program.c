@@ -35,8 +35,17 @@ struct step {
 static bool is(const struct step *step, const char *name) { return !strcmp(step->name, name); }
 
 static char *mapping_of(int file) {
-  if (!mappings[file]) mappings[file] = mmap(NULL, MOST_BYTES, PROT_READ | PROT_WRITE, MAP_SHARED, files[file], 0);
+  if (!mappings[file])
+    mappings[file] = mmap(NULL, MOST_BYTES, file ? PROT_READ | PROT_WRITE : PROT_READ, MAP_SHARED, files[file], 0);
   return mappings[file];
+}
+
+// The first file is mapped read-only. The wrapper stops following a deleted file, on which no store can rely.
+static long store(const struct step *step) {
+  struct stat status;
+  if (fstat(files[step->file], &status) || step->offset >= status.st_size || !status.st_nlink) return 0;
+  if (!step->file) mprotect(mapping_of(0), MOST_BYTES, PROT_READ | PROT_WRITE);
+  return mapping_of(step->file)[step->offset] = step->byte;
 }
 
 static int sync_path(const char *path, int flags, int (*call)(int)) {
@@ -61,8 +70,7 @@ static long change(const struct step *step) {
   struct iovec part = {memset(bytes, step->byte, step->length), step->length};
   if (is(step, "write")) return pwritev(fd, &part, 1, step->offset);
   if (is(step, "write-dsync")) return pwritev2(fd, &part, 1, step->offset, RWF_DSYNC);
-  if (is(step, "store"))
-    return step->offset < lseek(fd, 0, SEEK_END) && (mapping_of(step->file)[step->offset] = step->byte);
+  if (is(step, "store")) return store(step);
   if (is(step, "truncate")) return ftruncate(fd, step->offset);
   if (is(step, "punch")) return fallocate(fd, FALLOC_FL_PUNCH_HOLE | FALLOC_FL_KEEP_SIZE, step->offset, step->length);
   if (is(step, "rename")) return rename(names[step->file], names[step->other]);
@@ -72,6 +80,7 @@ static long change(const struct step *step) {
   if (is(step, "writeback")) return sync_file_range(fd, step->offset, step->length, SYNC_FILE_RANGE_WRITE_AND_WAIT);
   if (is(step, "commit")) return sync_path("..", O_RDONLY, fsync);
   if (!is(step, "open")) abort();
+  if (mappings[step->file]) munmap(mappings[step->file], MOST_BYTES);
   mappings[step->file] = NULL;
   return files[step->file] = open(names[step->other], O_RDWR | O_CREAT, 0600);
 }

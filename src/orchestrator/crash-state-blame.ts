@@ -23,12 +23,13 @@ export function observedState({ crashState: state }: RunFacts, { problems }: Run
 
 /**
  * Files outside the data folder are not turned back. If a store that has some fails the control, in which nothing is lost, no state
- * can be held against it.
+ * can be held against it. Nor can a failure that the recorder may have caused.
  */
-export function withoutFailedControl(record: RunRecord, { controlsFor }: RunFacts): RunRecord {
+export function withoutFailedControl(record: RunRecord, { controlsFor, isRecorderSuspect }: RunFacts): RunRecord {
   const others = record.problems.filter(
     ({ kind }) => kind === 'harness' || kind === 'untested' || kind === 'threshold',
   );
+  if (isRecorderSuspect) return { ...record, problems: others.filter(({ kind }) => kind !== 'harness') };
   if (controlsFor === undefined || others.length === record.problems.length) return record;
   const reason = `${controlsFor}, and it fails when only its data folder is turned back`;
   return { ...record, problems: [...notCovered({ notCovered: reason }), ...others] };

@@ -53,6 +53,8 @@ export interface RunFacts {
   readonly crashState?: ExplainedState;
   /** Why no crash state was tried, although the plan has one. */
   readonly notCovered?: string;
+  /** Whether the store failed after the recorder had declined one of its calls. */
+  readonly isRecorderSuspect?: boolean;
   /** Those of the notes that limit what a pass means. An audit repeats them in its result. */
   readonly caveats?: readonly string[];
   /** Set if the crash state is a control, because the store changes files outside its data folder. It names one. */

@@ -41,6 +41,8 @@ export interface CrashStateControl {
   readonly leftOut?: readonly string[];
   /** The running containers that have no data folder. Their state cannot be turned back. */
   unrecorded(): Promise<readonly NodeName[]>;
+  /** Whether a node has asked for asynchronous I/O, which a recording declines. */
+  hasDeclined?(): Promise<boolean>;
   offsetTo(clock: Clock): Promise<ClockOffset>;
   /** Ends the recording, and resolves with the log of each node. The nodes must be running, and run on. */
   finish(): Promise<ReadonlyMap<NodeName, Buffer>>;

@@ -58,6 +58,12 @@ const cases = {
     expect(exit).toBe(3);
   },
 
+  async 'nor is it blamed if it needs it only later'(workplace: Workplace) {
+    const { exit, stdout } = await audit(workplace, 'asynchronous-later', ['--episodes', '1']);
+    expect(stdout).toContain('had declined asynchronous I/O');
+    expect(exit).toBe(3);
+  },
+
   async 'a store with state outside its data folder is not covered'(workplace: Workplace) {
     const { exit, stdout } = await audit(workplace, 'outside');
     expect(stdout).toContain('keeps state outside its data folder');

@@ -19,6 +19,10 @@ export function orderAdvice(early: Call | null, late: Call): string {
     : `No sync prevents this: the store responds to a client before "${callInWords(late)}".`;
 }
 
+export function writebackAdvice({ kept, lost }: Record<'kept' | 'lost', Call>): string {
+  return `The order is wrong: "${callInWords(kept)}" can reach the disk before "${callInWords(lost)}" is synced.`;
+}
+
 export function tearAdvice({ path }: Call): string {
   return `It also fails during an added sync: recovery must detect an incomplete write to ${shown(path)}, and discard it.`;
 }

@@ -56,7 +56,7 @@ export const recordTypes = [
   'declined',
 ] as const;
 
-export const recordFlags = { dataOnly: 1, everyFile: 2, withoutName: 4, ranged: 8 } as const;
+export const recordFlags = { dataOnly: 1, everyFile: 2, withoutName: 4, ranged: 8, comparable: 16 } as const;
 export const recordMagic = 0x6f63;
 export const headerBytes = 56;
 
@@ -167,9 +167,15 @@ class Replay implements CallLog {
     else if (type === 'written') this.calls.push({ type: 'write', ...this.about(record), offset, length, bytes });
     else if (type === 'resized') this.calls.push({ type: 'resize', ...this.about(record), size: length });
     else if (type === 'attributes') this.setAttributes(this.fileOf(record), record);
-    else if (type === 'mapped') this.files[this.fileOf(record)]!.isMapped = true;
+    else if (type === 'mapped') this.noteMapped(record);
     else if (type === 'punched') this.calls.push({ type: 'punch', ...this.about(record), offset, length });
     else if (type === 'synced') this.addSync(record);
+  }
+
+  private noteMapped(record: LogRecord): void {
+    const file = this.files[this.fileOf(record)]!;
+    file.isMapped = true;
+    file.isRestless = (record.flags & recordFlags.comparable) === 0;
   }
 
   /** Before format 5, a sync had no time of entry, and one of everything had no folder. */

@@ -65,13 +65,13 @@ export function durabilityOf(log: CallLog, installed: number, isSynced?: (call: 
     const save = (savedBy: number[], some: readonly number[]): void => saveAll(savedBy, some, { by: index, names });
     const isOnVolume = (file: FileId): boolean => files[file]?.volume === files[call.file]?.volume;
     const covered = call.scope === 'everything' ? [...files.keys()].filter(isOnVolume) : [call.file];
+    for (const file of covered) unsynced.set(file, unsavedAt(call, unsynced.get(file), posix));
     const own = covered.flatMap(file => unsynced.get(file) ?? []);
-    for (const file of covered) unsynced.delete(file);
     const written = covered.flatMap(file => cache.sync(file, call, index));
     for (const savedBy of [posix, ext4, xfs, btrfs]) save(savedBy, own);
     save(btrfs, names.leadingTo(call.file));
-    save(ext4, journals.ext4.commitFor(call, written));
-    save(xfs, journals.xfs.commitFor(call, written));
+    save(ext4, journals.ext4.commitFor(call, written, ext4));
+    save(xfs, journals.xfs.commitFor(call, written, xfs));
   }
   const pages = cache.writes.filter(({ write }) => write >= installed);
   for (const list of [posix, ext4, xfs, btrfs]) {
@@ -114,6 +114,11 @@ function fullCommits({ calls, files }: CallLog): readonly number[] {
     commits[index] = commit;
   }
   return commits;
+}
+
+/** What another sync is still saving counts too, because this one may return first. */
+function unsavedAt({ entry }: SyncCall, some: readonly number[] | undefined, savedBy: readonly number[]): number[] {
+  return some?.filter(index => present(savedBy[index]) >= entry) ?? [];
 }
 
 function saveAll(savedBy: number[], some: readonly number[], { by, names }: { by: number; names: Names }): void {
@@ -195,10 +200,11 @@ class Journal {
   }
 
   /** Returns the calls that the sync saves. It also waits for the blocks of the pages that it has written. */
-  commitFor(call: SyncCall, written: readonly PageWrite[]): readonly number[] {
+  commitFor(call: SyncCall, written: readonly PageWrite[], savedBy: readonly number[]): readonly number[] {
     const last = written.reduce((most, each) => Math.max(most, each.allocates ? each.write : -1), this.awaitedBy(call));
-    const open = this.open.get(this.volumeOf(call)) ?? [];
-    return open.splice(0, open.findLastIndex(index => index <= last) + 1);
+    const open = unsavedAt(call, this.open.get(this.volumeOf(call)), savedBy);
+    this.open.set(this.volumeOf(call), open);
+    return open.filter(index => index <= last);
   }
 
   private awaitedBy({ file, scope }: SyncCall): number {

@@ -18,6 +18,9 @@ export interface Candidate {
 /** Losing a change matters once something later is durable, and a store that relies on it does so soon. */
 export const syncsAfterChange = 5;
 
+/** Longer than a usual sync of the wrapper, and enough to respond to a client. */
+const responseNanos = 10e6;
+
 /** The group of any state, also of one that is not listed. */
 export function candidateFor(recording: CrashRecording, state: CrashState): Candidate {
   return grouping(recording, state.node)(state);
@@ -52,10 +55,18 @@ export function grouping(recording: CrashRecording, node: NodeName): (state: Cra
     if (shape) return about(`${shape} before ${label(cut)}`, cut);
     const during = model === 'unsynced-data' ? missed.get(cut) : undefined;
     if (during !== undefined) return about(`${label(during)} during a sync`, during);
+    if (model === 'unsynced-data' && isOvertaken(calls, cut)) return about(`${label(cut)} is overtaken`, cut);
     let previous = cut - 1;
     while (isMinor(previous) && !isMinor(cut)) previous--;
     return about(`between ${label(previous)} and ${label(cut)}`, previous, cut);
   };
+}
+
+/** Whether it is a sync, and another one has returned well before it. A store may wait only for that one. */
+function isOvertaken(calls: readonly Call[], index: number): boolean {
+  const call = calls[index];
+  if (call?.type !== 'sync') return false;
+  return calls.slice(call.entry, index).some(other => other.type === 'sync' && call.time - other.time > responseNanos);
 }
 
 /** A store may take a write for saved that came during a sync of its file. For each: the last cut at which it can be lost. */

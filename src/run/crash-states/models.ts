@@ -16,6 +16,7 @@ import {
   labelOf,
   type WriteCall,
 } from './calls.ts';
+import type { Unseen } from './call-log.ts';
 import type { Durability, FileSystem } from './durability.ts';
 import { type Loss, noLoss, pagesOf } from './folder.ts';
 import { dirtyAt, losePages, type PageWrite } from './page-cache.ts';
@@ -48,6 +49,7 @@ export interface CrashState {
 
 export interface DurableLog extends CallLog {
   readonly durability: Durability;
+  readonly unseen: readonly Unseen[];
   /** Those of a kind that the store neither reads nor syncs. */
   readonly minorFiles: ReadonlySet<FileId>;
 }

@@ -58,13 +58,16 @@ export class PageCache {
     file.size = call.size;
   }
 
-  /** Returns what it has saved. */
-  sync(file: FileId, { range }: SyncCall, by: number): readonly PageWrite[] {
+  /** Returns what it has to write. That includes the pages of syncs under way, which it may overtake. */
+  sync(file: FileId, { range, entry }: SyncCall, by: number): readonly PageWrite[] {
     const dirty = this.files.get(file)?.dirty ?? new Map<number, PageWrite[]>();
     const pages = [...dirty.keys()].filter(page => !range || overlaps(range, page));
-    const saved = pages.flatMap(page => present(dirty.get(page)));
+    const saved = pages.flatMap(page => present(dirty.get(page))).filter(({ savedBy }) => savedBy >= entry);
     for (const page of pages) dirty.delete(page);
-    for (const each of saved) each.savedBy = by;
+    for (const each of saved) {
+      each.savedBy = Math.min(each.savedBy, by);
+      addTo(dirty, each.page, each);
+    }
     return saved;
   }
 

@@ -17,8 +17,7 @@ export function firstDifference(log: Pick<NodeLog, 'calls' | 'files' | 'real'>):
     const content = contentOf(log, one.changes);
     const realContent = contentOf(log.real, other.changes);
     if (content.size !== realContent.size) return path;
-    // The log has just been compared with it page by page, and the store may have changed it since.
-    if (log.files[one.file]?.isMapped) continue;
+    if (log.files[one.file]?.isRestless || log.real.files[other.file]?.isRestless) continue;
     if (!hasPagesOf(content, realContent) || !hasPagesOf(realContent, content)) return path;
   }
   return null;

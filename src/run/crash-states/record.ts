@@ -21,6 +21,8 @@ export interface Unrecorded {
   readonly reason: string;
   readonly events: readonly HistoryEvent[];
   readonly healed: Healed;
+  /** See `RunFacts`. */
+  readonly isRecorderSuspect?: boolean;
 }
 
 export async function record(options: RunOptions): Promise<CrashRecording | Unrecorded> {
@@ -36,7 +38,11 @@ export async function record(options: RunOptions): Promise<CrashRecording | Unre
   const healed = await work(started);
   const unrecorded = (reason: string): Unrecorded => ({ reason, events, healed });
   if (!control || !before) return unrecorded('its nodes do not run under the wrapper');
-  if (started.signal.aborted || !healed.isHealed) return unrecorded('the recording did not reach its end');
+  if (started.signal.aborted || !healed.isHealed) {
+    if (options.signal.aborted || !(await control.hasDeclined?.()))
+      return unrecorded('the recording did not reach its end');
+    return { ...unrecorded('it failed after the wrapper had declined asynchronous I/O'), isRecorderSuspect: true };
+  }
   const others = await control.unrecorded();
   if (others.length > 0) return unrecorded(`${enumerate(others)} may hold state, but not in a data folder`);
 

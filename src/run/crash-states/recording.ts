@@ -72,7 +72,13 @@ export function provenRecording(facts: RecordingFacts, bytes: ReadonlyMap<NodeNa
   const logs = new Map<NodeName, DurableLog>();
   for (const [node, log] of proven) {
     const durability = durabilityOf(log, countBefore(log.calls, installedAt(log)));
-    logs.set(node, { calls: log.calls, files: log.files, durability, minorFiles: minorFilesOf(log, used) });
+    logs.set(node, {
+      calls: log.calls,
+      files: log.files,
+      unseen: log.unseen,
+      durability,
+      minorFiles: minorFilesOf(log, used),
+    });
   }
   const declined = [...new Set(all.flatMap(log => [...log.declined]))];
   return { ...facts, bytes, logs, from, to, changedOutside, unseen, declined };
@@ -102,6 +108,20 @@ function joined(periods: readonly Unseen[]): readonly Unseen[] {
 export function lastKnown(unseen: readonly Unseen[], instant: Nanos): Nanos {
   const period = unseen[countBefore(unseen, instant) - 1];
   return period && instant < period.until ? period.time : instant;
+}
+
+/** The pages that one scan finds have no order. So nothing can be placed after one of them, but before the others. */
+export function knownFrom({ unseen }: CrashRecording, { time }: Call): Nanos {
+  return Math.max(time, (unseen[countBefore(unseen, time) - 1]?.until ?? 0) - 1);
+}
+
+/** Most models take nothing from the other nodes, whose logs must then have every write. */
+export function isPossible(recording: CrashRecording, state: CrashState): boolean {
+  if (state.model === 'unsynced-data' || recording.unseen.length === 0) return true;
+  const instant = instantOf(recording, state);
+  return [...recording.logs].every(
+    ([node, { unseen }]) => node === state.node || lastKnown(unseen, instant) === instant,
+  );
 }
 
 type Place = Pick<CrashState, 'node' | 'cut' | 'at'>;
@@ -167,7 +187,8 @@ export function nodeStates(recording: CrashRecording, state: CrashState): readon
   const instant = instantOf(recording, state);
   const { shape: _shape, syncAfter = [], ...plain } = state;
   // An added sync takes a moment.
-  const isSynced = (call: Call): boolean => call.time + 1 < instant && syncAfter.includes(labelOf(call));
+  const isSynced = (call: Call): boolean =>
+    knownFrom(recording, call) + 1 < instant && syncAfter.includes(labelOf(call));
   return Array.from(recording.logs, ([node, log]) => {
     const synced =
       syncAfter.length > 0 ? { ...log, durability: durabilityOf(log, log.durability.installed, isSynced) } : log;

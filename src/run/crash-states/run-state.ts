@@ -167,7 +167,8 @@ function withTrouble(own: Healed, recorded: Healed | null, notReady: string | nu
 }
 
 function factsOf(prepared: Prepared | Unrecorded): PhaseResult {
-  if ('reason' in prepared) return { facts: { notCovered: prepared.reason } };
+  if ('reason' in prepared)
+    return { facts: { notCovered: prepared.reason, ...(prepared.isRecorderSuspect && { isRecorderSuspect: true }) } };
   const { recording, state, notes, isControl, controlsFor } = prepared;
   const explained = { ...explain(recording, state), ...(isControl && { isControl }) };
   const caveats = caveatsOf(recording);

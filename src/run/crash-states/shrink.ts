@@ -7,11 +7,11 @@
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import { tearShapes } from '../../fault/kinds/crash-state.ts';
-import { orderAdvice, syncAdvice, tearAdvice } from './advice.ts';
+import { orderAdvice, syncAdvice, tearAdvice, writebackAdvice } from './advice.ts';
 import { type Call, changesMetadata, countBefore, labelOf } from './calls.ts';
 import { afterLabel, lostIn } from './lost-calls.ts';
 import { type CrashState, unsynced } from './models.ts';
-import { type CrashRecording, instantOf, killAt, logOf } from './recording.ts';
+import { type CrashRecording, instantOf, isPossible, killAt, knownFrom, logOf } from './recording.ts';
 
 /** Whether the store fails. It rejects if that cannot be found out. */
 export type Fails = (state: CrashState) => Promise<boolean>;
@@ -72,7 +72,7 @@ export async function advise(recording: CrashRecording, failed: CrashState, fail
     if (!cause || missing.length === mostSyncs) return { state, syncAfter: [] };
     if (labelsOf(missing).includes(labelOf(cause.call)))
       return {
-        state: state.model === 'torn-write' ? { ...state, advice: tearAdvice(cause.call) } : state,
+        state: despiteSync(recording, state, cause.call),
         syncAfter: [],
       };
     missing = [...missing, { call: cause.call, state }];
@@ -85,6 +85,14 @@ export async function advise(recording: CrashRecording, failed: CrashState, fail
   }
   const advice = syncAdvice(missing.map(({ call }) => call));
   return { state: { ...present(missing[0]).state, advice }, syncAfter: labelsOf(missing) };
+}
+
+/** The store fails before an added sync of the lost call can return. */
+function despiteSync(recording: CrashRecording, state: CrashState, lost: Call): CrashState {
+  if (state.model === 'torn-write') return { ...state, advice: tearAdvice(lost) };
+  const { calls } = logOf(recording, state.node);
+  const kept = calls.slice(0, state.cut).findLast(({ type, file }) => type === 'write' && file !== lost.file);
+  return state.shape && kept ? { ...state, advice: writebackAdvice({ kept, lost }) } : state;
 }
 
 /** Keeps as many of the lost calls as it can, from the earliest on, and then all writes to other files. */
@@ -116,13 +124,21 @@ function earlierStates(
   const { node, index, call } = cause;
   const end = countBefore(logOf(recording, node).calls, instantOf(recording, state));
   const cuts = [index, index + 1, Math.ceil((index + end) / 2), Math.max(index, end - 1)];
-  const during = { model: 'torn-write', node, cut: index + 1, at: call.time + 1, write: index } as const;
+  const at = knownFrom(recording, call) + 1;
+  const during = {
+    model: 'torn-write',
+    node,
+    cut: countBefore(logOf(recording, node).calls, at),
+    at,
+    write: index,
+  } as const;
   const states: readonly CrashState[] = [
     ...cuts.flatMap(cut => killAt(recording, { node, cut }) ?? []),
+    { ...during, model: 'unsynced-data', shape: 'late' },
     ...cuts.map(cut => ({ model: 'unsynced-data', node, cut }) as const),
     ...(state.model === 'torn-write' ? tearShapes.map(shape => ({ ...during, shape })) : []),
   ];
-  return states.filter(each => instantOf(recording, each) >= recording.from);
+  return states.filter(each => instantOf(recording, each) >= recording.from && isPossible(recording, each));
 }
 
 /** Finds the call from which on a kill fails, and the one after which it passes again. */

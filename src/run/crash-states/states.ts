@@ -9,7 +9,7 @@ import { changesMetadata, changesName, countBefore, type FileId } from './calls.
 import { type Candidate, grouping, syncsAfterChange } from './groups.ts';
 import type { CrashState, DurableLog } from './models.ts';
 import type { PageWrite } from './page-cache.ts';
-import { type CrashRecording, killAt, lastKnown, logOf } from './recording.ts';
+import { type CrashRecording, isPossible, killAt, lastKnown, logOf } from './recording.ts';
 
 /** A store that never syncs is cut after so many calls. */
 const mostCallsBetweenCuts = 16;
@@ -39,7 +39,10 @@ function listed(
   return [...recording.logs].flatMap(([node, log]) => {
     const first = countBefore(log.calls, recording.from);
     const last = countBefore(log.calls, recording.to);
-    return lists.flatMap(list => [...list({ recording, node, log, first, last })]).map(grouping(recording, node));
+    return lists
+      .flatMap(list => [...list({ recording, node, log, first, last })])
+      .filter(state => isPossible(recording, state))
+      .map(grouping(recording, node));
   });
 }
 

@@ -13,10 +13,15 @@ SNAPSHOT_EVERY = 25
 os.chdir('/data')
 libc = ctypes.CDLL(None)
 
-if VARIANT.startswith('asynchronous'):
+
+def set_up_asynchronous_io():
     io_setup = {'x86_64': 206, 'aarch64': 0}[os.uname().machine]
-    if libc.syscall(io_setup, 1, ctypes.create_string_buffer(8)) < 0 and VARIANT == 'asynchronous-only':
-        raise SystemExit('no asynchronous I/O')
+    if libc.syscall(io_setup, 1, ctypes.create_string_buffer(8)) < 0 and VARIANT != 'asynchronous':
+        os._exit(1)
+
+
+if VARIANT in ('asynchronous', 'asynchronous-only'):
+    set_up_asynchronous_io()
 
 
 def sync_folder():
@@ -63,6 +68,8 @@ class LogStore:
             self.compact()
 
     def compact(self):
+        if VARIANT == 'asynchronous-later':
+            set_up_asynchronous_io()
         if VARIANT == 'truncate-before-snapshot':
             self.empty_log()
         name = 'snapshot' if VARIANT == 'overwrite-in-place' else 'snapshot.new'

@@ -9,6 +9,7 @@ import { folderAt } from '../../../src/run/crash-states/folder.ts';
 import { digestOf, instantOf, nodeStates } from '../../../src/run/crash-states/recording.ts';
 import { candidateFor } from '../../../src/run/crash-states/groups.ts';
 import { advise } from '../../../src/run/crash-states/shrink.ts';
+import { recordFlags } from '../../../src/run/crash-states/call-log.ts';
 import { labelOf } from '../../../src/run/crash-states/calls.ts';
 import { earlyQuietState, lastState, statesOf } from '../../../src/run/crash-states/states.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
@@ -198,6 +199,51 @@ test('the advice names the unsynced log, and not the sync that follows a later c
       state: { cause: 'write log' },
       syncAfter: ['write log'],
     });
+});
+
+test('a page is saved by the first sync to return that began after its write, and covers it', () => {
+  const step = fc.record({
+    isSync: fc.boolean(),
+    path: fc.constantFrom('a', 'b'),
+    page: fc.nat(2),
+    pages: fc.nat(2),
+    ago: fc.nat(4),
+  });
+  const property = fc.property(fc.array(step, { minLength: 15 }), steps => {
+    const disk = new LoggedDisk().create('a').create('b');
+    for (const { isSync, path, page, pages, ago } of steps) {
+      const range = { offset: page * 4096, length: pages * 4096 + 1 };
+      const entry = Buffer.from(BigUint64Array.of(BigInt(Math.max(60, disk.time - 10 * ago))).buffer);
+      if (isSync) disk.call('synced', path, { ...range, flags: recordFlags.ranged, bytes: entry });
+      else disk.write(path, range.offset, Buffer.alloc(range.length, 1));
+    }
+    const { durability } = recordingOf([disk]).logs.get('n1');
+    const positions = [{}, {}, ...steps];
+    const firstWhere = covers =>
+      Math.min(...positions.flatMap((each, at) => (each.isSync && covers(each, at) ? at : [])));
+    for (const { write, page, savedBy } of durability.pages) {
+      const covers = sync => sync.path === positions[write].path && page >= sync.page && page <= sync.page + sync.pages;
+      expect(savedBy).toBe(firstWhere((sync, at) => at - sync.ago > write && covers(sync)));
+    }
+    expect(durability.ext4[0]).toBe(firstWhere(() => true));
+  });
+  fc.assert(property, { numRuns });
+});
+
+test.each([
+  ['values', 'index'],
+  ['index', 'values'],
+])('no sync is placed between pages that one scan finds, first in %s', async (...paths) => {
+  const disk = new LoggedDisk().create('values').create('index').sync('.');
+  const from = disk.time + 1;
+  for (const path of paths) disk.write(path, 0, Buffer.from('x'));
+  disk.log('unseen', '', { offset: from });
+  const recording = recordingOf([disk.sync('values').sync('index')], { from });
+  const fails = state => viewIn(recording, state).index > viewIn(recording, state).values;
+  const { state } = await advise(recording, statesOf(recording).find(each => fails(each.state)).state, async each =>
+    fails(each),
+  );
+  expect(state.advice).toMatch(/^The order is wrong: .* of index" can reach the disk before .* of values"/);
 });
 
 test('a sync that is added to a recording only takes losses away', () => {

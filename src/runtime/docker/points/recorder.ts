@@ -53,11 +53,11 @@ export class DockerRecorder implements CrashStateControl {
   /** Call before the nodes start. */
   async begin(): Promise<void> {
     await Promise.all(this.options.pods.map(pod => orderRecording(pod, true)));
-    await Promise.all(this.options.pods.map(({ parts }) => parts.holder.shell.run(`touch ${firstStart}`)));
+    await this.runOnAll(`touch ${firstStart}`);
   }
 
   async noteStarted(): Promise<void> {
-    await Promise.all(this.options.pods.map(({ parts }) => parts.holder.shell.run(`rm ${firstStart}`)));
+    await this.runOnAll(`rm ${firstStart}`);
   }
 
   async unrecorded(): Promise<readonly NodeName[]> {
@@ -65,6 +65,10 @@ export class DockerRecorder implements CrashStateControl {
     const others = (await running()).filter(name => pods.every(pod => pod.name !== name));
     const beside = pods.flatMap(({ name, parts }) => Object.keys(parts.spec.beside ?? {}).map(own => `${name}-${own}`));
     return [...others, ...beside];
+  }
+
+  hasDeclined(): Promise<boolean> {
+    return this.isOnAnyNode(`${controlFolder}/declined`);
   }
 
   async offsetTo(clock: Clock): Promise<ClockOffset> {
@@ -112,6 +116,14 @@ export class DockerRecorder implements CrashStateControl {
     output?.mark('start');
     await holder?.shell.run(`printf g 1<>${restart}`);
     await this.options.supervisor.node(name).start(signal);
+  }
+
+  private async isOnAnyNode(file: string): Promise<boolean> {
+    return (await this.runOnAll(`test ! -e ${file} || echo yes`)).includes('yes');
+  }
+
+  private runOnAll(script: string): Promise<readonly string[]> {
+    return Promise.all(this.options.pods.map(({ parts }) => parts.holder.shell.run(script)));
   }
 
   /** Empty if the wrapper does not close its log. */

@@ -28,5 +28,6 @@ static bool skip_call(pid_t thread) {
 void decline_call(const struct stopped *call) {
   if (!skip_call(call->thread) && errno != ESRCH) return log_gap("asynchronous", "");
   log_mark(DECLINED, 0, call->number == SYS_io_setup ? "io_setup" : "io_uring_setup");
+  leave_note("declined");
   has_declined = true;
 }

@@ -28,6 +28,15 @@ bool open_log(int given_control) {
   return cost == 0;
 }
 
+// The harness and the wrapper tell each other simple facts with empty files.
+bool is_ordered(const char *name) {
+  return !faccessat(control, name, F_OK, 0);
+}
+
+void leave_note(const char *name) {
+  close(openat(control, name, O_WRONLY | O_CREAT, 0644));
+}
+
 bool is_logging(void) {
   return file >= 0;
 }

@@ -1,6 +1,7 @@
 // Logs what a call did to the data folder, by looking at the files before and after it. That needs no knowledge of the call's
 // buffers, and also works when its thread is killed in the middle of it.
 #include "recording.h"
+#include <sys/mman.h>
 #include <sys/uio.h>
 
 // So much is read back after a write whose thread died before it learned the result.
@@ -62,7 +63,8 @@ void before_call(const struct stopped *call) {
   const struct watched *kind = watched_call(call->number);
   find_file(call, kind);
   if (kind->watch == SYNC_ALL) now.is_found = begin_folder_syncs(call);
-  if (kind->watch == SYNC_MAPPING) now.is_found = begin_mapping_syncs(call);
+  if (kind->watch == SYNC_MAPPING) now.is_found = each_shared_mapping(call, begin_mapping_sync);
+  if (kind->watch == PROTECT) each_shared_mapping(call, note_writable);
   if (!now.is_found || (kind->watch != FULL_SYNC && kind->watch != DATA_SYNC)) return;
   begin_sync(call->thread, &(struct subject){now.path, now.status}, WHOLE_FILE, kind->watch == FULL_SYNC ? 0 : DATA_ONLY);
 }
@@ -107,6 +109,12 @@ static void after_rename(bool still_exists, const struct subject *at_old_path) {
   rename_mapping(&moved, now.target);
 }
 
+static void after_map(const struct stopped *call, const struct subject *subject) {
+  char info[64];
+  sprintf(info, "/proc/%d/fdinfo/%d", call->thread, (int)call->arguments[4]);
+  if (field_of(info, "flags:") & O_RDWR) note_mapping(subject, now.own, call->arguments[2] & PROT_WRITE);
+}
+
 static void log_effect(const struct stopped *call, const long *result) {
   enum watch watch = watched_call(call->number)->watch;
   bool is_sync = watch == FULL_SYNC || watch == DATA_SYNC || watch == SYNC_ALL || watch == SYNC_MAPPING;
@@ -120,9 +128,10 @@ static void log_effect(const struct stopped *call, const long *result) {
   else if (!exists) log_name(REMOVED, &(struct subject){now.path, now.status});
   else if (watch == WRITE) after_write(call->thread, &subject, result);
   else if ((watch == RESIZE || watch == OPEN) && S_ISREG(subject.status.st_mode)) after_resize(call, &subject);
-  else if (watch == MAP) note_mapping(&subject, now.own);
+  else if (watch == MAP) after_map(call, &subject);
   else if (watch == CHANGE_ATTRIBUTES) log_file(ATTRIBUTES, 0, &subject);
   else if (watch == EXTEND_ATTRIBUTES) log_gap("attributes", now.path);
+  if (watch == REMOVE || watch == RENAME || watch == MAP) release_deleted();
 }
 
 // `result` is NULL if the thread has died. Returns whether the thread must stay stopped, because it syncs.

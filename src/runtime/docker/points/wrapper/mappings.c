@@ -15,12 +15,16 @@
 #define PAUSE_FACTOR 4
 // No page has this hash.
 #define UNKNOWN 2
+// So many files that never had a name are followed, because they may still get one.
+#define MOST_NAMELESS 2
 
 static struct mapping {
   struct mapping *next;
   char path[PATH_MAX];
   __u64 identity;
   int fd;
+  // It is scanned only once it is writable.
+  bool is_writable, had_name;
   // Of each page as it was last logged.
   __u64 *hashes;
   size_t pages;
@@ -61,6 +65,7 @@ static void make_room(struct mapping *mapping, off_t size) {
 // Returns whether a page in the range has changed.
 static bool scan(struct mapping *mapping, struct range range, bool logs_changes) {
   static __u64 chunk[CHUNK_PAGES][PAGE_WORDS];
+  if (!mapping->is_writable) return false;
   struct subject subject = {.path = mapping->path};
   if (fstat(mapping->fd, &subject.status)) log_gap("unreadable", mapping->path);
   make_room(mapping, subject.status.st_size);
@@ -77,8 +82,9 @@ static bool scan(struct mapping *mapping, struct range range, bool logs_changes)
       __u64 hash = hash_of(chunk[page]), *known = &mapping->hashes[at / PAGE_BYTES];
       if (hash == *known) continue;
       *known = hash;
+      is_changed = true;
       if (!logs_changes) continue;
-      is_changed = has_changed = true;
+      has_changed = true;
       stamp_log();
       log_written(&subject, (struct range){at, MIN(PAGE_BYTES, end - at)}, (const char *)chunk[page]);
     }
@@ -86,8 +92,7 @@ static bool scan(struct mapping *mapping, struct range range, bool logs_changes)
   return is_changed;
 }
 
-void note_mapping(const struct subject *subject, int fd) {
-  if (mapping_of(subject)) return;
+static void add_mapping(const struct subject *subject, int fd) {
   struct mapping *mapping = calloc(1, sizeof *mapping);
   if (!mapping) fail("calloc");
   mapping->next = mappings;
@@ -95,8 +100,55 @@ void note_mapping(const struct subject *subject, int fd) {
   mapping->fd = fcntl(fd, F_DUPFD_CLOEXEC, 0);
   mappings = mapping;
   rename_mapping(subject, subject->path);
-  log_file(MAPPED, 0, subject);
+}
+
+void note_mapping(const struct subject *subject, int fd, bool is_writable) {
+  if (!mapping_of(subject)) add_mapping(subject, fd);
+  if (is_writable) note_writable(0, subject, WHOLE_FILE);
+}
+
+void note_writable(pid_t thread, const struct subject *subject, struct range range) {
+  (void)thread, (void)range;
+  struct mapping *mapping = folder_of(subject->path) ? mapping_of(subject) : NULL;
+  if (!mapping || mapping->is_writable) return;
+  mapping->is_writable = true;
+  log_file(MAPPED, COMPARABLE, subject);
   scan(mapping, WHOLE_FILE, false);
+}
+
+static bool has_mappings(bool are_writable) {
+  const struct mapping *mapping = mappings;
+  while (mapping && mapping->is_writable != are_writable) mapping = mapping->next;
+  return mapping;
+}
+
+bool has_protected_mappings(void) { return has_mappings(false); }
+
+// Our descriptor would keep the blocks of a deleted file, and fill the disk.
+void release_deleted(void) {
+  int nameless = 0;
+  for (struct mapping **link = &mappings, *mapping; (mapping = *link);) {
+    struct stat status;
+    bool has_name = !fstat(mapping->fd, &status) && status.st_nlink > 0;
+    mapping->had_name |= has_name;
+    if (has_name || (!mapping->had_name && ++nameless <= MOST_NAMELESS)) {
+      link = &mapping->next;
+      continue;
+    }
+    scan(mapping, WHOLE_FILE, true);
+    *link = mapping->next;
+    close(mapping->fd);
+    munmap(mapping->hashes, mapping->pages * sizeof *mapping->hashes);
+    free(mapping);
+  }
+}
+
+// After a snapshot: the files that have changed meanwhile, which therefore cannot be compared with the log.
+void log_restless_files(void) {
+  for (struct mapping *mapping = mappings; mapping; mapping = mapping->next) {
+    struct subject subject = {.path = mapping->path};
+    if (scan(mapping, WHOLE_FILE, false) && !fstat(mapping->fd, &subject.status)) log_file(MAPPED, 0, &subject);
+  }
 }
 
 void rename_mapping(const struct subject *subject, const char *path) {
@@ -107,7 +159,7 @@ void rename_mapping(const struct subject *subject, const char *path) {
 // For a range that a system call has written or freed. Returns whether the file is mapped.
 bool forget_pages(const struct subject *subject, struct range range, bool is_freed) {
   struct mapping *mapping = mapping_of(subject);
-  if (!mapping) return false;
+  if (!mapping || !mapping->is_writable) return false;
   make_room(mapping, subject->status.st_size);
   size_t end = MIN(mapping->pages, (size_t)howmany(range.offset + range.length, PAGE_BYTES));
   for (size_t page = range.offset / PAGE_BYTES; page < end; page++) {
@@ -128,14 +180,16 @@ bool log_mapped_pages(const struct subject *subject, struct range range) {
 }
 
 long next_scan_ns(void) {
-  return mappings && is_logging() ? scanned_at_ns + MAX(SCAN_EVERY_NS, PAUSE_FACTOR * scan_cost_ns) : LONG_MAX;
+  return has_mappings(true) && is_logging() ? scanned_at_ns + MAX(SCAN_EVERY_NS, PAUSE_FACTOR * scan_cost_ns)
+                                            : LONG_MAX;
 }
 
 // Also sets the time of the following records: if possible, to one at which the log had all writes.
 void scan_mappings(bool is_last) {
   long began_ns = stamp_log();
-  if (!mappings) complete_at_ns = began_ns;
-  if (!mappings || !is_logging()) return;
+  bool is_complete = !has_changed && !has_mappings(true);
+  if (is_complete) complete_at_ns = began_ns;
+  if (is_complete || !is_logging()) return;
   if (!is_last && scan_cost_ns > CHEAP_SCAN_NS && began_ns < next_scan_ns()) return;
   long cpu_ns = clock_ns(CLOCK_THREAD_CPUTIME_ID);
   int passes = 0;

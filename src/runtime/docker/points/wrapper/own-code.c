@@ -7,7 +7,8 @@
 static const char foreign_prefixes[] =
     "_start _dl_ _IO_ _obstack _Unwind_ __libc_ __cxa_ __gcc_ __gxx_ __gcov __llvm_ __x86 __do_global_ __rust __rdl_ "
     "__rg_ __asan __tsan __ubsan __msan __lsan __sanitizer __interceptor ___interceptor malloc calloc realloc je_ "
-    "_rjem_ tc_ mi_ lua _Zn _Zd _ZSt _ZNSt _ZNKSt _ZN9__gnu_cxx rust_eh_";
+    "_rjem_ tc_malloc tc_free tc_new tc_delete mi_malloc mi_free mi_heap_ mi_page_ mi_segment_ mi_arena_ "
+    "lua _Zn _Zd _ZSt _ZNSt _ZNKSt _ZN9__gnu_cxx rust_eh_";
 
 // Rust's standard library, and the crates that it is built from.
 static const char standard_crates[] =

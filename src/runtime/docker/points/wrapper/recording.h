@@ -14,7 +14,7 @@ enum record_type {
   PUNCHED, UNSEEN, READ, DECLINED
 };
 
-enum record_flag { DATA_ONLY = 1, EVERY_FILE = 2, WITHOUT_NAME = 4, RANGED = 8 };
+enum record_flag { DATA_ONLY = 1, EVERY_FILE = 2, WITHOUT_NAME = 4, RANGED = 8, COMPARABLE = 16 };
 
 struct range { off_t offset, length; };
 #define WHOLE_FILE ((struct range){0, 1L << 62})
@@ -30,7 +30,7 @@ struct stopped {
 };
 
 enum watch {
-  WRITE, RESIZE, FULL_SYNC, DATA_SYNC, SYNC_ALL, MAP, SYNC_MAPPING,
+  WRITE, RESIZE, FULL_SYNC, DATA_SYNC, SYNC_ALL, MAP, PROTECT, SYNC_MAPPING,
   OPEN, CREATE, LINK, REMOVE, RENAME, CHANGE_ATTRIBUTES, EXTEND_ATTRIBUTES, ASYNCHRONOUS
 };
 
@@ -39,12 +39,17 @@ struct place { signed char fd, path; };
 
 struct watched { int number; enum watch watch; struct place file, target; };
 
+// addresses.c
+bool each_shared_mapping(const struct stopped *call, void (*visit)(pid_t, const struct subject *, struct range));
+
 // asynchronous.c
 extern bool has_declined;
 void decline_call(const struct stopped *call);
 
 // call-log.c
 bool open_log(int control);
+bool is_ordered(const char *name);
+void leave_note(const char *name);
 bool is_logging(void);
 bool is_log_full(void);
 long clock_ns(clockid_t clock);
@@ -67,7 +72,11 @@ void before_call(const struct stopped *call);
 bool after_call(const struct stopped *call, const long *result);
 
 // mappings.c
-void note_mapping(const struct subject *subject, int fd);
+void note_mapping(const struct subject *subject, int fd, bool is_writable);
+bool has_protected_mappings(void);
+void note_writable(pid_t thread, const struct subject *subject, struct range range);
+void release_deleted(void);
+void log_restless_files(void);
 void rename_mapping(const struct subject *subject, const char *path);
 bool forget_pages(const struct subject *subject, struct range range, bool is_freed);
 bool log_mapped_pages(const struct subject *subject, struct range range);
@@ -79,9 +88,9 @@ void log_snapshot(void);
 
 // syncs.c
 void begin_sync(pid_t thread, const struct subject *subject, struct range range, int flags);
-// These two return whether they could tell what the call syncs.
+// Returns whether it could tell what the call syncs.
 bool begin_folder_syncs(const struct stopped *call);
-bool begin_mapping_syncs(const struct stopped *call);
+void begin_mapping_sync(pid_t thread, const struct subject *subject, struct range range);
 bool delay_syncs(bool has_succeeded);
 long next_return_ns(void);
 void finish_syncs(long until_ns);

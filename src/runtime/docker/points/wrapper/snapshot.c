@@ -32,5 +32,6 @@ void log_snapshot(void) {
   for (const struct folder *folder = folders; folder < folders + folder_count; folder++) {
     if (!is_nested(folder) && nftw(folder->path, log_entry, 16, FTW_PHYS)) log_gap("unreadable", folder->path);
   }
+  log_restless_files();
   log_mark(SNAPSHOT_END, 0, "");
 }

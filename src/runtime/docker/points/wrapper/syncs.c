@@ -1,14 +1,17 @@
 // A sync saves its own range of its own file, as it was at entry, from its return on.
 //
 // In memory it takes no time, so its thread is kept from returning for a moment, and it is logged only then. Meanwhile
-// other threads write what it does not save, and clients hear of writes that were acknowledged too early.
+// other threads write what it does not save, and clients hear of writes that were acknowledged too early. As on a disk,
+// some syncs are slow, and later ones overtake them.
 #include "recording.h"
 #include <sys/ptrace.h>
 
 #define SYNC_NS 2000000L
+#define SLOW_SYNC_NS 25000000L
+#define SLOW_ONE_IN 16
 #define MOST_SYNCS 4096
 
-// In order of entry. One call has several if it covers several mappings or folders.
+// One call has several if it covers several mappings or folders.
 static struct sync {
   pid_t thread;
   char path[PATH_MAX];
@@ -17,13 +20,13 @@ static struct sync {
   int flags;
   long entry_ns, return_ns;
 } syncs[MOST_SYNCS];
-// They form a ring. Those from `delayed` on belong to the call that runs.
-static size_t first, delayed, next;
+// Those from `delayed` on belong to the call that runs.
+static size_t delayed, count;
 
 void begin_sync(pid_t thread, const struct subject *subject, struct range range, int flags) {
   log_mapped_pages(flags & EVERY_FILE ? NULL : subject, range);
-  if (next - first == MOST_SYNCS) return log_gap("sync", "");
-  struct sync *sync = &syncs[next++ % MOST_SYNCS];
+  if (count == MOST_SYNCS) return log_gap("sync", "");
+  struct sync *sync = &syncs[count++];
   *sync = (struct sync){thread, "", subject->status, range, flags, stamp_log(), 0};
   snprintf(sync->path, sizeof sync->path, "%s", subject->path);
 }
@@ -43,54 +46,39 @@ bool begin_folder_syncs(const struct stopped *call) {
   return true;
 }
 
-// Linux ignores an msync of a file that was opened only for reading.
-static bool is_read_only(pid_t thread, __u64 from, __u64 to) {
-  char link[96];
-  struct stat status;
-  sprintf(link, "/proc/%d/map_files/%llx-%llx", thread, from, to);
-  return !lstat(link, &status) && !(status.st_mode & S_IWUSR);
-}
-
-// The inode identifies the file. The path may have been deleted, and tells only the folder.
-bool begin_mapping_syncs(const struct stopped *call) {
-  char line[PATH_MAX + 128];
-  sprintf(line, "/proc/%d/maps", call->thread);
-  FILE *maps = fopen(line, "r");
-  if (!maps) return false;
-  __u64 start = call->arguments[0], end = start + roundup(call->arguments[1], getpagesize());
-  for (__u64 from = 0, to, offset, inode; from < end && fgets(line, sizeof line, maps);) {
-    char access[5];
-    int path_at = 0;
-    line[strcspn(line, "\n")] = 0;
-    if (sscanf(line, "%llx-%llx %4s %llx %*s %llu %n", &from, &to, access, &offset, &inode, &path_at) != 5) continue;
-    if (MAX(from, start) >= MIN(to, end) || access[3] != 's' || is_read_only(call->thread, from, to)) continue;
-    struct subject subject = {line + path_at, {.st_ino = inode, .st_mode = S_IFREG, .st_nlink = 1}};
-    struct range range = {offset + MAX(from, start) - from, MIN(to, end) - MAX(from, start)};
-    if (folder_of(subject.path)) begin_sync(call->thread, &subject, range, DATA_ONLY | RANGED);
-    else note_outside_sync(subject.path);
-  }
-  fclose(maps);
-  return true;
+void begin_mapping_sync(pid_t thread, const struct subject *subject, struct range range) {
+  if (folder_of(subject->path)) begin_sync(thread, subject, range, DATA_ONLY | RANGED);
+  else note_outside_sync(subject->path);
 }
 
 // Call when the kernel has done its part. Returns whether the thread must wait for `finish_syncs`.
 bool delay_syncs(bool has_succeeded) {
-  if (!has_succeeded) next = delayed;
-  bool waits = delayed < next;
-  long return_ns = clock_ns(CLOCK_MONOTONIC) + SYNC_NS;
-  while (delayed < next) syncs[delayed++ % MOST_SYNCS].return_ns = return_ns;
-  return waits;
+  if (!has_succeeded) count = delayed;
+  if (count == delayed) return false;
+  long delay_ns = is_ordered("hurry") ? 0 : random() % SLOW_ONE_IN ? SYNC_NS : SLOW_SYNC_NS;
+  long return_ns = clock_ns(CLOCK_MONOTONIC) + delay_ns;
+  while (delayed < count) syncs[delayed++].return_ns = return_ns;
+  return true;
 }
 
-long next_return_ns(void) { return first < delayed ? syncs[first % MOST_SYNCS].return_ns : LONG_MAX; }
+static struct sync *next_to_return(void) {
+  struct sync *next = syncs;
+  for (size_t at = 1; at < delayed; at++) {
+    if (syncs[at].return_ns < next->return_ns) next = &syncs[at];
+  }
+  return next;
+}
 
+long next_return_ns(void) { return delayed ? next_to_return()->return_ns : LONG_MAX; }
+
+// No call may be running.
 void finish_syncs(long until_ns) {
-  while (first < delayed && next_return_ns() <= until_ns) {
-    const struct sync *sync = &syncs[first++ % MOST_SYNCS];
+  while (delayed && next_return_ns() <= until_ns) {
+    struct sync *sync = next_to_return();
+    pid_t thread = sync->thread;
     scan_mappings(false);
     log_sync(&(struct subject){sync->path, sync->status}, sync->range, sync->flags, sync->entry_ns);
-    if (first == delayed || syncs[first % MOST_SYNCS].thread != sync->thread) ptrace(PTRACE_CONT, sync->thread, 0, 0);
+    *sync = syncs[count = --delayed];
+    if (!delayed || next_to_return()->thread != thread) ptrace(PTRACE_CONT, thread, 0, 0);
   }
-  // The rest of the ring takes no memory until it is used.
-  if (first == next) first = delayed = next = 0;
 }

@@ -23,7 +23,6 @@ static struct waiting *queue;
 static struct stopped running;
 static long running_since_ns;
 static bool is_finishing;
-static int control;
 // The exit code, once the container is to end.
 static int ending = -1;
 
@@ -32,8 +31,7 @@ static long now_ns(void) {
 }
 
 // Opens the log if a recording was ordered and is not finished.
-bool starts_recording(int given_control) {
-  control = given_control;
+bool starts_recording(int control) {
   if (faccessat(control, "record", F_OK, 0) || !faccessat(control, "calls", F_OK, 0)) return false;
   if (open_log(control)) log_snapshot();
   stamp_log();
@@ -104,7 +102,7 @@ static void end_program(void) {
   kill(-1, SIGKILL);
   // Threads change mapped memory until they are gone.
   while (waitpid(-1, NULL, __WALL) > 0) continue;
-  if (has_declined && !faccessat(control, "first-start", F_OK, 0)) return log_gap("asynchronous", "");
+  if (has_declined && is_ordered("first-start")) return log_gap("asynchronous", "");
   finish_syncs(LONG_MAX);
   scan_mappings(true);
   log_mark(ENDED, 0, "");

@@ -19,6 +19,7 @@ static const struct watched watched[] = {
   {SYS_fsync, FULL_SYNC, FD(0), NONE}, {SYS_fdatasync, DATA_SYNC, FD(0), NONE},
   {SYS_syncfs, SYNC_ALL, NONE, NONE}, {SYS_sync, SYNC_ALL, NONE, NONE},
   {SYS_mmap, MAP, FD(4), NONE}, {SYS_msync, SYNC_MAPPING, NONE, NONE},
+  {SYS_mprotect, PROTECT, NONE, NONE}, {SYS_pkey_mprotect, PROTECT, NONE, NONE},
   {SYS_openat, OPEN, PATH_AT(0), NONE}, {SYS_openat2, OPEN, PATH_AT(0), NONE},
   {SYS_mkdirat, CREATE, PATH_AT(0), NONE}, {SYS_mknodat, CREATE, PATH_AT(0), NONE}, {SYS_symlinkat, CREATE, PATH_AT(1), NONE},
   {SYS_linkat, LINK, PATH_AT(2), NONE}, {SYS_unlinkat, REMOVE, PATH_AT(0), NONE},
@@ -49,6 +50,7 @@ int install_trace_filter(void) {
     LOAD(nr),
     TRACE_IF_SET(SYS_mmap, args[3], MAP_SHARED),
     TRACE_IF_SET(SYS_msync, args[2], MS_SYNC),
+    TRACE_IF_SET(SYS_mprotect, args[2], PROT_WRITE),
   };
   struct sock_filter code[COUNT(head) + COUNT(watched) + 2] = {[COUNT(head) + COUNT(watched)] = ALLOW, TRACE};
   memcpy(code, head, sizeof head);
@@ -110,7 +112,7 @@ bool concerns_log(const struct stopped *call) {
   if (!kind) return false;
   if (kind->watch == ASYNCHRONOUS) decline_call(call);
   if (kind->watch == SYNC_ALL || kind->watch == SYNC_MAPPING) return true;
-  if (kind->watch == MAP && !(call->arguments[2] & PROT_WRITE)) return false;
+  if (kind->watch == PROTECT) return has_protected_mappings();
   char path[PATH_MAX];
   errno = 0;
   if (!path_of_call(call, kind->file, path)) {
@@ -125,7 +127,7 @@ bool concerns_log(const struct stopped *call) {
   }
   if (!folder_of(path)) {
     if (kind->watch == FULL_SYNC || kind->watch == DATA_SYNC) note_outside_sync(path);
-    else if (kind->watch != CHANGE_ATTRIBUTES) note_outside(path);
+    else if (kind->watch == MAP ? call->arguments[2] & PROT_WRITE : kind->watch != CHANGE_ATTRIBUTES) note_outside(path);
     return false;
   }
   // A call on a pipe may wait for another call.
