@@ -9,6 +9,7 @@
  * broken     stores of ./store that break one rule of the page cache each, and engines in unsafe settings
  * twins      their correct twins, 40 states each
  * healthy    six engines in their safe settings, 300 states each
+ * checkpoint a store whose checkpoint, after every 20,000 writes, has two calls in the wrong order
  * rate       one node of test/docker/crash-store, and three nodes of etcd
  * size       etcd 3.5.34 until its first failure, with the usual recording and with one that is ten times as long
  * audit      ordinary audits of etcd 3.5.34 and 3.5.35, until their crash states end or show etcd's issue 22340
@@ -86,6 +87,11 @@ const groups = {
       ),
       small('sqlite:wal,normal', { more: notDurable }),
     ],
+  },
+  checkpoint: {
+    time: '5m',
+    flags: [...onlyStates, '--bail'],
+    stores: [{ name: 'checkpoint', words: [join(import.meta.dirname, 'store/checkpoint.yaml')] }],
   },
   rate: { time: '2m', flags: onlyStates, stores: [variant('correct'), builtIn('etcd')] },
   size: { time: '10m', flags: onlyStates, until: isFailure, stores: [etcd('3.5.34'), tenTimes] },

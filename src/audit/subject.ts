@@ -176,7 +176,13 @@ async function planWorkload(subject: Subject, episode: Episode, over: RunRequest
 /** A tenth of a node's usual disk, since a store writes each byte several times. */
 const bytesPerEpisode = 24e6;
 
-function keysOf({ workload, keys, valueBytes, shape, timeLimitMs }: Episode): Partial<Plan> {
+export function keysOf({
+  workload,
+  keys,
+  valueBytes,
+  shape,
+  timeLimitMs,
+}: Pick<Episode, 'workload' | 'keys' | 'valueBytes' | 'shape' | 'timeLimitMs'>): Partial<Plan> {
   if (!shape || !workload.shapes)
     return withoutUndefined({ activeKeys: keys ?? undefined, valueBytes: valueBytes ?? undefined });
   const bytesPerSecond = Math.round((1000 * bytesPerEpisode) / timeLimitMs);

@@ -43,6 +43,10 @@ export interface CrashStateControl {
   unrecorded(): Promise<readonly NodeName[]>;
   /** Whether a node has asked for asynchronous I/O, which a recording declines. */
   hasDeclined?(): Promise<boolean>;
+  /** From now on, syncs take no time. */
+  hurry?(): Promise<void>;
+  /** Whether a node has ended its recording, as when its log is full. */
+  hasEnded?(): Promise<boolean>;
   offsetTo(clock: Clock): Promise<ClockOffset>;
   /** Ends the recording, and resolves with the log of each node. The nodes must be running, and run on. */
   finish(): Promise<ReadonlyMap<NodeName, Buffer>>;

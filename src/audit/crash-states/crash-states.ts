@@ -9,10 +9,11 @@ import { countOf, showCount } from '../../base/text.ts';
 import { every, systemClock } from '../../base/time.ts';
 import { mustRunAlone } from '../../orchestrator/pool/cluster-kind.ts';
 import type { Pool } from '../../orchestrator/pool/pool.ts';
+import type { PlannedRun } from '../../run/plan.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
 import type { Subject } from '../subject.ts';
 import { Lane } from './lane.ts';
-import { planRecording, recordedWorkloads } from './plans.ts';
+import { planLongRecording, planRecording, recordedWorkloads } from './plans.ts';
 import { Search, type SearchOptions } from './search.ts';
 
 export interface StageOptions extends SearchOptions {
@@ -25,6 +26,8 @@ const mostLanes = 8;
 const lookEveryMs = 500;
 /** Each further recording of a lane gets twice as many, so that a short audit sees several, and a long one finishes some. */
 const firstTries = 100;
+/** A long recording follows the first states, and ever longer ones come ever more rarely. */
+const firstLongMs = 60_000;
 
 export async function tryCrashStates(subject: Subject, options: StageOptions): Promise<void> {
   const workloads = await recordedWorkloads(subject, options.workloads);
@@ -34,11 +37,20 @@ export async function tryCrashStates(subject: Subject, options: StageOptions): P
   let uselessInRow = 0;
   // Another workload may work where one did not.
   const goesOn = (): boolean => search.isOpen && uselessInRow < Math.max(2, workloads.length);
+  const driven = options.workloads.find(({ shapes }) => shapes);
+  let long = { afterTries: firstTries, mostMs: firstLongMs * subject.slower };
+  const plan = (number: number): Promise<PlannedRun> => {
+    const seed = search.seedOf(number);
+    const workload = present(workloads[(number + options.shard.index - 1) % workloads.length]);
+    if (!driven || search.counts.tried < long.afterTries || !search.isWorthRecording)
+      return planRecording(subject, workload, seed);
+    const timeLimitMs = Math.round(Math.min(long.mostMs, search.leftMs / 2));
+    long = { afterTries: 8 * search.counts.tried, mostMs: 4 * long.mostMs };
+    return planLongRecording(subject, driven, { seed, timeLimitMs });
+  };
   const work = async (): Promise<void> => {
     for (let mostTries = firstTries; goesOn(); ) {
-      const number = recordings++;
-      const workload = present(workloads[(number + options.shard.index - 1) % workloads.length]);
-      await using lane = new Lane(search, await planRecording(subject, workload, search.seedOf(number)));
+      await using lane = new Lane(search, await plan(recordings++));
       const wasUseful = await lane.run(mostTries);
       uselessInRow = wasUseful ? 0 : uselessInRow + 1;
       if (wasUseful) mostTries *= 2;

@@ -5,7 +5,7 @@
 import { present } from '../../base/assert.ts';
 import { Random } from '../../base/random.ts';
 import { symptomOf } from '../../diagnosis/signature.ts';
-import { crashState } from '../../fault/kinds/crash-state.ts';
+import { crashAimOf, crashState } from '../../fault/kinds/crash-state.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { Chooser, setback } from '../../run/crash-states/chooser.ts';
 import type { CrashState } from '../../run/crash-states/models.ts';
@@ -168,7 +168,12 @@ export class Lane implements AsyncDisposable {
     const recording = present(trial.recording);
     const state = present(trial.state);
     const { group } = candidateFor(recording, state);
-    const planned = aimed(this.planned, { model: state.model, group, firstGroup: recording.firstCrash?.group });
+    const planned = aimed(this.planned, {
+      model: state.model,
+      group,
+      firstGroup: recording.firstCrash?.group,
+      isLong: crashAimOf(this.planned)?.isLong,
+    });
     return this.execute(planned, trial, role);
   }
 

@@ -2,10 +2,12 @@
 import { present } from '../../base/assert.ts';
 import { type ClaimException, guaranteeNames } from '../../base/claims.ts';
 import { withoutUndefined } from '../../base/json-object.ts';
+import { shapePresets } from '../../base/key-shape.ts';
 import { type CrashAim, crashState } from '../../fault/kinds/crash-state.ts';
-import type { PlannedRun } from '../../run/plan.ts';
+import type { Plan, PlannedRun } from '../../run/plan.ts';
+import { fitted } from '../planner/shapes.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
-import { planFor, type Subject } from '../subject.ts';
+import { keysOf, planFor, type Subject } from '../subject.ts';
 
 /** For a store that fails over within a second. */
 const recordingMs = 6_000;
@@ -48,6 +50,21 @@ export async function planRecording(subject: Subject, workload: WorkloadChoice, 
     quorum: subject.request.quorum === 'required' ? ('required' as const) : ('off' as const),
   };
   return aimed({ ...planned, plan }, { model: 'kill' });
+}
+
+/** Overwrites and deletes as fast as the store can, so that it comes to the maintenance that a few seconds do not reach. */
+export async function planLongRecording(
+  subject: Subject,
+  workload: WorkloadChoice,
+  { seed, timeLimitMs }: Pick<Plan, 'seed' | 'timeLimitMs'>,
+): Promise<PlannedRun> {
+  const planned = await planRecording(subject, { ...workload, valueSizes: [] }, seed);
+  const shape = fitted({ ...shapePresets.overwrite, reads: 0.05, deletes: 0.1 }, workload);
+  const keys = keysOf({ workload, shape, timeLimitMs, keys: null, valueBytes: null });
+  return aimed(
+    { ...planned, plan: { ...planned.plan, ...keys, timeLimitMs, rate: 0 } },
+    { model: 'kill', isLong: true },
+  );
 }
 
 export function aimed(planned: PlannedRun, aim: CrashAim): PlannedRun {

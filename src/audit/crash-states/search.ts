@@ -93,9 +93,12 @@ export class Search implements Disposable {
 
   /** Whether a further recording would have time for some states. */
   get isWorthRecording(): boolean {
+    return this.leftMs >= leastForRecordingMs && this.triesLeft >= leastTriesForRecording;
+  }
+
+  get leftMs(): number {
     const usedMs = this.beganAt === null ? 0 : (this.clock.now() - this.beganAt) / nanosPerMs;
-    const leftMs = Math.min(this.options.leftMs(), this.options.budgetMs - usedMs);
-    return leftMs >= leastForRecordingMs && this.triesLeft >= leastTriesForRecording;
+    return Math.min(this.options.leftMs(), this.options.budgetMs - usedMs);
   }
 
   noteRecorded(): void {

@@ -26,6 +26,8 @@ const schema = z.strictObject({
   group: z.string().optional(),
   /** For a crash during recovery: the states from which the nodes were recovering. */
   firstGroup: z.string().optional(),
+  /** Whether the recording has no faults, and waits for the maintenance that the store begins by itself. */
+  isLong: z.boolean().optional(),
 });
 export type CrashAim = z.output<typeof schema>;
 

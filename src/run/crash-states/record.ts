@@ -2,6 +2,8 @@
 import { join } from 'node:path';
 import { uniqueFolder } from '../../base/own-folder.ts';
 import { enumerate } from '../../base/text.ts';
+import { every } from '../../base/time.ts';
+import { crashAimOf } from '../../fault/kinds/crash-state.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import { checkClient } from '../phases/check-client.ts';
 import { runControl } from '../phases/control.ts';
@@ -25,6 +27,8 @@ export interface Unrecorded {
   readonly isRecorderSuspect?: boolean;
 }
 
+const lookEveryMs = 500;
+
 export async function record(options: RunOptions): Promise<CrashRecording | Unrecorded> {
   const { mix: _mix, onLines: _onLines, ...shared } = options;
   const events: HistoryEvent[] = [];
@@ -35,7 +39,8 @@ export async function record(options: RunOptions): Promise<CrashRecording | Unre
   options.onProgress?.('recording file calls');
   const control = started.open.cluster.crashStates;
   const before = await control?.offsetTo(own.clock);
-  const healed = await work(started);
+  const isLong = crashAimOf(options)?.isLong;
+  const healed = await (isLong ? drive(started) : work(started, recordingFaults(started.plan, started.open.cluster)));
   const unrecorded = (reason: string): Unrecorded => ({ reason, events, healed });
   if (!control || !before) return unrecorded('its nodes do not run under the wrapper');
   if (started.signal.aborted || !healed.isHealed) {
@@ -50,14 +55,27 @@ export async function record(options: RunOptions): Promise<CrashRecording | Unre
   // The clock of another machine may have drifted in between.
   const offset = { least: Math.min(before.least, after.least), most: Math.max(before.most, after.most) };
   const proven = provenRecording(
-    { subnet: control.subnet, leftOut: control.leftOut, events: [...events], offset },
+    { subnet: control.subnet, leftOut: control.leftOut, isLong, events: [...events], offset },
     await control.finish(),
   );
   return typeof proven === 'string' ? unrecorded(proven) : proven;
 }
 
-async function work(started: StartedRun): Promise<Healed> {
-  const plan = { ...started.plan, schedule: recordingFaults(started.plan, started.open.cluster), isElastic: true };
+/** Until the time limit, or until a log is full. */
+async function drive(started: StartedRun): Promise<Healed> {
+  const control = started.open.cluster.crashStates;
+  await control?.hurry?.();
+  const full = new AbortController();
+  const look = async (): Promise<void> => {
+    if (await control?.hasEnded?.().catch(() => false)) full.abort();
+  };
+  const stopLooking = every(started.clock, lookEveryMs, () => void look());
+  const wrapUp = AbortSignal.any([full.signal, started.wrapUp ?? full.signal]);
+  return await work({ ...started, wrapUp }, []).finally(stopLooking);
+}
+
+async function work(started: StartedRun, schedule: StartedRun['plan']['schedule']): Promise<Healed> {
+  const plan = { ...started.plan, schedule, isElastic: true };
   const run = { ...started, plan };
   const data = await loadData(run, await runControl(run, await checkClient(run)));
   await using faults = await startFaults(run);

@@ -2,6 +2,7 @@
 import { createHash } from 'node:crypto';
 import { present } from '../../base/assert.ts';
 import type { Nanos, NodeName } from '../../base/names.ts';
+import { countOf } from '../../base/text.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import type { ClockOffset } from '../../runtime/crash-states.ts';
 import { IncompleteLog, type NodeLog, readLog, type Unseen } from './call-log.ts';
@@ -10,6 +11,7 @@ import { durabilityOf } from './durability.ts';
 import { type Loss, layoutAt, noLoss } from './folder.ts';
 import { type CrashState, type DurableLog, fileSystemsOf, lossOf } from './models.ts';
 import { firstDifference } from './proof.ts';
+import { type Cuts, cutsAroundRareCalls } from './rare-calls.ts';
 
 /** Everything but the logs. It is plain JSON. */
 export interface RecordingFacts {
@@ -18,6 +20,8 @@ export interface RecordingFacts {
   readonly offset: ClockOffset;
   /** See `CrashStateControl`. */
   readonly leftOut?: readonly string[] | undefined;
+  /** See `CrashAim`. */
+  readonly isLong?: boolean | undefined;
   /** Set if this is the recovery from a crash state, at which the history ends. */
   readonly firstCrash?: { readonly time: Nanos; readonly group: string; readonly description: string };
 }
@@ -211,9 +215,21 @@ export function digestOf(recording: CrashRecording, state: CrashState): string {
   return digest.digest('hex');
 }
 
-/** How the recorded store differs from the real one. */
-export function caveatsOf({ declined, leftOut = [] }: CrashRecording): readonly string[] {
+/** Where a node may be cut. */
+export function cutsOf({ from, to, isLong }: CrashRecording, log: DurableLog): readonly Cuts[] {
+  const all = { first: countBefore(log.calls, from), last: countBefore(log.calls, to) };
+  return isLong ? cutsAroundRareCalls(log, all) : [all];
+}
+
+/** What its states do not test. */
+export function caveatsOf(recording: CrashRecording): readonly string[] {
+  const { declined, leftOut = [], logs, events, to, offset } = recording;
+  const isUneventful = [...logs.values()].every(log => cutsOf(recording, log).length === 0);
+  const operations = events.filter(({ type, time }) => type === 'ok' && time < to + offset.least).length;
   return [
+    ...(isUneventful
+      ? [`crash states saw no rare rotation, checkpoint or compaction in ${countOf(operations, 'operation')}`]
+      : []),
     ...(declined.length > 0
       ? [
           `crash states test the store without asynchronous I/O: ${declined.join(' and ')} failed, as on an older kernel`,

@@ -9,7 +9,7 @@ import { changesMetadata, changesName, countBefore, type FileId } from './calls.
 import { type Candidate, grouping, syncsAfterChange } from './groups.ts';
 import type { CrashState, DurableLog } from './models.ts';
 import type { PageWrite } from './page-cache.ts';
-import { type CrashRecording, isPossible, killAt, lastKnown, logOf } from './recording.ts';
+import { type CrashRecording, cutsOf, isPossible, killAt, lastKnown, logOf } from './recording.ts';
 
 /** A store that never syncs is cut after so many calls. */
 const mostCallsBetweenCuts = 16;
@@ -37,10 +37,9 @@ function listed(
   lists: readonly ((window: Window) => Iterable<CrashState>)[],
 ): readonly Candidate[] {
   return [...recording.logs].flatMap(([node, log]) => {
-    const first = countBefore(log.calls, recording.from);
-    const last = countBefore(log.calls, recording.to);
+    const windows = cutsOf(recording, log).map(cuts => ({ recording, node, log, ...cuts }));
     return lists
-      .flatMap(list => [...list({ recording, node, log, first, last })])
+      .flatMap(list => windows.flatMap(window => [...list(window)]))
       .filter(state => isPossible(recording, state))
       .map(grouping(recording, node));
   });
@@ -88,8 +87,9 @@ function killStates(window: Window): readonly CrashState[] {
  */
 function* writebackStates({ node, log, first, last }: Window): Generator<CrashState> {
   const { calls, durability } = log;
-  const byWrite = groupBy(durability.pages, ({ write }) => write);
-  const bySync = groupBy(durability.pages, ({ savedBy }) => savedBy);
+  const pages = durability.pages.filter(({ write, savedBy }) => write < last && savedBy >= first);
+  const byWrite = groupBy(pages, ({ write }) => write);
+  const bySync = groupBy(pages, ({ savedBy }) => savedBy);
   const dirty = new Map<FileId, Set<PageWrite>>();
   const written = new Map<FileId, number>();
   const lastWrites = new Map<FileId, number>();

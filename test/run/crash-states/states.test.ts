@@ -6,7 +6,7 @@ import { crashModels } from '../../../src/fault/kinds/crash-state.ts';
 import { aimAt, Chooser } from '../../../src/run/crash-states/chooser.ts';
 import { explain } from '../../../src/run/crash-states/explanation.ts';
 import { folderAt } from '../../../src/run/crash-states/folder.ts';
-import { digestOf, instantOf, nodeStates } from '../../../src/run/crash-states/recording.ts';
+import { caveatsOf, digestOf, instantOf, nodeStates } from '../../../src/run/crash-states/recording.ts';
 import { candidateFor } from '../../../src/run/crash-states/groups.ts';
 import { advise } from '../../../src/run/crash-states/shrink.ts';
 import { recordFlags } from '../../../src/run/crash-states/call-log.ts';
@@ -245,6 +245,23 @@ test.each([
   );
   expect(state.advice).toMatch(/^The order is wrong: .* of index" can reach the disk before .* of values"/);
 });
+
+test.each([700, Infinity])(
+  'a long recording is cut only around a checkpoint after %d writes, or says that none came',
+  after => {
+    const disk = new LoggedDisk().create('log').sync('.');
+    const from = disk.time + 1;
+    for (let turn = 0; turn < 1000; turn++) {
+      disk.write('log', 0, Buffer.from('x')).sync('log');
+      if (turn === after) disk.create('new').sync('new').rename('new', 'data');
+    }
+    const recording = { ...recordingOf([disk], { from }), isLong: true };
+    const states = statesOf(recording);
+    expect(states.filter(({ state }) => Math.abs(state.cut - 2 * after) > 50)).toEqual([]);
+    expect(states.some(({ subjects }) => subjects.includes('rename new to data'))).toBe(after < Infinity);
+    expect(caveatsOf(recording)).toHaveLength(after < Infinity ? 0 : 1);
+  },
+);
 
 test('a sync that is added to a recording only takes losses away', () => {
   const property = fc.property(anySteps, fc.nat(), (steps, at) => {

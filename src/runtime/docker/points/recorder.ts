@@ -71,6 +71,14 @@ export class DockerRecorder implements CrashStateControl {
     return this.isOnAnyNode(`${controlFolder}/declined`);
   }
 
+  async hurry(): Promise<void> {
+    await this.runOnAll(`touch ${controlFolder}/hurry`);
+  }
+
+  hasEnded(): Promise<boolean> {
+    return this.isOnAnyNode(log);
+  }
+
   async offsetTo(clock: Clock): Promise<ClockOffset> {
     const { shell } = present(this.options.pods[0]).parts.holder;
     const hostBefore = hostTime();
