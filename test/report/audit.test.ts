@@ -2,7 +2,6 @@
  * The matrix of an audit, merged over shards and compared with the audit before.
  */
 import { expect, test } from 'vitest';
-import { auditMarkdown } from '../../src/report/audit/markdown.ts';
 import { latestAudits } from '../../src/report/audit/merge.ts';
 import type { StoredAudit } from '../../src/journal/audit-schema.ts';
 import { auditText } from '../../src/report/audit/terminal.ts';
