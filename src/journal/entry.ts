@@ -161,6 +161,7 @@ function sightingOf(problem: ViolationProblem, status: Sighting['status'], recor
     ...(problem.bug && { bug: problem.bug.name, bugState: problem.bug.state }),
     guarantee: guaranteeOf(id),
     isWrongResponse: violations.some(({ name }) => name === id && !dependsOnTime(name)),
+    after: possible.map(({ kind, family }) => ({ kind, family })),
     suspects: (suspected.length > 0 ? suspected : possible).map(({ kind, family }) => ({ kind, family })),
   };
 }

@@ -70,6 +70,8 @@ const sighting = z.object({
   fingerprint: fingerprintSchema.optional(),
   /** Set for a crash, which has no diagnosis. */
   sentences: z.array(text).optional(),
+  /** All faults that came before it. Missing before format 5. */
+  after: z.array(faultNamesSchema).optional(),
   /** The faults that may have caused it. */
   suspects: z.array(faultNamesSchema),
 });

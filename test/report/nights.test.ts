@@ -73,6 +73,47 @@ test('a loss that the bug on file does not excuse is new', () => {
   expect(statusesOf([...nightsOf('xk'), night('k', 2, { found: [lostWrite] })]).at(-1)).toBe('new and known');
 });
 
+const faults = { kill: { kind: 'kill', family: 'crash' }, pause: { kind: 'pause', family: 'pause' } };
+
+/** Each word is a run: its faults, and `!` if it lost writes. */
+function nightWith(words, day) {
+  const job = night('o', day);
+  const runs = words.split(' ').map(word => {
+    const after = word.match(/kill|pause/g)?.map(kind => ({ ...faults[kind], effective: 1 })) ?? [];
+    const about = `python3 store.py --build ${day}, lin-kv, ${word.replace('!', '')}`;
+    const run = told({ at: job.at.slice(0, 16), about, found: word.endsWith('!') ? [lostWrite] : [] });
+    const findings = run.findings.map(each => ({ ...each, after, suspects: after }));
+    return { ...run, findings, faults: { begun: after.length }, tested: { scope: { faults: after } } };
+  });
+  return { ...job, runs };
+}
+
+test.each([
+  [['kill! pause', 'kill! pause!'], 'new pause ox, still failing kill xx'],
+  [['kill! kill+pause!', 'kill+pause! pause!'], 'new pause ox, still failing kill xx'],
+  [['kill!', 'kill+pause!', 'kill! pause!'], 'new pause -ox, still failing kill xxx'],
+  [['none! kill!', 'none kill!'], 'new kill ox, not seen  xo'],
+  [['none! kill!', 'none! pause!'], 'still failing  xx'],
+  [['kill', 'none', 'kill!'], 'new kill o-x'],
+])('losses in the nights %j', (story, rows) => {
+  const { bugs } = mornings(story.map(nightWith)).at(-1);
+  expect(bugs.map(({ status, trigger, strip }) => `${status} ${trigger.join()} ${strip}`).join(', ')).toBe(rows);
+});
+
+test('a later night never moves an earlier sighting, and the good commit had the fault', () => {
+  const anyNight = fc.subarray(['none', 'none!', 'kill', 'kill!', 'pause', 'pause!', 'kill+pause!'], { minLength: 1 });
+  const property = fc.property(fc.array(anyNight, { minLength: 2, maxLength: 5 }), story => {
+    const [before, after] = mornings(story.map((words, day) => nightWith(words.join(' '), day))).slice(-2);
+    const past = ({ strip }) => strip.slice(0, story.length - 1).replaceAll('-', 'o');
+    for (const row of before.bugs) expect(past(after.bugs.find(({ id }) => id === row.id))).toBe(past(row));
+    for (const { trigger, next } of after.bugs) {
+      const good = /--good c(\d)/.exec(next?.command)?.[1];
+      for (const kind of good ? trigger : []) expect(story[good].join()).toContain(kind);
+    }
+  });
+  fc.assert(property, { numRuns: fuzzRuns(500, 40) });
+});
+
 test('another crash is new, and another image tag changes nothing', () => {
   const crash = (message, day) => {
     const found = { signature: 'node-died:lin-kv', title: 'Died', status: 'violated', checker: 'run', sentences: [] };

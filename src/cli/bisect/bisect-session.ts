@@ -14,10 +14,10 @@ import { onInterrupt } from '../interrupt.ts';
 import { configurationHere } from '../run/run.ts';
 import type { RunFlags } from '../run/run-session.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import { soughtBug } from './sought.ts';
+import { type Choice, soughtBug } from './sought.ts';
 import { type Bench, tryCommit } from './try-commit.ts';
 
-export interface BisectFlags extends Ends, Pick<RunFlags, 'jobs' | 'profile' | 'bin' | 'set' | 'knownBugs' | 'json'> {
+export interface BisectFlags extends Ends, Choice, Pick<RunFlags, 'jobs' | 'profile' | 'bin' | 'set' | 'json'> {
   /** In milliseconds. */
   readonly budget: number;
   readonly build?: string;
@@ -31,7 +31,7 @@ export async function bisectSession(
 ): Promise<ExitCode> {
   const repository = required('.', ['rev-parse', '--show-toplevel']);
   const ends = endsOf(given);
-  const sought = await soughtBug(named.bug, { knownBugs: given.knownBugs, target: named.target });
+  const sought = await soughtBug(named, given);
   const { jobs, profile, set, build, bin = named.target === undefined ? sought.bin : undefined } = given;
   const configuration = sought.configuration && join(sought.folder, '..', sought.configuration);
   const target =
@@ -113,8 +113,8 @@ function conclusion(bisection: Bisection, ends: Ends, wasStopped: boolean): Conc
   const end = bisection.doubtfulEnd();
   if (end) {
     const text = wasStopped
-      ? 'There was no time to check both ends. Increase --budget.'
-      : wrongEnd(end, bisection.tallyOf(ends[end]));
+      ? 'The search was cut short before both ends were checked.'
+      : wrongEnd(end, bisection.tallyOf(ends[end]), shortCommit(ends[end]));
     return { suspects: [], confidence: 0, isFound: false, text };
   }
   const [suspects, confidence] = [bisection.suspects(), bisection.confidence()];
@@ -133,12 +133,12 @@ function conclusion(bisection: Bisection, ends: Ends, wasStopped: boolean): Conc
   return { suspects, confidence, isFound, text: lines.join('\n') };
 }
 
-function wrongEnd(end: keyof Ends, { shown, clean }: Tally): string {
+function wrongEnd(end: keyof Ends, { shown, clean }: Tally, commit: string): string {
   if (shown + clean === 0)
     return `The --${end} commit cannot be tested. Name another, or say with --build how to build it.`;
   return end === 'bad'
     ? 'The bug did not show at the --bad commit. It may be fixed there, or need uncommitted changes.'
-    : 'The bug shows at the --good commit too. Name an older one, and check that the store is built from the repository.';
+    : `The bug shows at the --good commit too. Try --bad ${commit} with an older one, such as --good ${commit}~20.\nIf the store comes from an absolute path, node_modules or a fixed image, rebuild it with --build.`;
 }
 
 function described(commit: string): string {

@@ -18,6 +18,8 @@ export const subcommand = new Command('bisect')
   .argument('[system]', 'as for ordeal run (default: the configuration of the bug, or the one in this folder)')
   .requiredOption('--good <revision>', 'a commit without the bug')
   .option('--bad <revision>', 'a later commit with the bug', 'HEAD')
+  .option('--worse', 'find where the extent of a known bug grew far beyond that in its file')
+  .option('--finding <signature>', 'which failure of the run to look for (default: the most severe)')
   .option('--build <command>', 'a shell command that builds each commit, unless the configuration does')
   .addOption(
     new Option('--budget <duration>', 'time limit for builds and runs').argParser(durationMs).default(3_600_000, '1h'),

@@ -9,22 +9,23 @@ import { planRun } from '../../config/plan/plan-run.ts';
 import { type Cause, isTriggeredBy, type KnownBug, looksLike } from '../../diagnosis/known-bug.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { entryOf } from '../../journal/entry.ts';
-import type { Trial } from '../../orchestrator/bisect/bisection.ts';
+import type { Tally, Trial } from '../../orchestrator/bisect/bisection.ts';
 import { isExistingStore } from '../../orchestrator/bugs/controls.ts';
 import { withoutTrigger } from '../../orchestrator/bugs/faults.ts';
-import { runExperiment } from '../../orchestrator/bugs/find-cause.ts';
+import { findCause, runExperiment } from '../../orchestrator/bugs/find-cause.ts';
 import type { CaseOutcome } from '../../orchestrator/case.ts';
 import { endedRun } from '../../orchestrator/ended-run.ts';
 import { Pool } from '../../orchestrator/pool/pool.ts';
-import type { PlannedRun } from '../../run/plan.ts';
+import type { MeasuredCause, PlannedRun } from '../../run/plan.ts';
 import { writeJson } from '../../run/run-directory.ts';
-import { faultsBefore, symptomIn } from '../../verdict/bugs/matches.ts';
+import { faultsBefore, isMuchWorse, symptomIn } from '../../verdict/bugs/matches.ts';
 import { isConclusive } from '../../verdict/verdict.ts';
 import { replayOn, storesOf } from '../bugs/todays-store.ts';
 import { onInterrupt } from '../interrupt.ts';
 import { readAsked, type RunFlags } from '../run/run-session.ts';
 import { casesOrOnlyRun } from '../run/work.ts';
 import type { Sought } from './sought.ts';
+import { bugPlanOf } from '../../orchestrator/bugs/file-bug.ts';
 
 export interface ProbeRequest {
   readonly sought: Sought;
@@ -32,10 +33,14 @@ export interface ProbeRequest {
   readonly target: string | undefined;
   readonly flags: Pick<RunFlags, 'jobs' | 'profile' | 'bin' | 'set'>;
   readonly out: string;
-  /** Receives the `Tally`. */
+  /** Receives the `Probed`. */
   readonly result: string;
 }
 
+/** `cause` is what the experiments found, if the bug was unexplained. */
+export type Probed = Tally & { readonly cause?: MeasuredCause };
+
+const runsForCause = 6;
 /** A commit is given up when so many more of its runs had no result than had one. */
 const mostUnclear = 3;
 
@@ -44,16 +49,17 @@ export async function probe(file: string): Promise<void> {
   const { sought, trial, out, flags, result } = request;
   using interrupt = onInterrupt(() => undefined);
   const { signal } = interrupt;
-  const planned = await planHere(request);
   await using pool = new Pool({ out, jobs: flags.jobs, signal, onNotice: () => undefined });
   const options = { pool, timeIsUp: signal, onOutcome: () => undefined };
-  const tally = { shown: 0, clean: 0 };
+  const cause = await withTrigger(request, options);
+  const planned = await planHere({ ...request, sought: { ...sought, cause } });
+  const tally = { shown: 0, clean: 0, cause };
   const unclear: string[] = [];
   const runOnce = async (): Promise<void> => {
     const outcome = await runExperiment(planned, options);
     if (!outcome) return;
-    const hasShown = shows(outcome, sought.cause);
-    const doubt = hasShown ? await whyAnotherBug(planned, sought.cause, options) : whyNotClean(outcome);
+    const hasShown = shows(outcome, cause, sought.isWorse);
+    const doubt = hasShown ? await whyAnotherBug(planned, cause, options) : whyNotClean(outcome);
     if (doubt === null) tally[hasShown ? 'shown' : 'clean']++;
     else unclear.push(doubt);
     writeJson(result, tally);
@@ -63,6 +69,16 @@ export async function probe(file: string): Promise<void> {
       return writeJson(result, { ...tally, obstacle: unclear.at(-1) });
     await Promise.all(Array.from({ length: Math.min(Math.max(1, pool.freeJobs), trial.clean - tally.clean) }, runOnce));
   }
+}
+
+type Options = Parameters<typeof runExperiment>[1];
+
+async function withTrigger(request: ProbeRequest, options: Options): Promise<MeasuredCause> {
+  const { cause, unexplained: violation } = request.sought;
+  if (!violation) return cause;
+  const failure = { planned: { ...(await planHere(request)), savedBugs: [] }, violation, kinds: cause.trigger };
+  const found = await findCause(failure, { ...options, runs: runsForCause, onStep: () => undefined });
+  return found ? { ...cause, trigger: found.cause.trigger, plan: bugPlanOf(found.plan, cause.plan.tuning) } : cause;
 }
 
 async function planHere({ sought, target, flags }: ProbeRequest): Promise<PlannedRun> {
@@ -83,12 +99,13 @@ async function planHere({ sought, target, flags }: ProbeRequest): Promise<Planne
 }
 
 /** Only its main symptom counts, because other bugs have the same consequences. */
-function shows({ record }: CaseOutcome, cause: Cause): boolean {
+function shows({ record }: CaseOutcome, cause: Cause, mustBeWorse = false): boolean {
   if (!record) return false;
   const main = signaturesOf({ signature: cause.symptoms[0] ?? '' });
   return record.problems.some(problem => {
     if (problem.kind !== 'violation') return false;
     const seen = symptomIn(record, problem);
+    if (mustBeWorse && !isMuchWorse(cause, { ...problem, ...seen }, record.observations?.served)) return false;
     return main.includes(seen.symptom) && looksLike(cause, seen) && isTriggeredBy(cause, faultsBefore(record, problem));
   });
 }
@@ -97,7 +114,7 @@ function shows({ record }: CaseOutcome, cause: Cause): boolean {
 async function whyAnotherBug(
   planned: PlannedRun,
   cause: Cause,
-  options: Parameters<typeof runExperiment>[1],
+  options: Options,
 ): Promise<string | null> {
   if (cause.fingerprint || cause.trigger.length === 0) return null;
   const control = await runExperiment({ ...planned, plan: withoutTrigger(planned, cause.trigger) }, options);

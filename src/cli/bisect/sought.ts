@@ -3,7 +3,7 @@ import { existsSync, statSync } from 'node:fs';
 import { basename, dirname, join } from 'node:path';
 import { present } from '../../base/assert.ts';
 import { suggestion } from '../../base/by-name.ts';
-import { OrdealError } from '../../base/errors.ts';
+import { conflict, OrdealError } from '../../base/errors.ts';
 import { distinctTitle } from '../../base/fingerprint.ts';
 import { shellWord } from '../../base/text.ts';
 import { usualBugFolder } from '../../config/bugs/known-bugs.ts';
@@ -14,6 +14,8 @@ import { bugPlanOf } from '../../orchestrator/bugs/file-bug.ts';
 import { causeOf } from '../../orchestrator/bugs/find-cause.ts';
 import type { MeasuredCause } from '../../run/plan.ts';
 import { kindsBefore, leadsAt } from '../bugs/failures.ts';
+import { kindsIn, withOnlyKinds } from '../../orchestrator/bugs/faults.ts';
+import type { ViolationProblem } from '../../verdict/record.ts';
 
 export interface Sought extends BugPlace {
   readonly title: string;
@@ -22,14 +24,21 @@ export interface Sought extends BugPlace {
   readonly others: readonly KnownBug[];
   /** The folder of the bug files, beside which the configuration is. */
   readonly folder: string;
+  /** Whether it counts only if it is much worse than on file. */
+  readonly isWorse?: boolean;
+  /** Set while experiments have yet to find its trigger. */
+  readonly unexplained?: ViolationProblem | undefined;
   /** The program of a run that had no configuration. */
   readonly bin?: string;
 }
 
-export async function soughtBug(
-  bug: string,
-  { knownBugs, target }: Record<'knownBugs' | 'target', string | undefined>,
-): Promise<Sought> {
+export interface Choice {
+  readonly knownBugs?: string;
+  readonly finding?: string;
+  readonly worse?: boolean;
+}
+
+export async function soughtBug({ bug, target }: { readonly bug: string; readonly target: string | undefined }, { knownBugs, finding, worse = false }: Choice): Promise<Sought> {
   const name = basename(bug).replace(/\.ya?ml$/i, '');
   const isRun = existsSync(bug) && statSync(bug).isDirectory();
   const folder =
@@ -38,12 +47,14 @@ export async function soughtBug(
   const filed = all.find(each => each.name === name);
   if (filed) {
     const [cause] = filed.causes.toSorted((a, b) => b.rate.failed / b.rate.runs - a.rate.failed / a.rate.runs);
-    return { ...filed, cause: present(cause), others: all.filter(each => each !== filed), folder };
+    return { ...filed, cause: present(cause), others: all.filter(each => each !== filed), folder, isWorse: worse };
   }
-  const [lead] = isRun ? await leadsAt(bug) : [];
+  if (worse && isRun) throw conflict('--worse needs a bug on file', 'name that bug instead of a run');
+  const leads = isRun ? await leadsAt(bug) : [];
+  const lead = leads.find(({ violation }) => finding === undefined || violation.signature === finding);
   if (!lead) {
     const names = all.map(each => each.name);
-    throw new OrdealError(isRun ? `there is no new failure in ${bug}` : `no bug "${name}" is on file`, {
+    throw new OrdealError(isRun ? `there is no new ${finding ?? 'failure'} in ${bug}` : `no bug "${name}" is on file`, {
       code: 'NO_SUCH_BUG',
       hint: names.length > 0 ? suggestion(name, names) : 'name a bug file, or the directory of a run that failed',
     });
@@ -51,12 +62,16 @@ export async function soughtBug(
   const { violation, filing, source } = lead;
   const plan = typeof source === 'string' ? loadPlan({ plan: source }) : source.plan;
   const { failed, runs } = plan.failure ?? { failed: 1, runs: 1 };
-  // Which of its faults it needs is not known.
-  const cause = { ...causeOf({ violation, planned: { plan } }, kindsBefore(lead)), trigger: [] };
+  const kinds = kindsBefore(lead).filter(kind => kindsIn(plan).includes(kind));
+  const cause = causeOf({ violation, planned: { plan } }, kinds);
+  // Without a fingerprint, its other faults may set off another bug with the same symptom.
+  const isIdentified = cause.fingerprint !== undefined;
+  const own = bugPlanOf(isIdentified ? plan : withOnlyKinds(plan, kinds), filing.tuning);
   return {
     ...filing,
     title: distinctTitle(violation),
-    cause: { ...cause, plan: bugPlanOf(plan, filing.tuning), rate: { failed, runs } },
+    unexplained: isIdentified || kinds.length === 0 ? undefined : violation,
+    cause: { ...cause, trigger: isIdentified ? [] : kinds, plan: own, rate: { failed, runs } },
     others: loadBugs(knownBugs ?? filing.folder),
     ...('command' in plan.system &&
       filing.configuration === undefined && { bin: plan.system.command.map(shellWord).join(' ') }),

@@ -8,9 +8,11 @@ import { writeJson } from '../../run/run-directory.ts';
 import { runStep } from '../../runtime/git/step.ts';
 import type { Worktree } from '../../runtime/git/worktree.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
-import type { ProbeRequest } from './probe.ts';
+import type { Probed, ProbeRequest } from './probe.ts';
 
-export interface Bench extends Pick<ProbeRequest, 'sought' | 'target' | 'flags'> {
+export interface Bench extends Pick<ProbeRequest, 'target' | 'flags'> {
+  /** The first probe completes it. */
+  sought: ProbeRequest['sought'];
   readonly repository: string;
   readonly worktree: Worktree;
   readonly build: string | undefined;
@@ -36,7 +38,8 @@ export async function tryCommit(trial: Trial, bench: Bench): Promise<Tally> {
   writeJson(file, { sought, trial, flags, target: targetIn(bench), out: out.path, result } satisfies ProbeRequest);
   const command = [process.execPath, present(process.argv[1]), 'bisect', file, '--probe', '--good', trial.commit];
   const failure = await runStep(command, { ...step, cleansUp: true });
-  const tally = orElse(() => JSON.parse(readFileSync(result, 'utf8')) as Tally, none);
+  const { cause, ...tally }: Probed = orElse(() => JSON.parse(readFileSync(result, 'utf8')) as Probed, none);
+  if (cause) bench.sought = { ...sought, cause, unexplained: undefined };
   return failure === null ? tally : { ...tally, obstacle: failure };
 }
 

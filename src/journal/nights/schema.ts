@@ -14,7 +14,7 @@ const job = z.object({
   at: text.describe('when its last run began'),
   night: text.describe('the date on which its night began'),
   build: buildSchema,
-  systems: texts.describe('those for which a run came to a result'),
+  tested: z.array(z.object({ system: text, workloads: texts, kinds: texts })).describe('by the runs with a result'),
 });
 
 const result = z.object({
@@ -43,7 +43,7 @@ const bug = z.object({
   seenIn: z
     .object({ setups: texts, workloads: texts, families: texts, kinds: texts, checker: text, lengthMs: z.number() })
     .optional()
-    .describe('for a bug that is not on file'),
+    .describe('for a bug that is not on file; its faults are those of its first job'),
   file: z
     .object({
       name: text,

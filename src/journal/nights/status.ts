@@ -31,7 +31,7 @@ export interface BugStanding {
   readonly isFailing: boolean;
   /** Its results in each night. */
   readonly nights: readonly Night[];
-  /** The job that first showed it, or first showed it again after a fix. */
+  /** The job that first showed it, or first showed it again after a fix, or worse. */
   readonly arrival: NightJob | undefined;
 }
 
@@ -63,6 +63,14 @@ export function bugStandings(bugs: readonly TrackedBug[], jobs: readonly (readon
   return [...results].filter(([bug, nights]) => bug.file ?? nights.some(isSeen)).map(each => standingOf(...each));
 }
 
+/** The bugs that a later finding may be: those that no file has taken over. */
+export function recognisable({ bugs, jobs }: Nights): readonly TrackedBug[] {
+  return bugs.filter(bug => {
+    const first = jobs.find(({ id }) => bug.results[id]?.seen)?.at ?? '';
+    return !bug.file && !heirsOf(bug, bugs, jobs).some(({ since = '' }) => first < since);
+  });
+}
+
 /** A bug file takes over the nights before it was accepted. What it does not excuse after that is another bug. */
 function heirsOf(
   { symptoms: [symptom = ''], fingerprint, seenIn }: TrackedBug,
@@ -71,7 +79,7 @@ function heirsOf(
 ): readonly { readonly heir: TrackedBug; readonly since: string | undefined }[] {
   if (!seenIn) return [];
   const wasThere = (kind: string): boolean =>
-    seenIn.kinds.includes(kind) || (kind === 'kill' && seenIn.families.includes('crash'));
+    seenIn.kinds.includes(kind) || (kind === 'kill' && seenIn.families.some(each => ['crash', 'power-loss'].includes(each)));
   return bugs
     .filter(({ file }) =>
       file?.causes.some(each => looksLike(each, { symptom, fingerprint }) && each.trigger.every(wasThere)),
@@ -92,13 +100,14 @@ function standingOf(bug: TrackedBug, nights: readonly Night[]): BugStanding {
       start = at;
   const states = (nights.at(-1) ?? []).map(({ state }) => state);
   const alarm = alarms.find(each => states.includes(each));
+  const worseFrom = nights.findLastIndex(night => isSeen(night) && !night.some(({ state }) => state === 'worse')) + 1;
   const hasReturned = nights.slice(0, start).some(isSeen);
   return {
     bug,
     status: alarm ?? statusOf(bug, nights.slice(start), hasReturned),
     isFailing: alarm !== undefined || states.includes('failing'),
     nights,
-    arrival: nights[start]?.find(({ seen }) => seen > 0)?.job,
+    arrival: nights.slice(alarm === 'worse' ? worseFrom : start).flat().find(({ seen }) => seen > 0)?.job,
   };
 }
 

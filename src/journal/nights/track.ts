@@ -1,13 +1,16 @@
 /**
  * Recognises the bugs of a job among those of earlier nights, and adds those that are new.
  *
- * How it can mislead: until they are accepted, two bugs with one symptom are one if their fault families overlap.
+ * How it can mislead: until they are accepted, two bugs with one symptom are one if they arrive in the same job, or after the
+ * same faults. And a bug that shows after a further fault family is taken for a new one.
  */
 import { createHash } from 'node:crypto';
 import { present } from '../../base/assert.ts';
 import { crashKey } from '../../base/fingerprint.ts';
 import type { BugState, ListedBug } from '../bugs.ts';
 import type { BugResult, Nights, TrackedBug } from './schema.ts';
+import type { FaultNames } from '../../base/claims.ts';
+import { isTrigger } from '../../diagnosis/known-bug.ts';
 
 type SeenIn = NonNullable<TrackedBug['seenIn']>;
 export type Traits = Omit<TrackedBug, 'id' | 'results' | 'file'> & { readonly seenIn: SeenIn };
@@ -16,40 +19,57 @@ export function shortId(...parts: readonly unknown[]): string {
   return createHash('sha256').update(JSON.stringify(parts)).digest('hex').slice(0, 8);
 }
 
-/** Without what changes from build to build: tags, digests, versions and the folders of absolute paths. */
+/** Without what changes from build to build: flags, tags, digests, versions and the folders of absolute paths. */
 export function lastingName(system: string): string {
-  return system.replaceAll(/ (version|image)=\S+|(@sha256)?:[^\s/]+(?!\S)|(?<!\S)\/\S*\//g, '');
+  return system.replace(/(?<=[./]\S+|^\S+(?= --)) -.*/, '').replaceAll(/ (version|image)=\S+|(@sha256)?:[^\s/]+(?!\S)|(?<!\S)\/\S*\//g, '');
 }
 
-/** For a finding that resembles no bug on file. `taken` are the bugs of the job's other findings. */
-export function trackFinding({ bugs }: Nights, found: Traits, taken: readonly TrackedBug[]): TrackedBug {
-  const alike = bugs.filter(bug => !taken.includes(bug) && isSameBug(bug, found));
-  const known = alike.find(({ symptoms }) => symptoms[0] === found.symptoms[0]) ?? alike[0];
+export interface Seen extends Pick<Traits, 'system' | 'fingerprint'> {
+  readonly symptom: string;
+  /** The faults that came before it. */
+  readonly after: readonly FaultNames[];
+}
+
+/** The bugs without a file that a sighting may be, the likeliest first. `needsFault`: the job passed without any. */
+export function recognise(bugs: readonly TrackedBug[], seen: Seen, needsFault: boolean): readonly TrackedBug[] {
+  const isAlike = ({ system, symptoms, fingerprint, seenIn }: TrackedBug): boolean => {
+    if (!seenIn || system !== seen.system || !symptoms.includes(seen.symptom)) return false;
+    if (crashKey(fingerprint) !== crashKey(seen.fingerprint)) return false;
+    if (fingerprint?.message ?? fingerprint?.frames) return true;
+    return seenIn.families.includes('none') ? !needsFault : follows(seen.after, seenIn.families);
+  };
+  const rankOf = ({ symptoms }: TrackedBug): number => symptoms.indexOf(seen.symptom);
+  return bugs.filter(isAlike).toSorted((one, other) => rankOf(one) - rankOf(other));
+}
+
+function follows(faults: readonly FaultNames[], families: readonly string[]): boolean {
+  return faults.some(fault => families.includes(fault.family) || (families.includes('crash') && isTrigger('kill', fault)));
+}
+
+/** Few faults that explain all sightings, each of which is given by the faults before it. */
+export function commonFaults(sightings: readonly Seen['after'][]): Pick<SeenIn, 'families' | 'kinds'> {
+  if (sightings.some(({ length }) => length === 0)) return { families: ['none'], kinds: [] };
+  const families = new Set<string>();
+  for (const faults of sightings.toSorted((one, other) => one.length - other.length))
+    if (!follows(faults, [...families])) for (const { family } of faults) families.add(family);
+  const kinds = sightings.flat().flatMap(({ kind, family }) => (families.has(family) ? kind : []));
+  return { families: [...families], kinds: [...new Set(kinds)] };
+}
+
+/** The faults of a known bug stay as they are, so that no later night changes what an earlier one showed. */
+export function trackFinding({ bugs }: Nights, found: Traits, known: TrackedBug | undefined): TrackedBug {
   if (!known) return added(bugs, found);
   const before = present(known.seenIn);
-  const all = (field: 'setups' | 'workloads' | 'families' | 'kinds'): readonly string[] => [
-    ...new Set([...before[field], ...found.seenIn[field]]),
-  ];
   known.seenIn = {
-    setups: all('setups'),
-    workloads: all('workloads'),
-    families: all('families'),
-    kinds: all('kinds'),
-    checker: before.checker,
+    ...before,
+    setups: [...new Set([...before.setups, ...found.seenIn.setups])],
+    workloads: [...new Set([...before.workloads, ...found.seenIn.workloads])],
     lengthMs: Math.max(before.lengthMs, found.seenIn.lengthMs),
   };
   known.symptoms = [...new Set([...known.symptoms, ...found.symptoms])];
   known.sentences = found.sentences;
-  if (found.isTriggerConfirmed || !known.isTriggerConfirmed) known.trigger = found.trigger;
-  known.isTriggerConfirmed ||= found.isTriggerConfirmed;
+  if (found.isTriggerConfirmed) Object.assign(known, { trigger: found.trigger, isTriggerConfirmed: true });
   return known;
-}
-
-function isSameBug({ system, symptoms, fingerprint, seenIn }: TrackedBug, found: Traits): boolean {
-  if (!seenIn || system !== found.system || !symptoms.includes(found.symptoms[0] ?? '')) return false;
-  if (crashKey(fingerprint) !== crashKey(found.fingerprint)) return false;
-  if (fingerprint?.message ?? fingerprint?.frames) return true;
-  return seenIn.families.includes('none') || found.seenIn.families.some(each => seenIn.families.includes(each));
 }
 
 /** `own` has the causes of one bug file, and `all` those of every file. A renamed bug is known by its plans. */

@@ -20,7 +20,7 @@ export function callMarkdown(
   summaryOf: (run: CallRun) => string | null,
 ): string {
   if (summary && overview) return summaryMarkdown(summary, overview, scope);
-  const rows = overview && (hasPast(overview) || runs.length > 1) ? bugsMarkdown(overview) : [];
+  const rows = overview && (hasPast(overview) || runs.length + overview.notes.length > 1) ? bugsMarkdown(overview) : [];
   const bad = runs.filter(({ asExpected }) => !asExpected);
   const isLong = runs.length > mostRows;
   // Of many runs, one for each thing that went wrong.

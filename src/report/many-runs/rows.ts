@@ -43,7 +43,7 @@ export interface ReadRun extends Result, Measured, Omit<RunDetails, 'measured' |
   readonly alongside?: readonly Scoped[];
 }
 
-export interface ReadFinding extends Identified {
+export interface ReadFinding extends Identified, Partial<Pick<Sighting, 'after' | 'suspects' | 'bugState'>> {
   readonly checker: string;
   readonly title: string;
   readonly quarantinedUntil?: string;

@@ -6,7 +6,8 @@ import { showForeign } from '../format.ts';
 /** For a paragraph or a table cell. */
 export function markdownLine(text: string, longest = 2_000): string {
   const oneLine = showForeign(text.replaceAll(/\s+/g, ' '), longest);
-  return oneLine.replaceAll(/[\\`*_{}[\]<#|~]|^>/g, mark => `\\${mark}`);
+  // In an issue, `@name` would notify somebody.
+  return oneLine.replaceAll(/[\\`*_{}[\]<#|~]|^>/g, mark => `\\${mark}`).replaceAll(/\B@\b/g, '@&#8203;');
 }
 
 export function markdownRow(cells: readonly string[], longest: number): string {

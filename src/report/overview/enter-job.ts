@@ -4,9 +4,10 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { symptomOf } from '../../diagnosis/signature.ts';
 import type { BugResult, NightJob, Nights, TrackedBug } from '../../journal/nights/schema.ts';
-import { lastingName, resultOfReplays, type Traits, trackFile, trackFinding } from '../../journal/nights/track.ts';
+import { commonFaults, lastingName, recognise, resultOfReplays, type Traits, trackFile, trackFinding } from '../../journal/nights/track.ts';
 import { auditNemesis } from '../../verdict/quarantine.ts';
-import { appearancesOf } from '../audit/appearances.ts';
+import { recognisable } from '../../journal/nights/status.ts';
+import { isJudged } from '../many-runs/cells.ts';
 import type { JobFacts, ReadFinding, ReadRun } from '../many-runs/rows.ts';
 
 export type Sighting = ReadFinding & { readonly run: ReadRun };
@@ -15,7 +16,7 @@ export type Sighting = ReadFinding & { readonly run: ReadRun };
 export function enterJob(nights: Nights, job: NightJob, facts: JobFacts): ReadonlyMap<TrackedBug, readonly Sighting[]> {
   const { runs, listed = [], states = [] } = facts;
   const all = runs.flatMap(run => run.findings.map(found => ({ ...found, run })));
-  const ordered = all.toSorted((one, other) => Number(isExample(other)) - Number(isExample(one)));
+  const ordered = all.toSorted((one, other) => obscurity(one) - obscurity(other));
   const sightings = new Map<TrackedBug, readonly Sighting[]>();
   const earlier = { ...nights, jobs: nights.jobs.slice(0, nights.jobs.indexOf(job)) };
   for (const state of states) {
@@ -27,9 +28,19 @@ export function enterJob(nights: Nights, job: NightJob, facts: JobFacts): Readon
     sightings.set(bug, seen);
   }
   const others = ordered.filter(({ bug }) => !states.some(({ name }) => name === bug));
-  for (const same of groupBy(others, each => each.partOf ?? `${each.run.about.system} ${each.signature}`).values())
-    sightings.set(trackFinding(nights, traitsOf(same), [...sightings.keys()]), same);
   const bySystem = groupBy(runs, ({ about }) => lastingName(about.system));
+  const candidates = recognisable(nights);
+  for (const finding of groupBy(others, each => each.partOf ?? `${each.run.about.system} ${each.signature}`).values()) {
+    const { system, fingerprint, symptoms: [symptom = ''], seenIn } = traitsOf(finding);
+    const needsFault = !seenIn.families.includes('none') && (bySystem.get(system) ?? []).some(run => run.verdict === 'pass' && run.faults?.begun === 0);
+    const free = candidates.filter(bug => !sightings.has(bug));
+    const parts = groupBy(finding, each => recognise(free, { system, fingerprint, symptom, after: faultsBefore(each) }, needsFault)[0]);
+    for (const [known, same] of parts) {
+      // What the job says of the whole finding does not hold for a part.
+      const own = parts.size === 1 ? same : same.map(each => ({ ...each, partOf: undefined }));
+      sightings.set(trackFinding(nights, traitsOf(own), known), own);
+    }
+  }
   for (const bug of nights.bugs) {
     const own = bySystem.get(bug.system);
     if (own && !bug.file) bug.results[job.id] = resultOf(bug, sightings.get(bug) ?? [], own);
@@ -37,15 +48,36 @@ export function enterJob(nights: Nights, job: NightJob, facts: JobFacts): Readon
   return sightings;
 }
 
-function isExample({ partOf, signature, run }: Sighting): boolean {
+export function testedBy(runs: readonly ReadRun[]): NightJob['tested'] {
+  return Array.from(groupBy(runs.filter(isJudged), ({ about }) => lastingName(about.system)), ([system, own]) => {
+    const others = own.flatMap(({ alongside = [] }) => alongside.flatMap(({ scope }) => scope?.workload ?? []));
+    return { system, workloads: [...new Set([...own.map(workloadOf), ...others])], kinds: [...new Set(own.flatMap(effectiveKinds))] };
+  });
+}
+
+function effectiveKinds({ tested }: ReadRun): readonly string[] {
+  return (tested?.scope?.faults ?? []).flatMap(({ kind, effective }) => (effective > 0 ? kind : []));
+}
+
+function faultsBefore({ after, suspects }: Sighting): NonNullable<Sighting['after']> {
+  return after ?? suspects ?? [];
+}
+
+export function isExample({ partOf, signature, run }: Sighting): boolean {
   return partOf?.signature === signature && basename(partOf.run) === basename(run.path);
 }
 
+/** A run that also has a known bug may tell that one's story. */
+function obscurity(seen: Sighting): number {
+  return seen.bugState === 'different' ? 2 : Number(!isExample(seen));
+}
+
 function traitsOf(same: readonly Sighting[]): Traits {
-  const { title, fingerprint, sentences, checker, partOf, run } = present(same[0]);
-  const { needs = [], kinds = [], families = ['none'] } = partOf ?? {};
+  const example = present(same[0]);
+  const { title, fingerprint, sentences, checker, suspects = [], run } = example;
+  const partOf = isExample(example) ? example.partOf : undefined;
+  const { needs = [], kinds = suspects.map(({ kind }) => kind) } = partOf ?? {};
   const distinct = (pick: (each: Sighting) => string): readonly string[] => [...new Set(same.map(pick))];
-  const appearances = partOf ? appearancesOf(partOf) : [];
   return {
     title,
     system: lastingName(run.about.system),
@@ -57,8 +89,7 @@ function traitsOf(same: readonly Sighting[]): Traits {
     seenIn: {
       setups: distinct(each => setupOf(each.run)),
       workloads: distinct(each => workloadOf(each.run)),
-      families,
-      kinds: [...new Set(appearances.flatMap(each => [...each.kinds, ...(each.seenWith ?? [])]))],
+      ...commonFaults(kinds.length === 0 ? [[]] : same.map(faultsBefore)),
       checker,
       lengthMs: present(Float64Array.from(same, each => lengthMs(each.run)).toSorted()[same.length >> 1]),
     },
@@ -89,11 +120,8 @@ function wouldHaveShown({ seenIn, trigger, symptoms }: TrackedBug, run: ReadRun)
   // Another bug with its symptom may hide it.
   if (!setups.includes(setupOf(run)) || run.findings.some(each => symptomIn(run, each) === symptoms[0])) return false;
   if (setupOf(run) !== auditNemesis) return run.decidedCheckers.includes(checker);
-  return [...(run.verdict === 'pass' ? [run.tested] : []), ...(run.alongside ?? [])].some(tested => {
-    const { workload = '', faults = [] } = tested?.scope ?? {};
-    const tookEffect = (kind: string): boolean => faults.some(each => each.kind === kind && each.effective > 0);
-    return workloads.includes(workload) && trigger.every(tookEffect);
-  });
+  const passed = [run.verdict === 'pass' ? run.tested : undefined, ...(run.alongside ?? [])];
+  return passed.some(each => workloads.includes(each?.scope?.workload ?? '')) && trigger.every(kind => effectiveKinds(run).includes(kind));
 }
 
 function symptomIn(run: ReadRun, { signature }: ReadFinding): string {

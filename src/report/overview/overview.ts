@@ -9,11 +9,10 @@ import { type NightsPlace, readNights, withOnlyJobs } from '../../journal/nights
 import type { NightJob, Nights } from '../../journal/nights/schema.ts';
 import { type BugStanding, bugStandings, isSeen, nightsUpTo, statuses } from '../../journal/nights/status.ts';
 import { lastingName, trackFile } from '../../journal/nights/track.ts';
-import { isJudged } from '../many-runs/cells.ts';
 import { undated } from '../many-runs/data.ts';
 import { nightOf } from '../many-runs/night.ts';
 import type { JobFacts, ReadRun } from '../many-runs/rows.ts';
-import { enterJob } from './enter-job.ts';
+import { enterJob, testedBy } from './enter-job.ts';
 import { nightOfJob, rowOf } from './row.ts';
 import type { Overview } from './schema.ts';
 
@@ -46,7 +45,7 @@ export function overviewOf(
   const today = Array.from(groupBy(onFile, ({ name }) => name).values(), own => trackFile(nights, own, onFile));
   const systems = new Set(telling.flatMap(({ runs }) => runs.map(({ about }) => lastingName(about.system))));
   const current = nights.bugs.filter(bug =>
-    bug.file ? today.includes(bug) || latest.some(({ id }) => bug.results[id]) : systems.has(bug.system),
+    bug.file ? today.includes(bug) || latest.some(({ id }) => bug.results[id]) : isNamed === true || systems.has(bug.system),
   );
   const states = latest.flatMap(job => facts.get(job)?.states ?? []);
   const rows = bugStandings(current, jobs)
@@ -72,8 +71,7 @@ export function overviewOf(
 }
 
 function jobOf({ id, at, build, runs }: JobFacts): NightJob {
-  const systems = new Set(runs.filter(isJudged).map(({ about }) => lastingName(about.system)));
-  return { id, at, night: nightOf(at) ?? undated, build, systems: [...systems] };
+  return { id, at, night: nightOf(at) ?? undated, build, tested: testedBy(runs) };
 }
 
 function byTime(one: Pick<NightJob, 'at'>, other: Pick<NightJob, 'at'>): number {

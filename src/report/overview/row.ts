@@ -1,5 +1,5 @@
 /** The row of one bug: why it has its status, and what to do next. */
-import { commitInWords, shortCommit } from '../../base/commit.ts';
+import { commitInWords } from '../../base/commit.ts';
 import { distinctTitle } from '../../base/fingerprint.ts';
 import { withoutUndefined } from '../../base/json-object.ts';
 import { shownPath } from '../../base/shown-path.ts';
@@ -8,10 +8,11 @@ import { countOf } from '../../base/text.ts';
 import type { BugState } from '../../journal/bugs.ts';
 import { commitSchema } from '../../journal/build-schema.ts';
 import type { NightJob } from '../../journal/nights/schema.ts';
-import { type BugStanding, isSeen, isTested } from '../../journal/nights/status.ts';
+import { type BugStanding, isSeen } from '../../journal/nights/status.ts';
 import { appearancesInWords } from '../audit/words.ts';
-import { ordealCommand } from '../commands.ts';
-import type { Sighting } from './enter-job.ts';
+import { ordealCommand, withFlags } from '../commands.ts';
+import { commitRange, stripOf } from '../../journal/nights/last-good.ts';
+import { isExample, type Sighting } from './enter-job.ts';
 import type { BugRow, Overview } from './schema.ts';
 import { join } from 'node:path';
 import { readOutcome } from '../../journal/directories/read-outcome.ts';
@@ -31,18 +32,10 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
   const sightings = nights.flat().filter(each => each.seen > 0);
   const [first, last] = [sightings[0], sightings.at(-1)];
   const [example] = seen;
-  const hadSystem = (job: NightJob): boolean => job.systems.includes(first?.bug.system || (job.systems[0] ?? ''));
-  const before = jobs.flat().filter(job => arrival && job.at < arrival.at && job.systems.length > 0);
-  const strip = nights.map((night, at) => {
-    const wasAbsent =
-      night.length === 0 && first?.bug.seenIn && jobs[at]?.some(job => job.at < first.job.at && hadSystem(job));
-    return isSeen(night) ? 'x' : isTested(night) || wasAbsent ? 'o' : '-';
-  });
-  const comparable = before.some(hadSystem) ? before.filter(hadSystem) : before;
-  // A rare bug was probably there for some nights before it showed.
-  const good = lastGoodCommit(status === 'rare' ? comparable.slice(-7).slice(0, 1) : comparable, arrival);
+  const { incident, leads } = (example && isExample(example) && example.partOf) || {};
+  const range = commitRange(standing, jobs);
   const obstacle = states.findLast(({ name }) => name === file?.name)?.reason;
-  const since = good && arrival && isFailing && commitInWords(arrival.build);
+  const since = range && arrival && isFailing && commitInWords(arrival.build);
   return {
     id,
     status,
@@ -52,8 +45,8 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
     signatures: [...new Set(seen.map(({ signature }) => signature))],
     trigger,
     isTriggerConfirmed,
-    strip: strip.join(''),
-    reason: reasonOf(standing, { example, obstacle }) + (since ? ` It began to show at ${since}.` : ''),
+    strip: stripOf(standing, jobs),
+    reason: reasonOf(standing, { example, obstacle }) + (since ? ` That began at ${since}.` : ''),
     sentences: sightings.findLast(each => each.bug.sentences.length > 0)?.bug.sentences ?? [],
     details: example ? detailsOf(example) : [],
     ...withoutUndefined({
@@ -63,24 +56,15 @@ export function rowOf(standing: BugStanding, { seen, jobs, states }: Evidence): 
       first: first && nightOfJob(first.job),
       last: last && nightOfJob(last.job),
       run: example?.run.path,
-      incident: example?.partOf?.incident,
-      leads: example?.partOf?.leads,
-      next: nextStep(standing, example, good),
+      incident,
+      leads,
+      next: nextStep(standing, example, range),
     }),
   };
 }
 
 export function nightOfJob({ night, build }: NightJob): Overview['nights'][number] {
   return { night, ...commitSchema.parse(build) };
-}
-
-/** None if the bug came with uncommitted changes. */
-function lastGoodCommit(before: readonly NightJob[], arrival: NightJob | undefined): string | undefined {
-  const { commit: bad, isDirty } = arrival?.build ?? {};
-  const commits = before.flatMap(({ build }) => build.commit ?? []);
-  if (bad === undefined || (isDirty && commits.at(-1) === bad)) return undefined;
-  const good = commits.findLast(commit => commit !== bad);
-  return good && shortCommit(good);
 }
 
 function reasonOf(
@@ -125,19 +109,20 @@ function detailsOf({ partOf, plan, run }: Sighting): readonly string[] {
   ];
 }
 
-function nextStep(standing: BugStanding, example: Sighting | undefined, good: string | undefined): BugRow['next'] {
-  const { bug, status, isFailing, arrival } = standing;
+function nextStep(standing: BugStanding, example: Sighting | undefined, range: ReturnType<typeof commitRange>): BugRow['next'] {
+  const { bug, status, isFailing } = standing;
   const name = bug.file?.name ?? (example && shownPath(example.run.path));
   if (name === undefined || (status === 'fixed' && bug.file?.isClosed !== false)) return undefined;
   if (status === 'fixed') return { label: 'Close it', command: ordealCommand('close', name) };
-  if (good !== undefined && status !== 'worse' && (isFailing || bug.file)) {
-    const bad = shortCommit(arrival?.build.commit ?? '');
-    return { label: 'Find the commit', command: ordealCommand('bisect', name, '--good', good, '--bad', bad) };
+  if (range && (isFailing || bug.file)) {
+    const finding = !bug.file && example?.run.findings[1] ? example.signature : undefined;
+    const command = withFlags(ordealCommand('bisect', name, ...(status === 'worse' ? ['--worse'] : [])), { finding, ...range });
+    return { label: 'Find the commit', command };
   }
   if (isFailing && !bug.file && !example?.partOf?.isGuess)
     return { label: 'Find its cause and accept it', command: acceptCommand(name) };
   if (example?.plan) return { label: 'Run it again', command: example.plan.command };
-  return bug.file && { label: 'Check a fix', command: ordealCommand('close', name) };
+  return bug.file && { label: 'After a fix', command: ordealCommand('close', name) };
 }
 
 /** The paths in its plan may be those of another machine, so it runs on the store of its configuration. */

@@ -21,6 +21,7 @@ import { imageButtons } from './image-buttons.ts';
 import { incidentLine } from './incident.ts';
 import { otherCases } from './others.ts';
 import { commitInWords } from '../../../../base/commit.ts';
+import { distinctTitle } from '../../../../base/fingerprint.ts';
 
 export function finding(context: Context): HTMLElement {
   const { report, state } = context;
@@ -69,7 +70,8 @@ function contentOf(context: Context, width: number): readonly (Element | null)[]
   const shown = shownCase(context);
   const isKnown = shown && (!isNew(shown.finding) || report.data.verdict.verdict === 'pass');
   const title = shown && `${isKnown ? 'Known: ' : ''}${shown.finding.title}`;
-  const heading = element('h1', {}, showForeign(title ?? report.data.verdict.title, 300));
+  const [crash] = report.data.run?.facts.crashes ?? [];
+  const heading = element('h1', {}, showForeign(title ?? distinctTitle({ ...report.data.verdict, fingerprint: crash?.fingerprint }), 300));
   if (!shown) return [heading];
   const picture = width === 0 ? null : casePicture(context, shown, width);
   return [heading, sentence(shown.sentences.join('\n'), report.operations.length), claims(shown), picture];
