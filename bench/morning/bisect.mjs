@@ -3,7 +3,7 @@
  * Each trial has another culprit, and a commit that does not build where the search begins.
  */
 import { mkdirSync } from 'node:fs';
-import { join } from 'node:path';
+import { join, resolve } from 'node:path';
 import { repository } from './repository.mjs';
 
 const culprits = [1, 4, 7, 10, 13, 18, 21, 24, 27, 30];
@@ -22,10 +22,13 @@ for (const culprit of culprits) {
     write('build.sh', `exit ${Number(at === broken)}`);
     return commit(`Change ${at}`);
   });
-  for (let run = 0; run < 50; run++) if (ordeal('run --fault ./pause.yaml --time-limit 1500ms').status === 1) break;
-  ordeal('accept --name crash --jobs 3');
+  const bugs = `--known-bugs ${resolve(process.argv[2], String(culprits[0]), 'ordeal-bugs')}`;
+  if (culprit === culprits[0]) {
+    for (let run = 0; run < 50; run++) if (ordeal('run --fault ./pause.yaml --time-limit 1500ms').status === 1) break;
+    console.log(ordeal('accept --name crash --jobs 3').stdout);
+  }
   const began = performance.now();
-  const { stdout, stderr } = ordeal(`bisect crash --good ${commits[0]} --build sh<build.sh --jobs 3 --json`);
+  const { stdout, stderr } = ordeal(`bisect crash ordeal.yaml ${bugs} --good ${commits[0]} --build sh<build.sh --jobs 3 --json`);
   write('bisect.log', stderr);
   const { suspects, confidence, tested } = JSON.parse(stdout);
   found += Number(suspects.join() === commits[culprit]);

@@ -30,6 +30,8 @@ export class Retries {
   async take(outcome: CaseOutcome, { wasStarved }: { readonly wasStarved: boolean }): Promise<Retry | null> {
     const { sameHistoryAs, wrapUp, noRetryAfter } = this.each;
     if (sameHistoryAs !== null) return null;
+    // An experiment counts how often a known bug shows, so no second attempt may replace a sighting.
+    if (this.each.planned.skipsControls && outcome.waived.some(({ isTimeDependent }) => !isTimeDependent)) return null;
     const failed = this.left.harness > 0 ? await this.endedByErrors(outcome) : [];
     const starved = everyOutcome(outcome).filter(({ end, seconds, retry, directory }) => {
       const isSlowStart = end === 'not-started' && seconds > slowStartSeconds && wasStarved;
