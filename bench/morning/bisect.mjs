@@ -28,7 +28,9 @@ for (const culprit of culprits) {
     console.log(ordeal('accept --name crash --jobs 3').stdout);
   }
   const began = performance.now();
-  const { stdout, stderr } = ordeal(`bisect crash ordeal.yaml ${bugs} --good ${commits[0]} --build sh<build.sh --jobs 3 --json`);
+  const { stdout, stderr } = ordeal(
+    `bisect crash ordeal.yaml ${bugs} --good ${commits[0]} --build sh<build.sh --jobs 3 --json`,
+  );
   write('bisect.log', stderr);
   const { suspects, confidence, tested } = JSON.parse(stdout);
   found += Number(suspects.join() === commits[culprit]);

@@ -7,7 +7,8 @@ import { entriesOfType, type Journal } from '../journal/schema.ts';
 
 /** An audit has these rows below its matrix. */
 export function bugsText({ overview, summary }: CallResult, width: number): string {
-  const lines = overview && !summary ? [...overview.notes, ...(hasPast(overview) ? bugLines(overview, width) : [])] : [];
+  const lines =
+    overview && !summary ? [...overview.notes, ...(hasPast(overview) ? bugLines(overview, width) : [])] : [];
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
 }
 

@@ -111,11 +111,7 @@ function shows({ record }: CaseOutcome, cause: Cause, mustBeWorse = false): bool
 }
 
 /** Without a fingerprint, only a control tells the bug from another with its symptom. */
-async function whyAnotherBug(
-  planned: PlannedRun,
-  cause: Cause,
-  options: Options,
-): Promise<string | null> {
+async function whyAnotherBug(planned: PlannedRun, cause: Cause, options: Options): Promise<string | null> {
   if (cause.fingerprint || cause.trigger.length === 0) return null;
   const control = await runExperiment({ ...planned, plan: withoutTrigger(planned, cause.trigger) }, options);
   if (!control) return 'its control was stopped';

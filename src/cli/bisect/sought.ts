@@ -38,7 +38,10 @@ export interface Choice {
   readonly worse?: boolean;
 }
 
-export async function soughtBug({ bug, target }: { readonly bug: string; readonly target: string | undefined }, { knownBugs, finding, worse = false }: Choice): Promise<Sought> {
+export async function soughtBug(
+  { bug, target }: { readonly bug: string; readonly target: string | undefined },
+  { knownBugs, finding, worse = false }: Choice,
+): Promise<Sought> {
   const name = basename(bug).replace(/\.ya?ml$/i, '');
   const isRun = existsSync(bug) && statSync(bug).isDirectory();
   const folder =

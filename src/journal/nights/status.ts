@@ -79,7 +79,8 @@ function heirsOf(
 ): readonly { readonly heir: TrackedBug; readonly since: string | undefined }[] {
   if (!seenIn) return [];
   const wasThere = (kind: string): boolean =>
-    seenIn.kinds.includes(kind) || (kind === 'kill' && seenIn.families.some(each => ['crash', 'power-loss'].includes(each)));
+    seenIn.kinds.includes(kind) ||
+    (kind === 'kill' && seenIn.families.some(each => ['crash', 'power-loss'].includes(each)));
   return bugs
     .filter(({ file }) =>
       file?.causes.some(each => looksLike(each, { symptom, fingerprint }) && each.trigger.every(wasThere)),
@@ -107,7 +108,10 @@ function standingOf(bug: TrackedBug, nights: readonly Night[]): BugStanding {
     status: alarm ?? statusOf(bug, nights.slice(start), hasReturned),
     isFailing: alarm !== undefined || states.includes('failing'),
     nights,
-    arrival: nights.slice(alarm === 'worse' ? worseFrom : start).flat().find(({ seen }) => seen > 0)?.job,
+    arrival: nights
+      .slice(alarm === 'worse' ? worseFrom : start)
+      .flat()
+      .find(({ seen }) => seen > 0)?.job,
   };
 }
 

@@ -21,7 +21,9 @@ export function shortId(...parts: readonly unknown[]): string {
 
 /** Without what changes from build to build: flags, tags, digests, versions and the folders of absolute paths. */
 export function lastingName(system: string): string {
-  return system.replace(/(?<=[./]\S+|^\S+(?= --)) -.*/, '').replaceAll(/ (version|image)=\S+|(@sha256)?:[^\s/]+(?!\S)|(?<!\S)\/\S*\//g, '');
+  return system
+    .replace(/(?<=[./]\S+|^\S+(?= --)) -.*/, '')
+    .replaceAll(/ (version|image)=\S+|(@sha256)?:[^\s/]+(?!\S)|(?<!\S)\/\S*\//g, '');
 }
 
 export interface Seen extends Pick<Traits, 'system' | 'fingerprint'> {
@@ -43,7 +45,9 @@ export function recognise(bugs: readonly TrackedBug[], seen: Seen, needsFault: b
 }
 
 function follows(faults: readonly FaultNames[], families: readonly string[]): boolean {
-  return faults.some(fault => families.includes(fault.family) || (families.includes('crash') && isTrigger('kill', fault)));
+  return faults.some(
+    fault => families.includes(fault.family) || (families.includes('crash') && isTrigger('kill', fault)),
+  );
 }
 
 /** Few faults that explain all sightings, each of which is given by the faults before it. */

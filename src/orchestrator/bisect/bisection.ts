@@ -6,6 +6,7 @@
  */
 import { sum } from '../../base/sum.ts';
 import type { Worktree } from '../../runtime/git/worktree.ts';
+import { cleanRunsNeeded } from '../../verdict/fixed.ts';
 
 export interface Tally {
   readonly shown: number;
@@ -23,27 +24,27 @@ export type Ends = Readonly<Record<'good' | 'bad', string>>;
 
 export const wantedConfidence = 0.99;
 /** How likely the runs may be to miss the bug. */
-const missChances = { badEnd: 0.002, goodEnd: 0.05, search: 0.15, confirmation: 0.3 };
-const sightingsForRate = 3;
+const missChances = { goodEnd: 0.05, search: 0.2, confirmation: 0.3 };
+const sightingsForRate = 5;
 const mostRuns = 200;
-/** A rate from another machine counts as so many runs at most. */
-const priorRuns = 10;
+/** A few lucky runs must not make a bug look frequent. */
+const prior: Tally = { shown: 0, clean: 1 };
 
 export class Bisection {
   private readonly tallies = new Map<string, Tally>();
   private readonly history: Pick<Worktree, 'between' | 'next'>;
   private readonly ends: Ends;
-  private readonly prior: Tally;
+  /** The rate on file may be that of another machine, so it decides only how long the bad end is tried. */
+  private readonly patience: number;
   private readonly ancestors = new Map<string, ReadonlySet<string>>();
   /** The oldest commit that is known to have the bug. */
   private bad: string;
 
-  constructor(history: Bisection['history'], ends: Ends, { failed, runs }: Record<'failed' | 'runs', number>) {
-    const weight = Math.min(1, priorRuns / runs);
+  constructor(history: Bisection['history'], ends: Ends, rate: Record<'failed' | 'runs', number>) {
     this.history = history;
     this.ends = ends;
     this.bad = ends.bad;
-    this.prior = { shown: weight * failed, clean: weight * (runs - failed) };
+    this.patience = Math.max(20, 2 * cleanRunsNeeded(rate));
   }
 
   tallyOf(commit: string): Tally {
@@ -67,7 +68,7 @@ export class Bisection {
   next(): Trial | null {
     const { ends } = this;
     if (!this.tallies.has(ends.bad))
-      return { commit: ends.bad, shown: sightingsForRate, clean: Math.max(20, this.runsFor(missChances.badEnd)) };
+      return { commit: ends.bad, shown: sightingsForRate, clean: this.patience };
     if (this.doubtfulEnd() === 'bad') return null;
     if (!this.tallies.has(ends.good)) return { commit: ends.good, shown: 1, clean: this.runsFor(missChances.goodEnd) };
     if (this.doubtfulEnd()) return null;
@@ -127,7 +128,7 @@ export class Bisection {
   /** The rate is itself uncertain, so each clean run makes the next more likely (Laplace's rule of succession). */
   private missChance(runs: number): number {
     const affected = [...this.tallies].filter(([commit]) => this.within(commit).has(this.bad));
-    const tallies = [this.prior, ...affected.map(([, tally]) => tally)];
+    const tallies = [prior, ...affected.map(([, tally]) => tally)];
     const [shown, clean] = [sum(tallies.map(each => each.shown)), sum(tallies.map(each => each.clean))];
     let chance = 1;
     for (let run = 1; run <= runs; run++) chance *= (clean + run) / (shown + clean + run + 1);

@@ -4,7 +4,15 @@ import { present } from '../../base/assert.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { symptomOf } from '../../diagnosis/signature.ts';
 import type { BugResult, NightJob, Nights, TrackedBug } from '../../journal/nights/schema.ts';
-import { commonFaults, lastingName, recognise, resultOfReplays, type Traits, trackFile, trackFinding } from '../../journal/nights/track.ts';
+import {
+  commonFaults,
+  lastingName,
+  recognise,
+  resultOfReplays,
+  type Traits,
+  trackFile,
+  trackFinding,
+} from '../../journal/nights/track.ts';
 import { auditNemesis } from '../../verdict/quarantine.ts';
 import { recognisable } from '../../journal/nights/status.ts';
 import { isJudged } from '../many-runs/cells.ts';
@@ -31,10 +39,20 @@ export function enterJob(nights: Nights, job: NightJob, facts: JobFacts): Readon
   const bySystem = groupBy(runs, ({ about }) => lastingName(about.system));
   const candidates = recognisable(nights);
   for (const finding of groupBy(others, each => each.partOf ?? `${each.run.about.system} ${each.signature}`).values()) {
-    const { system, fingerprint, symptoms: [symptom = ''], seenIn } = traitsOf(finding);
-    const needsFault = !seenIn.families.includes('none') && (bySystem.get(system) ?? []).some(run => run.verdict === 'pass' && run.faults?.begun === 0);
+    const {
+      system,
+      fingerprint,
+      symptoms: [symptom = ''],
+      seenIn,
+    } = traitsOf(finding);
+    const needsFault =
+      !seenIn.families.includes('none') &&
+      (bySystem.get(system) ?? []).some(run => run.verdict === 'pass' && run.faults?.begun === 0);
     const free = candidates.filter(bug => !sightings.has(bug));
-    const parts = groupBy(finding, each => recognise(free, { system, fingerprint, symptom, after: faultsBefore(each) }, needsFault)[0]);
+    const parts = groupBy(
+      finding,
+      each => recognise(free, { system, fingerprint, symptom, after: faultsBefore(each) }, needsFault)[0],
+    );
     for (const [known, same] of parts) {
       // What the job says of the whole finding does not hold for a part.
       const own = parts.size === 1 ? same : same.map(each => ({ ...each, partOf: undefined }));
@@ -49,10 +67,17 @@ export function enterJob(nights: Nights, job: NightJob, facts: JobFacts): Readon
 }
 
 export function testedBy(runs: readonly ReadRun[]): NightJob['tested'] {
-  return Array.from(groupBy(runs.filter(isJudged), ({ about }) => lastingName(about.system)), ([system, own]) => {
-    const others = own.flatMap(({ alongside = [] }) => alongside.flatMap(({ scope }) => scope?.workload ?? []));
-    return { system, workloads: [...new Set([...own.map(workloadOf), ...others])], kinds: [...new Set(own.flatMap(effectiveKinds))] };
-  });
+  return Array.from(
+    groupBy(runs.filter(isJudged), ({ about }) => lastingName(about.system)),
+    ([system, own]) => {
+      const others = own.flatMap(({ alongside = [] }) => alongside.flatMap(({ scope }) => scope?.workload ?? []));
+      return {
+        system,
+        workloads: [...new Set([...own.map(workloadOf), ...others])],
+        kinds: [...new Set(own.flatMap(effectiveKinds))],
+      };
+    },
+  );
 }
 
 function effectiveKinds({ tested }: ReadRun): readonly string[] {
@@ -121,7 +146,10 @@ function wouldHaveShown({ seenIn, trigger, symptoms }: TrackedBug, run: ReadRun)
   if (!setups.includes(setupOf(run)) || run.findings.some(each => symptomIn(run, each) === symptoms[0])) return false;
   if (setupOf(run) !== auditNemesis) return run.decidedCheckers.includes(checker);
   const passed = [run.verdict === 'pass' ? run.tested : undefined, ...(run.alongside ?? [])];
-  return passed.some(each => workloads.includes(each?.scope?.workload ?? '')) && trigger.every(kind => effectiveKinds(run).includes(kind));
+  return (
+    passed.some(each => workloads.includes(each?.scope?.workload ?? '')) &&
+    trigger.every(kind => effectiveKinds(run).includes(kind))
+  );
 }
 
 function symptomIn(run: ReadRun, { signature }: ReadFinding): string {

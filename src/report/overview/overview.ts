@@ -45,7 +45,9 @@ export function overviewOf(
   const today = Array.from(groupBy(onFile, ({ name }) => name).values(), own => trackFile(nights, own, onFile));
   const systems = new Set(telling.flatMap(({ runs }) => runs.map(({ about }) => lastingName(about.system))));
   const current = nights.bugs.filter(bug =>
-    bug.file ? today.includes(bug) || latest.some(({ id }) => bug.results[id]) : isNamed === true || systems.has(bug.system),
+    bug.file
+      ? today.includes(bug) || latest.some(({ id }) => bug.results[id])
+      : isNamed === true || systems.has(bug.system),
   );
   const states = latest.flatMap(job => facts.get(job)?.states ?? []);
   const rows = bugStandings(current, jobs)

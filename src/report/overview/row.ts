@@ -109,14 +109,21 @@ function detailsOf({ partOf, plan, run }: Sighting): readonly string[] {
   ];
 }
 
-function nextStep(standing: BugStanding, example: Sighting | undefined, range: ReturnType<typeof commitRange>): BugRow['next'] {
+function nextStep(
+  standing: BugStanding,
+  example: Sighting | undefined,
+  range: ReturnType<typeof commitRange>,
+): BugRow['next'] {
   const { bug, status, isFailing } = standing;
   const name = bug.file?.name ?? (example && shownPath(example.run.path));
   if (name === undefined || (status === 'fixed' && bug.file?.isClosed !== false)) return undefined;
   if (status === 'fixed') return { label: 'Close it', command: ordealCommand('close', name) };
   if (range && (isFailing || bug.file)) {
     const finding = !bug.file && example?.run.findings[1] ? example.signature : undefined;
-    const command = withFlags(ordealCommand('bisect', name, ...(status === 'worse' ? ['--worse'] : [])), { finding, ...range });
+    const command = withFlags(ordealCommand('bisect', name, ...(status === 'worse' ? ['--worse'] : [])), {
+      finding,
+      ...range,
+    });
     return { label: 'Find the commit', command };
   }
   if (isFailing && !bug.file && !example?.partOf?.isGuess)

@@ -77,16 +77,16 @@ test('the terminal shows findings, runs that did not pass, and at the end what i
     10 runs in 3 nights, 9.0 h tested: 3 fail (1 planted), 1 unfinished, 6 pass
 
     bugs
+    · not seen  Stale reads on toy with stale-read
+                ·■□ 20 Nov
+                Absent from 1 later run that could have shown it.
+    · not seen  Acknowledged writes were lost on redis-sentinel
+                ■□□ 19 Nov
+                Absent from 2 later runs that could have shown it.
     ✗ new       Stale reads on redis-sentinel
                 □□■ 21 Nov
                 Seen in 1 run, and not accepted.
                 npx ordeal accept runs/2026-11-22T01:00-i
-    · not seen  Acknowledged writes were lost on redis-sentinel
-                ■□□ 19 Nov
-                Absent from 2 later runs that could have shown it.
-    · not seen  Stale reads on toy with stale-read
-                ·■□ 20 Nov
-                Absent from 1 later run that could have shown it.
 
     not passed in the latest nightly run
       1… 1✓  etcd, lin-kv, kill-one: no verdict.json: the run was killed, or is still in progress

@@ -71,7 +71,11 @@ function contentOf(context: Context, width: number): readonly (Element | null)[]
   const isKnown = shown && (!isNew(shown.finding) || report.data.verdict.verdict === 'pass');
   const title = shown && `${isKnown ? 'Known: ' : ''}${shown.finding.title}`;
   const [crash] = report.data.run?.facts.crashes ?? [];
-  const heading = element('h1', {}, showForeign(title ?? distinctTitle({ ...report.data.verdict, fingerprint: crash?.fingerprint }), 300));
+  const heading = element(
+    'h1',
+    {},
+    showForeign(title ?? distinctTitle({ ...report.data.verdict, fingerprint: crash?.fingerprint }), 300),
+  );
   if (!shown) return [heading];
   const picture = width === 0 ? null : casePicture(context, shown, width);
   return [heading, sentence(shown.sentences.join('\n'), report.operations.length), claims(shown), picture];
