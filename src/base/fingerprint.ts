@@ -8,7 +8,7 @@
 export interface Fingerprint {
   /** `code 2` or `SIGSEGV`. Missing for a child process, whose exit only its parent sees. */
   readonly exit?: string;
-  /** The error of a crash, with `#` for each variable part. */
+  /** The error of a crash, with `#` for each value, and `<*>` for words that varied between replays. */
   readonly message?: string;
   /** The store's innermost functions in the stack trace of a crash. */
   readonly frames?: readonly string[];
@@ -27,8 +27,15 @@ type Pair = Record<'known' | 'seen', Fingerprint | undefined>;
 export function matchesFingerprint({ known = {}, seen = {} }: Pair): boolean {
   const hasLost = known.lost?.every(call => seen.lost?.includes(call)) ?? seen.lost === undefined;
   const hasHeld = known.held?.some(name => seen.held?.includes(name)) ?? true;
-  const common = commonCrash(known, seen);
-  return hasLost && hasHeld && common !== null && common.message === known.message;
+  const isSamePlace = crashKey({ ...known, message: '' }) === crashKey({ ...seen, message: '' });
+  return hasLost && hasHeld && isSamePlace && patternOf(known.message).test(seen.message ?? '');
+}
+
+const anyWords = '<*>';
+
+function patternOf(message = ''): RegExp {
+  const parts = message.split(anyWords).map(part => part.trim().replace(/[^\w\s]/g, String.raw`\$&`));
+  return new RegExp(`^${parts.join('.*')}$`);
 }
 
 /**
@@ -36,26 +43,29 @@ export function matchesFingerprint({ known = {}, seen = {} }: Pair): boolean {
  * Plain words cannot be told from data by their form, so only this shows that they vary.
  */
 export function commonFingerprint({ known = {}, seen = {} }: Pair): Fingerprint | null {
-  const crash = commonCrash(known, seen);
   const lost = known.lost?.filter(call => seen.lost?.includes(call));
-  const common = crash && { ...crash, ...(lost && { lost }) };
-  return common && lost?.length !== 0 && matchesFingerprint({ known: common, seen }) ? common : null;
+  const message = commonMessage(known, seen.message);
+  const common = { ...known, ...(message && { message }), ...(lost && { lost }) };
+  return lost?.length !== 0 && matchesFingerprint({ known: common, seen }) ? common : null;
 }
 
-/** The first word names the error, and the condition of an assertion is source code, so neither varies. */
-function commonCrash(known: Fingerprint, seen: Fingerprint): Fingerprint | null {
-  if (crashKey(known) === crashKey(seen)) return known;
-  const isSamePlace = crashKey({ ...known, message: '' }) === crashKey({ ...seen, message: '' });
-  if (!isSamePlace || !known.message || !seen.message || /^assertion failed: /i.test(known.message)) return null;
-  const word = /[\p{L}#_-]+/gu;
-  if (known.message.replace(word, '#') !== seen.message.replace(word, '#')) return null;
-  const theirs = seen.message.match(word) ?? [];
-  let at = 0;
-  const message = known.message.replace(word, own => (own === theirs[at++] ? own : '#'));
-  const kept = message.match(word)?.filter(each => each !== '#') ?? [];
-  const [first, ...others] = theirs.filter(each => each !== '#');
-  const isMostlyKept = known.frames ? 2 * kept.length > others.length : 3 * kept.length >= 2 * (others.length + 1);
-  return isMostlyKept && kept[0] === first ? { ...known, message } : null;
+/** Most words must stay. The type of an error and the condition of an assertion are source code, so neither varies. */
+function commonMessage({ message = '', frames }: Fingerprint, other = ''): string {
+  if (patternOf(message).test(other) || /^assertion failed: /i.test(message)) return message;
+  const [ours, theirs] = [message.split(' '), other.split(' ')];
+  const words: string[] = [];
+  let from = 0;
+  for (const word of ours) {
+    const at = theirs.indexOf(word, from);
+    if (at !== from && words.at(-1) !== anyWords) words.push(anyWords);
+    if (at < 0) continue;
+    words.push(word);
+    from = at + 1;
+  }
+  if (from < theirs.length && words.at(-1) !== anyWords) words.push(anyWords);
+  const kept = words.filter(word => word !== anyWords).length / Math.min(ours.length, theirs.length);
+  const isOtherType = words[0] === anyWords && /(Error|Exception):$/.test(ours[0] ?? '');
+  return kept > (frames ? 0.5 : 0.65) && !isOtherType ? words.join(' ') : message;
 }
 
 /**

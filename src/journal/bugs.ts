@@ -105,9 +105,14 @@ function isReplay({ plan }: ListedBug, { role, replayOf }: Execution): boolean {
   return role === 'bug' && replayOf === plan;
 }
 
-/** Each of its faults took effect, and it showed nothing. Another known bug might have hidden this one. */
+/** Each of its faults took effect, and it showed nothing. Another known bug might have hidden this one, unless the run survived it. */
 function isClean({ result, planned, violations, isCutShort }: Execution): boolean {
-  return result.verdict === 'pass' && !isCutShort && violations.length === 0 && planned.every(({ error }) => !error);
+  return (
+    result.verdict === 'pass' &&
+    !isCutShort &&
+    violations.every(({ isSurvived }) => isSurvived) &&
+    planned.every(({ error }) => !error)
+  );
 }
 
 function whyNotReplayed({ obstacle }: ListedBug, last: Execution | undefined): string {

@@ -159,6 +159,7 @@ function sightingOf(problem: ViolationProblem, status: Sighting['status'], recor
     ...(crashKey(fingerprint) && { sentences: [...problem.messages] }),
     status,
     ...(problem.bug && { bug: problem.bug.name, bugState: problem.bug.state }),
+    ...(problem.isSurvived && { isSurvived: true }),
     guarantee: guaranteeOf(id),
     isWrongResponse: violations.some(({ name }) => name === id && !dependsOnTime(name)),
     after: possible.map(({ kind, family }) => ({ kind, family })),

@@ -64,6 +64,7 @@ const sighting = z.object({
   /** The bug on file that it resembles; see `BugMark`. A known one has the status `quarantined`. */
   bug: text.optional(),
   bugState: z.enum(markStates).optional(),
+  isSurvived: z.boolean().optional(),
   guarantee,
   /** False for a crash or a missed deadline. */
   isWrongResponse: z.boolean(),

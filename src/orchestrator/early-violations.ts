@@ -67,6 +67,19 @@ export async function earlyViolations(
   return dated;
 }
 
+/** Reports tell the first case of a finding, which must not be one that a later fault explains. */
+export function withEarlyCasesFirst(
+  { diagnosis, faults }: Judgement,
+  dated: ReadonlyMap<string, readonly string[]>,
+): Judgement['diagnosis'] {
+  const findings = diagnosis.findings.map((finding): Finding => {
+    const later = faults.filter(({ fault }) => dated.get(finding.signature)?.includes(actualKind(fault)) === false);
+    const early = finding.cases.find(each => !later.some(({ fault }) => fault.id === each.faults[0]));
+    return early ? { ...finding, cases: [early, ...finding.cases.filter(each => each !== early)] } : finding;
+  });
+  return { ...diagnosis, findings };
+}
+
 async function* linesBefore(index: number, file: string): AsyncGenerator<string> {
   const input = createReadStream(file);
   // The first line is the header.

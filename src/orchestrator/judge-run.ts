@@ -31,7 +31,7 @@ import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { isCrashToBlame, observedState, withoutFailedControl } from './crash-state-blame.ts';
 import type { FaultWindow } from '../history/history.ts';
 import { functionScope } from './declared-functions.ts';
-import { earlyViolations } from './early-violations.ts';
+import { earlyViolations, withEarlyCasesFirst } from './early-violations.ts';
 import { observationsOf } from './observations.ts';
 import { scopeOf } from './run-scope.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
@@ -118,7 +118,10 @@ export async function judgeRun(
     const judgement = {
       ...judged,
       results,
-      diagnosis: withQuarantine(judged.diagnosis, policy, verdict.cause, [...blocking, ...waived]),
+      diagnosis: withQuarantine(withEarlyCasesFirst(judged, faultsBefore), policy, verdict.cause, [
+        ...blocking,
+        ...waived,
+      ]),
     };
     const errors = error ? [error.message, ...facts.errors] : facts.errors;
     return { facts: { ...facts, errors }, judgement, verdict, record, decision, error };

@@ -135,7 +135,7 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
       signal,
       directory,
     });
-    const survives: RunOptions['survives'] = ({ fingerprint }) => isUnavoidableCrash(policy, fingerprint);
+    const survives: RunOptions['survives'] = fingerprint => isUnavoidableCrash(policy, fingerprint);
     const onOpened: RunOptions['onOpened'] = open => evidence.retain(open);
     const workMeter = planned.isExploratory ? new WorkMeter() : undefined;
     recorded = await supervision.recorded(run({ ...supervision.options, survives, onOpened, workMeter }));

@@ -6,12 +6,12 @@ import type { EarlierData } from './mix/earlier-data.ts';
 import type { Participant } from './mix/barrier.ts';
 import type { PlannedRun } from './plan.ts';
 import type { RunDirectory } from './run-directory.ts';
-import type { Crash } from '../runtime/crashes/crash.ts';
 import type { WorkMeter } from './work-meter.ts';
+import type { Fingerprint } from '../base/fingerprint.ts';
 
 export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   /** Whether the run goes on after this crash, with its node restarted. @default it ends */
-  readonly survives?: (crash: Crash) => boolean;
+  readonly survives?: (crash: Fingerprint) => boolean;
   readonly directory: RunDirectory;
   readonly clock: Clock;
   /** For a history that begins with a copy of another: the wall time at its zero. @default now */

@@ -170,10 +170,10 @@ export interface ProcessState {
 
 /** Control over the store's own process on a node. Every call is idempotent: killing a dead process is not an error. */
 export interface ProcessControl {
-  /** From now on, a node is restarted after such a crash, which `Cluster.crashes` lists but `Cluster.crashed` does not announce. */
-  readonly survive?: (isKnown: (crash: Crash) => boolean) => void;
   /** How often nodes were started again since the last call. */
   readonly takeRestarts?: () => number;
+  /** Until the result is called, a node is restarted after such a crash, which `Cluster.crashed` then does not announce. */
+  readonly survive?: (isKnown: (fingerprint: Crash['fingerprint'], node: NodeName) => boolean) => () => void;
   /** Sends SIGKILL: whatever was only in memory is lost. */
   kill(node: NodeName): Promise<void>;
   /** Sends SIGTERM, and SIGKILL if the process still runs after the grace period. Needs the capability `terminate`. */

@@ -106,8 +106,12 @@ function crashesOf(facts: Partial<RunFacts>, run: { readonly workload: string })
     facts,
     lastFaults.map(({ id }) => id),
   );
-  return crashes.map(({ sentence, fingerprint }) => ({
-    ...crashOf(sentence, run, lastFaults),
+  // The words of its error may vary.
+  const restartsIn = (frame?: string): number =>
+    sum(crashes.map(({ fingerprint, restarts = 0 }) => (fingerprint.frames?.[0] === frame ? restarts : 0)));
+  return crashes.map(({ sentence, fingerprint, restarts }) => ({
+    ...crashOf(sentence, run, restarts ? [] : lastFaults),
+    ...(restarts && { isSurvived: true, extent: restartsIn(fingerprint.frames?.[0]) }),
     // Several faults may lead to one crash, so they are part of it only if it is silent.
     fingerprint: fingerprint.message || fingerprint.frames ? fingerprint : { ...fingerprint, ...circumstances },
   }));

@@ -76,6 +76,8 @@ export interface ViolationProblem {
   readonly messages: readonly string[];
   /** See `Finding`. */
   readonly extent?: number;
+  /** Set for a known crash after which the run went on. */
+  readonly isSurvived?: boolean;
   /** Set by the decision, and never stored. */
   readonly bug?: BugMark;
 }

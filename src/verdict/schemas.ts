@@ -19,6 +19,7 @@ const violation = {
   id: text,
   signature: text,
   extent: z.number().exactOptional(),
+  isSurvived: z.boolean().exactOptional(),
   aliases: texts,
   isTimeDependent: z.boolean(),
   faultsBefore: texts.exactOptional(),

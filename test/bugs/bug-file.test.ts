@@ -5,9 +5,11 @@ import { keepSecret } from '../../src/base/secrets/secrets.ts';
 import { parseBug } from '../../src/config/bugs/read-bug.ts';
 import { changedText } from '../../src/config/bugs/write-bug.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
-import { bugPlanOf } from '../../src/orchestrator/bugs/file-bug.ts';
+import { bugPlanOf, bugsOnFile, fileBug } from '../../src/orchestrator/bugs/file-bug.ts';
 import { storeName } from '../../src/run/bug-place.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
+import { matchesFingerprint } from '../../src/base/fingerprint.ts';
+import { Workplace } from '../promises/ordeal.ts';
 
 const evidence = {
   rate: { failed: 7, runs: 10 },
@@ -40,7 +42,12 @@ function expectSameExcuseOrLine(content: string) {
     return;
   }
   const { status, system, expires } = fields;
-  expect(bug).toMatchObject({ causes: fields.causes.map(({ plan: _, ...excuse }) => excuse), status, system, expires });
+  expect(bug).toMatchObject({
+    causes: fields.causes.map(({ plan: _plan, ...excuse }) => excuse),
+    status,
+    system,
+    expires,
+  });
 }
 
 test.each([
@@ -102,3 +109,22 @@ test.each(['python3 store', 'python3.12 -u src/store --fast', 'env A=b build/41/
     expect(storeName(makePlan({ bin }))).toBe('store');
   },
 );
+
+test('crashes that were accepted one by one excuse only themselves', () => {
+  const message = fc.array(fc.constantFrom('log', 'index', '#'), { minLength: 2, maxLength: 2 });
+  const crash = message.map(words => ({ message: `Error: the ${words.join(' ')} is missing`, frames: ['f'] }));
+  const plan = makePlan({ nemesis: ['none'] });
+  const property = fc.property(fc.tuple(crash, crash), crash, (accepted, seen) => {
+    using place = new Workplace();
+    const filing = { folder: place.out, system: 'store' };
+    for (const fingerprint of accepted) {
+      const cause = { trigger: ['kill'], symptoms: ['node-died'], fingerprint };
+      fileBug({ ...evidence, plan, cause, title: '', recent: [], companions: [] }, filing, {});
+    }
+    const causes = bugsOnFile(filing).flatMap(bug => bug.causes);
+    expect(causes.some(({ fingerprint: known }) => matchesFingerprint({ known, seen }))).toBe(
+      accepted.some(each => each.message === seen.message),
+    );
+  });
+  fc.assert(property, { numRuns: fuzzRuns(100, 20) });
+});

@@ -163,7 +163,7 @@ test('a large loss that also shows without the trigger is another bug, and not a
 
 test.each([
   ['lost-write', 300, 1, 'fail'],
-  ['lost-write', 300, 8, 'pass'],
+  ['lost-write', 300, 14, 'pass'],
   ['lost-write', 90, 1, 'pass'],
   ['wrong-refusal', 300, 1, 'pass'],
 ])(
@@ -221,8 +221,11 @@ test('a crash state is known only if it has lost every known call', () => {
 });
 
 test.each([
-  ['Error: no table users', 'Error: no table orders', 'Error: no table #'],
-  ['bad role leader in term #', 'bad role pre-candidate in term #', 'bad role # in term #'],
+  ['Error: no table users', 'Error: no table order items', 'Error: no table <*>'],
+  ['users: table is corrupt', 'orders: table is corrupt', '<*> table is corrupt'],
+  ['bad key #', 'bad key a.b', 'bad key <*>'],
+  ['Error: log index missing', 'Error: snapshot checksum missing', undefined],
+  ['bad role leader in term #', 'bad role pre-candidate in term #', 'bad role <*> in term #'],
   ['KeyError: no table', 'TypeError: no table', undefined],
   ['Error: lease expired', 'Error: index corrupt', undefined],
   ['Assertion failed: size > #', 'Assertion failed: term > #', undefined],
@@ -234,4 +237,10 @@ test.each([
   if (common)
     expect([known, seen].map(each => matchesFingerprint({ known: common, seen: each }))).toEqual([true, true]);
   expect(commonFingerprint({ known, seen: { ...seen, frames: ['g'] } })).toBeNull();
+});
+
+test('a cause that was measured under another load does not lift the limit of this one', () => {
+  const cause = { trigger: [], symptoms: ['stale-read'], extent: { 'stale-read': 10 } };
+  const policy = policyOf({}, { causes: [cause, { ...cause, hasOtherLoad: true }] });
+  expect(decide(recordOf('stale-read', { extent: 99 }), policy).got).toBe('fail');
 });

@@ -153,7 +153,13 @@ test.each([
   [['vacuous', 'pass'], startingWith('✓', '2', '18', '20', 'kept.json')],
 ] as const)('a fixed plan is called so only if a run has tested it: %j', async (verdicts, words) => {
   const [{ planned }, failure] = [await new MemoryStore().planned(), { ...known, clean: 2 }];
-  const runs = verdicts.map(got => ({ got, verdict: { reasons: ['no read'] }, blocking: [], waived: [] }));
+  const runs = verdicts.map(got => ({
+    got,
+    verdict: { reasons: ['no read'] },
+    blocking: [],
+    waived: [],
+    observed: [],
+  }));
   expect(withSnapshot(conclude({ file: 'kept.json', planned, failure }, runs, expect.unreachable))).toEqual(words);
 });
 

@@ -116,10 +116,17 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
   test('a run goes on after a known crash that needs no fault, whatever name its error has', async () => {
     using project = await withKnown('crash-often');
     expect(project.bugs()).toMatchObject([
-      { causes: [{ trigger: [], fingerprint: { message: 'LookupError: no table #' } }] },
+      { causes: [{ trigger: [], fingerprint: { message: 'LookupError: no table <*>' } }] },
     ]);
     expect((await project.gate(0, 'crash-often')).bugs).toMatchObject([{ state: 'known' }]);
-    await project.gate(1, 'crash-often drop');
+    const calm = (exit: number, bugs: string, workload = 'write-once') => {
+      project.plant(`crash-often ${bugs}`);
+      return project.json(exit, `run --fault none --time-limit 3s -w ${workload}`);
+    };
+    await calm(1, 'tail');
+    expect((await project.accept()).map(({ name }) => name)).toEqual(['crash-in-serve', loss]);
+    // No control can omit these restarts, so only a read before the first one tells the losses apart.
+    await calm(1, 'tail drop', 'lin-kv');
   });
 
   test('the crash of a worker that is replaced can be accepted', async () => {

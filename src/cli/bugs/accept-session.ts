@@ -10,7 +10,7 @@ import { countOf, enumerate } from '../../base/text.ts';
 import { signalAfter, systemClock, wallTime } from '../../base/time.ts';
 import { planRun, withPlan } from '../../config/plan/plan-run.ts';
 import { isDay } from '../../config/quarantine.ts';
-import { causeInWords } from '../../diagnosis/known-bug.ts';
+import { causeInWords, type KnownBug } from '../../diagnosis/known-bug.ts';
 import { kindsIn, withoutTrigger } from '../../orchestrator/bugs/faults.ts';
 import { bugPlanOf, bugsOnFile, type Filed, fileBug, type Notes } from '../../orchestrator/bugs/file-bug.ts';
 import { type ExperimentOptions, findCause, type Measured, runExperiment } from '../../orchestrator/bugs/find-cause.ts';
@@ -29,6 +29,7 @@ import { type ShownPool, shownPool } from '../shown-pool.ts';
 import { temporaryFolder } from '../temporary-folder.ts';
 import { inOrder, kindsBefore, type Lead, leadsAt } from './failures.ts';
 import { replayOn, storesOf } from './todays-store.ts';
+import { crashKey } from '../../base/fingerprint.ts';
 
 export interface AcceptFlags extends Notes {
   /** In milliseconds. */
@@ -122,7 +123,7 @@ async function acceptOne(
   { shown, signal, timeIsUp, leftMs, recent }: Bench,
 ): Promise<{ readonly filed: Filed; readonly uncovered: readonly Lead[] } | null> {
   const { violation, filing } = lead;
-  const planned = await plannedOf(lead, flags.config);
+  const planned = { ...(await plannedOf(lead, flags.config)), savedBugs: survivedBugs(lead) };
   const uncovered: Lead[] = [];
   const options: ExperimentOptions = {
     pool: shown.pool,
@@ -153,9 +154,19 @@ async function acceptOne(
   return { filed, uncovered };
 }
 
+/** Experiments know no bugs, except for the crashes that would end them early. */
+function survivedBugs({ filing }: Lead): readonly KnownBug[] {
+  return bugsOnFile(filing).flatMap(({ name, title, status, causes: all }) => {
+    const causes = all
+      .filter(({ trigger, fingerprint }) => trigger.length === 0 && crashKey(fingerprint) !== '')
+      .map(({ trigger, symptoms, fingerprint = {} }) => ({ trigger, symptoms, fingerprint }));
+    return status === 'open' && causes.length > 0 ? { name, title, status, causes } : [];
+  });
+}
+
 async function plannedOf({ source, filing }: Lead, config: string | undefined): Promise<PlannedRun> {
   if (typeof source !== 'string') return source;
-  if (config === undefined) return { ...(await planRun({ plan: source })), savedQuarantine: [], savedBugs: [] };
+  if (config === undefined) return { ...(await planRun({ plan: source })), savedQuarantine: [] };
   const file = await readRequest(config, { over: {}, profile: undefined, names: filing.case ? [filing.case] : [] });
   const [store] = await storesOf(casesOrOnlyRun(file).map(({ request }) => request));
   const current = store ?? { request: file.request, base: await planRun(file.request) };

@@ -113,7 +113,11 @@ async function replayRegressions(regressions: readonly Regression[], context: Wo
     const isNews = !isRoutine(outcome.got) && !outcomes.get(replay)?.some(({ got }) => got === outcome.got);
     const isOwn = isSameRun(outcome.plan, replay.planned.plan);
     shown.write((isNews ? caseText(outcome) : '') + (isOwn ? context.onOutcome(outcome) : ''), stream);
-    if (outcome.end !== 'interrupted' && isOwn) outcomes.get(replay)?.push(outcome);
+    const [regression, own] = [regressions.find(each => each === replay), outcomes.get(replay)];
+    if (!regression || !own || !isOwn || outcome.end === 'interrupted') return;
+    own.push(outcome);
+    // A job that is killed keeps its counts.
+    conclude(regression, own, shown.notice);
   };
   await replayInTurns(plans, { pool: shown.pool, timeIsUp, onOutcome });
   for (const { each } of plans) {
@@ -131,7 +135,7 @@ export function conclude(
   const [first] = runs;
   if (!first) return `✗ skipped, the --for budget ran out: ${shownPath(file)}`;
   const failed = runs.filter(run => shows(run, before.signature));
-  const passed = runs.filter(run => run.isClean && !failed.includes(run)).length;
+  const passed = runs.filter(run => isClean(run) && !failed.includes(run)).length;
   const wasFixed = isFixed(before);
   // Runs of a version without the bug say nothing about its rate.
   const total = before.runs + failed.length + passed + (wasFixed ? 0 : before.clean);
@@ -156,4 +160,8 @@ export function conclude(
   return isFixed(now)
     ? `✓ ${wasFixed ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; previously found in ${rate}${end}`
     : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs needed to count as fixed${end}`;
+}
+
+function isClean({ got, waived, observed }: CaseOutcome): boolean {
+  return got === 'pass' && observed.length === 0 && waived.every(({ bug, isSurvived }) => !bug || isSurvived);
 }

@@ -26,6 +26,8 @@ import { shownPool } from '../shown-pool.ts';
 import { orRejection, replayOn, type Store, storesOf } from './todays-store.ts';
 import { planId, type Replay } from './evidence.ts';
 import { isFailure } from '../../verdict/verdict.ts';
+import { crashKey } from '../../base/fingerprint.ts';
+import { knownBugOf } from '../../journal/execution.ts';
 
 /** `mayInject` says which fault kinds a store may get that ordeal has not started. */
 export async function replaysOf(file: RunFile, mayInject: (kind: string) => boolean): Promise<readonly Replay[]> {
@@ -75,19 +77,21 @@ type Runnable = Pick<Replay, 'bug' | 'cause'> & { readonly planned: PlannedRun }
 export async function replayBugs(replays: readonly Replay[], budget: ReplayBudget, context: Context): Promise<void> {
   const { journal, signal } = context;
   const runnable = inTurn(replays, journal);
-  if (runnable.length === 0 || budget.ms <= 0) return;
-  using overtime = signalAfter(systemClock(), budget.ms * (1 + overtimeShare));
+  if (runnable.length === 0) return;
+  using overtime = signalAfter(systemClock(), Math.max(1, budget.ms) * (1 + overtimeShare));
   await using shown = shownPool({ ...context, bail: false, status: () => ['replaying the plans of known bugs'] });
   context.onShown(shown.notice);
   const plans = runnable.map((each): SavedPlan => {
     const { plan } = each.planned;
+    if (budget.isGate && isOwed(each, journal))
+      return { due: turns => 1 - turns, caseOf: () => caseOf(each, Infinity) };
     const leftMs = (): number => budget.ms - shown.elapsedMs();
     return {
       due: turns =>
         shortestMs(plan) > mainPhaseShare * leftMs() ? 0 : replaysDue(each, turns, { ...budget, journal }),
       caseOf(share) {
-        // Only the whole plan compares its extent, or shows that it is still fixed.
-        const isWhole = isUrgent(each, journal) && plan.timeLimitMs <= leftMs();
+        // Only the whole plan shows that it is still fixed.
+        const isWhole = each.bug.status === 'fixed' && plan.timeLimitMs <= leftMs();
         return caseOf(
           each,
           isWhole ? Infinity : mainPhaseShare * leftMs() * (budget.isGate ? share : 1),
@@ -103,20 +107,32 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
   });
 }
 
-/** It is fixed, or has excused a violation of this invocation. */
-function isUrgent({ bug }: Replay, journal: Journal): boolean {
-  const runs = entriesOfType(journal, 'run');
-  return bug.status === 'fixed' || runs.some(({ violations }) => violations.some(each => each.bug === bug.name));
+/** The bug has excused a violation whose extent no run could compare. Its replay is then a control, and runs whatever time is left. */
+function isOwed({ bug, cause }: Replay, journal: Journal): boolean {
+  const isSeen = entriesOfType(journal, 'run').some(({ violations }) =>
+    violations.some(each => knownBugOf(each) === bug.name),
+  );
+  return isSeen && crashKey(cause.fingerprint) === '' && !bug.causes.some(each => isCompared(bug, each, journal));
 }
 
-/** Urgent plans come first. The order within differs between invocations, so that none is always left out. */
+function isCompared({ name }: BugRecord, { plan }: MeasuredCause, journal: Journal): boolean {
+  return entriesOfType(journal, 'run').some(
+    ({ role, result, nodes, violations }) =>
+      (role === 'case' || role === 'control') &&
+      result.workload === plan.workload &&
+      nodes === plan.nodes &&
+      violations.some(({ bug }) => bug === name),
+  );
+}
+
+/** Fixed bugs come first. The order within differs between invocations, so that none is always left out. */
 function inTurn(replays: readonly Replay[], journal: Journal): readonly Runnable[] {
   const {
     shard: { index, count },
     startedAt,
   } = journal.header;
   const rankOf = (each: Replay): number =>
-    (isUrgent(each, journal) ? 0 : 1e6) + Random.fromSeed(`${startedAt} ${planId(each.cause)}`).integer(1, 1e6);
+    (each.bug.status === 'fixed' ? 0 : 1e6) + Random.fromSeed(`${startedAt} ${planId(each.cause)}`).integer(1, 1e6);
   return replays
     .filter((each, at): each is Runnable => typeof each.planned !== 'string' && at % count === index - 1)
     .toSorted((one, other) => rankOf(one) - rankOf(other));
@@ -127,17 +143,7 @@ function replaysDue(
   turns: number,
   { isGate, journal }: ReplayBudget & { readonly journal: Journal },
 ): number {
-  if (isGate) {
-    // A run of the same workload has compared its extent already.
-    const isCompared = entriesOfType(journal, 'run').some(
-      ({ role, result, nodes, violations }) =>
-        role === 'case' &&
-        result.workload === cause.plan.workload &&
-        nodes === cause.plan.nodes &&
-        violations.some(each => each.bug === bug.name),
-    );
-    return isCompared && bug.causes.length === 1 ? 0 : 1 - turns;
-  }
+  if (isGate) return bug.causes.length === 1 && isCompared(bug, cause, journal) ? 0 : 1 - turns;
   const listed = listedBugs([journal]).find(({ plan }) => plan === planId(cause));
   if (!listed) return 0;
   const { state, seen, replays, clean, needed } = stateOf(listed, runsInOrder([journal]));
@@ -149,7 +155,7 @@ function replaysDue(
   return (state === 'known' && seen >= replays && streak < Infinity ? streak : 1) - done;
 }
 
-function caseOf({ bug, cause, planned }: Runnable, atMostMs: number, overtime: AbortSignal): PooledCase {
+function caseOf({ bug, cause, planned }: Runnable, atMostMs: number, overtime?: AbortSignal): PooledCase {
   const plan = cutTo(planned.plan, atMostMs);
   return {
     name: bug.name,
@@ -159,7 +165,7 @@ function caseOf({ bug, cause, planned }: Runnable, atMostMs: number, overtime: A
     needsNewCluster: true,
     noRetryAfter: AbortSignal.abort(),
     // A bug that has returned makes its run wait for deadlines, so stopping a slow replay would hide it.
-    ...(bug.status === 'open' && { discard: overtime }),
+    ...(bug.status === 'open' && overtime && { discard: overtime }),
     purpose: { role: 'bug', replayOf: planId(cause), isPartial: plan !== planned.plan },
   };
 }

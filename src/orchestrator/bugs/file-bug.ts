@@ -1,13 +1,7 @@
 /** Puts a measured cause on file: in the file of the same bug, if there is one, and otherwise in a new file. */
 import { existsSync, renameSync } from 'node:fs';
 import { join } from 'node:path';
-import {
-  commonFingerprint,
-  crashKey,
-  describeFingerprint,
-  type Fingerprint,
-  matchesFingerprint,
-} from '../../base/fingerprint.ts';
+import { crashKey, describeFingerprint, matchesFingerprint } from '../../base/fingerprint.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { wallTime } from '../../base/time.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
@@ -79,23 +73,11 @@ export function fileBug(measured: Discovery, filing: Filing, { name, ...notes }:
 function withCause(causes: readonly MeasuredCause[], cause: MeasuredCause): readonly MeasuredCause[] {
   const loadOf = ({ plan }: MeasuredCause): string => `${plan.workload} ${plan.nodes}`;
   const alike = causes.filter(each => hasSameTrigger(each, cause) && loadOf(each) === loadOf(cause));
-  const twin = alike.find(each => isWiderThan(cause, each) || commonCrash(each, cause));
+  const twin = alike.find(each => isWiderThan(cause, each));
   if (!twin) return [...causes, cause];
-  const fingerprint = commonCrash(twin, cause);
   const symptoms = [...new Set([...twin.symptoms, ...cause.symptoms])];
-  const joined = {
-    ...cause,
-    symptoms,
-    extent: { ...twin.extent, ...cause.extent },
-    ...(fingerprint && { fingerprint }),
-  };
+  const joined = { ...cause, symptoms, extent: { ...twin.extent, ...cause.extent } };
   return causes.map(each => (each === twin ? joined : each));
-}
-
-/** Set if both are one crash with the same trigger, apart from a few words of its error. */
-function commonCrash(one: Cause, other: Cause): Fingerprint | null {
-  const isAlike = one.fingerprint?.message !== undefined && hasSameTrigger(one, other);
-  return isAlike ? commonFingerprint({ known: one.fingerprint, seen: other.fingerprint }) : null;
 }
 
 /** It needs the same faults as the known cause, and has shown together with it. */
@@ -109,10 +91,11 @@ export function bugPlanOf(plan: Plan, tuning: BugPlan['tuning'] = {}): BugPlan {
   return { nodes: plan.nodes.length, ...(Object.keys(tuning).length > 0 && { tuning }), ...load };
 }
 
-/** A crash that says where it happened is one bug, whatever leads to it. */
+/** A crash that says where it happened is one bug, whatever leads to it. So is one lost call, whatever follows from it. */
 function isSameBug(one: Cause, other: Cause): boolean {
-  if (commonCrash(one, other)) return true;
-  if (one.fingerprint?.frames) return hasSameFingerprint(one, other);
+  if (one.fingerprint?.lost?.length === 1 && String(one.fingerprint.lost) === String(other.fingerprint?.lost))
+    return true;
+  if (one.fingerprint?.frames) return hasSameFingerprint(one, other) || hasSameFingerprint(other, one);
   const areRelated = symptomsOf(one).some(symptom => symptomsOf(other).includes(symptom));
   return areRelated && hasSameTrigger(one, other) && (hasSameFingerprint(one, other) || hasSameFingerprint(other, one));
 }

@@ -12,8 +12,10 @@ import type { ViolationProblem } from '../../verdict/record.ts';
 import type { CaseOutcome } from '../case.ts';
 import type { Pool } from '../pool/pool.ts';
 import { kindsIn, withOnlyKinds } from './faults.ts';
+import { nodeDied } from '../../checker/violations.ts';
 
 export interface Failure {
+  /** Its `savedBugs` are the known crashes that its runs survive. */
   readonly planned: PlannedRun;
   readonly violation: ViolationProblem;
   /** The planned kinds of the faults that came before it, the likeliest cause first. */
@@ -77,8 +79,23 @@ export async function findCause(failure: Failure, options: ExperimentOptions): P
   await Promise.all(Array.from({ length: runs - best.outcomes.length }, () => runTrial(best, failure, options)));
   if (best.outcomes.length === 0) return null;
   const reseeded = await runReseeded(best, failure, options);
-  const cause = commonCause(causeOf(failure, best.kinds), [...best.outcomes, ...reseeded]);
+  const cause = commonCause(causeOf(failure, triggerOf(best, failure)), [...best.outcomes, ...reseeded]);
   return { ...measure(best, cause, failure), isConfirmed: rounds > 0 && failures() > 0 };
+}
+
+/** The restarts after a known crash are kills that no trial can omit. They stay in the trigger unless the failure has shown before any. */
+function triggerOf({ kinds, outcomes }: Trial, failure: Failure): readonly string[] {
+  const { violation, planned } = failure;
+  if (!planned.savedBugs?.length || kinds.includes('kill') || violation.isSurvived) return kinds;
+  const isEarly = (outcome: CaseOutcome): boolean => {
+    const all = violationsIn(outcome);
+    const own = all.filter(each => looksLike(causeOf(failure, kinds), each));
+    return (
+      all.every(each => !each.isSurvived || own.includes(each)) ||
+      own.some(({ faultsBefore }) => faultsBefore?.includes('kill') === false)
+    );
+  };
+  return outcomes.some(each => shows(each, failure) && isEarly(each)) ? kinds : [...kinds, 'kill'];
 }
 
 /** The words of a crash's error may depend on the data, which the seed fixes. */
@@ -120,8 +137,19 @@ function smallerTrials({ plan, kinds }: Trial): readonly Trial[] {
 
 async function runTrial(trial: Trial, failure: Failure, options: ExperimentOptions): Promise<CaseOutcome | null> {
   // The checkers then look behind the failure, as they will once it is on file.
-  const provisional: KnownBug = { name: 'new', title: '', status: 'open', causes: [causeOf(failure, [])] };
-  const outcome = await runExperiment({ ...failure.planned, plan: trial.plan, savedBugs: [provisional] }, options);
+  const { savedBugs = [] } = failure.planned;
+  // With a trigger, a crash ends its run, and other violations are dated against the restarts after known crashes.
+  const trigger = failure.violation.id === nodeDied.name ? trial.kinds : savedBugs.length > 0 ? ['kill'] : [];
+  const provisional: KnownBug = {
+    name: 'new',
+    title: '',
+    status: 'open',
+    causes: [{ ...causeOf(failure, []), trigger }],
+  };
+  const outcome = await runExperiment(
+    { ...failure.planned, plan: trial.plan, savedBugs: [...savedBugs, provisional] },
+    options,
+  );
   if (outcome) trial.outcomes.push(outcome);
   return outcome;
 }

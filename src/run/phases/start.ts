@@ -18,6 +18,7 @@ import type { Recording } from '../recording.ts';
 import { writeJson } from '../run-directory.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
+import { surviveCrashes } from '../survive-crashes.ts';
 
 /** Disposing of it leaves the mix and stops the system. */
 export type Started = StartedRun & PhaseResult & AsyncDisposable;
@@ -71,7 +72,7 @@ function watchSystem(run: RunOptions & Recording & Pick<StartedRun, 'open' | 'ra
   if (open.environment) writeJson(directory.environment, { version: formatVersion, ...hideIn(open.environment) });
   void open.refusal?.then(error => misconfiguration.end(error));
 
-  open.cluster.processes?.survive?.(run.survives ?? (() => false));
+  const stopSurviving = surviveCrashes(open.cluster, run);
   const crashSignal = signalOf(open.cluster.crashed);
   const endings = [run.signal, crashSignal, misconfiguration.signal];
   if (run.enough) endings.push(run.enough);
@@ -91,6 +92,7 @@ function watchSystem(run: RunOptions & Recording & Pick<StartedRun, 'open' | 'ra
     crossings: countCrossings(open.cluster.maintenance),
     facts: { notes: [...notices, ...(open.notes ?? [])] },
     async [Symbol.asyncDispose]() {
+      stopSurviving?.();
       mix[Symbol.dispose]();
       await open[Symbol.asyncDispose]();
     },

@@ -9,6 +9,8 @@ export interface Crash {
   /** `n2 exited with code 1: <last log lines>` */
   readonly sentence: string;
   readonly fingerprint: Fingerprint;
+  /** How often a node was restarted after it. Missing if it ended the run. */
+  readonly restarts?: number;
 }
 
 export interface Death {

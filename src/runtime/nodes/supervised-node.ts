@@ -16,11 +16,16 @@ export interface Supervision {
   readonly clock: Clock;
   /** Aborted when the cluster begins to close. */
   readonly closing: AbortSignal;
-  /** `recover` lets the node serve again. */
-  readonly onCrash: (sentence: string, death: Death, recover?: () => Promise<void>) => void;
   readonly onRestart?: () => void;
+  readonly onCrash: (sentence: string, death: Death, recovery?: Recovery) => void;
   /** Called when the first start takes long, with what is missing. */
   readonly onLate: (sentence: string) => void;
+}
+
+/** Lets a node serve again after a crash. */
+interface Recovery {
+  readonly node: NodeName;
+  readonly begin: () => Promise<void>;
 }
 
 /** One process. Each has its own record, because an exit may be reported after the next start. */
@@ -171,7 +176,7 @@ export class SupervisedNode {
     const death = this.life.isOver ? null : this.driver.output?.takeCrash();
     if (!death || this.supervision.closing.aborted || (await this.driver.wasTrapped?.().catch(() => true))) return;
     const sentence = `a process of ${this.name} crashed: ${lastWordsOf(death.lines ?? [])}`;
-    this.supervision.onCrash(sentence, death, () => Promise.resolve());
+    this.supervision.onCrash(sentence, death, { node: this.name, begin: () => Promise.resolve() });
   }
 
   /** Until a node is ready, its start script may retry a program that fails. */
@@ -219,7 +224,7 @@ export class SupervisedNode {
       this.inTurn(() => this.restartAfter(life, closing)).catch((error: Error) => {
         if (!closing.aborted) onCrash(error.message, death);
       });
-    } else onCrash(sentence, death, () => this.inTurn(() => this.recoverAfter(life)));
+    } else onCrash(sentence, death, { node: this.name, begin: () => this.inTurn(() => this.recoverAfter(life)) });
     life.ending = sentence;
     // The replacement writes to the same log.
     if (this.driver.restartsItself) this.driver.output?.clear();

@@ -29,7 +29,10 @@ export class Supervisor {
       this.restarts = 0;
       return restarts;
     },
-    survive: isKnown => void (this.isKnown = isKnown),
+    survive: isKnown => {
+      this.survivors.add(isKnown);
+      return () => void this.survivors.delete(isKnown);
+    },
   };
   /** See `Cluster.crashed`. */
   readonly crashed: Promise<string>;
@@ -38,17 +41,24 @@ export class Supervisor {
   private readonly closing = new AbortController();
   private readonly supervision: Supervision;
   private restarts = 0;
-  private isKnown: (crash: Crash) => boolean = () => false;
+  /** One for each run of a mix, and each must hear of a crash. */
+  private readonly survivors = new Set<(fingerprint: Crash['fingerprint'], node: NodeName) => boolean>();
 
   constructor(clock: Clock, onLate: Supervision['onLate'] = () => undefined) {
     let announce: (sentence: string) => void = () => undefined;
     this.crashed = new Promise(resolve => (announce = resolve));
-    const onCrash: Supervision['onCrash'] = (sentence, death, recover) => {
+    const onCrash: Supervision['onCrash'] = (sentence, death, recovery) => {
       const fingerprint = fingerprintOf(death, [...this.nodes.keys()]);
       const key = crashKey(fingerprint);
-      if (!this.seen.has(key)) this.seen.set(key, { sentence, fingerprint });
-      if (recover && this.isKnown({ sentence, fingerprint })) recover().catch(() => announce(sentence));
-      else announce(sentence);
+      const { restarts = 0, ...crash } = this.seen.get(key) ?? { sentence, fingerprint };
+      const endRun = (): void => {
+        this.seen.set(key, crash);
+        announce(sentence);
+      };
+      if (!recovery || !Array.from(this.survivors, isKnown => isKnown(fingerprint, recovery.node)).includes(true))
+        return endRun();
+      this.seen.set(key, { ...crash, restarts: restarts + 1 });
+      recovery.begin().catch(endRun);
     };
     this.supervision = { clock, closing: this.closing.signal, onCrash, onLate, onRestart: () => this.restarts++ };
   }

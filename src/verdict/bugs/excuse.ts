@@ -12,7 +12,6 @@ import {
   controlsFor,
   isFarBeyond,
   isMuchWorse,
-  isUnavoidableCrash,
   largestExtent,
   type Match,
   matchesIn,
@@ -44,7 +43,7 @@ export function excuseKnownBugs(whole: RunRecord, policy: Policy): Excused {
   const known = marked.filter(isKnown);
   const due = dueControls(record, policy);
   const isTestedElsewhere = controls.some(({ request }) => 'without' in request);
-  const lasting = known.filter(({ fingerprint }) => !isUnavoidableCrash(policy, fingerprint));
+  const lasting = known.filter(({ isSurvived }) => !isSurvived);
   const others = marked.filter(problem => !isKnown(problem) && !isAftermath(problem, lasting, isTestedElsewhere));
   const explained = others.map(problem =>
     problem.kind === 'untested' && lasting.some(({ id }) => id === nodeDied.name)
@@ -92,8 +91,14 @@ function markOf(matches: readonly Match[], record: RunRecord, policy: Policy): B
       : { name, state: 'expired', sentence: `the known bug ${name} was accepted only until ${expires}` };
   const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match) ?? []));
   if (objection) return objection;
+  const isOutranked = ({ cause }: Match): boolean =>
+    cause.hasOtherLoad === true &&
+    open.some(other => !other.cause.hasOtherLoad && String(other.cause.trigger) === String(cause.trigger));
   // The controls come first, because they may show that another bug did the damage.
-  if (dueControls(record, policy).length === 0 && open.every(match => isFarBeyond(match, observations?.served))) {
+  if (
+    dueControls(record, policy).length === 0 &&
+    open.every(match => isOutranked(match) || isFarBeyond(match, observations?.served))
+  ) {
     const sentence = `this is much worse than the known bug ${name}: its extent is ${first.violation.extent}, and that bug's was at most ${largestExtent(first.cause)}`;
     return { name, state: 'worse', sentence };
   }

@@ -44,7 +44,7 @@ export function excusedSignatures(policy: Policy, workload: string): readonly st
 
 /** No control can avoid a crash that needs no fault, so its node is restarted and the run goes on. */
 export function isUnavoidableCrash(policy: Policy, seen: Fingerprint | undefined): boolean {
-  const causes = policy.skipsControls ? [] : activeBugs(policy).flatMap(bug => bug.causes);
+  const causes = activeBugs(policy).flatMap(bug => bug.causes);
   return causes.some(
     cause => cause.trigger.length === 0 && looksLike(cause, { symptom: nodeDied.name, fingerprint: seen }),
   );
@@ -130,7 +130,10 @@ const massiveShare = 0.1;
 /** So much damage is not this bug, whatever its own plan shows. Only lost writes are counted alike under every load. */
 export function isFarBeyond({ cause, symptom, violation: { extent = 1 } }: Match, served = 0): boolean {
   if (cause.hasOtherLoad && (symptom !== 'lost-write' || extent <= massiveShare * served)) return false;
-  return extent > Math.max(scaleOf(cause, served), cause.repeats ?? 1) * 4 * largestExtent(cause) + 10;
+  const [scale, usual] = [Math.max(scaleOf(cause, served), cause.repeats ?? 1), largestExtent(cause)];
+  // No plan can confirm that a small loss has become massive under another load.
+  if (cause.hasOtherLoad && usual < massiveShare * (cause.operations ?? 0)) return extent > scale * (2 * usual + 3);
+  return extent > scale * 4 * usual + 10;
 }
 
 export function largestExtent({ extent }: Cause): number {
