@@ -115,14 +115,9 @@ export async function judgeRun(
     const record = withControls(error ? abortedBy(error, own) : own, controls);
     const decision = decideRun(record, policy);
     const { verdict, blocking, waived } = decision;
-    const judgement = {
-      ...judged,
-      results,
-      diagnosis: withQuarantine(withEarlyCasesFirst(judged, faultsBefore), policy, verdict.cause, [
-        ...blocking,
-        ...waived,
-      ]),
-    };
+    const dated = withEarlyCasesFirst(judged, faultsBefore);
+    const diagnosis = withQuarantine(dated, policy, verdict.cause, [...blocking, ...waived]);
+    const judgement = { ...judged, results, diagnosis };
     const errors = error ? [error.message, ...facts.errors] : facts.errors;
     return { facts: { ...facts, errors }, judgement, verdict, record, decision, error };
   };
