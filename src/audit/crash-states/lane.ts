@@ -69,8 +69,11 @@ export class Lane implements AsyncDisposable {
   private async tryStates(recording: CrashRecording, mostTries: number): Promise<void> {
     const { search } = this;
     const random = Random.fromSeed(this.planned.plan.seed).fork('states');
-    const isKnown = ({ state }: Candidate): boolean =>
-      this.known.some(labels => labels.every(label => lostCalls(recording, state).includes(label)));
+    const isKnown = ({ state }: Candidate): boolean => {
+      // A state about one change loses the later ones too, but may show a bug of its own.
+      const lost = lostCalls(recording, state).slice(0, state.change === undefined ? Infinity : 1);
+      return this.known.some(labels => labels.every(label => lost.includes(label)));
+    };
     const chooser = new Chooser(recording, random, {
       tries: search.tries,
       isOwn: group => search.isOwn(group),
