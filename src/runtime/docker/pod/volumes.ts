@@ -4,7 +4,7 @@ import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { shellWord } from '../../../base/text.ts';
 import { isFolderIn } from '../container/container-files.ts';
-import type { Engine } from '../engine/engine.ts';
+import { type Engine, statusOf } from '../engine/engine.ts';
 import { createOwnVolume, type OwnVolume } from '../ownership.ts';
 import { controlFolder } from '../points/channel.ts';
 import { dataPaths, type PodSpec } from '../spec.ts';
@@ -56,12 +56,17 @@ export async function createVolumes(
   spec: PodSpec,
   { engine, run, disks, wraps }: VolumeOptions,
 ): Promise<readonly Volume[]> {
-  const create = (kind: string, DriverOpts: DriverOptions): Promise<OwnVolume> =>
+  const attempt = (kind: string, DriverOpts: DriverOptions): Promise<OwnVolume> =>
     createOwnVolume(
       engine.docker,
       { run, role: 'data', node },
       { Name: `ordeal-${run}-${node}-${kind}`, Driver: 'local', DriverOpts },
     );
+  const create = (kind: string, options: DriverOptions): Promise<OwnVolume> =>
+    attempt(kind, options).catch((error: unknown) => {
+      if (options['type'] !== 'tmpfs' || statusOf(error) === null) throw error;
+      return attempt(kind, inPages(options));
+    });
   const volumes: Volume[] = [];
   const { data, faketimeLibrary } = spec;
   const paths = dataPaths(spec);
@@ -100,6 +105,11 @@ function storageOf(data: Data, disk: OwnDisk | null): Pick<Volume, 'sizeBytes'> 
 
 function inMemory(sizeBytes: number): DriverOptions {
   return { type: 'tmpfs', device: 'tmpfs', o: `size=${sizeBytes},mode=1777` };
+}
+
+/** Podman 4.3 takes `size` for a quota of its own disk. Where pages are larger than 4 KiB, so is this volume. */
+function inPages({ o = '', ...options }: DriverOptions): DriverOptions {
+  return { ...options, o: o.replace(/size=(\d+)/, (_, bytes) => `nr_blocks=${Math.ceil(Number(bytes) / 4096)}`) };
 }
 
 /** Prepares the data volumes for the store. Undefined for a node without one. */
