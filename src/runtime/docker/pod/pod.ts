@@ -207,8 +207,10 @@ export class Pod implements NodeDriver, Disposable {
   }
 
   async signal(signal: string): Promise<void> {
-    // 409: the container is dead already.
-    await unless([409], this.container.kill({ signal }));
+    // 409: the container is dead already. Podman says so with 500.
+    await unless([409], this.container.kill({ signal })).catch(async (error: unknown) => {
+      if (statusOf(error) !== 500 || (await this.inspect()).status !== 'dead') throw error;
+    });
   }
 
   private endFreeze(): void {

@@ -4,7 +4,7 @@
  */
 import type Docker from 'dockerode';
 import type { Clock } from '../../../base/time.ts';
-import { type Engine, lossOf, messageOfEngine } from '../engine/engine.ts';
+import { type Engine, lossOf, messageOfEngine, statusOf } from '../engine/engine.ts';
 import { ensureImage } from '../engine/image.ts';
 import { createOwnContainer, type OwnContainer } from '../ownership.ts';
 import { holderImage } from '../pod/holder-image.ts';
@@ -93,6 +93,7 @@ async function whyNot(trial: Promise<unknown>, cure: string): Promise<string | n
     return null;
   } catch (error) {
     if (lossOf(error)) throw error;
+    if (statusOf(error) === 404) return 'this engine cannot update the limits of a container';
     return `${messageOfEngine(error).trim().replace(/\.$/, '')}; ${cure}`;
   }
 }
