@@ -5,7 +5,13 @@ import { abilities } from '../generator/ability.ts';
 const text = z.string();
 const evidence = z.array(text).readonly().describe('the requests and responses that show it');
 const answer = z.enum(['works', 'unsupported', 'rejected', 'unavailable', 'unanswered', 'wrong']);
-const result = { answer, reason: text.nullable(), evidence, isViolation: z.boolean().exactOptional() };
+const result = {
+  answer,
+  reason: text.nullable(),
+  evidence,
+  isViolation: z.boolean().exactOptional(),
+  ignoresCondition: z.boolean().exactOptional(),
+};
 
 export const surveySchema = z.object({
   startMs: z.number(),

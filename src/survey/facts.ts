@@ -21,6 +21,8 @@ export interface Result {
   readonly evidence: readonly string[];
   /** With `wrong`: the store cannot mean something else, as when it keeps a value whose delete it has acknowledged. */
   readonly isViolation?: boolean;
+  /** With `wrong`: it accepted a cas that it had to refuse. */
+  readonly ignoresCondition?: boolean;
 }
 
 export interface OperationFact extends Result {

@@ -1,6 +1,7 @@
 /** A round that did not go as expected, and what its last response says about the store. */
 import { hideIn } from '../base/secrets/secrets.ts';
 import { wasProcessed } from '../generator/probe.ts';
+import { accepted } from '../generator/trial.ts';
 import { isUnchecked } from '../history/error-code.ts';
 import type { Attempt } from '../run/self-test/asker.ts';
 import { attemptInWords } from '../run/self-test/mistake.ts';
@@ -45,7 +46,15 @@ export class Miss extends Error {
     const { answer, attempt, before, isViolation } = this;
     const related = before && answer === 'wrong' ? [before, attempt] : [attempt];
     const evidence = hideIn(related).flatMap(attemptInWords);
-    return { answer, reason: this.reason(subject), evidence, ...(isViolation && { isViolation }) };
+    const ignoresCondition =
+      answer === 'wrong' && attempt.invocation.f === 'cas' && accepted(attempt.invocation).fits(attempt.completion);
+    return {
+      answer,
+      reason: this.reason(subject),
+      evidence,
+      ...(isViolation && { isViolation }),
+      ...(ignoresCondition && { ignoresCondition }),
+    };
   }
 
   private reason(subject: string | null): string {

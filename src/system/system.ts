@@ -115,7 +115,7 @@ export interface OpenSystem extends AsyncDisposable {
   readonly takeDoubts?: () => readonly string[];
   /** Set if the server is another product than its client assumes: by assumed consistency level, the one that it documents. */
   readonly documentedLevels?: Readonly<Record<string, string>>;
-  /** Resolves with an error that ends the run, if the configuration turns out to be unsafe for this store. */
+  /** Resolves with an error that ends the run, if the configuration turns out to be unsafe for this store, or the way to it is lost. */
   readonly refusal?: Promise<Error>;
   /** The names of all nodes and supporting services that run now. @default the nodes */
   services?(): Promise<readonly NodeName[]>;

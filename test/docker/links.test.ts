@@ -182,5 +182,6 @@ describe('in a routed network', () => {
 
 test('a lost tunnel is a lost engine, and no silence of the store', async () => {
   await new Docker().getContainer(`ordeal-${fixture.cluster.run}-.tunnel`).kill();
-  await expect.poll(() => fixture.cluster.crashes().catch(error => error.code), patience).toBe('DOCKER_LOST');
+  expect(await fixture.cluster.lost).toMatchObject({ code: 'DOCKER_LOST' });
+  await expect(fixture.cluster.crashes()).rejects.toMatchObject({ code: 'DOCKER_LOST' });
 });

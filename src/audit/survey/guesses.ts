@@ -33,25 +33,19 @@ function onlySpeaksProtocol({ plan: { system } }: PlannedRun): boolean {
  */
 export function isRefuted(planned: PlannedRun, facts: StoreFacts): boolean {
   const own = facts.workloads.find(({ name }) => name === planned.workload.name);
-  const needsCas = planned.workload.audit?.needs?.some(need => need === 'compare-and-set' || need === 'create');
-  const isIgnored = answerTo(facts, 'compare-and-set') === 'wrong';
-  return onlySpeaksProtocol(planned) && needsCas === true && isIgnored && own?.answer === 'wrong';
+  return onlySpeaksProtocol(planned) && own?.ignoresCondition === true;
 }
 
-/** A store that is configured for more than get and put of a known protocol is held to its fresh reads. */
-function promisesFreshReads(base: PlannedRun): boolean {
-  return base.system.clientIsKnown === true || (onlySpeaksProtocol(base) && !isPlain(base));
-}
-
-function isPlain({ workload }: PlannedRun): boolean {
-  return workload.functions.every(f => f === 'read' || f === 'write');
+/** Whether the configured workload needs more than get and put, and so promises conditions and fresh reads. A refuted one does not. */
+function promisesMore(base: PlannedRun, facts: StoreFacts): boolean {
+  return base.workload.functions.some(f => f !== 'read' && f !== 'write') && !isRefuted(base, facts);
 }
 
 export function guessOf(planned: PlannedRun, facts: StoreFacts, { base }: Subject): Guess {
   const { workload } = planned;
   const lacksCas = isRefuted(planned, facts);
   // Either the configuration asks for no conditions, or its own workload keeps the audit from passing.
-  if (lacksCas && workload.name !== base.workload.name && (isPlain(base) || isRefuted(base, facts)))
+  if (lacksCas && workload.name !== base.workload.name && !promisesMore(base, facts))
     return {
       workload: workload.name,
       answer: 'unsupported',
@@ -60,7 +54,8 @@ export function guessOf(planned: PlannedRun, facts: StoreFacts, { base }: Subjec
     };
   const { answer, reason, evidence, isViolation } = present(facts.workloads.find(({ name }) => name === workload.name));
   // The Maelstrom protocol says which operations are linearizable. A custom client says nothing of the kind.
-  const needsFreshReads = !promisesFreshReads(base) && (workload.audit?.needsConsistency ?? workload.model !== null);
+  const promisesFreshReads = base.system.clientIsKnown || (onlySpeaksProtocol(base) && promisesMore(base, facts));
+  const needsFreshReads = !promisesFreshReads && (workload.audit?.needsConsistency ?? workload.model !== null);
   const isDoubted =
     (answer === 'wrong' && !isViolation) || (needsFreshReads && answerTo(facts, 'fresh-read') === 'wrong');
   const advice = lacksCas ? '; for a store without conditional writes, set workload: rw-kv' : '';

@@ -17,7 +17,7 @@ import { composeSystem, type FoundProject, findProject } from './compose-system.
 import { examplesIn } from './curl/examples.ts';
 import { curlHint } from './curl/invalid.ts';
 import { dataKindsLine } from './data-kinds.ts';
-import { configurationName as file, type FoundSystem, inYaml } from './found-system.ts';
+import { configurationName as file, eventualLine, type FoundSystem, inYaml } from './found-system.ts';
 import { foundTests } from './found-tests.ts';
 import { guessGate } from './gate.ts';
 import { variablesOf, withExamples } from './http-store.ts';
@@ -150,6 +150,7 @@ async function initFromFile(files: readonly string[], flags: Flags): Promise<voi
     ...(gate?.mangled?.length
       ? [`to do: omit from data-kinds what did not come back: ${gate.mangled.join(', ')}`]
       : []),
+    ...(text.includes(eventualLine) ? [`to do: ${eventualAdvice}`] : []),
     proof.works ? `next:  npx ordeal run ${file} --profile gate\nnight: ${audit}` : resumeAdvice,
   ];
   process.stdout.write(hide(`${lines.join('\n')}\n`));
@@ -211,7 +212,6 @@ function systemIn(folder: string, project: FoundProject | null, language?: Langu
   return found ?? toy;
 }
 
-const eventualLine = 'consistency: eventual  # reads may be stale, but replicas must agree in the end\n';
 const eventualAdvice =
   'the file allows stale reads; if the store promises fresh ones, remove consistency and set workload: rw-kv';
 

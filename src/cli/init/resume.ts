@@ -4,7 +4,7 @@
  */
 import { isSeq, parseDocument } from 'yaml';
 import { present } from '../../base/assert.ts';
-import { configurationName, inYaml } from './found-system.ts';
+import { configurationName, eventualLine, inYaml } from './found-system.ts';
 import { plannedFrom } from './self-test.ts';
 import { type Trial, tryProgram } from './trial-run.ts';
 
@@ -38,7 +38,9 @@ export async function resume(text: string): Promise<Trial & { readonly text: str
   });
   const { works, workload } = present(trial.proof);
   if (isChosen || !works) return { ...trial, text };
-  return { ...trial, text: withWorkloads(text, { workload, alongside: trial.gate?.alongside }) };
+  const changed = withWorkloads(text, { workload, alongside: trial.gate?.alongside });
+  const becameEventual = !('consistency' in keys) && (await plannedFrom(changed)).plan.isEventual;
+  return { ...trial, text: becameEventual ? changed.replace(/^workload:/m, `${eventualLine}$&`) : changed };
 }
 
 interface Proven {

@@ -1,6 +1,7 @@
 /**
  * One bucket on one node, over a single connection and without retries.
  */
+import { setMaxListeners } from 'node:events';
 import type { JsonObject } from '../../base/json-object.ts';
 import { couldNotConnect } from '../client.ts';
 import { type HttpAnswer, HttpConnection } from '../http-connection.ts';
@@ -43,6 +44,8 @@ export class Bucket implements AsyncDisposable {
     this.prefix = `${ownName(options)}/`;
     this.region = region;
     this.signal = options.signal;
+    // All clients of a cluster share it.
+    if (this.signal) setMaxListeners(0, this.signal);
   }
 
   async exists(): Promise<boolean> {

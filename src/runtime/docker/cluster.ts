@@ -33,7 +33,6 @@ import { ContainerFiles } from './container/container-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from './container/give-file.ts';
 import { namingDeaths } from './early-deaths.ts';
 import { watchAvailableMemory } from './engine/available-memory.ts';
-import { lossOf } from './engine/engine.ts';
 import { collectEvidence } from './evidence/collect.ts';
 import { leaveRunning } from './evidence/leave-running.ts';
 import { awaitJobs, describeJobs } from './jobs.ts';
@@ -92,12 +91,15 @@ export class DockerCluster implements Cluster {
   readonly tasks: readonly string[];
   capabilities: ReadonlySet<Capability>;
   missing: ReadonlyMap<Capability, string>;
-  readonly readyDeadlineMs: number;
+  /** Includes the wait for the nodes that one depends on. */
+  readyDeadlineMs: number;
+  /** Resolves with `DOCKER_LOST` if the tunnel ends, which clients cannot tell from a store that is down. */
+  readonly lost: Promise<Error> | undefined;
   readonly crashed: Promise<string>;
-  /** Rejects if the tunnel was lost, which clients cannot tell from a store that is down. */
+  /** Rejects once the tunnel is lost. */
   readonly crashes: Supervisor['crashes'] = async () => {
     const { failure } = this.launched.tunnel ?? {};
-    if (failure) throw lossOf(failure) ?? failure;
+    if (failure) throw failure;
     return await this.supervisor.crashes();
   };
   /** Identifies this run in the labels of everything that it creates. */
@@ -107,6 +109,7 @@ export class DockerCluster implements Cluster {
   private readonly launched: LaunchedCluster;
   private readonly pods = new Map<NodeName, Pod>();
   private readonly supervisor: Supervisor;
+  private readonly order: RestartOrder | undefined;
   private readonly holds: Holds;
   private readonly available: (untraced?: GroupedOptions['untraced']) => ReturnType<typeof groupedCapabilities>;
   /** Of supporting containers. */
@@ -123,6 +126,7 @@ export class DockerCluster implements Cluster {
       await options.onCreated?.(cluster);
       await cluster.crashStates?.begin();
       await cluster.functions?.begin();
+      cluster.readyDeadlineMs += (await cluster.order?.prepare()) ?? 0;
       await cluster.startAll(options, signal);
       await cluster.crashStates?.noteStarted();
       signal.throwIfAborted();
@@ -138,9 +142,11 @@ export class DockerCluster implements Cluster {
     this.launched = launched;
     const find = (name: NodeName): Pod => this.pod(name);
     const order = options.restartsInOrder
-      ? new RestartOrder({ ...parts, pod: find, readyDeadlineMs, clock })
+      ? new RestartOrder({ ...parts, groups: options.groups, pod: find, readyDeadlineMs, clock })
       : undefined;
-    this.readyDeadlineMs = readyDeadlineMs * (order?.mostStarts ?? 1);
+    this.readyDeadlineMs = readyDeadlineMs;
+    this.order = order;
+    this.lost = launched.tunnel?.lost;
     this.run = launched.run;
     this.environment = { runtime: 'docker', engine: engine.version, images: parts.images };
     const spared = options.groups?.flatMap(({ nodes, faults }) => (faults ? [] : nodes)) ?? [];
@@ -235,7 +241,7 @@ export class DockerCluster implements Cluster {
   /** Describes what restart policies have done since the last call, and the supporting containers that are dead. */
   takeNotes(): readonly string[] {
     const all = [...this.pods.values(), ...this.launched.parts.support];
-    return [...all.flatMap(({ restarts }) => restarts.takeNotes()), ...this.deaths];
+    return [...all.flatMap(({ restarts }) => restarts.takeNotes()), ...(this.order?.takeNotes() ?? []), ...this.deaths];
   }
 
   /** Reports each line that the node prints, across restarts. */

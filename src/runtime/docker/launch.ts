@@ -74,6 +74,7 @@ export async function launch<Started>(
         : await attach(options.attach, common);
     if (options.network === 'overlay') overlay = await startOverlay(parts, options);
     if (parts.tunnelAt) tunnel = await startTunnel(parts.tunnelAt, common);
+    void tunnel?.lost.then(error => failed.abort(error));
     if (tunnel || options.needs?.has('slow-clients')) relay = await startRelay(parts, tunnel, options);
     const [first] = parts.nodes;
     const kernel = first ? await kernelCapabilities(first.holder.shell) : noNode;

@@ -63,6 +63,8 @@ export interface Readiness {
   readonly log: { readonly path: string; lastWords(): string };
   /** Resolves with null when clients may use the node, and otherwise with what is missing. */
   readonly probe: (signal: AbortSignal) => Promise<string | null>;
+  /** Called at the deadline. True if the runtime itself may have kept the node from getting ready, and no longer does. */
+  readonly unblock?: () => boolean;
   /** What else helps to explain a node that is not ready, such as its open ports. Never rejects. */
   readonly describe: () => Promise<string>;
 }

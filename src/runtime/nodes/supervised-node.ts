@@ -280,6 +280,8 @@ export class SupervisedNode {
     if (missing !== null && life.ending === undefined) {
       if (this.slowestStartMs === null) onLate(`${name} is not ready yet: ${missing}; ${await readiness.describe()}`);
       missing = await wait(deadlineMs - firstMs);
+      const isLate = missing !== null && life.ending === undefined && !this.isDamaged;
+      if (isLate && readiness.unblock?.()) missing = await wait(deadlineMs);
     }
     if (life.restartsAfter !== undefined) return await this.restartAfter(life, signal);
     if (missing === null) {

@@ -173,8 +173,9 @@ async function open(description: DockerDescription, settings: Settings, options:
     await prepareForFaults(cluster, options);
     if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes: [...notes, ...libraryNotes] });
   } catch (error) {
+    const loss = cluster.lost && (await Promise.race([cluster.lost, Promise.resolve(null)]));
     await cluster[Symbol.asyncDispose]();
-    throwWithNotes(notes, error);
+    throwWithNotes(notes, loss ?? error);
   }
   const context = contextOf(cluster, neverAborted);
   const connect = connector(description, cluster, { context, options });
@@ -221,8 +222,13 @@ async function open(description: DockerDescription, settings: Settings, options:
   };
 }
 
-function basicsOf(cluster: DockerCluster): Pick<OpenSystem, 'cluster' | 'environment' | 'takeNotes'> {
-  return { cluster, environment: cluster.environment, takeNotes: () => cluster.takeNotes() };
+function basicsOf(cluster: DockerCluster): Pick<OpenSystem, 'cluster' | 'environment' | 'takeNotes' | 'refusal'> {
+  return {
+    cluster,
+    environment: cluster.environment,
+    takeNotes: () => cluster.takeNotes(),
+    ...(cluster.lost && { refusal: cluster.lost }),
+  };
 }
 
 /** Leaves out the absent nodes, and the spares that have not joined. */

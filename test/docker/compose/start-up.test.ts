@@ -94,17 +94,20 @@ test.each(['node', 'support'])('the death of a %s is named before a node that wa
 });
 
 /** The file /s/NAME shows that a node is up. b depends on a through a job. */
-async function startPair(directory: string, before: Record<'a' | 'b', string>, readyDeadlineMs = 60_000) {
+async function startPair(directory: string, before: Record<'a' | 'b', string>, options = {}) {
   const node = (name: 'a' | 'b', more: Partial<PodSpec>) =>
     script(`${countStart}; ${before[name]}; touch /s/${name}; echo up; exec sleep 999`, { volumes: ['s:/s'], ...more });
-  const pods = { a: node('a', { healthy: check('test -e /s/a') }), b: node('b', { dependsOn: { job: 'completed' } }) };
+  const pods = {
+    a: node('a', { healthy: { ...check('test -e /s/a'), startPeriodMs: 120_000 } }),
+    b: node('b', { dependsOn: { job: 'completed' } }),
+  };
   const up = new Set<string>();
   const cluster = await start(directory, pods, {
     restartsInOrder: true,
-    readyDeadlineMs,
     support: { job: script('true', { dependsOn: { a: 'healthy' } }) },
     onCreated: async created => ['a', 'b'].forEach(name => created.onLog(name, line => line === 'up' && up.add(name))),
     ready: async name => (up.has(name) ? null : 'it is down'),
+    ...options,
   });
   async function killAll(parameters: object): Promise<void> {
     await execa('docker', ['exec', `ordeal-${cluster.run}-a`, 'rm', '/s/a', '/s/b']);
@@ -129,7 +132,16 @@ test('nodes restart in the declared order, and a death after another order names
 test('a node that needs its dependants to recover gets them', async () => {
   using folder = temporaryFolder('start-up');
   const a = '[ $n = 1 ] || until [ -e /s/b ]; do sleep 0.1; done';
-  await using pair = await startPair(folder.path, { a, b: 'true' }, 8_000);
+  await using pair = await startPair(folder.path, { a, b: 'true' }, { readyDeadlineMs: 5_000 });
   await pair.killAll({});
   expect(await pair.cluster.crashes()).toEqual([]);
+});
+
+test('another group waits as long as at the first start, and does not extend the deadline of its dependency', async () => {
+  using folder = temporaryFolder('start-up');
+  const groups = ['a', 'b'].map(name => ({ name, nodes: [name], clients: true, faults: true }));
+  const before = { a: '[ $n = 1 ] || sleep 7', b: '[ -e /s/a ] || exit 3' };
+  await using pair = await startPair(folder.path, before, { groups, readyDeadlineMs: 4_000 });
+  await expect(pair.killAll({})).rejects.toThrow('a is not ready after 4 s');
+  expect([await pair.cluster.crashes(), pair.cluster.takeNotes()]).toEqual([[], []]);
 });

@@ -28,10 +28,15 @@ export function composeWaitsMs(check: Docker.HealthConfig): number {
   return (check.StartPeriod ?? 0) / nanosPerMs + intervalMs * ((check.Retries || 3) + 1);
 }
 
+/** How long dependants wait for a node, at every start. */
+export function healthDeadlineMs(check: Docker.HealthConfig | null, readyDeadlineMs: number): number {
+  return Math.max(readyDeadlineMs, check ? composeWaitsMs(check) : 0);
+}
+
 /** Throws `NODE_NOT_READY`. */
 export async function untilHealthy(check: Docker.HealthConfig, options: HealthOptions): Promise<void> {
   const { name, container, clock, signal, readyDeadlineMs, onLate } = options;
-  const withinMs = Math.max(readyDeadlineMs, composeWaitsMs(check));
+  const withinMs = healthDeadlineMs(check, readyDeadlineMs);
   onLate(`waiting for the health check of ${name}`);
   const health = await repeatUntil(
     { clock, signal, withinMs, everyMs: 200 },

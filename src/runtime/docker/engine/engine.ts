@@ -7,8 +7,8 @@
  */
 import type Docker from 'dockerode';
 import { exitCode, OrdealError } from '../../../base/errors.ts';
-import { type Clock, withDeadline } from '../../../base/time.ts';
-import { type EngineInfo, handshake, unavailable } from './handshake.ts';
+import { type Clock, DeadlineError, withDeadline } from '../../../base/time.ts';
+import { answersPing, type EngineInfo, handshake, unavailable } from './handshake.ts';
 import { type EngineLocation, locateEngine } from './locate.ts';
 import { type OwnContainer, ownContainer } from './own-container.ts';
 
@@ -21,16 +21,13 @@ export interface Engine extends EngineInfo {
   readonly inside: OwnContainer | null;
 }
 
-const handshakeDeadlineMs = 5_000;
+const deadlinesMs = { handshake: 5_000, ping: 2_000, busy: 60_000 };
 
 /** Throws `DOCKER_UNAVAILABLE` or `DOCKER_TOO_OLD` (exit 69), or an error of `locateEngine`. Each says what to do. */
 export async function connectEngine(clock: Clock): Promise<Engine> {
   const location = locateEngine(clock);
   try {
-    const info = await withDeadline(
-      { clock, deadlineMs: handshakeDeadlineMs, what: `the Docker Engine at ${location.description}` },
-      signal => handshake(location, signal),
-    );
+    const info = await greet(location, clock);
     const docker = await clientOf(location, `v${info.apiVersion}`);
     return {
       ...info,
@@ -42,6 +39,20 @@ export async function connectEngine(clock: Clock): Promise<Engine> {
   } catch (error) {
     if (error instanceof OrdealError) throw error;
     throw unavailable(location, error);
+  }
+}
+
+/** Podman runs other programs to describe itself, which takes long on a busy machine. */
+async function greet(location: EngineLocation, clock: Clock): Promise<EngineInfo> {
+  const what = `the Docker Engine at ${location.description}`;
+  const within = <T>(deadlineMs: number, ask: (at: EngineLocation, signal: AbortSignal) => Promise<T>): Promise<T> =>
+    withDeadline({ clock, deadlineMs, what }, signal => ask(location, signal));
+  try {
+    return await within(deadlinesMs.handshake, handshake);
+  } catch (error) {
+    const isBusy = error instanceof DeadlineError && (await within(deadlinesMs.ping, answersPing).catch(() => false));
+    if (!isBusy) throw error;
+    return await within(deadlinesMs.busy, handshake);
   }
 }
 

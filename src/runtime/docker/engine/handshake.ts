@@ -49,6 +49,11 @@ export async function handshake(location: EngineLocation, signal: AbortSignal): 
   return { version: version.Version, apiVersion, memoryBytes: info.MemTotal };
 }
 
+/** Costs an engine next to nothing, so it tells a busy one from one that hangs. */
+export async function answersPing({ transport }: EngineLocation, signal: AbortSignal): Promise<boolean> {
+  return (await get(transport, '/_ping', signal)).text === 'OK';
+}
+
 /** The version in the engine's range that is closest to the preferred one. */
 function negotiate({ oldest = '', newest }: { readonly oldest: string | undefined; readonly newest: string }): string {
   const order = (version: string): number => version.localeCompare(preferredApi, 'en', { numeric: true });

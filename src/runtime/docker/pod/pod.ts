@@ -41,8 +41,8 @@ export interface PodParts {
 
 /** See `RestartOrder`. */
 export interface PodOrder {
-  startsFrom(name: NodeName): number;
-  turnOf(name: NodeName, signal: AbortSignal): Promise<readonly string[]>;
+  releasePeers(name: NodeName): boolean;
+  turnOf(name: NodeName, signal: AbortSignal): Promise<string | null>;
 }
 
 export interface PodOptions extends PodParts {
@@ -93,12 +93,9 @@ export class Pod implements NodeDriver, Disposable {
     this.parts = options;
     this.restarts = new Restarts(this.name, options.spec.restart);
     this.output = options.log.recent;
-    // After a restart it may need the nodes that wait for it, and they wait as long as a start may take.
-    const starts = (): number => (this.launches > 1 ? (options.order?.startsFrom(this.name) ?? 1) : 1);
     this.readiness = {
-      get deadlineMs() {
-        return options.readyDeadlineMs * starts();
-      },
+      deadlineMs: options.readyDeadlineMs,
+      unblock: () => options.order?.releasePeers(this.name) ?? false,
       log: options.log,
       probe: options.ready,
       describe: async () =>
@@ -120,8 +117,8 @@ export class Pod implements NodeDriver, Disposable {
     this.launchedAt = null;
     try {
       const stop = AbortSignal.any([this.closed.signal, ...(signal ? [signal] : [])]);
-      const unmet = order && this.launches > 0 ? await order.turnOf(this.name, stop) : [];
-      this.disorder = unmet.length > 0 ? ` (restarted before ${unmet.join(' and ')}, against depends_on)` : '';
+      const disorder = this.launches > 0 && (await order?.turnOf(this.name, stop));
+      this.disorder = disorder ? ` (${disorder})` : '';
       return await this.startContainers(signal);
     } finally {
       this.launchedAt = clock.now();

@@ -93,7 +93,7 @@ async function whyNot(trial: Promise<unknown>, cure: string): Promise<string | n
     return null;
   } catch (error) {
     if (lossOf(error)) throw error;
-    if (statusOf(error) === 404) return 'this engine cannot update the limits of a container';
+    if (statusOf(error) === 404) return `this engine cannot update containers: ${messageOfEngine(error).trim()}`;
     return `${messageOfEngine(error).trim().replace(/\.$/, '')}; ${cure}`;
   }
 }

@@ -5,7 +5,9 @@
  * same in both directions, except that `open` asks for `host:port` in one, and confirms it in the other.
  */
 import { Duplex, type Readable, type Writable } from 'node:stream';
+import { present } from '../../../../base/assert.ts';
 import { yieldToEventLoop } from '../../../../base/time.ts';
+import { lossOf } from '../../engine/engine.ts';
 import type { Connection, Dial } from '../dial.ts';
 
 const types = { open: 'o', data: 'd', end: 'e', close: 'c', reset: 'x', pause: 'p', resume: 'r' } as const;
@@ -21,7 +23,9 @@ interface Channel {
 }
 
 export class Tunnel implements Disposable {
-  /** Set once it has ended. By its code, `lossOf` takes it for a lost engine. */
+  /** Resolves with `failure` if it ends before it is disposed of. */
+  readonly lost: Promise<Error>;
+  /** `DOCKER_LOST`, once it has ended. */
   failure: Error | null = null;
   private readonly input: Writable;
   private readonly channels = new Map<number, Channel>();
@@ -32,7 +36,9 @@ export class Tunnel implements Disposable {
   constructor(input: Writable, output: Readable) {
     this.input = input;
     output.on('data', (chunk: Buffer) => this.take(chunk));
-    for (const event of ['end', 'close', 'error']) input.on(event, () => this[Symbol.dispose]());
+    this.lost = new Promise(resolve => {
+      for (const event of ['end', 'close', 'error']) input.on(event, () => this.failure ?? resolve(this.end()));
+    });
   }
 
   readonly dial: Dial = ({ host, port }) => {
@@ -61,10 +67,15 @@ export class Tunnel implements Disposable {
     this.unread = rest;
   }
 
-  [Symbol.dispose](): void {
-    this.failure ??= Object.assign(new Error("the tunnel for the clients' traffic has ended"), { code: 'ECONNRESET' });
+  private end(): Error {
+    this.failure ??= present(lossOf({ code: 'ECONNRESET', message: "the tunnel for the clients' traffic has ended" }));
     for (const { connection } of this.channels.values()) connection.destroy(this.failure);
     this.input.destroy();
+    return this.failure;
+  }
+
+  [Symbol.dispose](): void {
+    this.end();
   }
 }
 

@@ -1,0 +1,39 @@
+/** What an audit makes of a store whose compare-and-set is wrong, when the client is ordeal's own. */
+import { expect, test } from 'vitest';
+import { subjectOf } from '../../src/audit/subject.ts';
+import { surveyWorkloads } from '../../src/audit/survey/survey-workloads.ts';
+import { parseRunFile } from '../../src/config/run-file.ts';
+import { Miss } from '../../src/survey/miss.ts';
+
+function missed(f: string, completion: object) {
+  const attempt = { node: 'n1', invocation: { f, key: 1, value: null }, completion, transcript: null };
+  return new Miss({ attempt, before: attempt, otherwise: '', isOptional: false }).result('compare-and-set');
+}
+const works = { answer: 'works', reason: null, evidence: [] };
+const stores = {
+  ignores: missed('cas', { type: 'ok' }),
+  drops: missed('read', { type: 'ok', value: 101 }),
+  refuses: missed('cas', { type: 'fail', value: 'refused' }),
+};
+
+test.each([
+  ['ignores', 'rw-kv', { 'lin-kv': { answer: 'unsupported' }, lock: { answer: 'unsupported' } }],
+  [
+    'ignores',
+    'lin-kv',
+    { 'lin-kv': { answer: 'wrong' }, lock: { answer: 'unsupported' }, 'rw-kv': { isDoubted: true } },
+  ],
+  ['drops', 'rw-kv', { 'lin-kv': { answer: 'wrong' }, lock: { answer: 'wrong' } }],
+  ['drops', 'lin-kv', { lock: { answer: 'wrong' }, 'rw-kv': { isDoubted: false } }],
+  ['refuses', 'rw-kv', { 'lin-kv': { answer: 'wrong' } }],
+])('a store with stale reads that %s conditional writes, configured for %s', async (store, workload, expected) => {
+  const text = `system: {image: kv, client: s3}\nworkload: ${workload}`;
+  const subject = await subjectOf('', parseRunFile(text, 'ordeal.yaml', { environment: {} }).request);
+  const workloads = (await surveyWorkloads(subject, {})).workloads.map(({ name }) => ({
+    name,
+    ...(['lin-kv', 'lock'].includes(name) ? stores[store] : works),
+  }));
+  const operations = [{ name: 'fresh-read', of: 'rw-kv', ...works, answer: 'wrong' }];
+  const { guesses } = await surveyWorkloads(subject, { facts: { nodes: [], operations, workloads } });
+  expect(Object.fromEntries(guesses.map(guess => [guess.workload, guess]))).toMatchObject(expected);
+});
