@@ -375,7 +375,6 @@ describe('an engine that cannot be used is reported with the reason and what to 
       version: '99.1',
       memoryBytes: 2 ** 30,
       apiVersion,
-      host: '127.0.0.1',
       local: true,
       inside: null,
     });
@@ -428,6 +427,9 @@ describe('an engine that cannot be used is reported with the reason and what to 
     await expect.poll(() => existsSync(pidFile), { timeout: 20_000 }).toBe(true);
     const pid = Number(readFileSync(pidFile, 'utf8'));
     await fake.advance(5_000);
+    // The ping hangs too.
+    await expect.poll(() => Number(readFileSync(pidFile, 'utf8')), { timeout: 20_000 }).not.toBe(pid);
+    await fake.advance(2_000);
     expect(withSnapshot(await failed)).toEqual(startingWith('DOCKER_UNAVAILABLE 69:', 'ssh://ADDRESS'));
     await expect.poll(() => runs(pid), { timeout: 20_000 }).toBe(false);
   });
