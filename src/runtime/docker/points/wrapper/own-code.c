@@ -62,7 +62,8 @@ static bool is_standard_rust(const char *name) {
 }
 
 bool is_own_symbol(const char *name) {
-  return !is_listed(foreign_prefixes, name, 0) && !is_standard_rust(name) && !strstr(name, ".cold");
+  return !is_listed(foreign_prefixes, name, 0) && !is_standard_rust(name) && !strstr(name, ".cold") &&
+         strcmp(name, "abort");
 }
 
 bool is_system_library(const char *file) { return is_listed(system_libraries, file, 0); }

@@ -151,11 +151,15 @@ static const char *read_symbols(struct program *program) {
   size_t count = table->sh_size / sizeof *symbols;
   make_room(program, count);
   unsigned long libc = ULONG_MAX;
+  const char *object = "";
   for (const elf_symbol *symbol = symbols; symbol < symbols + count; symbol++) {
     const char *name = name_at(sections[table->sh_link].sh_offset + symbol->st_name);
     for (size_t at = 0; at < COUNT(runtimes); at++) if (!strcmp(name, runtimes[at].symbol)) return runtimes[at].obstacle;
+    if (ELF64_ST_TYPE(symbol->st_info) == STT_FILE) object = name;
     if (ELF64_ST_TYPE(symbol->st_info) != STT_FUNC || !symbol->st_shndx || !symbol->st_size) continue;
-    if (!strcmp(name, "__libc_start_main")) libc = symbol->st_value;
+    bool is_startup = ELF64_ST_BIND(symbol->st_info) == STB_LOCAL && !strcmp(object, "libc-start.o");
+    // Cold code of all objects lies before the entry point.
+    if ((is_startup || !strcmp(name, "__libc_start_main")) && symbol->st_value > header->e_entry) libc = MIN(libc, symbol->st_value);
     if (is_own_symbol(name)) add_function(program, symbol->st_value, name);
   }
   drop_functions_from(program, libc);
