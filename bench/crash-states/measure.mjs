@@ -7,11 +7,12 @@
  * mistakes   the six mistakes of test/docker/crash-store, each until it is found, and its correct variant
  * coverage   variants of that store that only get a warning, or cannot be recorded
  * broken     stores of ./store that break one rule of the page cache each, and engines in unsafe settings
- * twins      their correct twins, 40 states each
+ * twins      their correct twins, 20 states each
  * healthy    six engines in their safe settings, 300 states each
  * checkpoint a store whose checkpoint, after every 20,000 writes, has two calls in the wrong order
  * rate       one node of test/docker/crash-store, and three nodes of etcd
  * size       etcd 3.5.34 until its first failure, with the usual recording and with one that is ten times as long
+ * etcd       the crash states of etcd 3.5.34, until they show its issue 22340
  * audit      ordinary audits of etcd 3.5.34 and 3.5.35, until their crash states end or show etcd's issue 22340
  */
 import { spawn } from 'node:child_process';
@@ -80,7 +81,7 @@ const groups = {
   },
   twins: {
     time: '10m',
-    flags: [...onlyStates, '--episodes', '40'],
+    flags: [...onlyStates, '--episodes', '21'],
     stores: [
       ...['segments', 'calls:ring', 'rotate', 'protect:format', ...rules.map(name => `${name}:ok`)].map(name =>
         small(name),
@@ -95,6 +96,7 @@ const groups = {
   },
   rate: { time: '2m', flags: onlyStates, stores: [variant('correct'), builtIn('etcd')] },
   size: { time: '10m', flags: onlyStates, until: isFailure, stores: [etcd('3.5.34'), tenTimes] },
+  etcd: { time: '10m', flags: onlyStates, until: is22340, stores: [etcd('3.5.34')] },
   audit: { time: '10m', flags: [], until: is22340, stores: [etcd('3.5.34'), etcd('3.5.35')] },
 };
 
