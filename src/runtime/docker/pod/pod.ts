@@ -52,7 +52,6 @@ export interface PodOptions extends PodParts {
   readonly readyDeadlineMs: number;
   /** Called when the holder has joined a new network namespace, which has no rules yet. */
   readonly onRejoined: () => Promise<void>;
-  /** Called when the store is known not to run. */
   readonly onDown?: () => void;
   readonly order?: PodOrder | undefined;
 }
@@ -126,8 +125,8 @@ export class Pod implements NodeDriver, Disposable {
   }
 
   private async startContainers(signal?: AbortSignal): Promise<Launched> {
-    const { log, beside, onDown } = this.options;
-    onDown?.();
+    const { log, beside } = this.options;
+    this.noteDown();
     log.mark('start');
     await log.follow(this.container);
     this.endFreeze();
@@ -143,6 +142,11 @@ export class Pod implements NodeDriver, Disposable {
     if (++this.launches === 1) await runPostStart({ ...this.options, name: this.name, signal });
     await Promise.all(beside.map(container => unless([304], container.start())));
     return { exited };
+  }
+
+  /** Call when the store is known not to run, so that no relay accepts connections in its place. */
+  noteDown(): void {
+    this.options.onDown?.();
   }
 
   async reconnect(): Promise<void> {
@@ -242,7 +246,7 @@ export class Pod implements NodeDriver, Disposable {
       await withDeadline({ clock, deadlineMs: withinMs, what: `the end of ${this.name}` }, signal =>
         this.container.wait({ condition: 'not-running', abortSignal: signal }),
       );
-      this.options.onDown?.();
+      this.noteDown();
       return true;
     } catch (error) {
       if (statusOf(error) === 404) return true;

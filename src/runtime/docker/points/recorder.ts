@@ -106,6 +106,7 @@ export class DockerRecorder implements CrashStateControl {
     this.waiting.delete(name);
     if (!records && this.restartable.has(name) && (await node.stopWithin(() => stopStore(pod)))) {
       this.waiting.set(name, pod);
+      pod.noteDown();
       return await restoreFolder(pod, image);
     }
     await node.kill();
