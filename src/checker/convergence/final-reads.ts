@@ -68,10 +68,18 @@ export function hasMarks({ header }: History): boolean {
   return Boolean(header.imported?.finals?.length);
 }
 
+/** Finding them takes a pass over all operations, and several checkers ask. */
+const markedIn = new WeakMap<History, readonly Operation[]>();
+
 /** The operations that another tool marked as final. */
-export function markedFinal({ header, operations }: History): readonly Operation[] {
-  const marks = new Set(header.imported?.finals);
-  return marks.size === 0 ? [] : [...operations].filter(one => marks.has(one.call) || marks.has(one.return));
+export function markedFinal(history: History): readonly Operation[] {
+  const known = hasMarks(history) ? markedIn.get(history) : [];
+  if (known) return known;
+  const marks = new Set(history.header.imported?.finals);
+  const marked: Operation[] = [];
+  for (const one of history.operations) if (marks.has(one.call) || marks.has(one.return)) marked.push(one);
+  markedIn.set(history, marked);
+  return marked;
 }
 
 /** The index of the event after which reads are final; `Infinity` when the history ends before. */
