@@ -84,7 +84,7 @@ describe('stale reads', () => {
 
 describe('the latency distribution', () => {
   test('has quantiles for each function or each node', async () => {
-    await using opened = await openReport(reportWith(null));
+    await using opened = await openReport(reportWith(null), { tab: 'Timeline' });
     const panel = opened.page.locator('#latency-distribution');
     await panel.scrollIntoViewIfNeeded();
     const rows = panel.locator('tbody tr');

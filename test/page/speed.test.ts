@@ -9,10 +9,10 @@ import { statSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import type { Page } from 'playwright-core';
 import { expect, test } from 'vitest';
-import { settled, useBrowser } from './browser.ts';
+import { openTab, settled, useBrowser } from './browser.ts';
 import { manyOperations } from './many-operations.ts';
 
-const { openReport } = useBrowser({ tab: 'Operations' });
+const { openReport } = useBrowser();
 /** A few frames show that zooming works. Set `ORDEAL_FRAMES=120` for useful figures. */
 const frames = Number(process.env['ORDEAL_FRAMES'] ?? 10);
 
@@ -28,7 +28,7 @@ test.each([
   const megabytes = statSync(fileURLToPath(opened.url)).size / 1e6;
   expect(megabytes).toBeLessThan(mostMegabytes);
   const words = `${count.toLocaleString('en-US')} operations`;
-  expect(await page.textContent('#verdict')).toContain(words);
+  expect(await page.textContent('#checks')).toContain(words);
 
   const first = await page.evaluate(() => {
     const paint = performance.getEntriesByName('first-contentful-paint')[0];
@@ -38,6 +38,7 @@ test.each([
     `${words}: ${megabytes.toFixed(2)} MB, first paint after ${first.toFixed(0)} ms, opened after ${openMs.toFixed(0)} ms`,
   ];
   for (const panel of ['throughput', 'latency', 'lanes']) {
+    await openTab(page, panel === 'lanes' ? 'Operations' : 'Timeline');
     lines.push(`  zooming at ${panel}: ${await zoom(page, panel)}`);
   }
   await page.evaluate(() => document.getElementById('table')?.scrollIntoView());

@@ -114,7 +114,7 @@ test('a click on a row selects it and moves the visible time to it', async () =>
   await page.locator(rows).nth(3).click();
   await settled(page);
   expect(await page.getAttribute(`${rows}[aria-selected=true]`, 'aria-rowindex')).toBe('5');
-  expect(new URL(page.url()).hash).toBe('#from=2055000000&to=2155000000&operation=3');
+  expect(new URL(page.url()).hash).toBe('#from=2055000000&to=2155000000&at=tab-operations&operation=3');
 });
 
 test('the arrow keys, Page Down, End and Home select rows, and other selections are scrolled to', async () => {
@@ -137,7 +137,7 @@ test('the arrow keys, Page Down, End and Home select rows, and other selections 
   expect(await selectedAfter('End')).toBe('2999');
   expect(await selectedAfter('Home')).toBe('0');
   await page.evaluate(() => {
-    location.hash = '#operation=1500';
+    location.hash = '#at=table&operation=1500';
   });
   await settled(page);
   expect(await page.locator(`${rows}[aria-selected=true] > :first-child`).textContent()).toBe('1500');

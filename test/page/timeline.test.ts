@@ -78,7 +78,7 @@ test('the page opens on the main phase, and a reset shows it again, and then the
   await page.keyboard.press('0');
   await settled(page);
   expect(await words.textContent()).toContain('main phase');
-  expect(new URL(page.url()).hash).toBe('');
+  expect(new URL(page.url()).hash).toBe('#at=tab-timeline');
   await page.getByRole('button', { name: 'reset' }).click();
   await settled(page);
   expect(await words.textContent()).toContain('the whole run');
@@ -97,7 +97,7 @@ test('Back returns to the view before, one act of the reader at a time', async (
   await settled(page);
   expect(new URL(page.url()).hash).toContain('at=faults');
   await back();
-  expect(new URL(page.url()).hash).not.toContain('at=');
+  expect(new URL(page.url()).hash).toContain('at=tab-timeline');
   expectShown(page, [0.6, 0.8]);
   await back();
   expectShown(page, [0.2, 0.4]);
@@ -263,7 +263,7 @@ test('a click on a mark selects its operation', async () => {
   await page.mouse.down();
   await page.mouse.up();
   await settled(page);
-  expect(new URL(page.url()).hash).toBe('#operation=0');
+  expect(new URL(page.url()).hash).toBe('#at=tab-timeline&operation=0');
 });
 
 test('the timeline stays visible while scrolling, and does not cover the title that a link leads to', async () => {
