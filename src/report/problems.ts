@@ -17,7 +17,7 @@ export function problems({
     ? diagnosis.findings.some(({ signature }) => signature === verdict.cause)
     : [diagnosis.findings.length === 0 && 'pass', 'vacuous', !starved && 'unknown'].includes(verdict.verdict);
   const summaries = results.flatMap(({ checker, summary, validity }) =>
-    validity === 'valid' ? `${checker}: ${summary}` : [],
+    validity === 'unknown' ? [] : `${checker}: ${summary}`,
   );
   const all = [
     ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),

@@ -67,8 +67,7 @@ export class Bisection {
   /** Null when more runs cannot help. */
   next(): Trial | null {
     const { ends } = this;
-    if (!this.tallies.has(ends.bad))
-      return { commit: ends.bad, shown: sightingsForRate, clean: this.patience };
+    if (!this.tallies.has(ends.bad)) return { commit: ends.bad, shown: sightingsForRate, clean: this.patience };
     if (this.doubtfulEnd() === 'bad') return null;
     if (!this.tallies.has(ends.good)) return { commit: ends.good, shown: 1, clean: this.runsFor(missChances.goodEnd) };
     if (this.doubtfulEnd()) return null;

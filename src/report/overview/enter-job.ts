@@ -47,7 +47,9 @@ export function enterJob(nights: Nights, job: NightJob, facts: JobFacts): Readon
     } = traitsOf(finding);
     const needsFault =
       !seenIn.families.includes('none') &&
-      (bySystem.get(system) ?? []).some(run => run.verdict === 'pass' && run.faults?.begun === 0 && seenIn.workloads.includes(workloadOf(run)));
+      (bySystem.get(system) ?? []).some(
+        run => run.verdict === 'pass' && run.faults?.begun === 0 && seenIn.workloads.includes(workloadOf(run)),
+      );
     const free = candidates.filter(bug => !sightings.has(bug));
     const parts = groupBy(
       finding,

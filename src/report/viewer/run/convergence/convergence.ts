@@ -30,7 +30,9 @@ export function convergence({ report, state }: Context): HTMLElement | null {
     silent === null ? null : element('p', { class: 'aside' }, showForeign(silent, 400)),
   ];
   if (divergence.subjects.length + divergence.leftOut === 0) return frame(heading, ...answer);
-  const show = button('show this time in all panels', () => state.set({ from: phase.from, to: phase.to, at: 'timeline' }));
+  const show = button('show this time in all panels', () =>
+    state.set({ from: phase.from, to: phase.to, at: 'timeline' }),
+  );
   return frame(
     { ...heading, hint },
     ...answer,
