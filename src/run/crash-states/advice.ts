@@ -3,13 +3,15 @@ import { posix } from 'node:path';
 import { countOf, showCount } from '../../base/text.ts';
 import { type Call, changesName, type Range } from './calls.ts';
 
-export function syncAdvice(calls: readonly Call[]): string {
-  const syncs = calls.map(call => {
+export function syncAdvice(missing: readonly { readonly call: Call; readonly sync: Call | undefined }[]): string {
+  const sentences = missing.map(({ call, sync }) => {
+    if (sync)
+      return `Wait until "${callInWords(sync)}" has returned, before anything relies on "${callInWords(call)}".`;
     const folder = posix.dirname(call.type === 'rename' ? call.to.path : call.path);
     const synced = changesName(call) ? `the directory ${shown(folder)}/` : shown(call.path);
-    return `${synced} after "${callInWords(call)}"`;
+    return `Sync ${synced} after "${callInWords(call)}", before anything relies on it.`;
   });
-  return `Sync ${syncs.join(', and ')}, before anything relies on it. With that added to the recording, this crash and the earlier ones tried do no harm.`;
+  return `${sentences.join(' ')} With that added to the recording, this crash and the earlier ones tried do no harm.`;
 }
 
 /** Null stands for a response to a client. */

@@ -50,6 +50,8 @@ export interface Advised {
 /** A call that lacks a sync, and the state that shows it. */
 interface Missing {
   readonly call: Call;
+  /** Set if the store's very next call is that sync, but it goes on meanwhile. */
+  readonly sync: Call | undefined;
   readonly state: CrashState;
 }
 
@@ -75,7 +77,7 @@ export async function advise(recording: CrashRecording, failed: CrashState, fail
         state: despiteSync(recording, state, cause.call),
         syncAfter: [],
       };
-    missing = [...missing, { call: cause.call, state }];
+    missing = [...missing, { call: cause.call, sync: nextSync(recording, cause), state }];
     tests.unshift(...earlierStates(recording, state, cause));
   }
   // The first cause may only have been the last copy of data that an earlier sync should have saved.
@@ -83,8 +85,14 @@ export async function advise(recording: CrashRecording, failed: CrashState, fail
     const others = missing.filter(other => other !== each);
     if (!(await failingDespite(others))) missing = others;
   }
-  const advice = syncAdvice(missing.map(({ call }) => call));
+  const advice = syncAdvice(missing);
   return { state: { ...present(missing[0]).state, advice }, syncAfter: labelsOf(missing) };
+}
+
+function nextSync(recording: CrashRecording, { node, index }: NonNullable<Shrunk['cause']>): Call | undefined {
+  const { calls, durability } = logOf(recording, node);
+  const sync = calls[present(durability.linux[index])];
+  return sync?.type === 'sync' && sync.entry === index + 1 ? sync : undefined;
 }
 
 /** The store fails before an added sync of the lost call can return. */

@@ -263,6 +263,15 @@ test.each([700, Infinity])(
   },
 );
 
+test('a store that responds during its sync is told to wait for it, and not to add one', async () => {
+  const disk = new LoggedDisk().create('log').sync('.');
+  const writtenAt = disk.write('log', 0, Buffer.from('x')).time;
+  const recording = recordingOf([disk.sync('log')], { from: writtenAt - 1 });
+  const fails = async state => instantOf(recording, state) > writtenAt + 5 && viewIn(recording, state).log !== 'x';
+  const { state } = await advise(recording, { model: 'unsynced-data', node: 'n1', cut: 3 }, fails);
+  expect(state.advice).toMatch(/^Wait until "fsync log" has returned/);
+});
+
 test('a sync that is added to a recording only takes losses away', () => {
   const property = fc.property(anySteps, fc.nat(), (steps, at) => {
     const recording = recordingOf([diskAfter(steps)]);
