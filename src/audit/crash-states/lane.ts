@@ -24,6 +24,9 @@ import type { Search } from './search.ts';
 /** So many states pass between two recordings of a recovery. */
 const recoveryEvery = 12;
 const triesPerRecovery = 3;
+/** Shrinking repeats a failure several times. If that is slow, so many other states come first, since the budget may end. */
+const slowSeconds = 30;
+const statesBeforeShrinking = 12;
 /** In a row. */
 const mostErrors = 3;
 
@@ -37,6 +40,8 @@ export class Lane implements AsyncDisposable {
   /** The lost calls of each accepted bug. */
   private readonly known: readonly (readonly string[])[];
   private sinceRecovery = 0;
+  private readonly postponed: (() => Promise<void>)[] = [];
+  private sincePostponed = 0;
   private errors = 0;
   /** Whether the recorded history has a violation of its own, which would show in every later state. */
   private isSpoilt = false;
@@ -59,6 +64,7 @@ export class Lane implements AsyncDisposable {
     if (!trial.recording || !control || !hasResult(control) || control.blocking.length > 0) return false;
     this.search.noteRecorded();
     await this.tryStates(trial.recording, mostTries);
+    await this.catchUp();
     return true;
   }
 
@@ -103,10 +109,17 @@ export class Lane implements AsyncDisposable {
     const isOfState = outcome.record?.observations?.crashState !== undefined;
     this.isSpoilt = outcome.blocking.length > 0 && !isOfState;
     if (!hasViolation || !isOfState) this.search.report(outcome);
-    else await this.investigate(recording, candidate, outcome);
+    else if (outcome.seconds < slowSeconds) await this.investigate(recording, candidate, outcome);
+    else this.postponed.push(() => this.investigate(recording, candidate, outcome));
+    if (this.postponed.length > 0 && ++this.sincePostponed > statesBeforeShrinking) await this.catchUp();
     if (recordsRecovery) this.sinceRecovery = 0;
     if (trial.recovery && outcome.isClean) await this.tryStates(trial.recovery, triesPerRecovery);
     return outcome;
+  }
+
+  private async catchUp(): Promise<void> {
+    this.sincePostponed = 0;
+    for (const investigate of this.postponed.splice(0)) await investigate();
   }
 
   /** Reports the mildest failure first, so that it is the one that is printed and kept as a regression plan. */
