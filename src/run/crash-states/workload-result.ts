@@ -15,13 +15,14 @@ export function workloadAfter(run: StartedRun, events: readonly HistoryEvent[]):
   const accounts = system.hasNoBacklog ? null : (workload.accounts?.() ?? null);
   const inventory = inventoryOf(run);
   const main = events.findIndex(event => event.type === 'phase' && event.name === 'main');
-  for (const event of events.slice(main)) {
+  for (const [at, event] of events.entries()) {
     if (event.type === 'invoke') {
-      for (const key of keysOf(workload, event)) keys.add(key);
+      if (at > main) for (const key of keysOf(workload, event)) keys.add(key);
       pending.set(event.process, event);
     } else if ('process' in event) {
       const invocation = present(pending.get(event.process));
-      accounts?.take(invocation, event.type, event.value);
+      if (at > main) accounts?.take(invocation, event.type, event.value);
+      // The check of a custom client writes too, and every written key must be read back.
       inventory?.take(invocation, event.type);
     }
   }
