@@ -19,12 +19,12 @@ export function repository(folder, when) {
   return {
     write,
     git,
-    commit(subject) {
+    commit: subject => {
       git('add', '-A');
       git('commit', '-q', '--allow-empty', '-m', subject);
       return git('rev-parse', 'HEAD');
     },
-    ordeal(words, variables = {}) {
+    ordeal: (words, variables = {}) => {
       const program = ['-r', join(import.meta.dirname, 'days-ago.cjs'), join(root, 'dist/ordeal.js')];
       const options = { cwd: folder, encoding: 'utf8', env: { ...process.env, ...variables } };
       return spawnSync(process.execPath, [...program, ...words.split(' ')], options);

@@ -123,7 +123,7 @@ test('another crash is new, and another image tag changes nothing', () => {
 });
 
 test('nights give the same rows one by one, twice each, or all at once, and a failure always has a failing row', () => {
-  const anyNight = fc.tuple(fc.constantFrom(...'o-kwcfr'), fc.subarray([lostWrite, staleRead]));
+  const anyNight = fc.tuple(fc.constantFrom(...'o-kwcfr'.split('')), fc.subarray([lostWrite, staleRead]));
   const gist = ({ bugs }) => bugs.map(({ status, strip, first, isFailing }) => ({ status, strip, first, isFailing }));
   const property = fc.property(fc.array(anyNight, { minLength: 1, maxLength: 8 }), story => {
     const jobs = story.map(([mark, found], day) => night(mark, day, { found }));
