@@ -32,6 +32,8 @@ execFileSync(process.execPath, [join(import.meta.dirname, '../../dist/ordeal.js'
 const browser = await chromium.launch({ executablePath: process.env.CHROMIUM ?? '/usr/bin/chromium-headless-shell' });
 for (let round = 0; round < 5; round++) {
   const page = await browser.newPage();
+  const session = await page.context().newCDPSession(page);
+  await session.send('Performance.enable');
   await page.addInitScript(() => {
     const ready = new Promise(done =>
       new MutationObserver(done).observe(document, { subtree: true, attributeFilter: ['data-ready'] }),
@@ -42,7 +44,9 @@ for (let round = 0; round < 5; round++) {
   });
   await page.goto(`file://${resolve('year.html')}`);
   const ms = Math.round(await page.evaluate(() => window.drawn));
-  console.log({ ms, rows: await page.locator('.bug').count(), historyBytes: statSync('year.json').size });
+  const { metrics } = await session.send('Performance.getMetrics');
+  const cpuMs = Math.round(1000 * metrics.find(({ name }) => name === 'ProcessTime').value);
+  console.log({ ms, cpuMs, rows: await page.locator('.bug').count(), historyBytes: statSync('year.json').size });
   await page.close();
 }
 await browser.close();
