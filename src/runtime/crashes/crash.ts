@@ -51,5 +51,7 @@ export function lastWordsOf(lines: readonly string[]): string {
   const at = lastErrorIn(lines)?.at ?? lastFrom;
   const error = lines.slice(at, Math.min(at + linesFromError, lastFrom));
   const gap = error.length > 0 && at + error.length < lastFrom ? ['...'] : [];
-  return `the last lines of its log:\n${[...error, ...gap, ...lines.slice(lastFrom)].join('\n')}`;
+  // The frames of an exception that wraps the error would stand above it.
+  const last = lines.slice(lastFrom).filter((line, index) => lastFrom + index >= at || !/^\s+at /.test(line));
+  return `the last lines of its log:\n${[...error, ...gap, ...last].join('\n')}`;
 }

@@ -130,3 +130,11 @@ test('lost calls and held functions must overlap', () => {
     ]);
   }
 });
+
+test('the cause of an exception is shown above every frame, however long the trace that wraps it is', () => {
+  for (let length = 1; length < 15; length++) {
+    const outer = Array.from({ length }, () => '\tat a.Main.start(Main.java:1)');
+    const cause = ['Caused by: java.io.IOException: bad epoch', '\tat a.Peer.load(Peer.java:2)'];
+    expect(lastWordsOf(['java.lang.RuntimeException: no', ...outer, ...cause]).split('\tat')[0]).toContain('bad epoch');
+  }
+});
