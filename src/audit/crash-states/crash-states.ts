@@ -48,19 +48,26 @@ export async function tryCrashStates(subject: Subject, options: StageOptions): P
     long = { afterTries: 8 * search.counts.tried, mostMs: 4 * long.mostMs };
     return planLongRecording(subject, driven, { seed, timeLimitMs });
   };
+  // Between two recordings, the job of a lane only seems to be free.
+  let changing = 0;
   const work = async (): Promise<void> => {
+    changing++;
     for (let mostTries = firstTries; goesOn(); ) {
       await using lane = new Lane(search, await plan(recordings++));
+      changing--;
       const wasUseful = await lane.run(mostTries);
+      changing++;
       uselessInRow = wasUseful ? 0 : uselessInRow + 1;
       if (wasUseful) mostTries *= 2;
     }
+    changing--;
   };
   // A recording that has to wait for a job would only take time from the states of another. Several at once slow each other
   // down, so their histories grow, and each of their states takes longer to check.
   await sideBySide(work, {
     most: mustRunAlone(subject.base) ? 1 : mostLanes,
-    hasRoom: () => goesOn() && options.pool.freeJobs > 0 && search.recordingsUnderWay === 0 && search.isWorthRecording,
+    hasRoom: () =>
+      goesOn() && options.pool.freeJobs > changing && search.recordingsUnderWay === 0 && search.isWorthRecording,
   });
   const { known, tried } = search.counts;
   if (known > 0)
