@@ -3,10 +3,13 @@ import { suggestion } from '../../base/by-name.ts';
 import { type DataAndLoad, dataKinds, loadPatterns } from '../../base/data-kinds.ts';
 import { parseDurationMs, whyNoDuration } from '../../base/duration.ts';
 import { conflict, OrdealError } from '../../base/errors.ts';
+import type { Workload } from '../../generator/workload.ts';
+import type { Plan } from '../../run/plan.ts';
 import { atPlace, type RunRequest } from '../request.ts';
+import { shapeOf } from './key-shape.ts';
 
-export function dataAndLoad(request: RunRequest): DataAndLoad {
-  const { dataKinds: kinds, load, maxValueBytes, coldKeys, idle, thresholds = [] } = request;
+export function dataAndLoad(request: RunRequest, workload: Workload): DataAndLoad & Pick<Plan, 'shape'> {
+  const { dataKinds: kinds, load, maxValueBytes, coldKeys, shape, idle, thresholds = [] } = request;
   const patterns =
     load &&
     atPlace(request, 'load', () =>
@@ -25,6 +28,7 @@ export function dataAndLoad(request: RunRequest): DataAndLoad {
     }),
     ...(maxValueBytes !== undefined && { maxValueBytes }),
     ...(coldKeys !== undefined && { coldKeys }),
+    ...(shape !== undefined && { shape: atPlace(request, 'shape', () => shapeOf(shape, workload)) }),
     ...(patterns && { load: patterns }),
     ...(idle !== undefined && { idleMs: atPlace(request, 'idle', () => idleMs(idle)) }),
   };

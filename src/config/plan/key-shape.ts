@@ -8,7 +8,6 @@ import { enumerate } from '../../base/text.ts';
 import { takesShape } from '../../generator/shaped-keys.ts';
 import type { Workload } from '../../generator/workload.ts';
 import { workloads } from '../../workloads/catalogue.ts';
-import { atPlace, type RunRequest } from '../request.ts';
 
 const fields = {
   keys: z.int().min(1).max(mostShapedKeys),
@@ -20,12 +19,7 @@ const fields = {
 
 export const shapeSchema = z.strictObject({ ...fields, bytesPerSecond: z.number().positive().exactOptional() });
 
-export function plannedShape(request: RunRequest, workload: Workload): { readonly shape?: KeyShape } {
-  const { shape } = request;
-  return shape === undefined ? {} : { shape: atPlace(request, 'shape', () => shapeOf(shape, workload)) };
-}
-
-function shapeOf(text: string, workload: Workload): KeyShape {
+export function shapeOf(text: string, workload: Workload): KeyShape {
   if (!takesShape(workload)) {
     const names = workloads.filter(takesShape).map(({ name }) => name);
     throw conflict(`the workload ${workload.name} takes no shape`, `${enumerate(names)} do`);

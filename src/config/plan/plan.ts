@@ -38,7 +38,6 @@ import { atPlace, type RunRequest } from '../request.ts';
 import { type ChosenSystem, chooseSystem } from './choose-system.ts';
 import { dataAndLoad } from './data-and-load.ts';
 import { eventualConsistency, workloadFor } from './eventual.ts';
-import { plannedShape } from './key-shape.ts';
 import { loadPlan } from './load-plan.ts';
 
 export interface PlanRequest extends RunRequest {
@@ -109,8 +108,7 @@ export function makePlan(request: PlanRequest, stores?: readonly DockerDescripti
       concurrency(request.concurrency ?? defaults.concurrency ?? '2n', nodes.length),
     ),
     rate: request.rate ?? 100,
-    ...dataAndLoad(request),
-    ...plannedShape(request, workload),
+    ...dataAndLoad(request, workload),
     timeLimitMs,
     ...(request.slower === undefined ? {} : { slower }),
     operationTimeoutMs: duration(request, 'timeout', defaults.operationTimeoutMs ?? 1_000),
