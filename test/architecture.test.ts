@@ -254,7 +254,7 @@ describe('the architecture', () => {
       'orchestrator/bundle/restore-script.ts': 'the text of a script, with only the names of variables',
       'orchestrator/early-violations.ts': 'copies a part of a history, in which they are hidden',
       'orchestrator/judge-stream.ts': 'keeps a copy of what the user gave it',
-      'orchestrator/pool/cluster-share.ts': 'copies logs, in which they are hidden',
+      'system/lease/logs.ts': 'copies logs, in which they are hidden',
       'system/shared/ledger.ts': 'receives the system with variable names in place of its secrets',
       'system/toy/journal.ts': 'the data of a node, which does not outlive the run',
     };

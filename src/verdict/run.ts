@@ -191,3 +191,8 @@ function retryOf({ verdict, exit }: Verdict, { problems, disturbed, hostDelay }:
 function isViolation(problem: Problem): problem is ViolationProblem {
   return problem.kind === 'violation';
 }
+
+/** Whether it passed, and no known bug can have hidden another. A crash after which the run went on hides nothing. */
+export function showsNoOtherBug({ got, waived, observed }: Pick<Decision, 'got' | 'waived' | 'observed'>): boolean {
+  return got === 'pass' && observed.length === 0 && waived.every(({ bug, isSurvived }) => !bug || isSurvived);
+}

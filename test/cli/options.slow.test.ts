@@ -79,7 +79,8 @@ const samples: Record<string, [value: unknown, context?: object]> = {
 };
 
 /** They choose a part of the work, or where and how it is shown. */
-const onlyFlags = 'profile case plan shard watch resume dry-run explain out quiet verbose json help-all'.split(' ');
+const onlyFlags =
+  'profile case plan shard watch resume dry-run explain out commit nights quiet verbose json help-all'.split(' ');
 
 const commandOf = (name: CommandName): Command =>
   withOptions(new Command(name), name, { examples: () => '' }).exitOverride();

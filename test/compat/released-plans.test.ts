@@ -30,7 +30,7 @@ const unchangedDefaults: Record<string, Settings> = {
     freelist: 'default',
     'compaction-batch': '1000',
   },
-  zookeeper: { version: '3.8.6', compression: 'none', 'log-size': 'default', autopurge: 'off' },
+  zookeeper: { version: '3.8.6', compression: 'none', 'log-size': 'default', autopurge: 'off', 'log-folder': 'shared' },
   nats: { encryption: 'off', compression: 'none', 'write-deadline': 'default', ballast: 'off' },
   mongodb: { compression: 'default', 'log-size': '16MB' },
   consul: { 'catch-up-entries': 'auto' },

@@ -20,6 +20,7 @@ import { describeSystem, type KnownFailure, type PlannedRun } from '../../run/pl
 import { writeJson } from '../../run/run-directory.ts';
 import { cleanRunsNeeded, isFixed } from '../../verdict/fixed.ts';
 import { shows } from '../../verdict/run.ts';
+import { showsNoOtherBug } from '../../verdict/run.ts';
 import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
 import type { Asked } from '../run/read-request.ts';
 import { caseText } from '../run/run-text.ts';
@@ -135,7 +136,7 @@ export function conclude(
   const [first] = runs;
   if (!first) return `✗ skipped, the --for budget ran out: ${shownPath(file)}`;
   const failed = runs.filter(run => shows(run, before.signature));
-  const passed = runs.filter(run => isClean(run) && !failed.includes(run)).length;
+  const passed = runs.filter(run => showsNoOtherBug(run) && !failed.includes(run)).length;
   const wasFixed = isFixed(before);
   // Runs of a version without the bug say nothing about its rate.
   const total = before.runs + failed.length + passed + (wasFixed ? 0 : before.clean);
@@ -160,8 +161,4 @@ export function conclude(
   return isFixed(now)
     ? `✓ ${wasFixed ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; previously found in ${rate}${end}`
     : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs needed to count as fixed${end}`;
-}
-
-function isClean({ got, waived, observed }: CaseOutcome): boolean {
-  return got === 'pass' && observed.length === 0 && waived.every(({ bug, isSurvived }) => !bug || isSurvived);
 }

@@ -40,7 +40,7 @@ export class FakeNode {
       node: { name: 'n1' },
       spec: {},
       holder: { shell: { run: nothing } },
-      data: { sizeBytes: 2 ** 20, shell: { run: async () => String(2 ** 20) } },
+      data: { folders: ['/data'], sizeBytes: 2 ** 20, shell: { run: async () => String(2 ** 20) } },
       container: this.container(),
       beside: [],
       log: { mark: nothing, follow: nothing, ended: nothing, lastWords: () => '' },

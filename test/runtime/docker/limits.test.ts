@@ -79,7 +79,7 @@ test.each([
     scripts.push(script);
     return reported;
   };
-  const disks = diskControl(() => ({ parts: { data: { sizeBytes, shell: { run } } } }) as never);
+  const disks = diskControl(() => ({ parts: { data: { folders: ['/data'], sizeBytes, shell: { run } } } }) as never);
   const [{ status }] = await Promise.allSettled([disks.fill('n1', 0)]);
   expect(status).toBe(isFilled ? 'fulfilled' : 'rejected');
   expect(scripts.some(script => script.includes('/dev/zero'))).toBe(isFilled);

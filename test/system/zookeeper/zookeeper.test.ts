@@ -92,6 +92,7 @@ describe('settings', () => {
       reads: 'sync',
       compression: 'none',
       autopurge: 'off',
+      'log-folder': 'shared',
       'log-size': 'default',
       version: '3.8.6',
       maintenance: 'frequent',
