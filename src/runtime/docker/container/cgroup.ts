@@ -15,7 +15,9 @@ import type { Engine } from '../engine/engine.ts';
 const systemRoot = '/sys/fs/cgroup';
 
 export async function canHaveOwnGroups({ docker, local, inside }: Engine): Promise<boolean> {
-  const { CgroupDriver: driver } = (await docker.info()) as { readonly CgroupDriver?: string };
+  const { CgroupDriver: driver, ...info } = (await docker.info()) as { readonly CgroupDriver?: string };
+  // Podman puts its monitors in the group too, and they outlive the container.
+  if ('BuildahVersion' in info) return false;
   return local && !inside && driver === 'cgroupfs' && process.getuid?.() === 0 && existsSync(systemRoot);
 }
 
