@@ -6,6 +6,16 @@
  *
  * Results are appended to results.jsonl, and measurements that it already has are skipped. --table only prints them.
  * Wall time includes image builds, so build the images first.
+ *
+ * What counts as found:
+ * - `planted`, `rare`: any violation of the toy store that the bug selects.
+ * - `toggles`: the unsafe half is held to the claims of the safe half. Except on etcd, any violation counts, whatever its cause.
+ *   Audits omit `append` without compare-and-set, so they cannot find the loss in the Cassandra toggle that uses it.
+ * - `pairs`, `development`, `fixed`: only the published finding.
+ * - `unseen`: the published anomaly. Other bugs can show it too, so read the run.
+ * - `healthy`, after `bench/night/images.sh`: none may fail.
+ *
+ * CPU time includes the nodes, but not the Docker Engine. Wall time includes image builds, so build them first.
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
