@@ -119,14 +119,14 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
       { causes: [{ trigger: [], fingerprint: { message: 'LookupError: no table <*>' } }] },
     ]);
     expect((await project.gate(0, 'crash-often')).bugs).toMatchObject([{ state: 'known' }]);
-    const calm = (exit: number, bugs: string, workload = 'write-once') => {
+    const calm = (exit: number, bugs: string) => {
       project.plant(`crash-often ${bugs}`);
-      return project.json(exit, `run --fault none --time-limit 3s -w ${workload}`);
+      return project.json(exit, 'run --fault none --time-limit 3s -w write-once');
     };
     await calm(1, 'tail');
     expect((await project.accept()).map(({ name }) => name)).toEqual(['crash-in-serve', loss]);
-    // No control can omit these restarts, so only a read before the first one tells the losses apart.
-    await calm(1, 'tail drop', 'lin-kv');
+    await calm(0, 'tail');
+    await calm(1, 'tail drop');
   });
 
   test('the crash of a worker that is replaced can be accepted', async () => {

@@ -10,6 +10,7 @@ import { orElse } from '../../base/or-else.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { withPlan } from '../../config/plan/plan-run.ts';
 import { withoutWorkload } from '../../diagnosis/known-bug.ts';
+import { kill } from '../../fault/kinds/process.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { onTodaysStore } from '../../run/replay-plan.ts';
 import { isShared } from '../../system/shared/access.ts';
@@ -34,6 +35,8 @@ interface ControlOptions {
   readonly onProgress: ((sentence: string) => void) | undefined;
 }
 
+const shortestMs = 100;
+
 export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress }: ControlOptions): BugControl {
   const begun = new Map<string, Promise<Attempts>>();
   let previous: Promise<Attempts> = Promise.resolve([]);
@@ -57,7 +60,23 @@ export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress 
       ({ got, end, record }) =>
         isFailure(got) || (isConclusive(got) && idleKinds(record, controlled).length === 0) || end === 'interrupted',
     );
-    return hasResult ? first : await attempt(control);
+    const whole = hasResult ? first : await attempt(control);
+    const omitsKills = 'without' in request && request.without.includes(kill.name);
+    return (omitsKills && mayBlameRestart(whole) && (await failureBeforeRestart(control))) || whole;
+  }
+
+  /** A known crash brings the omitted kill back. Ever shorter runs look for a violation before the first such crash. */
+  async function failureBeforeRestart(control: PlannedRun): Promise<Attempts | null> {
+    for (let ms = control.plan.timeLimitMs / 3; ms >= shortestMs; ms /= 3) {
+      const timeLimitMs = Math.round(ms);
+      const cut = cutTo(control.plan, timeLimitMs);
+      // If not even one fault fits, it has none.
+      const plan = cut.timeLimitMs > timeLimitMs ? { ...cut, schedule: [], timeLimitMs } : cut;
+      const shorter = await attempt({ ...control, skipsControls: true, plan });
+      if (shorter.some(({ blocking }) => blocking.length > 0)) return shorter;
+      if (!shorter.some(({ waived }) => waived.some(({ isSurvived }) => isSurvived))) break;
+    }
+    return null;
   }
 
   return async (request, controlled) => {
@@ -69,6 +88,13 @@ export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress 
     }
     return resultOf(request, await present(begun.get(key)), controlled);
   };
+}
+
+/** Whether nothing new was found, but a violation was excused in a run that went on after a known crash. */
+function mayBlameRestart(attempts: Attempts): boolean {
+  const waived = attempts.flatMap(each => each.waived);
+  const isMixed = waived.some(({ isSurvived }) => isSurvived) && waived.some(({ isSurvived }) => !isSurvived);
+  return isMixed && !attempts.some(({ got }) => isFailure(got));
 }
 
 /** Whether the store was there before the run. It gets only the faults that the user chose for it. */
