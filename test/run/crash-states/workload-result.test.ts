@@ -16,5 +16,5 @@ test('a key that was written before the workload is read back after the crash', 
     random: Random.fromSeed(1),
   };
   const { inventory } = workloadAfter(run, [...write(7), { type: 'phase', name: 'main' }, ...write(8)]);
-  expect(inventory.keys().toSorted()).toEqual([7, 8]);
+  expect(new Set(inventory.keys())).toEqual(new Set([7, 8]));
 });
