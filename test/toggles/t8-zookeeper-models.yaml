@@ -5,6 +5,8 @@ system: zookeeper
 workload: lin-kv
 nemesis: partition-follower
 settings: {reads: local}
+# A session's reads wait behind its write, which an isolated follower cannot complete. Many clients leave some free to read.
+concurrency: 15n
 time-limit: 15s
 cases:
   - name: linearizable
