@@ -182,7 +182,9 @@ async function reportMany(
     decidesAll: flags.exitCode === true,
   });
   const { summary, overview, scope, verdict } = index;
-  const screen = { colour: usesColour(), width: textWidth(), verbose: flags.verbose === true, page: null };
+  // Scripts read the details of merged audits from this format.
+  const verbose = flags.verbose === true || (format === 'text' && !summary);
+  const screen = { colour: usesColour(), width: textWidth(), verbose, page: null };
   const text = summary ? summaryText(summary, { ...screen, scope, overview }) : indexText(index, screen);
   const json = `${JSON.stringify({ verdict, overview })}\n`;
   const texts = { markdown: index.markdown, text, json, html: `${text}${shownPath(path)}\n` };
