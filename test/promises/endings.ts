@@ -18,7 +18,8 @@ const ways = {
   'two signals': async running => {
     running.kill('SIGINT');
     await sleep(500);
-    running.kill('SIGTERM');
+    // execa would follow with SIGKILL after five seconds, which a busy engine may need to remove the nodes.
+    if (running.exitCode === null && running.signalCode === null) process.kill(running.pid!, 'SIGTERM');
   },
   'a closed terminal': running => {
     running.stdout.destroy();
