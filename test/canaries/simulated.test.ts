@@ -39,7 +39,7 @@ const scripts = {
     checkers: ['set', 'convergence'],
   },
   counter: {
-    requests: () => [...[1, 2, 3].map(value => ({ f: 'add', value })), { f: 'read' }],
+    requests: () => [1, 2, 3].flatMap(value => [{ f: 'add', value }, { f: 'read' }]),
     finalReads: [{ f: 'read' }],
     checkers: ['counter', 'convergence'],
   },
