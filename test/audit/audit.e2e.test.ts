@@ -56,7 +56,7 @@ test('a loss outside the claims is observed; under the strong claim it fails and
       'durability pause': { state: 'untested' },
     },
   });
-  const merged = await place.ordeal('report', '.ordeal', '--exit-code', '--format', 'text');
+  const merged = await place.ordeal('report', '.ordeal', '--exit-code', '--format', 'text', '--verbose');
   expect(merged.exit).toBe(0);
   const files = ['junit.xml', 'summary.md', '.ordeal/audit.html'].map(file =>
     readFileSync(join(place.out, file), 'utf8'),
