@@ -1,7 +1,7 @@
 /** The pages of the manual, and its word limit. */
 import { filesIn, read } from './files.mjs';
 
-const wordLimit = 40_000;
+const wordLimit = 38_000;
 
 export const manualPages = [
   'README.md',

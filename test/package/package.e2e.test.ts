@@ -197,7 +197,10 @@ describe('in the test suite of a user', () => {
       const examples = Array.from(page.matchAll(/```ts\n\/\/ (\S+\.ts)\n(.*?)```/gs), ([, name = '', code = '']) =>
         write(name, code),
       );
-      expect(examples).toEqual(['toy.test.ts', 'store.ts', 'store.test.ts', 'events.test.ts']);
+      expect(examples).toEqual(['toy.test.ts', 'store.ts']);
+      const property = present(/replace the property:\s+```ts(.*?)```/s.exec(page)?.[1]);
+      const changed = readFileSync(join(folder, 'toy.test.ts'), 'utf8').replace(/const property.*?^  }\);/ms, property);
+      examples.push(write('store.test.ts', `import { Store } from './store.ts'; ${changed}`));
       const flags = '--noEmit --strict --skipLibCheck --allowImportingTsExtensions --module nodenext --target es2023';
       run(join(repository, 'node_modules/.bin/tsc'), ...flags.split(' '), '--types', '', ...examples);
 
@@ -209,7 +212,7 @@ describe('in the test suite of a user', () => {
         ['run', '--root', folder, '--testTimeout', String(patienceMs)],
         options,
       );
-      expect(stdout, stderr).toContain('Tests  1 failed | 2 passed (3)');
+      expect(stdout, stderr).toContain('Tests  1 failed | 1 passed (2)');
       const shown = present(/```\n(Counterexample.*?)\n```/s.exec(page)?.[1]);
       for (const part of shown.split('\n…\n')) expect(stderr).toContain(part);
     },

@@ -68,7 +68,7 @@ INVALID_CURL: A [`curl` example](../guides/configuration.md#http-stores) cannot 
 INVALID_FAULT: A scheduled fault has invalid [parameters](faults.md).
 INVALID_NEMESIS: A [nemesis file](../guides/faults.md) has an unknown key or an invalid step, or a fault that needs parameters was selected without one.
 INVALID_PROTO: A `.proto` file of a [gRPC client](../guides/http-clients.md#grpc-clients) is unreadable, has a syntax error or uses an undefined type.
-INVALID_QUARANTINE: A [quarantine entry](../guides/known-bugs.md#older-files) has a missing or invalid field.
+INVALID_QUARANTINE: A [quarantine entry](../concepts/compatibility.md#upgrade-to-bug-files) has a missing or invalid field.
 INVALID_TEST_TEMPLATE: The commands of an [Antithesis template](../guides/antithesis.md) cannot be run as they are laid out.
 INVALID_TLS_FILE: A certificate or key is unreadable, not PEM, encrypted, or does not match its counterpart.
 INVALID_YAML: A YAML file could not be parsed. The error gives the position.
