@@ -27,7 +27,7 @@ export function connectedClient<Options extends Connected>(options: Options, ope
     async invoke(invocation, context) {
       const operation = present(operations[workload]?.[invocation.f], `${workload} has no operation "${invocation.f}"`);
       const completion = operation(options, invocation, context);
-      return await (invocation.f === 'read' ? withoutEffect(completion) : completion);
+      return await (invocation.f === 'read' || invocation.f === 'scan' ? withoutEffect(completion) : completion);
     },
     get ended() {
       return connection.ended ?? false;

@@ -14,6 +14,7 @@ import { isUtf8 } from 'node:buffer';
 import { isDeepStrictEqual } from 'node:util';
 import { isJsonObject, mapValues } from '../base/json-object.ts';
 import { parseWithMarks, withoutMark } from '../base/large-integers.ts';
+import type { Key } from '../base/names.ts';
 import { orElse } from '../base/or-else.ts';
 import { remembered } from '../base/remembered.ts';
 import { hide, hideIn, mapTexts } from '../base/secrets/secrets.ts';
@@ -24,6 +25,7 @@ import { grpcCode, grpcStatuses, serverErrorCodes } from './grpc/status.ts';
 import type { HttpAnswer } from './http-connection.ts';
 import { filledJson, filledText, type Parts } from './http-request.ts';
 import { atJsonPath, type JsonPath, parseJsonPath } from './json-path.ts';
+import { entriesIn, scannedValue } from './key-groups.ts';
 import { askAnotherNode } from './routing.ts';
 
 export interface HttpOutcome {
@@ -77,7 +79,7 @@ function escaped(text: string): string {
 }
 
 /** Operations without an effect. They may end `fail` whatever happened. */
-const reads: ReadonlySet<string> = new Set(['read', 'get']);
+const reads: ReadonlySet<string> = new Set(['read', 'get', 'scan']);
 
 export function isHttpRead(f: string): boolean {
   return reads.has(f);
@@ -147,6 +149,15 @@ export function completionOf(
   if (lacking) return reported ? doubted('error-instead-of-value', answer) : missing(lacking, answer);
   if (reported || (isTimeout && !looksAtBody(matched))) return doubted('error-in-body', answer);
   return value === undefined ? { type: 'ok' } : { type: 'ok', value: asWritten(value) };
+}
+
+/** Turns the entries that a `scan` returned into the value of its key. */
+export function asScanned(completion: Completion, key: Key | null): Completion {
+  if (completion.type !== 'ok') return completion;
+  const entries = entriesIn(completion.value);
+  if (entries) return { ...completion, value: asWritten(scannedValue(entries, key)) };
+  const error = 'the value of scan must be a map, a list of pairs, or a list of objects with key and value';
+  return { type: 'info', error, errorCode: 'malformed-response' };
 }
 
 /** The declared outcome that decides. */

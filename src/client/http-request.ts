@@ -11,6 +11,7 @@ import type { Invocation } from '../history/event.ts';
 import { DefiniteError } from './client.ts';
 import type { HttpRequest } from './http-connection.ts';
 import { withoutPlaceholder } from './http-omission.ts';
+import { scanRange, secondKey } from './key-groups.ts';
 
 type Texts = Readonly<Record<string, string>>;
 
@@ -38,6 +39,12 @@ function isOfOperation(name: string): boolean {
 export function partsOf({ key, value }: Invocation): Record<(typeof placeholders)[number], unknown> {
   const [from, to] = Array.isArray(value) && value.length === 2 ? (value as readonly unknown[]) : [];
   return { key: key ?? undefined, value: value ?? undefined, from, to };
+}
+
+/** The further placeholders of `scan` and `batch`. */
+export function groupParts({ f, key }: Pick<Invocation, 'f' | 'key'>): Parts {
+  if (f === 'scan') return { ...scanRange(key) };
+  return f === 'batch' ? { key2: secondKey(key) } : {};
 }
 
 /** Throws a `DefiniteError` when the operation has no value for a placeholder. */

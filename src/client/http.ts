@@ -17,6 +17,7 @@ import { type Client, DefiniteError, type Transcript, withoutEffect } from './cl
 import { grpcConnection } from './grpc/grpc.ts';
 import type { GrpcSpec } from './grpc/spec.ts';
 import {
+  asScanned,
   completionOf,
   type HttpOutcome,
   type HttpSource,
@@ -30,7 +31,7 @@ import {
 } from './http-answer.ts';
 import { type HttpAnswer, HttpConnection, type HttpOptions, type HttpRequest } from './http-connection.ts';
 import { type Exchange, exchange, withEffect } from './http-exchange.ts';
-import { contentType, type DeclaredRequest, type Parts, partsOf, requestFor } from './http-request.ts';
+import { contentType, type DeclaredRequest, groupParts, type Parts, partsOf, requestFor } from './http-request.ts';
 import { ownName } from './namespace.ts';
 import { type TlsSpec, tlsAt } from './tls.ts';
 import { authorizationFor } from './http-login.ts';
@@ -131,6 +132,7 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
       const declared = declaredFor(invocation, spec);
       const parts = { ...options.parts, ...declared.parts, [namespacePlaceholder]: ownName(options) };
       const { completion, isMissing } = await carryOutAll(declared.steps, { f, parts, signal });
+      if (f === 'scan') return asScanned(completion, invocation.key);
       const create = isMissing && (f === 'write' || f === 'put') && spec.functions['create'];
       if (!create) return declared.steps === spec.functions['create'] ? asCreated(completion) : completion;
       const created = (await carryOutAll(create, { f, parts, signal })).completion;
@@ -156,7 +158,7 @@ function declaredFor(
   const parts = partsOf(invocation);
   const create = f === 'cas' && parts.from === null && functions['create'];
   if (create) return { steps: create, parts: { ...parts, value: parts.to } };
-  return { steps: (Object.hasOwn(functions, f) && functions[f]) || [], parts };
+  return { steps: (Object.hasOwn(functions, f) && functions[f]) || [], parts: { ...parts, ...groupParts(invocation) } };
 }
 
 interface StepContext {

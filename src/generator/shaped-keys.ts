@@ -5,7 +5,7 @@
  * Deletes come in tides, so that the store shrinks and grows in turn. Each follows a read that found the key: that checks the old value,
  * and some stores reject the deletion of a missing key.
  */
-import type { KeyShape } from '../base/key-shape.ts';
+import { type KeyShape, mostShapedKeys } from '../base/key-shape.ts';
 import type { Key } from '../base/names.ts';
 import type { Invocation } from '../history/event.ts';
 import { folded } from './folded.ts';
@@ -35,6 +35,30 @@ export function orShaped(usual: Workload['main'], traits: ShapeTraits): Workload
   return main;
 }
 
+/**
+ * The number of a key says how it is accessed, so that a later run which inherits it does the same. The groups, and the second keys of
+ * batches, lie above the cold keys. Hardly any longer key begins with these digits, so a scan by prefix is short.
+ */
+export const firstGroupKeys = { scan: 9_230_000, batch: 9_600_000 } as const;
+/** Each group gets one key in so many. */
+const groupEvery = 8;
+
+export function groupOf(key: Key | null): keyof typeof firstGroupKeys | null {
+  if (typeof key !== 'number') return null;
+  const group = key < firstGroupKeys.batch ? 'scan' : 'batch';
+  const position = key - firstGroupKeys[group];
+  return position >= 0 && position < mostShapedKeys / groupEvery ? group : null;
+}
+
+/** Odd ranks go to inherited keys, and some even ones to the groups. */
+function keyOfRank(rank: number, { earlierKeys = [], clientFeatures = [] }: WorkloadOptions): Key {
+  if (rank % 2 === 1) return earlierKeys[(rank - 1) / 2] ?? rank;
+  const position = Math.floor(rank / groupEvery);
+  if (rank % groupEvery === 2 && clientFeatures.includes('scan')) return firstGroupKeys.scan + position;
+  if (rank % groupEvery === 4 && clientFeatures.includes('batch')) return firstGroupKeys.batch + position;
+  return rank;
+}
+
 /** By thread, the key that it is reading in order to delete it. */
 type Deletions = readonly (Key | null)[];
 
@@ -43,11 +67,11 @@ const shortestTide = 500;
 const swing = 0.9;
 
 function shapedKeys(shape: KeyShape, options: WorkloadOptions, traits: ShapeTraits): Generator<Invocation> {
-  const { random, concurrency, earlierKeys = [] } = options;
+  const { random, concurrency } = options;
   const hasOneWriter = traits.hasOneWriter(shape);
   const keys = hasOneWriter ? Math.max(shape.keys, concurrency) : shape.keys;
   const tide = Math.max(shortestTide, 3 * keys);
-  const keyAt = (rank: number): Key => (rank % 2 === 1 ? (earlierKeys[(rank - 1) / 2] ?? rank) : rank);
+  const keyAt = (rank: number): Key => keyOfRank(rank, options);
   return folded<Deletions, Invocation>({
     initial: [],
     next(state, index, { thread }) {

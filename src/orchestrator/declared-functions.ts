@@ -28,8 +28,9 @@ function clientFunctions({ plan, system }: PlannedRun): readonly string[] {
   if (!('described' in plan.system)) return functionsOf(system.workloads);
   const { client, workloads: listed } = plan.system.described;
   if (client.type === 'http') return Object.keys(client.http.functions).filter(f => !lifecycleFunctions.includes(f));
+  const features = (client.type === 'command' && client.features) || [];
   // A program that lists no workloads is offered all of them.
-  return clientWorkloads.every(({ name }) => listed.includes(name)) ? [] : functionsOf(listed);
+  return clientWorkloads.every(({ name }) => listed.includes(name)) ? features : [...functionsOf(listed), ...features];
 }
 
 function functionsOf(names: readonly string[]): readonly string[] {

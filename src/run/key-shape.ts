@@ -1,6 +1,8 @@
 /** What a plan's shape means for its store. */
+import { type GroupFunction, groupFunctions } from '../client/key-groups.ts';
 import { type Inventory, registerInventory } from '../generator/inventory.ts';
 import type { WorkloadOptions } from '../generator/workload.ts';
+import { isShared } from '../system/shared/access.ts';
 import type { PlannedRun } from './plan.ts';
 
 type Run = Pick<PlannedRun, 'plan' | 'system' | 'workload'>;
@@ -13,10 +15,26 @@ export function canDelete({ plan, system, workload }: Run): boolean {
   return client?.type === 'http' ? 'delete' in client.http.functions : plan.sentAs !== undefined;
 }
 
-/** The options of the generator that choose its keys. */
-export function keyOptions(run: Run): Pick<WorkloadOptions, 'activeKeys' | 'shape'> {
+/** A scan returns ten values. */
+const mostGroupedBytes = 100_000;
+
+/** Those that this run sends. Their check needs fresh reads, and in a shared store they could touch the keys of others. */
+export function usedGroups({ plan, system, workload }: Run): readonly GroupFunction[] {
+  const { shape, consistency = 'linearizable' } = plan;
+  if (!shape || shape.bytes > mostGroupedBytes || isShared(system)) return [];
+  if (workload.model === null || consistency !== 'linearizable') return [];
+  const client = 'described' in plan.system ? plan.system.described.client : null;
+  if (client?.type === 'http') return groupFunctions.filter(f => f in client.http.functions);
+  const features = client?.type === 'command' ? client.features : system.clientFeatures;
+  return groupFunctions.filter(f => features?.includes(f));
+}
+
+/** The options of the generator that choose its keys and operations. */
+export function keyOptions(run: Run): Pick<WorkloadOptions, 'activeKeys' | 'shape' | 'clientFeatures'> {
   const { activeKeys, shape } = run.plan;
-  return { activeKeys, shape: shape && { ...shape, deletes: canDelete(run) ? shape.deletes : 0 } };
+  if (!shape) return { activeKeys, clientFeatures: run.system.clientFeatures };
+  const deletes = canDelete(run) ? shape.deletes : 0;
+  return { activeKeys, shape: { ...shape, deletes }, clientFeatures: usedGroups(run) };
 }
 
 /** Shaped registers are all read back, since a sample would miss the loss of a few among thousands. */

@@ -40,7 +40,7 @@ export function shapeValues(run: Run, shape: KeyShape): void {
   const sizeOf = sizes(run, shape);
   const sent = (invocation: Invocation): Invocation => {
     const { f, value } = invocation;
-    if (f !== 'write') return invocation;
+    if (f !== 'write' && f !== 'batch') return invocation;
     if (value === null) return { ...invocation, f: 'delete' };
     if (shape.bytes === 0 || !Number.isSafeInteger(value) || Number(value) < 0) return invocation;
     return { ...invocation, value: textOf(Number(value), sizeOf()) };
@@ -52,7 +52,8 @@ export function shapeValues(run: Run, shape: KeyShape): void {
       const completion = await client.invoke(sent(invocation), context);
       // A custom client may return anything, which the caller reports.
       if (completion?.type !== 'ok' || completion.value === undefined) return completion;
-      return { ...completion, value: invocation.f === 'read' ? numberIn(completion.value) : invocation.value };
+      const isRead = invocation.f === 'read' || invocation.f === 'scan';
+      return { ...completion, value: isRead ? numberIn(completion.value) : invocation.value };
     });
   };
   const replica = open.replica?.bind(open);

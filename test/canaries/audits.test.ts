@@ -96,3 +96,32 @@ for (const [column, [way, configure]] of ways.entries()) {
     expect(found, output).toContainEqual(expect.toBeOneOf(canary.findings));
   });
 }
+
+const withGroups = {
+  'HTTP in YAML': ({ system: { client } }) => {
+    const scan = post({ f: 'scan', key: '{from}' }, returnsValue);
+    const batch = post({ f: 'batch', key: ['{key}', '{key2}'], value: '{value}' });
+    client.functions = { ...client.functions, scan, batch };
+  },
+  'a client program': ({ system: { client } }) => {
+    client.features = ['scan', 'batch'];
+  },
+};
+
+for (const [way, declare] of Object.entries(withGroups)) {
+  test.concurrent.for([
+    { bug: 'none', exit: 0, findings: [undefined] },
+    { bug: 'skipping-scan', exit: 1, findings: ['lost-write', 'stale-or-lost', 'stale-read', 'old-value'] },
+    { bug: 'half-batch', exit: 1, findings: ['phantom'] },
+  ])(`${way}: scans and batches with the bug $bug`, async ({ bug, exit, findings }, { expect }) => {
+    using place = new Workplace();
+    const configuration = configurations[way]({ kind: 'keys', bug });
+    declare(configuration);
+    writeFileSync(join(place.out, 'ordeal.yaml'), JSON.stringify({ ...configuration, 'converge-within': '2s' }));
+    const flags = '--shape keys=30,bytes=100 --nodes 1 --fault none --rate 200 --time-limit 2s --seed 1 --json';
+    const ended = await place.ordeal('run', ...flags.split(' '));
+    expect(ended.exit, ended.stderr).toBe(exit);
+    const [run] = JSON.parse(ended.stdout).runs;
+    expect(run.findings[0]?.signature.split(':')[0], ended.stderr).toBeOneOf(findings);
+  });
+}

@@ -3,13 +3,14 @@
  */
 import type { z } from 'zod';
 import { isJsonObject } from '../../base/json-object.ts';
+import { groupFunctions } from '../../client/key-groups.ts';
 import { clientWorkloads, workloadByName } from '../../workloads/catalogue.ts';
 import type { DescribedClient } from '../../system/described/described.ts';
 import { words } from '../compose/container-keys.ts';
 import { wordsOf } from '../compose/service.ts';
 import type { UserEnvironment } from '../environment/user-environment.ts';
 import type { FileContext } from '../file-context.ts';
-import { block, converted, either, hasKey, list, port, text, textOrNumber } from '../schema/schema.ts';
+import { block, converted, either, hasKey, list, port, text, textOrNumber, word } from '../schema/schema.ts';
 import { type Field, invalidValue, memberOf, placeOf, withPlace } from '../yaml/field.ts';
 import { connection, misplacedLogin, tls } from './connection.ts';
 import { grpcClient, grpcClientOf } from './grpc-client.ts';
@@ -19,7 +20,10 @@ export const clientHint =
   'client: etcd (a built-in system), {port, functions} (HTTP), {proto, port, functions} (gRPC), or {command: [...]}';
 
 const program = block(
-  { command: words.describe('a client program (docs/client-protocol.md)') },
+  {
+    command: words.describe('a client program (docs/client-protocol.md)'),
+    features: list(word(groupFunctions)).describe('optional operations on keys that the program has'),
+  },
   { required: { command: '' }, misplaced: misplacedLogin },
 );
 const builtIn = block(
@@ -70,7 +74,7 @@ export function clientOf(
     return { type: 'http', http: ('proto' in written ? grpcClientOf : httpClientOf)(field, directory) };
   const command = wordsOf(memberOf(field, 'command'));
   if (command.length === 0) throw invalidValue(field, 'the command is empty');
-  return { type: 'command', command, directory };
+  return { type: 'command', command, directory, ...(written.features && { features: written.features }) };
 }
 
 /** The workloads that the file names, or all whose operations the client supports. Empty for a built-in client. */

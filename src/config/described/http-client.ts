@@ -24,7 +24,8 @@ import { isJsonObject, withoutUndefined } from '../../base/json-object.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import { type HttpOutcome, isHttpRead, looksAtBody, statusName } from '../../client/http-answer.ts';
-import { type DeclaredRequest, placeholders } from '../../client/http-request.ts';
+import { type DeclaredRequest, groupParts, placeholders } from '../../client/http-request.ts';
+import { groupFunctions } from '../../client/key-groups.ts';
 import { unchanged } from '../../generator/workload.ts';
 import { lifecycleFunctions } from '../../system/described/shared-requests.ts';
 import { workloads } from '../../workloads/catalogue.ts';
@@ -107,7 +108,8 @@ export function functionsIn<R, S>(dialect: Dialect<R, S>) {
     'only-reads': boolean.describe('whether this step changes nothing'),
   };
   const step = block(keys, { required, nullable: outcomes }).meta({ id: `${name}-step` });
-  const known = [...new Set(workloads.flatMap(workload => workload.functions)), 'create', ...lifecycleFunctions];
+  const ofWorkloads = new Set(workloads.flatMap(workload => workload.functions));
+  const known = [...ofWorkloads, 'create', ...groupFunctions, ...lifecycleFunctions];
   const steps = nonEmpty(some(step), 'needs at least one step');
   return map(steps, (key, field) => !known.includes(key) && unknownKey(field, key, known)).meta({
     description: 'the request and outcomes of each operation, or a list of such steps',
@@ -156,7 +158,7 @@ export function workloadsFor(functions: readonly string[]): readonly string[] {
 }
 
 function stepsOf(steps: readonly WrittenStep[], field: Field, name: string, finish: FinishStep): readonly HttpStep[] {
-  let known: readonly string[] = placeholders;
+  let known: readonly string[] = [...new Set([...placeholders, ...Object.keys(groupParts({ f: name, key: 0 }))])];
   return steps.map((written, index) => {
     const element = oneOrMore(field)[index] ?? field;
     refuseMisspelt(element, text => misspeltIn(hide(text), known));

@@ -3,6 +3,7 @@
  */
 import { z } from 'zod';
 import { faultFamilies } from '../../base/claims.ts';
+import { groupFunctions } from '../../client/key-groups.ts';
 import type { DescribedSystem } from '../../system/described/described.ts';
 
 const texts = z.record(z.string(), z.string());
@@ -211,7 +212,12 @@ export const describedSchema: z.ZodType<DescribedSystem> = z.strictObject({
   client: z.union([
     z.strictObject({ type: z.literal('built-in'), system: z.string(), ports, directory: z.string().exactOptional() }),
     z.strictObject({ type: z.literal('http'), http }),
-    z.strictObject({ type: z.literal('command'), command: words, directory: z.string() }),
+    z.strictObject({
+      type: z.literal('command'),
+      command: words,
+      directory: z.string(),
+      features: z.array(z.enum(groupFunctions)).exactOptional(),
+    }),
     z.strictObject({ type: z.literal('own-tests') }),
   ]),
   connection: connection.exactOptional(),

@@ -5,7 +5,8 @@ import { workloads } from '../../workloads/catalogue.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
 import { askedOperations, carryOutBy } from '../carried-out.ts';
 import { type ColdData, writeColdData } from '../cold-data.ts';
-import { canDelete } from '../key-shape.ts';
+import { groupKeys, groupNote } from '../grouped-keys.ts';
+import { canDelete, usedGroups } from '../key-shape.ts';
 import { padValues } from '../padded-values.ts';
 import { noteServedFunctions } from '../served-functions.ts';
 import { shapeValues } from '../shaped-values.ts';
@@ -27,7 +28,7 @@ export async function loadData(run: StartedRun, control: Control): Promise<Loade
   const earlier = run.earlierData?.recall(run, control.nextProcess);
   const cold = await writeColdData(run, control.nextProcess);
 
-  const notes: string[] = [];
+  const notes = usedGroups(run).map(groupNote);
   if (earlier) notes.push(earlier.note);
   if (run.plan.shape?.deletes && !canDelete(run))
     notes.push('no key was deleted, because the client declares no delete');
@@ -46,9 +47,10 @@ function wrapClients(run: StartedRun): void {
   const { plan, workload, system, open, touched } = run;
   const { of, carryOut } = askedOperations(workload, system);
   const spoken = (carryOut && workloads.find(({ name }) => name === of)) ?? workload;
-  run.workMeter?.watch(open, readFunctionsOf(spoken, []));
+  run.workMeter?.watch(open, [...readFunctionsOf(spoken, []), 'scan']);
   if (!system.clientIsKnown) noteServedFunctions(open, touched.functions);
   if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes, plan);
   if (carryOut) carryOutBy(carryOut, open);
   if (plan.shape) shapeValues(run, plan.shape);
+  groupKeys(open, usedGroups(run));
 }

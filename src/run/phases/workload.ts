@@ -114,7 +114,6 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
     ...keyOptions(run),
     earlierKeys: data.earlierKeys,
     samples: data.cold?.values,
-    clientFeatures: system.clientFeatures,
     isFlood: load.isFlood,
   });
   const main = tracked(generator, latest => (generator = latest));

@@ -6,6 +6,7 @@
  * does not say so, `shared/scope-proof.ts` finds out.
  */
 import { type HttpClientSpec, type HttpStep, namespacePlaceholder } from '../../client/http.ts';
+import { groupFunctions } from '../../client/key-groups.ts';
 import { notIsolated } from '../../client/namespace.ts';
 
 /** Functions that ordeal calls outside the workload. */
@@ -115,7 +116,8 @@ export function needsKeyCheck(http: HttpClientSpec): boolean {
 
 /** Throws `NOT_ISOLATED`. */
 export function requireIsolated(http: HttpClientSpec, { keepsData }: { readonly keepsData: boolean }): void {
-  const functions = Object.entries(http.functions);
+  // A shared store gets no scans or batches.
+  const functions = Object.entries(http.functions).filter(([name]) => !groupFunctions.some(f => f === name));
   for (const [name, steps] of functions) {
     if (namesRun(http, name) || (name === 'clean-up' && unprovableHeader(http))) continue;
     // The workload's requests are sent before the proof.

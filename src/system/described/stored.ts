@@ -2,6 +2,7 @@
 import type { NodeName } from '../../base/names.ts';
 import type { DeclaredConnection } from '../../client/declared-connection.ts';
 import type { HttpClientSpec } from '../../client/http.ts';
+import type { GroupFunction } from '../../client/key-groups.ts';
 import type { NetworkWishes, PodSpec, SupportSpec } from '../../runtime/docker/spec.ts';
 import type { DescribedEndpoints } from '../endpoints/stored.ts';
 import type { DescribedKubernetes } from '../kubernetes/stored.ts';
@@ -80,6 +81,7 @@ export type DescribedClient =
       readonly command: readonly string[];
       /** The folder of the configuration, in which the program runs. */
       readonly directory: string;
+      readonly features?: readonly GroupFunction[];
     }
   /** There is none: the system brings its tests along. */
   | { readonly type: 'own-tests' };

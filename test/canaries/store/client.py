@@ -20,5 +20,18 @@ def call(request):
             return {'type': 'info', 'error': str(error)}
 
 
+def perform(request):
+    f, key = request['f'], request.get('key')
+    if f == 'scan':
+        request = {**request, 'key': key - key % 10}
+    if f == 'batch':
+        request = {**request, 'key': [key, key - 200000]}
+    response = call(json.dumps(request).encode())
+    if f == 'scan' and response['type'] == 'ok':
+        return {**response, 'value': dict(response['value']).get(key)}
+    return response
+
+
 for line in sys.stdin:
-    print(json.dumps({**call(line.encode()), 'id': json.loads(line)['id']}), flush=True)
+    request = json.loads(line)
+    print(json.dumps({**perform(request), 'id': request['id']}), flush=True)

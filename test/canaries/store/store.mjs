@@ -12,6 +12,14 @@ const interfaces = {
     read: ({ get, previous, strikes }, key) => ok(strikes('outdated-read', get(key)) ? previous(key) : get(key)),
     write: ({ set, strikes }, key, value) => ok(strikes('dropped-write', value) ? undefined : set(key, value)),
     delete: ({ get, set, strikes }, key) => ok(strikes('ignored-delete', get(key)) ? undefined : set(key, null)),
+    scan({ get, strikes }, first) {
+      const entries = Array.from({ length: 10 }, (_, at) => [first + at, get(first + at)]);
+      return ok(entries.filter(([key, value]) => value !== null && !strikes('skipping-scan', key / 1e6)));
+    },
+    batch({ set, strikes }, [key, second], value) {
+      set(key, value);
+      return ok(strikes('half-batch', key / 1e6) ? undefined : set(second, value));
+    },
     cas({ get, set, strikes }, key, [from, to]) {
       const matches = JSON.stringify(get(key)) === JSON.stringify(from);
       if (!matches && !strikes('unconditional-cas', to)) return refused;
