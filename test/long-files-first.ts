@@ -7,6 +7,7 @@ import { BaseSequencer, type TestSpecification } from 'vitest/node';
 const longFiles = [
   'broken-stores/operation-kinds.e2e',
   'compat/programs.e2e',
+  'compat/endings.e2e',
   'audit/audit.e2e',
   'system/toy/episodes.e2e',
   'broken-stores/matrix.e2e',
