@@ -86,20 +86,22 @@ export interface Repetition {
   readonly clock: Clock;
   readonly withinMs: number;
   readonly everyMs: number;
+  /** The first pause. It grows by half each time, up to `everyMs`. @default everyMs */
+  readonly firstMs?: number;
   readonly signal?: AbortSignal | undefined;
 }
 
 /** Repeats `look` until `isDone` accepts its result or the time is up. Returns the last result. */
 export async function repeatUntil<T>(
-  { clock, withinMs, everyMs, signal }: Repetition,
+  { clock, withinMs, everyMs, firstMs = everyMs, signal }: Repetition,
   look: () => Promise<T>,
   isDone: (result: T) => boolean,
 ): Promise<T> {
   const deadline = clock.now() + withinMs * nanosPerMs;
-  for (;;) {
+  for (let pauseMs = firstMs; ; pauseMs = Math.min(everyMs, Math.ceil(1.5 * pauseMs))) {
     const result = await look();
     if (isDone(result) || clock.now() >= deadline) return result;
-    await sleep(clock, everyMs, signal);
+    await sleep(clock, pauseMs, signal);
   }
 }
 

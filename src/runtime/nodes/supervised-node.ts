@@ -40,6 +40,7 @@ interface Life {
   restartsAfter?: number;
 }
 
+const firstProbeMs = 3;
 const probeEveryMs = 25;
 const probeDeadlineMs = 1_000;
 const lateMs = 5_000;
@@ -271,7 +272,7 @@ export class SupervisedNode {
     const deadlineMs = Math.min(readiness.deadlineMs, patienceMs);
     const wait = (withinMs: number): Promise<string | null> =>
       repeatUntil(
-        { clock, withinMs, everyMs: probeEveryMs, signal },
+        { clock, withinMs, firstMs: firstProbeMs, everyMs: probeEveryMs, signal },
         () => this.probe(readiness),
         missing => missing === null || life.ending !== undefined,
       );
