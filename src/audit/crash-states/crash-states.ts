@@ -4,17 +4,16 @@
  *
  * The states of one recording need its addresses, so they take turns on one cluster. Several recordings run side by side.
  */
-import { present } from '../../base/assert.ts';
 import { countOf, showCount } from '../../base/text.ts';
 import { every, systemClock } from '../../base/time.ts';
 import { mustRunAlone } from '../../orchestrator/pool/cluster-kind.ts';
 import type { Pool } from '../../orchestrator/pool/pool.ts';
-import type { PlannedRun } from '../../run/plan.ts';
 import type { WorkloadChoice } from '../planner/space.ts';
 import type { Subject } from '../subject.ts';
 import { Lane } from './lane.ts';
-import { planLongRecording, planRecording, recordedWorkloads } from './plans.ts';
+import { recordedWorkloads } from './plans.ts';
 import { Search, type SearchOptions } from './search.ts';
+import { firstTries, Turns } from './turns.ts';
 
 export interface StageOptions extends SearchOptions {
   readonly pool: Pick<Pool, 'run' | 'freeJobs'>;
@@ -24,10 +23,6 @@ export interface StageOptions extends SearchOptions {
 
 const mostLanes = 8;
 const lookEveryMs = 500;
-/** Each further recording of a lane gets twice as many, so that a short audit sees several, and a long one finishes some. */
-const firstTries = 100;
-/** A long recording follows the first states, and ever longer ones come ever more rarely. */
-const firstLongMs = 60_000;
 
 export async function tryCrashStates(subject: Subject, options: StageOptions): Promise<void> {
   const workloads = await recordedWorkloads(subject, options.workloads);
@@ -37,25 +32,15 @@ export async function tryCrashStates(subject: Subject, options: StageOptions): P
   let uselessInRow = 0;
   // Another workload may work where one did not.
   const goesOn = (): boolean => search.isOpen && uselessInRow < Math.max(2, workloads.length);
-  const driven = options.workloads.find(({ shapes }) => shapes);
-  let long = { afterTries: firstTries, mostMs: firstLongMs * subject.slower };
-  const plan = (number: number): Promise<PlannedRun> => {
-    const seed = search.seedOf(number);
-    const workload = present(workloads[(number + options.shard.index - 1) % workloads.length]);
-    if (!driven || search.counts.tried < long.afterTries || !search.isWorthRecording)
-      return planRecording(subject, workload, seed);
-    const timeLimitMs = Math.round(Math.min(long.mostMs, search.leftMs / 2));
-    long = { afterTries: 8 * search.counts.tried, mostMs: 4 * long.mostMs };
-    return planLongRecording(subject, driven, { seed, timeLimitMs });
-  };
+  const turns = new Turns(search, subject, { workloads, driven: options.workloads.find(({ shapes }) => shapes) });
   // Between two recordings, the job of a lane only seems to be free.
   let changing = 0;
   const work = async (): Promise<void> => {
     changing++;
     for (let mostTries = firstTries; goesOn(); ) {
-      await using lane = new Lane(search, await plan(recordings++));
+      await using lane = new Lane(search, await turns.plan(recordings++, options.shard));
       changing--;
-      const wasUseful = await lane.run(mostTries);
+      const wasUseful = await lane.run(turns.limit(mostTries));
       changing++;
       uselessInRow = wasUseful ? 0 : uselessInRow + 1;
       if (wasUseful) mostTries *= 2;
@@ -72,6 +57,10 @@ export async function tryCrashStates(subject: Subject, options: StageOptions): P
   const { known, tried } = search.counts;
   if (known > 0)
     options.onNotice(`crash states of ${subject.name}: ${showCount(tried)} of ${countOf(known, 'known state')} tried`);
+  if (known > 0 && !turns.mayHaveMaintenance)
+    options.onNotice(
+      `the recordings of ${subject.name} were short, and may lack its rotations, checkpoints and compactions`,
+    );
 }
 
 /** Starts the work once, and again whenever there is room. Rejects only when all have ended. */

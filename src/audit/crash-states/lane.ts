@@ -21,9 +21,11 @@ import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
 import { aimed } from './plans.ts';
 import type { Search } from './search.ts';
 
-/** So many states pass between two recordings of a recovery. */
+/** So many states pass between two recordings of a recovery, and so much time, since each restarts the containers twice. */
 const recoveryEvery = 12;
-const triesPerRecovery = 3;
+const recoveryEveryMs = 10_000;
+/** A recovery gets one try for so many states before it. */
+const statesPerRecoveryTry = 4;
 /** Shrinking repeats a failure several times. If that is slow, so many other states come first, since the budget may end. */
 const slowSeconds = 30;
 const statesBeforeShrinking = 12;
@@ -33,6 +35,9 @@ const mostErrors = 3;
 /** A state that shrinking needs has come to no result, as at the end of the budget. */
 class NoResult extends Error {}
 
+/** Whether a recording that has had so many tries gives way to the next. */
+export type HasEnough = (tries: number, recording: CrashRecording) => boolean;
+
 export class Lane implements AsyncDisposable {
   private readonly search: Search;
   private readonly planned: PlannedRun;
@@ -40,6 +45,7 @@ export class Lane implements AsyncDisposable {
   /** The lost calls of each accepted bug. */
   private readonly known: readonly (readonly string[])[];
   private sinceRecovery = 0;
+  private nextRecoveryMs = 0;
   private readonly postponed: (() => Promise<void>)[] = [];
   private sincePostponed = 0;
   private errors = 0;
@@ -57,13 +63,13 @@ export class Lane implements AsyncDisposable {
   }
 
   /** Resolves with whether there was a recording whose states could be tried. */
-  async run(mostTries: number): Promise<boolean> {
+  async run(hasEnough: HasEnough): Promise<boolean> {
     const trial: CrashTrial = {};
     const control = this.search.mayTry() ? await this.execute(this.planned, trial) : null;
     if (control) this.search.report(control);
     if (!trial.recording || !control || !hasResult(control) || control.blocking.length > 0) return false;
     this.search.noteRecorded();
-    await this.tryStates(trial.recording, mostTries);
+    await this.tryStates(trial.recording, hasEnough);
     await this.catchUp();
     return true;
   }
@@ -72,7 +78,7 @@ export class Lane implements AsyncDisposable {
     return this.cluster[Symbol.asyncDispose]();
   }
 
-  private async tryStates(recording: CrashRecording, mostTries: number): Promise<void> {
+  private async tryStates(recording: CrashRecording, hasEnough: HasEnough): Promise<void> {
     const { search } = this;
     const random = Random.fromSeed(this.planned.plan.seed).fork('states');
     const isKnown = ({ state }: Candidate): boolean => {
@@ -86,7 +92,7 @@ export class Lane implements AsyncDisposable {
       isKnown,
     });
     let counted = 0;
-    for (let tries = 0; tries < mostTries && this.errors < mostErrors && !this.isSpoilt; tries++) {
+    for (let tries = 0; !hasEnough(tries, recording) && this.errors < mostErrors && !this.isSpoilt; tries++) {
       const candidate = chooser.next();
       const outcome = candidate && search.mayTry() ? await this.tryCandidate(recording, candidate) : null;
       search.count({ known: chooser.known - counted, tried: outcome && hasResult(outcome) ? 1 : 0 });
@@ -98,7 +104,8 @@ export class Lane implements AsyncDisposable {
   private async tryCandidate(recording: CrashRecording, candidate: Candidate): Promise<CaseOutcome | null> {
     const { state } = candidate;
     const isFirstCrash = !recording.firstCrash && state.model === 'unsynced-data';
-    const recordsRecovery = ++this.sinceRecovery > recoveryEvery && isFirstCrash;
+    const isDue = ++this.sinceRecovery > recoveryEvery && this.search.usedMs >= this.nextRecoveryMs;
+    const recordsRecovery = isDue && isFirstCrash;
     const trial: CrashTrial = { recording, state, recordsRecovery };
     const outcome = await this.tryState(trial);
     if (!outcome) return null;
@@ -112,9 +119,15 @@ export class Lane implements AsyncDisposable {
     else if (outcome.seconds < slowSeconds) await this.investigate(recording, candidate, outcome);
     else this.postponed.push(() => this.investigate(recording, candidate, outcome));
     if (this.postponed.length > 0 && ++this.sincePostponed > statesBeforeShrinking) await this.catchUp();
-    if (recordsRecovery) this.sinceRecovery = 0;
-    if (trial.recovery && outcome.isClean) await this.tryStates(trial.recovery, triesPerRecovery);
+    if (recordsRecovery) await this.tryRecovery(outcome.isClean ? trial.recovery : undefined);
     return outcome;
+  }
+
+  private async tryRecovery(recovery: CrashRecording | undefined): Promise<void> {
+    const mostTries = Math.floor(this.sinceRecovery / statesPerRecoveryTry);
+    this.sinceRecovery = 0;
+    this.nextRecoveryMs = this.search.usedMs + recoveryEveryMs;
+    if (recovery) await this.tryStates(recovery, tries => tries >= mostTries);
   }
 
   private async catchUp(): Promise<void> {

@@ -96,9 +96,12 @@ export class Search implements Disposable {
     return this.leftMs >= leastForRecordingMs && this.triesLeft >= leastTriesForRecording;
   }
 
+  get usedMs(): number {
+    return this.beganAt === null ? 0 : (this.clock.now() - this.beganAt) / nanosPerMs;
+  }
+
   get leftMs(): number {
-    const usedMs = this.beganAt === null ? 0 : (this.clock.now() - this.beganAt) / nanosPerMs;
-    return Math.min(this.options.leftMs(), this.options.budgetMs - usedMs);
+    return Math.min(this.options.leftMs(), this.options.budgetMs - this.usedMs);
   }
 
   noteRecorded(): void {

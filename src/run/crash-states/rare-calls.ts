@@ -34,3 +34,15 @@ export function cutsAroundRareCalls({ calls, minorFiles }: DurableLog, { first, 
     .slice(0, mostMoments)
     .map(index => ({ first: Math.max(first, index - callsAround), last: Math.min(last, index + callsAround) }));
 }
+
+/** More than the restarts within a recording explain. */
+const leastRepetitions = 5;
+
+/** Whether it replaces or removes files again and again, but not with every write, as a rollback journal does. */
+export function repeatsMaintenance({ calls, minorFiles }: DurableLog, { first, last }: Cuts): boolean {
+  const major = calls.slice(first, last).filter(({ file }) => !minorFiles.has(file));
+  const changes = major.filter(({ type }) => type === 'rename' || type === 'remove');
+  return [...groupBy(changes, call => labelOf(call)).values()].some(
+    ({ length }) => length >= leastRepetitions && length * callsAround < major.length,
+  );
+}

@@ -11,7 +11,7 @@ import { durabilityOf } from './durability.ts';
 import { type Loss, layoutAt, noLoss } from './folder.ts';
 import { type CrashState, type DurableLog, fileSystemsOf, lossOf } from './models.ts';
 import { firstDifference } from './proof.ts';
-import { type Cuts, cutsAroundRareCalls } from './rare-calls.ts';
+import { type Cuts, cutsAroundRareCalls, repeatsMaintenance } from './rare-calls.ts';
 
 /** Everything but the logs. It is plain JSON. */
 export interface RecordingFacts {
@@ -219,6 +219,11 @@ export function digestOf(recording: CrashRecording, state: CrashState): string {
 export function cutsOf({ from, to, isLong }: CrashRecording, log: DurableLog): readonly Cuts[] {
   const all = { first: countBefore(log.calls, from), last: countBefore(log.calls, to) };
   return isLong ? cutsAroundRareCalls(log, all) : [all];
+}
+
+/** Whether some node maintains its files so often that even a short recording has that. */
+export function hasRoutineMaintenance(recording: CrashRecording): boolean {
+  return [...recording.logs.values()].some(log => cutsOf(recording, log).some(cuts => repeatsMaintenance(log, cuts)));
 }
 
 /** What its states do not test. */
