@@ -10,7 +10,6 @@
  * twins      their correct twins, 20 states each
  * healthy    six engines in their safe settings, 300 states each
  * checkpoint a store whose checkpoint, after every 20,000 writes, has two calls in the wrong order
- * rate       one node of test/docker/crash-store, and three nodes of etcd
  * size       etcd 3.5.34 until its first failure, with the usual recording and with one that is ten times as long
  * etcd       the crash states of etcd 3.5.34, until they show its issue 22340
  * audit      ordinary audits of etcd 3.5.34 and 3.5.35, until their crash states end or show etcd's issue 22340
@@ -94,7 +93,6 @@ const groups = {
     flags: [...onlyStates, '--bail'],
     stores: [{ name: 'checkpoint', words: [join(import.meta.dirname, 'store/checkpoint.yaml')] }],
   },
-  rate: { time: '2m', flags: onlyStates, stores: [variant('correct'), builtIn('etcd')] },
   size: { time: '10m', flags: onlyStates, until: isFailure, stores: [etcd('3.5.34'), tenTimes] },
   etcd: { time: '10m', flags: onlyStates, until: is22340, stores: [etcd('3.5.34')] },
   audit: { time: '10m', flags: [], until: is22340, stores: [etcd('3.5.34'), etcd('3.5.35')] },

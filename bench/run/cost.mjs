@@ -1,10 +1,11 @@
 /**
- * The CPU time of `ordeal run` at full speed, with its check and its report, beside a plain Node loop that sends the same
- * number of operations to the same server. Needs a build, bash, GNU time and `redis-server`.
+ * `ordeal run --shape old-keys` at full speed, beside a plain Node loop that sends as many operations to the same server. Needs a
+ * build, bash, GNU time and `redis-server`.
  *
  *     node bench/run/cost.mjs [--seconds 10] [--rounds 3] [http] [redis]
  *
- * Both times are those of whole processes, without the server. The table has the round with the median ratio.
+ * Rates are those while the clients work. CPU times are those of whole processes, with ordeal's check and report, and without the
+ * server. Growth compares with a run of a tenth of the time. The table has the round with the median ratio of rates.
  */
 import assert from 'node:assert/strict';
 import { spawn } from 'node:child_process';
@@ -33,11 +34,7 @@ const stores = {
       functions: {
         read: { request: 'GET /kv/{run.namespace}-{key}', ok: { status: 200, value: '$.value' }, 'not-found': 404 },
         write: { request: { method: 'PUT', path: '/kv/{run.namespace}-{key}', body: { value: '{value}' } }, ok: 200 },
-        cas: {
-          request: { method: 'POST', path: '/kv/{run.namespace}-{key}', body: { from: '{from}', to: '{to}' } },
-          ok: 200,
-          refused: 409,
-        },
+        delete: { request: 'DELETE /kv/{run.namespace}-{key}', ok: 200 },
       },
     }),
   },
@@ -53,27 +50,55 @@ for (const name of positionals.length > 0 ? positionals : Object.keys(stores)) {
   const rounds = [];
   while (rounds.length < Number(options.rounds)) rounds.push(await withServer(name, port => compare(name, port)));
   rounds.sort((one, other) => one.ratio - other.ratio);
-  const { operations, ours, plain, ratio } = rounds[rounds.length >> 1];
-  const range = `${rounds[0].ratio.toFixed(2)}–${rounds.at(-1).ratio.toFixed(2)}`;
-  rows.push([name, count(operations), count(operations / ours), count(operations / plain), ratio.toFixed(2), range]);
+  rows.push([
+    name,
+    ...rounds[rounds.length >> 1].cells,
+    `${rounds[0].ratio.toFixed(2)}–${rounds.at(-1).ratio.toFixed(2)}`,
+  ]);
 }
 console.log(`${machine()}\n`);
-console.log(table(['Store', 'Operations', 'ordeal, per CPU second', 'Plain loop', 'Ratio', 'Range'], rows));
+const titles = [
+  'Store',
+  'ordeal, a second',
+  'Plain loop',
+  'Ratio',
+  'Ratio of CPU',
+  'Growth',
+  'Memory (MB)',
+  'Range of ratios',
+];
+console.log(table(titles, rows));
 
 function compare(name, port) {
+  const seconds = Number(options.seconds);
+  const short = run(name, port, seconds / 10);
+  const ours = run(name, port, seconds);
+  const loop = join(import.meta.dirname, 'plain-loop.mjs');
+  const plain = once([process.execPath, loop, name, port, clients, ours.operations], limitSeconds);
+  assert.equal(plain.status, 0, plain.stderr);
+  const rates = [ours.operations / seconds, ours.operations / Number(plain.stdout)];
+  const ratio = rates[0] / rates[1];
+  const cells = [
+    ...rates.map(rate => count(rate)),
+    ratio.toFixed(2),
+    (ours.seconds / plain.seconds).toFixed(2),
+    `×${(ours.operations / short.operations).toFixed(1)}`,
+    `${count(short.megabytes)} to ${count(ours.megabytes)}`,
+  ];
+  return { ratio, cells };
+}
+
+function run(name, port, seconds) {
   const configuration = join(directory, 'ordeal.yaml');
   const out = join(directory, 'out');
   const system = { endpoints: { a: `127.0.0.1:${port}` }, client: stores[name].client(port), 'keep-data': true };
-  writeFileSync(configuration, JSON.stringify({ system, workload: 'lin-kv' }));
-  const flags = `--nemesis none --rate 0 --concurrency ${clients} --time-limit ${options.seconds}s --seed 1`;
-  const ours = once([...ordeal, 'run', configuration, ...flags.split(' '), '--out', out], limitSeconds);
-  assert.equal(ours.status, 0, ours.stdout + ours.stderr);
+  writeFileSync(configuration, JSON.stringify({ system, shape: 'old-keys' }));
+  const flags = `--nemesis none --rate 0 --concurrency ${clients} --time-limit ${seconds}s --seed 1`;
+  const ended = once([...ordeal, 'run', configuration, ...flags.split(' '), '--out', out], limitSeconds);
+  assert.equal(ended.status, 0, ended.stdout + ended.stderr);
   const operations = invocationsIn(readFileSync(join(out, 'latest/history.jsonl')));
   rmSync(out, { recursive: true });
-  const loop = join(import.meta.dirname, 'plain-loop.mjs');
-  const plain = once([process.execPath, loop, name, port, clients, operations], limitSeconds);
-  assert.equal(plain.status, 0, plain.stderr);
-  return { operations, ours: ours.seconds, plain: plain.seconds, ratio: ours.seconds / plain.seconds };
+  return { ...ended, operations };
 }
 
 function invocationsIn(history) {

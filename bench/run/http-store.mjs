@@ -5,9 +5,8 @@ const values = new Map();
 
 function respond(method, key, body) {
   if (method === 'GET') return values.has(key) ? [200, { value: values.get(key) }] : [404, {}];
-  const { value, from, to } = JSON.parse(body);
-  if (method === 'POST' && (values.get(key) ?? null) !== from) return [409, {}];
-  values.set(key, method === 'POST' ? to : value);
+  if (method === 'DELETE') values.delete(key);
+  else values.set(key, JSON.parse(body).value);
   return [200, {}];
 }
 

@@ -1,5 +1,5 @@
 /**
- * The peer of `cost.mjs`: clients that read, write and compare-and-set in a loop, and neither record nor check anything.
+ * The peer of `cost.mjs`: clients that read, write and delete in a loop, and neither record nor check anything. Prints its seconds.
  *
  *     node plain-loop.mjs http|redis PORT CLIENTS OPERATIONS
  */
@@ -25,15 +25,10 @@ function httpClient() {
   return {
     read: key => send('GET', key),
     write: (key, value) => send('PUT', key, { value }),
-    cas: (key, from, to) => send('POST', key, { from, to }),
+    delete: key => send('DELETE', key),
     close: () => agent.destroy(),
   };
 }
-
-const compareAndSet = `
-if redis.call('get', KEYS[1]) ~= ARGV[1] then return 0 end
-redis.call('set', KEYS[1], ARGV[2])
-return 1`;
 
 /** Replies are short, so each arrives in one piece. */
 async function redisClient() {
@@ -49,24 +44,26 @@ async function redisClient() {
   return {
     read: key => send('GET', key),
     write: (key, value) => send('SET', key, String(value)),
-    cas: (key, from, to) => send('EVAL', compareAndSet, '1', key, String(from), String(to)),
+    delete: key => send('DEL', key),
     close: () => socket.end(),
   };
 }
 
 let sent = 0;
 
-/** The shares are those of `lin-kv`: 40% reads, 15% writes and 45% compare-and-sets. */
+/** The shares are those of `old-keys`, about: 55% reads, 35% writes and 10% deletes. */
 async function loop(client) {
   while (sent < operations) {
     const number = sent++;
-    const key = `plain${Math.floor(number / 200)}`;
-    if (number % 20 < 8) await client.read(key);
-    else if (number % 20 < 11) await client.write(key, number);
-    else await client.cas(key, number - 1, number);
+    const key = `plain${number % 101}`;
+    if (number % 20 < 11) await client.read(key);
+    else if (number % 20 < 18) await client.write(key, number);
+    else await client.delete(key);
   }
   client.close();
 }
 
 const open = { http: httpClient, redis: redisClient }[process.argv[2]];
+const began = performance.now();
 await Promise.all(Array.from({ length: clients }, async () => await loop(await open())));
+console.log((performance.now() - began) / 1000);
