@@ -8,6 +8,7 @@ import type { NodeName } from '../../base/names.ts';
 import { soleGroup } from '../../fault/scope.ts';
 import type { NodeGroup } from '../../runtime/cluster.ts';
 import type { DockerDescription, GroupDescription, ProbeContext } from './description.ts';
+import type { Maintenance } from './maintenance.ts';
 
 type Settings = Readonly<Record<string, unknown>>;
 
@@ -17,7 +18,9 @@ export function groupsOf(
   settings: Settings,
   nodes: readonly NodeName[],
 ): readonly GroupDescription[] {
-  const { role, clientTellsRole, setup, membership, tasks = {}, maintenance } = description;
+  const { role, clientTellsRole, setup, membership, maintenance } = description;
+  const declared: Maintenance<Settings>['tasks'] = maintenance?.tasks ?? description.tasks ?? {};
+  const tasks = Object.fromEntries(Object.entries(declared).filter(([, task]) => task.isEnabled?.(settings) ?? true));
   const inherited = {
     ports: () => description.ports,
     ready: (context: ProbeContext) => description.ready(context),
@@ -25,7 +28,7 @@ export function groupsOf(
   };
   const groups: readonly GroupDescription[] = description.groups?.(nodes, settings) ?? [soleGroup(nodes)];
   return groups.map(group =>
-    group.clients ? { ...inherited, ...group, maintenance: { tasks, ...maintenance, ...group.maintenance } } : group,
+    group.clients ? { ...inherited, ...group, maintenance: { ...maintenance, tasks, ...group.maintenance } } : group,
   );
 }
 

@@ -35,6 +35,8 @@ export interface DeclaredTask<S> {
   run(context: MaintenanceContext<S>): Promise<string>;
   /** If set, the task is complete only once the node logs this. */
   readonly log?: LogTexts;
+  /** Lets plans from before the task run without it. @default always */
+  isEnabled?(settings: S): boolean;
 }
 
 export interface MaintenanceContext<S> extends TaskContext<S> {
