@@ -42,7 +42,8 @@ const settings = z.strictObject({
     .default('unfenced')
     .describe('how locked-set writes: unconditionally, or only if the lock is still held'),
 });
-type Settings = z.output<typeof settings>;
+/** Only the built-in cluster has the setting `requests`. */
+type Settings = z.output<typeof settings> & { readonly requests?: 'plain' | 'varied' };
 
 /** How long an operation waits for a lock. One of `lock` may hold another lock meanwhile, which others wait for. */
 const lockDeadlinesMs: Readonly<Record<string, number>> = { 'locked-set': 5000, lock: 500 };
@@ -55,7 +56,7 @@ export const etcdProtocol = {
   settings,
   workloads: () => Object.keys(prefixes),
   dataKinds,
-  clientFeatures: ['bulk-delete', 'register-delete', 'back-pressure'],
+  clientFeatures: ['bulk-delete', 'register-delete', 'scan', 'back-pressure'],
   ports: [etcdPort],
   connectionKeys: ['user', 'password', 'tls'],
   operationTimeoutMs: workload => (workload in lockDeadlinesMs ? lockedTimeoutMs : null),
@@ -124,7 +125,11 @@ async function connect(context: ConnectContext<Settings>): Promise<Client> {
   if (lockDeadlineMs !== undefined) return await connectForLocks(context, lockDeadlineMs);
   if (workload === 'watch') return await watchClient(portOf(context, etcdPort), context);
   const connection = withLogin(await HttpConnection.opened(portOf(context, etcdPort)), context);
-  return connectedClient({ connection, workload, namespace, reads: chosen.reads, adds: chosen.adds }, operations);
+  const usesRevisions = (): boolean => chosen.requests === 'varied' && context.random.chance(0.5);
+  return connectedClient(
+    { connection, workload, namespace, reads: chosen.reads, adds: chosen.adds, usesRevisions },
+    operations,
+  );
 }
 
 /** The client is a process of its own if a fault may stop it while it holds the lock. */

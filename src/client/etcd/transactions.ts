@@ -109,7 +109,7 @@ function answer(options: Options, { statement: [f, key], pending }: Step, range:
   return [f, key, rows.filter(([, list]) => list.length >= minLength).toSorted(([one], [other]) => one - other)];
 }
 
-function rangeAt(reply: JsonObject, at: number): JsonObject {
+export function rangeAt(reply: JsonObject, at: number): JsonObject {
   const range = (reply['responses'] as readonly JsonObject[] | undefined)?.[at]?.['response_range'];
   if (!range) throw new Error('the response to a transaction omits a range');
   return range as JsonObject;

@@ -34,6 +34,14 @@ const releases: GoStore = {
 
 const givenSettings = etcdProtocol.settings.extend({
   ...goSettings(releases),
+  requests: z
+    .enum(['plain', 'varied'])
+    .default('plain')
+    .describe('varied: clients also read at a revision, list in pages, and compare revisions instead of values'),
+  'join-as': z
+    .enum(['voter', 'learner'])
+    .default('voter')
+    .describe('learner: a new member does not vote until it has caught up and is promoted'),
   'snapshot-count': z
     .string()
     .regex(/^(vendor|[1-9]\d{0,8})$/, 'must be vendor or a positive integer')
@@ -87,7 +95,7 @@ export const etcd = {
           ],
   }),
   // Not part of the protocol: some compatible stores have watches, but no general transactions.
-  clientFeatures: [...etcdProtocol.clientFeatures, 'atomic-changes'],
+  clientFeatures: [...etcdProtocol.clientFeatures, 'atomic-changes', 'batch'],
   tuning: {
     'snapshot-count': ['10', '1000', 'vendor'],
     // Small batches make compactions slow, so they are not the first choice for racing with one.
@@ -96,6 +104,8 @@ export const etcd = {
     'batch-limit': ['10', '1', '10000'],
     'batch-ms': ['1', '2000'],
     freelist: ['array'],
+    requests: ['varied'],
+    'join-as': ['learner'],
   },
   expected: {
     keeps: 'every write, and linearizable reads, under any fault',

@@ -78,6 +78,8 @@ describe('settings', () => {
     expect(settings).toEqual({
       reads: 'linearizable',
       adds: 'plain',
+      requests: 'plain',
+      'join-as': 'voter',
       lock: 'unfenced',
       image: 'built-in:3.6.18',
       version: 'image',
