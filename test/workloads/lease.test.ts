@@ -6,7 +6,7 @@ import { lease } from '../../src/workloads/lease/checker.ts';
 import { Story } from '../checker/story.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 
-type Step = readonly [what: keyof typeof operations | 'clock', fromMs: number, toMs: number];
+type Step = readonly [what: keyof typeof operations | 'clock' | 'crash-state', fromMs: number, toMs: number];
 const ttlMs = 1000;
 const operations = {
   grant: ['grant-lease', { id: 1, ttlMs }],
@@ -25,7 +25,7 @@ function check(steps: readonly Step[], { isTimed = true } = {}) {
     { what, process, ms: to, isCall: false },
   ]);
   for (const [at, { what, process, ms, isCall }] of edges.toSorted((a, b) => a.ms - b.ms).entries()) {
-    if (what === 'clock') void (isCall ? story.beginFault('clock', ['n1']) : story.endFault(1));
+    if (what === 'clock' || what === 'crash-state') void (isCall ? story.beginFault(what, ['n1']) : story.endFault(1));
     else if (isCall) story.begin('n1', operations[what][0], { key: 0, process });
     else
       story.end(process, { output: operations[what][1], outcome: operations[what][1] === 'refused' ? 'fail' : 'ok' });
@@ -47,6 +47,7 @@ test.each<[string, string[], ...Step[]]>([
   ['a renewal after the TTL', [], ['renew', 900, 1100], ['miss', 1200, 1210]],
   ['a concurrent revocation', [], ['miss', 100, 200], ['revoke', 150, 300]],
   ['a clock fault', [], ['clock', 50, 60], ['miss', 100, 110]],
+  ['a crash state', [], ['crash-state', 50, 60], ['miss', 100, 110]],
   ['refused while live', ['live-lease-refused'], ['refused revoke', 50, 60], ['hit', 70, 80]],
   [
     'a refused renewal',

@@ -14,12 +14,14 @@ import { type Client, DefiniteError, LoginRejected, messageOf, withoutEffect, qu
 import type { Completion, Invocation } from '../../history/event.ts';
 import type { Namespaced } from '../namespace.ts';
 import { isDefinite, isLoginError } from './errors.ts';
-import { type Exchange, exchanges, inNamespace } from './operations.ts';
+import { type Exchange, type Exchanges, exchanges, inNamespace, type Send } from './operations.ts';
 import { isErrorReply } from './resp.ts';
 import type { Asking, Route, ServerRoute } from './route.ts';
 
 export interface RedisClientOptions extends Namespaced {
   readonly workload: string;
+  /** Replace or extend those of the workload. @default none */
+  readonly ownExchanges?: Exchanges;
   readonly writes: ServerRoute;
   /** May be the same as `writes`. */
   readonly reads: ServerRoute;
@@ -37,10 +39,10 @@ export function redisClient(options: RedisClientOptions): Client {
   return {
     // The signal is not used: the runner closes the client at the deadline, and that ends whatever it waits for.
     async invoke(invocation) {
-      const exchange = exchanges[workload]?.[invocation.f];
+      const exchange = options.ownExchanges?.[invocation.f] ?? exchanges[workload]?.[invocation.f];
       if (!exchange) throw new AssertionError(`${workload} has no operation "${invocation.f}"`);
       const completion = perform(exchange, invocation, options);
-      return await (invocation.f === 'read' ? withoutEffect(completion) : completion);
+      return await (invocation.f === 'read' || invocation.f === 'read-lease' ? withoutEffect(completion) : completion);
     },
     async [Symbol.asyncDispose]() {
       writes[Symbol.dispose]();
@@ -54,14 +56,17 @@ async function perform(exchange: Exchange, invocation: Invocation, options: Redi
   const isRead = invocation.f === 'read';
   const route = isRead ? reads : writes;
   const connection = await route.connection();
-  const reply = await connection.ask(inNamespace(exchange.command(invocation), options.namespace));
-  if (isErrorReply(reply)) {
+  const send: Send = async (...command) => {
+    const reply = await connection.ask(inNamespace(command, options.namespace));
+    if (!isErrorReply(reply)) return reply;
     if (route === leaveOnError) leaveOnError.leave();
     if (reply.error.startsWith('OOM ')) throw quotaExceeded(reply.error, { definite: true });
     if (isLoginError(reply.error)) throw new LoginRejected(reply.error);
     throw isDefinite(reply.error) ? new DefiniteError(reply.error) : new Error(reply.error);
-  }
-  const completion = exchange.completion(reply);
+  };
+  const early = exchange.prepare && (await withoutEffect(exchange.prepare(send, invocation)));
+  if (early) return early;
+  const completion = exchange.completion(await send(...exchange.command(invocation)), invocation);
   if (wait > 0 && !isRead && completion.type === 'ok') await confirm(connection, wait);
   const servedBy = route.servedBy?.();
   return servedBy && completion.type === 'ok' ? { ...completion, servedBy } : completion;

@@ -5,22 +5,40 @@
  */
 import { bulkDeletedKeys } from '../../history/bulk-delete.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { secondKey } from '../key-groups.ts';
 import { parsed, storedText } from '../stored-json.ts';
 import { type Reply, ReplyShapeError } from './resp.ts';
 
+/** Rejects if the reply is an error. */
+export type Send = (...command: readonly string[]) => Promise<Reply>;
+
+/** By operation. */
+export type Exchanges = Readonly<Record<string, Exchange>>;
+
 export interface Exchange {
+  /** Sends commands that change nothing before `command` does, such as those of a transaction. A completion ends the operation. */
+  prepare?(send: Send, invocation: Invocation): Promise<Completion | void>;
   command(invocation: Invocation): readonly string[];
   /** Throws `ReplyShapeError` for a reply that does not fit the command. */
-  completion(reply: Reply): Completion;
+  completion(reply: Reply, invocation: Invocation): Completion;
 }
 
-const registers: Readonly<Record<string, Exchange>> = {
+export const refused: Completion = { type: 'fail', value: 'refused', error: 'the value was not the expected one' };
+
+const registers: Exchanges = {
   read: {
     command: ({ key }) => ['GET', registerKey(key)],
     completion: reply => ({ type: 'ok', value: reply === null ? null : decoded(reply) }),
   },
   write: {
     command: ({ key, value }) => ['SET', registerKey(key), storedText(value)],
+    completion: reply => okIf(reply === 'OK', reply),
+  },
+  batch: {
+    command: ({ key, value }) => [
+      'MSET',
+      ...[key, secondKey(key)].flatMap(each => [registerKey(each), storedText(value)]),
+    ],
     completion: reply => okIf(reply === 'OK', reply),
   },
   delete: {
@@ -30,7 +48,7 @@ const registers: Readonly<Record<string, Exchange>> = {
 };
 
 /** By workload and operation. All but `read` may change data, so that a lost reply leaves their outcome open. */
-export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange>>>> = {
+export const exchanges: Readonly<Record<string, Exchanges>> = {
   'g-set': {
     add: {
       command: ({ value }) => ['SADD', setKey, JSON.stringify(value)],
@@ -64,10 +82,7 @@ export const exchanges: Readonly<Record<string, Readonly<Record<string, Exchange
         const [from, to] = value as readonly [unknown, unknown];
         return ['EVAL', compareAndSet, '1', registerKey(key), storedText(from), storedText(to)];
       },
-      completion: reply =>
-        reply === 0
-          ? { type: 'fail', value: 'refused', error: 'the value was not the expected one' }
-          : okIf(reply === 1, reply),
+      completion: reply => (reply === 0 ? refused : okIf(reply === 1, reply)),
     },
   },
 };
@@ -81,9 +96,10 @@ export function keyPosition([name]: readonly string[]): number {
 export function inNamespace(command: readonly string[], namespace: string | undefined): readonly string[] {
   if (namespace === undefined) return command;
   const first = keyPosition(command);
-  const end = command[0] === 'DEL' ? command.length : Math.min(first + 1, command.length);
+  const step = command[0] === 'MSET' ? 2 : 1;
+  const end = command[0] === 'DEL' || command[0] === 'MSET' ? command.length : Math.min(first + 1, command.length);
   const moved = [...command];
-  for (let at = first; at < end; at++) moved[at] = `${namespace}:${command[at]?.slice(prefix.length)}`;
+  for (let at = first; at < end; at += step) moved[at] = `${namespace}:${command[at]?.slice(prefix.length)}`;
   return moved;
 }
 
@@ -140,7 +156,7 @@ export function decoded(reply: Reply): unknown {
   return parsed(reply);
 }
 
-function okIf(asExpected: boolean, reply: Reply): Completion {
+export function okIf(asExpected: boolean, reply: Reply): Completion {
   if (!asExpected) throw new ReplyShapeError(reply);
   return { type: 'ok' };
 }

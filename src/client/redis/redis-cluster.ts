@@ -25,6 +25,7 @@ export const redisClusterProtocol = {
   summary: 'Redis Cluster, routing each request to the node that owns the key',
   settings,
   workloads: () => ['lin-kv', 'g-set', 'sharded-set'],
+  clientFeatures: redisProtocol.clientFeatures,
   ports: redisProtocol.ports,
   connectionKeys: ['user', 'password', 'tls'],
   takesPasswordAlone: true,

@@ -23,6 +23,7 @@ export const redisProtocol = {
   settings: z.strictObject({}),
   workloads: () => workloads,
   dataKinds,
+  clientFeatures: ['register-delete'],
   ports: [redisPort],
   tasks: redisTasks(redisPort),
   connectionKeys,

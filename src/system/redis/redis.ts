@@ -8,7 +8,15 @@
  * ignores its dump, so `restore-as=dump.rdb` loses everything.
  */
 import { z } from 'zod';
-import { redisProtocol } from '../../client/redis/redis.ts';
+import { portOf } from '../../client/protocol.ts';
+import { redisClient } from '../../client/redis/client.ts';
+import { openConnection } from '../../client/redis/connection.ts';
+import { hashRegisters, setsAs, setTypes } from '../../client/redis/data-types.ts';
+import { leases } from '../../client/redis/expiry.ts';
+import type { Exchanges } from '../../client/redis/operations.ts';
+import { redisPort, redisProtocol } from '../../client/redis/redis.ts';
+import { Route } from '../../client/redis/route.ts';
+import { listTransaction } from '../../client/redis/transactions.ts';
 import { type DockerDescription, requireSingleNode } from '../docker/description.ts';
 import { maintenance } from './maintenance.ts';
 import {
@@ -28,6 +36,11 @@ const settings = redisProtocol.settings.extend({
   persistence: persistenceSetting,
   image: imageSetting,
   'rewrite-after': rewriteSetting,
+  sets: z.enum(setTypes).default('set').describe('the data type in which g-set keeps its elements'),
+  registers: z
+    .enum(['strings', 'hash'])
+    .default('strings')
+    .describe('hash: keys are fields of one hash, and cas uses WATCH and MULTI instead of a script'),
   storage: z
     .enum(['default', 'plain-log', 'lazy-free'])
     .default('default')
@@ -50,12 +63,35 @@ const storageDirectives: Readonly<Record<z.output<typeof settings>['storage'], r
 
 export const redis = {
   ...redisProtocol,
-  // Not part of the protocol, because a sharded server rejects a DEL of keys in several slots.
-  clientFeatures: ['bulk-delete', 'register-delete'],
+  // More than the protocol has, because a sharded server rejects a command with keys in several slots.
+  clientFeatures: ['bulk-delete', 'register-delete', 'batch'],
+  workloads: () => [...redisProtocol.workloads(), 'list-append', 'lease'],
+  async connect(context) {
+    const open = () => openConnection(portOf(context, redisPort));
+    const route = new Route(open, await open());
+    const ownExchanges = exchangesFor(context.workload, context.settings);
+    const hasTransactions = Object.values(ownExchanges).some(exchange => 'prepare' in exchange);
+    return redisClient({
+      ...context,
+      ownExchanges,
+      writes: route,
+      reads: route,
+      ...(hasTransactions && { leaveOnError: route }),
+    });
+  },
+  async replica(context) {
+    const isUsual = Object.keys(exchangesFor(context.workload, context.settings)).length === 0;
+    return isUsual ? await redisProtocol.replica({ ...context, settings: {} }) : null;
+  },
   summary: 'Redis, a single server',
   oldRelease,
   claims: () => ({ except: [tornLog] }),
-  tuning: { 'rewrite-after': ['4kb', '64mb'], storage: ['plain-log', 'lazy-free'] },
+  tuning: {
+    'rewrite-after': ['4kb', '64mb'],
+    storage: ['plain-log', 'lazy-free'],
+    sets: ['sorted-set', 'list', 'stream'],
+    registers: ['hash'],
+  },
   expected: {
     keeps: 'every write, because its log is synced each time',
     breaks: { finds: 'lost elements', settings: { persistence: 'snapshot' }, nemesis: 'kill-one' },
@@ -82,3 +118,10 @@ export const redis = {
     };
   },
 } satisfies DockerDescription<typeof settings>;
+
+function exchangesFor(workload: string, { sets, registers }: z.output<typeof settings>): Exchanges {
+  if (workload === 'list-append') return { txn: listTransaction };
+  if (workload === 'lease') return leases;
+  if (workload === 'g-set') return setsAs[sets];
+  return registers === 'hash' ? hashRegisters : {};
+}

@@ -62,7 +62,8 @@ function check(history: History, anomalies: Found): Conclusion {
   const leases = Array.from(groupBy(operations, ({ key }) => key).values(), leaseOf);
   // Readers number the events of a history that has no times.
   const isTimed = operations.some(({ call, callTime }) => callTime > call + 1);
-  const clockFaults = history.faults.filter(({ fault }) => changesClock(fault));
+  // A crash state is restored later than its history says, and a store may keep expiry as a time of day.
+  const clockFaults = history.faults.filter(({ fault }) => changesClock(fault) || fault.kind === 'crash-state');
   for (const each of leases) {
     checkOrigin(each, anomalies);
     checkEnd(each, anomalies);

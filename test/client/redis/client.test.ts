@@ -3,7 +3,9 @@ import { systemClock } from '../../../src/base/time.ts';
 import type { Client } from '../../../src/client/client.ts';
 import { redisClient } from '../../../src/client/redis/client.ts';
 import { openConnection } from '../../../src/client/redis/connection.ts';
+import { hashRegisters } from '../../../src/client/redis/data-types.ts';
 import { redisErrors } from '../../../src/client/redis/errors.ts';
+import type { Exchanges } from '../../../src/client/redis/operations.ts';
 import { Route } from '../../../src/client/redis/route.ts';
 import { startingWith, withSnapshot } from '../../messages.ts';
 import { type Asked, outcome, told } from '../outcome.ts';
@@ -16,6 +18,7 @@ afterEach(async () => {
 
 interface Options {
   readonly workload?: string;
+  readonly ownExchanges?: Exchanges;
   readonly wait?: number;
   readonly leaves?: boolean;
 }
@@ -26,6 +29,7 @@ async function served(script: Script, options: Options = {}): Promise<{ client: 
   const route = new Route(() => openConnection({ endpoint: server.endpoint, clock: systemClock() }));
   const client = redisClient({
     workload,
+    ownExchanges: options.ownExchanges ?? {},
     writes: route,
     reads: route,
     wait,
@@ -241,4 +245,21 @@ describe('a write that replicas must confirm', () => {
     expect(await outcome(client, write)).toBe('fail: READONLY no');
     expect(server.heard.filter(command => command.includes('WAIT'))).toEqual([]);
   });
+});
+
+test.each<[Record<string, string>, string, string]>([
+  [{}, 'ok', 'EXEC'],
+  [{ HGET: '+4' }, 'fail', 'UNWATCH'],
+  [{ HSET: 'close' }, 'fail', 'HSET'],
+  [{ EXEC: '*-1' }, 'fail', 'EXEC'],
+  [{ EXEC: 'close' }, 'info', 'EXEC'],
+  [{ EXEC: '*1\r\n-ERR anything' }, 'info', 'EXEC'],
+])('a cas by WATCH with the replies %j is %s after %s', async (unusual, type, last) => {
+  const replies: Record<string, string> = { HGET: '+5', EXEC: '*1\r\n:0', ...unusual };
+  const { client, server } = await served(
+    { answer: ([name]) => replies[name!] ?? '+OK' },
+    { ownExchanges: hashRegisters },
+  );
+  expect(await outcome(client, cas)).toMatch(new RegExp(`^${type}`));
+  expect(server.heard.at(-1)?.split(' ')[1]).toBe(last);
 });
