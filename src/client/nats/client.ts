@@ -13,7 +13,7 @@
 import { isJsonObject, type JsonObject } from '../../base/json-object.ts';
 import type { Completion } from '../../history/event.ts';
 import { DefiniteError, messageOf, withoutEffect } from '../client.ts';
-import type { Connected, Operations } from '../connected-client.ts';
+import type { Connected, Operations, WorkloadOperations } from '../connected-client.ts';
 import { textOf } from '../stored-bytes.ts';
 import { parsed, storedText } from '../stored-json.ts';
 import { entryValue } from '../watch-streams.ts';
@@ -26,23 +26,34 @@ interface NatsClientOptions extends Connected {
   readonly stream: Stream;
   readonly replicas: number;
   readonly reads: 'confirmed' | 'leader' | 'direct';
+  /** Decides for each delete whether it removes the history of the key too. */
+  readonly purges: () => boolean;
 }
+
+const registers: WorkloadOperations<NatsClientOptions> = {
+  async read({ connection, stream, reads }, { key }) {
+    const subject = keySubject(stream, key);
+    if (reads === 'direct') return { type: 'ok', value: (await lookUpAnywhere(connection, stream, subject)).value };
+    for (;;) {
+      const held = await lookUp(connection, stream, subject);
+      if (reads === 'leader' || (await isConfirmed(connection, subject, held)))
+        return { type: 'ok', value: held.value };
+    }
+  },
+  async write({ connection, stream }, { key, value }) {
+    await publish(connection, keySubject(stream, key), { value });
+    return { type: 'ok' };
+  },
+  async delete({ connection, stream, purges }, { key }) {
+    const headers = purges() ? { [operationHeader]: 'PURGE', 'Nats-Rollup': 'sub' } : { [operationHeader]: 'DEL' };
+    answerIn(await connection.ask({ subject: keySubject(stream, key), headers, body: '' }));
+    return { type: 'ok' };
+  },
+};
 
 export const operations: Operations<NatsClientOptions> = {
   'lin-kv': {
-    async read({ connection, stream, reads }, { key }) {
-      const subject = keySubject(stream, key);
-      if (reads === 'direct') return { type: 'ok', value: (await lookUpAnywhere(connection, stream, subject)).value };
-      for (;;) {
-        const held = await lookUp(connection, stream, subject);
-        if (reads === 'leader' || (await isConfirmed(connection, subject, held)))
-          return { type: 'ok', value: held.value };
-      }
-    },
-    async write({ connection, stream }, { key, value }) {
-      await publish(connection, keySubject(stream, key), { value });
-      return { type: 'ok' };
-    },
+    ...registers,
     async cas({ connection, stream, replicas, reads }, { key, value }) {
       const [from, to] = value as readonly [unknown, unknown];
       const subject = keySubject(stream, key);
@@ -68,6 +79,7 @@ export const operations: Operations<NatsClientOptions> = {
       return { type: 'ok', value: subjects.map(subject => elementOf(stream, subject)) };
     },
   },
+  recreate: registers,
 };
 
 interface Held {
@@ -90,7 +102,7 @@ export async function lookUp(connection: NatsConnection, { name }: Stream, subje
     const [text = '', headers = ''] = [message['data'], message['hdrs']].map(part =>
       typeof part === 'string' ? textOf(Buffer.from(part, 'base64')) : '',
     );
-    const isDeleted = headers.includes(`${operationHeader}: DEL`);
+    const isDeleted = headers.includes(`${operationHeader}:`);
     return { value: isDeleted ? null : entryValue(text, padding), sequence: Number(message['seq']) };
   } catch (error) {
     if (hasCode(error, noMessageFound)) return { value: null, sequence: 0 };
@@ -102,10 +114,10 @@ const notFound = 404;
 
 /** The last message, as any replica knows it. */
 async function lookUpAnywhere(connection: NatsConnection, { name }: Stream, subject: string): Promise<Held> {
-  const { status, body } = await connection.ask({ subject: `$JS.API.DIRECT.GET.${name}.${subject}`, body: '' });
+  const { status, body, header } = await connection.ask({ subject: `$JS.API.DIRECT.GET.${name}.${subject}`, body: '' });
   if (status === notFound) return { value: null, sequence: 0 };
   if (status !== null) throw new DefiniteError(`no response from the stream: status ${status}`);
-  return { value: parsed(body), sequence: 0 };
+  return { value: header(operationHeader) === '' ? parsed(body) : null, sequence: 0 };
 }
 
 /** With a sequence number, only if that is still the last one of the subject. */

@@ -15,19 +15,23 @@ export interface NatsRequest {
   readonly subject: string;
   readonly headers?: Readonly<Record<string, string>>;
   readonly body: string;
+  /** The reply is a message of a stream. It keeps its subject, so it needs a subscription of its own. */
+  readonly isPull?: boolean;
 }
 
 export interface NatsReply {
   /** In place of a message the server may send a status: 503, nobody listens on this subject; 404, there is no message. */
   readonly status: number | null;
   readonly body: string;
+  /** Empty if there is no such header. */
+  readonly header: (name: string) => string;
+  /** Publishes to the reply subject, without confirmation. */
+  readonly respond: (body: string) => void;
 }
 
 export interface PushedMessage extends NatsReply {
   readonly subject: string;
   readonly reply: string;
-  /** Empty if there is no such header. */
-  readonly header: (name: string) => string;
 }
 
 export interface NatsConnection extends DriverConnection<NatsRequest, NatsReply> {
@@ -120,8 +124,8 @@ function subscriber(nats: typeof Nats, client: Nats.NatsConnection): NatsConnect
     const subscription = client.subscribe(inbox, {
       callback(error, message) {
         if (error) return;
-        const { subject, reply = '', headers } = message;
-        receive({ ...replyOf(message), subject, reply, header: name => headers?.get(name) ?? '' });
+        const { subject, reply = '' } = message;
+        receive({ ...replyOf(message), subject, reply });
       },
     });
     return {
@@ -136,7 +140,12 @@ function subscriber(nats: typeof Nats, client: Nats.NatsConnection): NatsConnect
 
 function replyOf(message: Nats.Msg): NatsReply {
   const status = message.headers?.code ?? 0;
-  return { status: status === 0 ? null : status, body: textOf(Buffer.from(message.data)) };
+  return {
+    status: status === 0 ? null : status,
+    body: textOf(Buffer.from(message.data)),
+    header: name => message.headers?.get(name) ?? '',
+    respond: body => void message.respond(body),
+  };
 }
 
 async function send(nats: typeof Nats, client: Nats.NatsConnection, request: NatsRequest): Promise<NatsReply> {
@@ -144,11 +153,12 @@ async function send(nats: typeof Nats, client: Nats.NatsConnection, request: Nat
   for (const [name, value] of Object.entries(request.headers ?? {})) headers.set(name, value);
   try {
     // The system account ignores a request with an empty list of headers.
-    const options = { timeout: neverMs, ...(headers.keys().length > 0 && { headers }) };
+    const options = { timeout: neverMs, noMux: request.isPull === true, ...(headers.keys().length > 0 && { headers }) };
     return replyOf(await client.request(request.subject, bytesOf(request.body), options));
   } catch (error) {
     const { cause } = error as Error;
-    if (cause instanceof nats.NoRespondersError) return { status: noResponders, body: '' };
+    if (cause instanceof nats.NoRespondersError)
+      return { status: noResponders, body: '', header: () => '', respond: () => undefined };
     // If only the subscription to the reply was denied, the request was still delivered.
     if (cause instanceof nats.PermissionViolationError && cause.operation === 'publish')
       throw new LoginRejected(cause.message, { cause });

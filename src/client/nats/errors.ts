@@ -35,7 +35,7 @@ const jetStreamErrors: readonly KnownError<number>[] = [
 const limitsExceeded = new Set([10_002, 10_023, 10_047]);
 
 /** The object that JetStream answered with. Throws a `DefiniteError` only if the table promises it. */
-export function answerIn({ status, body }: NatsReply): JsonObject {
+export function answerIn({ status, body }: Pick<NatsReply, 'status' | 'body'>): JsonObject {
   if (status === noResponders) throw new DefiniteError('no responders: the request was not delivered');
   const answer = parseJsonObject(body);
   if (!answer) throw new Error(`unreadable response: ${status ?? ''} ${body.slice(0, 200)}`);

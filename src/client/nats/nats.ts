@@ -9,11 +9,18 @@ import { countOf } from '../../base/text.ts';
 import type { Role } from '../../history/event.ts';
 import { messageOf } from '../client.ts';
 import { connectedClient } from '../connected-client.ts';
-import { atFirstNode, type ClusterContext, type NodeContext, type Protocol, portOf } from '../protocol.ts';
+import {
+  atFirstNode,
+  type ClusterContext,
+  type ConnectContext,
+  type NodeContext,
+  type Protocol,
+  portOf,
+} from '../protocol.ts';
 import { ask, operations } from './client.ts';
 import { openConnection } from './connection.ts';
 import { hasCode } from './errors.ts';
-import { configurationOf, streamOf } from './streams.ts';
+import { configurationOf, hasHistory, policiesOf, streamOf, type StreamSettings } from './streams.ts';
 import { watchClient } from './watch-client.ts';
 
 export const natsPort = 4222;
@@ -31,7 +38,7 @@ const settings = z.strictObject({
     .default('none')
     .describe('how the stream compresses full blocks; ignored before NATS 2.10'),
 });
-export type NatsSettings = z.output<typeof settings>;
+export type NatsSettings = z.output<typeof settings> & StreamSettings;
 
 export const natsProtocol = {
   name: 'nats',
@@ -39,7 +46,7 @@ export const natsProtocol = {
   settings,
   workloads: () => [...Object.keys(operations), 'watch'],
   dataKinds,
-  clientFeatures: ['back-pressure'],
+  clientFeatures: ['register-delete', 'back-pressure'],
   ports: [natsPort],
   connectionKeys: ['user', 'password', 'database', 'tls'],
   connectionProblem: ({ database }) =>
@@ -52,7 +59,7 @@ export const natsProtocol = {
   },
   prepare,
   cleanUp,
-  async connect(context) {
+  async connect(context: ConnectContext<NatsSettings>) {
     const stream = streamOf(context);
     const connection = await openConnection(portOf(context, natsPort));
     if (context.workload === 'watch') return watchClient(connection, stream, context.clock);
@@ -63,6 +70,7 @@ export const natsProtocol = {
         replicas: connection.storesAlone ? replicaCount(context) : Number(context.settings.replicas),
         workload: context.workload,
         reads: context.settings.reads,
+        purges: () => hasHistory(context.settings) && context.random.chance(0.5),
       },
       operations,
     );
@@ -91,6 +99,7 @@ async function prepare(context: ClusterContext<NatsSettings>): Promise<readonly 
     try {
       await ask(connection, `STREAM.CREATE.${stream.name}`, {
         ...configurationOf(stream, replicas),
+        ...policiesOf(context.workload, context.settings),
         ...(compression !== 'none' && { compression }),
       });
       return replicas < wanted

@@ -20,7 +20,7 @@ export interface Stream {
   readonly keepsHistory?: true;
 }
 
-/** With the value `DEL`, it marks a key as deleted. */
+/** With the value `DEL` or `PURGE`, it marks a key as deleted. */
 export const operationHeader = 'KV-Operation';
 
 /** For values of `watch`. TCP buffers hold megabytes before the server notices a slow consumer. */
@@ -31,6 +31,7 @@ export function streamOf({ workload, connection, namespace }: ClusterContext<unk
   const database = ownName({ namespace }, connection.database);
   if (workload === 'watch')
     return { name: `KV_${database}-watch`, prefix: `$KV.${database}-watch.`, keepsHistory: true };
+  if (workload === 'queue') return { name: `${database}-queue`, prefix: `${database}.queue.`, keepsHistory: true };
   return workload === 'g-set'
     ? { name: `${database}-set`, prefix: `${database}.set.` }
     : { name: `KV_${database}`, prefix: `$KV.${database}.` };
@@ -45,6 +46,21 @@ export function configurationOf({ name, prefix, keepsHistory }: Stream, replicas
     max_msgs_per_subject: keepsHistory ? -1 : 1,
     allow_direct: true,
   };
+}
+
+/** Only the built-in cluster has these settings. */
+export type StreamSettings = Readonly<Partial<Record<'retention' | 'history', string>>>;
+
+/** Whether keys have several values, which a purge removes at once. */
+export function hasHistory({ history = '1' }: StreamSettings): boolean {
+  return history !== '1';
+}
+
+/** What the settings change in the configuration. */
+export function policiesOf(workload: string, settings: StreamSettings): JsonObject {
+  if (workload === 'queue') return { retention: settings.retention };
+  if (workload === 'watch' || workload === 'g-set' || !hasHistory(settings)) return {};
+  return { max_msgs_per_subject: Number(settings.history), allow_rollup_hdrs: true, discard: 'new' };
 }
 
 /** A subject has words between dots, without spaces and wildcards. */

@@ -10,6 +10,7 @@ import { withDeadline } from '../../base/time.ts';
 import { ask, lookUp } from '../../client/nats/client.ts';
 import { openConnection } from '../../client/nats/connection.ts';
 import { natsPort } from '../../client/nats/nats.ts';
+import { consumerName } from '../../client/nats/queue-client.ts';
 import { streamOf } from '../../client/nats/streams.ts';
 import { type NodeContext, portOf, type TaskContext } from '../../client/protocol.ts';
 import type { Maintenance } from '../docker/maintenance.ts';
@@ -28,11 +29,12 @@ const litter: Filler = { name: 'litter', messages: 4, bytes: 1_024 };
 const answerMs = 2_000;
 const bulkMs = 8_000;
 
-export const maintenance: Maintenance<unknown> = {
+export const maintenance: Maintenance<{ readonly 'step-down': 'metadata' | 'all' }> = {
   tasks: {
     // A new metadata leader also writes a snapshot.
     'step-down': {
       async run(context) {
+        if (context.settings['step-down'] === 'all' && context.random.chance(0.5)) return await stepDown(context);
         const limit = { ...context, deadlineMs: answerMs, what: 'the metadata leader' };
         using connection = await openConnection({ ...portOf(context, natsPort), ...operator });
         await withDeadline(limit, () => ask(connection, 'META.LEADER.STEPDOWN'));
@@ -63,6 +65,18 @@ export const maintenance: Maintenance<unknown> = {
     },
   },
 };
+
+/** Replaces the leader of the stream or of its consumer. */
+function stepDown(context: TaskContext<unknown>): Promise<string> {
+  const isConsumer = context.workload === 'queue' && context.random.chance(0.5);
+  return onStream(context, answerMs, async ({ connection, stream: { name } }) => {
+    await ask(
+      connection,
+      isConsumer ? `CONSUMER.LEADER.STEPDOWN.${name}.${consumerName}` : `STREAM.LEADER.STEPDOWN.${name}`,
+    );
+    return `the leader of the ${isConsumer ? 'consumer' : 'stream'} stepped down`;
+  });
+}
 
 /** Only to a new stream, because the purge takes everything before it too. */
 export async function addBallast(context: NodeContext<unknown>): Promise<void> {

@@ -6,8 +6,11 @@
  */
 import { z } from 'zod';
 import { packageFile } from '../../base/package-files.ts';
+import { openConnection } from '../../client/nats/connection.ts';
 import { natsPort, natsProtocol, streamMisses } from '../../client/nats/nats.ts';
-import { atFirstNode } from '../../client/protocol.ts';
+import { createConsumer, queueClient, queueTimeoutMs } from '../../client/nats/queue-client.ts';
+import { streamOf } from '../../client/nats/streams.ts';
+import { atFirstNode, portOf } from '../../client/protocol.ts';
 import type { DockerDescription, NodeSpec, PodContext } from '../docker/description.ts';
 import { type GoStore, goImages, goSettings, oldGoRelease, versionOf, withResolvedImage } from '../docker/version.ts';
 import { addBallast, maintenance } from './maintenance.ts';
@@ -40,6 +43,18 @@ const givenSettings = natsProtocol.settings.extend({
     .enum(['default', '250ms'])
     .default('default')
     .describe('how long a write to a connection may block before it counts as a slow consumer (write_deadline)'),
+  retention: z
+    .enum(['workqueue', 'interest', 'limits'])
+    .default('workqueue')
+    .describe('the retention policy of the stream of queue; only limits keeps acknowledged messages'),
+  history: z
+    .enum(['1', '2'])
+    .default('1')
+    .describe('values that a bucket keeps for each key; with 2, half of the deletes purge the key'),
+  'step-down': z
+    .enum(['metadata', 'all'])
+    .default('metadata')
+    .describe('the leaders that the task step-down replaces; all: also those of the stream and its consumer'),
   ballast: z
     .enum(['off', 'on'])
     .default('off')
@@ -64,12 +79,25 @@ export const nats = {
             },
           ],
   }),
-  tuning: { encryption: ['chacha', 'aes'], compression: ['s2'], 'write-deadline': ['250ms'], ballast: ['on'] },
+  tuning: {
+    encryption: ['chacha', 'aes'],
+    compression: ['s2'],
+    'write-deadline': ['250ms'],
+    ballast: ['on'],
+    retention: ['interest', 'limits'],
+    history: ['2'],
+    'step-down': ['all'],
+  },
   expected: {
     keeps: 'acknowledged messages, when nodes are briefly isolated',
     breaks: { finds: 'lost elements', settings: { replicas: '1' }, nemesis: 'replace-primary' },
   },
-  workloads: () => ['g-set', 'lin-kv', 'watch'],
+  workloads: () => ['g-set', 'lin-kv', 'watch', 'recreate', 'queue'],
+  operationTimeoutMs: workload => (workload === 'queue' ? queueTimeoutMs : null),
+  async connect(context) {
+    if (context.workload !== 'queue') return await natsProtocol.connect(context);
+    return queueClient(await openConnection(portOf(context, natsPort)), streamOf(context), context.clock);
+  },
   settings,
   // A new leader is elected after 4 s and more.
   defaults: () => ({ workload: 'g-set', nodes: 3, nemesis: ['partition-random-halves'], slower: 3 }),
@@ -79,10 +107,15 @@ export const nats = {
   async prepare(context) {
     const notes = await natsProtocol.prepare(context);
     if (context.settings.ballast === 'on') await addBallast(atFirstNode(context));
+    if (context.workload === 'queue') {
+      using connection = await openConnection(portOf(atFirstNode(context), natsPort));
+      await createConsumer(connection, streamOf(context));
+    }
     return notes;
   },
   role,
-  replica,
+  // Each replica removes acknowledged messages in its own time.
+  replica: async context => (context.workload === 'queue' ? null : await replica(context)),
   formed: streamMisses,
   maintenance,
   membership: { ...members, joining: files },
