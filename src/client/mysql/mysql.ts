@@ -64,7 +64,7 @@ export const mysqlProtocol = {
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],
   // The tables use the server's collation and character set, which may ignore case and replace characters.
   dataKinds: ['empty', 'large', 'large-integers'],
-  clientFeatures: ['bulk-delete', 'register-delete'],
+  clientFeatures: ['bulk-delete', 'register-delete', 'scan', 'batch'],
   ports: [mysqlPort],
   connectionKeys,
   // Transactions wait for the locks of others.

@@ -31,10 +31,11 @@ type Problem = Error & { readonly code?: string; readonly severity?: string };
 
 const administrator = 'postgres';
 
-/** Rejects as `opened` does. */
+/** Rejects as `opened` does. With `prepares`, the server keeps each statement that has values, and may reuse its plan. */
 export async function openConnection(
   options: ConnectOptions,
   settings: Pick<SqlSettings, 'user' | 'database'>,
+  { prepares = false } = {},
 ): Promise<SqlConnection> {
   const { Client } = driver('pg', options.directory) as Pg;
   const { user, password, database } = loginOf(options, settings);
@@ -48,7 +49,7 @@ export async function openConnection(
     database: database || administrator,
     stream: socket,
   });
-  return await opened(drivenBy(client, socket), options);
+  return await opened(drivenBy(client, socket, prepares), options);
 }
 
 /**
@@ -57,7 +58,8 @@ export async function openConnection(
  */
 const endings = ['\0VFATAL\0', '\0VPANIC\0'];
 
-function drivenBy(client: PgClient, socket: Socket): Driven {
+function drivenBy(client: PgClient, socket: Socket, prepares: boolean): Driven {
+  const names = new Map<string, string>();
   /** Makes the success of the running statement uncertain. */
   let warning: string | null = null;
   const driven: Driven = {
@@ -77,9 +79,10 @@ function drivenBy(client: PgClient, socket: Socket): Driven {
     async query(statement, values) {
       let count = 0;
       const text = statement.replaceAll('?', () => `$${++count}`);
+      if (prepares && count > 0 && !names.has(text)) names.set(text, `statement_${names.size}`);
       warning = null;
       try {
-        const results = await client.query({ text, values, rowMode: 'array' });
+        const results = await client.query({ name: names.get(text), text, values, rowMode: 'array' });
         const { command, rowCount, rows } = present([results].flat().at(-1));
         if (statement === 'COMMIT' && command === 'ROLLBACK')
           throw new DefiniteError('the transaction had failed before');

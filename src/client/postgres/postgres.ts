@@ -25,6 +25,7 @@ import { openConnection } from './connection.ts';
 import { framingOf, isStandby, requireTransactions } from './framing.ts';
 import { createUnpublished, observerNotes } from './replication.ts';
 import { postgresTasks } from './tasks.ts';
+import { variedSession } from './varied-statements.ts';
 import { variedDialect, variedFraming, type VariedSettings } from './varied-tables.ts';
 
 export const postgresPort = 5432;
@@ -40,8 +41,8 @@ const settings = z.strictObject({
     .describe('which nodes serve reads: standbys too, which may lag, or only the primary'),
   ...sqlSettings,
 });
-/** Only the built-in server has the setting `tables`. */
-type Settings = z.output<typeof settings> & VariedSettings;
+/** Only the built-in server has the settings `tables` and `statements`. */
+type Settings = z.output<typeof settings> & VariedSettings & { readonly statements?: 'plain' | 'varied' };
 
 const plainDialect: Dialect = {
   onDuplicate: 'ON CONFLICT (id) DO UPDATE SET',
@@ -80,7 +81,7 @@ export const postgresProtocol = {
   workloads: () => sqlWorkloads,
   promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],
   dataKinds,
-  clientFeatures: ['bulk-delete', 'register-delete'],
+  clientFeatures: ['bulk-delete', 'register-delete', 'scan', 'batch'],
   ports: [postgresPort],
   connectionKeys,
   takesPasswordAlone: true,
@@ -133,18 +134,22 @@ export async function prepare(
 
 async function connect(context: ConnectContext<Settings>): Promise<Client> {
   const { settings: chosen, workload, namespace, clock, random } = context;
-  const connection = await connectTo(context);
+  const isVaried = chosen.statements === 'varied';
+  const prepares = isVaried && random.fork('prepares').chance(0.5);
+  const connection = await openConnection(portOf(context, postgresPort), chosen, { prepares });
   try {
     if (chosen.reads === 'primary' && (await isStandby(connection))) return standbyClient(connection);
     const framing = await variedFraming(connection, await framingOf(connection, context), context);
     const dialect = variedDialect(plainDialect, context);
-    return sqlClient({ connection, framing, dialect, workload, namespace, settings: chosen, clock, random });
+    const plain = { connection, framing };
+    const session = isVaried ? variedSession(plain, { workload, random: random.fork('session') }) : plain;
+    return sqlClient({ ...session, dialect, workload, namespace, settings: chosen, clock, random });
   } catch (error) {
     return giveUp(connection, error);
   }
 }
 
-function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
+export function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
   return openConnection(portOf(context, postgresPort), context.settings);
 }
 

@@ -9,13 +9,7 @@ export function postgresTasks<S>(connect: (context: TaskContext<S>) => Promise<S
   const onTable = (...statements: readonly string[]): Task<S> => ({
     async run(context) {
       using connection = await connect(context);
-      const { random } = context;
-      // On a table of another owner, VACUUM only warns.
-      const tables =
-        'SELECT tablename FROM pg_tables WHERE schemaname = current_schema() AND tableowner = current_user';
-      const statement = random
-        .pick(statements)
-        .replaceAll('$', await someTable(connection, { tables, prefix: ownName(context), random }));
+      const statement = context.random.pick(statements).replaceAll('$', await ownTable(connection, context));
       await connection.query(statement);
       return statement;
     },
@@ -33,4 +27,33 @@ export function postgresTasks<S>(connect: (context: TaskContext<S>) => Promise<S
     cluster: onTable('CLUSTER $ USING $_pkey'),
     reindex: onTable('REINDEX TABLE $', 'REINDEX TABLE CONCURRENTLY $'),
   };
+}
+
+/**
+ * Each first undoes its last run. None rewrites the table, which would empty it for older snapshots. The new index stays, and the
+ * planner prefers it to the older one on the same column.
+ */
+const migrations = [
+  ['DROP INDEX CONCURRENTLY IF EXISTS $_added', 'CREATE INDEX CONCURRENTLY $_added ON $ (twin)'],
+  ['DROP INDEX IF EXISTS $_added', 'CREATE INDEX $_added ON $ (twin)'],
+  ['ALTER TABLE $ DROP COLUMN IF EXISTS added', 'ALTER TABLE $ ADD COLUMN added int NOT NULL DEFAULT 7'],
+];
+
+/** Changes the schema of a table that is in use. */
+export async function migrate(connection: SqlConnection, context: TaskContext<unknown>): Promise<string> {
+  // A child must keep the columns of its parent; see `varied-tables.ts`.
+  const table = await ownTable(
+    connection,
+    context,
+    'quote_ident(tablename) NOT IN (SELECT inhrelid::regclass::text FROM pg_inherits)',
+  );
+  const statements = context.random.pick(migrations).map(statement => statement.replaceAll('$', table));
+  for (const statement of statements) await connection.query(statement);
+  return statements.join('; ');
+}
+
+/** On a table of another owner, VACUUM only warns. */
+function ownTable(connection: SqlConnection, context: TaskContext<unknown>, condition = 'true'): Promise<string> {
+  const tables = `SELECT tablename FROM pg_tables WHERE schemaname = current_schema() AND tableowner = current_user AND ${condition}`;
+  return someTable(connection, { tables, prefix: ownName(context), random: context.random });
 }

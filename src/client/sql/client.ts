@@ -10,6 +10,7 @@ import { damagedValue } from '../../history/malformed-answer.ts';
 import { isReading, type Statement, statementsOf } from '../../history/select.ts';
 import { type Client, CodedFailure, withoutEffect } from '../client.ts';
 import { connectedClient, type Operations, type WorkloadOperations } from '../connected-client.ts';
+import { scannedValue } from '../key-groups.ts';
 import { parsed } from '../stored-json.ts';
 import { createRangeTable, executeOnRanges, rangeTable, rangeWorkload } from './ranges.ts';
 import {
@@ -24,7 +25,9 @@ import {
   readText,
   replaceText,
   rowTables,
+  scanTexts,
   type Tables,
+  writeBatch,
 } from './rows.ts';
 import { committingEach, inTransaction, type TransactionOptions } from './transaction.ts';
 
@@ -51,6 +54,15 @@ const registers: WorkloadOperations<Numbered> = {
   },
   async write(options, { key, value }) {
     await changeText(options, { key: key ?? '', first: JSON.stringify(value) });
+    return { type: 'ok' };
+  },
+  async scan(options, { key }) {
+    const rows = await scanTexts(options, { key: key ?? '', draw: options.next() });
+    const entries = rows.map(([id, text]) => [id, parsed(String(text))] as const);
+    return { type: 'ok', value: scannedValue(entries, key) };
+  },
+  async batch(options, { key, value }) {
+    await writeBatch(options, { key: key ?? '', text: JSON.stringify(value) });
     return { type: 'ok' };
   },
   async delete(options, invocation) {

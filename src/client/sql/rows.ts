@@ -7,8 +7,9 @@
 import { present } from '../../base/assert.ts';
 import type { Key } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
+import { scanRange, secondKey } from '../key-groups.ts';
 import { type Namespaced, ownName } from '../namespace.ts';
-import type { Dialect, SqlConnection } from './connection.ts';
+import type { Dialect, Result, SqlConnection } from './connection.ts';
 
 export interface Rows extends Namespaced {
   readonly connection: SqlConnection;
@@ -45,6 +46,28 @@ export async function readText(
   const statement = `SELECT content FROM ${tableOf(tables, key)} WHERE ${other ?? `${column} = ?`}${suffix}`;
   const { rows } = await connection.query(statement, [String(key)]);
   return rows.length === 0 ? null : String(rows[0]?.[0]);
+}
+
+/** The ids and texts in a range of the table that has `key`. */
+export async function scanTexts(
+  { connection, ...tables }: Rows,
+  { key, draw }: { readonly key: Key; readonly draw: Random },
+): Promise<Result['rows']> {
+  const { from, to } = scanRange(key);
+  const column = draw.pick(['id', 'twin']);
+  const order = `ORDER BY ${column} ${draw.pick(['ASC', 'DESC'])} ${unlimited}`;
+  const statement = `SELECT id, content FROM ${tableOf(tables, key)} WHERE ${column} BETWEEN ? AND ? ${order}`;
+  return (await connection.query(statement, [String(from), String(to)])).rows;
+}
+
+/** One statement writes both keys of a batch. They end in the same digit, and so share a table. */
+export async function writeBatch(
+  { connection, dialect, ...tables }: Rows,
+  { key, text }: { readonly key: Key; readonly text: string },
+): Promise<void> {
+  const insert = `INSERT INTO ${tableOf(tables, key)} (id, twin, content) VALUES (?, ?, ?), (?, ?, ?)`;
+  const values = [key, secondKey(key)].map(String).flatMap(id => [id, id, text]);
+  await connection.query(`${insert} ${dialect.onDuplicate} content = ?`, [...values, text]);
 }
 
 export interface Change {

@@ -10,7 +10,8 @@
 import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
-import { ownRows, postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
+import { connectTo, ownRows, postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
+import { migrate } from '../../client/postgres/tasks.ts';
 import { tableModes } from '../../client/postgres/varied-tables.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
 import { imageSetting } from '../docker/version.ts';
@@ -38,6 +39,14 @@ const settings = postgresProtocol.settings.extend({
     .describe(
       'varied: transactions use index, bitmap, GIN and sequential scans; emptied: they also keep racing on empty tables',
     ),
+  statements: z
+    .enum(['plain', 'varied'])
+    .default('plain')
+    .describe('varied: clients also use prepared statements, savepoints, and autocommit at read committed'),
+  migrate: z
+    .enum(['on', 'off'])
+    .default('on')
+    .describe('whether maintenance has the task migrate, which adds and drops columns and indexes'),
   image: imageSetting({ program: 'postgres', example: 'postgres:18', builtIn: 'PostgreSQL from Debian' }),
   version: versionSetting,
   maintenance: maintenanceSetting('a vacuum after 20 dead rows'),
@@ -52,6 +61,7 @@ export const postgres = {
     buffers: ['1MB', '128MB'],
     wal: ['compressed', 'small', 'unrecycled'],
     tables: ['varied', 'emptied'],
+    statements: ['varied'],
   },
   expected: {
     keeps: 'the isolation that it guarantees, and every transaction that it has acknowledged',
@@ -79,7 +89,19 @@ export const postgres = {
   pod,
   formed: standbysMissing,
   replica: ownRows,
-  maintenance: { thresholds: { vacuum: ['vacuum of table "postgres.public.'] } },
+  maintenance: {
+    tasks: {
+      ...postgresProtocol.tasks,
+      migrate: {
+        isEnabled: chosen => chosen.migrate === 'on',
+        async run(context) {
+          using connection = await connectTo(context);
+          return await migrate(connection, context);
+        },
+      },
+    },
+    thresholds: { vacuum: ['vacuum of table "postgres.public.'] },
+  },
 } satisfies DockerDescription<typeof settings>;
 
 const frequentVacuum = {
