@@ -9,6 +9,7 @@ import { withoutEffect } from '../client.ts';
 import type { Connected, Operations } from '../connected-client.ts';
 import { parsed } from '../stored-json.ts';
 import type { Brokers } from './brokers.ts';
+import type { SendMessage } from './idempotent-producer.ts';
 import { type ReadOptions, readToEnd } from './read-to-end.ts';
 import type { StoredMessage } from './records.ts';
 import { commit, committed, partitionCount, produce } from './requests.ts';
@@ -16,6 +17,8 @@ import { commit, committed, partitionCount, produce } from './requests.ts';
 interface KafkaClientOptions extends Connected {
   readonly connection: Brokers;
   readonly acks: 'all' | 'leader';
+  /** @default one request for each message, without a producer id */
+  readonly producer?: SendMessage | undefined;
 }
 
 /** The partition in which a set has its elements. */
@@ -49,10 +52,11 @@ export const operations: Operations<KafkaClientOptions> = {
 };
 
 async function send(
-  { connection: brokers, acks }: KafkaClientOptions,
+  { connection: brokers, acks, producer }: KafkaClientOptions,
   partition: number,
   value: unknown,
 ): Promise<number> {
+  if (producer) return await producer(partition, JSON.stringify(value));
   const [leader] = (await brokers.leadersOf([partition])).keys();
   return await produce(present(leader), { partition, value: JSON.stringify(value), toAll: acks === 'all' });
 }

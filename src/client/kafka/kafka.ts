@@ -13,6 +13,7 @@ import { deleteGroup, deleteTopic } from './clean-up.ts';
 import { operations } from './client.ts';
 import { type KafkaConnection, openConnection, requiresLogin } from './connection.ts';
 import { groupNotEmpty } from './errors.ts';
+import { idempotentProducer } from './idempotent-producer.ts';
 import { coordinator, type Metadata, metadata, type Partition, partitionCount } from './requests.ts';
 import { createTopic, topicNotes, type TopicSettings } from './topic.ts';
 import { transactionalClient, transactionalTimeoutMs, transactionalWorkload } from './transactions/client.ts';
@@ -53,7 +54,8 @@ const settings = z.strictObject({
       'newest: kafka-txn uses transactions v2 if the cluster has enabled them; v1: the protocol of clients before Kafka 4',
     ),
 });
-type Settings = z.output<typeof settings>;
+/** Only the built-in cluster has the setting `producer`. */
+type Settings = z.output<typeof settings> & { readonly producer?: 'plain' | 'idempotent' };
 
 export const kafkaProtocol = {
   name: 'kafka',
@@ -88,19 +90,25 @@ export const kafkaProtocol = {
     const own = await admitted(context);
     const brokers = brokersOf(context, own);
     if (workload === transactionalWorkload) {
-      const producer = {
+      const transactions = {
         transactionalId: `${own.topic}-${context.process}`,
         resendsEnd: chosen['end-txn'] === 'resend',
         allowsV2: chosen['txn-protocol'] === 'newest',
       };
-      return transactionalClient({ ...producer, brokers, clock, random, isolation: chosen.isolation });
+      return transactionalClient({ ...transactions, brokers, clock, random, isolation: chosen.isolation });
     }
-    return connectedClient({ connection: brokers, workload, acks: chosen.acks }, operations);
+    const producer = isIdempotent(chosen) ? idempotentProducer({ brokers, clock, random }) : undefined;
+    return connectedClient({ connection: brokers, workload, acks: chosen.acks, producer }, operations);
   },
   role: async context => ({ leads: (await ledPartitions(context)).length > 0 }),
   // Followers of a partition to which nobody writes miss nothing, and stay in sync.
   leadsAlone: async context => (await ledPartitions(context)).some(({ inSync }) => inSync.length === 1),
 } satisfies Protocol<typeof settings>;
+
+/** As in the Java client, weaker acknowledgements switch idempotence off. */
+function isIdempotent({ producer, acks }: Settings): boolean {
+  return producer === 'idempotent' && acks === 'all';
+}
 
 function brokersOf(context: NodeContext<Settings>, own: KafkaConnection): Brokers {
   return new Brokers(own, async address => {

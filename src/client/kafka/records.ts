@@ -45,6 +45,26 @@ export function batchOf(value: string, producer?: Sequenced): Buffer {
     .buffer;
 }
 
+/** The value of a record that readers skip. It is not JSON, so no message has it. */
+const draft = 'superseded';
+
+export interface IdempotentBatch extends Omit<Sequenced, 'transactionalId'> {
+  /** Records that precede the message under its key, so that compaction has something to remove. */
+  readonly drafts: number;
+}
+
+/** Its records have the current time, because brokers forget a producer whose last timestamp is old. */
+export function idempotentBatchOf(value: string, { id, epoch, sequence, drafts }: IdempotentBatch): Buffer {
+  const values = [...Array.from({ length: drafts }, () => draft), value];
+  const records = values.map(each => ({ topic: '', partition: 0, key: Buffer.from(value), value: Buffer.from(each) }));
+  return library().createRecordsBatch(records, {
+    partitionLeaderEpoch: -1,
+    producerId: id.readBigInt64BE(),
+    producerEpoch: epoch,
+    sequences: new (library().NumericMap)([[':0', sequence]]),
+  }).buffer;
+}
+
 const inTransaction = 0b1_0000;
 const control = 0b10_0000;
 /** The key of a control record is a version and a type. */
@@ -77,5 +97,5 @@ export function decodeBatches(data: Buffer, aborted: readonly AbortedTransaction
     if ((attributes & inTransaction) !== 0 && aborting.has(producerId)) continue;
     for (const { offsetDelta, value } of records) messages.push({ offset: first + offsetDelta, value: String(value) });
   }
-  return { messages, nextOffset };
+  return { messages: messages.filter(({ value }) => value !== draft), nextOffset };
 }

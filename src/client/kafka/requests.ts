@@ -73,11 +73,17 @@ export interface Sent {
 export const produceDeadlineMs = 5_000;
 
 /** Returns the offset of the message. */
-export async function produce(
+export async function produce(connection: KafkaConnection, sent: Sent): Promise<number> {
+  return await produceBatch(connection, batchOf(sent.value, sent.producer), sent);
+}
+
+/** Returns the offset of the first record. */
+export async function produceBatch(
   connection: KafkaConnection,
-  { partition, value, toAll, producer }: Sent,
+  batch: Buffer,
+  { partition, toAll, producer }: Omit<Sent, 'value'>,
 ): Promise<number> {
-  const message = list([text(connection.topic), list([int32(partition), bytes(batchOf(value, producer))])]);
+  const message = list([text(connection.topic), list([int32(partition), bytes(batch)])]);
   const answer = await connection.ask({
     api: 0,
     version: 3,

@@ -19,9 +19,23 @@ const formerConstants = new Map<unknown, JsonObject>([
 
 /** Takes a plan that has not been validated yet, and leaves whatever is malformed to the schema. */
 export function upgradePlan(plan: unknown): unknown {
-  const restarting = withFormerRestarts(plan);
+  const restarting = withFormerRestarts(withFormerTasks(plan));
   if (!isJsonObject(plan) || plan['version'] !== 1) return withFormerTransactions(allowingFull(restarting));
   return updateAt(restarting, ['system'], upgradeSystem);
+}
+
+const laterTasks = new Map<unknown, JsonObject>([
+  ['postgres', { migrate: 'off' }],
+  ['kafka', { reassign: 'off' }],
+]);
+
+/** Before format 5, these stores had fewer maintenance tasks. */
+function withFormerTasks(plan: unknown): unknown {
+  if (!isJsonObject(plan) || !(Number(plan['version']) < 5)) return plan;
+  return updateAt(plan, ['system'], system => {
+    const former = 'described' in system ? undefined : laterTasks.get(system['name']);
+    return former ? updateAt({ settings: {}, ...system }, ['settings'], stored => ({ ...former, ...stored })) : system;
+  });
 }
 
 /** Before format 4, PostgreSQL replaced its crashed processes by itself. */

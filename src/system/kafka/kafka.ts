@@ -17,6 +17,7 @@ import type { DockerDescription, GroupDescription, NodeSpec, PodContext } from '
 import { noUpgrade, upgradeOf } from '../docker/version.ts';
 import { members } from './members.ts';
 import { prepare } from './prepare.ts';
+import { handOver } from './reassign.ts';
 
 const builtIn = '3.9.1';
 const newest = '4.4.0';
@@ -37,6 +38,22 @@ const settings = kafkaProtocol.settings.extend({
     .enum(['none', 'lz4', 'gzip'])
     .default('none')
     .describe('how brokers compress batches (compression.type)'),
+  producer: z
+    .enum(['plain', 'idempotent'])
+    .default('plain')
+    .describe(
+      'idempotent: with acks=all, kafka and g-set send batches of several records, and retry them (enable.idempotence)',
+    ),
+  cleanup: z
+    .enum(['delete', 'compact'])
+    .default('delete')
+    .describe('compact: logs are compacted every few seconds (log.cleanup.policy); each message has its own key'),
+  reassign: z
+    .enum(['on', 'off'])
+    .default('on')
+    .describe(
+      'whether maintenance has the task reassign, which reassigns partitions and elects their preferred leader',
+    ),
   segments: z
     .enum(['default', 'small'])
     .default('default')
@@ -61,7 +78,7 @@ export const kafka = {
       },
     ],
   }),
-  tuning: { compression: ['lz4', 'gzip'], segments: ['small'] },
+  tuning: { compression: ['lz4', 'gzip'], segments: ['small'], producer: ['idempotent'], cleanup: ['compact'] },
   expected: {
     keeps: 'every message that all in-sync replicas have confirmed',
     breaks: {
@@ -87,6 +104,7 @@ export const kafka = {
   support,
   prepare,
   formed: topicMisses,
+  maintenance: { tasks: { reassign: { isEnabled: ({ reassign }) => reassign === 'on', run: handOver } } },
   membership: {
     ...members,
     impossible: ({ controllers }) =>
@@ -117,6 +135,16 @@ const smallSegments = [
   'metadata.log.max.record.bytes.between.snapshots=1024',
 ];
 
+/** The cleaner skips the active segment, and clears its whole buffer for each log. */
+const frequentCompaction = [
+  'log.cleanup.policy=compact',
+  'log.roll.ms=2000',
+  'log.cleaner.backoff.ms=500',
+  'log.cleaner.min.cleanable.ratio=0.1',
+  'log.cleaner.dedupe.buffer.size=4194304',
+  'log.segment.delete.delay.ms=5000',
+];
+
 function groups(nodes: readonly NodeName[], { controllers }: Settings): readonly GroupDescription<Settings>[] {
   if (controllers !== 'group') return [soleGroup(nodes)];
   return [
@@ -135,7 +163,7 @@ function groups(nodes: readonly NodeName[], { controllers }: Settings): readonly
 function pod({
   node,
   nodes,
-  settings: { controllers, version, compression, segments, 'upgrade-to': upgradeTo },
+  settings: { controllers, version, compression, segments, cleanup, 'upgrade-to': upgradeTo },
 }: PodContext<Settings>): NodeSpec {
   const maintenance = { ...upgradeOf(upgradeTo, imageOf), data: { path: dataPath } };
   const number = quorum.find(({ name }) => name === node.name)?.number;
@@ -165,6 +193,7 @@ function pod({
       'group.initial.rebalance.delay.ms=0',
       ...(compression === 'none' ? [] : [`compression.type=${compression}`]),
       ...(segments === 'small' ? smallSegments : []),
+      ...(cleanup === 'compact' ? frequentCompaction : []),
     ],
   });
   return { ...server, ...maintenance };

@@ -66,7 +66,7 @@ async function assign(
 }
 
 /** Including that of the committed offsets. */
-async function partitionsOf(connection: KafkaConnection): Promise<readonly NamedPartition[]> {
+export async function partitionsOf(connection: KafkaConnection): Promise<readonly NamedPartition[]> {
   const all: NamedPartition[] = [];
   for (const name of [connection.topic, '__consumer_offsets']) {
     const { partitions } = await metadata(connection, name);
@@ -78,7 +78,10 @@ async function partitionsOf(connection: KafkaConnection): Promise<readonly Named
 
 const notRegistered = 102;
 
-async function reassign(connection: KafkaConnection, { topic: name, number, replicas }: NamedPartition): Promise<void> {
+export async function reassign(
+  connection: KafkaConnection,
+  { topic: name, number, replicas }: NamedPartition,
+): Promise<void> {
   const topics = [{ name, partitions: [{ partitionIndex: number, replicas: [...replicas] }] }];
   await connection.call(wire => library().alterPartitionReassignmentsV0.api.async(wire, members.answerMs, topics));
 }

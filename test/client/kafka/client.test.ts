@@ -4,7 +4,7 @@
 import { describe, expect, test } from 'vitest';
 import { kafkaProtocol } from '../../../src/client/kafka/kafka.ts';
 import { batchOf, decodeBatches } from '../../../src/client/kafka/records.ts';
-import { int16, int32 } from '../../../src/client/wire.ts';
+import { int16, int32, int64 } from '../../../src/client/wire.ts';
 import { startingWith, withSnapshot } from '../../messages.ts';
 import { contextOf } from '../context.ts';
 import { type Asked, outcome } from '../outcome.ts';
@@ -65,6 +65,29 @@ describe('an operation', () => {
     await using client = await connect({ n1: broker });
     expect(withSnapshot(await outcome(client, asked))).toEqual(expected);
   });
+
+  test.each([
+    [0, 'ok'],
+    [19, 'info'],
+  ])(
+    'of an idempotent producer repeats its batch after a timeout; the code %i then makes it %s',
+    async (code, type) => {
+      const codes = [7];
+      await using broker = await scriptedBroker({
+        metadata: ledBy(1),
+        identity: Buffer.concat([int32(0), int16(0), int64(5), int16(0)]),
+        get produce() {
+          return produced(codes.shift() ?? code, 17);
+        },
+      });
+      const context = contextWith({ n1: broker });
+      const settings = { ...context.settings, producer: 'idempotent' };
+      await using client = await kafkaProtocol.connect({ ...context, settings });
+      expect(await outcome(client, send)).toMatch(new RegExp(`^${type}`));
+      expect(broker.sent.length).toBeGreaterThan(1);
+      expect(broker.sent.at(-1)).toEqual(broker.sent[0]);
+    },
+  );
 
   test('a message that is not JSON is returned as it is', async () => {
     await using broker = await scriptedBroker({ metadata: ledBy(1), fetch: fetched(0, 'x', 'x') });

@@ -14,6 +14,7 @@ export const apis = {
   committed: 9,
   coordinator: 10,
   handshake: 17,
+  identity: 22,
   authenticate: 36,
 } as const;
 type Api = keyof typeof apis;
@@ -22,10 +23,13 @@ export type Answers = Readonly<Partial<Record<Api, Buffer | 'close'>>>;
 
 export interface ScriptedBroker extends BinaryServer {
   readonly heard: readonly string[];
+  /** The produce requests, without their correlation ids. */
+  readonly sent: readonly Buffer[];
 }
 
 export async function scriptedBroker(answers: Answers): Promise<ScriptedBroker> {
   const heard: string[] = [];
+  const sent: Buffer[] = [];
   const server = await binaryServer(received => {
     const request = new Reader(received);
     request.int32();
@@ -33,10 +37,11 @@ export async function scriptedBroker(answers: Answers): Promise<ScriptedBroker> 
     const api = (Object.keys(apis) as Api[]).find(name => apis[name] === number) ?? 'metadata';
     // The last byte of a question for topics says whether those that are missing shall be created.
     heard.push(api === 'metadata' && received.at(-1) !== 0 ? 'metadata, and creates what is missing' : api);
+    if (api === 'produce') sent.push(received.subarray(12));
     const answer = answers[api] ?? 'close';
     return answer === 'close' ? answer : bytes(Buffer.concat([received.subarray(8, 12), answer]));
   });
-  return { ...server, heard };
+  return { ...server, heard, sent };
 }
 
 /** Brokers 1 and 2 are at 10.0.0.1 and 10.0.0.2, and this one leads all partitions; -1 for none. */
