@@ -21,6 +21,23 @@ const candidates = stores.map(store => ({
 const taken = chosen(candidates, { usual: 'redis', named });
 for (const store of stores) if (taken.includes(store.name)) storeContract(store);
 
+/** Settings that an audit tries, and that change what the client sends. */
+const variants = [
+  { system: 'redis', workload: 'lin-kv', settings: { registers: 'hash' } },
+  ...['sorted-set', 'list', 'stream'].map(sets => ({ system: 'redis', workload: 'g-set', settings: { sets } })),
+  { system: 'etcd', workload: 'g-set', settings: { requests: 'varied' } },
+  { system: 'nats', workload: 'recreate', settings: { history: '2', reads: 'direct' } },
+  { system: 'postgres', workload: 'list-append', settings: { statements: 'varied' } },
+  { system: 'kafka', workload: 'kafka', settings: { producer: 'idempotent' } },
+];
+for (const variant of variants.filter(({ system }) => taken.includes(system))) {
+  test(`${variant.system} passes with ${JSON.stringify(variant.settings)}`, { timeout: 600_000 }, async () => {
+    const planned = await planRun({ ...variant, nodes: 1, nemesis: [], seed: '1', concurrency: '4', timeLimit: '1s' });
+    const { verdict } = await runAndJudge(planned, { out: '.ordeal/stores', keep: 'failures' });
+    expect(verdict.verdict, verdict.reasons.join('\n')).toBe('pass');
+  });
+}
+
 // Only with Kafka's contract, because its image takes minutes to build.
 if (taken.includes('kafka')) {
   test('a real broker passes kafka-txn, and its consumer group is drained', { timeout: 600_000 }, async () => {
