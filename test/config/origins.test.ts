@@ -34,6 +34,8 @@ profiles:
       'settings.catch-up-entries': 'auto (default of etcd)',
       'settings.compaction-batch': '1000 (default of etcd)',
       'settings.freelist': 'default (default of etcd)',
+      'settings.requests': 'plain (default of etcd)',
+      'settings.join-as': 'voter (default of etcd)',
       'settings.batch-ms': '100 (default of etcd)',
       'settings.snapshot-count': '100 (default of etcd)',
       'settings.lock': 'unfenced (default of etcd)',
