@@ -5,8 +5,8 @@
  * The engine may have nothing or something else at the same path. So a container first looks whether it sees the same inode of the
  * same kernel. If not, the files are uploaded.
  */
-import { readFileSync, realpathSync, statSync } from 'node:fs';
-import { basename } from 'node:path';
+import { existsSync, readFileSync, realpathSync, statSync } from 'node:fs';
+import { basename, dirname } from 'node:path';
 import type Docker from 'dockerode';
 import { OrdealError } from '../../../base/errors.ts';
 import { orElse } from '../../../base/or-else.ts';
@@ -75,7 +75,8 @@ const bootId = '/proc/sys/kernel/random/boot_id';
 const ofEngineHost = /^\/((proc|sys|dev(?!\/shm\/)|lib\/modules|var\/lib\/docker)(\/|$)|$)/;
 const outcomes = { folder: 0, file: 3, special: 4, different: 5, shared: 6 } as const;
 const script = `
-if [ -n "$IDENTITY" ] && [ "$IDENTITY" != "$(cat ${bootId}) $(stat -c '%d %i' "$FROM")" ]; then exit ${outcomes.different}
+if [ ! -e "$FROM" ] && [ ! -L "$FROM" ]; then exit ${outcomes.different}
+elif [ -n "$IDENTITY" ] && [ "$IDENTITY" != "$(cat ${bootId}) $(stat -c '%d %i' "$FROM")" ]; then exit ${outcomes.different}
 elif [ -n "$SHARES" ]; then exit ${outcomes.shared}
 elif [ -d "$FROM" ]; then cp -a "$FROM/." /to
 elif [ -f "$FROM" ]; then cp -a "$FROM" /to/file && exit ${outcomes.file}
@@ -94,11 +95,8 @@ async function provide(mounted: Mounted, options: CopyOptions): Promise<string> 
   if (stats && !isReadOnly) onProgress(`copying ${source}, so that the run does not change it`);
   const Env = ['FROM=/from', `IDENTITY=${isOurs ? `${kernel} ${stats.dev} ${stats.ino}` : ''}`];
   if (isReadOnly) Env.push('SHARES=yes');
-  let outcome = await copy({ ...mounted, Env, path }, options).catch((error: unknown) => {
-    // The engine has no such path, or may not mount it.
-    if (statusOf(error) === null) throw error;
-    return outcomes.different;
-  });
+  const mayExist = stats !== null || (await mayExistThere(mounted, options));
+  let outcome = mayExist ? await copy({ ...mounted, Env, path }, options).catch(ifUnmountable) : outcomes.different;
   if (outcome === outcomes.different && isOurs) {
     onProgress(`uploading ${source}, which the engine does not share`);
     outcome = await copy({ ...mounted, Env: [`FROM=/mnt/${basename(realpathSync(source))}`], path: null }, options);
@@ -108,6 +106,21 @@ async function provide(mounted: Mounted, options: CopyOptions): Promise<string> 
   } else if (!stats) onNote?.(`${source} was not found here, so the nodes get that path of the engine's host`);
   if (outcome === outcomes.shared) return path;
   return outcome === outcomes.file ? `${mountpoint}/file` : volume;
+}
+
+/** Podman creates a source that is missing. So this mounts the nearest folder that exists here, and looks into it. */
+async function mayExistThere(mounted: Mounted, options: CopyOptions): Promise<boolean> {
+  let missing = mounted.source;
+  while (!existsSync(dirname(missing))) missing = dirname(missing);
+  const path = (options.inside && pathOnHost(dirname(missing), options.inside)) ?? dirname(missing);
+  const Env = [`FROM=/from/${basename(missing)}`, 'SHARES=yes'];
+  return (await copy({ ...mounted, Env, path }, options).catch(ifUnmountable)) === outcomes.shared;
+}
+
+/** The engine has no such path, or may not mount it. */
+function ifUnmountable(error: unknown): number {
+  if (statusOf(error) === null) throw error;
+  return outcomes.different;
 }
 
 /** Runs the script on a `path` of the engine's host, or else on an upload of the source. Returns one of `outcomes`. */
