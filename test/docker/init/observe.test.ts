@@ -9,7 +9,7 @@ import { expect, test, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { packageFile } from '../../../src/base/package-files.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { requested } from '../../requested.ts';
+import { isChanged, requested, runsEverything } from '../../requested.ts';
 
 const build = packageFile('src/system/redis/image');
 /** Neither the program nor its port can be read from this. */
@@ -48,6 +48,16 @@ test('a node that crashes fails the self-test instead of being left out', async 
   expect([exit, system.nodes]).toEqual([64, ['a', 'b']]);
   expect(stderr).toContain('NODE_NOT_READY');
 });
+
+// Each of its starts outlasts the usual deadline of a minute.
+if (runsEverything() || isChanged(['src/cli/init/start-watch.ts']))
+  test('it waits for a slow starter with progress, and writes its deadline', { timeout: 600_000 }, async () => {
+    const entrypoint = ['sh', '-c', 'sleep 65; exec redis-server --protected-mode no'];
+    const { exit, stderr, system } = await observed({ a: { build, entrypoint, expose: [6379] } });
+    expect(exit, stderr).toBe(0);
+    expect(stderr).toContain('waiting for a:6379 to listen');
+    expect(system.ready.within).toMatch(/^[4-9]m$/);
+  });
 
 const forbidding = `
 from http.server import *
