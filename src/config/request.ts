@@ -32,6 +32,8 @@ export interface RunRequest {
   readonly settings?: Settings;
   /** A built-in workload's name, a custom workload, or the path of a module that exports one. */
   readonly workload?: string | Workload;
+  /** Whether the configuration of a custom store still marks `workload` as a guess of `init`. */
+  readonly isWorkloadGuessed?: boolean;
   /** Names of built-in workloads that run at the same time, under the same faults. Each gets its own verdict. */
   readonly alongside?: readonly string[];
   /** Checkers in addition to the workload's: names, custom checkers, or module paths. */
@@ -116,6 +118,7 @@ export function override(base: RunRequest, over: RunRequest): RunRequest {
   const given = Object.entries(over).filter(([key, value]) => key !== 'places' && value !== undefined);
   const names = new Set(given.map(([key]) => key));
   if (names.has('nemesis')) names.add('limitsAudit');
+  if (names.has('workload')) names.add('isWorkloadGuessed');
   const another = systemChoices.some(choice => names.has(choice));
   const drops = (key: string) => names.has(key) || (another && ofTheSystem.includes(key));
   const kept = Object.entries(base).filter(([key]) => key !== 'places' && !drops(key));

@@ -35,6 +35,7 @@ import {
 } from './invocation-keys.ts';
 import { override, type RunRequest } from './request.ts';
 import type { FileContext } from './file-context.ts';
+import { guessedLine } from './guessed-workload.ts';
 import { type CaseChoices, caseSchema, casesOf, type RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
 import { type MatrixChoices, matrixOf, matrixSchema } from './run-matrix.ts';
@@ -139,7 +140,9 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
   if (!runFileSchema.safeParse(top.value).success)
     mapAll([() => read(runFileSchema, top), () => choicesOf(members, context)], task => task());
   const profile = profileOf(top, options.profile, context);
-  const request = override(choicesOf(members, context), profile.request);
+  const choices = choicesOf(members, context);
+  const isWorkloadGuessed = choices.described !== undefined && guessedLine.test(content);
+  const request = override({ ...choices, ...(isWorkloadGuessed && { isWorkloadGuessed }) }, profile.request);
   const invocation = overrideOptions(invocationOptionsOf(members, context), profile.options);
   const [listed, matrix] = [members.get('cases'), members.get('matrix')];
   const ofList = listed ? casesOf(listed, request, context) : [];

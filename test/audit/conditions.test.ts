@@ -11,6 +11,7 @@ function missed(f: string, completion: object) {
 }
 const works = { answer: 'works', reason: null, evidence: [] };
 const stores = {
+  honours: works,
   ignores: missed('cas', { type: 'ok' }),
   drops: missed('read', { type: 'ok', value: 101 }),
   refuses: missed('cas', { type: 'fail', value: 'refused' }),
@@ -25,6 +26,10 @@ test.each([
   ],
   ['drops', 'rw-kv', { 'lin-kv': { answer: 'wrong' }, lock: { answer: 'wrong' } }],
   ['drops', 'lin-kv', { lock: { answer: 'wrong' }, 'rw-kv': { isDoubted: false } }],
+  ['drops', 'lin-kv  # guess: unconfirmed', { 'lin-kv': { answer: 'wrong' }, lock: { answer: 'wrong' } }],
+  ['honours', 'lin-kv', { 'rw-kv': { isDoubted: false } }],
+  ['honours', 'lin-kv  # guess: unconfirmed', { 'lin-kv': { isDoubted: true }, 'rw-kv': { isDoubted: true } }],
+  ['honours', 'rw-kv  # guess: unconfirmed', { 'lin-kv': { isDoubted: true }, 'rw-kv': { isDoubted: true } }],
   ['refuses', 'rw-kv', { 'lin-kv': { answer: 'wrong' } }],
 ])('a store with stale reads that %s conditional writes, configured for %s', async (store, workload, expected) => {
   const text = `system: {image: kv, client: s3}\nworkload: ${workload}`;
@@ -36,4 +41,13 @@ test.each([
   const operations = [{ name: 'fresh-read', of: 'rw-kv', ...works, answer: 'wrong' }];
   const { guesses } = await surveyWorkloads(subject, { facts: { nodes: [], operations, workloads } });
   expect(Object.fromEntries(guesses.map(guess => [guess.workload, guess]))).toMatchObject(expected);
+});
+
+test('a workload that a profile names is no guess', () => {
+  const text =
+    'system: {image: kv, client: s3}\nworkload: lin-kv  # guess: unconfirmed\nprofiles: {a: {rate: 1}, b: {workload: lin-kv}}';
+  const marks = ['a', 'b'].map(
+    profile => parseRunFile(text, 'ordeal.yaml', { environment: {}, profile }).request.isWorkloadGuessed,
+  );
+  expect(marks).toEqual([true, undefined]);
 });

@@ -28,24 +28,36 @@ function onlySpeaksProtocol({ plan: { system } }: PlannedRun): boolean {
 }
 
 /**
- * Whether it fails because the store ignores the conditions that our own client sends. No fault is needed for that, so none may be
- * blamed, even if the workload is configured: `init` writes a guess when it fails.
+ * Whether the survey speaks against a workload although it is configured: `init` writes a guess when it fails. No fault was needed to
+ * see that, so none may be blamed.
  */
-export function isRefuted(planned: PlannedRun, facts: StoreFacts): boolean {
+export function isRefuted(planned: PlannedRun, facts: StoreFacts, { base, request }: Subject): boolean {
+  const isMarked = request.isWorkloadGuessed === true && planned.workload.name === base.plan.workload;
+  return ignoresConditions(planned, facts) || (isMarked && hasStaleReads(facts));
+}
+
+/** Those that our own client sends. */
+function ignoresConditions(planned: PlannedRun, facts: StoreFacts): boolean {
   const own = facts.workloads.find(({ name }) => name === planned.workload.name);
   return onlySpeaksProtocol(planned) && own?.ignoresCondition === true;
 }
 
-/** Whether the configured workload needs more than get and put, and so promises conditions and fresh reads. A refuted one does not. */
-function promisesMore(base: PlannedRun, facts: StoreFacts): boolean {
-  return base.workload.functions.some(f => f !== 'read' && f !== 'write') && !isRefuted(base, facts);
+function hasStaleReads(facts: StoreFacts): boolean {
+  return answerTo(facts, 'fresh-read') === 'wrong';
 }
 
-export function guessOf(planned: PlannedRun, facts: StoreFacts, { base }: Subject): Guess {
+/** Whether the configured workload needs more than get and put, and so promises conditions and fresh reads. A refuted one does not. */
+function promisesMore(subject: Subject, facts: StoreFacts): boolean {
+  const { base } = subject;
+  return base.workload.functions.some(f => f !== 'read' && f !== 'write') && !isRefuted(base, facts, subject);
+}
+
+export function guessOf(planned: PlannedRun, facts: StoreFacts, subject: Subject): Guess {
+  const { base } = subject;
   const { workload } = planned;
-  const lacksCas = isRefuted(planned, facts);
+  const lacksCas = ignoresConditions(planned, facts);
   // Either the configuration asks for no conditions, or its own workload keeps the audit from passing.
-  if (lacksCas && workload.name !== base.workload.name && !promisesMore(base, facts))
+  if (lacksCas && workload.name !== base.workload.name && !promisesMore(subject, facts))
     return {
       workload: workload.name,
       answer: 'unsupported',
@@ -54,10 +66,9 @@ export function guessOf(planned: PlannedRun, facts: StoreFacts, { base }: Subjec
     };
   const { answer, reason, evidence, isViolation } = present(facts.workloads.find(({ name }) => name === workload.name));
   // The Maelstrom protocol says which operations are linearizable. A custom client says nothing of the kind.
-  const promisesFreshReads = base.system.clientIsKnown || (onlySpeaksProtocol(base) && promisesMore(base, facts));
+  const promisesFreshReads = base.system.clientIsKnown || (onlySpeaksProtocol(base) && promisesMore(subject, facts));
   const needsFreshReads = !promisesFreshReads && (workload.audit?.needsConsistency ?? workload.model !== null);
-  const isDoubted =
-    (answer === 'wrong' && !isViolation) || (needsFreshReads && answerTo(facts, 'fresh-read') === 'wrong');
+  const isDoubted = (answer === 'wrong' && !isViolation) || (needsFreshReads && hasStaleReads(facts));
   const advice = lacksCas ? '; for a store without conditional writes, set workload: rw-kv' : '';
   const shown = answer === 'wrong' ? `${reason} (${evidence.join('; ')})${advice}` : reason;
   return { workload: workload.name, answer, reason: shown, isDoubted };

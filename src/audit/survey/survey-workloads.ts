@@ -57,7 +57,7 @@ export async function surveyWorkloads(
   const left = (): readonly PlannedRun[] => plans.filter((_, at) => reasons[at] === null);
   const guessed = only
     ? []
-    : left().filter(planned => isGuessed(planned, subject) || (facts && isRefuted(planned, facts)));
+    : left().filter(planned => isGuessed(planned, subject) || (facts && isRefuted(planned, facts, subject)));
   const guesses: Guess[] = [];
   for (const planned of facts ? guessed : []) {
     const guess = guessOf(planned, present(facts), subject);

@@ -4,6 +4,7 @@
  */
 import { isSeq, parseDocument } from 'yaml';
 import { present } from '../../base/assert.ts';
+import { guessedLine } from '../../config/guessed-workload.ts';
 import { configurationName, eventualLine, inYaml } from './found-system.ts';
 import { plannedFrom } from './self-test.ts';
 import { type Trial, tryProgram } from './trial-run.ts';
@@ -21,7 +22,6 @@ const keysOfRuns = [
   'profiles',
   'cases',
 ];
-const guessedLine = /^workload: .*# guess:.*$/m;
 
 export async function resume(text: string): Promise<Trial & { readonly text: string }> {
   // Mistakes are reported with their lines in the user's own text.

@@ -32,6 +32,7 @@ import { faultKeyNotices, systemKeyNotices } from './idle-keys.ts';
 import { makeMixPlan } from './mix.ts';
 import type { PlanRequest } from './plan.ts';
 import { withCredentials } from './replay-credentials.ts';
+import { guessNotices } from '../guessed-workload.ts';
 import { knownBugsIn, withOwnBugs } from '../bugs/known-bugs.ts';
 
 /**
@@ -114,6 +115,7 @@ async function planAsked(asked: PlanRequest, options: PlanOptions): Promise<Plan
       ...systemKeyNotices(request, plan, own),
       ...(asked.described?.notices ?? []),
       ...eventualNotices(asked, plan),
+      ...guessNotices(asked),
       ...secretsNotice(plan),
       ...releaseNotices(plan, own),
     ],

@@ -21,6 +21,7 @@ profiles:
   gate: {time-limit: 15s, alongside: [write-once]}   # my own note
 `;
 const corrected = `${guessed}settings: {region: attic}\n`;
+const flags = ['--fault', 'pause', '--episodes', '1', '--jobs', '1', '--seed', '1'];
 
 test('init names a wrong region, and then replaces only its guesses', async () => {
   using workplace = new Workplace();
@@ -43,13 +44,26 @@ test('init names a wrong region, and then replaces only its guesses', async () =
 test('an audit drops the workloads that need conditional writes, says why, and accuses nothing', async () => {
   using workplace = new Workplace();
   writeFileSync(join(workplace.out, 'ordeal.yaml'), corrected);
-  const flags = ['--fault', 'pause', '--episodes', '1', '--jobs', '1', '--seed', '1'];
   const { exit, stdout, stderr } = await workplace.ordeal('audit', 'ordeal.yaml', ...flags);
   expect(stderr).toContain('compare-and-set is wrong');
   expect(stdout).toContain('set workload: rw-kv');
   expect(stdout.match(/guessed workload \S+/g)).toEqual(['guessed workload lin-kv']);
   expect(stdout + stderr).not.toMatch(/FAIL|fix the client|MaxListeners/);
   expect(exit).toBe(2);
+});
+
+test('stale reads fail an audit only once the workload is no longer marked as a guess', async () => {
+  async function audit(text: string) {
+    using workplace = new Workplace();
+    writeFileSync(
+      join(workplace.out, 'ordeal.yaml'),
+      text.replace('nodes: 1', "$&\n  environment: {LAG_SECONDS: '0.2'}"),
+    );
+    return await workplace.ordeal('audit', 'ordeal.yaml', ...flags, '--bail');
+  }
+  const [marked, claimed] = await Promise.all([audit(corrected), audit(corrected.replace(/# guess.*/, ''))]);
+  expect([marked.exit, claimed.exit], marked.stdout + claimed.stdout).toEqual([2, 1]);
+  expect(marked.stderr).toContain('init --resume');
 });
 
 test('an audit reports a rejected login once', async () => {
