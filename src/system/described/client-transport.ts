@@ -124,7 +124,10 @@ function ownClient(client: OwnClient, described: DescribedSystem): ClientTranspo
     connectionKeys: http ? ['user', 'password', 'tls'] : connectionKeys,
     connectionProblem: connection => (http ? httpLoginProblem(http, connection) : null),
     takesPasswordAlone: !http,
-    ...(http?.functions['prepare'] && { prepare: context => prepareHttp(http, atFirstNode(context)) }),
+    ...(http?.functions['prepare'] && {
+      prepare: context => prepareHttp(http, atFirstNode(context)),
+      preparesOnce: true,
+    }),
     cleanUp: context => cleanUpBy(http, context),
     connect(given) {
       const context = {

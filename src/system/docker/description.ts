@@ -60,6 +60,8 @@ export interface DockerDescription<S extends z.ZodObject = z.ZodObject> extends 
   readonly maintenance?: Maintenance<z.output<S>>;
   /** See `System.clientIsKnown`. Unless it has a backlog, the final reads then end as soon as the nodes agree. @default false */
   readonly clientIsKnown?: boolean;
+  /** Whether `prepare` may fail once it has taken effect, so that a slow attempt is not abandoned for another. @default false */
+  readonly preparesOnce?: boolean;
   /** Whether it acknowledges work that it does later, so that its nodes may agree on an old state. @default false */
   readonly hasBacklog?: boolean;
   /** Whether it is tested by what it brings along. Then nobody asks `ready` and `connect`. @default false */

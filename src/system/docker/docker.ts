@@ -169,7 +169,9 @@ async function open(description: DockerDescription, settings: Settings, options:
   try {
     if (attach === undefined) await groups.setUp(cluster, options);
     for (const check of [logins.pending, unprepared, missing])
-      await waitUntilFormed(description, logins.guarded(check, description.name), options);
+      await waitUntilFormed(description, logins.guarded(check, description.name), options, {
+        isPatient: check === unprepared && description.preparesOnce,
+      });
     await prepareForFaults(cluster, options);
     if (description.hasOwnTests) tests = await ownTests(cluster, { ...options, notes: [...notes, ...libraryNotes] });
   } catch (error) {

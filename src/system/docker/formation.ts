@@ -12,17 +12,19 @@ const leastFormDeadlineMs = 30_000;
 const oneAnswerMs = 3_000;
 const askEveryMs = 50;
 
+/** `isPatient`: one attempt may take all the time. */
 export async function waitUntilFormed(
   { name, readyDeadlineMs = 0 }: DockerDescription,
   missing: Missing,
   options: OpenOptions,
+  { isPatient = false }: { readonly isPatient?: boolean | undefined } = {},
 ): Promise<void> {
   const { clock, signal } = options;
   const formDeadlineMs = Math.max(leastFormDeadlineMs, readyDeadlineMs);
   const limits = { clock, signal, withinMs: formDeadlineMs, everyMs: askEveryMs };
   const left = await repeatUntil(
     limits,
-    () => missingNow(missing, options),
+    () => missingNow(missing, options, isPatient ? formDeadlineMs : oneAnswerMs),
     answer => answer === null,
   );
   if (left === null) return;
@@ -40,9 +42,10 @@ export async function waitUntilFormed(
 export async function missingNow(
   missing: Missing,
   { clock, signal }: Pick<OpenOptions, 'clock' | 'signal'>,
+  deadlineMs: number = oneAnswerMs,
 ): Promise<string | null> {
   try {
-    return await withDeadline({ clock, deadlineMs: oneAnswerMs, what: 'the cluster', signal }, missing);
+    return await withDeadline({ clock, deadlineMs, what: 'the cluster', signal }, missing);
   } catch (error) {
     signal.throwIfAborted();
     if (error instanceof OrdealError) throw error;
