@@ -130,6 +130,8 @@ export interface WorkloadAuditTraits {
   readonly unsoundThrough?: readonly string[];
   /** Whether an eventually consistent store may fail it. @default whether it has a model */
   readonly needsConsistency?: boolean;
+  /** Whether it allows stale reads, except of what the same node has acknowledged. @default false */
+  readonly needsOwnWrites?: boolean;
   /** A transactional store must promise one of these levels to pass. */
   readonly needsIsolation?: readonly string[];
 }

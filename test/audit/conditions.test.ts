@@ -30,6 +30,8 @@ test.each([
   ['honours', 'lin-kv', { 'rw-kv': { isDoubted: false } }],
   ['honours', 'lin-kv  # guess: unconfirmed', { 'lin-kv': { isDoubted: true }, 'rw-kv': { isDoubted: true } }],
   ['honours', 'rw-kv  # guess: unconfirmed', { 'lin-kv': { isDoubted: true }, 'rw-kv': { isDoubted: true } }],
+  ['honours', 'rw-kv', { 'lww-map': { isDoubted: true }, 'write-once': { isDoubted: false } }],
+  ['honours', 'conflicts', { 'lww-map': { answer: 'unsupported' }, 'write-once': { answer: 'works' } }],
   ['refuses', 'rw-kv', { 'lin-kv': { answer: 'wrong' } }],
 ])('a store with stale reads that %s conditional writes, configured for %s', async (store, workload, expected) => {
   const text = `system: {image: kv, client: s3}\nworkload: ${workload}`;

@@ -1,5 +1,6 @@
 /** Which workloads of an audit are only guessed to apply, and what the survey of the store makes of them. */
 import { present } from '../../base/assert.ts';
+import { needsFreshReads } from '../../generator/workload.ts';
 import type { Guess } from '../../journal/survey-schema.ts';
 import { areWorkloadsGuessed, faultCheckedBy } from '../../orchestrator/applicable/workloads.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -58,20 +59,21 @@ export function guessOf(planned: PlannedRun, facts: StoreFacts, subject: Subject
   const lacksCas = ignoresConditions(planned, facts);
   // Either the configuration asks for no conditions, or its own workload keeps the audit from passing.
   if (lacksCas && workload.name !== base.workload.name && !promisesMore(subject, facts))
-    return {
-      workload: workload.name,
-      answer: 'unsupported',
-      reason: 'the store ignores the conditions of writes',
-      isDoubted: false,
-    };
+    return unsupported(planned, 'the store ignores the conditions of writes');
+  const isTooStale = hasStaleReads(facts) && (needsFreshReads(workload) || workload.audit?.needsOwnWrites === true);
+  if (isTooStale && base.plan.isEventual)
+    return unsupported(planned, 'it needs each node to show its own writes at once');
   const { answer, reason, evidence, isViolation } = present(facts.workloads.find(({ name }) => name === workload.name));
   // The Maelstrom protocol says which operations are linearizable. A custom client says nothing of the kind.
   const promisesFreshReads = base.system.clientIsKnown || (onlySpeaksProtocol(base) && promisesMore(subject, facts));
-  const needsFreshReads = !promisesFreshReads && (workload.audit?.needsConsistency ?? workload.model !== null);
-  const isDoubted = (answer === 'wrong' && !isViolation) || (needsFreshReads && hasStaleReads(facts));
+  const isDoubted = (answer === 'wrong' && !isViolation) || (isTooStale && !promisesFreshReads);
   const advice = lacksCas ? '; for a store without conditional writes, set workload: rw-kv' : '';
   const shown = answer === 'wrong' ? `${reason} (${evidence.join('; ')})${advice}` : reason;
   return { workload: workload.name, answer, reason: shown, isDoubted };
+}
+
+function unsupported({ workload }: PlannedRun, reason: string): Guess {
+  return { workload: workload.name, answer: 'unsupported', reason, isDoubted: false };
 }
 
 /**

@@ -29,7 +29,7 @@ const removeShare = 0.4;
 export const lwwMap: BuiltInWorkload = {
   name: 'lww-map',
   summary: 'a map in which the last writer wins; a value that a node has overwritten must not come back',
-  audit: { needs: ['delete', 'overwrite'] },
+  audit: { needs: ['delete', 'overwrite'], needsOwnWrites: true },
   functions: ['put', 'remove', 'get'],
   unconditionalWrite: 'put',
   readFunctions: ['get'],
