@@ -26,7 +26,8 @@ import {
 import { isBuiltin } from 'node:module';
 import { dirname, join, relative } from 'node:path';
 import { fileURLToPath } from 'node:url';
-import { build } from 'esbuild';
+import { build, transform } from 'esbuild';
+import { declarationFile, neededDeclarations } from './declarations.mjs';
 
 /** What users import. Programs and workers that the source starts itself are found in the source. */
 const entryPoints = {
@@ -50,7 +51,14 @@ if (isForNpx && existsSync('dist/package.json')) process.exit(0);
 /** Packages that users have installed themselves if they import the entry point of the same name. */
 const peers = Object.keys(JSON.parse(readFileSync('package.json', 'utf8')).peerDependencies);
 const named = filesNamedInSource();
-const settings = ['package.json', 'package-lock.json', 'tsconfig.json', 'tsconfig.build.json', 'scripts/build.mjs'];
+const settings = [
+  'package.json',
+  'package-lock.json',
+  'tsconfig.json',
+  'tsconfig.build.json',
+  'scripts/build.mjs',
+  'scripts/declarations.mjs',
+];
 /** Messages refer to these pages, and the pages to the examples. */
 const documents = ['README.md', 'LICENSE', 'CHANGELOG.md', 'CONTRIBUTING.md', 'docs', ...exampleFiles('examples')];
 const inputs = digest(['src', ...documents, 'node_modules/.package-lock.json', ...settings, ...named.data]);
@@ -158,7 +166,10 @@ async function bundlePackage() {
     external: peers,
     metafile: true,
     logLevel: 'warning',
-    plugins: [{ name: 'commonjs', setup: supportCommonJs }],
+    plugins: [
+      { name: 'commonjs', setup: supportCommonJs },
+      { name: 'zod', setup: omitUnusedZod },
+    ],
   });
   const folders = Object.keys(metafile.inputs).flatMap(path => /^.*node_modules\/(?:@[^/]+\/)?[^/]+/.exec(path) ?? []);
   return new Set(folders);
@@ -215,7 +226,9 @@ async function bundleCheckScript() {
     logLevel: 'warning',
     plugins: [{ name: 'clients', setup }],
   });
-  const code = outputFiles[0].text
+  // In a plain script, only local variables are renamed, so stack traces keep the names of functions.
+  const minified = await transform(outputFiles[0].text, { minify: true, lineLimit: 160, target: 'node20.19' });
+  const code = minified.code
     // Code that comes from V8's cache cannot use `import()`.
     .replaceAll(/\bimport\(/g, 'loadModule(')
     // esbuild escapes strings, but not regular expressions.
@@ -237,24 +250,25 @@ function supportCommonJs({ onResolve, onLoad }) {
   onLoad({ filter: /.*/, namespace: 'unused' }, () => ({ contents: '' }));
 }
 
+/** esbuild keeps every member of the object `z`, but only the used ones of a namespace. */
+function omitUnusedZod({ onLoad }) {
+  onLoad({ filter: /\.ts$/ }, ({ path }) => ({
+    contents: readFileSync(path, 'utf8').replace("import { z } from 'zod'", "import * as z from 'zod'"),
+    loader: 'ts',
+  }));
+}
+
 /** Copies the type declarations that users need, with those of dependencies, which are not installed with this package. */
 function copyTypes() {
   const compiled = Object.values(entryPoints).map(path => path.replace(/^src\/(.*)\.ts$/, 'build/$1.d.ts'));
-  const files = new Set(compiled);
   const targetOf = file => file.replace(/^build|^node_modules/, 'dist/types');
-  for (const file of files) {
-    const text = readFileSync(file, 'utf8').replaceAll(
-      // Examples in comments import this package.
-      /(from |import\()(['"])(?!node:|ordeal['"/])([^'"]+)\2/g,
-      (statement, start, quote, name) => {
-        if (peers.includes(name)) return statement;
-        const found = name.startsWith('.') ? join(dirname(file), name) : `node_modules/${name}/index.js`;
-        const declarations = found.replace(/\.[jt]s$/, '.d.ts');
-        files.add(declarations);
-        const path = relative(dirname(targetOf(file)), targetOf(declarations)).replace(/\.d\.ts$/, '.js');
-        return `${start}${quote}${path.startsWith('.') ? path : `./${path}`}${quote}`;
-      },
-    );
+  for (const [file, needed] of neededDeclarations(compiled, peers)) {
+    const text = needed.replaceAll(/(from |import\()(['"])([^'"]+)\2/g, (statement, start, quote, name) => {
+      const declarations = declarationFile(name, { importer: file, peers });
+      if (declarations === null) return statement;
+      const path = relative(dirname(targetOf(file)), targetOf(declarations)).replace(/\.d\.ts$/, '.js');
+      return `${start}${quote}${path.startsWith('.') ? path : `./${path}`}${quote}`;
+    });
     mkdirSync(dirname(targetOf(file)), { recursive: true });
     // The inferred types of schemas are nested so deeply that most of their bytes are indentation.
     writeFileSync(

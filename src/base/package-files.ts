@@ -3,11 +3,13 @@
  *
  * The code runs from three places. From `src/` (tests) and from `build/` (one compiled file for each module), compiled
  * modules are in `build/` and data is in the repository. In the published bundle, this module is in one of the `chunks/`,
- * and everything else is in the folder above.
+ * and everything else is in the folder above. A package that is packed from a clone has the bundle in `dist/`, and its docs,
+ * examples and nemeses beside that. It repeats in `dist/` only the files whose paths users have in their own files.
  *
  * `scripts/build.mjs` searches the source for calls of both functions and adds the files that they name to the bundle. So
  * the arguments must be literals.
  */
+import { existsSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { fileURLToPath } from 'node:url';
 
@@ -25,7 +27,8 @@ export function compiledFile(path: string): string {
 
 /** `packageFile('nemesis')`: a file or folder, by its path in the repository. */
 export function packageFile(path: string): string {
-  return fileURLToPath(new URL(path, dataFolder));
+  const file = new URL(path, dataFolder);
+  return fileURLToPath(isBundled && !existsSync(file) ? new URL(`../${path}`, dataFolder) : file);
 }
 
 export function ordealVersion(): string {

@@ -64,17 +64,22 @@ describe('the published package', () => {
     expect(pages.filter(path => !files.includes(path))).toEqual([]);
   });
 
-  test('has every file that its code opens or prints the path of, also when the whole clone is packed', () => {
+  test('has every file that its code opens or prints the path of, within 12 MiB of disk, also when the whole clone is packed', () => {
     const clone = join(folder, 'clone');
-    cpSync(join(repository, 'dist'), join(clone, 'dist'), { recursive: true });
+    for (const part of ['dist', 'docs', 'examples', 'nemesis'])
+      cpSync(join(repository, part), join(clone, part), { recursive: true });
     const { name, version, files } = JSON.parse(readFileSync(join(repository, 'package.json'), 'utf8'));
     writeFileSync(join(clone, 'package.json'), JSON.stringify({ name, version, files }));
-    const [listed] = JSON.parse(run('npm', 'pack', clone, '--dry-run', '--json', '--offline'));
+    const [listed] = JSON.parse(run('npm', 'pack', clone, '--json', '--offline'));
+    run('tar', 'xf', listed.filename);
+    expect(Number.parseInt(run('du', '-sk', 'package'))).toBeLessThan(12 * 1024);
+    expect(run('node', 'package/dist/ordeal.cjs', 'list', 'nemeses')).toContain('kill-one');
     const chunks = join(clone, 'dist/chunks');
     // The bundler breaks long lines, also within strings.
     const texts = readdirSync(chunks).map(chunk => readFileSync(join(chunks, chunk), 'utf8').replaceAll('\\\n', ''));
     const named = texts.flatMap(text => text.match(/(?<=\bpackageFile\d*\(")[^"]+/g) ?? []);
-    const isPacked = wanted => listed.files.some(({ path }) => `${path}/`.startsWith(`dist/${wanted}/`));
+    const isPacked = wanted =>
+      listed.files.some(({ path }) => `${path.replace(/^dist\//, '')}/`.startsWith(`${wanted}/`));
     expect(named).toContain('docs/client-protocol.md');
     expect(named.filter(path => !isPacked(path))).toEqual([]);
   });
