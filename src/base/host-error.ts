@@ -31,7 +31,7 @@ const others: Readonly<Record<string, string>> = {
 
 /** The end of a sentence such as "the history cannot be written: the disk is full". */
 export function reasonOf(error: unknown): string {
-  const { code = '', message } = error as NodeJS.ErrnoException;
+  const { code = '', message = String(error) } = (error ?? {}) as Partial<NodeJS.ErrnoException>;
   return limits[code]?.reason ?? others[code] ?? message;
 }
 

@@ -103,7 +103,8 @@ test('a reporter that throws, or is no reporter, is named', async () => {
   const { ordeal, write } = projectIn(workplace);
   write('broken.mjs', "export default { name: 'broken', async report() { throw new Error('no way'); } };");
   write('empty.mjs', 'export const nothing = 1;');
-  const broken = await ordeal(`run ordeal-mine ${quickly} --reporter ./broken.mjs`);
+  write('mute.mjs', "export default { name: 'mute', defaultFile: 'mute.txt', report: () => Promise.reject() };");
+  const broken = await ordeal(`run ordeal-mine ${quickly} --reporter ./mute.mjs --reporter ./broken.mjs`);
   expect(broken.exitCode).toBe(0);
   expect(broken.stderr).toContain('the reporter ./broken.mjs failed (the verdict is unaffected): no way');
   const empty = await ordeal('run --reporter ./empty.mjs');
