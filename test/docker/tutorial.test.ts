@@ -55,11 +55,11 @@ test('the tutorial leads from a lost write to its commit and its fix', { timeout
 
   expect(await follow(blocks('3-audit', 'sh'))).toMatch(/crash +✗/);
 
-  const [accept, ...gate] = blocks('4-gate', 'sh');
-  await follow([present(accept)]);
+  const gate = blocks('4-gate', 'sh');
+  await follow(gate.slice(0, -1));
   const bugs = () => loadBugs(join(project, 'ordeal-bugs'));
   expect(bugs()).toMatchObject([{ name: 'lost-log', status: 'open', causes: [{ trigger: ['kill'] }] }]);
-  expect(await follow(gate)).toContain('lost-log');
+  expect(await follow(gate.slice(-1))).toContain('lost-log');
   expect(read(project, 'results.xml')).toContain('<testcase');
 
   const night = await follow(blocks('5-nightly', 'sh'));
