@@ -2,7 +2,7 @@
  * Finds the type declarations that the entry points need. Most exports of a module are internal, and would bring along the
  * declarations of everything that they mention.
  *
- * It reads the output of tsc, in which each statement begins a line, and takes every word but a key for a reference. So
+ * It reads the output of tsc, in which each statement begins a line, and takes every word of a statement for a reference. So
  * it may keep too much. The package test compiles the result, which shows if it kept too little.
  */
 import { readFileSync } from 'node:fs';
@@ -71,9 +71,8 @@ function oneForEachName([code, keywords, items, from], text) {
 
 function usesOf(code) {
   const imports = code.matchAll(/(?:from |import\(|^import )['"]([^'"]+)['"](?:\)\.([\w$]+))?/g);
-  const withoutKeys = code.replaceAll(/\b[\w$]+\??:/g, '');
   return [
     ...Array.from(imports, ([, from, name = everything]) => ({ from, name })),
-    ...Array.from(new Set(withoutKeys.match(/[\w$]+/g)), name => ({ name })),
+    ...Array.from(new Set(code.match(/[\w$]+/g)), name => ({ name })),
   ];
 }

@@ -272,7 +272,7 @@ describe('the architecture', () => {
 
   test('only the files in the ownership table destroy anything', () => {
     const page = readFileSync(join(source, '../docs/contributing/architecture.md'), 'utf8');
-    const table = /^## Ownership$(.*?)^## /ms.exec(page)?.[1] ?? '';
+    const table = /\n## Ownership\n(.*?)(?:\n## |$)/s.exec(page)?.[1] ?? '';
     const listed = Array.from(table.matchAll(/`([\w-]+\/[\w./-]+)`/g), ([, path = '']) => path);
     const anywhere = /\b(rm|rmdir|unlink)(Sync)?\(|\b(fsfreeze|losetup|mkfs|umount|ioctl|pkill|killall)\b/;
     const inRuntime = /\brm -|-delete\b|\bkill -|nft delete|\.remove\([{)]|container\.(kill|pause|stop|update)\(/;

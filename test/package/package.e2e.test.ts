@@ -214,7 +214,7 @@ describe('in the test suite of a user', () => {
       const vitest = join(repository, 'node_modules/.bin/vitest');
       const { stdout, stderr } = spawnSync(
         vitest,
-        ['run', '--root', folder, '--testTimeout', String(patienceMs)],
+        ['run', '.test.ts', '--root', folder, '--testTimeout', String(patienceMs)],
         options,
       );
       expect(stdout, stderr).toContain('Tests  1 failed | 1 passed (2)');
