@@ -59,12 +59,15 @@ test('the tutorial leads from a lost write to its commit and its fix', { timeout
   await follow(gate.slice(0, -1));
   const bugs = () => loadBugs(join(project, 'ordeal-bugs'));
   expect(bugs()).toMatchObject([{ name: 'lost-log', status: 'open', causes: [{ trigger: ['kill'] }] }]);
-  expect(await follow(gate.slice(-1))).toContain('lost-log');
-  expect(read(project, 'results.xml')).toContain('<testcase');
 
-  const night = await follow(blocks('5-nightly', 'sh'));
-  expect(night).toMatch(/known .*lost-log/);
-  expect(night).toMatch(/This commit brought the bug.*\s+.*Speed up writes/);
+  // The bisection has its own worktree and output, and mostly waits for containers.
+  const [audit, bisect] = blocks('5-nightly', 'sh');
+  const both = [follow([...gate.slice(-1), present(audit)]), follow([present(bisect)])] as const;
+  await Promise.allSettled(both);
+  const [gateAndNight, culprit] = await Promise.all(both);
+  expect(gateAndNight.match(/known .*\s+lost-log/g)).toHaveLength(2);
+  expect(read(project, 'results.xml')).toContain('<testcase');
+  expect(culprit).toMatch(/This commit brought the bug.*\s+.*Speed up writes/);
 
   const commands = blocks('6-fix', 'sh');
   const clues = await follow(commands.slice(0, -1));
