@@ -1,6 +1,6 @@
 /**
- * Finds the maintenance that a store has begun by itself under steady load. Rotations, checkpoints and compactions create, rename, cut
- * or sync files that the routine leaves alone.
+ * Finds the maintenance that a store has begun by itself under steady load. Rotations, checkpoints and compactions make calls of a
+ * kind that the routine does not, and then pause for long.
  */
 import { groupBy } from '../../base/group-by.ts';
 import { present } from '../../base/assert.ts';
@@ -13,26 +13,35 @@ export interface Cuts {
   readonly last: number;
 }
 
-/** A call is rare if fewer than one in so many are like it. */
-const rarity = 500;
+/** A kind of call is rare if so many others pass without it. */
+const leastPause = 100;
 const callsAround = 30;
 const mostMoments = 16;
 
-/** Around the first and the last time of each rare call, the rarest first. */
+/** Around both ends of the first and the last burst of each rare call, the rarest first. */
 export function cutsAroundRareCalls({ calls, minorFiles }: DurableLog, { first, last }: Cuts): readonly Cuts[] {
-  const notable = [...calls.keys()].slice(first, last).filter(index => {
-    const { type, file } = present(calls[index]);
-    return type !== 'write' && !minorFiles.has(file);
-  });
-  const rare = [...groupBy(notable, index => labelOf(present(calls[index]))).values()]
-    .filter(({ length }) => length * rarity < last - first)
+  const notable = [...calls.keys()].slice(first, last).filter(index => !minorFiles.has(present(calls[index]).file));
+  const isRoutine = (burst: Cuts): boolean => burst.first - first < leastPause && last - burst.last < leastPause;
+  const rare = Array.from(groupBy(notable, index => labelOf(present(calls[index]))).values(), burstsOf)
+    .filter(bursts => !bursts.some(isRoutine))
     .toSorted((one, other) => one.length - other.length);
+  const outer = rare.flatMap(bursts => [present(bursts[0]), present(bursts.at(-1))]);
   const moments: number[] = [];
-  for (const index of rare.flatMap(alike => [present(alike[0]), present(alike.at(-1))]))
+  for (const index of outer.flatMap(burst => [burst.last, burst.first]))
     if (moments.every(other => Math.abs(index - other) > callsAround / 2)) moments.push(index);
   return moments
     .slice(0, mostMoments)
     .map(index => ({ first: Math.max(first, index - callsAround), last: Math.min(last, index + callsAround) }));
+}
+
+function burstsOf(indexes: readonly number[]): readonly Cuts[] {
+  const bursts: { first: number; last: number }[] = [];
+  for (const index of indexes) {
+    const current = bursts.at(-1);
+    if (current && index - current.last < leastPause) current.last = index;
+    else bursts.push({ first: index, last: index });
+  }
+  return bursts;
 }
 
 /** More than the restarts within a recording explain. */

@@ -6,7 +6,7 @@ import { crashModels } from '../../../src/fault/kinds/crash-state.ts';
 import { aimAt, Chooser } from '../../../src/run/crash-states/chooser.ts';
 import { explain } from '../../../src/run/crash-states/explanation.ts';
 import { folderAt } from '../../../src/run/crash-states/folder.ts';
-import { caveatsOf, digestOf, instantOf, nodeStates } from '../../../src/run/crash-states/recording.ts';
+import { caveatsOf, cutsOf, digestOf, instantOf, nodeStates } from '../../../src/run/crash-states/recording.ts';
 import { candidateFor } from '../../../src/run/crash-states/groups.ts';
 import { advise } from '../../../src/run/crash-states/shrink.ts';
 import { recordFlags } from '../../../src/run/crash-states/call-log.ts';
@@ -262,6 +262,28 @@ test.each([700, Infinity])(
     expect(caveatsOf(recording)).toHaveLength(after < Infinity ? 0 : 1);
   },
 );
+
+test('a checkpoint of any calls and period gets a cut at its end', () => {
+  const calls = fc.array(fc.constantFrom('write', 'sync', 'resize'), { minLength: 1, maxLength: 80 });
+  const property = fc.property(calls, fc.integer({ min: 60, max: 300 }), (checkpoint, period) => {
+    const disk = new LoggedDisk().create('log').create('data').sync('data').sync('.');
+    const from = disk.time + 1;
+    const steps = {
+      write: () => disk.write('data', 0, Buffer.from('x')),
+      sync: () => disk.sync('data'),
+      resize: at => disk.resize('data', at + 2),
+    };
+    for (let turn = 1; turn < 400; turn++) {
+      disk.write('log', 0, Buffer.from('x')).sync('log');
+      if (turn % period === 0) for (const [at, step] of checkpoint.entries()) steps[step](at);
+    }
+    const recording = { ...recordingOf([disk], { from }), isLong: true };
+    const end = 4 + 2 * period + checkpoint.length;
+    const cuts = cutsOf(recording, recording.logs.get('n1'));
+    expect(cuts.some(({ first, last }) => first < end && end < last)).toBe(true);
+  });
+  fc.assert(property, { numRuns: 15 });
+});
 
 test('a store that responds during its sync is told to wait for it, and not to add one', async () => {
   const disk = new LoggedDisk().create('log').sync('.');
