@@ -27,6 +27,8 @@ function stageWith(invoke) {
   };
 }
 
+const recall = (earlier, stage) => earlier.recall(stage, 0, { bare: stage.open.connect, wrap: bare => bare });
+
 test('a later run expects only values that a correct store still holds', async () => {
   let recalled = 0;
   await fc.assert(
@@ -36,11 +38,11 @@ test('a later run expects only values that a correct store still holds', async (
         if (outcome !== 'dropped') apply(store, invocation);
         return { type: outcome === 'ok' ? 'ok' : 'info' };
       });
-      earlier.recall(first, 0);
+      recall(earlier, first);
       const client = await first.open.connect('n1', 1);
       for (const each of steps) await client.invoke(each.request, each);
 
-      const writes = earlier.recall(stageWith(), 0)?.writes ?? [];
+      const writes = recall(earlier, stageWith())?.writes ?? [];
       for (const { key, value } of writes) expect(store.get(key.replace('earlier-1/', ''))).toBe(value);
       recalled += writes.length;
     }),
@@ -69,7 +71,7 @@ test('shaped registers are recalled with the value that a correct store holds, h
         if (type === 'ok') await applied;
         return await scheduler.schedule(Promise.resolve({ type }));
       });
-      earlier.recall(first, 0);
+      recall(earlier, first);
       const client = await first.open.connect('n1', 1);
       const send = async writes => {
         for (const each of writes) await client.invoke({ f: 'write', ...each });
@@ -77,7 +79,7 @@ test('shaped registers are recalled with the value that a correct store holds, h
       await scheduler.waitFor(Promise.all([send(one), send(other)]));
       await scheduler.waitIdle();
 
-      for (const { key: name, value } of earlier.recall(shaped(), 0)?.writes ?? []) {
+      for (const { key: name, value } of recall(earlier, shaped())?.writes ?? []) {
         const key = Number(name.replace('earlier-1/', ''));
         expect(store.get(key)).toBe(value);
         if ([...one, ...other].filter(each => each.key === key).length > 1) overwritten++;

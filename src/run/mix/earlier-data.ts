@@ -15,9 +15,20 @@ import type { OpenSystem } from '../../system/system.ts';
 import { failedToConnect } from '../interpreter/connection.ts';
 import type { Stage } from '../stage.ts';
 
+type Connect = OpenSystem['connect'];
+
+/** The clients of a run before it has wrapped them, and how it wraps them. */
+export interface Clients {
+  readonly bare: Connect;
+  readonly wrap: (bare: Connect) => Connect;
+}
+
 interface Written {
   readonly workload: string;
-  readonly connect: OpenSystem['connect'];
+  readonly bare: Connect;
+  readonly wrapped: Connect;
+  /** The same clients, whose writes update `keys`. */
+  readonly watch: (connect: Connect) => Connect;
   /** Null for a key whose value is not certain, because its last write was not acknowledged, or another may have won. */
   readonly keys: Map<Key, { readonly node: NodeName; readonly value: unknown } | null>;
 }
@@ -50,13 +61,16 @@ export class EarlierData {
   recall(
     { open, plan, workload, recorder, random }: Stage & { readonly random: Random },
     process: ProcessId,
+    { bare, wrap }: Clients,
   ): Recalled | null {
     const shape = workload.model ? plan.shape : undefined;
     if (!shape && (!workload.inventory || plan.shape)) return null;
     const earlier = this.runs.filter(run => run.workload === workload.name);
-    const own = remembering(workload.name, open.connect.bind(open), { isShaped: shape !== undefined });
+    const wrapped = open.connect.bind(open);
+    const own = { workload: workload.name, bare, wrapped, ...remembering({ isShaped: shape !== undefined }) };
+    const connectOwn = own.watch(wrapped);
     this.runs.push(own);
-    open.connect = own.connect;
+    open.connect = connectOwn;
     if (earlier.length === 0) return null;
     const run = random.fork('earlier run').pick(earlier);
     const certain = [...run.keys].flatMap(([key, write]) =>
@@ -69,8 +83,10 @@ export class EarlierData {
     if (sample.length === 0) return null;
     const keys = new Map<Key | null, Key>(sample.map(({ name, key }) => [name, key]));
     const { clientIsProgram } = open;
+    // A shaped text states its size, so this run may write its own. Only the earlier run knows how it padded other values.
+    const connectEarlier = run.watch(shape ? wrap(run.bare) : run.wrapped);
     open.connect = async (node, id) =>
-      withEarlierKeys(await own.connect(node, id), { keys, clientIsProgram, connect: () => run.connect(node, id) });
+      withEarlierKeys(await connectOwn(node, id), { keys, clientIsProgram, connect: () => connectEarlier(node, id) });
     recorder.phase('warmup');
     const writes = sample.map(({ name, node, value }) => ({ f: 'write', key: name, value, node, process }));
     for (const write of writes) {
@@ -83,18 +99,13 @@ export class EarlierData {
 }
 
 /** Shaped registers are linearizable, so the later of two writes wins unless they overlap. */
-function remembering(
-  workload: string,
-  connect: OpenSystem['connect'],
-  { isShaped }: { readonly isShaped: boolean },
-): Written {
+function remembering({ isShaped }: { readonly isShaped: boolean }): Pick<Written, 'keys' | 'watch'> {
   const keys: Written['keys'] = new Map();
   const mostKeys = isShaped ? rememberedShapedKeys : rememberedKeys;
   const doubtful = new Set<Key>();
   return {
-    workload,
     keys,
-    async connect(node, process) {
+    watch: connect => async (node, process) => {
       const client = await connect(node, process);
       return withInvoke(client, async (invocation, context) => {
         const { f, key, value } = invocation;

@@ -7,6 +7,7 @@ import { askedOperations, carryOutBy } from '../carried-out.ts';
 import { type ColdData, writeColdData } from '../cold-data.ts';
 import { groupKeys, groupNote } from '../grouped-keys.ts';
 import { canDelete, usedGroups } from '../key-shape.ts';
+import type { Clients } from '../mix/earlier-data.ts';
 import { padValues } from '../padded-values.ts';
 import { noteServedFunctions } from '../served-functions.ts';
 import { shapeValues } from '../shaped-values.ts';
@@ -24,8 +25,9 @@ export interface LoadedData extends PhaseResult {
 
 export async function loadData(run: StartedRun, control: Control): Promise<LoadedData> {
   await run.tests?.first();
+  const clients = clientsOf(run);
   wrapClients(run);
-  const earlier = run.earlierData?.recall(run, control.nextProcess);
+  const earlier = run.earlierData?.recall(run, control.nextProcess, clients);
   const cold = await writeColdData(run, control.nextProcess);
 
   const notes = usedGroups(run).map(groupNote);
@@ -39,6 +41,17 @@ export async function loadData(run: StartedRun, control: Control): Promise<Loade
     earlierKeys: earlier?.writes.flatMap(({ key }) => key ?? []) ?? [],
     nextProcess: cold?.nextProcess ?? control.nextProcess,
     facts: cold ? { notes, dataKinds: cold.kinds } : { notes },
+  };
+}
+
+function clientsOf(run: StartedRun): Clients {
+  return {
+    bare: run.open.connect.bind(run.open),
+    wrap(connect) {
+      const open = { ...run.open, connect };
+      wrapClients({ ...run, open });
+      return open.connect;
+    },
   };
 }
 
