@@ -7,7 +7,7 @@ import type { Invocation, Outcome } from '../history/event.ts';
 import type { Accounts } from './accounts.ts';
 
 export interface Inventory extends Accounts {
-  /** The keys with an acknowledged write, the oldest first. */
+  /** The keys to read back, the oldest first: at least those with an acknowledged write. */
   keys(): readonly Key[];
 }
 
@@ -32,5 +32,19 @@ export function registerInventory(): Inventory {
       !acknowledged.has(key) ||
       acknowledged.get(key) === answer ||
       (uncertain.get(key)?.includes(answer) ?? false),
+  };
+}
+
+/** Also lists the keys whose writes were never acknowledged, since those that a crash cuts short are the ones that tear. */
+export function attemptedInventory(): Inventory {
+  const inventory = registerInventory();
+  const attempted = new Set<Key>();
+  return {
+    ...inventory,
+    take(invocation: Invocation, outcome: Outcome): void {
+      if (invocation.f !== 'read' && invocation.key !== null) attempted.add(invocation.key);
+      inventory.take(invocation, outcome);
+    },
+    keys: () => [...attempted],
   };
 }

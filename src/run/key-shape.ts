@@ -1,9 +1,14 @@
 /** What a plan's shape means for its store. */
+import { showCount } from '../base/text.ts';
 import { type GroupFunction, groupFunctions } from '../client/key-groups.ts';
-import { type Inventory, registerInventory } from '../generator/inventory.ts';
+import { attemptedInventory, type Inventory } from '../generator/inventory.ts';
+import { accepted, deleted, returned, type Trial, unusedNumber } from '../generator/trial.ts';
 import type { WorkloadOptions } from '../generator/workload.ts';
 import { isShared } from '../system/shared/access.ts';
+import { askedOperations } from './carried-out.ts';
+import { groupTrials } from './grouped-keys.ts';
 import type { PlannedRun } from './plan.ts';
+import { textOf } from './shaped-values.ts';
 
 type Run = Pick<PlannedRun, 'plan' | 'system' | 'workload'>;
 
@@ -39,5 +44,26 @@ export function keyOptions(run: Run): Pick<WorkloadOptions, 'activeKeys' | 'shap
 
 /** Shaped registers are all read back, since a sample would miss the loss of a few among thousands. */
 export function inventoryOf({ plan, workload }: Pick<Run, 'plan' | 'workload'>): Inventory | undefined {
-  return workload.inventory?.() ?? (plan.shape && workload.model ? registerInventory() : undefined);
+  return workload.inventory?.() ?? (plan.shape && workload.model ? attemptedInventory() : undefined);
+}
+
+/** For the self-test, so that a store which takes no such texts, or a delete that is described wrongly, is not accused. */
+export function shapeTrials(run: Run, round: number): readonly Trial[] {
+  const { shape } = keyOptions(run);
+  if (!shape || askedOperations(run.workload, run.system).carryOut) return [];
+  const key = unusedNumber + 100_000 + round;
+  const value = shape.bytes === 0 ? 101 : textOf(101, shape.bytes);
+  const written = [accepted({ f: 'write', key, value }), returned({ f: 'read', key }, value)];
+  const advice: Partial<Trial> = {
+    // It has accepted the text, and damaged it.
+    isViolation: ({ type, value: read }) => type === 'ok' && typeof read === 'string' && read.startsWith('v101_'),
+    otherwise: `a text of ${showCount(shape.bytes)} bytes is not stored and returned unchanged`,
+    hint: 'give the shape a size that the store takes, or bytes=0 for plain numbers',
+  };
+  const deletion = [accepted({ f: 'delete', key, value: null }), deleted({ f: 'read', key }, [value])];
+  return [
+    ...(shape.bytes === 0 ? written : written.map(trial => ({ ...trial, ...advice }))),
+    ...(shape.deletes > 0 ? deletion : []),
+    ...groupTrials(usedGroups(run), round),
+  ];
 }

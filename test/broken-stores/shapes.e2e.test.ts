@@ -68,3 +68,29 @@ test.each(['hot', '', 'keys=0', 'keys=1.5', 'reads=1', 'key=3', 'keys=3,grow', '
   'the shape "%s" is rejected',
   shape => expect(runStore(keyStore(), { shape })).rejects.toMatchObject({ code: 'BAD_SHAPE' }),
 );
+
+test.each([
+  { keeps: 0.5, verdict: 'fail' },
+  { keeps: 1, verdict: 'pass' },
+])('a first write with an unknown outcome that keeps $keeps of its value: $verdict', async ({ keeps, verdict }) => {
+  const store = () => {
+    const values = new Map();
+    return ({ invocation: { f, key, value } }) => {
+      if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
+      const isCut = values.size === 100;
+      values.set(key, isCut ? value.slice(0, keeps * value.length) : value);
+      return isCut ? { type: 'info', error: 'crashed' } : { type: 'ok' };
+    };
+  };
+  const shape = 'grow,keys=1000000,deletes=0';
+  expect((await runStore(store, { ...options, workload: 'rw-kv', shape })).verdict).toBe(verdict);
+});
+
+test('a store of integers is not accused of the texts that it cannot hold', async () => {
+  const integers = keyStore(({ value }) => value && (Number(value) || 0));
+  const custom = { ...options, workload: 'rw-kv', clientIsKnown: false };
+  await expect(runStore(integers, { ...custom, shape: 'overwrite' })).rejects.toMatchObject({
+    hint: expect.stringContaining('bytes=0'),
+  });
+  expect((await runStore(integers, { ...custom, shape: 'overwrite,bytes=0' })).verdict).toBe('pass');
+});
