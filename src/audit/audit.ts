@@ -96,6 +96,8 @@ export class Audit implements EpisodeSource {
   private readonly finished = new Set<number | undefined>();
   private readonly failoverTimes: FailoverTimes[] = [];
   private number: number;
+  /** Withdraws the episode that waits for its turn. */
+  private waiting: AbortController | null = null;
 
   constructor(subject: Subject, survey: Survey, share: Share) {
     this.names = [subject.name];
@@ -126,6 +128,8 @@ export class Audit implements EpisodeSource {
       this.number -= share.shard.count;
       return null;
     }
+    this.waiting = new AbortController();
+    const withdrawn = this.waiting.signal;
     const needsOverlay = episode.moves.some(({ kind }) => survey.overlayKinds.has(kind));
     const { plan: bare, ...objects } = await planEpisode(subject, episode, {
       seed: `${share.seed}-${number}`,
@@ -147,7 +151,11 @@ export class Audit implements EpisodeSource {
       noRetryAfter: ending.wrapUp,
       wrapUp: AbortSignal.any([ending.wrapUp]),
       discard: ending.stop,
-      onTurn: () => ending.noteBegun(),
+      withdrawn,
+      onTurn: () => {
+        this.waiting = null;
+        ending.noteBegun();
+      },
       onEvent: event => this.watch(plan, event),
       onRecorded: directory => this.learn(episode, directory, plan.nodes),
     };
@@ -179,6 +187,7 @@ export class Audit implements EpisodeSource {
       noteLeader(outcome);
       this.failoverTimes.push(execution);
       const found = feedback.take(execution);
+      if (execution.contradicted.includes('recovery')) this.reconsider();
       const suspects = (found && suspectsOf(outcome, found.signature)) ?? [];
       const leads = found ? [{ ...found, execution, planned, suspects }] : [];
       queue.add(leads, { hasBreadth: this.planner.stage !== 'singles' });
@@ -191,6 +200,13 @@ export class Audit implements EpisodeSource {
       if (packages.length > 0) journal.append({ type: 'functions', name: this.subject.name, packages });
       await queue.finish();
     }
+  }
+
+  /** The next episode was drawn before this result, and might spend minutes on the same deadlines. */
+  private reconsider(): void {
+    if (!this.waiting || !this.planner.takeBack()) return;
+    this.waiting.abort();
+    this.number -= this.share.shard.count;
   }
 
   private needsEssentials(startMs = 0): boolean {

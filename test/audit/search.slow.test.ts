@@ -4,9 +4,10 @@
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { wallTime } from '../../src/base/time.ts';
+import { wallTime, yieldToEventLoop } from '../../src/base/time.ts';
 import { baselinesFor } from '../../src/cli/audit/baselines.ts';
 import { openJournal } from '../../src/cli/run/open-journal.ts';
+import { parseRunFile } from '../../src/config/run-file.ts';
 import { journalResult } from '../../src/report/call/from-journal.ts';
 import { entriesOfType } from '../../src/journal/schema.ts';
 import { Audit } from '../../src/audit/audit.ts';
@@ -33,6 +34,8 @@ async function auditWith(bugs, options = {}) {
     works,
     events,
     resumed,
+    budgetMs,
+    wrap = run => run,
     ...request
   } = options;
   const subject = await subjectOf('', { seed: '1', ...request });
@@ -53,8 +56,8 @@ async function auditWith(bugs, options = {}) {
   const interrupt = new AbortController();
   const { signal } = interrupt;
   const shrunk = [];
-  await new Audit(subject, found, { seed: '1', shard: onlyShard, mostEpisodes }).run({
-    ...{ pool: { run }, journal, signal, timeIsUp: signal, leftMs: () => 900_000 },
+  await new Audit(subject, found, { seed: '1', shard: onlyShard, mostEpisodes, budgetMs }).run({
+    ...{ pool: { run: wrap(run) }, journal, signal, timeIsUp: signal, leftMs: () => 900_000 },
     onOutcome: ({ blocking }) => (isInterrupted && blocking.length > 0 ? interrupt.abort() : undefined),
     onShrunk: plan => shrunk.push(plan),
     onNotice: sentence => expect.unreachable(sentence),
@@ -94,6 +97,32 @@ test('behaviour outside the claims does not end the search', async () => {
     episodes: 20,
     findings: [{ status: 'observed' }],
   });
+});
+
+/** Like a pool with one job: the next episode is drawn while one runs. */
+function inTurn(run) {
+  let last = Promise.resolve();
+  return (each, unwanted) =>
+    (last = last.then(yieldToEventLoop).then(async () => {
+      if (unwanted.aborted) return null;
+      each.onTurn?.();
+      await yieldToEventLoop();
+      return await run(each, unwanted);
+    }));
+}
+
+test('an episode that was drawn before a failed recovery does not restart nodes again', async () => {
+  const { request } = parseRunFile('system: {image: kv, client: s3}', 'ordeal.yaml', { environment: {} });
+  const faults = ['kill', 'pause', 'partition'];
+  const options = { ...request, faults, mostEpisodes: 12, budgetMs: 500_000, wrap: inTurn };
+  const episodesWith = async bugs =>
+    entriesOfType((await auditWith(bugs, options)).journal, 'run').filter(({ role }) => role === 'episode');
+  const restarts = ({ planned }) => planned.some(({ kind }) => kind === 'kill');
+  const usual = await episodesWith(none);
+  expect(usual.slice(0, 2).map(restarts)).toEqual([true, true]);
+  const episodes = await episodesWith(under(['kill'], 'writes-unavailable'));
+  expect(episodes.slice(0, 2).map(restarts)).toEqual([true, false]);
+  expect(episodes.map(({ episode }) => episode)).toEqual(usual.map(({ episode }) => episode));
 });
 
 test('a finding is shrunk and gets a rate, and its shrinking runs are kept without counting', async () => {

@@ -74,7 +74,8 @@ export class Planner {
   private readonly volleys = new Volleys();
   private readonly avoided: Region[] = [];
   private readonly findings = new Map<string, Region>();
-  private readonly topics = new Set<string>();
+  private topics = new Set<string>();
+  private beforeLast: { readonly openings: readonly PlacedOpening[]; readonly topics: Set<string> } | null = null;
   private passesOverFindings = false;
   private readonly failingAnyway = new Set<string | undefined>();
   private last: Episode | null = null;
@@ -134,6 +135,7 @@ export class Planner {
   next(): Episode | null {
     const random = this.random.fork(this.drawn++);
     this.opening = undefined;
+    this.beforeLast = { openings: [...this.openings], topics: new Set(this.topics) };
     this.passesOverFindings = this.stage !== 'singles' && random.fork('findings').chance(elsewhereShare);
     const context = this.contextWith(random);
     const detour = this.triggers.isUrgent ? this.nextDetour(context) : null;
@@ -155,6 +157,17 @@ export class Planner {
     const share = lastRestartShares[discovered ? 'discovered' : 'usual'];
     const restarts = this.opening === undefined && random.fork('restart').chance(share);
     return this.mixed(restarts ? withLastRestart(episode, context) : episode, context);
+  }
+
+  /** Postpones the last episode, which has not begun, if it has a trigger that must now be avoided. */
+  takeBack(): boolean {
+    const { last, beforeLast, triggers } = this;
+    if (!last || !beforeLast || !triggers.isUrgent || !triggers.areIn(last)) return false;
+    const opening = beforeLast.openings.find(({ position }) => position === this.opening);
+    if (opening) this.openings.unshift(opening);
+    this.topics = beforeLast.topics;
+    this.beforeLast = null;
+    return true;
   }
 
   /** About how long one job needs for the rest of the first stage. */

@@ -44,7 +44,8 @@ export async function runEpisodes(source: EpisodeSource, options: EpisodesOption
   async function run(episode: PooledCase): Promise<void> {
     const state = present(cases.get(episode.name));
     const discard = AbortSignal.any([state.giveUp.signal, ...(episode.discard ? [episode.discard] : [])]);
-    const outcome = await pool.run({ ...episode, discard }, state.stop.signal);
+    const unwanted = AbortSignal.any([state.stop.signal, ...(episode.withdrawn ? [episode.withdrawn] : [])]);
+    const outcome = await pool.run({ ...episode, discard }, unwanted);
     if (outcome === null) return;
     for (const own of everyOutcome(outcome)) onOutcome(own, episode);
     if (episode.purpose?.isOptionalSize) return;

@@ -20,6 +20,8 @@ export interface PooledCase extends PlannedCase {
   readonly wrapUp?: AbortSignal;
   /** Once it is aborted, the run is stopped, and counts only if it has found something. */
   readonly discard?: AbortSignal;
+  /** If it is aborted before an episode's turn, the source is asked for another. */
+  readonly withdrawn?: AbortSignal;
   /** Whether its result must not depend on what ran before. @default false */
   readonly needsNewCluster?: boolean;
   readonly onTurn?: () => void;
