@@ -3,7 +3,7 @@
  *
  * How it can mislead: without a fingerprint, two bugs with the same trigger and related symptoms differ only in their extent.
  */
-import type { FaultFamily, FaultNames } from '../base/claims.ts';
+import type { FaultFamily, FaultNames, Guarantee } from '../base/claims.ts';
 import { describeFingerprint, type Fingerprint, matchesFingerprint } from '../base/fingerprint.ts';
 import type { Violation } from '../checker/violations.ts';
 
@@ -21,6 +21,19 @@ export interface KnownBug {
   readonly owner?: string;
   /** The last day on which it excuses anything: `2027-01-31`. */
   readonly expires?: string;
+  /** Set if it has no bug file, and is known by this alone; see `verdict/bugs/older.ts`. */
+  readonly signature?: string;
+}
+
+/** One plan of a bug, and the evidence for a fix so far. */
+export interface ReplayedBug extends Pick<KnownBug, 'name' | 'title' | 'status' | 'signature'> {
+  readonly plan: string;
+  readonly cleanBefore: number;
+  readonly needed: number;
+  /** A replay in which this held is clean, whatever else it shows. */
+  readonly guarantee?: Guarantee;
+  /** The faults that must take effect in a replay. @default all */
+  readonly kinds?: readonly string[];
 }
 
 /** Which store has a bug. */
@@ -60,7 +73,8 @@ export const markStates = ['known', 'worse', 'different', 'expired', 'returned']
 
 /** What a violation has to do with a bug on file. */
 export interface BugMark {
-  readonly name: string;
+  /** Missing for a quarantine entry. */
+  readonly name?: string;
   readonly state: (typeof markStates)[number];
   readonly sentence: string;
 }
@@ -127,6 +141,11 @@ const consequences: ReadonlyMap<string, readonly Id[]> = new Map([
 /** Those that it lists, and their consequences. */
 export function symptomsOf({ symptoms }: Pick<Cause, 'symptoms'>): readonly string[] {
   return symptoms.flatMap(symptom => [symptom, ...(consequences.get(symptom) ?? [])]);
+}
+
+export function bugInWords({ name, title, reason, owner, issue, expires }: KnownBug, isExpired = false): string {
+  const term = expires ? `, accepted ${isExpired ? 'only ' : ''}until ${expires}` : '';
+  return [`known bug ${name}${term}: ${title}`, reason, owner, issue].filter(Boolean).join('; ');
 }
 
 /** `after kill and pause` */

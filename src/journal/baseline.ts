@@ -1,33 +1,16 @@
-/**
- * What the replays of an audit show about the findings of its baseline.
- */
-import { groupBy } from '../base/group-by.ts';
-import { signaturesOf } from '../diagnosis/signature.ts';
-import type { Baseline, EarlierFinding } from './audit-schema.ts';
+/** The states of known bugs, as the `baseline` of an audit record has them. */
+import { bugOfBaseline } from '../verdict/bugs/older.ts';
+import type { EarlierFinding } from './audit-schema.ts';
+import { type BugState, stateOf } from './bugs.ts';
 import type { Execution } from './execution.ts';
 
-export function withReplays(baseline: Baseline, executions: readonly Execution[]): Baseline {
-  const replays = groupBy(executions, ({ replayOf }) => replayOf);
-  const findings = (baseline.findings ?? []).map((finding): EarlierFinding => {
-    const own = replays.get(finding.run) ?? [];
-    const hasFailed = own.some(({ violations }) =>
-      violations.some(each => signaturesOf(each).includes(finding.signature)),
-    );
-    const clean = own.filter(each => isCleanReplay(each, finding)).length;
-    return { ...finding, clean, state: hasFailed ? 'still failing' : stateAfter(clean, finding) };
-  });
-  return { ...baseline, findings };
+export function afterReplays(finding: EarlierFinding, runs: readonly Execution[]): EarlierFinding {
+  const { state, seen, clean } = stateOf(bugOfBaseline(finding), runs);
+  return { ...finding, clean: seen > 0 ? clean : clean - finding.cleanBefore, state: olderName(state) };
 }
 
-/** It ran in full, and the faults that the finding needs took effect. */
-function isCleanReplay(
-  { result, held, violations, begun, isCutShort }: Execution,
-  { guarantee, kinds }: EarlierFinding,
-): boolean {
-  const isClean = held.includes(guarantee) || (result.verdict === 'pass' && violations.length === 0);
-  return isClean && !isCutShort && kinds.every(kind => begun.some(each => each.kind === kind && each.effective > 0));
-}
-
-export function stateAfter(clean: number, { cleanBefore, needed }: EarlierFinding): EarlierFinding['state'] {
-  return clean === 0 ? 'not retried' : cleanBefore + clean >= needed ? 'fixed' : 'not reproduced';
+export function olderName(state: BugState['state']): EarlierFinding['state'] {
+  if (state === 'not replayed') return 'not retried';
+  if (state === 'not seen') return 'not reproduced';
+  return state === 'looks fixed' || state === 'still fixed' ? 'fixed' : 'still failing';
 }

@@ -4,15 +4,18 @@
  */
 import { z } from 'zod';
 import { exitCode } from '../base/errors.ts';
+import type { ReplayedBug } from '../diagnosis/known-bug.ts';
+import { signaturesOf } from '../diagnosis/signature.ts';
 import { cleanRunsNeeded, failuresToBeWorse } from '../verdict/fixed.ts';
 import type { SuiteProblem } from '../verdict/suite.ts';
-import type { Execution } from './execution.ts';
+import type { Execution, Sighting } from './execution.ts';
 import { entriesOfType, type EntryOf, type Journal } from './schema.ts';
 import { present } from '../base/assert.ts';
 import { groupBy } from '../base/group-by.ts';
 import { sum } from '../base/sum.ts';
 
 export type ListedBug = EntryOf<'bugs'>['bugs'][number];
+type Plan = Omit<ReplayedBug, 'needed'> & Pick<ListedBug, 'obstacle'>;
 
 const states = [
   'known',
@@ -72,19 +75,21 @@ export function runsInOrder(journals: readonly Journal[]): readonly Execution[] 
   return journals.flatMap(each => entriesOfType(each, 'run')).toSorted((one, other) => one.at.localeCompare(other.at));
 }
 
-export function stateOf(bug: ListedBug, runs: readonly Execution[]): BugState {
-  const { name, title, rate, cleanBefore } = bug;
+export function stateOf(given: ListedBug | ReplayedBug, runs: readonly Execution[]): BugState {
+  const bug = 'rate' in given ? { ...given, needed: cleanRunsNeeded(given.rate) } : given;
+  const { name, title, cleanBefore, needed } = bug;
   const marks = runs.flatMap(run => marksOf(bug, run));
   const seen = runs.filter(run => marksOf(bug, run).length > 0);
   const replays = runs.filter(run => isReplay(bug, run));
   const since = runs.slice(runs.findLastIndex(run => run === seen.at(-1)) + 1);
-  const passed = since.filter(run => isReplay(bug, run) && isClean(run));
+  const passed = since.filter(run => isCleanReplay(bug, run));
   const clean = passed.filter(({ isPartial }) => !isPartial).length + (seen.length === 0 ? cleanBefore : 0);
-  const facts = { name, title, seen: seen.length, replays: replays.length, clean, needed: cleanRunsNeeded(rate) };
+  const facts = { name, title, seen: seen.length, replays: replays.length, clean, needed };
 
   const alarm = (['returned', 'worse', 'expired'] as const).find(state => marks.includes(state));
   if (alarm) return { ...facts, state: alarm };
-  if (seen.length > 0) return { ...facts, state: hasBecomeFrequent(bug, runs) ? 'worse' : 'known' };
+  if (seen.length > 0)
+    return { ...facts, state: 'rate' in given && hasBecomeFrequent(given, runs) ? 'worse' : 'known' };
   if (passed.length === 0) return { ...facts, state: 'not replayed', reason: whyNotReplayed(bug, replays.at(-1)) };
   if (bug.status === 'fixed' && passed.every(({ isPartial }) => isPartial))
     return { ...facts, state: 'not replayed', reason: 'there was time only for the beginning of its plan' };
@@ -93,7 +98,11 @@ export function stateOf(bug: ListedBug, runs: readonly Execution[]): BugState {
 }
 
 /** A replay counts under its plan, because its bug may have been renamed since. */
-function marksOf(bug: ListedBug, run: Execution): readonly string[] {
+function marksOf(bug: Plan, run: Execution): readonly string[] {
+  if (bug.signature !== undefined)
+    return isReplay(bug, run) && hasSignature(run, bug.signature)
+      ? [bug.status === 'fixed' ? 'returned' : 'known']
+      : [];
   const isOwn = (name: string | undefined): boolean =>
     name === bug.name || (isReplay(bug, run) && name === run.result.name);
   return run.violations.flatMap(each =>
@@ -101,21 +110,27 @@ function marksOf(bug: ListedBug, run: Execution): readonly string[] {
   );
 }
 
-function isReplay({ plan }: ListedBug, { role, replayOf }: Execution): boolean {
-  return role === 'bug' && replayOf === plan;
+export function hasSignature({ violations }: Execution, signature: string): boolean {
+  return violations.some(each => signaturesOf(each).includes(signature));
 }
 
-/** Each of its faults took effect, and it showed nothing. Another known bug might have hidden this one, unless the run survived it. */
-function isClean({ result, planned, violations, isCutShort }: Execution): boolean {
-  return (
-    result.verdict === 'pass' &&
-    !isCutShort &&
-    violations.every(({ isSurvived }) => isSurvived) &&
-    planned.every(({ error }) => !error)
-  );
+function isReplay({ plan }: Plan, { role, replayOf, result }: Execution): boolean {
+  return role === 'regression' ? result.name === plan : (role === 'bug' || role === 'replay') && replayOf === plan;
 }
 
-function whyNotReplayed({ obstacle }: ListedBug, last: Execution | undefined): string {
+/** Its faults took effect, and nothing can have hidden the bug. Another known bug might, unless the run survived it. */
+export function isCleanReplay(bug: Plan, run: Execution): boolean {
+  const { result, planned, begun, violations, isCutShort } = run;
+  const isHarmless = (seen: Sighting): boolean =>
+    seen.isSurvived ?? (bug.signature !== undefined && seen.status === 'quarantined' && !seen.bug);
+  const hasHeld = bug.guarantee !== undefined && run.held.includes(bug.guarantee);
+  const isClean = hasHeld || (result.verdict === 'pass' && violations.every(isHarmless));
+  const hadEffect = (kind: string): boolean => begun.some(each => each.kind === kind && each.effective > 0);
+  const hadFaults = bug.kinds?.every(hadEffect) ?? planned.every(({ error }) => !error);
+  return isReplay(bug, run) && isClean && hadFaults && !isCutShort && marksOf(bug, run).length === 0;
+}
+
+function whyNotReplayed({ obstacle }: Plan, last: Execution | undefined): string {
   if (!last || last.end === 'interrupted') return obstacle ?? 'no time was left';
   if (last.violations.length > 0) return 'its plan showed another bug';
   return `its plan came to no result: ${last.planned.find(({ error }) => error)?.error ?? last.result.title}`;

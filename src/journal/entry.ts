@@ -158,7 +158,7 @@ function sightingOf(problem: ViolationProblem, status: Sighting['status'], recor
     ...(fingerprint && { fingerprint }),
     ...(crashKey(fingerprint) && { sentences: [...problem.messages] }),
     status,
-    ...(problem.bug && { bug: problem.bug.name, bugState: problem.bug.state }),
+    ...(problem.bug?.name && { bug: problem.bug.name, bugState: problem.bug.state }),
     ...(problem.isSurvived && { isSurvived: true }),
     guarantee: guaranteeOf(id),
     isWrongResponse: violations.some(({ name }) => name === id && !dependsOnTime(name)),

@@ -20,7 +20,7 @@ import type { RunScope, TriedFault } from '../verdict/scope.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { isTrigger, symptomsOf, withoutWorkload } from '../diagnosis/known-bug.ts';
 import type { Policy } from '../verdict/policy.ts';
-import { waivedSignatures } from '../verdict/quarantine.ts';
+import { excusedSignatures } from '../verdict/bugs/matches.ts';
 
 interface CheckedRun extends Pick<PlannedRun, 'plan' | 'workload'> {
   readonly request: JudgeRequest;
@@ -46,7 +46,10 @@ export async function earlyViolations(
   const excusable = judged.diagnosis.findings.filter(each => isUnclaimed(each) || triggersOf(each).length > 0);
   const mayExcuse = (fault: TriedFault): boolean =>
     isExcepted(fault, claims) || excusable.flatMap(triggersOf).some(word => isTrigger(word, fault));
-  const earlyRun = { ...run, request: { ...request, excused: waivedSignatures(policy) } };
+  const earlyRun = {
+    ...run,
+    request: { ...request, excused: excusedSignatures({ ...policy, bugs: [] }, scope.workload) },
+  };
   const begun: string[] = [];
   for (const { fault, begin } of excusable.length === 0 ? [] : judged.faults) {
     const kind = actualKind(fault);

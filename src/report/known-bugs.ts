@@ -6,9 +6,10 @@ import { shownPath } from '../base/shown-path.ts';
 import { entriesOfType, type Journal } from '../journal/schema.ts';
 
 /** An audit has these rows below its matrix. */
-export function bugsText({ overview, summary }: CallResult, width: number): string {
-  const lines =
-    overview && !summary ? [...overview.notes, ...(hasPast(overview) ? bugLines(overview, width) : [])] : [];
+export function bugsText({ overview, summary, runs }: CallResult, width: number): string {
+  if (!overview || summary) return '';
+  const hasRows = hasPast(overview) || runs.some(({ findings }) => findings.some(each => each.quarantinedUntil));
+  const lines = [...overview.notes, ...(hasRows ? bugLines(overview, width) : [])];
   return lines.length === 0 ? '' : `\n${lines.join('\n')}\n`;
 }
 

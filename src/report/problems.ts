@@ -1,7 +1,7 @@
 /**
  * Problems of a run that no checker reports, in sentences.
  */
-import { quarantineInWords } from '../verdict/quarantine.ts';
+import { knownInWords } from '../verdict/quarantine.ts';
 import type { ReportData } from './data.ts';
 
 export function problems({
@@ -23,7 +23,7 @@ export function problems({
     ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),
     ...(isExplainedElsewhere ? [] : verdict.reasons.filter(reason => !summaries.includes(reason))),
     ...(crashed ? [crashed] : []),
-    ...quarantineInWords(diagnosis.findings),
+    ...knownInWords(diagnosis.findings),
     ...errors,
     // A starved run that is `unknown` already lists these among its reasons.
     ...(starved && verdict.verdict === 'unknown' ? [] : notReady),

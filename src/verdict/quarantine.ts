@@ -1,11 +1,13 @@
 /**
- * Quarantine: known findings that do not fail a run until a given day. They are still checked for, reported and counted.
+ * Which quarantine entries are known bugs of a run, and the fields that results have for them.
  *
  * An entry is for one system with its settings and one set of nemeses: the same finding elsewhere is new. A plan that was
  * shrunk to no faults has lost the names of its nemeses, so every entry for its system applies to it.
  */
 import type { Diagnosis } from '../diagnosis/diagnosis.ts';
 import type { Finding, KnownFinding } from '../diagnosis/finding.ts';
+import { bugInWords } from '../diagnosis/known-bug.ts';
+import { bugOfEntry } from './bugs/older.ts';
 import type { Policy } from './policy.ts';
 
 type Mark = Pick<Finding, 'quarantine' | 'knownElsewhere' | 'bug'>;
@@ -24,11 +26,8 @@ export function resolveQuarantine(
     (nemesis.length === 0 ||
       sorted(entry.nemesis) === sorted(nemesis) ||
       (nemesis.includes(auditNemesis) && coversEpisode(entry)));
-  return { quarantine: known.filter(applies), quarantineElsewhere: known.filter(entry => !applies(entry)) };
-}
-
-export function waivedSignatures({ quarantine, date }: Policy): readonly string[] {
-  return quarantine.filter(({ expires }) => expires >= date).map(({ signature }) => signature);
+  const lastingFirst = known.filter(applies).toSorted((one, other) => other.expires.localeCompare(one.expires));
+  return { quarantine: lastingFirst, quarantineElsewhere: known.filter(entry => !applies(entry)) };
 }
 
 /** What reports show about the quarantine of a finding. Of two entries, the one that lasts longer counts. */
@@ -65,19 +64,13 @@ export function isNew({
   return bug?.state !== 'known' && (quarantine === undefined || quarantine.isOver);
 }
 
-/** A sentence for each finding with an entry: `quarantined until 2027-01-31: Stale reads, reads are local (@storage, #12)`. */
-export function quarantineInWords(
-  findings: readonly (Mark & Pick<Finding, 'signature' | 'title'>)[],
-): readonly string[] {
-  const sentences = findings.flatMap(({ quarantine, knownElsewhere, signature, title, bug }) => {
-    if (bug) return [bug.sentence];
-    if (!quarantine) {
-      const places = knownElsewhere?.map(({ system, nemesis }) => `${system} under the nemesis ${nemesis.join(', ')}`);
-      return places ? [`not quarantined here: ${signature}, only for ${places.join('; ')}`] : [];
-    }
-    const { reason, issue, owner, expires, isOver } = quarantine;
-    const state = isOver ? `the quarantine ended on ${expires}` : `quarantined until ${expires}`;
-    return [`${state}: ${title}, ${reason} (${owner}, ${issue})`];
+/** A sentence for each finding that resembles a known bug. Those of earlier releases have only their entry. */
+export function knownInWords(findings: readonly (Mark & Pick<Finding, 'signature'>)[]): readonly string[] {
+  const sentences = findings.flatMap(({ quarantine, knownElsewhere, signature, bug }) => {
+    if (bug) return bug.sentence;
+    if (quarantine) return bugInWords(bugOfEntry({ ...quarantine, signature }), quarantine.isOver);
+    const places = knownElsewhere?.map(({ system, nemesis }) => `${system} under the nemesis ${nemesis.join(', ')}`);
+    return places ? `not quarantined here: ${signature}, only for ${places.join('; ')}` : [];
   });
   return [...new Set(sentences)];
 }

@@ -10,7 +10,7 @@ import { crashKey, type Fingerprint } from '../base/fingerprint.ts';
 import { ambiguities, unclaimedProblems } from './claims.ts';
 import { explainedByHost } from './host-delay.ts';
 import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
-import { quarantineInWords, quarantineMark } from './quarantine.ts';
+import { knownInWords, quarantineMark } from './quarantine.ts';
 import type { ControlRequest, Ending, Problem, RunRecord, ViolationProblem } from './record.ts';
 import { scopeInWords } from './scope.ts';
 import { exitOf, labelOf, type RunVerdict, type Status, type Verdict } from './verdict.ts';
@@ -79,7 +79,7 @@ export function decideRun(record: RunRecord, policy: Policy = defaultPolicy): De
     waived,
     observed: [...unclaimed.keys()].filter(isViolation),
     anomaly: (named ?? blocking[0] ?? (passesClaims ? waived[0] : undefined))?.id ?? null,
-    isClean: passesClaims && !waived.some(({ bug }) => bug),
+    isClean: passesClaims && !waived.some(({ bug }) => bug?.name),
     ...(due.length > 0 && { due }),
     retry: asExpected ? null : retryOf(verdict, { ...record, problems: open }),
   };
@@ -93,7 +93,7 @@ export function mayRetry(own: Decision, rechecks: readonly Decision[]): boolean 
 /** Only a pass shows that every fault was undone and that the replicas agree. A workload that tested too little does not contradict it. */
 export function leavesClusterUsable(runs: readonly Decision[]): boolean {
   const isIdle = ({ got, observed, waived }: Decision): boolean =>
-    got === 'vacuous' && observed.length === 0 && !waived.some(({ bug }) => bug);
+    got === 'vacuous' && observed.length === 0 && !waived.some(({ bug }) => bug?.name);
   return runs.some(({ isClean }) => isClean) && runs.every(each => each.isClean || isIdle(each));
 }
 
@@ -127,7 +127,7 @@ function dependsOnTime(problem: Problem): boolean {
 function verdictOf(record: RunRecord, waived: readonly ViolationProblem[], policy: Policy): Verdict {
   const { problems, end, passed = [], remarks = [] } = record;
   const quarantineOf = (violations: readonly ViolationProblem[]): readonly string[] =>
-    quarantineInWords(violations.map(each => ({ ...each, ...quarantineMark(each.signature, policy) })));
+    knownInWords(violations.map(each => ({ ...each, ...quarantineMark(each.signature, policy) })));
   const severity = Object.keys(kinds);
   const [cause] = problems.toSorted((one, other) => severity.indexOf(one.kind) - severity.indexOf(other.kind));
   if (!cause) {
@@ -190,9 +190,4 @@ function retryOf({ verdict, exit }: Verdict, { problems, disturbed, hostDelay }:
 
 function isViolation(problem: Problem): problem is ViolationProblem {
   return problem.kind === 'violation';
-}
-
-/** Whether it passed, and no known bug can have hidden another. A crash after which the run went on hides nothing. */
-export function showsNoOtherBug({ got, waived, observed }: Pick<Decision, 'got' | 'waived' | 'observed'>): boolean {
-  return got === 'pass' && observed.length === 0 && waived.every(({ bug, isSurvived }) => !bug || isSurvived);
 }

@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, onTestFinished, test } from 'vitest';
-import { closingText, statusLines } from '../../src/cli/run/episodes-text.ts';
+import { closingText } from '../../src/cli/run/episodes-text.ts';
 import type { CallRun } from '../../src/report/call/call.ts';
 import { onlyShard } from '../../src/orchestrator/episodes/draw.ts';
 import { withSnapshot } from '../messages.ts';
@@ -29,17 +29,4 @@ test('the report of the shortest failure is named only if it could be written', 
   expect(withSnapshot(line?.replace(/\S*ordeal-test-\w+/, 'RUN'))).toMatch(/RUN\/ \(.+\)$/);
   writeFileSync(join(directory, 'report.html'), '');
   expect(text()).toMatch(/shortest: .*ordeal-test-\w+\/report\.html\n/);
-});
-
-test('a finding in quarantine is named with its episodes, whether they have passed or failed of something else', () => {
-  const known = { title: 'Stale reads', quarantinedUntil: '2027-03-31' };
-  const runs = [
-    { verdict: 'pass', findings: [known, known] },
-    { verdict: 'pass', findings: [] },
-    { verdict: 'fail', cause: 'a:b', title: 'Lost writes', findings: [{ title: 'Lost writes' }, known] },
-  ].map(run => ({ ...run, system: 'toy', directory: 'nowhere' }) as CallRun);
-  const drawing = { cases: [], seed: '1', count: 3, shard: onlyShard };
-  const line = 'quarantined until 2027-03-31: Stale reads on toy, in 2 episodes';
-  expect(statusLines(runs, drawing, undefined).slice(1)).toEqual(['found: Lost writes on toy, in 1 episode', line]);
-  expect(closingText(runs, { drawing, out: '.', elapsedMs: 1000, repeated: 0 })).toContain(`\n\n${line}\n\n`);
 });

@@ -5,15 +5,16 @@ import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { present } from '../../src/base/assert.ts';
-import { conclude, regressionsOf } from '../../src/cli/bugs/regressions.ts';
+import { regressionsOf, resultLine, saveCounts } from '../../src/cli/bugs/regressions.ts';
 import { loadPlan } from '../../src/config/plan/load-plan.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
+import { entryOf } from '../../src/journal/entry.ts';
 import { cleanRunsNeeded, isFixed } from '../../src/verdict/fixed.ts';
 import { shows } from '../../src/verdict/run.ts';
 import type { KnownFailure } from '../../src/run/plan.ts';
 import { Pool } from '../../src/orchestrator/pool/pool.ts';
 import { failureKeeper, keepFailure } from '../../src/orchestrator/keep-plan.ts';
-import { mentioning, startingWith, withSnapshot } from '../messages.ts';
+import { mentioning, withSnapshot } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { MemoryStore, meterOf } from './memory-store.ts';
 import { keepPlan } from './keep-plan.ts';
@@ -23,6 +24,12 @@ const known = { signature: 'lost-write:lin-kv', title: 'Lost', failed: 18, runs:
 
 const loadRegressions = folder =>
   regressionsOf(folder, { index: 1, count: 1 }, { quarantines: [], everyRequest: [], mainMs: Infinity });
+
+const name = 'kept';
+
+function replayOf(outcome) {
+  return { ...entryOf({ ...outcome, name, decision: outcome, findings: [] }), role: 'regression' };
+}
 
 test.each([
   [18, 20, 2],
@@ -50,7 +57,7 @@ test('a failure is kept once, and its file counts what later calls have seen', a
   keepPlan(workplace.out, { ...each.planned.plan, failure: { ...stored(), failed: 18, runs: 20 } });
   const call = async (bug: MemoryStore['bug']): Promise<string> => {
     store.bug = bug;
-    conclude({ ...each, file, failure: stored() }, [await pool.run(each, signal)], expect.unreachable);
+    saveCounts({ name, file, failure: stored() }, [replayOf(await pool.run(each, signal))], expect.unreachable);
     const { failed, runs } = stored();
     return `${failed} of ${runs}${isFixed(stored()) ? ', fixed' : ''}`;
   };
@@ -93,8 +100,9 @@ test('a folder that cannot be written hides no failure', async () => {
   const notices: string[] = [];
   const file = join(folder, 'kept.json');
   const failure = { ...known, signature: outcome.verdict.cause };
-  const words = conclude({ ...each, file, failure }, [outcome], notice => notices.push(notice));
-  expect([words, notices]).toEqual([mentioning('19 of 21'), [mentioning(file)]]);
+  saveCounts({ name, file, failure }, [replayOf(outcome)], notice => notices.push(notice));
+  expect(notices).toEqual([mentioning(file)]);
+  expect(resultLine({ ...each, name, file, failure }, [replayOf(outcome)])).toContain('still failing');
 });
 
 test('a finding that is quarantined, so that its runs pass, is not fixed', async () => {
@@ -115,7 +123,7 @@ test('a finding that is quarantined, so that its runs pass, is not fixed', async
   await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
   const outcome = present(await pool.run({ name: 'kept', planned, expect: null, sameHistoryAs: null }, signal));
   const file = keepPlan(workplace.out, { ...planned.plan, failure });
-  conclude({ file, planned, failure }, [outcome], expect.unreachable);
+  saveCounts({ name, file, failure }, [replayOf(outcome)], expect.unreachable);
   expect([outcome.got, loadPlan({ plan: file }).failure]).toEqual(['pass', { ...failure, failed: 19, runs: 21 }]);
   // Another finding may fail the same run.
   expect(shows({ ...outcome, got: 'fail' }, failure.signature)).toBe(true);
@@ -147,29 +155,25 @@ test('a kept plan does not name the folder of this checkout', () => {
   expect(loadPlan({ plan: file })).toEqual(plan);
 });
 
-test.each([
-  [['vacuous'], startingWith('?', 'vacuous', 'kept.json')],
-  [['error'], startingWith('?', 'kept.json')],
-  [['vacuous', 'pass'], startingWith('✓', '2', '18', '20', 'kept.json')],
-] as const)('a fixed plan is called so only if a run has tested it: %j', async (verdicts, words) => {
-  const [{ planned }, failure] = [await new MemoryStore().planned(), { ...known, clean: 2 }];
-  const runs = verdicts.map(got => ({
-    got,
-    verdict: { reasons: ['no read'] },
-    blocking: [],
-    waived: [],
-    observed: [],
-  }));
-  expect(withSnapshot(conclude({ file: 'kept.json', planned, failure }, runs, expect.unreachable))).toEqual(words);
+const ended = (verdict, more = {}) => ({
+  role: 'regression',
+  result: { name, verdict, title: 'No read' },
+  planned: [],
+  violations: [],
+  ...more,
 });
+const showing = (signature, status, bug?) => ({ violations: [{ signature, status, bug }] });
 
 test.each([
-  ['fail', 'blocking', /^✗ still failing: .* so far \(/],
-  ['fail', 'waived', /^· still failing, quarantined: .* so far \(/],
-  ['vacuous', 'waived', /^· still failing, quarantined: .* so far; vacuous: no read \(/],
-] as const)('a failure that shows again is marked by its own quarantine: %s %j', async (got, status, words) => {
+  ['not retried, because its plan came to no result: No read', 2, [ended('vacuous'), ended('error')]],
+  ['not retried, because its plan came to no result: idle', 1, [ended('pass', { planned: [{ error: 'idle' }] })]],
+  ['not retried, because its plan showed another bug', 1, [ended('pass', showing('a:b', 'quarantined', 'other'))]],
+  ['fixed, after 2 clean replays', 1, [ended('pass', showing('a:b', 'quarantined'))]],
+  ['fixed, after 3 clean replays', 2, [ended('vacuous'), ended('pass')]],
+  ['still failing', 0, [ended('vacuous', showing(known.signature, 'quarantined'))]],
+  ['regressed', 2, [ended('fail', showing(known.signature, 'violated'))]],
+])('a plan is called "%s"', async (words, clean, runs) => {
   const { planned } = await new MemoryStore().planned();
-  const runs = [{ got, verdict: { reasons: ['no read'] }, blocking: [], waived: [], [status]: [known] }];
-  const regression = { file: 'kept.json', name: 'kept', planned, failure: known };
-  expect(conclude(regression, runs, () => undefined)).toMatch(words);
+  const regression = { name, file: 'kept.json', planned, failure: { ...known, clean } };
+  expect(resultLine(regression, runs)).toBe(`kept.json: Lost on memory: ${words}`);
 });

@@ -38,7 +38,7 @@ test('does not blame a known finding for a run that has not passed for another r
   const verdict = { ...data.verdict, title: 'A node died', cause: 'node-died:lin-kv' };
   await using opened = await openReport({ ...splitBrain, data: { ...data, diagnosis, verdict } });
   expect(await opened.page.textContent('h1')).toBe('A node died');
-  expect(await opened.page.textContent('.complaint')).toContain('quarantined until 2999-01-01');
+  expect(await opened.page.textContent('.complaint')).toContain('accepted until 2999-01-01');
 });
 
 test('says what went wrong, and shows it by node, with the cut between those that it separated', async () => {

@@ -175,7 +175,9 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
       project.path('known.yaml'),
       JSON.stringify(ids.map(id => ({ ...entry, signature: `${id}:write-once` }))),
     );
-    expect((await project.ordeal(0, 'run --profile gate --quarantine known.yaml')).all).toContain('ordeal accept');
+    expect((await project.ordeal(0, 'run --profile gate --quarantine known.yaml')).all).toMatch(
+      /Seen in 1 run, and quarantined until 2999-01-01.*ordeal accept/s,
+    );
     expect(await project.accept()).toMatchObject([{ name: loss }]);
     const text = readFileSync(project.path(lossFile), 'utf8');
     for (let copy = 2; copy <= 20; copy++)

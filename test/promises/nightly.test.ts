@@ -40,7 +40,7 @@ test.concurrent('a failure of an episode is kept, run first by the next call, an
     'kept',
   );
   expect(gate.exit, gate.stdout + gate.stderr).toBe(1);
-  expect(gate.stdout).toMatch(/✗ still failing: Stale reads( or lost writes)? on toy with stale-read, in [^]*PASS/);
+  expect(gate.stdout).toMatch(/Stale reads( or lost writes)? on toy with stale-read: still failing[^]*PASS/);
 
   const small = await workplace.ordeal('minimise', run, '--runs', '1', '--budget', '10s', '--regressions', 'kept');
   expect(small.exit, small.stdout + small.stderr).toBe(0);
@@ -95,7 +95,7 @@ test.concurrent('a night that has no time for a regression plan, or for any epis
   const { exit, stdout } = await workplace.ordeal('run', '--for', '2s', '--jobs', '1', '--regressions', 'kept');
   expect([exit, stdout]).toEqual([
     3,
-    expect.stringMatching(/skipped, the --for budget ran out: kept.toy-b.json[^]*no episode was started/),
+    expect.stringMatching(/kept.toy-b.json: .*no time was left[^]*no episode was started/),
   ]);
   const report = await workplace.ordeal('report', '.', '--exit-code');
   expect([report.exit, report.stdout]).toEqual([3, expect.stringContaining('--for')]);

@@ -9,19 +9,21 @@ import { countOf } from '../../base/text.ts';
 import { planFilesIn } from '../../config/bugs/read-bug.ts';
 import { loadPlan, portable } from '../../config/plan/load-plan.ts';
 import { loadQuarantine } from '../../config/quarantine.ts';
+import { olderName } from '../../journal/baseline.ts';
+import { isCleanReplay, stateOf } from '../../journal/bugs.ts';
+import type { Execution } from '../../journal/execution.ts';
 import { factsOf } from '../../journal/journal.ts';
 import type { Obligation } from '../../journal/obligations/obligation.ts';
-import type { Journal } from '../../journal/schema.ts';
+import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import { owedPlan, replayInTurns } from '../../orchestrator/bugs/replay.ts';
-import type { CaseOutcome } from '../../orchestrator/case.ts';
 import type { Shard } from '../../orchestrator/episodes/draw.ts';
 import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
+import { fateInWords } from '../../report/audit/words.ts';
 import { describeSystem, type KnownFailure, type PlannedRun } from '../../run/plan.ts';
 import { writeJson } from '../../run/run-directory.ts';
+import { bugOfRegression } from '../../verdict/bugs/older.ts';
 import { cleanRunsNeeded, isFixed } from '../../verdict/fixed.ts';
-import { shows } from '../../verdict/run.ts';
-import { showsNoOtherBug } from '../../verdict/run.ts';
-import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
+import { isRoutine } from '../../verdict/verdict.ts';
 import type { Asked } from '../run/read-request.ts';
 import { caseText } from '../run/run-text.ts';
 import type { Work, WorkContext } from '../run/work.ts';
@@ -104,61 +106,51 @@ async function replayRegressions(regressions: readonly Regression[], context: Wo
     .map(each => ({ ...owedPlan(each, { kind: 'regression', subject: each.failure.signature }, journal), each }))
     // A resumed audit has finished some of them.
     .filter(({ due }) => due(0) > 0);
-  const outcomes = new Map<PooledCase, CaseOutcome[]>(regressions.map(each => [each, []]));
+  // The files have the counts of the runs before a resumption.
+  const before = entriesOfType(journal, 'run').length;
+  const runs = (): readonly Execution[] => entriesOfType(journal, 'run').slice(before);
+  const told = new Set<string>();
   await using shown = shownPool({
     ...context,
     status: () => [`replaying ${countOf(plans.length, 'regression plan')}`],
   });
   context.onShown(shown.notice);
-  const onOutcome = (outcome: CaseOutcome, replay: PooledCase): void => {
-    const isNews = !isRoutine(outcome.got) && !outcomes.get(replay)?.some(({ got }) => got === outcome.got);
-    const isOwn = isSameRun(outcome.plan, replay.planned.plan);
-    shown.write((isNews ? caseText(outcome) : '') + (isOwn ? context.onOutcome(outcome) : ''), stream);
-    const [regression, own] = [regressions.find(each => each === replay), outcomes.get(replay)];
-    if (!regression || !own || !isOwn || outcome.end === 'interrupted') return;
-    own.push(outcome);
-    // A job that is killed keeps its counts.
-    conclude(regression, own, shown.notice);
-  };
-  await replayInTurns(plans, { pool: shown.pool, timeIsUp, onOutcome });
-  for (const { each } of plans) {
-    const own = outcomes.get(each) ?? [];
-    if (own.length > 0 || !context.signal.aborted) shown.write(`${conclude(each, own, shown.notice)}\n`, stream);
-  }
+  await replayInTurns(plans, {
+    pool: shown.pool,
+    timeIsUp,
+    onOutcome(outcome, replay) {
+      const news = `${outcome.name} ${outcome.got}`;
+      if (!isRoutine(outcome.got) && !told.has(news)) shown.write(caseText(outcome), stream);
+      told.add(news);
+      if (isSameRun(outcome.plan, replay.planned.plan)) shown.write(context.onOutcome(outcome), stream);
+      // A job that is killed keeps its counts.
+      for (const each of regressions) if (each === replay) saveCounts(each, runs(), shown.notice);
+    },
+  });
+  if (!context.signal.aborted) for (const { each } of plans) shown.write(`${resultLine(each, runs())}\n`, stream);
 }
 
-/** Adds the runs to the counts in the file, and says what they show. Exported for tests. */
-export function conclude(
-  { file, planned, failure: before }: Regression,
-  runs: readonly CaseOutcome[],
+/** Exported for tests, as is `resultLine`. */
+export function saveCounts(
+  { name, file, failure }: Regression,
+  runs: readonly Execution[],
   onNotice: (sentence: string) => void,
-): string {
-  const [first] = runs;
-  if (!first) return `✗ skipped, the --for budget ran out: ${shownPath(file)}`;
-  const failed = runs.filter(run => shows(run, before.signature));
-  const passed = runs.filter(run => showsNoOtherBug(run) && !failed.includes(run)).length;
-  const wasFixed = isFixed(before);
+): void {
+  const bug = bugOfRegression(name, failure);
+  const { state, seen, clean } = stateOf(bug, runs);
+  if (state === 'still fixed' || state === 'not replayed') return;
   // Runs of a version without the bug say nothing about its rate.
-  const total = before.runs + failed.length + passed + (wasFixed ? 0 : before.clean);
-  const now =
-    failed.length > 0
-      ? { ...before, failed: before.failed + failed.length, runs: total, clean: 0 }
-      : { ...before, clean: before.clean + (wasFixed ? 0 : passed) };
+  const passed = runs.filter(run => isCleanReplay(bug, run)).length + (state === 'returned' ? 0 : failure.clean);
+  const counts = seen > 0 ? { failed: failure.failed + seen, runs: failure.runs + seen + passed, clean: 0 } : { clean };
   try {
-    if (failed.length > 0 || now.clean > before.clean)
-      writeJson(file, portable({ ...loadPlan({ plan: file }), failure: now }));
+    writeJson(file, portable({ ...loadPlan({ plan: file }), failure: { ...failure, ...counts } }));
   } catch (error) {
     onNotice(`the counts in ${file} could not be updated: ${reasonOf(error)}`);
   }
-  const what = `${now.title} on ${describeSystem(planned.plan)}`;
-  const rate = `${now.failed} of ${countOf(now.runs, 'run')}`;
-  const lack = runs.some(({ got }) => isConclusive(got)) ? '' : `; ${first.got}: ${first.verdict.reasons[0]}`;
-  const end = `${lack} (${shownPath(file)})`;
-  const found = wasFixed ? 'regressed' : 'still failing';
-  const isNew = failed.some(run => shows({ ...run, waived: [] }, now.signature));
-  if (failed.length > 0) return `${isNew ? `✗ ${found}` : `· ${found}, quarantined`}: ${what}, in ${rate} so far${end}`;
-  if (lack) return `? not tested: ${what}${end}`;
-  return isFixed(now)
-    ? `✓ ${wasFixed ? 'still fixed' : 'fixed'}: ${what}, after ${countOf(now.clean, 'clean run')}; previously found in ${rate}${end}`
-    : `? not seen: ${what}; ${now.clean} of the ${cleanRunsNeeded(now)} clean runs needed to count as fixed${end}`;
+}
+
+export function resultLine({ name, file, failure, planned }: Regression, runs: readonly Execution[]): string {
+  const { state, title, reason, ...counts } = stateOf(bugOfRegression(name, failure), runs);
+  const fate = state === 'returned' ? 'regressed' : fateInWords(olderName(state), counts);
+  return `${shownPath(file)}: ${title} on ${describeSystem(planned.plan)}: ${fate}${reason ? `, because ${reason}` : ''}`;
 }

@@ -18,7 +18,7 @@ import { storePromises } from '../../config/store-promises.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { suspectsIn } from '../../orchestrator/suspects.ts';
 import { pinBuilds } from '../../runtime/docker/engine/pinned-builds.ts';
-import { waivedSignatures } from '../../verdict/quarantine.ts';
+import { excusedSignatures } from '../../verdict/bugs/matches.ts';
 import { runAgain } from '../../report/commands.ts';
 import { showHours } from '../../report/many-runs/show.ts';
 import { requireWritable } from '../../report/page/page.ts';
@@ -142,7 +142,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const request = {
     file: (example?.run?.directory ?? directory).history,
     checkers: plannedCheckers(planned, facts.documentedLevels),
-    excused: waivedSignatures(policyOf(planned)),
+    excused: excusedSignatures({ ...policyOf(planned), bugs: [] }, plan.workload),
     model: planned.workload.model ?? undefined,
   };
   using time = signalAfter(systemClock(), historyBudgetMs(flags.budget));

@@ -38,7 +38,7 @@ export function statusLines(runs: readonly CallRun[], drawing: Drawing, leftMs: 
     ...(leftMs === undefined ? [] : [showHours(Math.max(0, leftMs))]),
   ];
   const found = byCause(runs).map(([words, { length }]) => `found: ${words}, in ${countOf(length, 'episode')}`);
-  return [`${verdictsInWords(runs)}; ${left.join(' or ')} left`, ...found, ...quarantinedLines(runs)];
+  return [`${verdictsInWords(runs)}; ${left.join(' or ')} left`, ...found];
 }
 
 /** The failed runs by the finding that fails each: `Stale reads on etcd`. */
@@ -46,23 +46,6 @@ function byCause(runs: readonly CallRun[]): readonly (readonly [words: string, r
   const failed = runs.filter(({ cause }) => cause !== undefined);
   const findings = groupFindings(failed, run => ({ ...run, signature: present(run.cause), isAudit: false }));
   return findings.map(own => [`${distinctTitle(present(own[0]))} on ${own[0]?.system}`, own]);
-}
-
-/** `quarantined until 2027-03-31: Stale reads on etcd, in 3 episodes` */
-function quarantinedLines(runs: readonly CallRun[]): readonly string[] {
-  const seen = runs.flatMap(run =>
-    run.findings.filter(each => each.quarantinedUntil).map(finding => ({ run, finding })),
-  );
-  const findings = groupFindings(seen, ({ run, finding }) => ({
-    ...run,
-    signature: finding.signature,
-    isAudit: false,
-  }));
-  return findings.map(own => {
-    const { run, finding } = present(own[0]);
-    const episodes = countOf(new Set(own.map(each => each.run)).size, 'episode');
-    return `quarantined until ${finding.quarantinedUntil}: ${finding.title} on ${run.system}, in ${episodes}`;
-  });
 }
 
 /** `190 passed, 7 failed, 3 vacuous` */
@@ -106,7 +89,6 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     '',
     inColumns(rows),
     ...found,
-    ...quarantinedLines(runs).flatMap(line => ['', line]),
     '',
     `${countOf(runs.length, 'episode')} in ${showHours(elapsedMs)} (${perHour} per hour), seed ${drawing.seed}${starved}`,
     `report of all runs: ${ordealCommand('report', shownPath(out))}`,

@@ -3,10 +3,10 @@
  */
 import { exitCode } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
-import { signaturesOf } from '../../diagnosis/signature.ts';
 import { isRoutine } from '../../verdict/verdict.ts';
-import { withReplays } from '../baseline.ts';
-import { type Execution, isTrial } from '../execution.ts';
+import { afterReplays } from '../baseline.ts';
+import { hasSignature } from '../bugs.ts';
+import { isTrial } from '../execution.ts';
 import { met, noTime, type Obligation, type Settlement } from './obligation.ts';
 import type { Progress } from './progress.ts';
 
@@ -17,10 +17,8 @@ export function settleCase(_: Obligation, { counted }: Progress): Settlement {
 
 /** It runs until it fails, or has passed as often as its file asks. */
 export function settleRegression({ subject = '', runs = 1 }: Obligation, { counted }: Progress): Settlement {
-  const showsFinding = ({ violations }: Execution): boolean =>
-    violations.some(each => each.status !== 'observed' && signaturesOf(each).includes(subject));
   const passed = counted.filter(({ result }) => result.verdict === 'pass').length;
-  if (passed >= runs || counted.some(each => each.result.verdict === 'fail' || showsFinding(each))) return met;
+  if (passed >= runs || counted.some(each => each.result.verdict === 'fail' || hasSignature(each, subject))) return met;
   const trouble = counted.find(({ result, role }) => role !== 'skipped' && !isRoutine(result.verdict));
   if (trouble)
     return { state: 'open', cause: 'never-worked', reason: trouble.result.title, exit: exitCode.vacuous, passed };
@@ -30,11 +28,9 @@ export function settleRegression({ subject = '', runs = 1 }: Obligation, { count
 
 /** A finding that is still open is handed on to the next audit, so it prevents no pass. */
 export function settleBaseline({ subject, runs = 1 }: Obligation, { surveys, episodes }: Progress): Settlement {
-  const baseline = surveys[0]?.baseline;
-  const findings = baseline ? (withReplays(baseline, episodes).findings ?? []) : [];
-  const open = findings.filter(
-    ({ run, state, clean }) => run === subject && state !== 'still failing' && state !== 'fixed' && clean < runs,
-  );
+  const open = (surveys[0]?.baseline?.findings ?? [])
+    .flatMap(finding => (finding.run === subject ? afterReplays(finding, episodes) : []))
+    .filter(({ state, clean }) => state !== 'still failing' && state !== 'fixed' && clean < runs);
   const [first] = open;
   if (!first) return surveys.length === 0 ? noTime : met;
   const passed = Math.min(...open.map(({ clean }) => clean));

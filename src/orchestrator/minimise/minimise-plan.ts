@@ -156,7 +156,7 @@ function together(one: Counts, other: Counts): Counts {
 
 /** Shrinking a new bug must not end at a known one with the same symptom. */
 function withoutKnownBugs(outcome: CaseOutcome | null): CaseOutcome | null {
-  return outcome && { ...outcome, waived: outcome.waived.filter(({ bug }) => !bug) };
+  return outcome && { ...outcome, waived: outcome.waived.filter(({ bug }) => !bug?.name) };
 }
 
 interface Limits {

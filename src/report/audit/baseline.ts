@@ -7,7 +7,6 @@ import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { signaturesOf } from '../../diagnosis/signature.ts';
 import { cleanRunsNeeded } from '../../verdict/fixed.ts';
-import { stateAfter } from '../../journal/baseline.ts';
 import { appearancesOf } from './appearances.ts';
 import { explains } from './findings.ts';
 import type { Appearance, AuditFinding, Baseline, EarlierFinding } from '../../journal/audit-schema.ts';
@@ -70,7 +69,9 @@ export function mergeBaselines(baselines: readonly Baseline[], now: readonly Aud
       seen.some(
         each => signaturesOf(each).includes(finding.signature) && (explains(each, finding) || explains(finding, each)),
       );
-    return { ...finding, clean, state: hasFailed ? 'still failing' : stateAfter(clean, finding) };
+    const { state } = same.find(each => each.clean > 0) ?? finding;
+    const isFixed = clean > 0 && finding.cleanBefore + clean >= finding.needed;
+    return { ...finding, clean, state: hasFailed ? 'still failing' : isFixed ? 'fixed' : state };
   });
   return { ...first, findings };
 }

@@ -64,11 +64,7 @@ export function countsInWords({ audits }: Pick<AuditSummary, 'audits'>): string 
   const findings = audits.flatMap(each => each.findings);
   const counts = [
     { label: 'finding', count: findings.filter(({ status }) => status === 'violated').length },
-    { label: 'known bug', count: findings.filter(({ knownBug }) => knownBug).length },
-    {
-      label: 'quarantined finding',
-      count: findings.filter(({ status, knownBug }) => status === 'quarantined' && !knownBug).length,
-    },
+    { label: 'known bug', count: findings.filter(({ status }) => status === 'quarantined').length },
     { label: 'unclaimed finding', count: findings.filter(({ status }) => status === 'observed').length },
   ];
   const episodes = countOf(sum(audits.map(each => each.episodes)), 'episode');

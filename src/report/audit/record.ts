@@ -17,7 +17,7 @@ import { isConclusive, isRoutine } from '../../verdict/verdict.ts';
 import { caveatsIn } from './caveats.ts';
 import { factsOf, type PlacedExecution, stateOf } from '../../journal/journal.ts';
 import { type EntryOf, entriesOfType, type Journal } from '../../journal/schema.ts';
-import { withReplays } from '../../journal/baseline.ts';
+import { afterReplays } from '../../journal/baseline.ts';
 import { familiesOf, findingsIn, runName } from './findings.ts';
 import type { AuditRecord, StoredAudit } from '../../journal/audit-schema.ts';
 
@@ -95,7 +95,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
       ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`,
     ),
     obligations: decision.obligations.filter(each => each.name === name),
-    baseline: baseline && withReplays(baseline, tests),
+    baseline: baseline && { ...baseline, findings: (baseline.findings ?? []).map(each => afterReplays(each, tests)) },
   };
 }
 

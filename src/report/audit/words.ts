@@ -185,14 +185,13 @@ function episodeLines(episodes: AuditReport['inconclusive']): readonly string[] 
     .map(({ workload, kinds, reason, run }) => `${run}, ${workload} ${underFaults(kinds)}: ${reason}`);
 }
 
-function fateInWords({ state, clean, cleanBefore, needed, setup }: EarlierFinding): string {
-  const total = clean + cleanBefore;
-  return {
-    'still failing': state,
-    'not retried': `${state}${setup ? '' : ', because its plan was not available to this audit'}`,
-    'not reproduced': `${state} in ${total} of the ${needed} replays needed to count as fixed`,
-    fixed: `${state}, after ${countOf(total, 'clean replay')}`,
-  }[state];
+/** What the replays of a regression plan or of a baseline's finding show. `clean` includes those of earlier invocations. */
+export function fateInWords(
+  state: EarlierFinding['state'],
+  { clean, needed }: Record<'clean' | 'needed', number>,
+): string {
+  if (state === 'not reproduced') return `${state} in ${clean} of the ${needed} replays needed to count as fixed`;
+  return state === 'fixed' ? `${state}, after ${countOf(clean, 'clean replay')}` : state;
 }
 
 const worstFirst: readonly EarlierFinding['state'][] = ['still failing', 'not retried', 'not reproduced', 'fixed'];
@@ -200,10 +199,11 @@ const worstFirst: readonly EarlierFinding['state'][] = ['still failing', 'not re
 /** What became of the findings of the baseline. Each has the worst fate of its plans. */
 export function fatesInWords({ baseline }: AuditReport): readonly string[] {
   const all = (baseline?.findings ?? []).toSorted((a, b) => worstFirst.indexOf(a.state) - worstFirst.indexOf(b.state));
-  return Array.from(
-    groupBy(all, ({ title }) => title),
-    ([title, [worst]]) => `"${title}": ${fateInWords(worst!)}`,
-  );
+  return Array.from(groupBy(all, ({ title }) => title).values(), ([worst]) => {
+    const { title, state, clean, cleanBefore, needed, setup } = worst!;
+    const lack = state === 'not retried' && !setup ? ', because its plan was not available to this audit' : '';
+    return `"${title}": ${fateInWords(state, { clean: cleanBefore + clean, needed })}${lack}`;
+  });
 }
 
 function changesOf(audit: AuditReport): readonly Section[] {

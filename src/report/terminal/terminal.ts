@@ -7,7 +7,7 @@
 import { styled } from '../../base/terminal-text.ts';
 import { countOf, wrap } from '../../base/text.ts';
 import { otherFailures } from '../../checker/anomalies.ts';
-import { quarantineInWords } from '../../verdict/quarantine.ts';
+import { knownInWords } from '../../verdict/quarantine.ts';
 import type { SuiteDecision } from '../../verdict/suite.ts';
 import { labelOf, type Verdict } from '../../verdict/verdict.ts';
 import type { Judgement } from '../../check-runner/judging.ts';
@@ -84,7 +84,7 @@ export function explanation(
   { verdict, reasons, cause, scope = [] }: Verdict,
   room: number,
 ): string {
-  const known = quarantineInWords(diagnosis.findings);
+  const known = knownInWords(diagnosis.findings);
   const listed = (texts: readonly string[]): string => texts.map(text => point('→', text, room)).join('\n');
   if (verdict === 'pass') return [listed(known), ...scope].filter(Boolean).join('\n');
   const findings = diagnosis.findings[0]?.signature === cause ? diagnosis.findings : [];

@@ -4,12 +4,12 @@
  */
 import { canonicalJson } from '../../base/canonical-json.ts';
 import { guaranteeOf, nodeDied } from '../../checker/violations.ts';
-import { type BugMark, type KnownBug, looksLike } from '../../diagnosis/known-bug.ts';
+import { type BugMark, bugInWords, looksLike } from '../../diagnosis/known-bug.ts';
 import type { Policy } from '../policy.ts';
 import type { Control, ControlRequest, Problem, RunRecord, ViolationProblem } from '../record.ts';
 import {
-  activeBugs,
   controlsFor,
+  isActive,
   isFarBeyond,
   isMuchWorse,
   largestExtent,
@@ -17,7 +17,6 @@ import {
   matchesIn,
   ownPlanOf,
 } from './matches.ts';
-import { waivedSignatures } from '../quarantine.ts';
 
 export interface Excused {
   /** What still counts. */
@@ -27,14 +26,9 @@ export interface Excused {
   readonly due: readonly ControlRequest[];
 }
 
-export function excuseKnownBugs(whole: RunRecord, policy: Policy): Excused {
-  // A quarantine entry keeps its breadth: its signature alone suffices.
-  const quarantined = whole.problems
-    .filter(each => each.kind === 'violation')
-    .filter(({ signature }) => waivedSignatures(policy).includes(signature));
-  const record = { ...whole, problems: whole.problems.filter(problem => !quarantined.some(each => each === problem)) };
+export function excuseKnownBugs(record: RunRecord, policy: Policy): Excused {
   const { controls = [] } = record;
-  const matches = matchesIn(record, policy.bugs ?? []);
+  const matches = matchesIn(record, policy);
   const marked = record.problems.map(problem => {
     const own = matches.filter(({ violation }) => violation === problem);
     const bug = markOf(closest(own, policy), record, policy);
@@ -43,7 +37,8 @@ export function excuseKnownBugs(whole: RunRecord, policy: Policy): Excused {
   const known = marked.filter(isKnown);
   const due = dueControls(record, policy);
   const isTestedElsewhere = controls.some(({ request }) => 'without' in request);
-  const lasting = known.filter(({ isSurvived }) => !isSurvived);
+  // A quarantine entry excuses nothing but its signature.
+  const lasting = known.filter(({ isSurvived, bug }) => !isSurvived && bug.name);
   const others = marked.filter(problem => !isKnown(problem) && !isAftermath(problem, lasting, isTestedElsewhere));
   const explained = others.map(problem =>
     problem.kind === 'untested' && lasting.some(({ id }) => id === nodeDied.name)
@@ -51,11 +46,7 @@ export function excuseKnownBugs(whole: RunRecord, policy: Policy): Excused {
       : problem,
   );
   const missing = due.map((request): Control => ({ request, got: 'not run', title: 'it did not run', found: [] }));
-  return {
-    problems: [...explained, ...[...controls, ...missing].flatMap(problemOf)],
-    known: [...quarantined, ...known],
-    due,
-  };
+  return { problems: [...explained, ...[...controls, ...missing].flatMap(problemOf)], known, due };
 }
 
 function isKnown(problem: Problem): problem is ViolationProblem & { readonly bug: BugMark } {
@@ -80,15 +71,13 @@ function closest(matches: readonly Match[], { replayOf }: Policy): readonly Matc
 /** `matches` are those of one violation. */
 function markOf(matches: readonly Match[], record: RunRecord, policy: Policy): BugMark | undefined {
   const { controls = [], observations } = record;
-  const active = activeBugs(policy);
-  const open = matches.filter(({ bug }) => active.includes(bug));
+  const open = matches.filter(({ bug }) => isActive(bug, policy));
   const first = open.find(({ bug }) => bug.name === policy.replayOf) ?? open[0] ?? matches[0];
   if (!first) return undefined;
-  const { name, status, expires } = first.bug;
-  if (open.length === 0)
-    return status === 'fixed'
-      ? { name, state: 'returned', sentence: `the fixed bug ${name} has returned` }
-      : { name, state: 'expired', sentence: `the known bug ${name} was accepted only until ${expires}` };
+  const { name, status, signature } = first.bug;
+  const file = signature === undefined && { name };
+  if (status === 'fixed') return { name, state: 'returned', sentence: `the fixed bug ${name} has returned` };
+  if (open.length === 0) return { ...file, state: 'expired', sentence: bugInWords(first.bug, true) };
   const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match) ?? []));
   if (objection) return objection;
   const isOutranked = ({ cause }: Match): boolean =>
@@ -102,7 +91,7 @@ function markOf(matches: readonly Match[], record: RunRecord, policy: Policy): B
     const sentence = `this is much worse than the known bug ${name}: its extent is ${first.violation.extent}, and that bug's was at most ${largestExtent(first.cause)}`;
     return { name, state: 'worse', sentence };
   }
-  return { name, state: 'known', sentence: knownInWords(first.bug) };
+  return { ...file, state: 'known', sentence: bugInWords(first.bug) };
 }
 
 function objectionOf({ request, found, path, served }: Control, match: Match): BugMark | undefined {
@@ -117,12 +106,6 @@ function objectionOf({ request, found, path, served }: Control, match: Match): B
   if (!isSame(request, ownPlanOf(match)) || !again || !isMuchWorse(cause, { symptom, ...violation })) return undefined;
   const sentence = `the known bug ${name} has become much worse: the extent of ${symptom} is ${violation.extent} here and ${again.extent} in its own plan, but was at most ${cause.extent?.[symptom] ?? 0}`;
   return { name, state: 'worse', sentence };
-}
-
-function knownInWords({ name, title, reason, owner, issue, expires }: KnownBug): string {
-  return [`known bug ${name}: ${title}`, reason, owner, issue, expires && `until ${expires}`]
-    .filter(Boolean)
-    .join('; ');
 }
 
 /** Whether the problem follows from the known violations. */

@@ -18,8 +18,8 @@ import {
 import type { Policy } from '../policy.ts';
 import type { ControlRequest, RunRecord, ViolationProblem } from '../record.ts';
 import type { TriedFault } from '../scope.ts';
-import { waivedSignatures } from '../quarantine.ts';
 import { nodeDied } from '../../checker/violations.ts';
+import { bugOfEntry } from './older.ts';
 
 export interface Match {
   readonly violation: ViolationProblem;
@@ -30,22 +30,28 @@ export interface Match {
   readonly isEvident: boolean;
 }
 
+function bugsOf({ bugs = [], quarantine }: Policy): readonly KnownBug[] {
+  return [...bugs, ...quarantine.map(bugOfEntry)];
+}
+
 /** Open, and not expired. */
-export function activeBugs({ bugs = [], date }: Pick<Policy, 'bugs' | 'date'>): readonly KnownBug[] {
-  return bugs.filter(({ status, expires = date }) => status === 'open' && expires >= date);
+export function isActive({ status, expires }: KnownBug, { date }: Policy): boolean {
+  return status === 'open' && (expires ?? date) >= date;
+}
+
+function activeCauses(policy: Policy): readonly Cause[] {
+  return bugsOf(policy).flatMap(bug => (isActive(bug, policy) ? bug.causes : []));
 }
 
 /** The signatures behind which the checkers must look for further violations. */
 export function excusedSignatures(policy: Policy, workload: string): readonly string[] {
-  const symptoms = activeBugs(policy).flatMap(({ causes }) => causes.flatMap(symptomsOf));
-  const ofBugs = [...new Set(symptoms)].map(symptom => (symptom.includes(':') ? symptom : `${symptom}:${workload}`));
-  return [...waivedSignatures(policy), ...ofBugs];
+  const symptoms = new Set(activeCauses(policy).flatMap(symptomsOf));
+  return Array.from(symptoms, symptom => (symptom.includes(':') ? symptom : `${symptom}:${workload}`));
 }
 
 /** No control can avoid a crash that needs no fault, so its node is restarted and the run goes on. */
 export function isUnavoidableCrash(policy: Policy, seen: Fingerprint | undefined): boolean {
-  const causes = activeBugs(policy).flatMap(bug => bug.causes);
-  return causes.some(
+  return activeCauses(policy).some(
     cause => cause.trigger.length === 0 && looksLike(cause, { symptom: nodeDied.name, fingerprint: seen }),
   );
 }
@@ -59,19 +65,23 @@ export function faultsBefore({ scope }: RunRecord, violation: ViolationProblem):
 }
 
 /** Causes that list the symptom come before those of which it is only a consequence. */
-export function matchesIn(record: RunRecord, bugs: readonly KnownBug[]): readonly Match[] {
+export function matchesIn(record: RunRecord, policy: Policy): readonly Match[] {
   const violations = record.problems.filter(problem => problem.kind === 'violation');
   const isListed = ({ cause, symptom }: Match): number => Number(cause.symptoms.includes(symptom));
   const shown = violations.map(each => symptomIn(record, each).symptom);
   const isEvident = ({ symptoms }: Cause): boolean => symptoms.some(each => shown.includes(each));
   return violations.flatMap(violation => {
     const seen = symptomIn(record, violation);
-    return bugs
+    const bugs = bugsOf(policy).filter(({ signature = violation.signature }) => signature === violation.signature);
+    // A bug file must not narrow what a quarantine entry excuses.
+    const broad = bugs.filter(bug => bug.signature && isActive(bug, policy));
+    const fits = (cause: Cause): boolean =>
+      looksLike(cause, seen) && isTriggeredBy(cause, faultsBefore(record, violation));
+    return (broad.length > 0 ? broad : bugs)
       .flatMap(bug =>
         bug.causes.map(cause => ({ violation, symptom: seen.symptom, bug, cause, isEvident: isEvident(cause) })),
       )
-      .filter(({ cause }) => looksLike(cause, seen) && isTriggeredBy(cause, faultsBefore(record, violation)))
-      .filter(match => !isOnlyLag(match))
+      .filter(match => match.bug.signature !== undefined || (fits(match.cause) && !isOnlyLag(match)))
       .toSorted((one, other) => isListed(other) - isListed(one));
   });
 }
@@ -83,7 +93,7 @@ function isOnlyLag({ symptom, cause, isEvident }: Match): boolean {
 
 export function controlsFor(record: RunRecord, policy: Policy): readonly ControlRequest[] {
   if (policy.skipsControls) return [];
-  const matches = matchesIn(record, activeBugs(policy));
+  const matches = matchesIn(record, policy).filter(({ bug }) => isActive(bug, policy));
   const triggers = matches.filter(each => needsControl(each, policy)).map(({ cause }) => cause.trigger);
   // Each part of a trigger is removed in turn, so that the other parts are still tested.
   const turns = Math.max(0, ...triggers.map(({ length }) => length));
