@@ -8,7 +8,7 @@ import type { ReplayedBug } from '../diagnosis/known-bug.ts';
 import { signaturesOf } from '../diagnosis/signature.ts';
 import { cleanRunsNeeded, failuresToBeWorse } from '../verdict/fixed.ts';
 import type { SuiteProblem } from '../verdict/suite.ts';
-import type { Execution, Sighting } from './execution.ts';
+import { type Execution, knownBugOf, type Sighting } from './execution.ts';
 import { entriesOfType, type EntryOf, type Journal } from './schema.ts';
 import { present } from '../base/assert.ts';
 import { groupBy } from '../base/group-by.ts';
@@ -152,5 +152,20 @@ export function frequentBugs(journals: readonly Journal[]): readonly SuiteProble
       title: 'A known bug has become much more frequent',
       reason: `every replay showed it, but its file says ${rate.failed} of ${rate.runs}`,
       exit: exitCode.fail,
+    }));
+}
+
+/** A crash state loses many calls, so a new bug may cause its failure although a known call is among them. */
+export function unexaminedStates(journal: Journal): readonly SuiteProblem[] {
+  if (journal.header.command !== 'audit') return [];
+  const examined = new Set(entriesOfType(journal, 'examined').map(({ path }) => path));
+  return entriesOfType(journal, 'run')
+    .filter(({ role, crashState }) => role === 'episode' && crashState && !crashState.isControl)
+    .filter(({ path, violations }) => violations.some(knownBugOf) && !examined.has(path ?? ''))
+    .map(({ result, path }) => ({
+      name: result.name,
+      title: 'A known bug may hide a new one',
+      reason: `the crash state of ${path} was not shrunk to the lost call that it needs; increase --for`,
+      exit: exitCode.unknown,
     }));
 }

@@ -16,7 +16,7 @@ import { settleObligations } from './obligations/obligations.ts';
 import { gapsInWords, problemOf } from './obligations/words.ts';
 import { entriesOfType, type Journal } from './schema.ts';
 import { type Standing, standingsOf } from './standing.ts';
-import { frequentBugs } from './bugs.ts';
+import { frequentBugs, unexaminedStates } from './bugs.ts';
 
 export interface JobDecision extends SuiteDecision<Standing<PlacedExecution>> {
   readonly standings: readonly Standing<PlacedExecution>[];
@@ -42,6 +42,7 @@ export function decideJob(journals: readonly Journal[]): JobDecision {
     ...shown.map(problemOf),
     ...deadClusters(standings),
     ...frequentBugs(journals),
+    ...(interrupted || isIncomplete || standings.some(isFailure) ? [] : journals.flatMap(unexaminedStates)),
     ...journals.flatMap(unreadableParts),
   ];
   const ending = { interrupted, isIncomplete, problems };

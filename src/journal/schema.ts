@@ -83,6 +83,8 @@ const entries = {
     /** The kinds without which replays passed. Missing before format 4. */
     confirmed: z.array(text).optional(),
   }),
+  /** Shrinking has shown whether this crash state needs the lost calls of the bug that excused it. */
+  examined: z.object({ type: z.literal('examined'), ...stamp, path: text }),
   /** Made on reading, of an `audit-*.json`. Before format 3, that was all that an audit left besides its runs. */
   record: z.object({ type: z.literal('record'), ...stamp, record: auditRecordSchema }),
   /** Made on reading, of a journal or a shard's record that cannot be read. */

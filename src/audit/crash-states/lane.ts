@@ -49,6 +49,8 @@ export class Lane implements AsyncDisposable {
   private readonly postponed: (() => Promise<void>)[] = [];
   private sincePostponed = 0;
   private errors = 0;
+  /** Whether a state is being shrunk that a known bug has excused. The audit cannot pass without that. */
+  private isOwed = false;
   /** Whether the recorded history has a violation of its own, which would show in every later state. */
   private isSpoilt = false;
 
@@ -81,11 +83,12 @@ export class Lane implements AsyncDisposable {
   private async tryStates(recording: CrashRecording, hasEnough: HasEnough): Promise<void> {
     const { search } = this;
     const random = Random.fromSeed(this.planned.plan.seed).fork('states');
-    const isKnown = ({ state }: Candidate): boolean => {
-      // A state about one change loses the later ones too, but may show a bug of its own.
-      const lost = lostCalls(recording, state).slice(0, state.change === undefined ? Infinity : 1);
+    const losesKnown = ({ state }: Candidate, most = Infinity): boolean => {
+      const lost = lostCalls(recording, state).slice(0, most);
       return this.known.some(labels => labels.every(label => lost.includes(label)));
     };
+    // A state about one change loses the later ones too, but may show a bug of its own.
+    const isKnown = (each: Candidate): boolean => losesKnown(each, each.state.change === undefined ? Infinity : 1);
     const chooser = new Chooser(recording, random, {
       tries: search.tries,
       isOwn: group => search.isOwn(group),
@@ -94,7 +97,8 @@ export class Lane implements AsyncDisposable {
     let counted = 0;
     for (let tries = 0; !hasEnough(tries, recording) && this.errors < mostErrors && !this.isSpoilt; tries++) {
       const candidate = chooser.next();
-      const outcome = candidate && search.mayTry() ? await this.tryCandidate(recording, candidate) : null;
+      const fits = candidate && (search.hasTimeToExamine || !losesKnown(candidate));
+      const outcome = fits && search.mayTry() ? await this.tryCandidate(recording, candidate) : null;
       search.count({ known: chooser.known - counted, tried: outcome && hasResult(outcome) ? 1 : 0 });
       counted = chooser.known;
       if (!outcome) return;
@@ -116,7 +120,7 @@ export class Lane implements AsyncDisposable {
     const isOfState = outcome.record?.observations?.crashState !== undefined;
     this.isSpoilt = outcome.blocking.length > 0 && !isOfState;
     if (!hasViolation || !isOfState) this.search.report(outcome);
-    else if (outcome.seconds < slowSeconds) await this.investigate(recording, candidate, outcome);
+    else if (outcome.seconds < slowSeconds || isExcused(outcome)) await this.investigate(recording, candidate, outcome);
     else this.postponed.push(() => this.investigate(recording, candidate, outcome));
     if (this.postponed.length > 0 && ++this.sincePostponed > statesBeforeShrinking) await this.catchUp();
     if (recordsRecovery) await this.tryRecovery(outcome.isClean ? trial.recovery : undefined);
@@ -144,17 +148,28 @@ export class Lane implements AsyncDisposable {
       isClaimed(first) ? subjects : state.model,
       first.blocking.length > 0,
     ]);
-    const isNew = !search.investigated.has(key);
+    const beganMs = search.journal.spentMs() - 1000 * first.seconds;
+    this.isOwed = isExcused(first);
+    const isNew = this.isOwed || !search.investigated.has(key);
     search.investigated.add(key);
     try {
       const small = isNew ? await this.shrink(recording, state, first) : null;
       const outcome = small === state ? first : small && (await this.tryState({ recording, state: small }));
       if (outcome && worstOf(outcome) !== undefined) this.noteMildest(outcome);
       if (outcome && outcome !== first) search.report(outcome);
+      if (this.isOwed && (!small || (outcome && worstOf(outcome) !== undefined))) this.noteExamined([first, outcome]);
     } catch (error) {
       if (!(error instanceof NoResult)) throw error;
     }
+    if (this.isOwed) search.excusedMs = Math.max(search.excusedMs, search.journal.spentMs() - beganMs);
+    this.isOwed = false;
     search.report(first);
+  }
+
+  private noteExamined(outcomes: readonly (CaseOutcome | null)[]): void {
+    const { journal } = this.search;
+    for (const each of new Set(outcomes))
+      if (each?.directory) journal.append({ type: 'examined', path: journal.pathOf(each.directory) });
   }
 
   /** Null if the syncs that are known to be missing explain the failure. */
@@ -207,7 +222,7 @@ export class Lane implements AsyncDisposable {
   }
 
   private async execute(planned: PlannedRun, crashTrial: CrashTrial, role?: 'shrink'): Promise<CaseOutcome | null> {
-    const outcome = await this.search.run({ ...planned, crashTrial }, role ?? 'episode');
+    const outcome = await this.search.run({ ...planned, crashTrial }, role ?? 'episode', this.isOwed);
     this.errors = outcome?.error ? this.errors + 1 : 0;
     if (outcome?.error) await this.cluster[Symbol.asyncDispose]();
     return outcome;
@@ -221,6 +236,10 @@ function hasResult(outcome: CaseOutcome): boolean {
 /** The signature of the most severe violation, claimed or not. */
 function worstOf({ blocking, waived, observed }: CaseOutcome): string | undefined {
   return [...blocking, ...waived, ...observed][0]?.signature;
+}
+
+function isExcused({ blocking, waived }: CaseOutcome): boolean {
+  return blocking.length === 0 && waived.some(({ bug }) => bug?.name);
 }
 
 function isClaimed({ blocking, waived }: CaseOutcome): boolean {

@@ -41,6 +41,8 @@ export class Search implements Disposable {
   readonly unsynced = new Set<string>();
   readonly counts: { known: number; tried: number };
   recordingsUnderWay = 0;
+  /** The longest time that a state took which a known bug excused, with its shrinking. */
+  excusedMs = 0;
   /** Once it is aborted, no run starts. */
   readonly timeIsUp: AbortSignal;
   private readonly name: string;
@@ -100,6 +102,10 @@ export class Search implements Disposable {
     return this.beganAt === null ? 0 : (this.clock.now() - this.beganAt) / nanosPerMs;
   }
 
+  get hasTimeToExamine(): boolean {
+    return this.options.leftMs() >= Math.max(this.excusedMs, 2 * (this.quickestStateMs ?? 0), stopAfterMs);
+  }
+
   get leftMs(): number {
     return Math.min(this.options.leftMs(), this.options.budgetMs - this.usedMs);
   }
@@ -126,9 +132,10 @@ export class Search implements Disposable {
     return count === 1 || Random.fromSeed(group).integer(1, count) === index;
   }
 
-  /** Null if no time was left for it. */
-  async run(planned: PlannedRun, role: 'episode' | 'shrink'): Promise<CaseOutcome | null> {
-    const { name, timeIsUp } = this;
+  /** Null if no time was left for it. One that `isOwed` may take the time of the episodes, and the audit's overtime. */
+  async run(planned: PlannedRun, role: 'episode' | 'shrink', isOwed = false): Promise<CaseOutcome | null> {
+    const { name } = this;
+    const timeIsUp = isOwed ? this.overdue.signal : this.timeIsUp;
     const records = !planned.crashTrial?.recording;
     // A state under way is finished, but a recording would come too late.
     const discard = records ? timeIsUp : this.overdue.signal;
