@@ -35,7 +35,8 @@ interface ControlOptions {
   readonly onProgress: ((sentence: string) => void) | undefined;
 }
 
-const shortestMs = 100;
+/** Of the operations of a control that met a known crash. */
+const lighterShares = [1 / 2, 1 / 4, 1 / 8, 1 / 16];
 
 export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress }: ControlOptions): BugControl {
   const begun = new Map<string, Promise<Attempts>>();
@@ -62,21 +63,24 @@ export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress 
     );
     const whole = hasResult ? first : await attempt(control);
     const omitsKills = 'without' in request && request.without.includes(kill.name);
-    return (omitsKills && mayBlameRestart(whole) && (await failureBeforeRestart(control))) || whole;
+    // Otherwise it has had a control of its own for that.
+    return omitsKills && control.skipsControls && mayBlameRestart(whole, planned)
+      ? await withoutRestart(control, whole)
+      : whole;
   }
 
-  /** A known crash brings the omitted kill back. Ever shorter runs look for a violation before the first such crash. */
-  async function failureBeforeRestart(control: PlannedRun): Promise<Attempts | null> {
-    for (let ms = control.plan.timeLimitMs / 3; ms >= shortestMs; ms /= 3) {
-      const timeLimitMs = Math.round(ms);
-      const cut = cutTo(control.plan, timeLimitMs);
-      // If not even one fault fits, it has none.
-      const plan = cut.timeLimitMs > timeLimitMs ? { ...cut, schedule: [], timeLimitMs } : cut;
-      const shorter = await attempt({ ...control, skipsControls: true, plan });
-      if (shorter.some(({ blocking }) => blocking.length > 0)) return shorter;
-      if (!shorter.some(({ waived }) => waived.some(({ isSurvived }) => isSurvived))) break;
+  /** A known crash brings the omitted kill back. Ever lighter runs, with each of the other fault kinds, try to end before that crash. */
+  async function withoutRestart(control: PlannedRun, whole: Attempts): Promise<Attempts> {
+    const { timeLimitMs, rate } = control.plan;
+    const usualRate = rate || (1000 * (whole[0]?.record?.observations?.operations ?? 0)) / timeLimitMs;
+    for (const share of lighterShares) {
+      const cut = cutTo(control.plan, share * timeLimitMs);
+      const plan = { ...cut, rate: Math.ceil((share * usualRate * timeLimitMs) / cut.timeLimitMs) };
+      const lighter = await attempt({ ...control, plan });
+      if (!mayBlameRestart(lighter, planned)) return lighter;
     }
-    return null;
+    const title = 'a known crash always restarted a node, which counts as a kill';
+    return whole.map(each => ({ ...each, got: 'unknown', verdict: { ...each.verdict, title } }));
   }
 
   return async (request, controlled) => {
@@ -90,11 +94,14 @@ export function bugControl(planned: PlannedRun, { attempt, isNested, onProgress 
   };
 }
 
-/** Whether nothing new was found, but a violation was excused in a run that went on after a known crash. */
-function mayBlameRestart(attempts: Attempts): boolean {
+/** Whether nothing new was found, but a bug that needs a kill excused a violation in a run that went on after a known crash. */
+function mayBlameRestart(attempts: Attempts, { known, savedBugs = [] }: PlannedRun): boolean {
   const waived = attempts.flatMap(each => each.waived);
-  const isMixed = waived.some(({ isSurvived }) => isSurvived) && waived.some(({ isSurvived }) => !isSurvived);
-  return isMixed && !attempts.some(({ got }) => isFailure(got));
+  const isBlamed = [...(known?.bugs ?? []), ...savedBugs]
+    .filter(({ causes }) => causes.some(({ trigger }) => trigger.includes(kill.name)))
+    .some(({ name }) => waived.some(({ bug, isSurvived }) => bug?.name === name && !isSurvived));
+  const isOver = attempts.some(({ got, end }) => isFailure(got) || end === 'interrupted');
+  return isBlamed && waived.some(({ isSurvived }) => isSurvived) && !isOver;
 }
 
 /** Whether the store was there before the run. It gets only the faults that the user chose for it. */
