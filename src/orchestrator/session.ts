@@ -19,6 +19,7 @@ import type { RunOptions } from '../run/run-options.ts';
 import { run } from '../run/run.ts';
 import { causeOfEnd, createRunDirectory, type RunDirectory } from '../run/run-directory.ts';
 import { isWrongResponse } from '../run/self-test/mistake.ts';
+import { kindsIn } from './bugs/faults.ts';
 import type { CrashControl } from './crash-control.ts';
 import { EvidenceKeeper } from './evidence/evidence.ts';
 import { type DecidedRun, judgeRun } from './judge-run.ts';
@@ -29,7 +30,7 @@ import { asError, interruption, type Recorded, supervise } from './supervision.t
 import { writeReport } from './write-report.ts';
 import { decideWithoutHistory, type JudgedRun, writePolicy } from './write-verdict.ts';
 import type { BugControl } from './bugs/controls.ts';
-import { isUnavoidableCrash } from '../verdict/bugs/matches.ts';
+import { excusedDivergence, isUnavoidableCrash } from '../verdict/bugs/matches.ts';
 
 export interface SessionOptions {
   /** The output directory, in which each run gets a subdirectory. @default '.ordeal' */
@@ -136,9 +137,12 @@ export async function attemptRun(planned: PlannedRun, options: AttemptOptions): 
       directory,
     });
     const survives: RunOptions['survives'] = fingerprint => isUnavoidableCrash(policy, fingerprint);
+    const excusedSplits = planned.isPatient ? 0 : excusedDivergence(policy, kindsIn(planned.plan));
     const onOpened: RunOptions['onOpened'] = open => evidence.retain(open);
     const workMeter = planned.isExploratory ? new WorkMeter() : undefined;
-    recorded = await supervision.recorded(run({ ...supervision.options, survives, onOpened, workMeter }));
+    recorded = await supervision.recorded(
+      run({ ...supervision.options, survives, excusedSplits, onOpened, workMeter }),
+    );
     evidence.endRecording();
     await options.beforeCheck?.();
     options.onProgress?.('checking the history');

@@ -19,6 +19,8 @@ export interface DeadlineOptions {
   readonly stableRounds?: number;
   /** Returns evidence that the host is overloaded, or null. Replicas that differ then get more time. */
   readonly starvation?: () => string | null;
+  /** A known bug excuses replicas that differ in so many keys, so they get no time beyond the deadline. @default 0 */
+  readonly excusedSplits?: number;
   /** Once it is aborted, the first agreement is enough. */
   readonly wrapUp?: AbortSignal | undefined;
 }
@@ -90,7 +92,11 @@ export class ConvergenceDeadline {
   }
 
   private endOfPatience(): FinalReadsEnd | null {
-    const { plan, starvation } = this.options;
+    const { plan, starvation, excusedSplits = 0 } = this.options;
+    if (this.isOverdue && this.stall.isSplit && this.missing === 0 && !plan.isEventual) {
+      const splits = [...this.answers.subjects.values()].filter(({ isSplit }) => isSplit);
+      if (splits.length <= excusedSplits) return 'gave-up';
+    }
     if (this.isOverdue) this.isStarved ||= Boolean(starvation?.());
     // Other stores have lost a write if all their replicas lack it.
     const mayBeLate = this.missing > 0 || this.stall.isSplit || plan.isEventual;

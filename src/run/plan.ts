@@ -188,6 +188,8 @@ export interface PlannedRun {
   readonly replayOf?: string;
   /** See `Policy`. */
   readonly skipsControls?: boolean;
+  /** Whether it gathers evidence for a fix, so that replicas get their whole time to converge despite a known bug. */
+  readonly isPatient?: boolean;
   /** The settings that an audit chose. */
   readonly tuning?: Readonly<Record<string, string>>;
   /** Files that list findings which do not fail the run. */

@@ -12,6 +12,8 @@ import type { Fingerprint } from '../base/fingerprint.ts';
 export interface RunOptions extends Omit<PlannedRun, 'checkers'> {
   /** Whether the run goes on after this crash, with its node restarted. @default it ends */
   readonly survives?: (crash: Fingerprint) => boolean;
+  /** See `DeadlineOptions`. */
+  readonly excusedSplits?: number;
   readonly directory: RunDirectory;
   readonly clock: Clock;
   /** For a history that begins with a copy of another: the wall time at its zero. @default now */

@@ -2,6 +2,8 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { type KnownBug, symptomsOf } from '../../src/diagnosis/known-bug.ts';
 import { stateOf, statesOf } from '../../src/journal/bugs.ts';
+import { ConvergenceDeadline } from '../../src/run/convergence-deadline.ts';
+import { excusedDivergence } from '../../src/verdict/bugs/matches.ts';
 import { defaultPolicy } from '../../src/verdict/policy.ts';
 import type { RunRecord } from '../../src/verdict/record.ts';
 import { decideRun } from '../../src/verdict/run.ts';
@@ -243,4 +245,22 @@ test('a cause that was measured under another load does not lift the limit of th
   const cause = { trigger: [], symptoms: ['stale-read'], extent: { 'stale-read': 10 } };
   const policy = policyOf({}, { causes: [cause, { ...cause, hasOtherLoad: true }] });
   expect(decide(recordOf('stale-read', { extent: 99 }), policy).got).toBe('fail');
+});
+
+test.each([
+  [{}, 10],
+  [{ keys: 6 }, 60],
+  [{ faults: ['pause'] }, 60],
+  [{ status: 'fixed' }, 60],
+  [{ missing: 1 }, 60],
+  [{ isEventual: true }, 60],
+])('with a known divergence and %j, replicas are watched for %i s', (given, seconds) => {
+  const { keys = 5, faults = kinds, status = 'open', missing = 0, isEventual } = given;
+  const policy = policyOf({ symptoms: ['not-converged'], extent: { 'not-converged': 1 } }, { status });
+  const plan = { convergenceDeadlineMs: 10_000, lateDeadlineMs: 60_000, isEventual };
+  const subjects = new Map(Array.from({ length: keys }, (_, key) => [key, { isSplit: true, said: new Map() }]));
+  const deadline = new ConvergenceDeadline({ plan, excusedSplits: excusedDivergence(policy, faults) }, { subjects });
+  let waited = 0;
+  while (!deadline.after({ time: waited * 1e9, durationMs: 1_000, slowestMs: 1, missing, isAgreed: false })) waited++;
+  expect(waited).toBe(seconds);
 });

@@ -9,6 +9,7 @@ import { signalAfter, systemClock } from '../../base/time.ts';
 import { guaranteeOf } from '../../checker/violations.ts';
 import { loadBugs } from '../../config/bugs/read-bug.ts';
 import type { RunFile } from '../../config/run-file.ts';
+import { isTriggeredBy, looksLike, withoutWorkload } from '../../diagnosis/known-bug.ts';
 import { listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
 import { entriesOfType, type Journal } from '../../journal/schema.ts';
 import { isExistingStore } from '../../orchestrator/bugs/controls.ts';
@@ -27,7 +28,7 @@ import { orRejection, replayOn, type Store, storesOf } from './todays-store.ts';
 import { planId, type Replay } from './evidence.ts';
 import { isFailure } from '../../verdict/verdict.ts';
 import { crashKey } from '../../base/fingerprint.ts';
-import { knownBugOf } from '../../journal/execution.ts';
+import { knownBugOf, type Sighting } from '../../journal/execution.ts';
 
 /** `mayInject` says which fault kinds a store may get that ordeal has not started. */
 export async function replaysOf(file: RunFile, mayInject: (kind: string) => boolean): Promise<readonly Replay[]> {
@@ -58,11 +59,17 @@ export interface ReplayBudget {
   readonly isGate: boolean;
 }
 
-/** As long as the gate's own runs took, less what their controls took beyond half of that. */
-export function gateBudget(journal: JournalWriter): ReplayBudget {
-  const controls = entriesOfType(journal, 'run').filter(({ role, alongside }) => role === 'control' && !alongside);
+/** As long as the gate's own runs would take without known bugs, less what those have added beyond half of that. */
+export function gateBudget(journal: JournalWriter, replays: readonly Replay[]): ReplayBudget {
+  const runs = entriesOfType(journal, 'run').filter(({ alongside }) => !alongside);
+  const addedMs = runs.map(({ role, result, violations }) => {
+    if (role === 'control') return 1000 * result.seconds;
+    const waited = violations.find(({ guarantee }) => guarantee === 'convergence');
+    const planned = waited && replays.find(({ bug }) => bug.name === knownBugOf(waited))?.planned;
+    return typeof planned === 'object' ? planned.plan.convergenceDeadlineMs : 0;
+  });
   const spentMs = journal.spentMs();
-  const ownMs = spentMs - 1000 * sum(controls.map(({ result }) => result.seconds));
+  const ownMs = spentMs - sum(addedMs);
   return { ms: Math.min(ownMs, 2.5 * ownMs - spentMs), isGate: true };
 }
 
@@ -81,7 +88,8 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
   using overtime = signalAfter(systemClock(), Math.max(1, budget.ms) * (1 + overtimeShare));
   await using shown = shownPool({ ...context, bail: false, status: () => ['replaying the plans of known bugs'] });
   context.onShown(shown.notice);
-  const plans = runnable.map((each): SavedPlan => {
+  const plans = runnable.map((replay): SavedPlan => {
+    const each = { ...replay, planned: { ...replay.planned, isPatient: !budget.isGate } };
     const { plan } = each.planned;
     if (budget.isGate && isOwed(each, journal))
       return { due: turns => 1 - turns, caseOf: () => caseOf(each, Infinity) };
@@ -112,17 +120,19 @@ function isOwed({ bug, cause }: Replay, journal: Journal): boolean {
   const isSeen = entriesOfType(journal, 'run').some(({ violations }) =>
     violations.some(each => knownBugOf(each) === bug.name),
   );
-  return isSeen && crashKey(cause.fingerprint) === '' && !bug.causes.some(each => isCompared(bug, each, journal));
+  return (
+    isSeen &&
+    crashKey(cause.fingerprint) === '' &&
+    bug.causes.every(each => comparedIn(journal, bug, each).length === 0)
+  );
 }
 
-function isCompared({ name }: BugRecord, { plan }: MeasuredCause, journal: Journal): boolean {
-  return entriesOfType(journal, 'run').some(
-    ({ role, result, nodes, violations }) =>
-      (role === 'case' || role === 'control') &&
-      result.workload === plan.workload &&
-      nodes === plan.nodes &&
-      violations.some(({ bug }) => bug === name),
-  );
+/** The sightings of the bug under the load of this cause. */
+function comparedIn(journal: Journal, { name }: BugRecord, { plan }: MeasuredCause): readonly Sighting[] {
+  return entriesOfType(journal, 'run')
+    .filter(({ role }) => role === 'case' || role === 'control')
+    .filter(({ result, nodes }) => result.workload === plan.workload && nodes === plan.nodes)
+    .flatMap(({ violations }) => violations.filter(({ bug }) => bug === name));
 }
 
 /** Fixed bugs come first. The order within differs between invocations, so that none is always left out. */
@@ -143,7 +153,10 @@ function replaysDue(
   turns: number,
   { isGate, journal }: ReplayBudget & { readonly journal: Journal },
 ): number {
-  if (isGate) return bug.causes.length === 1 && isCompared(bug, cause, journal) ? 0 : 1 - turns;
+  const isOfCause = ({ signature, fingerprint, after = [] }: Sighting): boolean =>
+    isTriggeredBy(cause, after) &&
+    looksLike(cause, { symptom: withoutWorkload(signature, cause.plan.workload), fingerprint });
+  if (isGate) return comparedIn(journal, bug, cause).some(isOfCause) ? 0 : 1 - turns;
   const listed = listedBugs([journal]).find(({ plan }) => plan === planId(cause));
   if (!listed) return 0;
   const { state, seen, replays, clean, needed } = stateOf(listed, runsInOrder([journal]));

@@ -129,7 +129,8 @@ export class Session implements Disposable {
     const leftMs = context.leftMs();
     if (moment === 'before' && leftMs !== undefined)
       await replayBugs(replays, { ms: replayShare * leftMs, isGate: false }, context);
-    if (moment === 'after' && leftMs === undefined) await replayBugs(replays, gateBudget(context.journal), context);
+    if (moment === 'after' && leftMs === undefined)
+      await replayBugs(replays, gateBudget(context.journal, replays), context);
   }
 
   /** Ends the journal, calls the reporters and prints the result. */

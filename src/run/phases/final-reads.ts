@@ -52,6 +52,8 @@ async function readEveryNode(run: StartedRun, { data, workload, healed }: Inputs
     // A search tries hundreds of crash states.
     plan: crashAimOf(run) ? { stableForMs: 0, ...run.plan } : run.plan,
     mayBeEventual: !run.system.hasNoBacklog && checkers.includes('convergence') && !checkers.includes('linearizable'),
+    // The trigger of the known bug may be among the skipped faults.
+    ...(healed.facts.skipped?.length && { excusedSplits: 0 }),
     keys,
     accounts: workload?.accounts ?? null,
     firstProcess: nextProcess,

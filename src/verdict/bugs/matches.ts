@@ -56,6 +56,14 @@ export function isUnavoidableCrash(policy: Policy, seen: Fingerprint | undefined
   );
 }
 
+/** In how many keys replicas may differ after these fault kinds without looking worse than a known bug. Experiments measure that. */
+export function excusedDivergence(policy: Policy, kinds: readonly string[]): number {
+  const limits = activeCauses(policy)
+    .filter(({ trigger, fingerprint }) => !fingerprint && trigger.every(kind => kinds.includes(kind)))
+    .flatMap(({ symptoms, extent }) => (symptoms.includes('not-converged') && extent?.['not-converged']) || []);
+  return policy.skipsControls ? 0 : Math.max(0, ...limits.map(tolerated));
+}
+
 export function symptomIn({ scope }: RunRecord, { signature, fingerprint }: ViolationProblem): Symptom {
   return { symptom: withoutWorkload(signature, scope?.workload ?? ''), fingerprint };
 }
@@ -124,14 +132,16 @@ interface Damage {
   readonly extent?: number;
 }
 
-/**
- * The cause's own plan must confirm it. The added constant is for small extents, which vary by more than any factor. Under another load,
- * the replay of that plan makes this comparison.
- */
+/** The cause's own plan must confirm it. Under another load, the replay of that plan makes this comparison. */
 export function isMuchWorse(cause: Cause, { symptom, extent = 1 }: Damage, served = 0): boolean {
   // Chance decides what a missed write is called, unless it is provably stale.
   const usual = cause.extent?.[symptom] ?? (cause.extent && symptom === 'stale-read' ? 0 : largestExtent(cause));
-  return !cause.hasOtherLoad && extent > scaleOf(cause, served) * (2 * usual + 3);
+  return !cause.hasOtherLoad && extent > scaleOf(cause, served) * tolerated(usual);
+}
+
+/** The constant is for small extents, which vary by more than any factor. */
+function tolerated(usual: number): number {
+  return 2 * usual + 3;
 }
 
 /** Under another load, the damage must also exceed this share of the operations. */
@@ -142,7 +152,7 @@ export function isFarBeyond({ cause, symptom, violation: { extent = 1 } }: Match
   if (cause.hasOtherLoad && (symptom !== 'lost-write' || extent <= massiveShare * served)) return false;
   const [scale, usual] = [Math.max(scaleOf(cause, served), cause.repeats ?? 1), largestExtent(cause)];
   // No plan can confirm that a small loss has become massive under another load.
-  if (cause.hasOtherLoad && usual < massiveShare * (cause.operations ?? 0)) return extent > scale * (2 * usual + 3);
+  if (cause.hasOtherLoad && usual < massiveShare * (cause.operations ?? 0)) return extent > scale * tolerated(usual);
   return extent > scale * 4 * usual + 10;
 }
 
