@@ -16,6 +16,7 @@ import { readHistory } from '../history/read/read.ts';
 import { judge, type JudgeRequest } from '../check-runner/judge.ts';
 import type { Judgement } from '../check-runner/judging.ts';
 import { exceptionFor, isExcepted } from '../verdict/claims.ts';
+import type { Control } from '../verdict/record.ts';
 import type { RunScope, TriedFault } from '../verdict/scope.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { isTrigger, symptomsOf, withoutWorkload } from '../diagnosis/known-bug.ts';
@@ -70,15 +71,26 @@ export async function earlyViolations(
   return dated;
 }
 
-/** Reports tell the first case of a finding, which must not be one that a later fault explains. */
-export function withEarlyCasesFirst(
+/**
+ * Reports tell the first case of a finding. It must not be one that a later fault explains, or a known bug's trigger without which a
+ * control has failed too.
+ */
+export function withNewCasesFirst(
   { diagnosis, faults }: Judgement,
   dated: ReadonlyMap<string, readonly string[]>,
+  controls: readonly Control[],
 ): Judgement['diagnosis'] {
+  const needless = controls.flatMap(({ request, found }) =>
+    'without' in request && found.length > 0 ? request.without : [],
+  );
   const findings = diagnosis.findings.map((finding): Finding => {
-    const later = faults.filter(({ fault }) => dated.get(finding.signature)?.includes(actualKind(fault)) === false);
-    const early = finding.cases.find(each => !later.some(({ fault }) => fault.id === each.faults[0]));
-    return early ? { ...finding, cases: [early, ...finding.cases.filter(each => each !== early)] } : finding;
+    const excuses = (kind: string): boolean =>
+      needless.includes(kind) || dated.get(finding.signature)?.includes(kind) === false;
+    const isOther = (id?: number): boolean =>
+      !faults.some(({ fault }) => fault.id === id && excuses(actualKind(fault)));
+    const { cases } = finding;
+    const first = cases.find(each => each.faults.every(isOther)) ?? cases.find(each => isOther(each.faults[0]));
+    return first ? { ...finding, cases: [first, ...cases.filter(each => each !== first)] } : finding;
   });
   return { ...diagnosis, findings };
 }

@@ -31,7 +31,7 @@ import { fullDisk, type RunDirectory } from '../run/run-directory.ts';
 import { isCrashToBlame, observedState, withoutFailedControl } from './crash-state-blame.ts';
 import type { FaultWindow } from '../history/history.ts';
 import { functionScope } from './declared-functions.ts';
-import { earlyViolations, withEarlyCasesFirst } from './early-violations.ts';
+import { earlyViolations, withNewCasesFirst } from './early-violations.ts';
 import { observationsOf } from './observations.ts';
 import { scopeOf } from './run-scope.ts';
 import { unlistedAnswers } from './unlisted-answers.ts';
@@ -115,7 +115,7 @@ export async function judgeRun(
     const record = withControls(error ? abortedBy(error, own) : own, controls);
     const decision = decideRun(record, policy);
     const { verdict, blocking, waived } = decision;
-    const dated = withEarlyCasesFirst(judged, faultsBefore);
+    const dated = withNewCasesFirst(judged, faultsBefore, controls);
     const diagnosis = withQuarantine(dated, policy, verdict.cause, [...blocking, ...waived]);
     const judgement = { ...judged, results, diagnosis };
     const errors = error ? [error.message, ...facts.errors] : facts.errors;

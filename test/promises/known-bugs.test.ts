@@ -43,7 +43,8 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
   test('a loss after another fault is a second bug, and merging the two keeps both plans', async () => {
     using project = await withKnown('tail');
     const written = readFileSync(project.path(lossFile), 'utf8');
-    await project.gate(1, 'tail wipe');
+    const { runs } = await project.gate(1, 'tail wipe');
+    for (const { findings } of runs) expect(findings[0].sentences.join(' ')).toMatch(/^(?!.*kill).*pause/);
     expect((await project.accept()).map(({ name }) => name)).toEqual([loss, 'lost-write-after-pause']);
     expect(readFileSync(project.path(lossFile), 'utf8')).toBe(written);
     const second = project.path('ordeal-bugs/lost-write-after-pause.yaml');
