@@ -28,6 +28,7 @@ async function withKnown(bug: string) {
   return project;
 }
 
+// The longest come first, and none waits for an acceptance that is still under way.
 describe.concurrent('known bugs', { timeout: 600_000 }, () => {
   test('a known loss excuses neither another loss nor a far larger one', async () => {
     using project = await withKnown('tail');
@@ -38,6 +39,54 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     expect((await project.gate(1, 'tail all')).bugs).toMatchObject([{ state: 'worse' }]);
     const elsewhere = await project.json(1, 'run --profile gate -w rw-kv');
     expect(elsewhere.bugs).toMatchObject([{ state: 'worse' }]);
+  });
+
+  test('a run goes on after a known crash that needs no fault, whatever name its error has', async () => {
+    using project = await withKnown('crash-often');
+    expect(project.bugs()).toMatchObject([
+      { causes: [{ trigger: [], fingerprint: { message: 'LookupError: no table <*>' } }] },
+    ]);
+    expect((await project.gate(0, 'crash-often')).bugs).toMatchObject([{ state: 'known' }]);
+    const calm = (exit: number, bugs: string) => {
+      project.plant(`crash-often ${bugs}`);
+      return project.json(exit, 'run --fault none --time-limit 3s -w write-once');
+    };
+    await calm(1, 'tail');
+    expect((await project.accept()).map(({ name }) => name)).toEqual(['crash-in-serve', loss]);
+    await calm(0, 'tail');
+    await calm(1, 'tail drop');
+  });
+
+  test('a second crash is a second bug, and the first does not end the test of other faults', async () => {
+    using project = await withKnown('crash-index');
+    await project.gate(0, 'crash-index');
+    const { runs } = await project.gate(1, 'crash-index crash-lease');
+    expect(JSON.stringify(runs)).toContain('lease expired');
+    expect((await project.accept()).map(({ name, causes }) => [name, causes[0]?.trigger])).toEqual([
+      ['crash-in-rebuild-index', ['kill']],
+      ['crash-in-renew-lease', ['pause']],
+    ]);
+    await project.gate(0, 'crash-index crash-lease');
+  });
+
+  test('stale reads after a restart do not excuse stale reads without faults', async () => {
+    using project = new Project();
+    project.edit('ordeal.yaml', 'write-once', 'lin-kv');
+    await project.gate(1, 'warm');
+    expect(await project.accept('.ordeal', 4)).toMatchObject([{ causes: [{ trigger: ['kill'] }] }]);
+    await project.gate(0, 'warm');
+    await project.gate(1, 'warm cache');
+  });
+
+  test('shards and workloads that show one bug give one file, with which the audit passes', async () => {
+    using project = new Project();
+    project.plant('tail');
+    const audit = 'audit -w lin-kv -w rw-kv --fault kill --seed 77 --rate 100';
+    await Promise.all([1, 2].map(i => project.ordeal(1, `${audit} --bail --shard ${i}/2 --out night/${i}`)));
+    expect(await project.accept('night --config ordeal.yaml')).toMatchObject([{ name: loss }]);
+    expect((await project.json(0, `${audit.replace('-w lin-kv ', '')} --episodes 2`)).bugs).toMatchObject([
+      { state: 'known' },
+    ]);
   });
 
   test('a loss after another fault is a second bug, and merging the two keeps both plans', async () => {
@@ -52,29 +101,6 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     rmSync(second);
     project.plant('wipe');
     await project.ordeal(1, `close ${loss}`);
-  });
-
-  test('a rare bug that stays away for a night is not called fixed, and is still known when it shows again', async () => {
-    using project = await withKnown('tail');
-    project.edit(lossFile, /rate: \d+ of \d+/, 'rate: 1 of 10');
-    project.plant('');
-    const { bugs } = await project.json(0, 'run --fault none --time-limit 1s --episodes 1 --for 25s --jobs 1');
-    expect(bugs).toMatchObject([{ state: 'not seen', needed: 44 }]);
-    expect(bugs[0].clean).toBeGreaterThan(0);
-    await project.ordeal(2, `close ${loss} --budget 1s`);
-    expect((await project.gate(0, 'tail')).bugs).toMatchObject([{ state: 'known', clean: 0 }]);
-  });
-
-  test('a second crash is a second bug, and the first does not end the test of other faults', async () => {
-    using project = await withKnown('crash-index');
-    await project.gate(0, 'crash-index');
-    const { runs } = await project.gate(1, 'crash-index crash-lease');
-    expect(JSON.stringify(runs)).toContain('lease expired');
-    expect((await project.accept()).map(({ name, causes }) => [name, causes[0]?.trigger])).toEqual([
-      ['crash-in-rebuild-index', ['kill']],
-      ['crash-in-renew-lease', ['pause']],
-    ]);
-    await project.gate(0, 'crash-index crash-lease');
   });
 
   test('nights gather the evidence for a fix, and a flag that brings the bug back fails the gate', async () => {
@@ -94,61 +120,15 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     await project.ordeal(1, 'report --exit-code');
   });
 
-  test('shards and workloads that show one bug give one file, with which the audit passes', async () => {
-    using project = new Project();
-    project.plant('tail');
-    const audit = 'audit -w lin-kv -w rw-kv --fault kill --seed 77 --rate 100';
-    await Promise.all([1, 2].map(i => project.ordeal(1, `${audit} --bail --shard ${i}/2 --out night/${i}`)));
-    expect(await project.accept('night --config ordeal.yaml')).toMatchObject([{ name: loss }]);
-    expect((await project.json(0, `${audit.replace('-w lin-kv ', '')} --episodes 2`)).bugs).toMatchObject([
-      { state: 'known' },
-    ]);
-  });
-
-  test('stale reads after a restart do not excuse stale reads without faults', async () => {
-    using project = new Project();
-    project.edit('ordeal.yaml', 'write-once', 'lin-kv');
-    await project.gate(1, 'warm');
-    expect(await project.accept('.ordeal', 4)).toMatchObject([{ causes: [{ trigger: ['kill'] }] }]);
-    await project.gate(0, 'warm');
-    await project.gate(1, 'warm cache');
-  });
-
-  test('a run goes on after a known crash that needs no fault, whatever name its error has', async () => {
-    using project = await withKnown('crash-often');
-    expect(project.bugs()).toMatchObject([
-      { causes: [{ trigger: [], fingerprint: { message: 'LookupError: no table <*>' } }] },
-    ]);
-    expect((await project.gate(0, 'crash-often')).bugs).toMatchObject([{ state: 'known' }]);
-    const calm = (exit: number, bugs: string) => {
-      project.plant(`crash-often ${bugs}`);
-      return project.json(exit, 'run --fault none --time-limit 3s -w write-once');
-    };
-    await calm(1, 'tail');
-    expect((await project.accept()).map(({ name }) => name)).toEqual(['crash-in-serve', loss]);
-    await calm(0, 'tail');
-    await calm(1, 'tail drop');
-  });
-
-  test('the crash of a worker that is replaced can be accepted', async () => {
-    using project = new Project();
-    project.edit('ordeal.yaml', 'store.py', 'supervisor.py');
-    await project.gate(1, 'crash-lease');
-    expect(await project.accept()).toMatchObject([{ name: 'crash-in-renew-lease' }]);
-    await project.gate(0, 'crash-lease');
-  });
-
-  test("a released regression plan runs on today's command, and one for another program as saved", async () => {
-    using project = new Project();
-    project.plant('tail');
-    await project.ordeal(1, 'run --profile gate --regressions old');
-    project.edit(`old/${readdirSync(project.path('old'))[0]}`, '"clean": 0', '"clean": 44');
+  test('a rare bug that stays away for a night is not called fixed, and is still known when it shows again', async () => {
+    using project = await withKnown('tail');
+    project.edit(lossFile, /rate: \d+ of \d+/, 'rate: 1 of 10');
     project.plant('');
-    project.edit('ordeal.yaml', 'store.py', 'store.py tail');
-    const calm = 'run --fault none --time-limit 1s --regressions old';
-    expect((await project.ordeal(1, calm)).stdout).toContain('regressed');
-    project.edit('ordeal.yaml', 'store.py tail', 'supervisor.py');
-    expect((await project.ordeal(0, calm)).stderr).toContain('runs as it was saved');
+    const { bugs } = await project.json(0, 'run --fault none --time-limit 1s --episodes 1 --for 25s --jobs 1');
+    expect(bugs).toMatchObject([{ state: 'not seen', needed: 44 }]);
+    expect(bugs[0].clean).toBeGreaterThan(0);
+    await project.ordeal(2, `close ${loss} --budget 1s`);
+    expect((await project.gate(0, 'tail')).bugs).toMatchObject([{ state: 'known', clean: 0 }]);
   });
 
   test('a quarantine entry is converted, and a gate names the bugs for which it has no time', async () => {
@@ -186,5 +166,26 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     const { bugs } = await project.gate(0, '');
     expect(bugs).toHaveLength(20);
     expect(bugs.filter(({ state }) => state === 'not replayed').length).toBeGreaterThan(10);
+  });
+
+  test('the crash of a worker that is replaced can be accepted', async () => {
+    using project = new Project();
+    project.edit('ordeal.yaml', 'store.py', 'supervisor.py');
+    await project.gate(1, 'crash-lease');
+    expect(await project.accept()).toMatchObject([{ name: 'crash-in-renew-lease' }]);
+    await project.gate(0, 'crash-lease');
+  });
+
+  test("a released regression plan runs on today's command, and one for another program as saved", async () => {
+    using project = new Project();
+    project.plant('tail');
+    await project.ordeal(1, 'run --profile gate --regressions old');
+    project.edit(`old/${readdirSync(project.path('old'))[0]}`, '"clean": 0', '"clean": 44');
+    project.plant('');
+    project.edit('ordeal.yaml', 'store.py', 'store.py tail');
+    const calm = 'run --fault none --time-limit 1s --regressions old';
+    expect((await project.ordeal(1, calm)).stdout).toContain('regressed');
+    project.edit('ordeal.yaml', 'store.py tail', 'supervisor.py');
+    expect((await project.ordeal(0, calm)).stderr).toContain('runs as it was saved');
   });
 });
