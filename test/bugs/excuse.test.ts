@@ -264,3 +264,14 @@ test.each([
   while (!deadline.after({ time: waited * 1e9, durationMs: 1_000, slowestMs: 1, missing, isAgreed: false })) waited++;
   expect(waited).toBe(seconds);
 });
+
+test('a known loss explains an invisible probe only after a known crash, and with a clean control', () => {
+  const fingerprint = { frames: ['serve'] };
+  const crashing = policyOf({ trigger: [], symptoms: ['node-died'], fingerprint }, { name: 'b' });
+  const policy = { ...crashing, bugs: [...crashing.bugs, ...policyOf().bugs] };
+  const alone = recordOf('write-not-visible');
+  const crash = recordOf('node-died', { fingerprint, isSurvived: true });
+  const both = { ...alone, problems: [...alone.problems, ...crash.problems] };
+  const decisions = [decide(alone, policy), decide(both, policy), decide(both, policy, { got: 'fail' })];
+  expect(decisions.map(({ got }) => got)).toEqual(['fail', 'pass', 'fail']);
+});

@@ -83,8 +83,12 @@ export function matchesIn(record: RunRecord, policy: Policy): readonly Match[] {
     const bugs = bugsOf(policy).filter(({ signature = violation.signature }) => signature === violation.signature);
     // A bug file must not narrow what a quarantine entry excuses.
     const broad = bugs.filter(bug => bug.signature && isActive(bug, policy));
+    // The restart after a known crash may lose the write that probes liveness. The control without kills tests that.
+    const mayBeLostProbe = seen.symptom === 'write-not-visible' && violations.some(({ isSurvived }) => isSurvived);
+    const losesProbe = (cause: Cause): boolean =>
+      mayBeLostProbe && cause.trigger.includes('kill') && looksLike(cause, { ...seen, symptom: 'lost-write' });
     const fits = (cause: Cause): boolean =>
-      looksLike(cause, seen) && isTriggeredBy(cause, faultsBefore(record, violation));
+      (looksLike(cause, seen) || losesProbe(cause)) && isTriggeredBy(cause, faultsBefore(record, violation));
     return (broad.length > 0 ? broad : bugs)
       .flatMap(bug =>
         bug.causes.map(cause => ({ violation, symptom: seen.symptom, bug, cause, isEvident: isEvident(cause) })),
