@@ -3,10 +3,11 @@
  */
 import { dirname, join } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
+import { looksLike, withoutWorkload } from '../../diagnosis/known-bug.ts';
 import { baselineOf } from '../../report/audit/baseline.ts';
 import { latestAudits } from '../../report/audit/merge.ts';
 import { auditRecordsOf } from '../../report/audit/record.ts';
-import type { Baseline, StoredAudit } from '../../journal/audit-schema.ts';
+import type { Baseline, EarlierFinding, StoredAudit } from '../../journal/audit-schema.ts';
 import { readAudits } from '../../journal/directories/audit-files.ts';
 import { journalFiles, journalsFolder, readJournal } from '../../journal/file.ts';
 import { findRecords } from '../../journal/directories/find-runs.ts';
@@ -27,11 +28,20 @@ export function baselinesFor(subjects: readonly Subject[], flags: Flags): readon
     const before = audits.find(({ name }) => isOnePair || name === subject.name);
     if (!before && flags.baseline !== undefined) warn(`the baseline has no audit of ${subject.name}`);
     if (!before) return null;
-    return baselineOf(before, ({ run, signature }) => {
+    const baseline = baselineOf(before, ({ run, signature }) => {
       const files = outs.map(out => findingPlan(runDirectory(join(out, 'runs', run)), signature));
       return files.flatMap(file => setupIn(file, subject) ?? [])[0] ?? null;
     });
+    return { ...baseline, findings: (baseline.findings ?? []).filter(finding => !isOnFile(finding, subject)) };
   });
+}
+
+/** It has been accepted since, and the bug's plan replaces its own. With a further fault, it may be another bug. */
+function isOnFile({ signature, workload, kinds }: EarlierFinding, { base }: Subject): boolean {
+  const symptom = withoutWorkload(signature, workload);
+  return (base.known?.bugs ?? [])
+    .flatMap(({ status, causes }) => (status === 'open' ? causes : []))
+    .some(cause => looksLike(cause, { symptom }) && cause.trigger.toSorted().join() === kinds.toSorted().join());
 }
 
 function earlierRecords({ baseline, out, shard, seed, resumed }: Flags): readonly StoredAudit[] {
