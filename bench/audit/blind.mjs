@@ -1,8 +1,9 @@
 /**
  * The blind benchmark: time to the first finding, given only a system, its settings, its claims and a budget.
  *
- *     npm run build && node bench/audit/blind.mjs [planted] [rare] [toggles] [pairs] [development] [fixed] [unseen]
- *         [healthy] [CASE...] [--seeds 3] [--ways audit,run] [--seconds BUDGET] [--jobs N] [--out .ordeal/blind] [--table]
+ *     npm run build && node bench/audit/blind.mjs [planted] [rare] [toggles] [pairs] [development] [fixed] [earlier]
+ *         [unseen] [unseen-fixed] [healthy] [CASE...]
+ *         [--seeds 3] [--ways audit,run] [--seconds BUDGET] [--jobs N] [--out .ordeal/blind] [--table]
  *
  * Results are appended to results.jsonl, and measurements that it already has are skipped. --table only prints them.
  * Wall time includes image builds, so build the images first.
@@ -12,7 +13,8 @@
  * - `toggles`: the unsafe half is held to the claims of the safe half. Except on etcd, any violation counts, whatever its cause.
  *   Audits omit `append` without compare-and-set, so they cannot find the loss in the Cassandra toggle that uses it.
  * - `pairs`, `development`, `fixed`: only the published finding.
- * - `unseen`: the published anomaly. Other bugs can show it too, so read the run.
+ * - `earlier`: the published anomaly. Other bugs can show it too, so read the run.
+ * - `unseen`, `unseen-fixed`, after `bench/unseen/build.sh images`: see bench/unseen/README.md.
  * - `healthy`, after `bench/night/images.sh`: none may fail.
  *
  * CPU time includes the nodes, but not the Docker Engine. Wall time includes image builds, so build them first.
@@ -149,7 +151,7 @@ async function measure({ configuration, isCorrect, runFlags = [], findingIn }, {
 function firstFailure(runs, verdicts, counts = ({ verdict }) => verdict === 'fail') {
   for (const name of orElse(() => readdirSync(runs), []).filter(each => !verdicts.has(each))) {
     const verdict = orElse(() => JSON.parse(readFileSync(join(runs, name, 'verdict.json'), 'utf8')), null);
-    if (verdict) verdicts.set(name, verdict);
+    if (verdict) verdicts.set(name, { ...verdict, folder: join(runs, name) });
   }
   return [...verdicts.values()].find(counts);
 }

@@ -7,6 +7,7 @@ import { isNamedBy } from '../../build/verdict/policy.js';
 import { subjectOf } from '../../build/audit/subject.js';
 import { storeOf, toyBugs } from '../../build/system/toy/bugs.js';
 import { allPairs } from '../pairs/pairs.mjs';
+import { unseenCases } from '../unseen/cases.mjs';
 
 const folder = new URL('../../test/toggles/', import.meta.url);
 const redis = { image: 'newest/redis:8.8.0' };
@@ -31,6 +32,7 @@ export async function allCases() {
     ...toyBugs.map(planted),
     ...(await Promise.all(files.map(toggle))),
     ...allPairs().flatMap(pair),
+    ...unseenCases(),
     ...Object.entries(healthy).map(([system, settings]) => ({
       group: 'healthy',
       name: system,
@@ -48,7 +50,7 @@ function pair({ name, group, system, release, fixedRelease, unconfirmed, finding
   const buggy = { group, name, seconds: 1800, configuration: { system, settings: release }, findingIn };
   if (group === 'pairs') return [buggy];
   const audited = { ...buggy, seconds: 600, isAuditOnly: true, isConfirmed: !unconfirmed };
-  if (group === 'unseen' || fixedRelease === undefined) return [audited];
+  if (group === 'earlier' || fixedRelease === undefined) return [audited];
   const configuration = { system, settings: fixedRelease };
   return [audited, { ...audited, group: 'fixed', name: `${name}-fixed`, configuration, isCorrect: true }];
 }

@@ -1,6 +1,6 @@
 # https://github.com/etcd-io/etcd/pull/15069
 # A log whose last record is only partly on disk is not repaired, and the member cannot start.
-x-pair: {group: unseen, unconfirmed: no run filled a log file, message: max entry size limit exceeded}
+x-pair: {group: earlier, unconfirmed: no run filled a log file, message: max entry size limit exceeded}
 system: etcd
 nodes: 1
 workload: lin-kv

@@ -1,6 +1,6 @@
 # https://github.com/nats-io/nats-server/pull/7008
 # After a restart, a write that precedes the first read of an encrypted block is stored as plain text, and corrupts the block.
-x-pair: {group: unseen, unconfirmed: the first write precedes every fault, fault: terminate}
+x-pair: {group: earlier, unconfirmed: the first write precedes every fault, fault: terminate}
 system: nats
 nodes: 1
 workload: g-set

@@ -1,6 +1,6 @@
 # https://github.com/nats-io/nats-server/pull/7697
 # A compaction of the stream drops a block's cache without its lock. A lookup in that block then panics.
-x-pair: {group: unseen, unconfirmed: three runs passed, message: cacheLookup}
+x-pair: {group: earlier, unconfirmed: three runs passed, message: cacheLookup}
 system: nats
 workload: lin-kv
 nemesis: nemesis/slow-lookups.yaml

@@ -3,7 +3,7 @@
  * `buggy` and `fixed`; the anomaly that `buggy` expects is the published finding. Its key `x-pair` may have:
  *
  * - `group: development`, for a bug that audits have missed, and by which changes to the search are measured;
- * - `group: unseen`, for a bug that was chosen after the search was frozen;
+ * - `group: earlier`, for a bug of the blind test that preceded bench/unseen;
  * - `message`, a regular expression for the finding's text, where the anomaly says too little, as for a crash;
  * - `fault`, a kind that the run must have had, where other bugs of that version show the same anomaly;
  * - `crash-state`, the parameters of the crash state to aim at, because no nemesis can have that fault;

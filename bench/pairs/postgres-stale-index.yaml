@@ -1,6 +1,6 @@
 # https://www.postgresql.org/docs/release/13.5/
 # A backend that is loading an index into its cache misses that REINDEX CONCURRENTLY has made it ready, and adds no rows to it.
-x-pair: {group: unseen, unconfirmed: four runs passed}
+x-pair: {group: earlier, unconfirmed: four runs passed}
 system: postgres
 workload: list-append
 rate: 300

@@ -2,7 +2,7 @@
 # The rename of the log's manifest is not synced. If a power loss undoes it, the writes in the new log are lost.
 # bench/pairs/images.sh makes the images.
 x-pair:
-  group: unseen
+  group: earlier
   fault: crash-state
   crash-state:
     model: directory

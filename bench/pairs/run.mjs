@@ -1,7 +1,7 @@
 /**
  * Reproduces published bugs: the buggy version must fail with the published finding, and the fixed one must not show it.
  *
- *     npm run build && node bench/pairs/run.mjs [development] [unseen] [NAME...] [--attempts 5] [--runs 1] [--seed 1] [--out .ordeal/pairs]
+ *     npm run build && node bench/pairs/run.mjs [development] [earlier] [NAME...] [--attempts 5] [--runs 1] [--seed 1] [--out .ordeal/pairs]
  *
  * The buggy version runs `--runs` times, and up to `--attempts` times until it shows the finding. The fixed one then runs as
  * often. A run without a verdict proves no fix and is replaced. Other findings are listed: a fixed version may have later bugs.

@@ -1,6 +1,6 @@
 # https://github.com/apache/zookeeper/pull/2154
 # A follower that loses its leader leaves its log writer running. What that still writes is in the log, but never applied.
-x-pair: {group: unseen, unconfirmed: five runs passed}
+x-pair: {group: earlier, unconfirmed: five runs passed}
 system: zookeeper
 workload: g-set
 concurrency: 30

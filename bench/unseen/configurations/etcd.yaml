@@ -1,0 +1,2 @@
+system: etcd
+settings: {image: 'unseen/etcd:3.4.3'}

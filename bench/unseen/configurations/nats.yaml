@@ -1,0 +1,2 @@
+system: nats
+settings: {image: 'unseen/nats:2.12.9'}
