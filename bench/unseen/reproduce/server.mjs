@@ -55,7 +55,7 @@ export class Server {
   }
 
   async request(method, path, body) {
-    const response = await fetch(this.url + path, { method, body });
+    const response = await fetch(this.url + path, { method, ...(body !== undefined && { body }) });
     const text = await response.text();
     if (!response.ok) throw new Error(`${method} ${path}: ${response.status} ${text.trim()}`);
     return text;
