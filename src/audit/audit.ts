@@ -47,7 +47,7 @@ export interface AuditOptions extends Pick<EpisodesOptions, 'pool' | 'onGivenUp'
   readonly journal: JournalWriter;
   readonly signal: AbortSignal;
   /** See `Ending`. */
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   /** Whether the survey of the store began in time, so that an episode follows it in any case. @default false */
   readonly owesEpisode?: boolean;
   readonly leftMs: () => number;
@@ -148,9 +148,9 @@ export class Audit implements EpisodeSource {
         ...(episode.stormLength ? { endsWithStorm: true } : {}),
         isOptionalSize: episode.nodes !== survey.space.nodeCounts[0],
       },
-      noRetryAfter: ending.wrapUp,
+      repeatsStarved: 'in-time',
       wrapUp: AbortSignal.any([ending.wrapUp]),
-      discard: ending.stop,
+      discard: ending.discard,
       withdrawn,
       onTurn: () => {
         this.waiting = null;
@@ -162,7 +162,7 @@ export class Audit implements EpisodeSource {
   }
 
   async run(options: AuditOptions): Promise<void> {
-    const { journal, timeIsUp, leftMs, overtimeMs = () => 0, owesEpisode = false } = options;
+    const { journal, noNewRuns, leftMs, overtimeMs = () => 0, owesEpisode = false } = options;
     const { ending, clock } = this;
     const feedback = new Feedback(this.planner, this.survey.guesses, options.onNotice);
     const noteLeader = leaderNotice(this.subject, options.onNotice);
@@ -171,7 +171,7 @@ export class Audit implements EpisodeSource {
     );
     queue.add(await this.catchUp(journal, feedback), { hasBreadth: false });
     if (this.finished.size > 0) ending.noteResult();
-    using _ = ending.watch({ clock, timeIsUp, leftMs, overtimeMs, owesEpisode });
+    using _ = ending.watch({ clock, noNewRuns, leftMs, overtimeMs, owesEpisode });
     const onOutcome = (outcome: CaseOutcome, episode: PooledCase): void => {
       const planned = withPlan(episode.planned, outcome.plan);
       const path = outcome.directory && journal.pathOf(outcome.directory);
@@ -193,8 +193,8 @@ export class Audit implements EpisodeSource {
       queue.add(leads, { hasBreadth: this.planner.stage !== 'singles' });
     };
     try {
-      await replayBaseline(this.subject, this.survey, { ...options, onOutcome, discard: ending.stop });
-      await runEpisodes(this, { ...options, onOutcome, timeIsUp: ending.noMore });
+      await replayBaseline(this.subject, this.survey, { ...options, onOutcome, discard: ending.discard });
+      await runEpisodes(this, { ...options, onOutcome, noNewRuns: ending.noNewRuns });
     } finally {
       const packages = this.functions.unreached;
       if (packages.length > 0) journal.append({ type: 'functions', name: this.subject.name, packages });
@@ -302,10 +302,10 @@ export class Audit implements EpisodeSource {
   }
 
   private async shrink(lead: Lead, options: AuditOptions & { readonly budgetMs: number }): Promise<void> {
-    if (options.timeIsUp.aborted) return;
+    if (options.noNewRuns.aborted) return;
     this.shrinking = lead.title;
     try {
-      const plan = await investigate(lead, { ...options, budget: options.timeIsUp });
+      const plan = await investigate(lead, options);
       if (!plan) return;
       this.planner.noteFinding({ workload: plan.workload, kinds: plan.schedule.map(({ kind }) => kind) });
       options.onShrunk(plan, lead.planned.plan);

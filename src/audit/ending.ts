@@ -6,12 +6,13 @@
  * pool, which stops every run `stopAfterMs` after the end of the whole budget.
  */
 import { type Clock, every, nanosPerMs } from '../base/time.ts';
+import type { Stops } from '../orchestrator/pool/stops.ts';
 
 export interface EndingOptions {
   readonly clock: Clock;
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   readonly leftMs: () => number;
-  /** How long ago the whole budget ended; 0 until then. `timeIsUp` may be that of a part, or may have been aborted during the survey. */
+  /** How long ago the whole budget ended; 0 until then. `noNewRuns` may be that of a part, or may have been aborted during the survey. */
   readonly overtimeMs: () => number;
   /** Whether an episode must start even if the time is up, because the survey has used it. */
   readonly owesEpisode: boolean;
@@ -25,15 +26,13 @@ const firstEpisodeMs = 4_000;
 const lastWrapUpMs = 7_000;
 const lookEveryMs = 250;
 
-export class Ending {
+export class Ending implements Stops {
   private readonly noMoreRuns = new AbortController();
   private readonly wrappingUp = new AbortController();
-  private readonly stopping = new AbortController();
-  /** Once it is aborted, no run starts. */
-  readonly noMore: AbortSignal = this.noMoreRuns.signal;
-  /** Once it is aborted, runs end their main phase. */
+  private readonly discarding = new AbortController();
+  readonly noNewRuns: AbortSignal = this.noMoreRuns.signal;
   readonly wrapUp: AbortSignal = this.wrappingUp.signal;
-  readonly stop: AbortSignal = this.stopping.signal;
+  readonly discard: AbortSignal = this.discarding.signal;
   private options: EndingOptions | null = null;
   private upAt: number | null = null;
   private hasBegun = false;
@@ -45,12 +44,12 @@ export class Ending {
   watch(options: EndingOptions): Disposable {
     const look = (): void => this.look();
     this.options = options;
-    options.timeIsUp.addEventListener('abort', look);
+    options.noNewRuns.addEventListener('abort', look);
     const stopLooking = every(options.clock, lookEveryMs, look);
     look();
     return {
       [Symbol.dispose]() {
-        options.timeIsUp.removeEventListener('abort', look);
+        options.noNewRuns.removeEventListener('abort', look);
         stopLooking();
       },
     };
@@ -74,15 +73,15 @@ export class Ending {
 
   private look(): void {
     if (this.options === null) return;
-    const { clock, timeIsUp, leftMs, overtimeMs, owesEpisode } = this.options;
-    if (timeIsUp.aborted) this.upAt ??= clock.now() - overtimeMs() * nanosPerMs;
+    const { clock, noNewRuns, leftMs, overtimeMs, owesEpisode } = this.options;
+    if (noNewRuns.aborted) this.upAt ??= clock.now() - overtimeMs() * nanosPerMs;
     const overMs = this.upAt === null ? -leftMs() : (clock.now() - this.upAt) / nanosPerMs;
     // A store that recovers slowly must begin to do so before the time is up.
-    const isDue = timeIsUp.aborted || overMs + this.closingMs >= stopAfterMs;
+    const isDue = noNewRuns.aborted || overMs + this.closingMs >= stopAfterMs;
     if (isDue && (this.hasBegun || this.hasResult || !owesEpisode)) this.noMoreRuns.abort();
     const isFirstDue = (this.hasFaultEnded && overMs >= firstEpisodeMs) || overtimeMs() >= lastWrapUpMs;
     if (this.hasResult ? isDue : isFirstDue) this.wrappingUp.abort();
     if (overtimeMs() >= lastWrapUpMs) this.noMoreRuns.abort();
-    if (this.hasResult && overMs >= stopAfterMs) this.stopping.abort();
+    if (this.hasResult && overMs >= stopAfterMs) this.discarding.abort();
   }
 }

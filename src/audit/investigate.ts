@@ -27,12 +27,12 @@ export interface Lead extends Identified {
 /** Saves the result beside the plan of the episode, and in the journal. Null if there was no time for a repetition. */
 export async function investigate(
   { planned, execution, signature, fingerprint, title, suspects }: Lead,
-  options: Pick<MinimiseOptions, 'pool' | 'budget' | 'budgetMs' | 'signal'> & { readonly journal: JournalWriter },
+  options: Pick<MinimiseOptions, 'pool' | 'noNewRuns' | 'budgetMs' | 'signal'> & { readonly journal: JournalWriter },
 ): Promise<FailingPlan | null> {
-  const { journal, pool, budget } = options;
+  const { journal, pool } = options;
   const path = present(execution.path);
   const directory = runDirectory(join(journal.out, path));
-  const trial = { name: execution.result.name, purpose: { role: 'shrink' }, discard: budget } as const;
+  const trial = { name: execution.result.name, purpose: { role: 'shrink' }, discard: options.noNewRuns } as const;
   // The saved plan also has the points that faults chose while they ran, and the past that the finding needs.
   const saved = orElse(() => loadPlan({ plan: directory.plan }), planned.plan);
   const schedule = planned.plan.schedule.map((fault, at) => ({
@@ -51,7 +51,7 @@ export async function investigate(
     fingerprint,
     runs: 3,
     suspects,
-    pool: { run: (each, unwanted) => pool.run({ ...each, ...trial }, unwanted) },
+    pool: { run: (each, noNewRuns) => pool.run({ ...each, ...trial }, noNewRuns) },
   });
   if (minimal.after.runs === 0) return null;
   const plan = shrunkPlan(minimal, directory, { signature, title });

@@ -11,6 +11,7 @@ import { planSchema } from '../config/plan/schema.ts';
 import { factsOf } from '../journal/journal.ts';
 import type { EarlierFinding, ReplaySetup } from '../journal/audit-schema.ts';
 import type { Journal } from '../journal/schema.ts';
+import type { PooledCase } from '../orchestrator/pool/pooled-case.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { fieldsWith } from '../run/plan-fields.ts';
 import { mayCheckLess, onTodaysStore } from '../run/replay-plan.ts';
@@ -32,16 +33,24 @@ export async function replayBaseline(subject: Subject, survey: Survey, options: 
   const { journal, discard } = options;
   const { name } = subject;
   using time = signalAfter(systemClock(), budgetShare * options.leftMs());
-  const timeIsUp = AbortSignal.any([options.timeIsUp, time.signal]);
+  const noNewRuns = AbortSignal.any([options.noNewRuns, time.signal]);
   const plans = new Map<string, SavedPlan>();
   for (const finding of factsOf(journal).audits.find(each => each.name === name)?.baseline?.findings ?? []) {
     const planned = plans.has(finding.run) ? null : await planReplay(subject, finding);
     if (!planned || !isWithin(survey, planned)) continue;
     const purpose = { role: 'replay', replayOf: finding.run } as const;
-    const replay = { name, planned, expect: null, sameHistoryAs: null, purpose, noRetryAfter: timeIsUp, discard };
+    const replay: PooledCase = {
+      name,
+      planned,
+      expect: null,
+      sameHistoryAs: null,
+      purpose,
+      repeatsStarved: 'in-time',
+      discard,
+    };
     plans.set(finding.run, owedPlan(replay, { kind: 'baseline', subject: finding.run }, journal));
   }
-  await replayInTurns([...plans.values()], { ...options, timeIsUp });
+  await replayInTurns([...plans.values()], { ...options, noNewRuns });
 }
 
 function isWithin({ workloads, faults }: Survey, { plan }: PlannedRun): boolean {

@@ -43,7 +43,7 @@ async function audit(journal, { runs = Infinity, isCovered = true, leftForStates
   // With no time left, the states are due at once.
   const leftMs = () => (ran.length > 0 && ran.at(-1) !== 'episode' ? leftForStatesMs : 0);
   await auditWithCrashStates(new Audit(subject, found, share), {
-    ...{ pool: { run, freeJobs: 0 }, journal, signal, timeIsUp: signal, leftMs },
+    ...{ pool: { run, freeJobs: 0 }, journal, signal, noNewRuns: signal, leftMs },
     ...{ onOutcome: ignore, onShrunk: ignore, onNotice: ignore, onCrashStates: ignore },
   });
   return ran;

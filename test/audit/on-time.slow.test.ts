@@ -116,9 +116,9 @@ async function endingWith(events, { owesEpisode = false, surveySeconds = 0 } = {
   await clock.advance(surveySeconds * 1_000);
   const leftMs = () => Math.max(0, 20_000 - clock.now() / 1e6);
   const overtimeMs = () => Math.max(0, clock.now() / 1e6 - 20_000);
-  using _ = ending.watch({ clock, timeIsUp: time.signal, leftMs, overtimeMs, owesEpisode });
+  using _ = ending.watch({ clock, noNewRuns: time.signal, leftMs, overtimeMs, owesEpisode });
   const times = {};
-  for (const name of ['noMore', 'wrapUp', 'stop'])
+  for (const name of ['noNewRuns', 'wrapUp', 'discard'])
     ending[name].addEventListener('abort', () => (times[name] = clock.now() / 1e9));
   for (const [second, event] of events) clock.schedule((second - surveySeconds) * 1_000, () => event(ending));
   await clock.advance(50_000);
@@ -130,11 +130,15 @@ const endsFault = ending => ending.noteFaultEnded();
 const closesIn = seconds => ending => ending.noteResult(seconds * 1_000);
 
 test.each([
-  ['runs are wrapped up on time, and stopped 12 s later', [[10, closesIn(2)]], { noMore: 20, wrapUp: 20, stop: 32 }],
-  ['a store that recovers slowly begins earlier', [[10, closesIn(17)]], { noMore: 15, wrapUp: 15, stop: 32 }],
-  ['a first episode is shortened', [[5, endsFault]], { noMore: 20, wrapUp: 24 }],
-  ['a first episode waits for its first fault', [[26, endsFault]], { noMore: 20, wrapUp: 26 }],
-  ['a first episode heals in time for a result', [[30, endsFault]], { noMore: 20, wrapUp: 27 }],
+  [
+    'runs are wrapped up on time, and stopped 12 s later',
+    [[10, closesIn(2)]],
+    { noNewRuns: 20, wrapUp: 20, discard: 32 },
+  ],
+  ['a store that recovers slowly begins earlier', [[10, closesIn(17)]], { noNewRuns: 15, wrapUp: 15, discard: 32 }],
+  ['a first episode is shortened', [[5, endsFault]], { noNewRuns: 20, wrapUp: 24 }],
+  ['a first episode waits for its first fault', [[26, endsFault]], { noNewRuns: 20, wrapUp: 26 }],
+  ['a first episode heals in time for a result', [[30, endsFault]], { noNewRuns: 20, wrapUp: 27 }],
 ])('%s', async (_, events, times) => {
   expect(await endingWith([[1, begins], ...events])).toEqual(times);
 });
@@ -146,8 +150,8 @@ test('a survey that uses up the time is followed by one episode, which ends on t
     [28, closesIn(3)],
   ];
   expect(await endingWith(events, { owesEpisode: true, surveySeconds: 22 })).toEqual({
-    noMore: 23,
+    noNewRuns: 23,
     wrapUp: 25,
-    stop: 32,
+    discard: 32,
   });
 });

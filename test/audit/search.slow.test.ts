@@ -57,7 +57,7 @@ async function auditWith(bugs, options = {}) {
   const { signal } = interrupt;
   const shrunk = [];
   await new Audit(subject, found, { seed: '1', shard: onlyShard, mostEpisodes, budgetMs }).run({
-    ...{ pool: { run: wrap(run) }, journal, signal, timeIsUp: signal, leftMs: () => 900_000 },
+    ...{ pool: { run: wrap(run) }, journal, signal, noNewRuns: signal, leftMs: () => 900_000 },
     onOutcome: ({ blocking }) => (isInterrupted && blocking.length > 0 ? interrupt.abort() : undefined),
     onShrunk: plan => shrunk.push(plan),
     onNotice: sentence => expect.unreachable(sentence),

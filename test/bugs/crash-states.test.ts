@@ -48,7 +48,7 @@ async function exitOf(needed, overtime) {
   };
   const bugs = [{ name: 'a', title: 'A', status: 'open', causes: [cause] }];
   using search = new Search('etcd', {
-    ...{ pool: { run }, journal, seed: '1', shard, timeIsUp: time.signal, leftMs: () => 60_000 },
+    ...{ pool: { run }, journal, seed: '1', shard, noNewRuns: time.signal, leftMs: () => 60_000 },
     ...{ budgetMs: Infinity, mostTries: 100, onOutcome() {}, onNotice() {} },
   });
   await using lane = new Lane(search, { ...planned, known: { folder: place.out, bugs } });

@@ -36,7 +36,15 @@ async function minimised(budgetMs: number, fails: (run: number) => boolean) {
     },
   };
   const ignore = (): void => undefined;
-  const options = { signature: 'bug', suspects: [], runs: 10, budget: signal, signal, onTry: ignore, onStep: ignore };
+  const options = {
+    signature: 'bug',
+    suspects: [],
+    runs: 10,
+    noNewRuns: signal,
+    signal,
+    onTry: ignore,
+    onStep: ignore,
+  };
   return { ...(await minimisePlan(planned, { ...options, pool, clock, budgetMs })), starts };
 }
 

@@ -27,7 +27,7 @@ const labels = JSON.parse(readFileSync(pathOf('index.json'), 'utf8')) as { file:
 async function minimised(history: History, request: Omit<JudgeRequest, 'file'> = {}) {
   const findingsIn = (part: History) => judgeInMemory(part, { ...request, file: '' }).diagnosis.findings;
   const [first, ...others] = findingsIn(history);
-  const part = await minimiseHistory(history, { findings: [present(first), ...others], findingsIn, budget: signal });
+  const part = await minimiseHistory(history, { findings: [present(first), ...others], findingsIn, wrapUp: signal });
   expect(findingsIn(part)).toContainEqual(
     expect.objectContaining({ signature: first?.signature, title: first?.title }),
   );
@@ -112,7 +112,16 @@ describe('a plan', () => {
     await using pool = new Pool({ out: workplace.out, signal, jobs: 1, meter: meterOf() });
     const [{ signature }] = (await pool.run(each, signal)).blocking;
     const ignore = (): void => undefined;
-    const options = { pool, signature, suspects: [], runs: 1, budget: signal, signal, onTry: ignore, onStep: ignore };
+    const options = {
+      pool,
+      signature,
+      suspects: [],
+      runs: 1,
+      noNewRuns: signal,
+      signal,
+      onTry: ignore,
+      onStep: ignore,
+    };
     const { plan, before } = await minimisePlan(each.planned, options);
     expect([before?.failed, plan.nodes.length, plan.concurrency, plan.activeKeys]).toEqual([1, 3, 1, 1]);
   });

@@ -182,7 +182,7 @@ describe('a starved run', () => {
     await using pool = poolIn(workplace, { meter: meterOf(() => true) });
     let writes = 0;
     const store = intercepted(({ f }) => (f === 'write' && ++writes > 3 ? completion : undefined));
-    const each = { ...(await store.planned({ convergeWithin: '300ms' })), noRetryAfter: AbortSignal.abort() };
+    const each = { ...(await store.planned({ convergeWithin: '300ms' })), repeatsStarved: 'never' };
     expect((await pool.run(each, signal))?.got).toBe(got);
   });
 
@@ -276,7 +276,7 @@ test('a case that cannot be started is given up, and the others have their episo
   await using pool = poolIn(workplace);
   await runEpisodes(drawnEpisodes({ cases, seed: 's', count: 6, shard: { index: 1, count: 1 } }), {
     pool,
-    timeIsUp: signal,
+    noNewRuns: signal,
     onOutcome: ({ name, got }) => said.push(`${name}: ${got}`),
     onGivenUp: name => said.push(`${name}: given up`),
   });

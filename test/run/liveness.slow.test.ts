@@ -133,7 +133,7 @@ describe('the history of a run', () => {
     const smallest = await minimiseHistory(history, {
       findings: [judgement.diagnosis.findings[0]!],
       findingsIn: part => judgeInMemory(part, { file }).diagnosis.findings,
-      budget: new AbortController().signal,
+      wrapUp: new AbortController().signal,
     });
     expect(smallest).toMatchObject({ liveness: history.liveness, operations: { length: 0 } });
   });

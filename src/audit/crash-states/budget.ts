@@ -23,7 +23,7 @@ export async function auditWithCrashStates(audit: Audit, options: CrashAuditOpti
   const share = audit.share.crashStates;
   if (!share) return await audit.run(options);
   if (!share.isAlone) return await interrupt(audit, share, options);
-  await replayBaseline(audit.subject, audit.survey, { ...options, discard: options.timeIsUp });
+  await replayBaseline(audit.subject, audit.survey, { ...options, discard: options.noNewRuns });
   await runStage(audit, share, options);
 }
 
@@ -34,12 +34,12 @@ async function interrupt(audit: Audit, share: CrashShare, options: CrashAuditOpt
   const begin = (): void => {
     if (!stage && hasStarted(journal, audit.subject.name)) stage = runStage(audit, share, options);
   };
-  const run: AuditOptions['pool']['run'] = async (each, unwanted) => {
+  const run: AuditOptions['pool']['run'] = async (each, noNewRuns) => {
     // Shrinking has a budget of its own, so it goes on if its clusters can run beside those of the states.
     const waits = each.purpose?.role !== 'shrink' || mustRunAlone(each.planned);
     if (each.purpose?.role === 'episode' && isDue()) begin();
     if (waits) await stage?.catch(() => undefined);
-    return await pool.run(each, unwanted);
+    return await pool.run(each, noNewRuns);
   };
   try {
     await audit.run({ ...options, pool: { run } });
@@ -56,7 +56,7 @@ function hasStarted(journal: Journal, name: string): boolean {
 async function runStage(audit: Audit, share: CrashShare, options: CrashAuditOptions): Promise<void> {
   const { subject, survey } = audit;
   const budgetMs = share.isAlone ? Infinity : share.budgetMs - usedMs(options.journal, subject.name);
-  if (budgetMs <= 0 || options.timeIsUp.aborted) return;
+  if (budgetMs <= 0 || options.noNewRuns.aborted) return;
   const usable = new Set(survey.workloads.filter(({ unavailable }) => unavailable === null).map(({ name }) => name));
   const workloads = survey.space.workloads.filter(({ name }) => usable.has(name));
   const { seed, shard } = audit.share;

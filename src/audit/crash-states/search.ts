@@ -8,6 +8,7 @@ import type { CaseOutcome } from '../../orchestrator/case.ts';
 import type { Shard } from '../../orchestrator/episodes/draw.ts';
 import type { JournalWriter } from '../../orchestrator/journal/writer.ts';
 import type { Pool } from '../../orchestrator/pool/pool.ts';
+import type { PooledCase } from '../../orchestrator/pool/pooled-case.ts';
 import { type GroupTries, setback } from '../../run/crash-states/chooser.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 
@@ -17,7 +18,7 @@ export interface SearchOptions {
   readonly seed: string;
   readonly shard: Shard;
   /** Both are those of the whole audit. */
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   readonly leftMs: () => number;
   /** For the states. The first recording may take as long again, not counting its wait for episodes. */
   readonly budgetMs: number;
@@ -44,12 +45,12 @@ export class Search implements Disposable {
   /** The longest time that a state took which a known bug excused, with its shrinking. */
   excusedMs = 0;
   /** Once it is aborted, no run starts. */
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   private readonly name: string;
   private readonly options: SearchOptions;
   private readonly clock = systemClock();
   private readonly spent = new AbortController();
-  private readonly overdue = new AbortController();
+  private readonly discarding = new AbortController();
   private readonly disposed = new AbortController();
   private cancelStop = (): void => undefined;
   private readonly told = new Set<string>();
@@ -60,15 +61,15 @@ export class Search implements Disposable {
   private quickestStateMs: number | null = null;
 
   constructor(name: string, options: SearchOptions) {
-    const { journal, timeIsUp } = options;
+    const { journal, noNewRuns } = options;
     this.name = name;
     this.options = options;
     this.journal = journal;
-    this.timeIsUp = AbortSignal.any([timeIsUp, this.spent.signal]);
+    this.noNewRuns = AbortSignal.any([noNewRuns, this.spent.signal]);
     const stopSoon = (): void => {
-      this.cancelStop = this.clock.schedule(stopAfterMs, () => this.overdue.abort());
+      this.cancelStop = this.clock.schedule(stopAfterMs, () => this.discarding.abort());
     };
-    timeIsUp.addEventListener('abort', stopSoon, { signal: this.disposed.signal });
+    noNewRuns.addEventListener('abort', stopSoon, { signal: this.disposed.signal });
 
     const points = entriesOfType(journal, 'points').findLast(
       each => each.name === name && each.kind === crashState.name,
@@ -90,7 +91,7 @@ export class Search implements Disposable {
   }
 
   get isOpen(): boolean {
-    return this.triesLeft > 0 && !this.timeIsUp.aborted && this.hasTimeForState;
+    return this.triesLeft > 0 && !this.noNewRuns.aborted && this.hasTimeForState;
   }
 
   /** Whether a further recording would have time for some states. */
@@ -135,12 +136,20 @@ export class Search implements Disposable {
   /** Null if no time was left for it. One that `isOwed` may take the time of the episodes, and the audit's overtime. */
   async run(planned: PlannedRun, role: 'episode' | 'shrink', isOwed = false): Promise<CaseOutcome | null> {
     const { name } = this;
-    const timeIsUp = isOwed ? this.overdue.signal : this.timeIsUp;
+    const noNewRuns = isOwed ? this.discarding.signal : this.noNewRuns;
     const records = !planned.crashTrial?.recording;
     // A state under way is finished, but a recording would come too late.
-    const discard = records ? timeIsUp : this.overdue.signal;
+    const discard = records ? noNewRuns : this.discarding.signal;
     const purpose = { role };
-    const each = { name, planned, purpose, expect: null, sameHistoryAs: null, noRetryAfter: timeIsUp, discard };
+    const each: PooledCase = {
+      name,
+      planned,
+      purpose,
+      expect: null,
+      sameHistoryAs: null,
+      repeatsStarved: 'in-time',
+      discard,
+    };
     let turnAt = this.clock.now();
     const onTurn = (): void => {
       turnAt = this.clock.now();
@@ -148,7 +157,7 @@ export class Search implements Disposable {
     };
     if (records) this.recordingsUnderWay++;
     try {
-      const outcome = await this.options.pool.run({ ...each, onTurn }, timeIsUp);
+      const outcome = await this.options.pool.run({ ...each, onTurn }, noNewRuns);
       const tookMs = (this.clock.now() - turnAt) / nanosPerMs;
       if (!records && outcome?.isClean) this.quickestStateMs = Math.min(this.quickestStateMs ?? tookMs, tookMs);
       return outcome;

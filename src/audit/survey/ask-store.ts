@@ -21,17 +21,17 @@ export interface AskOptions {
   /** Gets a folder with the logs of the nodes, which stays if nothing works. */
   readonly out: string;
   readonly signal: AbortSignal;
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   readonly leftMs: () => number;
 }
 
 /** `plans` has one for each workload. Null if the time was up before its turn came. */
 export function askStore(plans: readonly PlannedRun[], options: AskOptions): Promise<StoreFacts | null> {
-  const { name, faults: schedule = [], pool, out, signal, timeIsUp, leftMs } = options;
+  const { name, faults: schedule = [], pool, out, signal, noNewRuns, leftMs } = options;
   const planned = present(plans[0]);
   const plan = { ...planned.plan, schedule };
   const each = { name, planned, expect: null, sameHistoryAs: null };
-  return pool.lend(each, timeIsUp, async (cluster, onProgress) => {
+  return pool.lend(each, noNewRuns, async (cluster, onProgress) => {
     onProgress('finding out what applies');
     const clock = systemClock();
     await recoverEarlierRuns(planned.system, { clock, signal });

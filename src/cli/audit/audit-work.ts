@@ -97,14 +97,14 @@ async function runAudits(
   bailOnFailure();
   live.update();
   if (!context.quiet) shown.notice(`results so far: ${shownPath(auditPage(flags.out))}`);
-  const timeIsUp = AbortSignal.any([context.timeIsUp, enough.signal]);
+  const noNewRuns = AbortSignal.any([context.noNewRuns, enough.signal]);
   const run = async (each: PreparedAudit): Promise<void> => {
-    const audit = await withSurvey(each, { ...context, shown, timeIsUp, leftMs });
+    const audit = await withSurvey(each, { ...context, shown, noNewRuns, leftMs });
     if (!audit) return;
     audits.push(audit);
     await auditWithCrashStates(audit, {
       ...{ ...news, journal, signal, leftMs, pool: shown.pool, onNotice: shown.notice },
-      timeIsUp,
+      noNewRuns,
       overtimeMs: () => Math.max(0, -(context.leftMs() ?? 0)),
       owesEpisode: audit !== each.audit,
       onCrashStates: areTried => void (areTried ? inCrashStates.add(audit) : inCrashStates.delete(audit)),

@@ -50,7 +50,7 @@ export async function probe(file: string): Promise<void> {
   using interrupt = onInterrupt(() => undefined);
   const { signal } = interrupt;
   await using pool = new Pool({ out, jobs: flags.jobs, signal, onNotice: () => undefined });
-  const options = { pool, timeIsUp: signal, onOutcome: () => undefined };
+  const options = { pool, noNewRuns: signal, onOutcome: () => undefined };
   const cause = await withTrigger(request, options);
   const planned = await planHere({ ...request, sought: { ...sought, cause } });
   const tally = { shown: 0, clean: 0, cause };

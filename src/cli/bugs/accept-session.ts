@@ -90,15 +90,15 @@ async function acceptAll(found: readonly Lead[], flags: AcceptFlags, signal: Abo
   shown.notice(
     `Replaying with fewer faults to find the cause, for at most ${formatDurationMs(flags.budget)} (--budget).`,
   );
-  const timeIsUp = AbortSignal.any([signal, budget.signal]);
-  for (let [lead] = open; lead && !timeIsUp.aborted; [lead] = open) {
+  const noNewRuns = AbortSignal.any([signal, budget.signal]);
+  for (let [lead] = open; lead && !noNewRuns.aborted; [lead] = open) {
     // A name is for the first bug only.
     const { name: _, ...unnamed } = flags;
     const recent = filed.filter(({ change }) => change === 'new').map(({ bug }) => bug.name);
     const result = await acceptOne(lead, filed.length === 0 ? flags : unnamed, {
       shown,
       signal,
-      timeIsUp,
+      noNewRuns,
       leftMs,
       recent,
     });
@@ -111,7 +111,7 @@ async function acceptAll(found: readonly Lead[], flags: AcceptFlags, signal: Abo
   return open;
 }
 
-interface Bench extends Record<'signal' | 'timeIsUp', AbortSignal> {
+interface Bench extends Record<'signal' | 'noNewRuns', AbortSignal> {
   readonly shown: ShownPool;
   readonly recent: readonly string[];
   readonly leftMs: () => number;
@@ -120,7 +120,7 @@ interface Bench extends Record<'signal' | 'timeIsUp', AbortSignal> {
 async function acceptOne(
   lead: Lead,
   flags: AcceptFlags,
-  { shown, signal, timeIsUp, leftMs, recent }: Bench,
+  { shown, signal, noNewRuns, leftMs, recent }: Bench,
 ): Promise<{ readonly filed: Filed; readonly uncovered: readonly Lead[] } | null> {
   const { violation, filing } = lead;
   const planned = { ...(await plannedOf(lead, flags.config)), savedBugs: survivedBugs(lead) };
@@ -128,7 +128,7 @@ async function acceptOne(
   const options: ExperimentOptions = {
     pool: shown.pool,
     runs: flags.runs,
-    timeIsUp,
+    noNewRuns,
     onStep: sentence => shown.write(`  ${sentence}\n`),
     onOutcome: outcome => void uncovered.push(...everyOutcome(outcome).flatMap(each => leadsIn(each, lead, planned))),
   };
@@ -137,7 +137,7 @@ async function acceptOne(
   const kinds = kindsBefore(lead).filter(kind => kindsIn(planned.plan).includes(kind));
   const measured = await findCause(
     { planned, violation, kinds },
-    { ...options, timeIsUp: AbortSignal.any([timeIsUp, share.signal]) },
+    { ...options, noNewRuns: AbortSignal.any([noNewRuns, share.signal]) },
   );
   if (!measured || signal.aborted) return null;
   const { name, reason, issue, owner, expires } = flags;

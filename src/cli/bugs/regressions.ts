@@ -101,7 +101,7 @@ function askedOf(journal: Journal, regressions: readonly Regression[]): readonly
 }
 
 async function replayRegressions(regressions: readonly Regression[], context: WorkContext): Promise<void> {
-  const { stream, timeIsUp, journal } = context;
+  const { stream, noNewRuns, journal } = context;
   const plans = regressions
     .map(each => ({ ...owedPlan(each, { kind: 'regression', subject: each.failure.signature }, journal), each }))
     // A resumed audit has finished some of them.
@@ -117,7 +117,7 @@ async function replayRegressions(regressions: readonly Regression[], context: Wo
   context.onShown(shown.notice);
   await replayInTurns(plans, {
     pool: shown.pool,
-    timeIsUp,
+    noNewRuns,
     onOutcome(outcome, replay) {
       const news = `${outcome.name} ${outcome.got}`;
       if (!isRoutine(outcome.got) && !told.has(news)) shown.write(caseText(outcome), stream);

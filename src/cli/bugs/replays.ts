@@ -110,7 +110,7 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
   });
   await replayInTurns(plans, {
     pool: shown.pool,
-    timeIsUp: signal,
+    noNewRuns: signal,
     onOutcome: outcome => shown.write(isFailure(outcome.got) ? caseText(outcome) : '', context.stream),
   });
 }
@@ -168,7 +168,7 @@ function replaysDue(
   return (state === 'known' && seen >= replays && streak < Infinity ? streak : 1) - done;
 }
 
-function caseOf({ bug, cause, planned }: Runnable, atMostMs: number, overtime?: AbortSignal): PooledCase {
+function caseOf({ bug, cause, planned }: Runnable, atMostMs: number, discard?: AbortSignal): PooledCase {
   const plan = cutTo(planned.plan, atMostMs);
   return {
     name: bug.name,
@@ -176,9 +176,9 @@ function caseOf({ bug, cause, planned }: Runnable, atMostMs: number, overtime?: 
     expect: null,
     sameHistoryAs: null,
     needsNewCluster: true,
-    noRetryAfter: AbortSignal.abort(),
+    repeatsStarved: 'never',
     // A bug that has returned makes its run wait for deadlines, so stopping a slow replay would hide it.
-    ...(bug.status === 'open' && overtime && { discard: overtime }),
+    ...(bug.status === 'open' && discard && { discard }),
     purpose: { role: 'bug', replayOf: planId(cause), isPartial: plan !== planned.plan },
   };
 }

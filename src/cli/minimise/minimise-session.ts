@@ -55,7 +55,7 @@ export interface MinimiseFlags extends ReadingFlags {
   readonly checker?: readonly string[];
 }
 
-type Limits = Pick<MinimiseOptions, 'signal' | 'budget'>;
+type Limits = Pick<MinimiseOptions, 'signal' | 'noNewRuns'>;
 
 export async function minimiseSession(path: string | undefined, flags: MinimiseFlags): Promise<ExitCode> {
   using _builds = pinBuilds();
@@ -73,12 +73,12 @@ export async function minimiseSession(path: string | undefined, flags: MinimiseF
   }
   using interrupt = onInterrupt(() => process.stderr.write('interrupted: saving the best result so far\n'));
   using time = signalAfter(systemClock(), flags.budget);
-  const limits = { signal: interrupt.signal, budget: AbortSignal.any([interrupt.signal, time.signal]) };
+  const limits = { signal: interrupt.signal, noNewRuns: AbortSignal.any([interrupt.signal, time.signal]) };
   await (isRun ? minimiseRun : minimiseFile)(target, flags, limits);
   return interrupt.signal.aborted ? exitCode.interrupted : exitCode.pass;
 }
 
-async function minimiseFile(file: string, flags: MinimiseFlags, { signal, budget }: Limits): Promise<void> {
+async function minimiseFile(file: string, flags: MinimiseFlags, { signal, noNewRuns }: Limits): Promise<void> {
   const { model, consistency, checker, out = '.' } = flags;
   const request = asUserMeans(
     {
@@ -90,7 +90,9 @@ async function minimiseFile(file: string, flags: MinimiseFlags, { signal, budget
     },
     storePromises(),
   );
-  process.stdout.write(await smallestHistory(request, { out: writable(out), signal, budget, reproduce: null }));
+  process.stdout.write(
+    await smallestHistory(request, { out: writable(out), signal, wrapUp: noNewRuns, reproduce: null }),
+  );
 }
 
 async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): Promise<void> {
@@ -149,7 +151,7 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
   const reproduce = runAgain(shownPath(file));
   // That a node has died is in no history.
   const isInHistory = diagnosis.findings.some(each => signaturesOf(each).includes(signature));
-  const history = isInHistory ? await smallestHistory(request, { out, signature, reproduce, budget: time.signal }) : '';
+  const history = isInHistory ? await smallestHistory(request, { out, signature, reproduce, wrapUp: time.signal }) : '';
   const lines = [
     planLine(plan),
     ...(plan.schedule.length > 0 ? [scheduleTable(plan)] : []),

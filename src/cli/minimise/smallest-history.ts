@@ -27,7 +27,7 @@ export interface SmallestOptions {
   readonly reproduce: string | null;
   /** Ends the judging of the whole history. */
   readonly signal?: AbortSignal;
-  readonly budget: AbortSignal;
+  readonly wrapUp: AbortSignal;
 }
 
 /** For each part. One that takes longer is not worth it. */
@@ -35,7 +35,7 @@ const partBudget = { timeMs: 2_000, states: 500_000 };
 
 /** Returns what is to be printed. Errors: `NOTHING_TO_MINIMISE`, and those of judging. */
 export async function smallestHistory(request: JudgeRequest, options: SmallestOptions): Promise<string> {
-  const { out, signature, signal, budget } = options;
+  const { out, signature, signal, wrapUp } = options;
   const { findings } = (await judge(request, signal ? { signal } : {})).diagnosis;
   const wanted = findings.find(found => signaturesOf(found).includes(signature ?? found.signature));
   if (!wanted) throw nothingFound(request.file);
@@ -43,7 +43,7 @@ export async function smallestHistory(request: JudgeRequest, options: SmallestOp
   const history = await minimiseHistory(whole, {
     findings: [wanted, ...findings],
     findingsIn: part => judgeInMemory(part, { ...request, budget: partBudget }).diagnosis.findings,
-    budget,
+    wrapUp,
   });
 
   const [file, page] = [join(out, 'minimal-history.jsonl'), join(out, 'minimal.html')];

@@ -70,7 +70,7 @@ async function plansOfCases(file: RunFile, seed: string): Promise<readonly Requi
 }
 
 async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<void> {
-  const { out, stream, quiet, timeIsUp, journal } = context;
+  const { out, stream, quiet, noNewRuns, journal } = context;
   const runs = episodesSoFar(journal);
   if (!quiet) process.stderr.write(`${openingLine(drawing, flags.for)}\n`);
   const status = (): readonly string[] => statusLines(runs(), drawing, context.leftMs());
@@ -79,7 +79,7 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
   try {
     await runEpisodes(drawnEpisodes(drawing, flags.learn ? await searchesFor(drawing) : []), {
       pool: shown.pool,
-      timeIsUp,
+      noNewRuns,
       ...episodeNews(shown, context),
     });
   } finally {

@@ -45,7 +45,7 @@ const replayShare = 1 / 3;
 export class Session implements Disposable {
   private readonly planned: AnnouncedWork;
   private readonly opened: Opened;
-  /** Its `timeIsUp` knows nothing of the budget. */
+  /** Its `noNewRuns` knows nothing of the budget. */
   private readonly untimed: WorkContext;
   private readonly interrupt: Interrupt;
   private readonly clock = systemClock();
@@ -97,7 +97,7 @@ export class Session implements Disposable {
       retries: retryErrors,
       stream: planned.stream,
       signal: this.interrupt.signal,
-      timeIsUp: this.interrupt.signal,
+      noNewRuns: this.interrupt.signal,
       discard: undefined,
       leftMs: () => (request.for === undefined ? undefined : request.for - journal.spentMs()),
       onShown: notice => {
@@ -116,11 +116,11 @@ export class Session implements Disposable {
     for (const work of this.planned.works) await work.prepare?.(untimed);
     const budgetMs = untimed.leftMs();
     untimed.journal.startBudget();
-    if (budgetMs !== undefined && budgetMs <= 0) return { ...untimed, timeIsUp: AbortSignal.abort() };
+    if (budgetMs !== undefined && budgetMs <= 0) return { ...untimed, noNewRuns: AbortSignal.abort() };
     const budget = signalAfter(this.clock, budgetMs);
     const overtime = signalAfter(this.clock, budgetMs && this.overtimeMs && budgetMs + this.overtimeMs);
     this.timers = [budget, overtime];
-    return { ...untimed, timeIsUp: AbortSignal.any([budget.signal, untimed.signal]), discard: overtime.signal };
+    return { ...untimed, noNewRuns: AbortSignal.any([budget.signal, untimed.signal]), discard: overtime.signal };
   }
 
   /** With `--for`, the plans of bugs get a share of it first. A gate replays them last, when its own duration is known. */

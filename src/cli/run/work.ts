@@ -55,7 +55,7 @@ export interface WorkContext extends Required<Omit<PoolOptions, 'meter' | 'clock
   /** For results. Progress goes to standard error. */
   readonly stream: NodeJS.WriteStream;
   /** Aborted when the time of `--for` has passed. */
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   /** How much of the time of `--for` is left; undefined without that flag. */
   readonly leftMs: () => number | undefined;
   /** To be called after each run. Returns lines to print, such as the name of a new regression plan. */

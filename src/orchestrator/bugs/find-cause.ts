@@ -36,7 +36,7 @@ export interface ExperimentOptions {
   /** For the rate. */
   readonly runs: number;
   /** No run starts after it. */
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   /** See `PooledCase`. */
   readonly discard?: AbortSignal;
   readonly onOutcome: (outcome: CaseOutcome) => void;
@@ -48,7 +48,7 @@ const confirmations = 3;
 
 /** Null if there was no time for a run. Rejects if the plan cannot start. */
 export async function findCause(failure: Failure, options: ExperimentOptions): Promise<Measured | null> {
-  const { runs, timeIsUp, onStep } = options;
+  const { runs, noNewRuns, onStep } = options;
   const { savedState: _state, ...original } = failure.planned.plan;
   // A busy machine must not skip a fault of an experiment.
   let best: Trial = { plan: { ...original, isElastic: true }, kinds: failure.kinds, outcomes: [] };
@@ -56,12 +56,12 @@ export async function findCause(failure: Failure, options: ExperimentOptions): P
   const failures = (): number => best.outcomes.filter(each => shows(each, failure)).length;
   const isSettled = (): boolean => failures() >= Math.min(confirmations, runs) || best.outcomes.length >= runs;
 
-  while (!timeIsUp.aborted && (rounds === 0 || !isSettled())) {
+  while (!noNewRuns.aborted && (rounds === 0 || !isSettled())) {
     const candidates = smallerTrials(best);
     const found = new AbortController();
-    const unwanted = AbortSignal.any([timeIsUp, found.signal]);
+    const stops = { noNewRuns: AbortSignal.any([noNewRuns, found.signal]), discard: found.signal };
     const attempt = async (trial: Trial): Promise<void> => {
-      const outcome = await runTrial(trial, failure, { ...options, timeIsUp: unwanted, discard: found.signal });
+      const outcome = await runTrial(trial, failure, { ...options, ...stops });
       if (outcome && trial !== best && shows(outcome, failure)) found.abort();
     };
     await Promise.all([...candidates, best].map(attempt));
@@ -160,10 +160,10 @@ export async function runExperiment(
 ): Promise<CaseOutcome | null> {
   const { known: _, ...own } = planned;
   const each = { name: 'replay', planned: { ...own, skipsControls: true }, expect: null, sameHistoryAs: null };
-  const { pool, timeIsUp, discard } = options;
+  const { pool, noNewRuns, discard } = options;
   const outcome = await pool.run(
-    { ...each, needsNewCluster: true, noRetryAfter: timeIsUp, ...(discard && { discard }) },
-    timeIsUp,
+    { ...each, needsNewCluster: true, repeatsStarved: 'in-time', ...(discard && { discard }) },
+    noNewRuns,
   );
   if (!outcome || outcome.end === 'interrupted') return null;
   options.onOutcome(outcome);

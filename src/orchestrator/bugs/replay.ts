@@ -17,17 +17,17 @@ export interface SavedPlan {
 export interface TurnOptions {
   /** Without `freeJobs`, a round has one run of each plan. */
   readonly pool: Pick<Pool, 'run'> & Partial<Pick<Pool, 'freeJobs'>>;
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   readonly onOutcome: (outcome: CaseOutcome, replay: PooledCase) => void;
 }
 
 /** Each plan has one run before any has a second. */
 export async function replayInTurns(
   plans: readonly SavedPlan[],
-  { pool, timeIsUp, onOutcome }: TurnOptions,
+  { pool, noNewRuns, onOutcome }: TurnOptions,
 ): Promise<void> {
   const all = plans.map(plan => ({ ...plan, turns: 0 }));
-  while (!timeIsUp.aborted) {
+  while (!noNewRuns.aborted) {
     const due = all.flatMap(plan => {
       const length = Math.min(plan.due(plan.turns), plan.turns === 0 ? 1 : Math.max(1, pool.freeJobs ?? 1));
       return Array.from({ length }, (_, at) => ({ plan, turn: plan.turns + at }));
@@ -36,7 +36,7 @@ export async function replayInTurns(
     const runs = round.map(async ({ plan }) => {
       plan.turns++;
       const replay = plan.caseOf(round.length / due.length);
-      const outcome = await pool.run(replay, timeIsUp);
+      const outcome = await pool.run(replay, noNewRuns);
       for (const each of outcome ? everyOutcome(outcome) : []) onOutcome(each, replay);
       return outcome !== null;
     });

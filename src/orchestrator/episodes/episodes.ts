@@ -20,7 +20,7 @@ export interface EpisodeSource {
 export interface EpisodesOptions {
   readonly pool: Pick<Pool, 'run'>;
   /** When it is aborted, no episode begins any more. Those under way go on. */
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   readonly onOutcome: (outcome: CaseOutcome, episode: PooledCase) => void;
   readonly onGivenUp: (name: string) => void;
 }
@@ -29,32 +29,32 @@ export interface EpisodesOptions {
 const mostErrors = 3;
 
 export async function runEpisodes(source: EpisodeSource, options: EpisodesOptions): Promise<void> {
-  const { pool, timeIsUp, onOutcome, onGivenUp } = options;
+  const { pool, noNewRuns, onOutcome, onGivenUp } = options;
   const cases = new Map(
     source.names.map(name => [
       name,
-      { stop: new AbortController(), giveUp: new AbortController(), errors: 0, hasStarted: false },
+      { noNewRuns: new AbortController(), discard: new AbortController(), errors: 0, hasStarted: false },
     ]),
   );
-  const open = (): readonly string[] => source.names.filter(name => !cases.get(name)?.stop.signal.aborted);
-  const stopAll = (): void => cases.forEach(({ stop }) => stop.abort());
-  timeIsUp.addEventListener('abort', stopAll);
-  if (timeIsUp.aborted) stopAll();
+  const open = (): readonly string[] => source.names.filter(name => !cases.get(name)?.noNewRuns.signal.aborted);
+  const stopAll = (): void => cases.forEach(each => each.noNewRuns.abort());
+  noNewRuns.addEventListener('abort', stopAll);
+  if (noNewRuns.aborted) stopAll();
 
   async function run(episode: PooledCase): Promise<void> {
     const state = present(cases.get(episode.name));
-    const discard = AbortSignal.any([state.giveUp.signal, ...(episode.discard ? [episode.discard] : [])]);
-    const unwanted = AbortSignal.any([state.stop.signal, ...(episode.withdrawn ? [episode.withdrawn] : [])]);
-    const outcome = await pool.run({ ...episode, discard }, unwanted);
+    const discard = AbortSignal.any([state.discard.signal, ...(episode.discard ? [episode.discard] : [])]);
+    const noNewRuns = AbortSignal.any([state.noNewRuns.signal, ...(episode.withdrawn ? [episode.withdrawn] : [])]);
+    const outcome = await pool.run({ ...episode, discard }, noNewRuns);
     if (outcome === null) return;
     for (const own of everyOutcome(outcome)) onOutcome(own, episode);
     if (episode.purpose?.isOptionalSize) return;
     state.hasStarted ||= everyOutcome(outcome).some(({ end }) => end !== 'not-started');
     state.errors = outcome.error === null ? 0 : state.errors + 1;
-    if (state.stop.signal.aborted || state.errors < (state.hasStarted ? mostErrors : 1)) return;
-    state.stop.abort();
+    if (state.noNewRuns.signal.aborted || state.errors < (state.hasStarted ? mostErrors : 1)) return;
+    state.noNewRuns.abort();
     // Its other clusters would only wait for the same deadline.
-    if (!state.hasStarted) state.giveUp.abort();
+    if (!state.hasStarted) state.discard.abort();
     onGivenUp(episode.name);
   }
 
@@ -83,6 +83,6 @@ export async function runEpisodes(source: EpisodeSource, options: EpisodesOption
   }
   await Promise.all(Array.from({ length: source.ahead }, () => keepOneWaiting().catch(onError)));
   await Promise.all(running);
-  timeIsUp.removeEventListener('abort', stopAll);
+  noNewRuns.removeEventListener('abort', stopAll);
   if (thrown.length > 0) throw thrown[0];
 }

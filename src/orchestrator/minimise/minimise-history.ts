@@ -21,13 +21,13 @@ export interface HistoryOptions {
   /** May throw for a part that the checkers refuse. */
   readonly findingsIn: (history: History) => readonly Finding[];
   /** When it is aborted, the smallest part so far is the result. */
-  readonly budget: AbortSignal;
+  readonly wrapUp: AbortSignal;
 }
 
 const mostCited = 10;
 
 export async function minimiseHistory(history: History, options: HistoryOptions): Promise<History> {
-  const { findings, budget } = options;
+  const { findings, wrapUp } = options;
   const [{ signature, cases }] = findings;
   const events = eventsByOperation(history);
   const foundIn = (part: readonly HistoryEvent[]): readonly Finding[] =>
@@ -45,7 +45,7 @@ export async function minimiseHistory(history: History, options: HistoryOptions)
   const all = Array.from(history.operations, ({ id }) => id).filter(id => !proof.includes(id));
   const ofKey = all.filter(id => history.operations.get(id).key === cases[0].key);
   const start = [[], cited.filter(id => !proof.includes(id)), ofKey].find(shows) ?? all;
-  const part = partOf(await smallestOf(start, shows, budget));
+  const part = partOf(await smallestOf(start, shows, wrapUp));
   const smallest = ['replica', 'liveness'].reduce((kept, optional) => {
     const rest = kept.filter(event => (event.type === 'phase' ? event.name : event.type) !== optional);
     return isSame(foundIn(rest)) ? rest : kept;
@@ -57,13 +57,13 @@ export async function minimiseHistory(history: History, options: HistoryOptions)
 async function smallestOf(
   items: readonly number[],
   holds: (items: readonly number[]) => boolean,
-  budget: AbortSignal,
+  wrapUp: AbortSignal,
 ): Promise<readonly number[]> {
   let left = items;
   for (let size = Math.ceil(left.length / 2); size > 0; ) {
     const before = left.length;
     // From the end, because what came later often depends on what came earlier.
-    for (let end = left.length; end > 0 && !budget.aborted; end -= size) {
+    for (let end = left.length; end > 0 && !wrapUp.aborted; end -= size) {
       const rest = [...left.slice(0, Math.max(0, end - size)), ...left.slice(end)];
       if (holds(rest)) left = rest;
       await yieldToEventLoop();

@@ -26,7 +26,7 @@ export interface MinimiseOptions extends Identified {
   /** Repetitions for each step. */
   readonly runs: number;
   /** When it is aborted, no more runs start. Those under way finish. */
-  readonly budget: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   /** No run starts after this time either. It is divided among the steps and the final measurement. @default unlimited */
   readonly budgetMs?: number;
   readonly clock?: Clock;
@@ -75,14 +75,14 @@ export async function minimisePlan(planned: PlannedRun, options: MinimiseOptions
 }
 
 async function takeSteps(planned: PlannedRun, options: StepOptions): Promise<Omit<MinimalPlan, 'needs'>> {
-  const { runs, budget, budgetMs = Infinity, clock = systemClock(), signal, signature, onStep } = options;
+  const { runs, budgetMs = Infinity, clock = systemClock(), signal, signature, onStep } = options;
   const began = clock.now();
-  const leftMs = (): number => (budget.aborted ? 0 : budgetMs - (clock.now() - began) / nanosPerMs);
+  const leftMs = (): number => (options.noNewRuns.aborted ? 0 : budgetMs - (clock.now() - began) / nanosPerMs);
   const mayStep = (): boolean => leftMs() >= Math.max(budgetMs * resultShare, shortestStepMs);
   const count = async ({ plan, words }: PlanStep, limits: Limits, share = stepShare): Promise<Tried> => {
     using time = signalAfter(clock, budgetMs === Infinity ? undefined : share * leftMs());
-    const timeIsUp = AbortSignal.any([budget, time.signal]);
-    return await countFailures({ ...planned, plan }, words, { ...options, ...limits, timeIsUp });
+    const noNewRuns = AbortSignal.any([options.noNewRuns, time.signal]);
+    return await countFailures({ ...planned, plan }, words, { ...options, ...limits, noNewRuns });
   };
   let isCutShort = false;
   let best: Tried = { plan: planned.plan, counts: { failed: 0, passed: 0, runs: 0 }, example: null };
@@ -128,7 +128,7 @@ async function takeSteps(planned: PlannedRun, options: StepOptions): Promise<Omi
   const common = { before: isRepeated ? first.counts : null, isCutShort: isCutShort && !signal.aborted };
   // The original gets one run if no step was taken and time is left, or if nothing has run at all.
   if (best.counts.runs === 0 && (leftMs() > 0 || missed.size === 0))
-    best = await countFailures(planned, 'the original plan', { ...options, needed: 0, runs: 1, timeIsUp: signal });
+    best = await countFailures(planned, 'the original plan', { ...options, needed: 0, runs: 1, noNewRuns: signal });
   if (best.plan === planned.plan || signal.aborted || leftMs() <= 0) return { ...best, ...common, after: best.counts };
   const lastRuns = 2 * runs;
   let result = await count({ words: 'the result', plan: best.plan }, { runs: lastRuns, needed: 0 }, 1);
@@ -168,7 +168,7 @@ interface Limits {
 async function countFailures(
   planned: PlannedRun,
   words: string,
-  options: StepOptions & Limits & { readonly timeIsUp: AbortSignal },
+  options: StepOptions & Limits & { readonly noNewRuns: AbortSignal },
 ): Promise<Tried> {
   const { signature, needed, runs } = options;
   options.onTry(words);
@@ -179,12 +179,12 @@ async function countFailures(
       planned: { ...planned, skipsControls: true },
       expect: null,
       sameHistoryAs: null,
-      noRetryAfter: options.timeIsUp,
+      repeatsStarved: 'in-time',
       needsNewCluster: true,
     },
     {
       ...options,
-      pool: { run: async (each, unwanted) => withoutKnownBugs(await options.pool.run(each, unwanted)) },
+      pool: { run: async (each, noNewRuns) => withoutKnownBugs(await options.pool.run(each, noNewRuns)) },
       atMost: runs,
       isEnough: ({ failed, runs: ended }, { end }) => end === 'not-started' || failed + runs - ended < needed,
       onOutcome: outcome => outcomes.push(outcome),

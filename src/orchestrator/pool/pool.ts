@@ -43,7 +43,7 @@ export interface PoolOptions extends Pick<SessionOptions, 'bail' | 'onNotice'> {
 interface Waiting extends Pick<PooledCase, 'name' | 'planned' | 'purpose'> {
   /** See `clusterKind`. */
   readonly kind: string | null;
-  readonly unwanted: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   readonly admit: (job: WarmCluster | null) => void;
 }
 
@@ -90,9 +90,9 @@ export class Pool implements AsyncDisposable {
     return Math.max(0, this.limit - this.busy.size - this.waiting.length);
   }
 
-  /** Null when it was `unwanted`, or everything was aborted, before its turn came; or when it was discarded. */
-  async run(asked: PooledCase, unwanted: AbortSignal): Promise<CaseOutcome | null> {
-    const job = await this.jobFor(asked, unwanted);
+  /** Null when `noNewRuns` or the pool's signal was aborted before its turn came, or when it was discarded. */
+  async run(asked: PooledCase, noNewRuns: AbortSignal): Promise<CaseOutcome | null> {
+    const job = await this.jobFor(asked, noNewRuns);
     if (job === null) return null;
     asked.onTurn?.();
     const each = { ...asked, planned: asked.decide?.() ?? asked.planned };
@@ -109,7 +109,8 @@ export class Pool implements AsyncDisposable {
       const { next, wasStarved } = attempt.end(result);
       if (next === null) break;
       outcome = outcome ? withRetries(outcome, { retried: round.replaces, next }) : next;
-      const retry: Retry | null = place.signal.aborted ? null : await retries.take(outcome, { wasStarved });
+      const isInTime = !noNewRuns.aborted;
+      const retry: Retry | null = place.signal.aborted ? null : await retries.take(outcome, { wasStarved, isInTime });
       if (!retry) break;
       this.noteRetry(each, retry, job);
       round = retry;
@@ -119,13 +120,13 @@ export class Pool implements AsyncDisposable {
     return outcome;
   }
 
-  /** Gives a job to a task that is no run. Null when it was `unwanted` before its turn came. */
+  /** Gives a job to a task that is no run. Null when `noNewRuns` was aborted before its turn came. */
   async lend<T>(
     each: PlannedCase,
-    unwanted: AbortSignal,
+    noNewRuns: AbortSignal,
     task: (cluster: WarmCluster, onProgress: (sentence: string) => void) => Promise<T>,
   ): Promise<T | null> {
-    const job = await this.jobFor(each, unwanted);
+    const job = await this.jobFor(each, noNewRuns);
     if (job === null) return null;
     try {
       return await task(job, sentence => void this.running.set(each, sentence));
@@ -142,9 +143,9 @@ export class Pool implements AsyncDisposable {
     await Promise.all(this.closing);
   }
 
-  private jobFor(each: PooledCase, unwanted: AbortSignal): Promise<WarmCluster | null> {
+  private jobFor(each: PooledCase, noNewRuns: AbortSignal): Promise<WarmCluster | null> {
     return new Promise(admit => {
-      this.waiting = [...this.waiting, { ...each, kind: clusterKind(each.planned), unwanted, admit }];
+      this.waiting = [...this.waiting, { ...each, kind: clusterKind(each.planned), noNewRuns, admit }];
       this.admit();
     });
   }
@@ -189,7 +190,7 @@ export class Pool implements AsyncDisposable {
   }
 
   private admit(): void {
-    const isUnwanted = ({ unwanted }: Waiting): boolean => unwanted.aborted || this.options.signal.aborted;
+    const isUnwanted = ({ noNewRuns }: Waiting): boolean => noNewRuns.aborted || this.options.signal.aborted;
     for (const { admit } of this.waiting.filter(isUnwanted)) admit(null);
     this.waiting = this.waiting.filter(each => !isUnwanted(each));
     const warmFor = ({ planned, kind }: Waiting) => this.idle.find(job => job.suits(planned, kind));

@@ -7,21 +7,16 @@ import type { Plan, PlannedRun } from '../../run/plan.ts';
 import type { RunDirectory } from '../../run/run-directory.ts';
 import type { CaseOutcome, PlannedCase } from '../case.ts';
 import type { SessionOptions } from '../session.ts';
+import type { Stops } from './stops.ts';
 
 /** A run that is decided as late as possible. `planned` only tells on which cluster it would like to run. */
-export interface PooledCase extends PlannedCase {
+export interface PooledCase extends PlannedCase, Partial<Stops> {
   /** Returns what is run instead, when its turn has come. */
   readonly decide?: () => PlannedRun;
   /** A `case` is a plain run: it gets a new cluster, keeps its files, and is never excused by a busy host. @default an episode */
   readonly purpose?: Purpose;
-  /** Once it is aborted, a starved run is not repeated. */
-  readonly noRetryAfter?: AbortSignal;
-  /** Once it is aborted, the run ends its main phase and is checked as usual. If it is still starting, it is discarded. */
-  readonly wrapUp?: AbortSignal;
-  /** Once it is aborted, the run is stopped, and counts only if it has found something. */
-  readonly discard?: AbortSignal;
-  /** If it is aborted before an episode's turn, the source is asked for another. */
-  readonly withdrawn?: AbortSignal;
+  /** When a starved run is repeated. `in-time`: until `noNewRuns`. @default 'always' */
+  readonly repeatsStarved?: 'always' | 'in-time' | 'never';
   /** Whether its result must not depend on what ran before. @default false */
   readonly needsNewCluster?: boolean;
   readonly onTurn?: () => void;

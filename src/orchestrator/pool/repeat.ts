@@ -21,17 +21,17 @@ export interface RepeatOptions {
   readonly atMost: number;
   /** Asked after each run. Then no more runs begin, but those under way are counted. */
   readonly isEnough: (counts: Counts, last: CaseOutcome) => boolean;
-  readonly timeIsUp: AbortSignal;
+  readonly noNewRuns: AbortSignal;
   readonly onOutcome: (outcome: CaseOutcome) => void;
 }
 
 export async function repeat(each: PooledCase, options: RepeatOptions): Promise<Counts> {
-  const { pool, signature, atMost, isEnough, timeIsUp, onOutcome } = options;
+  const { pool, signature, atMost, isEnough, onOutcome } = options;
   const enough = new AbortController();
-  const unwanted = AbortSignal.any([enough.signal, timeIsUp]);
+  const noNewRuns = AbortSignal.any([enough.signal, options.noNewRuns]);
   const counts = { failed: 0, passed: 0, runs: 0 };
   const once = async (): Promise<void> => {
-    const outcome = await pool.run(each, unwanted);
+    const outcome = await pool.run(each, noNewRuns);
     if (outcome === null) return;
     onOutcome(outcome);
     if (outcome.end === 'interrupted') return;

@@ -27,8 +27,11 @@ export class Retries {
   }
 
   /** Null if the outcome stands. */
-  async take(outcome: CaseOutcome, { wasStarved }: { readonly wasStarved: boolean }): Promise<Retry | null> {
-    const { sameHistoryAs, wrapUp, noRetryAfter } = this.each;
+  async take(
+    outcome: CaseOutcome,
+    { wasStarved, isInTime }: Readonly<Record<'wasStarved' | 'isInTime', boolean>>,
+  ): Promise<Retry | null> {
+    const { sameHistoryAs, wrapUp, repeatsStarved = 'always' } = this.each;
     if (sameHistoryAs !== null) return null;
     // An experiment counts how often a known bug shows, so no second attempt may replace a sighting.
     if (this.each.planned.skipsControls && outcome.waived.some(({ isTimeDependent }) => !isTimeDependent)) return null;
@@ -37,10 +40,11 @@ export class Retries {
       const isSlowStart = end === 'not-started' && seconds > slowStartSeconds && wasStarved;
       return directory !== null && (retry === 'disturbed' || isSlowStart);
     });
+    const repeats = repeatsStarved === 'always' || (repeatsStarved === 'in-time' && isInTime);
     // A starved run is repeated in full, because it may have found something.
     return (
       this.retry({ cause: 'harness', replaces: failed, wrapUp }) ??
-      (noRetryAfter?.aborted ? null : this.retry({ cause: 'disturbed', replaces: starved, wrapUp: undefined }))
+      (repeats ? this.retry({ cause: 'disturbed', replaces: starved, wrapUp: undefined }) : null)
     );
   }
 

@@ -149,17 +149,17 @@ describe('a node that does not start is reported:', () => {
 
   test('it does not answer init', async () => {
     const real = systemClock();
-    let timeIsUp = (): void => undefined;
+    let noNewRuns = (): void => undefined;
     // The usual deadline passes when the node has written its log, however long that takes.
     const schedule: Clock['schedule'] = (delayMs, callback) => {
       if (delayMs !== 10_000) return real.schedule(delayMs, callback);
-      timeIsUp = callback;
+      noNewRuns = callback;
       return () => undefined;
     };
     const clock = { ...real, schedule };
     const refused = refusal(startCluster(place, { command: () => nodeCommand(place, 'broken.mjs', 'silent'), clock }));
     await expect.poll(() => logOf('n1'), patience).toContain('thinking');
-    timeIsUp();
+    noNewRuns();
     const error = await refused;
     expect(withSnapshot([error.code, error.exit, error.message])).toEqual([
       'NODE_NOT_READY',
