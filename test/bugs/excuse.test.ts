@@ -177,6 +177,19 @@ test.each([
   },
 );
 
+test.each([
+  [252, 100, 'fail'],
+  [252, 26, 'pass'],
+  [637, 100, 'pass'],
+])('a loss of 26 in %i operations, and of %i in the plan that lost 23 in 637: %s', (served, extent, verdict) => {
+  const policy = policyOf({ trigger: [], extent: { 'lost-write': 23 }, operations: 637 });
+  const record = Object.assign(recordOf('lost-write', { extent: 26 }), { observations: { served } });
+  const { due = [] } = decideRun(record, policy);
+  const found = [{ symptom: 'lost-write', extent }];
+  const controls = due.map(request => ({ request, got: 'pass' as const, title: '', found, served }));
+  expect(decideRun({ ...record, controls }, policy).got).toBe(verdict);
+});
+
 test('merging two bugs changes no verdict', () => {
   const size = fc.integer({ min: 1, max: 200 });
   const cause = fc.record({ trigger: fc.subarray(kinds), extent: fc.record({ 'lost-write': size }) });

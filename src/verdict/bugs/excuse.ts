@@ -15,6 +15,7 @@ import {
   largestExtent,
   type Match,
   matchesIn,
+  mayBeWorse,
   ownPlanOf,
 } from './matches.ts';
 
@@ -103,7 +104,8 @@ function objectionOf({ request, found, path, served }: Control, match: Match): B
     return { name, state: 'different', sentence };
   }
   const again = found.find(each => each.symptom === symptom && isMuchWorse(cause, each, served));
-  if (!isSame(request, ownPlanOf(match)) || !again || !isMuchWorse(cause, { symptom, ...violation })) return undefined;
+  if (!isSame(request, ownPlanOf(match)) || !again || !mayBeWorse(cause, { symptom, ...violation }, 0))
+    return undefined;
   const sentence = `the known bug ${name} has become much worse: the extent of ${symptom} is ${violation.extent} here and ${again.extent} in its own plan, but was at most ${cause.extent?.[symptom] ?? 0}`;
   return { name, state: 'worse', sentence };
 }

@@ -113,7 +113,7 @@ export function controlsFor(record: RunRecord, policy: Policy): readonly Control
     without: [...new Set(triggers.flatMap(trigger => trigger[turn % trigger.length] ?? []))].toSorted(),
   }));
   const grown = matches.filter(({ cause, symptom, violation }) =>
-    isMuchWorse(cause, { symptom, ...violation }, record.observations?.served),
+    mayBeWorse(cause, { symptom, ...violation }, record.observations?.served),
   );
   return [...removals, ...new Map(grown.map(match => [match.cause, ownPlanOf(match)])).values()];
 }
@@ -136,11 +136,21 @@ interface Damage {
   readonly extent?: number;
 }
 
-/** The cause's own plan must confirm it. Under another load, the replay of that plan makes this comparison. */
+/** Whether the cause's own plan must decide. A short or slow run has less to lose, so it raises the question sooner. */
+export function mayBeWorse(cause: Cause, { symptom, extent = 1 }: Damage, served?: number): boolean {
+  const usual = usualExtent(cause, symptom);
+  const scale = served === undefined || cause.operations === undefined ? 1 : served / cause.operations;
+  return !cause.hasOtherLoad && extent > Math.max(usual, scale * tolerated(usual));
+}
+
+/** For a run of the cause's own plan. Under another load, the replay of that plan makes this comparison. */
 export function isMuchWorse(cause: Cause, { symptom, extent = 1 }: Damage, served = 0): boolean {
-  // Chance decides what a missed write is called, unless it is provably stale.
-  const usual = cause.extent?.[symptom] ?? (cause.extent && symptom === 'stale-read' ? 0 : largestExtent(cause));
-  return !cause.hasOtherLoad && extent > scaleOf(cause, served) * tolerated(usual);
+  return !cause.hasOtherLoad && extent > scaleOf(cause, served) * tolerated(usualExtent(cause, symptom));
+}
+
+/** Chance decides what a missed write is called, unless it is provably stale. */
+function usualExtent(cause: Cause, symptom: string): number {
+  return cause.extent?.[symptom] ?? (cause.extent && symptom === 'stale-read' ? 0 : largestExtent(cause));
 }
 
 /** The constant is for small extents, which vary by more than any factor. */
