@@ -129,7 +129,7 @@ export class Audit implements EpisodeSource {
       return null;
     }
     this.waiting = new AbortController();
-    const withdrawn = this.waiting.signal;
+    const noNewRuns = this.waiting.signal;
     const needsOverlay = episode.moves.some(({ kind }) => survey.overlayKinds.has(kind));
     const { plan: bare, ...objects } = await planEpisode(subject, episode, {
       seed: `${share.seed}-${number}`,
@@ -151,7 +151,7 @@ export class Audit implements EpisodeSource {
       repeatsStarved: 'in-time',
       wrapUp: AbortSignal.any([ending.wrapUp]),
       discard: ending.discard,
-      withdrawn,
+      noNewRuns,
       onTurn: () => {
         this.waiting = null;
         ending.noteBegun();
