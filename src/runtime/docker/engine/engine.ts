@@ -47,6 +47,7 @@ async function greet(location: EngineLocation, clock: Clock): Promise<EngineInfo
   const what = `the Docker Engine at ${location.description}`;
   const within = <T>(deadlineMs: number, ask: (at: EngineLocation, signal: AbortSignal) => Promise<T>): Promise<T> =>
     withDeadline({ clock, deadlineMs, what }, signal => ask(location, signal));
+  if (location.logsIn) return await within(deadlinesMs.busy, handshake);
   try {
     return await within(deadlinesMs.handshake, handshake);
   } catch (error) {

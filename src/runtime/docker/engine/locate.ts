@@ -23,6 +23,8 @@ export interface EngineLocation {
   readonly description: string;
   /** A command with which the user can test the connection, when it tells more than our error does. */
   readonly testCommand?: string;
+  /** Whether each connection logs in and starts a program there, so that not even a ping is quick. */
+  readonly logsIn?: boolean;
 }
 
 export type Transport =
@@ -77,6 +79,7 @@ function resolve(source: Source, clock: Clock): EngineLocation {
       host: remoteHost(hostBehind(target)),
       description,
       testCommand: `${sshCommand(target)} docker version`,
+      logsIn: true,
     };
   }
   if (url.pathname.length > 1) throw malformed(source);

@@ -426,10 +426,10 @@ describe('an engine that cannot be used is reported with the reason and what to 
     const failed = failure('far', fake);
     await expect.poll(() => existsSync(pidFile), { timeout: 20_000 }).toBe(true);
     const pid = Number(readFileSync(pidFile, 'utf8'));
-    await fake.advance(5_000);
-    // The ping hangs too.
-    await expect.poll(() => Number(readFileSync(pidFile, 'utf8')), { timeout: 20_000 }).not.toBe(pid);
-    await fake.advance(2_000);
+    // The login may only be slow.
+    await fake.advance(59_000);
+    expect([fake.waiting > 0, runs(pid)]).toEqual([true, true]);
+    await fake.advance(1_000);
     expect(withSnapshot(await failed)).toEqual(startingWith('DOCKER_UNAVAILABLE 69:', 'ssh://ADDRESS'));
     await expect.poll(() => runs(pid), { timeout: 20_000 }).toBe(false);
   });
