@@ -44,10 +44,11 @@ export const doctorSystem: DockerDescription = {
   },
 };
 
+/** The packets are large enough to exceed a bandwidth limit even if a busy machine sends few. */
 const script = `
 echo something >/data/file
 perl -MIO::Socket::INET -e '$server = IO::Socket::INET->new(Listen => 64, LocalPort => ${port}, ReuseAddr => 1);
   $open[$count++ % 8] = $_ while $_ = $server->accept' &
-while :; do for peer in "$@"; do echo x 2>/dev/null >/dev/udp/$peer/${port}; done 2>/dev/null; sleep 0.02; done &
+while :; do for peer in "$@"; do printf %200s x 2>/dev/null >/dev/udp/$peer/${port}; done 2>/dev/null; sleep 0.02; done &
 while :; do memory=$(head -c 20000000 /dev/zero | tr '\\0' x); sleep 0.3; done
 `;
