@@ -392,6 +392,17 @@ test.each(['kill', 'power-loss'])(
   },
 );
 
+test('an opening that is taken back after a failed recovery comes later', () => {
+  const planner = new Planner(etcd.space, seeded);
+  draw(planner, 1);
+  while (!planner.next().moves.some(({ crashes }) => crashes) || planner.opening === undefined);
+  const postponed = planner.opening;
+  expect(planner.takeBack()).toBe(false);
+  planner.noteNoRecovery(['kill']);
+  expect([planner.takeBack(), planner.takeBack()]).toEqual([true, false]);
+  expect(Array.from({ length: 100 }, () => planner.next() && planner.opening)).toContain(postponed);
+});
+
 test.each(['kill', 'pause', 'partition'])('most early episodes avoid %s if it sets off a known bug', kind => {
   const planner = new Planner(etcd.space, seeded);
   planner.triggers.addBugs([{ name: 'a', title: '', status: 'open', causes: [{ trigger: [kind], symptoms: [] }] }]);
