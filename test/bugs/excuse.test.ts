@@ -190,6 +190,21 @@ test.each([
   expect(decideRun({ ...record, controls }, policy).got).toBe(verdict);
 });
 
+test('a much larger loss is confirmed by a replay of any speed that loses as large a share', () => {
+  const policy = policyOf({ trigger: [], extent: { 'lost-write': 12 }, operations: 600 });
+  const record = Object.assign(recordOf('lost-write', { extent: 40 }), { observations: { served: 400 } });
+  const verdictWith = (extent, served) => {
+    const found = [{ symptom: 'lost-write', extent }];
+    const controls = decideRun(record, policy).due.map(request => ({ request, got: 'pass', title: '', found, served }));
+    return decideRun({ ...record, controls }, policy).got;
+  };
+  fc.assert(
+    fc.property(fc.integer({ min: 130, max: 2000 }), served => {
+      expect([verdictWith(served / 10, served), verdictWith(12, served)]).toEqual(['fail', 'pass']);
+    }),
+  );
+});
+
 test('merging two bugs changes no verdict', () => {
   const size = fc.integer({ min: 1, max: 200 });
   const cause = fc.record({ trigger: fc.subarray(kinds), extent: fc.record({ 'lost-write': size }) });

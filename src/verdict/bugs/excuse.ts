@@ -79,7 +79,7 @@ function markOf(matches: readonly Match[], record: RunRecord, policy: Policy): B
   const file = signature === undefined && { name };
   if (status === 'fixed') return { name, state: 'returned', sentence: `the fixed bug ${name} has returned` };
   if (open.length === 0) return { ...file, state: 'expired', sentence: bugInWords(first.bug, true) };
-  const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match) ?? []));
+  const [objection] = open.flatMap(match => controls.flatMap(control => objectionOf(control, match, record) ?? []));
   if (objection) return objection;
   const isOutranked = ({ cause }: Match): boolean =>
     cause.hasOtherLoad === true &&
@@ -95,7 +95,7 @@ function markOf(matches: readonly Match[], record: RunRecord, policy: Policy): B
   return { ...file, state: 'known', sentence: bugInWords(first.bug) };
 }
 
-function objectionOf({ request, found, path, served }: Control, match: Match): BugMark | undefined {
+function objectionOf({ request, found, path, served }: Control, match: Match, record: RunRecord): BugMark | undefined {
   const { bug, cause, symptom, violation } = match;
   const { name } = bug;
   if ('without' in request) {
@@ -103,9 +103,11 @@ function objectionOf({ request, found, path, served }: Control, match: Match): B
     const sentence = `this is not just the known bug ${name}: it also shows without ${request.without.join(' and ')}, in ${path}`;
     return { name, state: 'different', sentence };
   }
-  const again = found.find(each => each.symptom === symptom && isMuchWorse(cause, each, served));
-  if (!isSame(request, ownPlanOf(match)) || !again || !mayBeWorse(cause, { symptom, ...violation }, 0))
-    return undefined;
+  const here = { symptom, ...violation };
+  // On a busy host either run may be slow, and have less to lose. One of them must be much worse, and the other so for its size.
+  const confirms = isMuchWorse(cause, here, record.observations?.served) ? mayBeWorse : isMuchWorse;
+  const again = found.find(each => each.symptom === symptom && confirms(cause, each, served));
+  if (!isSame(request, ownPlanOf(match)) || !again || !mayBeWorse(cause, here, 0)) return undefined;
   const sentence = `the known bug ${name} has become much worse: the extent of ${symptom} is ${violation.extent} here and ${again.extent} in its own plan, but was at most ${cause.extent?.[symptom] ?? 0}`;
   return { name, state: 'worse', sentence };
 }
