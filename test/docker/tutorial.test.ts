@@ -62,10 +62,11 @@ test('the tutorial leads from a lost write to its commit and its fix', { timeout
 
   // The bisection has its own worktree and output, and mostly waits for containers.
   const [audit, bisect] = blocks('5-nightly', 'sh');
-  const both = [follow([...gate.slice(-1), present(audit)]), follow([present(bisect)])] as const;
+  const gateAndNight = async () => [await follow(gate.slice(-1)), await follow([present(audit)])];
+  const both = [gateAndNight(), follow([present(bisect)])] as const;
   await Promise.allSettled(both);
-  const [gateAndNight, culprit] = await Promise.all(both);
-  expect(gateAndNight.match(/known .*\s+lost-log/g)).toHaveLength(2);
+  const [outputs, culprit] = await Promise.all(both);
+  for (const output of outputs) expect(output).toMatch(/known .*\s+lost-log/);
   expect(read(project, 'results.xml')).toContain('<testcase');
   expect(culprit).toMatch(/This commit brought the bug.*\s+.*Speed up writes/);
 
