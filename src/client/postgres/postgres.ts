@@ -111,6 +111,7 @@ export const postgresProtocol = {
     using connection = await connectTo(context);
     return { leads: !(await isStandby(connection)) };
   },
+  replica: ownRows,
   tasks: postgresTasks(connectTo),
 } satisfies Protocol<typeof settings>;
 
@@ -168,7 +169,7 @@ function standbyClient(connection: SqlConnection): Client {
 }
 
 /** The rows that this node has, for a cluster with a standby. Final reads take only a sample of many keys, or avoid the standby. */
-export async function ownRows(context: NodeContext<Settings>): Promise<Readonly<Record<string, unknown>> | null> {
+async function ownRows(context: NodeContext<Settings>): Promise<Readonly<Record<string, unknown>> | null> {
   if (context.nodes.length < 2) return null;
   using connection = await connectTo(context);
   const copy: Record<string, unknown> = {};

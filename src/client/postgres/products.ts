@@ -9,7 +9,7 @@ import { withDefaultPort } from '../with-context.ts';
 import { documented, postgresProtocol, prepare } from './postgres.ts';
 
 // No node is the primary, and PostgreSQL's maintenance statements are missing or do nothing.
-const { role: _role, tasks: _tasks, ...common } = postgresProtocol;
+const { role: _role, replica: _replica, tasks: _tasks, ...common } = postgresProtocol;
 
 function distributed(product: string, port: number): Protocol {
   const protocol: Protocol<typeof common.settings> = {

@@ -10,7 +10,7 @@
 import { z } from 'zod';
 import { OrdealError } from '../../base/errors.ts';
 import { countOf } from '../../base/text.ts';
-import { connectTo, ownRows, postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
+import { connectTo, postgresProtocol, standbysMissing } from '../../client/postgres/postgres.ts';
 import { migrate } from '../../client/postgres/tasks.ts';
 import { tableModes } from '../../client/postgres/varied-tables.ts';
 import { type DockerDescription, type NodeSpec, type PodContext, unsupportedNodes } from '../docker/description.ts';
@@ -88,7 +88,6 @@ export const postgres = {
   }),
   pod,
   formed: standbysMissing,
-  replica: ownRows,
   maintenance: {
     tasks: {
       ...postgresProtocol.tasks,
