@@ -6,8 +6,10 @@
  * small  states a minute on one node that starts at once, with this build and with that release
  * etcd   CPU time of a state on three nodes, beside a plain restart loop
  *
- * Both are taken from the end of the first state to the end of the last, and so include further recordings.
+ * The rate is taken from the end of the first state to the end of the last, and so includes further recordings. The CPU time is the
+ * median, because some states of etcd fail, and then wait for a deadline.
  */
+import assert from 'node:assert/strict';
 import { execFileSync, spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -26,13 +28,15 @@ const folder = temporaryDirectory();
 const docker = (...words) => execFileSync('docker', words, { encoding: 'utf8' }).trim();
 
 if (flags.only !== 'etcd') {
-  const store = smallStore();
+  // Release 1.2.0 gets no result for the crash states of `write-once`.
+  const store = [smallStore(), '--workload', 'rw-kv'];
   const release = await audit(positionals[0], store, 'release');
   const ours = await audit(current, store, 'small');
+  assert.deepEqual([release.status, ours.status], [0, 0]);
   console.log('small', { release, ours, ratio: ours.perMinute / release.perMinute });
 }
 if (flags.only !== 'small') {
-  const ours = await audit(current, 'etcd', 'etcd');
+  const ours = await audit(current, ['etcd', '--converge-within', '3s'], 'etcd');
   const samples = [];
   await restartEtcd(etcdProgram(), { rounds: 15, onRound: () => samples.push(sample(samples.length)) });
   const loop = costOf(samples);
@@ -64,7 +68,7 @@ function etcdProgram() {
 
 async function audit(ordeal, store, name) {
   const out = join(folder, name);
-  const words = ['audit', store, '--fault', 'crash-state', '--for', flags.for, '--jobs', '1', '--seed', '1'];
+  const words = ['audit', ...store, '--fault', 'crash-state', '--for', flags.for, '--jobs', '1', '--seed', '1'];
   const child = spawn(process.execPath, [ordeal, ...words, '--out', out], { stdio: 'ignore' });
   const samples = [];
   const watch = setInterval(() => {
@@ -92,5 +96,6 @@ function costOf(samples) {
   const change = field => samples.at(-1)[field] - samples[0][field];
   const states = change('count');
   const perMinute = Math.round((60_000 * states) / change('wallMs'));
-  return { states, perMinute, cpuMsEach: Math.round(change('cpuMs') / states) };
+  const costs = samples.slice(1).map((each, at) => (each.cpuMs - samples[at].cpuMs) / (each.count - samples[at].count));
+  return { states, perMinute, cpuMsEach: Math.round(costs.toSorted((one, other) => one - other)[costs.length >> 1]) };
 }
