@@ -10,9 +10,9 @@ import { planLongRecording, planRecording } from './plans.ts';
 import type { Search } from './search.ts';
 
 interface Workloads {
-  /** They take turns in the short recordings. */
+  /** The workloads that take turns in the short recordings. */
   readonly workloads: readonly WorkloadChoice[];
-  /** That of the long ones, if the store takes a shape. */
+  /** The workload of the long recordings, if the store takes a shape. */
   readonly driven: WorkloadChoice | undefined;
 }
 
@@ -52,7 +52,7 @@ export class Turns {
     return planLongRecording(subject, driven, { seed, timeLimitMs: Math.round(Math.min(mostMs, search.leftMs / 2)) });
   }
 
-  /** For one recording. */
+  /** Returns the test for when one recording gives way to the next. */
   limit(mostTries: number): HasEnough {
     const { search } = this;
     let isEventful: boolean | undefined;

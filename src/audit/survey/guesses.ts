@@ -37,7 +37,7 @@ export function isRefuted(planned: PlannedRun, facts: StoreFacts, { base, reques
   return ignoresConditions(planned, facts) || (isMarked && hasStaleReads(facts));
 }
 
-/** Those that our own client sends. */
+/** Whether the store ignores the conditions that a built-in client sends. */
 function ignoresConditions(planned: PlannedRun, facts: StoreFacts): boolean {
   const own = facts.workloads.find(({ name }) => name === planned.workload.name);
   return onlySpeaksProtocol(planned) && own?.ignoresCondition === true;
