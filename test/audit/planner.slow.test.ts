@@ -14,6 +14,7 @@ import { type FaultKind, lengthOf } from '../../src/fault/fault.ts';
 import { checkSchedule } from '../../src/fault/kinds/catalogue.ts';
 import { describeSystem } from '../../src/run/plan.ts';
 import { requirePossible } from '../../src/run/run.ts';
+import { extremes } from '../../src/audit/planner/extremes.ts';
 import { withLastRestart } from '../../src/audit/planner/last-restart.ts';
 import { Planner } from '../../src/audit/planner/planner.ts';
 import type { Episode } from '../../src/audit/planner/space.ts';
@@ -71,6 +72,39 @@ test('the first stage crashes a lone node, isolates a leader for long, and pairs
     expect(opening.filter(({ workload }) => workload.name === name).flatMap(kindsOf), name).toEqual(
       expect.arrayContaining(faults.filter(kind => etcdKinds.has(kind))),
     );
+});
+
+test('the first stage has the extremes, each alone and unthrottled', () => {
+  const episodes = opening.filter(({ extreme }) => extreme);
+  expect(episodes.map(each => [each.extreme, ...kindsOf(each)])).toEqual([
+    ['hot-key'],
+    ['grow', 'crash-point'],
+    ['overwrite', 'maintenance', 'terminate', 'kill'],
+    ['grow', 'disk-full', 'kill', 'io-error'],
+  ]);
+  for (const each of episodes) expect(each).toMatchObject({ load: 'saturated', alongside: [] });
+  expect(episodes.at(-1).schedule.at(-1).parameters).toMatchObject({ call: 'write', phase: 'recovery' });
+});
+
+test('the extremes keep to the selected faults, and do not mix one that a claim excepts', () => {
+  const kinds = fc.subarray(['kill', 'terminate', 'maintenance', 'disk-full', 'io-error', 'crash-point']);
+  fc.assert(
+    fc.property(kinds, kinds, (selected, excepted) => {
+      const moves = etcd.space.moves
+        .filter(({ kind }) => selected.includes(kind))
+        .map(move => ({ ...move, isExcepted: excepted.includes(move.kind) }));
+      const context = { space: { ...etcd.space, moves }, random: seeded, allows: () => true, suitsStorm: () => true };
+      const episodes = extremes(context.space).flatMap(each => each.episode(context) ?? []);
+      expect(episodes.map(({ extreme }) => extreme)).toEqual(expect.arrayContaining(['hot-key', 'overwrite']));
+      for (const episode of episodes) {
+        const killsFirst = episode.schedule.some(({ parameters }) => parameters['phase'] === 'recovery');
+        const used = [...kindsOf(episode), ...(killsFirst ? ['kill'] : [])];
+        expect(selected).toEqual(expect.arrayContaining(used));
+        expect(used.filter(kind => used.length > 1 && excepted.includes(kind))).toEqual([]);
+      }
+    }),
+    { seed: 1 },
+  );
 });
 
 test('each fault kind meets a workload that was designed for it before any second-rank episode', () => {

@@ -1,10 +1,14 @@
 /**
  * The episodes of a plain stress loop, each alone and unthrottled: one hot key, sustained overwriting and deleting, and a growing store
- * that crashes again and again. Random shapes reach these too seldom, and any other traffic can hide their bugs.
+ * that crashes again and again or whose disk fails. Random shapes reach these too seldom, and any other traffic can hide their bugs.
  */
 import { present } from '../../base/assert.ts';
 import { type ShapeName, shapePresets } from '../../base/key-shape.ts';
 import { crashPoint } from '../../fault/kinds/crash-point.ts';
+import { diskFull } from '../../fault/kinds/disk-full.ts';
+import { ioError } from '../../fault/kinds/io-error.ts';
+import { maintenance } from '../../fault/kinds/maintenance.ts';
+import { terminate } from '../../fault/kinds/process.ts';
 import { usualSetup } from './candidates.ts';
 import { restartsAll } from './last-restart.ts';
 import { layOut } from './layout.ts';
@@ -17,10 +21,16 @@ const rank = 1.2;
 const hotMs = 4_000;
 const overwriteMs = 10_000;
 const crashes = 12;
+const recoveryMs = 2_000;
 
 export function extremes({ workloads, loads }: Space): readonly Opening[] {
   if (!workloads.some(({ shapes }) => shapes) || !loads.includes('saturated')) return [];
-  return [extreme('hot-key', hotKey), extreme('grow', grow), extreme('overwrite', overwrite)];
+  return [
+    extreme('hot-key', hotKey),
+    extreme('grow', grow),
+    extreme('overwrite', overwrite),
+    extreme('grow', failingDisk),
+  ];
 }
 
 function extreme(name: ShapeName, plan: (setup: Setup, context: OpeningContext) => Episode | null): Opening {
@@ -41,13 +51,22 @@ function hotKey(setup: Setup): Episode {
   return { ...setup, moves: [], schedule: [], timeLimitMs: hotMs };
 }
 
-/** It ends with a restart, because the files that the store has rewritten may be read only then. */
-function overwrite(usual: Setup, { space, random }: OpeningContext): Episode {
+/**
+ * The store's tasks then compact the garbage under load. What they wrote may be read only after a restart, and a clean shutdown saves
+ * other files than a crash leaves, so both follow.
+ */
+function overwrite(usual: Setup, context: OpeningContext): Episode {
+  const { space, random } = context;
   const setup = { ...usual, tuning: boldestTuning(space) };
   const calm = { ...setup, moves: [], schedule: [], timeLimitMs: overwriteMs };
-  const restart = space.moves.find(move => restartsAll(move) && canMix(move) && fits(move, setup));
-  if (!restart) return calm;
-  return { ...layOut(setup, [restart], { space, random, atOnce: 1, continues: calm }), stormLength: 0 };
+  const possible = mixableMoves(setup, context);
+  const moves = [
+    possible.find(({ kind }) => kind === maintenance.name),
+    possible.find(({ kind, aim }) => kind === terminate.name && aim.target === 'all'),
+    possible.find(restartsAll),
+  ].filter(move => move !== undefined);
+  if (moves.length === 0) return calm;
+  return { ...layOut(setup, moves, { space, random, atOnce: 1, keepsAll: true, continues: calm }), stormLength: 0 };
 }
 
 /** On the smallest cluster, which restarts soonest and has no replica to hide a loss. Kills stand in where there are no crash points. */
@@ -62,4 +81,33 @@ function grow(usual: Setup, { space, random }: OpeningContext): Episode | null {
 
 function isCrashAtWrite({ kind, aim }: Move): boolean {
   return kind === crashPoint.name && aim.parameters?.['call'] === 'write';
+}
+
+/**
+ * A full disk cuts a large write short, and the store may append to the remains once it has room. Only a recovery reads them. That
+ * recovery then fails too, and must leave what the next one needs.
+ */
+function failingDisk(usual: Setup, context: OpeningContext): Episode | null {
+  const { space, random } = context;
+  const setup = { ...usual, nodes: Math.min(...space.nodeCounts) };
+  const possible = mixableMoves(setup, context);
+  const fill = possible.find(({ kind }) => kind === diskFull.name);
+  const error = possible.find(({ kind, aim }) => kind === ioError.name && aim.parameters?.['call'] === undefined);
+  const restart = possible.find(restartsAll);
+  // The failed recovery begins with a kill, which the selection of faults and the claims must allow.
+  if (!restart || space.followsNemesis) return null;
+  const moves = [...(fill ? [fill, restart] : []), ...(error ? [duringRecovery(error)] : [])];
+  return moves.length > 0 ? layOut(setup, moves, { space, random, atOnce: 1, keepsAll: true }) : null;
+}
+
+function duringRecovery(move: Move): Move {
+  const parameters = { ...move.aim.parameters, call: 'write', phase: 'recovery' };
+  return { ...move, aim: { ...move.aim, parameters }, forMs: { low: recoveryMs, high: recoveryMs } };
+}
+
+/** One fault with which the system cannot run must not cost the whole episode. */
+function mixableMoves(setup: Setup, { space, allows }: OpeningContext): readonly Move[] {
+  return space.moves.filter(
+    move => canMix(move) && fits(move, setup) && allows({ ...setup, moves: [move], schedule: [], timeLimitMs: 0 }),
+  );
 }
