@@ -74,7 +74,13 @@ const entries = {
     survey: surveySchema.optional(),
     guessed: z.array(guessSchema).readonly().optional(),
   }),
-  points: pointsSchema.extend({ type: z.literal('points'), ...stamp, name: text, kind: text }),
+  points: pointsSchema.extend({
+    type: z.literal('points'),
+    ...stamp,
+    name: text,
+    kind: text,
+    caveats: texts.optional(),
+  }),
   functions: z.object({ type: z.literal('functions'), ...stamp, name: text, packages: functionsSchema }),
   shrunk: z.object({
     ...{ type: z.literal('shrunk'), ...stamp, path: text, signature: text, rate: rateSchema.nullable(), size: text },

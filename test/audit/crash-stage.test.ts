@@ -65,6 +65,13 @@ test('they interrupt the episodes, which go on afterwards', async () => {
   expect(ran.at(-1)).toBe('episode');
 });
 
+test('the journal says that the recordings were short', async () => {
+  using place = new Workplace();
+  const journal = await journalIn(place);
+  await audit(journal);
+  expect(journal.entries.flatMap(({ caveats = [] }) => caveats)).toEqual([expect.stringContaining('short recordings')]);
+});
+
 test('no state begins that cannot end within the budget', async () => {
   using place = new Workplace();
   const ran = await audit(await journalIn(place), { leftForStatesMs: 0 });

@@ -186,6 +186,11 @@ export class Search implements Disposable {
     this.journal.append({ type: 'points', name: this.name, kind: crashState.name, ...this.counts });
   }
 
+  /** The result of the audit shows it. */
+  addCaveat(caveat: string): void {
+    this.journal.append({ type: 'points', name: this.name, kind: crashState.name, ...this.counts, caveats: [caveat] });
+  }
+
   [Symbol.dispose](): void {
     this.disposed.abort();
     this.cancelBudget();

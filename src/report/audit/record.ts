@@ -89,7 +89,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     ...(audit.survey && { survey: audit.survey }),
     mostNodes: tests.reduce((most, { nodes }) => Math.max(most, nodes), 0),
     ...(functions && { functions }),
-    ...caveatsIn(standings.map(({ execution }) => execution)),
+    ...caveatsIn([...standings.map(({ execution }) => execution), ...points]),
     notes: Array.from(
       failedSizes,
       ([nodes, why]) => `not tested with a cluster of ${nodes}, which did not start: ${why}`,
