@@ -174,6 +174,7 @@ async function ownRows(context: NodeContext<Settings>): Promise<Readonly<Record<
   using connection = await connectTo(context);
   const copy: Record<string, unknown> = {};
   for (const table of tablesOf(context)) {
+    if (await isNotReplicated(connection, table)) continue;
     // Waits for a move of rows before it takes its snapshot; see `varied-tables.ts`.
     const { rows } = await connection.query(
       `BEGIN; LOCK ${table} IN ACCESS SHARE MODE; SELECT id, content FROM ${table}`,
@@ -183,6 +184,12 @@ async function ownRows(context: NodeContext<Settings>): Promise<Readonly<Record<
     for (const [id, content] of rows) copy[String(id)] = context.workload === 'g-set' ? true : parsed(String(content));
   }
   return copy;
+}
+
+/** A standby that lacks the table has none of its rows. An error would exempt it from the comparison. */
+async function isNotReplicated(connection: SqlConnection, table: string): Promise<boolean> {
+  const { rows } = await connection.query(`SELECT 1 WHERE pg_is_in_recovery() AND to_regclass('${table}') IS NULL`);
+  return rows.length > 0;
 }
 
 /** Null when every standby follows the primary. */

@@ -31,3 +31,8 @@ services:
   standby:
     <<: *postgres
     command: sh -c 'until pg_basebackup -h primary -D /tmp/pg -R -c fast -N; do sleep 1; done; exec postgres -D /tmp/pg -h 0.0.0.0'
+  stuck:
+    <<: *postgres
+    command: >-
+      sh -c 'until pg_basebackup -h primary -D /tmp/pg -R -c fast -N; do sleep 1; done;
+      exec postgres -D /tmp/pg -h 0.0.0.0 -c recovery_min_apply_delay=1h'
