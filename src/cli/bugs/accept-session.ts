@@ -142,7 +142,7 @@ async function acceptOne(
   if (!measured || signal.aborted) return null;
   const { name, reason, issue, owner, expires } = flags;
   const filed = fileBug(
-    { ...measured, title: violation.title, recent },
+    { ...measured, title: violation.title, recent, inherited: quarantineNotes(lead) },
     filing,
     withoutUndefined({ name, reason, issue, owner, expires }),
   );
@@ -152,6 +152,14 @@ async function acceptOne(
   const length = hasRest ? Math.min(controlRuns, Math.ceil(flags.runs / 2)) : 0;
   await Promise.all(Array.from({ length }, () => runExperiment({ ...planned, plan: rest }, options)));
   return { filed, uncovered };
+}
+
+/** Converting an entry must not make its excuse permanent. An expiry that has passed is dropped, as for a bug that is accepted again. */
+function quarantineNotes({ violation, quarantine }: Lead): Notes {
+  const entry = quarantine.find(({ signature }) => [violation.signature, ...violation.aliases].includes(signature));
+  if (!entry) return {};
+  const { reason, issue, owner, expires } = entry;
+  return { reason, issue, owner, ...(expires >= today() && { expires }) };
 }
 
 /** Experiments know no bugs, except for the crashes that would end them early. */
@@ -175,11 +183,17 @@ async function plannedOf({ source, filing }: Lead, config: string | undefined): 
 
 function leadsIn(
   { blocking, waived, record, plan }: CaseOutcome,
-  { filing }: Lead,
+  { filing, quarantine }: Lead,
   planned: PlannedRun,
 ): readonly Lead[] {
   if (!record) return [];
-  return [...blocking, ...waived].map(violation => ({ violation, record, filing, source: withPlan(planned, plan) }));
+  return [...blocking, ...waived].map(violation => ({
+    violation,
+    record,
+    filing,
+    quarantine,
+    source: withPlan(planned, plan),
+  }));
 }
 
 /** A bug that has become worse explains its failure only once it has been measured again. */

@@ -14,7 +14,7 @@ import { findingPlan } from '../../journal/finding-plan.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { faultsBefore } from '../../verdict/bugs/matches.ts';
-import type { Filing } from '../../verdict/policy.ts';
+import type { Filing, Policy } from '../../verdict/policy.ts';
 import type { RunRecord, ViolationProblem } from '../../verdict/record.ts';
 import { plannedKind } from '../../verdict/scope.ts';
 import { followLatest } from '../follow-latest.ts';
@@ -30,6 +30,8 @@ export interface Lead {
   /** Its plan, or the file that has it. */
   readonly source: PlannedRun | string;
   readonly filing: Filing;
+  /** The entries that applied to the stored run. */
+  readonly quarantine: Policy['quarantine'];
   readonly isShrunk?: boolean;
 }
 
@@ -73,7 +75,14 @@ function leadsOfRun(path: string): readonly Lead[] {
     .filter(({ id, fingerprint }) => id !== nodeDied.name || crashKey(fingerprint) !== '')
     .map(violation => {
       const source = findingPlan(directory, violation.signature);
-      return { violation, record, filing, source, isShrunk: source === directory.minimalPlan };
+      return {
+        violation,
+        record,
+        filing,
+        source,
+        quarantine: policy?.quarantine ?? [],
+        isShrunk: source === directory.minimalPlan,
+      };
     });
   const controls = (record.controls ?? []).flatMap(control => (isFailure(control.got) ? (control.path ?? []) : []));
   return [...own, ...controls.flatMap(leadsOfRun)];

@@ -24,6 +24,8 @@ interface Discovery extends Measured {
   readonly title: string;
   /** The bugs that this invocation has created. */
   readonly recent: readonly string[];
+  /** Default notes for a new file. */
+  readonly inherited?: Notes;
 }
 
 export function bugsOnFile({ folder, ...place }: Filing): readonly BugRecord[] {
@@ -46,6 +48,7 @@ export function fileBug(measured: Discovery, filing: Filing, { name, ...notes }:
     const fields: BugChanges = {
       title,
       status: 'open',
+      ...measured.inherited,
       ...notes,
       found: today,
       ...place,
