@@ -115,7 +115,8 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     expect((await project.ordeal(0, 'close tail')).stdout).toContain('3 clean replays');
     expect(readFileSync(project.path('ordeal-bugs/tail.yaml'), 'utf8')).toMatch(/status: fixed.*# measured/s);
     project.edit('ordeal.yaml', 'store.py', 'store.py tail');
-    const gate = await project.json(1, 'run --fault none --time-limit 5s');
+    // This gate is shorter than the plan of the bug.
+    const gate = await project.json(1, 'run --fault none --time-limit 1s');
     expect(gate.bugs).toMatchObject([{ name: 'tail', state: 'returned' }]);
     await project.ordeal(1, 'report --exit-code');
   });
@@ -159,11 +160,14 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     expect((await project.ordeal(0, 'run --profile gate --quarantine known.yaml')).all).toMatch(
       /Seen in 1 run, and quarantined until 2999-01-01.*ordeal accept/s,
     );
-    expect(await project.accept()).toMatchObject([{ name: loss }]);
-    const text = readFileSync(project.path(lossFile), 'utf8');
+    expect(await project.accept()).toMatchObject([
+      { name: loss, reason: 'r', issue: 'i', owner: 'o', expires: '2999-01-01' },
+    ]);
+    const text = readFileSync(project.path(lossFile), 'utf8').replace('status: open', 'status: fixed');
     for (let copy = 2; copy <= 20; copy++)
       writeFileSync(project.path(`ordeal-bugs/copy-${copy}.yaml`), text.replace(/seed: .*/, `seed: copy-${copy}`));
-    const { bugs } = await project.gate(0, '');
+    const { bugs, overview } = await project.gate(0, '');
+    expect(overview.bugs.filter(({ status }) => status === 'not tested').length).toBeGreaterThan(10);
     expect(bugs).toHaveLength(20);
     expect(bugs.filter(({ state }) => state === 'not replayed').length).toBeGreaterThan(10);
   });

@@ -88,15 +88,17 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
   using overtime = signalAfter(systemClock(), Math.max(1, budget.ms) * (1 + overtimeShare));
   await using shown = shownPool({ ...context, bail: false, status: () => ['replaying the plans of known bugs'] });
   context.onShown(shown.notice);
-  const plans = runnable.map((replay): SavedPlan => {
+  const plans = runnable.map((replay, position): SavedPlan => {
     const each = { ...replay, planned: { ...replay.planned, isPatient: !budget.isGate } };
     const { plan } = each.planned;
     if (budget.isGate && isOwed(each, journal))
       return { due: turns => 1 - turns, caseOf: () => caseOf(each, Infinity) };
     const leftMs = (): number => budget.ms - shown.elapsedMs();
+    // Otherwise a closed bug whose plan is longer than the gate would never be replayed.
+    const isAssured = budget.isGate && position === 0 && each.bug.status === 'fixed';
+    const hasTime = (): boolean => isAssured || shortestMs(plan) <= mainPhaseShare * leftMs();
     return {
-      due: turns =>
-        shortestMs(plan) > mainPhaseShare * leftMs() ? 0 : replaysDue(each, turns, { ...budget, journal }),
+      due: turns => (hasTime() ? replaysDue(each, turns, { ...budget, journal }) : 0),
       caseOf(share) {
         // Only the whole plan shows that it is still fixed.
         const isWhole = each.bug.status === 'fixed' && plan.timeLimitMs <= leftMs();

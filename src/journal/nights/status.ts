@@ -120,6 +120,7 @@ function statusOf({ file }: TrackedBug, life: readonly Night[], hasReturned: boo
   const last = life.at(-1) ?? [];
   const isRare = (file !== undefined && file.rate <= rareShare) || comesAndGoes(life);
   if (!isSeen(last)) {
+    if (file?.isClosed === true && last.length > 0 && !isTested(last)) return 'not tested';
     if (file?.isClosed === true || isGone(life)) return 'fixed';
     if (!isTested(last)) return 'not tested';
     return isRare ? 'rare' : 'not seen';

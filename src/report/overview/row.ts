@@ -92,9 +92,9 @@ function reasonOf(
     known: shown,
     'not seen': `${clean}.`,
     'not tested': file
-      ? `Not replayed, because ${obstacle ?? 'it was not on file yet'}.`
+      ? `${file.isClosed ? 'Closed, but not' : 'Not'} replayed, because ${obstacle ?? 'it was not on file yet'}.`
       : 'No run could have shown it.',
-    fixed: file?.isClosed ? `Closed${obstacle ? `; not replayed, because ${obstacle}` : ''}.` : `${clean}.`,
+    fixed: file?.isClosed ? 'Closed.' : `${clean}.`,
     'not claimed': `Seen in ${runs}, where the store does not claim this guarantee.`,
   }[status];
 }
@@ -117,6 +117,7 @@ function nextStep(
   const { bug, status, isFailing } = standing;
   const name = bug.file?.name ?? (example && shownPath(example.run.path));
   if (name === undefined || (status === 'fixed' && bug.file?.isClosed !== false)) return undefined;
+  if (status === 'not tested' && bug.file?.isClosed === true) return undefined;
   if (status === 'fixed') return { label: 'Close it', command: ordealCommand('close', name) };
   if (range && (isFailing || bug.file)) {
     const finding = !bug.file && example?.run.findings[1] ? example.signature : undefined;
