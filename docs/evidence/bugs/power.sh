@@ -1,6 +1,9 @@
 # Sourced by the reproductions: a private network, and a disk with a default ext4 whose power can be cut. Needs root.
 # The servers and the mount end with the script, because it is the first process of its own namespaces.
-set -eu
+# A step that fails ends the script with 2, so that it is not taken for a run without the bug.
+set -eEu
+trap 'exit 2' ERR
+[ "${1:-}" = --inside ] || unshare --mount --net true
 [ "${1:-}" = --inside ] || exec unshare --mount --net --pid --fork --kill-child --mount-proc bash "$0" --inside
 ip link set lo up
 work=$(mktemp -d)
