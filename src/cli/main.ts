@@ -76,14 +76,14 @@ Start here:
   $ ordeal run                          five nodes of a small Raft store, 15 s of faults, a verdict
   $ ordeal run toy --bug stale-read     the same store with a planted bug: see how it is caught
   $ ordeal audit etcd --for 10m         try everything that applies to a store
+  $ ordeal accept                       record the bugs that it found as known
+  $ ordeal run --profile gate           the CI gate that init wrote: it fails on new bugs
   $ ordeal run --bin "python3 ${shownPath(packageFile('examples/node.py'))}" --workload lin-kv
                                         your own node, in any language (Maelstrom protocol)
   $ ordeal check history.jsonl --model cas-register
                                         check a history that another tool recorded
   $ ordeal record -- npm test           find lost updates in your own code, if it uses PostgreSQL with the pg package
   $ ordeal report .ordeal               one overview of all runs: which bugs are new, known or fixed
-  $ ordeal convert history.jsonl --to edn
-                                        write a history for Jepsen's checkers
 
 Exit codes:
   0 pass   1 fail: a violation or node crash was found   2 unknown: a check was inconclusive

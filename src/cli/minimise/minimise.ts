@@ -9,7 +9,7 @@ import type { MinimiseFlags } from './minimise-session.ts';
 const examples = `
 Examples:
   $ ordeal minimise                                  the most severe finding of the last invocation
-  $ ordeal minimise .ordeal/runs/20261121-*-7 --budget 30m --regressions test/regressions
+  $ ordeal minimise .ordeal/runs/20261121-*-7 --budget 30m
   $ ordeal minimise history.edn --model cas-register   a history file: nothing is run
 
 For a run, it tries plans with fewer faults, nodes, clients, keys and operations, and less time. A step is accepted if the
