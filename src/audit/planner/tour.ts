@@ -62,10 +62,10 @@ function firstOfEachTopic<O extends Opening>(
 
 /**
  * The rows of the matrix that it fills, and two situations whose bugs nothing else shows: a deletion, which can be lost although every
- * write is kept, and the crash of a node that has no replica to repair it. Each extreme shape is a topic of its own.
+ * write is kept, and the crash of a node that has no replica to repair it. Each extreme is a topic of its own.
  */
 export function topicsOf({ moves, workload, isAlone, nodes, extreme }: Episode, space: Space): readonly string[] {
-  if (extreme) return [extreme];
+  if (extreme) return [`${extreme} ${moves[0]?.family ?? 'none'}`];
   const topics: string[] = moves.length === 0 ? ['none'] : moves.map(({ family }) => family);
   const workloads = isAlone ? [workload] : [workload, ...peersOf(workload, space)];
   if (workloads.some(({ deletes }) => deletes)) topics.push('delete');
