@@ -105,6 +105,18 @@ test.each(releasesWith('regressions'))('the regression plan, quarantine and JSON
   ordeal(cwd, 0, 'run --plan runs/lost-element/plan.json --quarantine known.yaml');
 });
 
+test.each(releasesWith('bugs'))('the bug file and the history of nights of %s work', release => {
+  const cwd = workspace(release);
+  const before = readJson(cwd, 'night-result.json').overview;
+  const line = 'run lossy.yaml --episodes 1 --known-bugs bugs --nights nights.json --json';
+  const { overview } = JSON.parse(ordeal(cwd, 0, line));
+  expect(overview.bugs).toMatchObject([{ name: 'lossy', status: 'known', owner: 'storage' }]);
+  expect(readJson(cwd, 'nights.json').jobs).toEqual(
+    expect.arrayContaining(readJson(recorded(release, 'nights.json')).jobs),
+  );
+  expect(missing(fieldsOf(before), fieldsOf(overview))).toEqual([]);
+});
+
 describe.each(releasesWith('audit'))('the output directories of %s', release => {
   test('its audit still fails, and is the baseline of a new one whose result has all the old fields', () => {
     const cwd = workspace(release);

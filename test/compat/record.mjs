@@ -104,6 +104,16 @@ async function recordEndings() {
   saveTable('endings.json', Object.fromEntries(reports));
 }
 
+/** A bug file, and the history of the nights before and after it was accepted. */
+function recordKnownBugs() {
+  const night = 'run lossy.yaml --episodes 1 --known-bugs bugs --nights nights.json --out nights';
+  ordeal(1, night);
+  ordeal(0, 'accept nights --runs 2 --name lossy --owner storage --expires 2999-01-01');
+  save('night-result.json', ordeal(0, `${night} --json`));
+  saveOutput('bugs');
+  save('nights.json', readFileSync(join(cwd, 'nights.json'), 'utf8'));
+}
+
 const names = namesOf(root);
 saveTable('names.json', names);
 saveTable('signatures.json', signaturesOf(root));
@@ -131,6 +141,7 @@ if ('ordeal audit' in names) {
   saveOutput('shards');
 }
 if (names['ordeal audit']?.includes('--resume')) await recordEndings();
+if ('ordeal accept' in names) recordKnownBugs();
 for (const system of ['http.yaml', 'command.yaml', 'etcd', 'redis', 'redis-sentinel', 'zookeeper']) {
   ordeal(69, `run ${system} --seed 1 --time-limit 8s --out ${system}.out`);
   save(`plans/${system.replace('.yaml', '')}.json`, readFileSync(join(cwd, `${system}.out/latest/plan.json`), 'utf8'));
