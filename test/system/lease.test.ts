@@ -1,3 +1,6 @@
+import { setImmediate } from 'node:timers/promises';
+import { setFlagsFromString } from 'node:v8';
+import { runInNewContext } from 'node:vm';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { ClusterOwner } from '../../src/system/lease/lease.ts';
@@ -26,4 +29,24 @@ test('every cluster is ended exactly once, whenever leases and their owner end',
       if (!endsWithLastLease && !all.includes('dispose')) expect(ends).toHaveLength(1);
     }),
   );
+});
+
+test.each([0, 1, 2])('a cluster keeps no ended run in memory, with %i owners between them', async depth => {
+  const cluster = { crashed: new Promise(() => {}) };
+  await using owner = new ClusterOwner();
+  const lasting = owner.leasing({ open: async () => ({ cluster, [Symbol.asyncDispose]: async () => {} }) });
+  const runOnce = async () => {
+    const run = {};
+    const owners = Array.from({ length: depth }, () => new ClusterOwner({ afterLastLease() {} }));
+    await using _ = await owners.reduce((system, inner) => inner.leasing(system), lasting).open({ run });
+    return new WeakRef(run);
+  };
+  const runs = [];
+  for (let count = 0; count < 5; count++) runs.push(await runOnce());
+  await setImmediate();
+  setFlagsFromString('--expose-gc');
+  runInNewContext('gc()');
+
+  expect(owner.isIntact).toBe(true);
+  expect(runs.slice(1, -1).filter(run => run.deref())).toEqual([]);
 });

@@ -26,7 +26,7 @@ export interface LeaseTerms {
 interface Running {
   readonly open: OpenSystem;
   readonly logs: ClusterLogs | null;
-  hasCrashed: boolean;
+  readonly hasCrashed: () => boolean;
   ending?: PromiseLike<void>;
 }
 
@@ -47,7 +47,7 @@ export class ClusterOwner implements AsyncDisposable {
 
   /** Whether a cluster has started, and no node of it has crashed. */
   get isIntact(): boolean {
-    return this.running?.hasCrashed === false;
+    return this.running?.hasCrashed() === false;
   }
 
   /** To be run in place of the given system. A failed start fails every lease until the owner is disposed of. */
@@ -94,13 +94,15 @@ async function start(system: System, options: OpenOptions, out: string | undefin
     removeIfOwn(folder);
     throw movedTo(error, { from: folder, to: options.directory });
   });
-  return watched({ open, logs: folder === null ? null : { folder, copiedBytes: new Map() }, hasCrashed: false });
+  const logs = folder === null ? null : { folder, copiedBytes: new Map<string, number>() };
+  return { open, logs, hasCrashed: watchCrash(open.cluster.crashed) };
 }
 
-/** In a function of its own, the callback does not keep the first run in memory. */
-function watched(running: Running): Running {
-  void running.open.cluster.crashed.then(() => (running.hasCrashed = true));
-  return running;
+/** If this owner has only leased the cluster, the callback outlives it. So the callback must reach nothing of its run. */
+function watchCrash(crashed: Promise<string>): () => boolean {
+  let hasCrashed = false;
+  void crashed.then(() => (hasCrashed = true));
+  return () => hasCrashed;
 }
 
 async function end(running: Running): Promise<void> {
