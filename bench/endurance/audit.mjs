@@ -57,7 +57,7 @@ async function mebibytesIn(folder) {
 function summarise(part) {
   return Object.fromEntries(
     Object.keys(part[0]).map(name => {
-      const sorted = part.map(sample => sample[name]).sort((one, other) => one - other);
+      const sorted = part.map(sample => sample[name]).toSorted((one, other) => one - other);
       return [name, `${sorted[sorted.length >> 1]} (${sorted.at(-1)})`];
     }),
   );
