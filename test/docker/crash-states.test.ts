@@ -45,6 +45,11 @@ const cases = {
     expect(exit).toBe(0);
   },
 
+  async 'a store that knows its lock file by its own pid keeps that pid'(workplace: Workplace) {
+    const { exit, stdout } = await audit(workplace, 'pid-file', ['--episodes', '4', '--bail']);
+    expect(exit, stdout).toBe(0);
+  },
+
   async 'asynchronous I/O is declined, and the control alone is no pass'(workplace: Workplace) {
     const { exit, stdout } = await audit(workplace, 'asynchronous', ['--episodes', '1']);
     expect(stdout).toContain('io_setup failed');

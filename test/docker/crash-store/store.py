@@ -30,6 +30,16 @@ def sync_folder():
     os.close(folder)
 
 
+if VARIANT == 'pid-file':
+    with open('store.pid', 'a+') as pid_file:
+        pid_file.seek(0)
+        owner = pid_file.read().strip('\0')
+        if owner not in ('', str(os.getpid())):
+            raise SystemExit(f'the data is locked by process {owner}')
+        if not owner:
+            pid_file.write(str(os.getpid()))
+
+
 class LogStore:
     def __init__(self):
         self.elements = set(json.load(open('snapshot')) if os.path.exists('snapshot') else [])
