@@ -114,8 +114,9 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     renameSync(project.path(lossFile), project.path('ordeal-bugs/tail.yaml'));
     expect((await project.ordeal(0, 'close tail')).stdout).toContain('3 clean replays');
     expect(readFileSync(project.path('ordeal-bugs/tail.yaml'), 'utf8')).toMatch(/status: fixed.*# measured/s);
+    // These gates are shorter than the plan of the bug. Only a whole replay shows that it is still fixed.
+    expect((await project.json(0, 'run --fault none --time-limit 1s')).bugs).toMatchObject([{ state: 'still fixed' }]);
     project.edit('ordeal.yaml', 'store.py', 'store.py tail');
-    // This gate is shorter than the plan of the bug.
     const gate = await project.json(1, 'run --fault none --time-limit 1s');
     expect(gate.bugs).toMatchObject([{ name: 'tail', state: 'returned' }]);
     await project.ordeal(1, 'report --exit-code');

@@ -8,7 +8,8 @@ Examples:
   $ ordeal close lost-write-after-kill
   $ ordeal close lost-write-after-kill --from nights     also count the replays of downloaded nightly runs
 
-Clean replays of earlier invocations count, but the plan runs at least once. Gates replay closed bugs in turn, and fail if one is back.
+Clean replays of earlier invocations count, but the plan runs at least once.
+A gate replays at least one closed bug, and more as time allows. Any run that shows one fails.
 The exit code is 0 if the bug was closed, 1 if its plan still fails, and 2 if there were too few clean replays.
 `;
 

@@ -101,7 +101,7 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
       due: turns => (hasTime() ? replaysDue(each, turns, { ...budget, journal }) : 0),
       caseOf(share) {
         // Only the whole plan shows that it is still fixed.
-        const isWhole = each.bug.status === 'fixed' && plan.timeLimitMs <= leftMs();
+        const isWhole = isAssured || (each.bug.status === 'fixed' && plan.timeLimitMs <= leftMs());
         return caseOf(
           each,
           isWhole ? Infinity : mainPhaseShare * leftMs() * (budget.isGate ? share : 1),
