@@ -107,6 +107,15 @@ test('the extremes keep to the selected faults, and do not mix one that a claim 
   );
 });
 
+test.each([{ call: 'sync' }, { file: 'wal' }, { phase: 'running' }, { task: 'compact' }])(
+  'the extremes do not move an error that is aimed with %o',
+  parameters => {
+    const aimed = move => (move.kind === 'io-error' ? { ...move, aim: { ...move.aim, parameters } } : move);
+    const episodes = firstStage(new Planner({ ...etcd.space, moves: etcd.space.moves.map(aimed) }, seeded));
+    expect(episodes.filter(({ extreme }) => extreme).map(kindsOf)).toContainEqual(['disk-full', 'kill']);
+  },
+);
+
 test('each fault kind meets a workload that was designed for it before any second-rank episode', () => {
   const early = opening.slice(
     0,

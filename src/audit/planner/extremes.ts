@@ -92,12 +92,17 @@ function failingDisk(usual: Setup, context: OpeningContext): Episode | null {
   const setup = { ...usual, nodes: Math.min(...space.nodeCounts) };
   const possible = mixableMoves(setup, context);
   const fill = possible.find(({ kind }) => kind === diskFull.name);
-  const error = possible.find(({ kind, aim }) => kind === ioError.name && aim.parameters?.['call'] === undefined);
+  const error = possible.find(isErrorAnywhere);
   const restart = possible.find(restartsAll);
   // The failed recovery begins with a kill, which the selection of faults and the claims must allow.
   if (!restart || space.followsNemesis) return null;
   const moves = [...(fill ? [fill, restart] : []), ...(error ? [duringRecovery(error)] : [])];
   return moves.length > 0 ? layOut(setup, moves, { space, random, atOnce: 1, keepsAll: true }) : null;
+}
+
+/** An error that the user has aimed at a point stays there. */
+function isErrorAnywhere({ kind, aim: { parameters = {} } }: Move): boolean {
+  return kind === ioError.name && ['call', 'file', 'phase', 'task'].every(name => parameters[name] === undefined);
 }
 
 function duringRecovery(move: Move): Move {
