@@ -58,7 +58,9 @@ export async function tryCrashStates(subject: Subject, options: StageOptions): P
   if (known > 0)
     options.onNotice(`crash states of ${subject.name}: ${showCount(tried)} of ${countOf(known, 'known state')} tried`);
   if (known > 0 && !turns.mayHaveMaintenance)
-    search.addCaveat('crash states came from short recordings, which may lack rotations, checkpoints and compactions');
+    search.addCaveat(
+      'some crash states came from short recordings, which may lack rotations, checkpoints and compactions',
+    );
 }
 
 /** Starts the work once, and again whenever there is room. Rejects only when all have ended. */
