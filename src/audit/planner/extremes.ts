@@ -101,7 +101,7 @@ function failingDisk(usual: Setup, context: OpeningContext): Episode | null {
 }
 
 /** An error that the user has aimed at a point stays there. */
-function isErrorAnywhere({ kind, aim: { parameters = {} } }: Move): boolean {
+function isErrorAnywhere({ kind, aim: { parameters } }: Move): boolean {
   return kind === ioError.name && ['call', 'file', 'phase', 'task'].every(name => parameters[name] === undefined);
 }
 
