@@ -164,13 +164,15 @@ describe.concurrent('known bugs', { timeout: 600_000 }, () => {
     expect(await project.accept()).toMatchObject([
       { name: loss, reason: 'r', issue: 'i', owner: 'o', expires: '2999-01-01' },
     ]);
-    const text = readFileSync(project.path(lossFile), 'utf8').replace('status: open', 'status: fixed');
+    const text = readFileSync(project.path(lossFile), 'utf8');
     for (let copy = 2; copy <= 20; copy++)
       writeFileSync(project.path(`ordeal-bugs/copy-${copy}.yaml`), text.replace(/seed: .*/, `seed: copy-${copy}`));
-    const { bugs, overview } = await project.gate(0, '');
-    expect(overview.bugs.filter(({ status }) => status === 'not tested').length).toBeGreaterThan(10);
+    const { bugs } = await project.gate(0, '');
     expect(bugs).toHaveLength(20);
     expect(bugs.filter(({ state }) => state === 'not replayed').length).toBeGreaterThan(10);
+    for (const { name } of bugs) project.edit(`ordeal-bugs/${name}.yaml`, 'status: open', 'status: fixed');
+    const { overview } = await project.gate(0, '');
+    expect(overview.bugs.filter(({ status }) => status === 'not tested').length).toBeGreaterThan(10);
   });
 
   test('the crash of a worker that is replaced can be accepted', async () => {

@@ -91,17 +91,17 @@ export async function replayBugs(replays: readonly Replay[], budget: ReplayBudge
   const plans = runnable.map((replay, position): SavedPlan => {
     const each = { ...replay, planned: { ...replay.planned, isPatient: !budget.isGate } };
     const { plan } = each.planned;
-    if (budget.isGate && isOwed(each, journal))
+    // One closed bug is exempt from the budget. Otherwise a plan that is longer than the gate would never run.
+    const isFirstClosed = position === 0 && each.bug.status === 'fixed';
+    if (budget.isGate && (isFirstClosed || isOwed(each, journal)))
       return { due: turns => 1 - turns, caseOf: () => caseOf(each, Infinity) };
     const leftMs = (): number => budget.ms - shown.elapsedMs();
-    // Otherwise a closed bug whose plan is longer than the gate would never be replayed.
-    const isAssured = budget.isGate && position === 0 && each.bug.status === 'fixed';
-    const hasTime = (): boolean => isAssured || shortestMs(plan) <= mainPhaseShare * leftMs();
     return {
-      due: turns => (hasTime() ? replaysDue(each, turns, { ...budget, journal }) : 0),
+      due: turns =>
+        shortestMs(plan) > mainPhaseShare * leftMs() ? 0 : replaysDue(each, turns, { ...budget, journal }),
       caseOf(share) {
         // Only the whole plan shows that it is still fixed.
-        const isWhole = isAssured || (each.bug.status === 'fixed' && plan.timeLimitMs <= leftMs());
+        const isWhole = each.bug.status === 'fixed' && plan.timeLimitMs <= leftMs();
         return caseOf(
           each,
           isWhole ? Infinity : mainPhaseShare * leftMs() * (budget.isGate ? share : 1),
