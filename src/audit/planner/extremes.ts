@@ -9,6 +9,7 @@ import { diskFull } from '../../fault/kinds/disk-full.ts';
 import { ioError } from '../../fault/kinds/io-error.ts';
 import { maintenance } from '../../fault/kinds/maintenance.ts';
 import { terminate } from '../../fault/kinds/process.ts';
+import { pointFilter } from '../../fault/points/choice.ts';
 import { usualSetup } from './candidates.ts';
 import { restartsAll } from './last-restart.ts';
 import { layOut } from './layout.ts';
@@ -52,8 +53,8 @@ function hotKey(setup: Setup): Episode {
 }
 
 /**
- * The store's tasks then compact the garbage under load. What they wrote may be read only after a restart, and a clean shutdown saves
- * other files than a crash leaves, so both follow.
+ * Ends with maintenance under load, a clean restart and a crash. Compacted files may be read only after a restart, and the two kinds of
+ * restart recover from different files.
  */
 function overwrite(usual: Setup, context: OpeningContext): Episode {
   const { space, random } = context;
@@ -84,8 +85,8 @@ function isCrashAtWrite({ kind, aim }: Move): boolean {
 }
 
 /**
- * A full disk cuts a large write short, and the store may append to the remains once it has room. Only a recovery reads them. That
- * recovery then fails too, and must leave what the next one needs.
+ * A full disk can leave a partial write in a log, which only a restart reads. A further recovery then gets a write error, to check that
+ * the store can still start after a failed one.
  */
 function failingDisk(usual: Setup, context: OpeningContext): Episode | null {
   const { space, random } = context;
@@ -102,7 +103,7 @@ function failingDisk(usual: Setup, context: OpeningContext): Episode | null {
 
 /** An error that the user has aimed at a point stays there. */
 function isErrorAnywhere({ kind, aim: { parameters } }: Move): boolean {
-  return kind === ioError.name && ['call', 'file', 'phase', 'task'].every(name => parameters[name] === undefined);
+  return kind === ioError.name && Object.keys(pointFilter.shape).every(name => parameters[name] === undefined);
 }
 
 function duringRecovery(move: Move): Move {
