@@ -76,7 +76,7 @@ Start here:
   $ ordeal run                          five nodes of a small Raft store, 15 s of faults, a verdict
   $ ordeal run toy --bug stale-read     the same store with a planted bug: see how it is caught
   $ ordeal audit etcd --for 10m         try everything that applies to a store
-  $ ordeal accept                       record the bugs that it found as known
+  $ ordeal accept                       mark the failures of the last run or audit as known bugs
   $ ordeal run --profile gate           the CI gate that init wrote: it fails on new bugs
   $ ordeal run --bin "python3 ${shownPath(packageFile('examples/node.py'))}" --workload lin-kv
                                         your own node, in any language (Maelstrom protocol)
