@@ -98,7 +98,7 @@ export interface Protocol<S extends z.ZodObject = z.ZodObject> {
   shards?(this: void, context: ClusterContext<z.output<S>>): ShardControl;
   /** The maintenance that can be started over this protocol. */
   readonly tasks?: Tasks<z.output<S>>;
-  /** What this node itself stores, by key, and not what its leader says. Null when the node cannot tell. */
+  /** What this node itself stores, by key, and not what its leader says. Null when it has no copy. Rejects when that cannot be read. */
   replica?(this: void, context: NodeContext<z.output<S>>): Promise<Readonly<Record<string, unknown>> | null>;
 }
 

@@ -32,6 +32,8 @@ interface EndedRound extends WatchedRound {
   readonly time: Nanos;
   /** How many reads have never had a response, over all nodes. */
   readonly missing: number;
+  /** Whether a node did not show its own copy, although it has one. */
+  readonly lacksCopy: boolean;
   readonly isAgreed: boolean;
 }
 
@@ -85,24 +87,24 @@ export class ConvergenceDeadline {
     this.missing = round.missing;
     this.stall.see(this.answers, round);
     this.agreedAt = round.isAgreed ? (this.agreedAt ?? round.time) : null;
-    if (this.agreedAt === null) return this.endOfPatience();
+    if (this.agreedAt === null) return this.endOfPatience(round.missing > 0 || round.lacksCopy);
     // The whole last round must follow the wait, or its first keys were read too early.
     const lastedMs = Math.max(0, begunAt - this.agreedAt) / nanosPerMs;
     return lastedMs >= this.stableForMs() ? 'agreed' : null;
   }
 
-  private endOfPatience(): FinalReadsEnd | null {
+  private endOfPatience(isIncomplete: boolean): FinalReadsEnd | null {
     const { plan, starvation, excusedSplits = 0 } = this.options;
-    if (this.isOverdue && this.stall.isSplit && this.missing === 0 && !plan.isEventual) {
+    if (this.isOverdue && this.stall.isSplit && !isIncomplete && !plan.isEventual) {
       const splits = [...this.answers.subjects.values()].filter(({ isSplit }) => isSplit);
       if (splits.length <= excusedSplits) return 'gave-up';
     }
     if (this.isOverdue) this.isStarved ||= Boolean(starvation?.());
     // Other stores have lost a write if all their replicas lack it.
-    const mayBeLate = this.missing > 0 || this.stall.isSplit || plan.isEventual;
+    const mayBeLate = isIncomplete || this.stall.isSplit || plan.isEventual;
     if (mayBeLate && this.waitedMs < watchedForMs(plan)) return null;
     if (this.stall.isStalled) return 'stalled';
-    const patience = this.missing > 0 ? forTheSilent : this.stall.isSplit && this.isStarved ? forTheStarved : 1;
+    const patience = isIncomplete ? forTheSilent : this.stall.isSplit && this.isStarved ? forTheStarved : 1;
     return this.waitedMs >= plan.convergenceDeadlineMs * patience ? 'gave-up' : null;
   }
 

@@ -48,8 +48,8 @@ export function padValues(
     };
   };
   if (!replica) return;
-  open.replica = async node => {
-    const copy = await replica(node);
+  open.replica = async (node, onError) => {
+    const copy = await replica(node, onError);
     return copy && Object.fromEntries(Object.entries(copy).map(([key, value]) => [key, strip(value, key)]));
   };
 }

@@ -13,7 +13,6 @@ import type { Key, Nanos, NodeName, ProcessId } from '../base/names.ts';
 import { nanosPerMs, sleep } from '../base/time.ts';
 import type { Leadership } from '../checker/convergence/leadership.ts';
 import {
-  type Copies,
   createLastAnswers,
   haveAgreed,
   type LastAnswers,
@@ -30,6 +29,7 @@ import type { Invocation, InvokeEvent, PhaseName } from '../history/event.ts';
 import { ConvergenceDeadline, type DeadlineOptions, type FinalReadsEnd, forTheSilent } from './convergence-deadline.ts';
 import { isSilent } from './interpreter/backoff.ts';
 import type { GraceMs } from './late-timers.ts';
+import type { RoundOfCopies } from './own-copies.ts';
 import { askClients, type ClientStage } from './stage.ts';
 
 export interface FinalReadsOptions extends ClientStage, DeadlineOptions {
@@ -44,7 +44,7 @@ export interface FinalReadsOptions extends ClientStage, DeadlineOptions {
   readonly accounts?: Accounts | null;
   readonly firstProcess: number;
   /** Called after each round, for the nodes' own copies of the data. @default none */
-  readonly recordCopies?: () => Promise<Copies['copies']>;
+  readonly recordCopies?: () => Promise<RoundOfCopies>;
   /** The nodes that need not respond. `isOverdue`: the convergence deadline has passed. @default none */
   readonly excusedNodes?: (isOverdue: boolean) => Promise<readonly NodeName[]>;
   /** Sees every recorded event. @default no node may leave a read to a leader */
@@ -107,11 +107,13 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
       firstProcess,
     });
     firstProcess = asked.nextProcess;
-    const copies = await options.recordCopies?.();
+    const { copies, unread = [] } = (await options.recordCopies?.()) ?? {};
+    const lacksCopy = unread.some(({ isOwed }) => isOwed);
     if (copies) lastAnswers.take({ time: clock.now(), copies });
     const excused = await options.excusedNodes?.(deadline.isOverdue);
     if (excused) wanted = { ...wanted, nodes: wanted.nodes.filter(node => !excused.includes(node)) };
-    const isAgreed = unfinished.size === 0 && haveAgreed(lastAnswers, wanted) && isAccountedFor(lastAnswers, options);
+    const isAgreed =
+      unfinished.size === 0 && !lacksCopy && haveAgreed(lastAnswers, wanted) && isAccountedFor(lastAnswers, options);
     if (unfinished.size > 0 && isLate()) break;
     if (!isAgreed && clock.now() >= limits.endsAt) break;
     const missing = unansweredReads(lastAnswers, wanted);
@@ -120,7 +122,7 @@ export async function readUntilAgreed(options: FinalReadsOptions): Promise<Final
     const durationMs = isEarly ? 0 : Math.min((clock.now() - lookedAt) / nanosPerMs, longestRoundMs);
     const slowestMs = missing + unfinished.size > 0 ? Infinity : asked.slowestMs;
     lookedAt = clock.now();
-    const end = deadline.after({ time: lookedAt, durationMs, slowestMs, missing, isAgreed });
+    const end = deadline.after({ time: lookedAt, durationMs, slowestMs, missing, lacksCopy, isAgreed });
     if (end !== null) return end;
     pauseMs = Math.max(limits.pauseMs, deadline.leastPauseMs);
     await sleep(clock, pauseMs, signal).catch(() => undefined);

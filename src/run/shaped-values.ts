@@ -58,8 +58,8 @@ export function shapeValues(run: Run, shape: KeyShape): void {
   };
   const replica = open.replica?.bind(open);
   if (!replica) return;
-  open.replica = async node => {
-    const copy = await replica(node);
+  open.replica = async (node, onError) => {
+    const copy = await replica(node, onError);
     return copy && Object.fromEntries(Object.entries(copy).map(([key, value]) => [key, numberIn(value)]));
   };
 }

@@ -147,8 +147,8 @@ export interface OpenSystem extends AsyncDisposable {
   settled?(signal: AbortSignal, absent?: readonly NodeName[]): Promise<string | null>;
   /** Called at the end of a run. Omitted when the nodes do not talk through the harness. */
   traffic?(): Traffic;
-  /** What this node itself stores, by key; null when the node cannot tell. */
-  replica?(node: NodeName): Promise<Readonly<Record<string, unknown>> | null>;
+  /** What this node itself stores, by key; null when the node cannot tell. If that is for an error, `onError` gets it. */
+  replica?(node: NodeName, onError?: (error: unknown) => void): Promise<Readonly<Record<string, unknown>> | null>;
 }
 
 /** Tests that a system brings along. They run in its containers, and `connect` carries them out there. */

@@ -175,8 +175,7 @@ async function replica(context: NodeContext<Settings>): Promise<Readonly<Record<
   // In a set the keys are the elements.
   const isSet = workload === 'g-set';
   const range = { ...everything(prefix), serializable: true, keys_only: isSet };
-  const reply = await ask(context, 'kv/range', range, 2000).catch(() => null);
-  if (reply === null) return null;
+  const reply = await ask(context, 'kv/range', range, 2000);
   return Object.fromEntries(
     keyValues(reply).map(({ key, value }) => [key.slice(prefix.length), isSet ? true : parsed(value)]),
   );

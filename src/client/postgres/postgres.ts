@@ -174,7 +174,11 @@ async function ownRows(context: NodeContext<Settings>): Promise<Readonly<Record<
   using connection = await connectTo(context);
   const copy: Record<string, unknown> = {};
   for (const table of tablesOf(context)) {
-    if (await isNotReplicated(connection, table)) continue;
+    if (await holds(connection, `to_regclass('${table}') IS NULL`)) {
+      // A standby that lacks the table has none of its rows. Any other server without it is no replica.
+      if (await holds(connection, 'pg_is_in_recovery()')) continue;
+      return null;
+    }
     // Waits for a move of rows before it takes its snapshot; see `varied-tables.ts`.
     const { rows } = await connection.query(
       `BEGIN; LOCK ${table} IN ACCESS SHARE MODE; SELECT id, content FROM ${table}`,
@@ -186,9 +190,8 @@ async function ownRows(context: NodeContext<Settings>): Promise<Readonly<Record<
   return copy;
 }
 
-/** A standby that lacks the table has none of its rows. An error would exempt it from the comparison. */
-async function isNotReplicated(connection: SqlConnection, table: string): Promise<boolean> {
-  const { rows } = await connection.query(`SELECT 1 WHERE pg_is_in_recovery() AND to_regclass('${table}') IS NULL`);
+async function holds(connection: SqlConnection, condition: string): Promise<boolean> {
+  const { rows } = await connection.query(`SELECT 1 WHERE ${condition}`);
   return rows.length > 0;
 }
 

@@ -59,13 +59,13 @@ export async function roleOf(options: ConnectOptions): Promise<Role> {
   return { leads: Array.isArray(reply) && reply[0] === 'master' };
 }
 
-/** Everything that this server holds itself; null when it does not answer, or is still loading its data. */
+/** Everything that this server holds itself. */
 export async function copyHeldBy(
   workload: string,
   options: ConnectOptions,
 ): Promise<Readonly<Record<string, unknown>> | null> {
   const own = (...command: readonly string[]): readonly string[] => inNamespace(command, options.namespace);
-  const held = probe(options, async ask => {
+  return await probe(options, async ask => {
     if (workload === 'g-set') return { [setKey]: elements(plain(await ask(...own('SMEMBERS', setKey)))) };
     const names = texts(plain(await ask(...own('KEYS', registerPattern)))).toSorted();
     if (names.length === 0) return {};
@@ -78,7 +78,6 @@ export async function copyHeldBy(
       }),
     );
   });
-  return await held.catch(() => null);
 }
 
 /** Throws the error of an error reply. */

@@ -85,18 +85,13 @@ function epochIn(answer: string): number | null {
 
 const replicaMs = 2_000;
 
-/** Null when the member gives no session, as it does without a quorum. */
 async function replica(context: NodeContext<Settings>): Promise<Readonly<Record<string, unknown>> | null> {
+  await using session = await openSession({ ...portOf(context, zooKeeperPort), deadlineMs: probeMs });
+  const cancel = context.clock.schedule(replicaMs, () => session.end('it took too long'));
   try {
-    await using session = await openSession({ ...portOf(context, zooKeeperPort), deadlineMs: probeMs });
-    const cancel = context.clock.schedule(replicaMs, () => session.end('it took too long'));
-    try {
-      return await everything(session, context.workload);
-    } finally {
-      cancel();
-    }
-  } catch {
-    return null;
+    return await everything(session, context.workload);
+  } finally {
+    cancel();
   }
 }
 

@@ -18,8 +18,8 @@ export function keyRange(open: OpenSystem, number: number): Pick<OpenSystem, 'co
   return {
     connect: async (node, process) => withOwnKeys(await open.connect(node, process), keys),
     ...(open.replica && {
-      async replica(node) {
-        const copy = await open.replica?.(node);
+      async replica(node, onError) {
+        const copy = await open.replica?.(node, onError);
         return copy ? ownPart(copy, keys) : null;
       },
     }),

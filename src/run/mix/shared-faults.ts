@@ -10,7 +10,7 @@ import { Ledger } from '../nemesis/ledger.ts';
 import { type NemesisOptions, RunningNemesis } from '../nemesis/nemesis.ts';
 import { slackOf } from '../nemesis/schedule-time.ts';
 import { leaderCandidates } from '../nemesis/scopes.ts';
-import { replicaOf } from '../replica.ts';
+import { replicaOf } from '../own-copies.ts';
 import { Roles } from '../roles.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { Stage } from '../stage.ts';

@@ -1,13 +1,12 @@
 /** Final reads: every node is read until the replicas agree. A test template runs its last command. */
-import type { NodeName } from '../../base/names.ts';
-import type { Copies } from '../../checker/convergence/last-answers.ts';
+import { enumerate } from '../../base/text.ts';
 import { crashAimOf } from '../../fault/kinds/crash-state.ts';
 import type { FinalReadsEnd } from '../convergence-deadline.ts';
 import { damagedIn, stoppedByDamage } from '../damaged.ts';
 import { deadlines } from '../nemesis/heal.ts';
+import { OwnCopies, type UnreadCopy } from '../own-copies.ts';
 import { readBack } from '../read-back.ts';
 import { readUntilAgreed } from '../read-until-agreed.ts';
-import { replicaOf, type ReplicaState } from '../replica.ts';
 import type { Healed } from './heal.ts';
 import type { LoadedData } from './load-data.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
@@ -30,15 +29,26 @@ export async function finalReads(run: StartedRun, inputs: Inputs): Promise<Final
   const { healed, settled } = inputs;
   if (settled.isSkipped) return { agreed: false, facts: trafficOf(run) };
 
-  const end = await readEveryNode(run, inputs);
+  const ownCopies = new OwnCopies({
+    open: run.open,
+    clock: run.clock,
+    signal: run.signal,
+    deadlineMs: deadlines.askMs,
+  });
+  const end = await readEveryNode(run, inputs, ownCopies);
   const agreed = end === 'agreed';
   if (!agreed && !run.signal.aborted) run.misconfiguration.requireLogins(damagedIn(run));
   const notReady = agreed && settled.missing !== null ? await neverSettled(run, healed.graceMs) : [];
   await run.tests?.last();
-  return { agreed, facts: { notReady, ...(end === 'stalled' && { stalled: true }), ...trafficOf(run) } };
+  const unread = run.signal.aborted ? {} : factsOfUnread(ownCopies.unread);
+  return { agreed, facts: { notReady, ...unread, ...(end === 'stalled' && { stalled: true }), ...trafficOf(run) } };
 }
 
-async function readEveryNode(run: StartedRun, { data, workload, healed }: Inputs): Promise<FinalReadsEnd> {
+async function readEveryNode(
+  run: StartedRun,
+  { data, workload, healed }: Inputs,
+  ownCopies: OwnCopies,
+): Promise<FinalReadsEnd> {
   const { keys, nextProcess } = await readBack(run, {
     keys: workload?.keys ?? [],
     inventory: workload?.inventory,
@@ -58,21 +68,27 @@ async function readEveryNode(run: StartedRun, { data, workload, healed }: Inputs
     accounts: workload?.accounts ?? null,
     firstProcess: nextProcess,
     graceMs: healed.graceMs,
-    recordCopies: () => recordCopies(run),
+    async recordCopies() {
+      const round = await ownCopies.read(run.plan.nodes, damaged);
+      for (const [node, state] of round.copies) run.recorder.replica(node, state);
+      return round;
+    },
     // A damaged node that still runs is waited for until the deadline, because it may yet return wrong data.
     excusedNodes: async isOverdue => (isOverdue ? damaged : await stoppedByDamage(run)),
   });
 }
 
-async function recordCopies({ plan, open, recorder, clock, signal }: StartedRun): Promise<Copies['copies']> {
-  const copies = new Map<NodeName, ReplicaState>();
-  for (const node of plan.nodes) {
-    const state = await replicaOf(node, { open, clock, signal, deadlineMs: deadlines.askMs });
-    if (state === null) continue;
-    recorder.replica(node, state);
-    copies.set(node, state);
-  }
-  return copies;
+/** An audit lists each different caveat, so the errors, which vary, are only in the notes of the run. */
+function factsOfUnread(unread: readonly UnreadCopy[]): PhaseResult['facts'] {
+  const describe = ({ node, reason }: UnreadCopy): string =>
+    `${node}'s own copy of the data could not be read: ${reason}`;
+  const others = unread.filter(({ isOwed }) => !isOwed);
+  const names = others.map(({ node }) => node);
+  return {
+    doubts: unread.filter(({ isOwed }) => isOwed).map(describe),
+    notes: others.map(describe),
+    caveats: names.length > 0 ? [`only final reads checked the data of ${enumerate(names)}`] : [],
+  };
 }
 
 /** Messages are reported per operation, so they are counted before the liveness probe adds its own. */

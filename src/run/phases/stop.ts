@@ -29,8 +29,7 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   await run.tests?.collect();
   const all = inputs.phases.map(({ facts }) => facts);
   all.push({ notes: await closingNotes(run, inputs) });
-  const doubts = open.takeDoubts?.() ?? [];
-  if (doubts.length > 0) all.push({ doubts });
+  all.push({ doubts: open.takeDoubts?.() ?? [] });
   const crashes = (await open.cluster.crashes?.()) ?? [];
   if (crashes[0]) all.push({ crashed: crashes[0].sentence, crashes });
   else if (crashSignal.aborted) all.push({ crashed: (crashSignal.reason as Error).message });
@@ -41,6 +40,9 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   const services = (await open.services?.()) ?? [];
   run.recorder.phase('stop');
 
+  const leftOut = open.cluster.power?.leftOut?.() ?? [];
+  if (leftOut.length > 0)
+    all.push({ caveats: [`power losses did not reach ${leftOut.join(', ')}; list every data folder under data`] });
   const merged = mergeFacts(all);
   const errors = merged.errors.filter(
     error => crashes.length === 0 || !inputs.faults.nemesis.aboutDeadNodes.has(error),
@@ -51,9 +53,6 @@ export async function stop(run: StartedRun, inputs: Inputs): Promise<Stopped> {
   const untouched = run.touched.untouched(services);
   if (untouched.length > 0) facts.untouched = untouched;
   if (run.touched.functions.size > 0) facts.servedFunctions = [...run.touched.functions].toSorted();
-  const leftOut = open.cluster.power?.leftOut?.() ?? [];
-  if (leftOut.length > 0)
-    facts.caveats = [`power losses did not reach ${leftOut.join(', ')}; list every data folder under data`];
   if (facts.caveats) facts.notes = [...(facts.notes ?? []), ...facts.caveats];
   facts.reach = reachOf(run);
   if (enough?.aborted) facts.endedEarly = (enough.reason as Error).message;

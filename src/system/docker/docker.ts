@@ -16,6 +16,7 @@ import { type CapabilityOptions, groupedCapabilities } from '../../runtime/docke
 import { DockerCluster } from '../../runtime/docker/cluster.ts';
 import { bestKernel } from '../../runtime/docker/network/direct/kernel-capabilities.ts';
 import type { Endpoint } from '../../runtime/docker/spec.ts';
+import { copyReader } from '../copy-reader.ts';
 import { firstFreeKey, withOwnKeys } from '../own-keys.ts';
 import { giveLibrary } from '../own-tests/library.ts';
 import { missingHealth, ownTests, type RunningTests } from '../own-tests/own-tests.ts';
@@ -219,7 +220,7 @@ async function open(description: DockerDescription, settings: Settings, options:
       leadsAlone: async (node, signal) => nodes.includes(node) && (await leadsAlone({ ...context, node, signal })),
     }),
     // The copies of a cluster that was there before contain more than this run has written.
-    ...(replica && attach === undefined && { replica: async node => await replica({ ...context, node }) }),
+    ...(replica && attach === undefined && { replica: copyReader(node => replica({ ...context, node })) }),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };
 }
@@ -300,7 +301,7 @@ async function openNamespace(
   return {
     connect: (node, process) => connect(node, process),
     clientIsProgram: description.startsProgram?.({ ...context, pausesNoClients }) ?? false,
-    ...(replica && { replica: async node => await replica({ ...context, node }) }),
+    ...(replica && { replica: copyReader(node => replica({ ...context, node })) }),
   };
 }
 

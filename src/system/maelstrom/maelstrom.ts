@@ -18,6 +18,7 @@ import { errorOfCode } from '../../runtime/stdio/errors.ts';
 import type { Body } from '../../runtime/stdio/message.ts';
 import type { Endpoint } from '../../runtime/stdio/network/endpoint.ts';
 import { exchanges } from '../../workloads/catalogue.ts';
+import { copyReader } from '../copy-reader.ts';
 import type { OpenOptions, OpenSystem, System } from '../system.ts';
 import { neighbours } from './topology.ts';
 
@@ -82,11 +83,10 @@ async function openCluster(options: MaelstromSystemOptions, open: OpenOptions): 
     ...(workload === 'broadcast' && { afterInit: (_, rpc) => sendTopology(neighbours(topology, nodes), rpc) }),
   });
   let endpoint: Endpoint | null = null;
-  const ask = async (node: NodeName, question: 'role' | 'replica'): Promise<Body | null> => {
+  const ask = async (node: NodeName, question: 'role' | 'replica'): Promise<Body> => {
     const own = (endpoint ??= cluster.endpoint());
     const limit = { clock, deadlineMs: probeDeadlineMs, what: question };
-    // A node that is dead, paused or slow has no answer now, but may have one the next time.
-    return await withDeadline(limit, stop => own.rpc(node, { type: question }, stop)).catch(() => null);
+    return await withDeadline(limit, stop => own.rpc(node, { type: question }, stop));
   };
   return {
     cluster,
@@ -96,14 +96,15 @@ async function openCluster(options: MaelstromSystemOptions, open: OpenOptions): 
     ...(options.isOneProgram && { forWorkload: other => clientsFor(cluster, other) }),
     ...(options.probes && {
       async role(node) {
-        const { role, term } = (await ask(node, 'role')) ?? {};
+        // A node that is dead, paused or slow has no answer now, but may have one the next time.
+        const { role, term } = (await ask(node, 'role').catch(() => null)) ?? {};
         if (typeof role !== 'string') return null;
         return { leads: role === 'leader', ...(typeof term === 'number' && { term }) };
       },
-      async replica(node) {
-        const state = (await ask(node, 'replica'))?.['state'];
+      replica: copyReader(async node => {
+        const { state } = await ask(node, 'replica');
         return isJsonObject(state) ? state : null;
-      },
+      }),
     }),
     [Symbol.asyncDispose]: () => cluster[Symbol.asyncDispose](),
   };

@@ -28,7 +28,7 @@ const catchUp = { withinMs: 500, everyMs: 25 };
  */
 export async function replica(context: NodeContext<unknown>): Promise<JsonObject | null> {
   const copyOf = async (node: NodeName): Promise<StreamCopy | undefined> =>
-    (await ownReplica({ ...context, node }).catch(() => undefined)) as StreamCopy | undefined;
+    (await ownReplica({ ...context, node })) as StreamCopy | undefined;
   const others = context.nodes.filter(node => node !== context.node);
   const limit = { ...context, deadlineMs: catchUp.withinMs, what: 'another replica' };
   const copies = await Promise.all(others.map(node => withDeadline(limit, () => copyOf(node)).catch(() => undefined)));
@@ -37,8 +37,10 @@ export async function replica(context: NodeContext<unknown>): Promise<JsonObject
   const own = await repeatUntil({ ...context, ...catchUp }, () => copyOf(context.node), isFinal);
   if (own) return { stream: `${countOf(own.state.messages, 'message')} up to sequence ${own.state.last_seq}` };
   // Only the others know whether it should have a copy, so it waits for them if all were slow.
-  const known = copies.some(Boolean) ? copies : await Promise.all(others.map(copyOf));
-  return (await hasLostStream(context, known).catch(() => false)) ? { stream: 'missing' } : null;
+  const known = copies.some(Boolean)
+    ? copies
+    : await Promise.all(others.map(node => copyOf(node).catch(() => undefined)));
+  return (await hasLostStream(context, known)) ? { stream: 'missing' } : null;
 }
 
 interface StreamCopy {

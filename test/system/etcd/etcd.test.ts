@@ -213,11 +213,11 @@ describe('the data of a member (etcd)', () => {
     expect(member.bodies[0]?.['serializable']).toBe(true);
   });
 
-  test('is null when the member does not answer', async () => {
+  test('is an error when the member does not answer', async () => {
     await using member = await FakeEtcd.start();
     member.onRequest = () => ({ status: 503, body: { error: 'etcdserver: request timed out', code: 14 } });
     const context = contextOf(etcd, { endpoint: () => member.endpoint(), workload: 'lin-kv' });
-    expect(await etcd.replica(context)).toBe(null);
+    await expect(etcd.replica(context)).rejects.toThrow('timed out');
   });
 });
 

@@ -133,10 +133,10 @@ describe('the data of a server', () => {
     expect(await redis.replica?.(clusterContext(redis, { ...around, workload: 'lin-kv' }))).toEqual({});
   });
 
-  test.each(['-LOADING wait', 'close', 'reset', '+OK'])('is unknown when the reply is %j', async deed => {
+  test.each(['-LOADING wait', 'close', 'reset', '+OK'])('is an error when the reply is %j', async deed => {
     const { around } = await single(() => deed);
     for (const workload of ['g-set', 'lin-kv']) {
-      expect(await redis.replica?.(clusterContext(redis, { ...around, workload }))).toBeNull();
+      await expect(redis.replica?.(clusterContext(redis, { ...around, workload }))).rejects.toThrow(Error);
     }
   });
 });

@@ -159,11 +159,11 @@ describe('the data of a member', () => {
     expect(await copy(other, 'g-set')).toEqual({ elements: [2, 1] });
   });
 
-  test('is unknown when the member opens no session, or closes the connection', async () => {
+  test('is an error when the member opens no session, or closes the connection', async () => {
     await using server = await ScriptedServer.start({ session: 'eof' });
-    expect(await copy(server, 'lin-kv')).toBe(null);
+    await expect(copy(server, 'lin-kv')).rejects.toThrow(Error);
     await using breaking = await ScriptedServer.start({ turns: [children('key-1'), 'reset'] });
-    expect(await copy(breaking, 'lin-kv')).toBe(null);
+    await expect(copy(breaking, 'lin-kv')).rejects.toThrow(Error);
   });
 });
 
