@@ -50,8 +50,15 @@ export interface CrashStateControl {
   offsetTo(clock: Clock): Promise<ClockOffset>;
   /** Ends the recording, and resolves with the log of each node. The nodes must be running, and run on. */
   finish(): Promise<ReadonlyMap<NodeName, Buffer>>;
-  /** Kills the node and replaces its data. With `records`, a new recording begins at its next start. */
-  restore(node: NodeName, image: FolderImage, options: { readonly records: boolean }): Promise<void>;
+  /** Kills the node and replaces its data. */
+  restore(node: NodeName, image: FolderImage, options: RestoreOptions): Promise<void>;
   /** As `ProcessControl.start`, but the wait for readiness can be aborted. */
   start(node: NodeName, signal: AbortSignal): Promise<void>;
+}
+
+export interface RestoreOptions {
+  /** Whether a new recording begins at the node's next start. */
+  readonly records: boolean;
+  /** Whether the store may start within its running container, which gives it new pids. @default false */
+  readonly mayKeepContainer?: boolean | undefined;
 }

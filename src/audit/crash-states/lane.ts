@@ -12,6 +12,7 @@ import type { CrashState } from '../../run/crash-states/models.ts';
 import { type Candidate, candidateFor } from '../../run/crash-states/groups.ts';
 import { lostCalls } from '../../run/crash-states/lost-calls.ts';
 import { type CrashRecording, digestOf } from '../../run/crash-states/recording.ts';
+import { restartFrom } from '../../run/crash-states/restart.ts';
 import { advise, type Fails, mildest } from '../../run/crash-states/shrink.ts';
 import type { CrashTrial } from '../../run/crash-states/trial.ts';
 import type { PlannedRun } from '../../run/plan.ts';
@@ -71,6 +72,7 @@ export class Lane implements AsyncDisposable {
     if (control) this.search.report(control);
     if (!trial.recording || !control || !hasResult(control) || control.blocking.length > 0) return false;
     this.search.noteRecorded();
+    this.search.mayKeepContainer ??= await this.startsWithNewPids(trial);
     await this.tryStates(trial.recording, hasEnough);
     await this.catchUp();
     return true;
@@ -78,6 +80,23 @@ export class Lane implements AsyncDisposable {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.cluster[Symbol.asyncDispose]();
+  }
+
+  /**
+   * Repeats the control's start within the running containers. That is no run, since a store may fairly refuse a stale lock that has
+   * another pid than its own. Undefined if it cannot be tried.
+   */
+  private async startsWithNewPids({ recording, state }: CrashTrial): Promise<boolean | undefined> {
+    const control = this.cluster.open?.cluster.crashStates;
+    if (!control || !recording || !state || !this.cluster.isIntact || !this.search.isOpen) return undefined;
+    const signal = this.search.noNewRuns;
+    const restart = restartFrom({ control, recording, state, signal, recordsRecovery: false, mayKeepContainer: true });
+    const isReady = await restart.then(
+      trouble => trouble === null,
+      () => false,
+    );
+    if (!isReady) await this.cluster[Symbol.asyncDispose]();
+    return isReady;
   }
 
   private async tryStates(recording: CrashRecording, hasEnough: HasEnough): Promise<void> {
@@ -218,7 +237,7 @@ export class Lane implements AsyncDisposable {
       firstGroup: recording.firstCrash?.group,
       isLong: crashAimOf(this.planned)?.isLong,
     });
-    return this.execute(planned, trial, role);
+    return this.execute(planned, Object.assign(trial, { mayKeepContainer: this.search.mayKeepContainer }), role);
   }
 
   private async execute(planned: PlannedRun, crashTrial: CrashTrial, role?: 'shrink'): Promise<CaseOutcome | null> {

@@ -42,6 +42,8 @@ export class Search implements Disposable {
   readonly unsynced = new Set<string>();
   readonly counts: { known: number; tried: number };
   recordingsUnderWay = 0;
+  /** Whether the store starts within its running container. Unset until a lane has tried. */
+  mayKeepContainer: boolean | undefined;
   /** The longest time that a state took which a known bug excused, with its shrinking. */
   excusedMs = 0;
   /** Once it is aborted, no run starts. */

@@ -1,13 +1,13 @@
 /** Starts a cluster from a crash state. */
 import { present } from '../../base/assert.ts';
 import { forEachNode, isNotReady } from '../../fault/node-state.ts';
-import type { CrashStateControl } from '../../runtime/crash-states.ts';
+import type { CrashStateControl, RestoreOptions } from '../../runtime/crash-states.ts';
 import { explain } from './explanation.ts';
 import { folderAt } from './folder.ts';
 import type { CrashState } from './models.ts';
 import { type CrashRecording, historyEndOf, nodeStates, provenRecording } from './recording.ts';
 
-export interface Restart {
+export interface Restart extends Pick<RestoreOptions, 'mayKeepContainer'> {
   readonly control: CrashStateControl;
   readonly recording: CrashRecording;
   readonly state: CrashState;
@@ -17,12 +17,13 @@ export interface Restart {
 
 /** Resolves with why nodes did not get ready, or null. */
 export async function restartFrom({ control, recording, state, signal, ...restart }: Restart): Promise<string | null> {
+  const { recordsRecovery: records, mayKeepContainer } = restart;
   const states = new Map(nodeStates(recording, state).map(each => [each.node, each]));
   const nodes = [...states.keys()];
   // No node may start while another still runs in the old state.
   await forEachNode(nodes, node => {
     const { log, cut, loss } = present(states.get(node));
-    return control.restore(node, folderAt(log, cut, loss), { records: restart.recordsRecovery });
+    return control.restore(node, folderAt(log, cut, loss), { records, mayKeepContainer });
   });
   try {
     await forEachNode(nodes, node => control.start(node, signal));

@@ -149,7 +149,8 @@ function faultOf({ plan }: StartedRun, prepared: Prepared | Unrecorded): FaultRe
 
 function restartOf({ open, signal, crashTrial }: StartedRun, { recording, state }: Prepared): Restart {
   const control = present(open.cluster.crashStates, 'the nodes run under the wrapper');
-  return { control, recording, state, signal, recordsRecovery: crashTrial?.recordsRecovery === true };
+  const { recordsRecovery = false, mayKeepContainer } = crashTrial ?? {};
+  return { control, recording, state, signal, recordsRecovery, mayKeepContainer };
 }
 
 /** The later phases need to know who leads. A nemesis without faults comes with that. */

@@ -31,7 +31,7 @@ def sync_folder():
 
 
 if VARIANT == 'pid-file':
-    with open('store.pid', 'a+') as pid_file:
+    with open('owner', 'a+') as pid_file:
         pid_file.seek(0)
         owner = pid_file.read().strip('\0')
         if owner not in ('', str(os.getpid())):

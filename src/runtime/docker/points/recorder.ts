@@ -4,7 +4,7 @@ import { present } from '../../../base/assert.ts';
 import type { Nanos, NodeName } from '../../../base/names.ts';
 import { orElse } from '../../../base/or-else.ts';
 import { type Clock, hostTimeMicros, repeatUntil } from '../../../base/time.ts';
-import type { ClockOffset, CrashStateControl, FolderEntry, FolderImage } from '../../crash-states.ts';
+import type { ClockOffset, CrashStateControl, FolderImage, RestoreOptions } from '../../crash-states.ts';
 import type { Supervisor } from '../../nodes/supervisor.ts';
 import type { HolderShell } from '../pod/holder-shell.ts';
 import type { Pod } from '../pod/pod.ts';
@@ -99,13 +99,13 @@ export class DockerRecorder implements CrashStateControl {
     return new Map(await Promise.all(logs));
   }
 
-  async restore(name: NodeName, image: FolderImage, { records }: { readonly records: boolean }): Promise<void> {
+  async restore(name: NodeName, image: FolderImage, { records, mayKeepContainer }: RestoreOptions): Promise<void> {
     const pod = present(this.options.pods.find(each => each.name === name));
     const node = this.options.supervisor.node(name);
     pod.killSignal = null;
     this.waiting.delete(name);
-    const mayKeepContainer = !records && this.restartable.has(name) && !image.some(mayHoldPid);
-    if (mayKeepContainer && (await node.stopWithin(() => stopStore(pod)))) {
+    const isRestartable = mayKeepContainer && !records && this.restartable.has(name);
+    if (isRestartable && (await node.stopWithin(() => stopStore(pod)))) {
       this.waiting.set(name, pod);
       pod.noteDown();
       return await restoreFolder(pod, image);
@@ -146,12 +146,6 @@ export class DockerRecorder implements CrashStateControl {
     pod.killSignal = null;
     return await download(shell, bytes);
   }
-}
-
-/** A store may take a stale lock for its own only if it has the same pid again, which needs a new start of its container. */
-function mayHoldPid(entry: FolderEntry): boolean {
-  const hasText = entry.kind === 'symbolic-link' || (entry.kind === 'file' && entry.content.size > 0);
-  return hasText && /(?<![a-z])(?:pid|lock|lck)/i.test(entry.path);
 }
 
 /** Resolves with whether all its processes have ended, and have left nothing behind that a new container would lack. */
