@@ -37,7 +37,7 @@ try {
 function recordedAudit() {
   const folder = process.env.AUDIT ?? join(out, 'recorded');
   const ordeal = fileURLToPath(new URL('../dist/ordeal.cjs', import.meta.url));
-  const flags = ['--bug', 'lost-write', '--episodes', '4', '--for', '90s', '--jobs', '1', '--seed', '5'];
+  const flags = ['--bug', 'lost-write', '--bail', '--for', '5m', '--jobs', '1', '--seed', '5'];
   if (!process.env.AUDIT) spawnSync(process.execPath, [ordeal, 'audit', 'toy', ...flags, '--out', folder]);
   return readJournal(journalFiles(folder, 'audit').at(-1), console.error);
 }
