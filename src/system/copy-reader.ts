@@ -1,9 +1,9 @@
+/** Makes `OpenSystem.replica` of a function that rejects when a copy cannot be read. */
 import type { NodeName } from '../base/names.ts';
 import type { OpenSystem } from './system.ts';
 
 type CopyReader = NonNullable<OpenSystem['replica']>;
 
-/** Makes `OpenSystem.replica` of a function that rejects when a copy cannot be read. */
 export function copyReader(read: (node: NodeName) => ReturnType<CopyReader>): CopyReader {
   return async (node, onError) => {
     try {
