@@ -23,6 +23,8 @@ start 3 disk
 
 # A commit of ext4's journal can save the rename in time.
 for attempt in 1 2 3; do
+  # For 30 s after sending a snapshot, the leader does not compact its log.
+  ((attempt == 1)) || sleep 30
   eventually on 3 put colour old
   write 200
   kill $pid
