@@ -2,7 +2,7 @@
  * The search of one system: gives the planner's episodes to the episode loop, and tells the planner what the journal has gained. It
  * keeps no results; they are derived from the journal.
  *
- * One episode at a time waits for the pool, so each is chosen with nearly everything that is known.
+ * An episode is drawn only when a job becomes free, so it is chosen with everything that is known.
  */
 import { join } from 'node:path';
 import { present } from '../base/assert.ts';
@@ -14,7 +14,7 @@ import type { HistoryEvent } from '../history/event.ts';
 import { isCrashState, isTrial } from '../journal/execution.ts';
 import { factsOf } from '../journal/journal.ts';
 import { type EntryOf, entriesOfType } from '../journal/schema.ts';
-import type { Plan, PlannedRun } from '../run/plan.ts';
+import type { Plan } from '../run/plan.ts';
 import type { RunDirectory } from '../run/run-directory.ts';
 import { readCoverage, readUntraced } from '../runtime/functions.ts';
 import { readPoints } from '../runtime/points.ts';
@@ -24,6 +24,7 @@ import type { Shard } from '../orchestrator/episodes/draw.ts';
 import { type EpisodeSource, type EpisodesOptions, runEpisodes } from '../orchestrator/episodes/episodes.ts';
 import type { JournalWriter } from '../orchestrator/journal/writer.ts';
 import type { FailingPlan } from '../orchestrator/keep-plan.ts';
+import type { Pool } from '../orchestrator/pool/pool.ts';
 import type { PooledCase } from '../orchestrator/pool/pooled-case.ts';
 import { mustRunAlone } from '../orchestrator/pool/cluster-kind.ts';
 import { isConclusive } from '../verdict/verdict.ts';
@@ -47,7 +48,8 @@ import { ShrinkQueue } from './shrink-queue.ts';
 import { planEpisode, type Subject } from './subject.ts';
 import type { Survey } from './survey/survey.ts';
 
-export interface AuditOptions extends Pick<EpisodesOptions, 'onGivenUp'>, Pick<TurnOptions, 'pool'> {
+export interface AuditOptions extends Pick<EpisodesOptions, 'onGivenUp'> {
+  readonly pool: TurnOptions['pool'] & Pick<Pool, 'vacancy'>;
   /** Must be the journal that `pool` writes to. */
   readonly journal: JournalWriter;
   readonly signal: AbortSignal;
@@ -77,8 +79,8 @@ export interface Share extends Pick<PlannerOptions, 'triedBefore' | 'omitted'> {
 }
 
 /** An episode of elections is planned for at most this share of the budget. If the user counts episodes, each is short. */
-const longestShare = 1 / 6;
-const longestMs = { usual: 60_000, counted: 8_000 };
+const longestShare = 1 / 3;
+const longestMs = { usual: 90_000, counted: 8_000 };
 /** A shorter audit cannot afford to begin without faults. */
 const calmStartFromMs = 120_000;
 /** An episode without a result costs its source so many times its length, so that other sources get their chance. */
@@ -108,8 +110,6 @@ export class Audit implements EpisodeSource {
   private number: number;
   /** The episodes that have been drawn and have no result yet, by their number. */
   private readonly open = new Map<number | undefined, Chosen<Episode>>();
-  /** Withdraws the episode that waits for its turn. */
-  private waiting: AbortController | null = null;
   /** Whether the last mix overloaded the host. The next one is then lighter. */
   private isStarved = false;
   private options: AuditOptions | null = null;
@@ -147,19 +147,16 @@ export class Audit implements EpisodeSource {
       return null;
     }
     this.open.set(number, episode);
-    this.waiting = new AbortController();
-    const noNewRuns = this.waiting.signal;
     const needsOverlay = episode.moves.some(({ kind }) => survey.overlayKinds.has(kind));
     const over = { seed: `${share.seed}-${number}`, ...(needsOverlay && { network: 'overlay' as const }) };
     const { plan: bare, ...objects } = await planEpisode(subject, episode, over, this.isStarved ? 1.25 : 2);
     const plan = {
       ...(episode.extreme || episode.isReactive ? bare : this.data.addTo(bare, episode.pattern)),
+      schedule: this.withFailovers(bare, episode),
       episode: number,
     };
-    // The episode before it may yet show that failovers take longer.
-    const decide = (): PlannedRun => ({ ...objects, plan: { ...plan, schedule: this.withFailovers(plan, episode) } });
     return {
-      ...{ name: subject.name, planned: decide(), decide, expect: null, sameHistoryAs: null },
+      ...{ name: subject.name, planned: { ...objects, plan }, expect: null, sameHistoryAs: null },
       purpose: {
         role: 'episode',
         source: episode.source,
@@ -169,9 +166,7 @@ export class Audit implements EpisodeSource {
       repeatsStarved: 'in-time',
       wrapUp: AbortSignal.any([ending.wrapUp]),
       discard: ending.discard,
-      noNewRuns,
       onTurn: () => {
-        this.waiting = null;
         this.source = episode.source;
         ending.noteBegun();
       },
@@ -211,7 +206,6 @@ export class Audit implements EpisodeSource {
       noteLeader(outcome);
       this.failoverTimes.push(execution);
       const found = feedback.take(execution);
-      if (execution.contradicted.includes('recovery')) this.reconsider();
       const suspects = (found && suspectsOf(outcome, found.signature)) ?? [];
       const leads = found ? [{ ...found, execution, planned, suspects }] : [];
       queue.add(leads, { hasBreadth: this.planner.recipes.hasBreadth });
@@ -231,6 +225,7 @@ export class Audit implements EpisodeSource {
 
   /** Takes the turns of crash states that come before it. */
   private async nextEpisode(): Promise<Chosen<Episode> | null> {
+    await this.options?.pool.vacancy();
     for (let turn = this.planner.next(); turn; turn = this.planner.next()) {
       if (isEpisode(turn)) return turn;
       this.planner.settle(turn, await this.takeCrashTurn(turn));
@@ -253,16 +248,6 @@ export class Audit implements EpisodeSource {
     this.open.delete(plan.episode);
     const tookMs = Math.max(1000 * seconds, plan.timeLimitMs / 2);
     this.planner.settle(episode, isConclusive(got) ? tookMs : inconclusiveCost * tookMs);
-  }
-
-  /** The next episode was drawn before this result, and might spend minutes on the same deadlines. */
-  private reconsider(): void {
-    const episode = this.open.get(this.number);
-    if (!this.waiting || !episode || !this.planner.trouble.forbids(episode)) return;
-    this.planner.takeBack(episode);
-    this.open.delete(this.number);
-    this.waiting.abort();
-    this.number -= this.share.shard.count;
   }
 
   /** Faults would be blamed for a bug that needs none, above all if their episode can be the last. A survey has been without faults. */

@@ -41,7 +41,7 @@ async function audit(journal, { runs = Infinity, isCovered = true, leftForStates
   const ignore = () => undefined;
   const leftMs = () => (ran.length > 0 && ran.at(-1) !== 'episode' ? leftForStatesMs : 600_000);
   await new Audit(subject, found, share).run({
-    ...{ pool: { run, freeJobs: 0 }, journal, signal, noNewRuns: signal, leftMs },
+    ...{ pool: { run, freeJobs: 0, vacancy: async () => {} }, journal, signal, noNewRuns: signal, leftMs },
     ...{ onOutcome: ignore, onShrunk: ignore, onNotice: ignore },
   });
   return ran;

@@ -423,17 +423,6 @@ test('a cluster that does not survive a power loss still gets its kills', () => 
   expect(draw(planner, 3).flatMap(kindsOf)).toContain('kill');
 });
 
-test('a recipe that is taken back after a failed recovery comes later', () => {
-  const planner = new Planner(etcd.space, seeded, only('recipes'));
-  let episode = planner.next();
-  while (!episode.moves.some(({ crashes }) => crashes)) episode = planner.next();
-  expect(planner.trouble.forbids(episode)).toBe(false);
-  planner.trouble.noteNoRecovery(['kill'], etcd.space);
-  expect(planner.trouble.forbids(episode)).toBe(true);
-  planner.takeBack(episode);
-  expect(firstStage(planner).map(({ recipe }) => recipe)).toContain(episode.recipe);
-});
-
 test.each(['kill', 'pause', 'partition'])('most episodes avoid %s if it sets off a known bug', kind => {
   const planner = new Planner(etcd.space, seeded);
   planner.trouble.noteBugs([{ name: 'a', title: '', status: 'open', causes: [{ trigger: [kind], symptoms: [] }] }]);

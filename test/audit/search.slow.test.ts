@@ -37,7 +37,7 @@ async function auditWith(bugs, options = {}) {
     resumed,
     budgetMs,
     omitted,
-    wrap = run => run,
+    poolFor = run => ({ run, vacancy: async () => {} }),
     ...request
   } = options;
   const subject = await subjectOf('', { seed: '1', ...request });
@@ -49,17 +49,16 @@ async function auditWith(bugs, options = {}) {
     ...{ baseline, needsFaults: true, namedFaults: faults ?? [], namedWorkloads: workloads },
   });
   const run = async (each, unwanted) => {
-    const planned = each.decide?.() ?? each.planned;
-    const { plan } = planned;
+    const { plan } = each.planned;
     const problems = bugs(plan).map(id => violation(id, plan));
     const happened = { problems, tookEffect: works?.(plan), ...events?.(plan) };
-    return unwanted.aborted ? null : instantRun(journal, { ...each, planned }, happened);
+    return unwanted.aborted ? null : instantRun(journal, each, happened);
   };
   const interrupt = new AbortController();
   const { signal } = interrupt;
   const shrunk = [];
   await new Audit(subject, found, { seed: '1', shard: onlyShard, mostEpisodes, budgetMs, omitted }).run({
-    ...{ pool: { run: wrap(run) }, journal, signal, noNewRuns: signal, leftMs: () => 900_000 },
+    ...{ pool: poolFor(run), journal, signal, noNewRuns: signal, leftMs: () => 900_000 },
     onOutcome: ({ blocking }) => (isInterrupted && blocking.length > 0 ? interrupt.abort() : undefined),
     onShrunk: plan => shrunk.push(plan),
     onNotice: sentence => expect.unreachable(sentence),
@@ -101,22 +100,23 @@ test('behaviour outside the claims does not end the search', async () => {
   });
 });
 
-/** Like a pool with one job: the next episode is drawn while one runs. */
+/** A pool with one job. */
 function inTurn(run) {
   let last = Promise.resolve();
-  return (each, unwanted) =>
+  const queued = (each, unwanted) =>
     (last = last.then(yieldToEventLoop).then(async () => {
       if (unwanted.aborted) return null;
       each.onTurn?.();
       await yieldToEventLoop();
       return await run(each, unwanted);
     }));
+  return { run: queued, vacancy: () => last.then(yieldToEventLoop) };
 }
 
-test('an episode that was drawn before a failed recovery does not restart nodes again', async () => {
+test('the episode after a failed recovery does not restart nodes again', async () => {
   const { request } = parseRunFile('system: {image: kv, client: s3}', 'ordeal.yaml', { environment: {} });
   const faults = ['kill', 'terminate', 'restart-loop', 'pause'];
-  const options = { ...request, ...only('swarms'), faults, mostEpisodes: 12, wrap: inTurn };
+  const options = { ...request, ...only('swarms'), faults, mostEpisodes: 12, poolFor: inTurn };
   const episodesWith = async bugs =>
     entriesOfType((await auditWith(bugs, options)).journal, 'run').filter(({ role }) => role === 'episode');
   const restarts = ({ planned }) => planned.some(({ kind }) => kind !== 'pause');
@@ -197,7 +197,7 @@ test('one bug under several workloads and faults is one finding, which lists the
 });
 
 test('a symptom that never shows without a worse one belongs to its finding', async () => {
-  const options = { faults: ['kill'], mostEpisodes: 3 };
+  const options = { ...only('recipes'), faults: ['kill'], mostEpisodes: 3 };
   const together = await auditWith(plan => (count(plan, 'kill') ? ['two-holders', 'wrong-order'] : []), options);
   expect(together.findings).toMatchObject([{ title: 'two-holders', appearances: { length: 2 } }]);
   const apart = await auditWith(plan => [...under(['kill'], 'two-holders')(plan), 'wrong-order'], options);

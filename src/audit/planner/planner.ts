@@ -11,7 +11,7 @@ import { Elections } from './elections.ts';
 import { modified } from './modifiers.ts';
 import { type SourceName, shareOf, sourceNames } from './shares.ts';
 import { type Context, isEpisode, type Source, type Turn } from './source.ts';
-import type { Episode, Move, Space } from './space.ts';
+import { type Episode, isReplicated, type Move, type Space } from './space.ts';
 import { Swarms } from './swarms.ts';
 import { Trouble } from './trouble.ts';
 import { Volleys } from './volleys.ts';
@@ -31,7 +31,8 @@ export interface PlannerOptions {
 
 export type Chosen<T extends Turn = Turn> = T & { readonly source: SourceName };
 
-const shortEpisodeMs = 12_000;
+/** About how long an episode takes, with the start of its cluster and the reading back. */
+const usualTurnMs = { replicated: 30_000, single: 12_000 };
 
 export class Planner {
   readonly trouble = new Trouble();
@@ -75,12 +76,6 @@ export class Planner {
 
   settle(turn: Chosen, measuredMs: number): void {
     this.spend(turn.source, measuredMs - this.estimateMs(turn));
-  }
-
-  /** Withdraws an episode that has not begun. */
-  takeBack(episode: Chosen<Episode>): void {
-    this.settle(episode, 0);
-    this.recipes.takeBack(episode);
   }
 
   /** Continues after these runs of an earlier planner. */
@@ -128,8 +123,9 @@ export class Planner {
 
   /** A long turn is due when half of it has been earned, so that it neither opens the audit nor comes too late. */
   private dueSources(): readonly SourceName[] {
+    const episodeMs = usualTurnMs[isReplicated(this.space) ? 'replicated' : 'single'] * this.space.slower;
     const dueAt = (name: SourceName): number => {
-      const usualMs = this.sources[name]?.usualMs ?? shortEpisodeMs * this.space.slower;
+      const usualMs = this.sources[name]?.usualMs ?? episodeMs;
       return ((this.spentMs.get(name) ?? 0) + usualMs / 2) / shareOf(name, this.space);
     };
     const due = sourceNames.filter(name => !this.omitted.includes(name)).map(name => ({ name, at: dueAt(name) }));

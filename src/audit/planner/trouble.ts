@@ -57,12 +57,6 @@ export class Trouble {
     return this.detours++ < mostDetours || random.chance(avoidingShare);
   }
 
-  /** Whether it should be withdrawn, although it was drawn before the trigger was known. */
-  forbids({ moves }: Episode): boolean {
-    const isSetOff = (trigger: Trigger): boolean => trigger.every(isNeeded => moves.some(isNeeded));
-    return this.detours < mostDetours && [...this.triggers.values()].some(isSetOff);
-  }
-
   /** A failure ends the life of the cluster, so a workload stays out of the mixes in which it is known to fail. */
   spoilsMix(choice: Choice): boolean {
     return this.failingAnyway.has(choice.workload.name) || isAmong(this.findings, choice);

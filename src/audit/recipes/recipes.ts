@@ -79,12 +79,6 @@ export class Recipes implements Source {
     this.tried = [...this.tried, name];
   }
 
-  /** Forgets the last episode. */
-  takeBack({ recipe }: Episode): void {
-    this.drawn = this.drawn.slice(0, -1);
-    if (recipe !== undefined) this.tried = this.tried.toSpliced(this.tried.lastIndexOf(recipe), 1);
-  }
-
   firstPassMs(context: Context): number {
     const seen = new Set<string>();
     const addsPart = ({ episode }: Candidate): boolean => {

@@ -44,8 +44,7 @@ export async function runEpisodes(source: EpisodeSource, options: EpisodesOption
   async function run(episode: PooledCase): Promise<void> {
     const state = present(cases.get(episode.name));
     const discard = AbortSignal.any([state.discard.signal, ...(episode.discard ? [episode.discard] : [])]);
-    const noStart = AbortSignal.any([state.noNewRuns.signal, ...(episode.noNewRuns ? [episode.noNewRuns] : [])]);
-    const outcome = await pool.run({ ...episode, discard }, noStart);
+    const outcome = await pool.run({ ...episode, discard }, state.noNewRuns.signal);
     if (outcome === null) return;
     for (const own of everyOutcome(outcome)) onOutcome(own, episode);
     if (episode.purpose?.isOptionalSize) return;

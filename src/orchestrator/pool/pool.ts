@@ -67,6 +67,7 @@ export class Pool implements AsyncDisposable {
   private readonly begun = new Set<string>();
   private idle: readonly WarmCluster[] = [];
   private waiting: readonly Waiting[] = [];
+  private readonly onVacancy: (() => void)[] = [];
   private limit: number;
   private readonly stopAdjusting: () => void;
 
@@ -82,12 +83,18 @@ export class Pool implements AsyncDisposable {
       const isStarting = [...this.running].some(([each, doing]) => doing !== null && !each.planned.crashTrial?.state);
       this.limit = options.jobs ?? nextLimit({ running: this.busy.size, isStarting });
       this.admit();
+      if (this.hasRoom) this.announceVacancy();
     });
   }
 
   /** How many more runs could begin at once. */
   get freeJobs(): number {
     return Math.max(0, this.limit - this.busy.size - this.waiting.length);
+  }
+
+  /** Resolves at once if a run could begin, and otherwise when a job becomes free. Runs that are already waiting go first. */
+  vacancy(): Promise<void> {
+    return this.hasRoom ? Promise.resolve() : new Promise(resolve => this.onVacancy.push(resolve));
   }
 
   /** Null when `noNewRuns` or the pool's signal was aborted before its turn came, or when it was discarded. */
@@ -156,7 +163,18 @@ export class Pool implements AsyncDisposable {
     this.repeating.delete(job);
     this.idle = [...this.idle, job];
     // Whoever gets the outcome may no longer want what waits.
-    this.clock.schedule(0, () => this.admit());
+    this.clock.schedule(0, () => {
+      this.admit();
+      this.announceVacancy();
+    });
+  }
+
+  private announceVacancy(): void {
+    for (const resolve of this.onVacancy.splice(0)) resolve();
+  }
+
+  private get hasRoom(): boolean {
+    return this.busy.size < this.limit && this.repeating.size === 0 && ![...this.busy.values()].some(mustRunAlone);
   }
 
   /** Disposing of it frees the job. */
@@ -194,7 +212,7 @@ export class Pool implements AsyncDisposable {
     for (const { admit } of this.waiting.filter(isUnwanted)) admit(null);
     this.waiting = this.waiting.filter(each => !isUnwanted(each));
     const warmFor = ({ planned, kind }: Waiting) => this.idle.find(job => job.suits(planned, kind));
-    while (this.busy.size < this.limit && this.repeating.size === 0 && ![...this.busy.values()].some(mustRunAlone)) {
+    while (this.hasRoom) {
       const next =
         this.waiting.find(({ name }) => !this.begun.has(name)) ??
         this.waiting.find(each => each.purpose?.role === this.waiting[0]?.purpose?.role && warmFor(each)) ??

@@ -10,7 +10,7 @@ import type { SessionOptions } from '../session.ts';
 import type { Stops } from './stops.ts';
 
 /** A run that is decided as late as possible. `planned` only tells on which cluster it would like to run. */
-export interface PooledCase extends PlannedCase, Partial<Stops> {
+export interface PooledCase extends PlannedCase, Partial<Omit<Stops, 'noNewRuns'>> {
   /** Returns what is run instead, when its turn has come. */
   readonly decide?: () => PlannedRun;
   /** A `case` is a plain run: it gets a new cluster, keeps its files, and is never excused by a busy host. @default an episode */
