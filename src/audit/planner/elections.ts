@@ -16,7 +16,7 @@ import type { Context, Source } from './source.ts';
 import { canMix, type Episode, fits, type Move, type Setup, type Space, type WorkloadChoice } from './space.ts';
 
 /** The episodes grow, so that the first result comes early. */
-const firstMs = 15_000;
+const firstMs = 25_000;
 const tailMs = 700;
 /** Further workloads take turns alongside. Each has its clients, its final reads and its checks. */
 const guests = 2;
@@ -45,7 +45,7 @@ export class Elections implements Source {
     const hasDelays = this.turn % 3 !== 0 && !omits('delays');
     const moveFor = (step: Step): Move | undefined =>
       step.kind === 'delay' && !hasDelays ? undefined : moveLike(step, setup, space);
-    const lengthMs = Math.min(this.longestMs, firstMs * space.slower * 2 ** this.turn);
+    const lengthMs = Math.min(this.longestMs, firstMs * space.slower * 3 ** this.turn);
     const drafts = scheduleRounds({
       names,
       nodes,
@@ -116,9 +116,10 @@ function moveLike({ kind, parameters, target }: Step, setup: Setup, { moves }: S
 function witnesses(workload: WorkloadChoice, space: Space, random: Random): readonly WorkloadChoice[] {
   const peers = peersOf(workload, space);
   const keeping = peers.filter(({ keepsEveryWrite }) => keepsEveryWrite);
-  const fixed = [keeping.find(isKeyed) ?? keeping[0], peers.find(({ shapes }) => shapes)].filter(
-    each => each !== undefined,
-  );
+  const fixed = [
+    keeping.find(each => isKeyed(each) && !each.deletes) ?? keeping[0],
+    peers.find(({ shapes }) => shapes),
+  ].filter(each => each !== undefined);
   const others = random.fork('guests').shuffle(peers.filter(each => !fixed.includes(each)));
   return [...new Set([...fixed, ...others.slice(0, guests)])];
 }
