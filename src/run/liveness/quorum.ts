@@ -27,6 +27,8 @@ export interface QuorumOptions extends Stage {
   readonly leaders: Leaders;
   /** Gets the nodes that have led while the data was read. */
   readonly shown: Set<NodeName>;
+  /** Whether there is time to depose leaders until each node has led. */
+  readonly showsEachReplica: boolean;
   readonly wrapUp?: AbortSignal | undefined;
 }
 
@@ -98,7 +100,8 @@ async function proveGroup(
     for (const node of paused) unpaused.delete(node);
     if (outcome.result !== 'no-write') for (const node of needed) unproven.delete(node);
   }
-  if (hidesFollowers(options)) await deposeLeaders(options, turns, { nodes, canFail: basis === 'required' });
+  if (options.showsEachReplica && hidesFollowers(options))
+    await deposeLeaders(options, turns, { nodes, canFail: basis === 'required' });
   return turns;
 }
 

@@ -5,6 +5,7 @@
 import type { NodeName } from '../../base/names.ts';
 import { enumerate } from '../../base/text.ts';
 import { messageOf } from '../../client/client.ts';
+import { hasCue } from '../../fault/cue.ts';
 import type { LivenessRecord, QuorumRecord } from '../../history/liveness.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
 import { passedOn } from '../control/passed.ts';
@@ -86,7 +87,8 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
   const unseen = inputs.reads.agreed ? unseenFollowers(run, led) : [];
   if (proof?.prover === probed.prover) {
     if (!signal.aborted) recorder.liveness('quorum' in proof ? { ...record, quorum: proof.quorum } : record);
-    return { facts: { ...facts, caveats: unseen, errors: 'error' in proof ? [proof.error] : [] } };
+    const gaps = showsEachReplica(run) ? { caveats: unseen } : { notes: unseen };
+    return { facts: { ...facts, ...gaps, errors: 'error' in proof ? [proof.error] : [] } };
   }
   if (proof === undefined && plan.quorum === 'required') {
     const skipped = 'that takes replicas that agree, and a workload whose writes every node shows';
@@ -96,6 +98,11 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
   }
   // An audit lists the caveats of all its episodes, and another episode may make the proof.
   return { facts: { ...facts, notes: unseen } };
+}
+
+/** Each turn costs an election, so an audit leaves them to its long episodes of elections. */
+function showsEachReplica({ plan, isExploratory }: StartedRun): boolean {
+  return !isExploratory || plan.schedule.some(hasCue);
 }
 
 /** Returns a sentence if the data of some nodes may never have been read. */
@@ -158,7 +165,8 @@ function proverOf(run: StartedRun, { record, probing }: ProbedStore): Prover | n
   if (!isWanted || !hasPassed(record)) return null;
   return {
     earlier: { probing, checks: activity.earlier.checks(workload) },
-    prove: (earlier, shown) => proveQuorum({ ...run, probing, earlier, leaders, shown }),
+    prove: (earlier, shown) =>
+      proveQuorum({ ...run, probing, earlier, leaders, shown, showsEachReplica: showsEachReplica(run) }),
   };
 }
 
