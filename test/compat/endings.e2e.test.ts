@@ -2,12 +2,13 @@
 import { join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { reportsOf } from './endings.mjs';
-import { readJson, recorded, releasesWith, repository } from './releases.ts';
+import { readJson, recorded, releasesWith } from './releases.ts';
+import { report } from './report.ts';
 
 describe.each(releasesWith('endings.json'))('as with %s', release => {
-  test.each(Object.entries(readJson(recorded(release, 'endings.json'))))('%s', (path, expected) => {
+  test.each(Object.entries(readJson(recorded(release, 'endings.json'))))('%s', async (path, expected) => {
     const folders = { inputs: join(import.meta.dirname, 'inputs'), output: join(import.meta.dirname, path) };
-    const reports = reportsOf(join(repository, 'dist/ordeal.js'), folders);
+    const reports = await reportsOf(report, folders);
     // An audit counts its episodes, without its probes. The exit code and the verdict are those of the release.
     const shown = lines =>
       Object.entries(lines).map(([name, line]) => [

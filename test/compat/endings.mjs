@@ -1,5 +1,4 @@
 /** What `ordeal report` makes of output directories whose invocations were retried, killed, resumed or sharded. */
-import { spawnSync } from 'node:child_process';
 import { cpSync, mkdtempSync, readdirSync, rmSync, utimesSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
@@ -22,9 +21,13 @@ function remove(folder, isWanted) {
   for (const path of pathsIn(folder).filter(isWanted)) rmSync(join(folder, path), { recursive: true });
 }
 
-/** The closing line, with the exit code, of a report of the directory and of the last invocation in it. */
-export function reportsOf(program, { inputs, output }) {
-  const rows = Object.entries(changes).flatMap(([name, change]) => {
+/**
+ * The closing line, with the exit code, of a report of the directory and of the last invocation in it.
+ * `report(cwd, words)` runs that command, and returns its `status` and `stdout`.
+ */
+export async function reportsOf(report, { inputs, output }) {
+  const lines = {};
+  for (const [name, change] of Object.entries(changes)) {
     const cwd = mkdtempSync(join(tmpdir(), 'ordeal-endings-'));
     const folder = join(cwd, '.ordeal');
     cpSync(inputs, cwd, { recursive: true });
@@ -32,15 +35,13 @@ export function reportsOf(program, { inputs, output }) {
     // A run that was written a moment ago is taken to be in progress.
     for (const path of pathsIn(folder)) utimesSync(join(folder, path), 0, 0);
     change(folder);
-    const closingLine = (...paths) => {
-      const words = [program, 'report', ...paths, '--exit-code', '--format', 'text'];
-      const { status, stdout } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
+    const closingLine = async (...paths) => {
+      const { status, stdout } = await report(cwd, [...paths, '--exit-code', '--format', 'text']);
       return `${status} ${stdout.trimEnd().split('\n').at(-1)}`.trim();
     };
-    const own = [[name, closingLine('.ordeal')]];
-    if (name === 'as it is') own.push(['the last invocation', closingLine()]);
+    lines[name] = await closingLine('.ordeal');
+    if (name === 'as it is') lines['the last invocation'] = await closingLine();
     rmSync(cwd, { recursive: true });
-    return own;
-  });
-  return Object.fromEntries(rows);
+  }
+  return lines;
 }

@@ -5,6 +5,7 @@ import { basename, join } from 'node:path';
 import { describe, expect, test } from 'vitest';
 import { namesOf } from './names.mjs';
 import { programsOf, readJson, recorded, releases, releasesWith, repository, workspace } from './releases.ts';
+import { report } from './report.ts';
 
 function node(cwd: string, exit: number, ...words: string[]) {
   const { status, stdout, stderr } = spawnSync(process.execPath, words, { cwd, encoding: 'utf8' });
@@ -14,6 +15,12 @@ function node(cwd: string, exit: number, ...words: string[]) {
 
 const ordeal = (cwd: string, exit: number, line: string) =>
   node(cwd, exit, join(repository, 'dist/ordeal.js'), ...line.split(' '));
+
+async function reported(cwd: string, exit: number, line: string) {
+  const { status, stdout, stderr } = await report(cwd, line.split(' '));
+  expect(status, stderr + stdout).toBe(exit);
+  return stdout;
+}
 
 /** `.runs[].verdict: string` for every value that is not null. Results are told apart by their checkers. */
 function fieldsOf(value: unknown, path = ''): string[] {
@@ -48,7 +55,7 @@ describe.each(releases)('%s', release => {
     for (const name of names) node(cwd, 0, `${name}.mjs`);
   });
 
-  test('its plan fails again, and the new files have all the old fields', () => {
+  test('its plan fails again, and the new files have all the old fields', async () => {
     const cwd = workspace(release);
     ordeal(cwd, 1, 'run --plan runs/lost-element/plan.json');
     for (const file of ['verdict.json', 'plan.json', 'host.json', 'environment.json']) {
@@ -58,8 +65,8 @@ describe.each(releases)('%s', release => {
       expect(missing(before, fieldsOf(now))).toEqual([]);
       expect(now.version).toBeTypeOf('number');
     }
-    ordeal(cwd, 1, 'report runs .ordeal --exit-code');
-    ordeal(cwd, 0, 'report runs/passing --exit-code');
+    await reported(cwd, 1, 'runs .ordeal --exit-code');
+    await reported(cwd, 0, 'runs/passing --exit-code');
   });
 });
 
@@ -94,7 +101,7 @@ test('a fault and a workload in the form of 0.1.0 run, also from the saved plan'
   }
 });
 
-test.each(releasesWith('regressions'))('the regression plan, quarantine and JSON results of %s work', release => {
+test.each(releasesWith('regressions'))('the regression plan and JSON results of %s work', release => {
   const cwd = workspace(release);
   const commands = {
     'check-result.json': 'check runs/lost-register/history.jsonl --json',
@@ -105,7 +112,11 @@ test.each(releasesWith('regressions'))('the regression plan, quarantine and JSON
     expect(missing(fieldsOf(readJson(cwd, file)), fieldsOf(now))).toEqual([]);
     if (file === 'run-result.json') expect(now.runs).toMatchObject([{ verdict: 'fail' }, { verdict: 'fail' }]);
   }
-  ordeal(cwd, 0, 'run --plan runs/lost-element/plan.json --quarantine known.yaml');
+});
+
+// Every release was recorded with the same quarantine file, so the oldest plan and the newest stand for those between them.
+test.each(['1.0.0', 'ebeffef3'])('the quarantine of %s works', release => {
+  ordeal(workspace(release), 0, 'run --plan runs/lost-element/plan.json --quarantine known.yaml');
 });
 
 test.each(releasesWith('bugs'))('the bug file and the history of nights of %s work', release => {
@@ -121,20 +132,20 @@ test.each(releasesWith('bugs'))('the bug file and the history of nights of %s wo
 });
 
 describe.each(releasesWith('audit'))('the output directories of %s', release => {
-  test('its audit still fails, and is the baseline of a new one whose result has all the old fields', () => {
+  test('its audit still fails, and is the baseline of a new one whose result has all the old fields', async () => {
     const cwd = workspace(release);
-    expect(ordeal(cwd, 1, 'report audit --format markdown --exit-code')).toContain('durability');
+    expect(await reported(cwd, 1, 'audit --format markdown --exit-code')).toContain('durability');
     const now = JSON.parse(ordeal(cwd, 1, 'audit lossy.yaml -w g-set --episodes 1 --bail --baseline audit --json'));
     expect(missing(fieldsOf(readJson(cwd, 'audit-result.json')), fieldsOf(now))).toEqual([]);
   });
 
-  test('its shards pass together, and a missing one can be run again', () => {
+  test('its shards pass together, and a missing one can be run again', async () => {
     const cwd = workspace(release);
-    ordeal(cwd, 0, 'report shards --exit-code');
+    await reported(cwd, 0, 'shards --exit-code');
     rmSync(join(cwd, 'shards/2'), { recursive: true });
-    ordeal(cwd, 2, 'report shards --exit-code');
+    await reported(cwd, 2, 'shards --exit-code');
     ordeal(cwd, 0, 'run healthy.yaml --episodes 2 --shard 2/2 --out shards/2');
-    ordeal(cwd, 0, 'report shards --exit-code');
+    await reported(cwd, 0, 'shards --exit-code');
   });
 });
 

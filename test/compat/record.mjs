@@ -97,11 +97,12 @@ async function recordEndings() {
     ),
   ];
   const inputs = join(import.meta.dirname, 'inputs');
-  const reports = outputs.map(output => [
-    relative(import.meta.dirname, output),
-    reportsOf(join(root, bin.ordeal), { inputs, output }),
-  ]);
-  saveTable('endings.json', Object.fromEntries(reports));
+  const report = (folder, words) =>
+    spawnSync(process.execPath, [join(root, bin.ordeal), 'report', ...words], { cwd: folder, encoding: 'utf8' });
+  const reports = {};
+  for (const output of outputs)
+    reports[relative(import.meta.dirname, output)] = await reportsOf(report, { inputs, output });
+  saveTable('endings.json', reports);
 }
 
 /** A bug file, and the history of the nights before and after it was accepted. */
