@@ -1,3 +1,4 @@
+import { readdirSync, readFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';
 import { defineConfig } from 'vitest/config';
 import { isLong } from './test/fuzz-runs.ts';
@@ -5,6 +6,12 @@ import { LongFilesFirst } from './test/long-files-first.ts';
 
 const source = fileURLToPath(new URL('src', import.meta.url));
 const ownProjects = ['test/canaries/**', 'test/promises/**', 'test/docker/**', 'test/page/**'];
+
+/** The whole runs whose tests are concurrent, so that each file has several clusters at a time. */
+const crowded = readdirSync(new URL('test/promises', import.meta.url))
+  .map(name => `test/promises/${name}`)
+  .filter(path => path.endsWith('.test.ts'))
+  .filter(path => readFileSync(new URL(path, import.meta.url), 'utf8').includes('.concurrent'));
 
 export default defineConfig({
   // As in tsconfig.json: examples import the package by its name.
@@ -76,11 +83,22 @@ export default defineConfig({
         // Whole runs of whole clusters: afterwards and one file at a time, so that nothing starves them.
         test: {
           name: 'promises',
-          include: ['test/promises/*.test.ts'],
+          include: crowded,
           testTimeout: 180_000,
           fileParallelism: false,
           maxConcurrency: 3,
           sequence: { groupOrder: 2 },
+        },
+      },
+      {
+        extends: true,
+        // The other whole runs start one command at a time, so two of these files are less load than one of those above.
+        test: {
+          name: 'promises-in-pairs',
+          include: ['test/promises/*.test.ts'],
+          exclude: crowded,
+          testTimeout: 180_000,
+          sequence: { groupOrder: 6 },
         },
       },
       {
