@@ -9,7 +9,7 @@ const folders = {
   holder: 'nemesis/holder',
   wrapper: 'src/runtime/docker/points/wrapper',
   'offset-reader': 'src/runtime/docker/pod/offset-reader',
-  ...(process.argv.includes('canaries') && { 'race-store': 'test/docker/race-store' }),
+  ...(process.argv.some(name => name.endsWith('canaries')) && { 'race-store': 'test/docker/race-store' }),
 };
 const { docker } = await connectEngine(systemClock());
 const options = { docker, onProgress: console.error, signal: new AbortController().signal };
