@@ -42,7 +42,10 @@ class Runner {
       stryker.currentTestId = id;
       await runTest(test, snapshots).catch(cause => Promise.reject(new Error(`${id} fails: ${cause.stack}`)));
       stryker.currentTestId = undefined;
-      this.results.push({ id, name: test.name, fileName: path, status: 0, timeSpentMs: performance.now() - begin });
+      const timeSpentMs = performance.now() - begin;
+      // A mutant that never settles a promise would otherwise cost a minute.
+      known[at].timeoutMs = 5_000 + 20 * timeSpentMs;
+      this.results.push({ id, name: test.name, fileName: path, status: 0, timeSpentMs });
     }
     for (const hook of afterAll) await hook();
     // After its last hook, a file's tests cannot run again.
@@ -73,7 +76,7 @@ class Runner {
       loaded = (!isStatic && reusable) || (await load());
       for (const [at, each] of known.entries()) {
         current = each;
-        if (reaches(each)) await runTest(loaded.tests[at], each.snapshots);
+        if (reaches(each)) await runTest(loaded.tests[at], each.snapshots, each.timeoutMs);
       }
       return null;
     } catch {

@@ -8,12 +8,12 @@ const targets = {
     tests: ['verdict/evidence', 'verdict/exceptions', 'verdict/thresholds', 'verdict/verdict', 'verdict/false-alarm'],
   },
   'exit-code': {
-    mutate: ['src/verdict/{suite,verdict}.ts', 'src/journal/decision.ts'],
-    tests: ['verdict/exit-code'],
+    mutate: ['src/verdict/{suite,verdict}.ts', 'src/journal/{decision,standing,dead-clusters}.ts'],
+    tests: ['verdict/standing', 'verdict/exit-code'],
   },
   'known-bugs': {
-    mutate: ['src/verdict/bugs/*.ts', 'src/verdict/quarantine.ts', 'src/diagnosis/known-bug.ts'],
-    tests: ['bugs/excuse-limits', 'bugs/excuse', 'verdict/quarantine'],
+    mutate: ['src/verdict/bugs/*.ts', 'src/verdict/quarantine.ts', 'src/diagnosis/{known-bug,reach}.ts'],
+    tests: ['bugs/reach-limits', 'bugs/excuse-limits', 'bugs/excuse', 'bugs/reach', 'verdict/quarantine'],
   },
   convergence: {
     mutate: ['src/check-catalogue/convergence/*.ts', 'src/checker/convergence/{last-answers,compare-answers}.ts'],
@@ -22,6 +22,14 @@ const targets = {
   clients: {
     mutate: ['src/client/*/errors.ts', 'src/runtime/stdio/errors.ts'],
     tests: ['client/definite-errors', 'client/etcd/errors', 'runtime/stdio/errors'],
+  },
+  http: {
+    mutate: ['src/client/http-{answer,exchange}.ts'],
+    tests: ['client/http-answer', 'client/http-exchange', 'client/routing', 'client/http'],
+  },
+  retries: {
+    mutate: ['src/client/{retries,http-retries,client-pool}.ts'],
+    tests: ['client/retry-limits', 'client/retries'],
   },
 };
 

@@ -14,7 +14,6 @@ import { build } from 'esbuild';
 import { expect, vi } from 'vitest';
 
 const require = createRequire(resolve('package.json'));
-const timeoutMs = 60_000;
 
 // Nobody reads the counterexample of a mutant, so it is not shrunk.
 require('fast-check').configureGlobal({ seed: 1, endOnFailure: true });
@@ -96,7 +95,7 @@ function declarations() {
 }
 
 /** Rejects if the test fails. `snapshots` are those of its first run, which fills the list. */
-export async function runTest({ body, before, after }, snapshots) {
+export async function runTest({ body, before, after }, snapshots, timeoutMs = 60_000) {
   running = { snapshots, taken: 0, after: [...after] };
   let timer;
   const timeout = new Promise((_, reject) => (timer = setTimeout(reject, timeoutMs, new Error('timed out'))));

@@ -40,6 +40,7 @@ describe('a run', () => {
     ['with a checker that ran out of time', { results: [result('unknown', { reason: 'timeout' })] }, {}, 'unknown'],
     ['with a checker without data', { results: [result('unknown', { reason: 'no-data' })] }, {}, 'vacuous'],
     ['with a store that was not ready', {}, { notReady: ['n1'] }, 'unknown'],
+    ['whose wait after healing was cut short', {}, { cutShort: { reason: 'r' } }, 'unknown'],
     ['with a doubt', {}, { doubts: ['d'] }, 'unknown'],
     ['with a doubt of the reader', { header: { imported: { doubts: [{ message: 'd' }] } } }, {}, 'unknown'],
     ['with a reader that has no doubts', { header: { imported: {} } }, {}, 'pass'],
@@ -62,6 +63,7 @@ describe('a run', () => {
     ['that is silent on a busy host', found('no-answer'), busy, 'unknown'],
     ['that has stalled on a busy host', found('not-converged'), { ...busy, stalled: true }, 'fail'],
     ['that is stuck on a busy host', found('no-answer'), { ...busy, stuck: true }, 'fail'],
+    ['that is unreadable and stuck on a busy host', found('unreadable'), { ...busy, stuck: true }, 'fail'],
     ['that is late while something is stuck', found('not-converged'), { ...busy, stuck: true }, 'unknown'],
     ['that is silent while something has stalled', found('no-answer'), { ...busy, stalled: true }, 'unknown'],
   ])('%s', (_, results, facts, got) => {
@@ -104,6 +106,11 @@ describe('what tells a violation from a known bug is recorded:', () => {
   const faults = [{ fault: { id: 1, kind: 'kill' } }, { fault: { id: 2, kind: 'crash-state' } }];
   const crashState = { lost: ['write log'] };
   const held = { 1: ['f'], 2: ['g'] };
+
+  test('the reach of a loss', () => {
+    const reach = [{ earlier: 1, until: { kill: 2 } }];
+    expect(violations({ findings: [finding('lost-write', { reach })] })).toMatchObject([{ reach }]);
+  });
 
   test('its extent, and the faults before it', () => {
     const faultsBefore = new Map([['lost-write:w', ['kill']]]);
