@@ -1,6 +1,7 @@
 /**
  * Some faults of a schedule as a schedule of their own: for an episode, and for a plan that is made smaller.
  */
+import type { Cue } from './cue.ts';
 import type { ScheduledFault } from './fault.ts';
 
 export interface Timetable {
@@ -25,4 +26,37 @@ export function timetableOf(faults: readonly ScheduledFault[], { leadMs, tailMs 
     endMs: fault.endMs - earlierMs,
   }));
   return { schedule, timeLimitMs: Math.max(...schedule.map(({ endMs }) => endMs)) + tailMs };
+}
+
+/**
+ * The faults that are `wanted`, at their own times. A cue waits for the effect of the latest fault, but belongs to whichever step comes
+ * next. So it passes to a remaining step if a fault with that target remains, and otherwise no longer waits for an election.
+ */
+export function onlyFaults(
+  schedule: readonly ScheduledFault[],
+  wanted: (fault: ScheduledFault) => boolean,
+): readonly ScheduledFault[] {
+  const kept = new Map(schedule.filter(wanted).map(fault => [fault, { ...fault }]));
+  const steps = schedule
+    .flatMap(fault => [
+      { fault, field: 'beginsOn', atMs: fault.beginMs } as const,
+      { fault, field: 'endsOn', atMs: fault.endMs } as const,
+    ])
+    .toSorted((one, other) => one.atMs - other.atMs);
+  for (const step of steps) {
+    const cue = step.fault[step.field];
+    const next = kept.has(step.fault) ? step : steps.find(({ fault, atMs }) => kept.has(fault) && atMs >= step.atMs);
+    const heir = next && kept.get(next.fault);
+    if (!cue || !heir) continue;
+    const active = schedule.filter(({ beginMs, endMs }) => beginMs < step.atMs && step.atMs <= endMs);
+    const latest = active.toSorted((one, other) => one.beginMs - other.beginMs).at(-1);
+    const hasCause = !latest || active.some(fault => kept.has(fault) && fault.target === latest.target);
+    if (next === step && !hasCause) heir[next.field] = withoutElection(cue);
+    else if (latest && hasCause) heir[next.field] ??= { ...cue, thenMs: (cue.thenMs ?? 0) + next.atMs - step.atMs };
+  }
+  return [...kept.values()];
+}
+
+function withoutElection({ election: _, ...cue }: Cue): Cue {
+  return cue;
 }

@@ -3,7 +3,7 @@ import { isKind } from '../../diagnosis/known-bug.ts';
 import { namesOf } from '../../fault/family.ts';
 import type { ScheduledFault } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
-import type { Timetable } from '../../fault/part-of-schedule.ts';
+import { onlyFaults, type Timetable } from '../../fault/part-of-schedule.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 
 /** Clients need this long to see what a fault has done. */
@@ -20,13 +20,13 @@ export function withoutTrigger({ plan, faults }: PlannedRun, trigger: readonly s
   const { earlier: _earlier, savedState: _state, failure: _failure, ...own } = plan;
   const stays = ({ kind, parameters }: ScheduledFault): boolean =>
     !trigger.some(word => isKind(word, namesOf(faultKind(kind, faults), parameters)));
-  return { ...own, isElastic: true, schedule: renumbered(plan.schedule.filter(stays)) };
+  return { ...own, isElastic: true, schedule: renumbered(onlyFaults(plan.schedule, stays)) };
 }
 
 /** The long pauses that the other faults leave are shortened. */
 export function withOnlyKinds(plan: Plan, kinds: readonly string[]): Plan {
   const { slower = 1 } = plan;
-  const kept = plan.schedule.filter(({ kind }) => kinds.includes(kind));
+  const kept = onlyFaults(plan.schedule, ({ kind }) => kinds.includes(kind));
   if (kept.length === plan.schedule.length) return plan;
   if (kept.length === 0)
     return { ...plan, schedule: [], timeLimitMs: Math.min(plan.timeLimitMs, longestCalmMs * slower) };

@@ -6,7 +6,7 @@ import { countOf } from '../../base/text.ts';
 import type { AwaitedState } from '../../fault/awaited-state.ts';
 import { lengthOf, type ScheduledFault, scaled } from '../../fault/fault.ts';
 import { faultKind } from '../../fault/kinds/catalogue.ts';
-import { type Margins, timetableOf } from '../../fault/part-of-schedule.ts';
+import { type Margins, onlyFaults, timetableOf } from '../../fault/part-of-schedule.ts';
 import { namesIn } from '../../fault/target.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
 import { describedNodes } from '../../system/described/described.ts';
@@ -81,6 +81,7 @@ export function fewerFaults(planned: PlannedRun, suspects: readonly number[]): r
   const stepsTo = (subsets: readonly (readonly ScheduledFault[])[]): readonly PlanStep[] =>
     subsets
       .filter(({ length }) => length > 0 && length < schedule.length)
+      .map(faults => onlyFaults(schedule, fault => faults.includes(fault)))
       .map(faults => ({
         words: `${countOf(faults.length, 'fault')} instead of ${schedule.length} (${faults.map(({ id }) => `#${id}`).join(', ')})`,
         plan: { ...plan, ...timetableOf(faults, marginsOf({ ...plan, schedule: faults }, margins)) },

@@ -1,0 +1,38 @@
+/** What becomes of the cues of a schedule when `accept`, a control or `minimise` leaves some of its faults out. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { Random } from '../../src/base/random.ts';
+import { onlyFaults } from '../../src/fault/part-of-schedule.ts';
+import { roundKinds, usualRounds } from '../../src/fault/rounds/rounds.ts';
+import { scheduleRounds } from '../../src/fault/rounds/schedule.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+
+function scheduleOf(seed) {
+  const options = { names: usualRounds, nodes: ['a', 'b', 'c'], allows: () => true, overlap: true };
+  const drafts = scheduleRounds({ ...options, random: Random.fromSeed(String(seed)), timeLimitMs: 60_000 });
+  return drafts.map((draft, at) => ({ id: at + 1, ...draft }));
+}
+
+/** For each wait for an election, the ids of the faults that keep the leader away meanwhile. */
+function ousters(schedule) {
+  const waits = schedule.flatMap(({ beginMs, endMs, beginsOn, endsOn }) => [
+    ...(beginsOn?.election ? [beginMs] : []),
+    ...(endsOn?.election ? [endMs] : []),
+  ]);
+  const aimed = schedule.filter(({ target }) => target === 'last-elected');
+  return waits.map(atMs => aimed.filter(({ beginMs, endMs }) => beginMs < atMs && atMs <= endMs).map(({ id }) => id));
+}
+
+test('a remaining fault still lasts until its election, and no step waits for the election of an omitted one', () => {
+  const property = fc.property(fc.nat(), fc.subarray([...roundKinds]), (seed, kinds) => {
+    const whole = scheduleOf(seed);
+    expect(onlyFaults(whole, () => true)).toEqual(whole);
+    const part = onlyFaults(whole, ({ kind }) => kinds.includes(kind));
+    const remaining = ousters(whole)
+      .flat()
+      .filter(id => part.some(fault => fault.id === id));
+    expect(new Set(ousters(part).flat())).toEqual(new Set(remaining));
+    expect(ousters(part).filter(ids => ids.length === 0)).toEqual([]);
+  });
+  fc.assert(property, { numRuns: fuzzRuns(500, 50) });
+});
