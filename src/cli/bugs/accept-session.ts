@@ -1,6 +1,6 @@
 /**
- * What `ordeal accept` does. It takes the most severe failure that no bug explains, finds its cause and puts that on file. It then runs
- * the plan without the trigger, as the next gate will, and goes on with whatever is still unexplained.
+ * What `ordeal accept` does. It takes the most severe failure that no bug explains, finds its cause and puts that on file. When no
+ * failure is left, it runs each plan without its trigger, as the next gate will, and goes on with whatever that uncovers.
  */
 import { formatDurationMs } from '../../base/duration.ts';
 import { conflict, type ExitCode, exitCode, OrdealError } from '../../base/errors.ts';
@@ -94,7 +94,14 @@ async function acceptAll(found: readonly Lead[], flags: AcceptFlags, signal: Abo
     `Replaying with fewer faults to find the cause, for at most ${formatDurationMs(flags.budget)} (--budget).`,
   );
   const noNewRuns = AbortSignal.any([signal, budget.signal]);
-  for (let [lead] = open; lead && !noNewRuns.aborted; [lead] = open) {
+  // The failures that have shown would fail the next gate, so they get the budget before the search for further ones.
+  const searches: Accepted['search'][] = [];
+  while (open.length + searches.length > 0 && !noNewRuns.aborted) {
+    const [lead] = open;
+    if (!lead) {
+      open = inOrder((await searches.shift()?.()) ?? []).filter(each => !isExplained(each, filed));
+      continue;
+    }
     // A name is for the first bug only.
     const { name: _, ...unnamed } = flags;
     const recent = filed.filter(({ change }) => change === 'new').map(({ bug }) => bug.name);
@@ -108,10 +115,10 @@ async function acceptAll(found: readonly Lead[], flags: AcceptFlags, signal: Abo
     if (!result) break;
     // A bug that was measured twice must not lead to itself again.
     const isRepeat = filed.some(({ bug }) => bug.name === result.filed.bug.name);
-    const { signature } = lead.violation;
-    const uncovered = result.uncovered.filter(({ violation }) => !isRepeat || violation.signature !== signature);
+    const isOther = ({ violation }: Lead): boolean => !isRepeat || violation.signature !== lead.violation.signature;
     filed.push(result.filed);
-    open = inOrder([...open.slice(1), ...uncovered]).filter(each => !isExplained(each, filed));
+    searches.push(async () => (await result.search()).filter(isOther));
+    open = inOrder([...open.slice(1), ...result.uncovered.filter(isOther)]).filter(each => !isExplained(each, filed));
   }
   const folders = [...new Set(found.map(({ filing }) => filing.folder))];
   if (filed.length > 0) shown.write(`\nReview and commit ${enumerate(folders)}.\n`, process.stdout);
@@ -124,11 +131,19 @@ interface Bench extends Record<'signal' | 'noNewRuns', AbortSignal> {
   readonly leftMs: () => number;
 }
 
+interface Accepted {
+  readonly filed: Filed;
+  /** The failures of its experiments. */
+  readonly uncovered: readonly Lead[];
+  /** Runs its plan without the trigger, and returns the failures of those runs. */
+  readonly search: () => Promise<readonly Lead[]>;
+}
+
 async function acceptOne(
   lead: Lead,
   flags: AcceptFlags,
   { shown, signal, noNewRuns, leftMs, recent }: Bench,
-): Promise<{ readonly filed: Filed; readonly uncovered: readonly Lead[] } | null> {
+): Promise<Accepted | null> {
   const { violation, filing } = lead;
   const planned = { ...(await plannedOf(lead, flags.config)), savedBugs: survivedBugs(lead) };
   const uncovered: Lead[] = [];
@@ -158,9 +173,12 @@ async function acceptOne(
   const rest = withoutTrigger(planned, measured.cause.trigger);
   const hasRest = rest.schedule.length > 0 && rest.schedule.length < planned.plan.schedule.length;
   const length = hasRest ? Math.min(controlRuns, Math.ceil(flags.runs / 2)) : 0;
-  if (length > 0) options.onStep(`${countOf(length, 'run')} without its trigger will look for bugs behind it`);
-  await Promise.all(Array.from({ length }, () => runExperiment({ ...planned, plan: rest }, options)));
-  return { filed, uncovered };
+  const search = async (): Promise<readonly Lead[]> => {
+    if (length > 0) shown.write(`\n${countOf(length, 'run')} without its trigger will look behind ${filed.bug.name}\n`);
+    await Promise.all(Array.from({ length }, () => runExperiment({ ...planned, plan: rest }, options)));
+    return uncovered.splice(0);
+  };
+  return { filed, uncovered: uncovered.splice(0), search };
 }
 
 /** Converting an entry must not make its excuse permanent. An expiry that has passed is dropped, as for a bug that is accepted again. */
