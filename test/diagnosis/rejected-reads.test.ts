@@ -20,6 +20,13 @@ test('its finding says that data is unreadable, and quotes the error', () => {
   expect(cases[0].sentences[0]).toContain('500 chunk not found');
 });
 
-test('a replica that serves nothing after its first error has stopped responding', () => {
-  expect(findingOf(rejected('y'), rejected('z'), rejected('y')).title).toBe('A replica stopped responding');
+test('a replica that serves nothing after its first error has a finding that quotes it', () => {
+  const { title, cases } = findingOf(rejected('y'), rejected('z'), rejected('y'));
+  expect(title).toBe('Reads of a replica keep failing with an error');
+  expect(cases[0].sentences[0]).toContain('500 chunk not found');
+});
+
+test('a replica that sends nothing has stopped responding', () => {
+  const silent = key => `p${key.length + 2}@n2 invoke read ${key[0]}\np${key.length + 2} info`;
+  expect(findingOf(silent('y'), silent('zz'), silent('yyy')).title).toBe('A replica stopped responding');
 });
