@@ -3,6 +3,7 @@
  *
  * alone      how often the second bug of each pair fails a gate by itself
  * pairs      the same, and gates with the first bug accepted; needs Python and Go
+ * unchanged  gates of a store whose only bug is on file, and their time next to the correct store's; use --gates 50
  * time       a gate with 20 bugs on file, next to one with none
  * zookeeper  accepts its three failures; needs Docker and root
  * etcd       accepts what audits of 3.5.35 find, then audits it and 3.5.34 with new seeds; needs Docker and Go
@@ -21,7 +22,7 @@ const options = Object.fromEntries(
   Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }]),
 );
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
-const parts = { alone, pairs, time, zookeeper, etcd };
+const parts = { alone, pairs, unchanged, time, zookeeper, etcd };
 const [folder, ...chosen] = positionals;
 if (!folder || chosen.some(name => !(name in parts)))
   throw new Error(`usage: run.mjs OUT [${Object.keys(parts).join(' | ')}]...`);
@@ -37,6 +38,7 @@ const stores = {
 };
 const accepting = new Map();
 const mostTries = 10;
+const timedGates = 5;
 
 mkdirSync(out, { recursive: true });
 for (const name of chosen.length > 0 ? chosen : Object.keys(parts)) await parts[name]();
@@ -110,6 +112,26 @@ async function pairs() {
       'second alone fails': share(single, 1),
     })),
   );
+}
+
+/** The bug shows in every gate, so each needs a control. Only the first gates are timed against the correct store. */
+async function unchanged() {
+  const store = 'one-node';
+  const known = await accepted(store, 'tail');
+  if (!known) return;
+  const seeds = Array.from({ length: Number(values.gates) }, (_, at) => String(at + 1));
+  const results = await Promise.all(
+    seeds.map((seed, at) =>
+      Promise.all([
+        gate(`one-bug/known-${seed}`, { store, bugs: ['tail'], seed, known }),
+        at < timedGates ? gate(`one-bug/none-${seed}`, { store, bugs: [], seed }) : null,
+      ]),
+    ),
+  );
+  const withBug = results.map(([one]) => one);
+  console.log(`${share(withBug, 0)} gates passed`);
+  for (const [one, none] of results)
+    if (one && none) console.log(`1 bug: ${one.seconds} s; none: ${none.seconds} s; load ${one.load}`);
 }
 
 /** The store has one of the bugs, so its gate needs a control too. The others are copies of a crash, each in another function. */
