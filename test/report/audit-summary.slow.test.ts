@@ -77,14 +77,14 @@ test('a bug that needs no fault is shown once, and the other workloads still sho
     "
     Audit of toy: 3 episodes in 0 s, seed 1
 
-                 durability  consistency  integrity  convergence  recovery
-      no faults  ✓ 1         ✗ 1×         ✓ 2        ·            ✓ 2
-      crash      ✓ 1         ↑ ✓ 1        ✓ 2        ·            ✓ 2
-      pause      ·           ✗? 1×        ✓ 2        ·            ✓ 2
+                 durability  consistency         integrity  convergence  recovery
+      no faults  ✓ 1         ✗ once              ✓ 2        ·            ✓ 2
+      crash      ✓ 1         fails anyway (✓ 1)  ✓ 2        ·            ✓ 2
+      pause      ·           ✗ once*             ✓ 2        ·            ✓ 2
 
       ✓ held (number of checks)   ✗ violated
-      ✗? violated, but this fault may not be the cause
-      ↑ fails without faults too; ✓ counts the other runs   · no result
+      * violated, but this fault may not be the cause
+      fails anyway: without faults too (✓ in other runs)   · no result
       not tested: convergence (--verbose)
 
     ✗ stale-read

@@ -100,7 +100,7 @@ describe('messages that are missing', () => {
     expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
       [
         "1 lost write",
-        "send a "y" (#1) was acknowledged by n2 at 0.300 s with offset 4. n2 (#3) was polled for the log a from offset 0 and returned messages up to 5, without 4; no poll ever returned it.",
+        "send "y" on key a (#1) was acknowledged by n2 at 0.300 s with offset 4. n2 (#3) was polled for the log a from offset 0 and returned messages up to 5, without 4; no poll ever returned it.",
       ]
     `);
   });
@@ -148,7 +148,7 @@ describe('messages that are missing', () => {
       explanations(kafka, logs.history(), { anomalies: [{ kind: 'unseen-message', operations: [2, 5, 6] }] }),
     ).toMatchInlineSnapshot(`
       [
-        "send a "z" (#2) was acknowledged by n1 at 0.500 s with offset 5, but in the end it is missing from the log a: n1 (#5) has nothing from offset 5 on and n2 (#6) has nothing from offset 5 on. n1 (#3) had returned "z".",
+        "send "z" on key a (#2) was acknowledged by n1 at 0.500 s with offset 5, but in the end it is missing from the log a: n1 (#5) has nothing from offset 5 on and n2 (#6) has nothing from offset 5 on. n1 (#3) had returned "z".",
       ]
     `);
   });
@@ -213,7 +213,7 @@ describe('offsets', () => {
       explanations(kafka, logs.history(), { anomalies: [{ kind: 'inconsistent-offset', operations: [0, 1, 2] }] }),
     ).toMatchInlineSnapshot(`
       [
-        "In the log a, offset 0 holds different messages: "x" by n1 (#0) and "y" by n2 (#1). send a "x" (#0) was acknowledged by n1 at 0.100 s, but the last poll of that offset, n1 (#2), has "y" in its place.",
+        "In the log a, offset 0 holds different messages: "x" by n1 (#0) and "y" by n2 (#1). send "x" on key a (#0) was acknowledged by n1 at 0.100 s, but the last poll of that offset, n1 (#2), has "y" in its place.",
       ]
     `);
     const polled = new Logs()
@@ -338,8 +338,8 @@ describe('messages that appear', () => {
     ).toMatchInlineSnapshot(`
       [
         "n1 (#0) responded to a poll of the log a with "never", which was never sent there.",
-        "n1 (#0) responded to a poll of the log a with "late", but it was not sent before send a "late" (#1), which began later.",
-        "n2 (#3) responded to a poll of the log a with "failed", but send a "failed" (#2) failed (busy): it certainly did not take effect.",
+        "n1 (#0) responded to a poll of the log a with "late", but it was not sent before send "late" on key a (#1), which began later.",
+        "n2 (#3) responded to a poll of the log a with "failed", but send "failed" on key a (#2) failed (busy): it certainly did not take effect.",
       ]
     `);
   });

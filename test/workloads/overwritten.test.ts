@@ -56,7 +56,7 @@ describe('a value that a node knew and has overwritten', () => {
     expect(textsIn(result, 'summary', 'explanation')).toMatchInlineSnapshot(`
       [
         "1 resurrected value",
-        "n2 (#1) responded to get x with 5, so n2 knew it. Then remove x (#2) was acknowledged by n2 at 0.500 s, so the value is gone. But n2 (#3), which began later, responded to get x with 5 again.",
+        "n2 (#1) responded to get x with 5, so n2 knew it. Then remove on key x (#2) was acknowledged by n2 at 0.500 s, so the value is gone. But n2 (#3), which began later, responded to get x with 5 again.",
       ]
     `);
   });
@@ -69,7 +69,7 @@ describe('a value that a node knew and has overwritten', () => {
       }),
     ).toMatchInlineSnapshot(`
       [
-        "put x 1 (#0) was acknowledged by n1 at 0.100 s. Then put x 2 (#1) was acknowledged by n1 at 0.300 s, so the newer value counts. But n1 (#2), which began later, responded to get x with 1 again.",
+        "put 1 on key x (#0) was acknowledged by n1 at 0.100 s. Then put 2 on key x (#1) was acknowledged by n1 at 0.300 s, so the newer value counts. But n1 (#2), which began later, responded to get x with 1 again.",
       ]
     `);
   });
@@ -191,8 +191,8 @@ describe('values that appear', () => {
     ).toMatchInlineSnapshot(`
       [
         "n1 (#0) responded to get x with 7, which was never put there.",
-        "n1 (#1) responded to get x with 8, but it was not put before put x 8 (#2), which began later.",
-        "n2 (#4) responded to get x with 9, but put x 9 (#3) failed: it certainly did not take effect.",
+        "n1 (#1) responded to get x with 8, but it was not put before put 8 on key x (#2), which began later.",
+        "n2 (#4) responded to get x with 9, but put 9 on key x (#3) failed: it certainly did not take effect.",
       ]
     `);
   });

@@ -16,11 +16,10 @@ export function onKey(key: Key | null): string {
   return key === null ? '' : ` on key ${showKey(key)}`;
 }
 
-/** `put x 5` */
+/** `put 5 on key x` */
 export function showRequest(operation: Operation): string {
-  const key = operation.key === null ? [] : [showKey(operation.key)];
   const input = operation.input === null || operation.input === undefined ? [] : [showValue(operation.input)];
-  return [operation.f, ...key, ...input].join(' ');
+  return [operation.f, ...input].join(' ') + onKey(operation.key);
 }
 
 /** `n1 (#17)`, or `#17` when it is not bound to a node. */
@@ -34,7 +33,7 @@ export function finalReads(reads: readonly Operation[]): string {
   return `final ${reads.length === 1 ? 'read' : 'reads'}${of} ${enumerate(reads.map(atNode))}`;
 }
 
-/** `put x 5 (#17) was acknowledged by n1 at 0.512 s`. */
+/** `put 5 on key x (#17) was acknowledged by n1 at 0.512 s`. */
 export function acknowledged(operation: Operation): string {
   const by = operation.node === null ? '' : ` by ${operation.node}`;
   return `${showRequest(operation)} (#${operation.id}) was acknowledged${by} at ${moment(operation.returnTime, operation.return)}`;

@@ -36,13 +36,17 @@ export function hasResult({ state, findings, explainedBy }: AuditCell): boolean 
 }
 
 const looks = {
-  held: { mark: '✓', tone: 'good', meaning: 'held (number of checks)' },
-  violated: { mark: '✗', tone: 'bad', meaning: 'violated' },
-  'seen with': { mark: '✗?', tone: 'bad', meaning: 'violated, but this fault may not be the cause' },
-  'no-fault-finding': { mark: '↑', tone: 'plain', meaning: 'fails without faults too; ✓ counts the other runs' },
-  'lost-writes': { mark: '←', tone: 'plain', meaning: 'explained by the lost writes' },
-  'not claimed': { mark: '○', tone: 'plain', meaning: 'not claimed' },
-  untested: { mark: '·', tone: 'plain', meaning: 'no result' },
+  held: { mark: '✓', tone: 'good', legend: '✓ held (number of checks)' },
+  violated: { mark: '✗', tone: 'bad', legend: '✗ violated' },
+  'seen with': { mark: '✗', tone: 'bad', legend: '* violated, but this fault may not be the cause' },
+  'no-fault-finding': {
+    mark: 'fails anyway',
+    tone: 'plain',
+    legend: 'fails anyway: without faults too (✓ in other runs)',
+  },
+  'lost-writes': { mark: 'lost writes', tone: 'plain', legend: 'lost writes: they explain the wrong responses' },
+  'not claimed': { mark: '○', tone: 'plain', legend: '○ not claimed' },
+  untested: { mark: '·', tone: 'plain', legend: '· no result' },
 } as const;
 
 export type CellLook = (typeof looks)[keyof typeof looks];
@@ -51,10 +55,10 @@ export function lookOf({ state, isSeenWith, explainedBy }: AuditCell): CellLook 
   return looks[explainedBy ?? (isSeenWith ? 'seen with' : state)];
 }
 
-/** What follows the mark: `1,681` checks, or violated `3×`. Empty if nothing was counted. */
-export function countInCell({ state, verified, failed, explainedBy }: AuditCell): string {
-  if (explainedBy === 'no-fault-finding') return verified === undefined ? '' : `✓ ${showCount(verified)}`;
-  if (state === 'violated') return failed === undefined ? '' : `${showCount(failed)}×`;
+/** What follows the mark: `1,681` checks, or violated `3 times`. Empty if nothing was counted. */
+export function countInCell({ state, verified, failed, explainedBy, isSeenWith }: AuditCell): string {
+  if (explainedBy === 'no-fault-finding') return verified === undefined ? '' : `(✓ ${showCount(verified)})`;
+  if (state === 'violated') return `${failed === undefined ? '' : times(failed)}${isSeenWith ? '*' : ''}`;
   return state === 'held' && verified !== undefined ? showCount(verified) : '';
 }
 
@@ -63,13 +67,13 @@ export function legendOf(rows: readonly MatrixRow[]): readonly string[] {
   const used = new Set(rows.flatMap(({ cells }) => cells.map(lookOf)));
   return Object.values(looks)
     .filter(look => used.has(look))
-    .map(({ mark, meaning }) => `${mark} ${meaning}`);
+    .map(({ legend }) => legend);
 }
 
 /** `held: checked 1,681 responses, 2 episodes, ...`, `seen with, 3 times` */
 export function cellInWords(cell: AuditCell): string {
   const { state, isSeenWith, isCutShort, explainedBy, episodes, failed } = cell;
-  if (explainedBy === 'lost-writes') return looks[explainedBy].meaning;
+  if (explainedBy === 'lost-writes') return 'explained by the lost writes';
   if (explainedBy)
     return `fails without faults too${episodes > 0 ? `; other runs held: ${evidenceInWords(cell)}` : ''}`;
   if (state === 'held') return `held${isCutShort ? ' (cut short)' : ''}: ${evidenceInWords(cell)}`;

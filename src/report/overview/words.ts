@@ -44,8 +44,10 @@ export function seenAt(at: BugRow['first']): readonly string[] {
   return at ? [...commit, nightLabel(at.night)] : [];
 }
 
-function stripOf({ strip }: BugRow): string {
-  return strip.slice(-14).replaceAll('x', '■').replaceAll('o', '□').replaceAll('-', '·');
+/** `seen in 1 of 3 nights (·■□)` */
+function nightsInWords({ strip }: BugRow): string {
+  const marks = strip.slice(-14).replaceAll('x', '■').replaceAll('o', '□').replaceAll('-', '·');
+  return `seen in ${strip.replaceAll(/[^x]/g, '').length} of ${countOf(strip.length, 'night')} (${marks})`;
 }
 
 /** Whether the rows say more than the findings of the runs themselves. */
@@ -62,7 +64,7 @@ export function bugLines(overview: Overview, width: number): readonly string[] {
     const seen = [...new Set([row.first, row.last].map(at => seenAt(at)[0]))].join(' to ');
     const past =
       overview.nights.length > 1 &&
-      `seen in ${row.strip.replaceAll(/[^x]/g, '').length} of ${row.strip.length} nights (${stripOf(row)}): ${seen}`;
+      [nightsInWords(row), row.last?.commit === undefined ? seen : `commit ${seen}`].filter(Boolean).join(': ');
     const facts = [name, triggerOfRow(row), past, owner].filter(Boolean).join(' · ');
     const [first = '', ...rest] = [titleOfRow(row, overview), facts, reason]
       .filter(Boolean)
@@ -85,7 +87,7 @@ export function bugsMarkdown(overview: Overview): readonly string[] {
     [row.name, titleOfRow(row, overview)].filter(Boolean).join(': '),
     triggerOfRow(row),
     ...[row.first, row.last].map(at => seenAt(at).join(', ')),
-    stripOf(row),
+    nightsInWords(row),
     [row.owner, row.issue].filter(Boolean).join(', '),
   ]);
   const table = [columnNames, columnNames.map(() => '---'), ...rows].map(cells => markdownRow(cells, 400));

@@ -1,11 +1,11 @@
 /**
  * What a reader of a verdict must know about its run.
  */
-import { groupBy } from '../../base/group-by.ts';
 import type { Verdict } from '../../verdict/verdict.ts';
 import type { Judgement } from '../../check-runner/judging.ts';
 import type { Plan } from '../../run/plan.ts';
 import type { RunFacts } from '../../run/facts.ts';
+import { collapsed } from '../notes.ts';
 import { crashStateLines } from './crash-state.ts';
 
 export function remarksOn({ endedEarly, interrupted, notes = [], crashState }: RunFacts): readonly string[] {
@@ -15,16 +15,6 @@ export function remarksOn({ endedEarly, interrupted, notes = [], crashState }: R
     ...(crashState ? crashStateLines(crashState) : []),
     ...collapsed(notes.map(note => `note: ${note}`)),
   ];
-}
-
-const mostAlike = 3;
-
-/** Many notes that begin with the same words are shown as one, with their number. `verdict.json` has them all. */
-export function collapsed(notes: readonly string[]): readonly string[] {
-  const alike = groupBy(new Set(notes), note => note.replaceAll(/\d+/g, '0').split(' ').slice(0, 6).join(' '));
-  return [...alike.values()].flatMap(same =>
-    same.length > mostAlike ? `${same[0]} (and ${same.length - 1} similar notes; see verdict.json)` : same,
-  );
 }
 
 /** A pass does not mean that a planted bug is gone. A finding in quarantine may be that bug. */

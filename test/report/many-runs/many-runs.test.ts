@@ -106,9 +106,9 @@ test('Markdown has the same facts, and foreign text cannot be markup', () => {
 
     | Status | Bug | Trigger | First seen | Last seen | Nights | Owner |
     | --- | --- | --- | --- | --- | --- | --- |
-    | ❌ new | Stale reads on redis-sentinel |  | 21 Nov | 21 Nov | □□■ |  |
-    | not seen | Acknowledged writes were lost on redis-sentinel |  | 19 Nov | 19 Nov | ■□□ |  |
-    | not seen | Stale reads on toy with stale-read |  | 20 Nov | 20 Nov | ·■□ |  |
+    | ❌ new | Stale reads on redis-sentinel |  | 21 Nov | 21 Nov | seen in 1 of 3 nights (□□■) |  |
+    | not seen | Acknowledged writes were lost on redis-sentinel |  | 19 Nov | 19 Nov | seen in 1 of 3 nights (■□□) |  |
+    | not seen | Stale reads on toy with stale-read |  | 20 Nov | 20 Nov | seen in 1 of 3 nights (·■□) |  |
 
     ### new: Stale reads on redis-sentinel
 

@@ -5,6 +5,7 @@ import { countOf, showCount } from '../../../../base/text.ts';
 import { ownTestsWorkload } from '../../../../history/own-tests/test-command.ts';
 import type { ReportData } from '../../../data.ts';
 import { showDuration, showStart } from '../../../format.ts';
+import { collapsed } from '../../../notes.ts';
 
 /** The system with its settings and versions, how it was tested, and notes. */
 export function runFacts(data: ReportData): readonly string[] {
@@ -14,7 +15,7 @@ export function runFacts(data: ReportData): readonly string[] {
   return [
     [title, ...faults, ...images, `ordeal ${ordeal}`].join(' · '),
     size(data),
-    ...[...notes, ...(run?.facts.notes ?? [])].map(note => `Note: ${note}`),
+    ...collapsed([...notes, ...(run?.facts.notes ?? [])].map(note => `Note: ${note}`)),
     ...(leftOut.values > 0
       ? [`${countOf(leftOut.values, 'long value')} truncated; the history has them in full.`]
       : []),
