@@ -95,6 +95,18 @@ describe.concurrent('bisect', { timeout: 400_000 }, () => {
     expect([(await running).exitCode, installed()]).toEqual([130, own]);
   });
 
+  test('a bug that needs both branches is blamed on their merge, and no hook or package of the user changes', async () => {
+    using project = await repository(`
+      store; config 'python3 node.py'; rules 'open("a").read() == open("b").read() == "1"'; printf 0 >a; printf 0 >b; good
+      git checkout -qb side; printf 1 >a; commit side; git checkout -q main; printf 1 >b; commit main; git merge -q side -m culprit
+      mkdir -p node_modules/dep; touch node_modules/dep/index.js
+      printf '#!/bin/sh\\ntouch "$TOP/hooked"\\n' >.git/hooks/post-checkout; chmod +x .git/hooks/post-checkout`);
+    const removePackages = '[ "$PWD" = "$TOP/store" ] || rm -rf node_modules/dep';
+    expect(await project.blamed('--build', removePackages)).toBe('culprit');
+    const exists = path => existsSync(join(project.top, path));
+    expect([exists('hooked'), exists('store/node_modules/dep/index.js')]).toEqual([false, true]);
+  });
+
   test('a range that a shallow clone has cut is rejected', async () => {
     using project = await repository(
       `
