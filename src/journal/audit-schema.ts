@@ -62,6 +62,7 @@ const listedAppearance = appearance.extend({
 export const findingSchema = appearance.extend({
   title: text,
   fingerprint: fingerprintSchema.exactOptional().describe('what tells it from other bugs with this symptom'),
+  bug: text.exactOptional().describe('the name of the bug on file that it is, whether or not that excuses it'),
   knownBug: text.exactOptional().describe('the name of the known bug that excuses it'),
   sentences: z.array(text).exactOptional().describe('what happened in its run'),
   status: z.enum(findingStatuses).describe('observed: outside the claims'),

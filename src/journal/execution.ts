@@ -81,6 +81,11 @@ const sighting = z.object({
 });
 export type Sighting = z.infer<typeof sighting>;
 
+/** The bug on file that it is, even if that has returned, expired or become worse. */
+export function bugOf({ bug, bugState }: Sighting): string | undefined {
+  return bugState === 'different' ? undefined : bug;
+}
+
 export function knownBugOf({ bug, bugState }: Sighting): string | undefined {
   return bugState === 'known' ? bug : undefined;
 }

@@ -2,15 +2,16 @@
  * What is printed about episodes: before the first, while they run, and after the last.
  */
 import { existsSync } from 'node:fs';
-import { present } from '../../base/assert.ts';
 import { formatDurationMs } from '../../base/duration.ts';
 import { distinctTitle } from '../../base/fingerprint.ts';
 import { countEach, groupBy } from '../../base/group-by.ts';
 import { shownPath } from '../../base/shown-path.ts';
 import { countOf, showCount } from '../../base/text.ts';
-import { groupFindings } from '../../journal/findings.ts';
+import { decideJob } from '../../journal/decision.ts';
+import type { Journal } from '../../journal/schema.ts';
 import { decideSuite } from '../../verdict/suite.ts';
 import { isConclusive } from '../../verdict/verdict.ts';
+import { bugsOfSightings } from '../../report/bugs.ts';
 import type { CallRun } from '../../report/call/call.ts';
 import { ordealCommand } from '../../report/commands.ts';
 import { hourMs, showHours } from '../../report/many-runs/show.ts';
@@ -37,15 +38,9 @@ export function statusLines(runs: readonly CallRun[], drawing: Drawing, leftMs: 
     ...(drawing.count === Infinity ? [] : [countOf(ownCount(drawing) - runs.length, 'episode')]),
     ...(leftMs === undefined ? [] : [showHours(Math.max(0, leftMs))]),
   ];
-  const found = byCause(runs).map(([words, { length }]) => `found: ${words}, in ${countOf(length, 'episode')}`);
+  const failures = runs.flatMap(run => (run.cause === undefined ? [] : `${distinctTitle(run)} on ${run.system}`));
+  const found = Array.from(countEach(failures), ([words, count]) => `found: ${words}, in ${countOf(count, 'episode')}`);
   return [`${verdictsInWords(runs)}; ${left.join(' or ')} left`, ...found];
-}
-
-/** The failed runs by the finding that fails each: `Stale reads on etcd`. */
-function byCause(runs: readonly CallRun[]): readonly (readonly [words: string, runs: readonly CallRun[]])[] {
-  const failed = runs.filter(({ cause }) => cause !== undefined);
-  const findings = groupFindings(failed, run => ({ ...run, signature: present(run.cause), isAudit: false }));
-  return findings.map(own => [`${distinctTitle(present(own[0]))} on ${own[0]?.system}`, own]);
 }
 
 /** `190 passed, 7 failed, 3 vacuous` */
@@ -58,13 +53,13 @@ function verdictsInWords(runs: readonly CallRun[]): string {
 
 interface Closing {
   readonly drawing: Drawing;
-  readonly out: string;
+  readonly journal: Journal;
   readonly elapsedMs: number;
   /** How many starved episodes were repeated. */
   readonly repeated: number;
 }
 
-export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs, repeated }: Closing): string {
+export function closingText(runs: readonly CallRun[], { drawing, journal, elapsedMs, repeated }: Closing): string {
   const byCase = groupBy(runs, ({ name }) => name);
   const rows = drawing.cases.flatMap(({ name }) => {
     const own = byCase.get(name);
@@ -73,25 +68,38 @@ export function closingText(runs: readonly CallRun[], { drawing, out, elapsedMs,
     const why = isConclusive(verdict) ? '' : `: ${counted.find(({ asExpected }) => !asExpected)?.reasons[0]}`;
     return [[`${verdicts[verdict].mark} ${name}`, verdictsInWords(own) + why]];
   });
-  const found = byCause(runs).flatMap(([words, own]) => {
-    const path = shownPath(own.toSorted((left, right) => left.seconds - right.seconds)[0]?.directory ?? '');
-    return [
-      '',
-      `${words}, in ${countOf(own.length, 'episode')}`,
-      `  shortest: ${path}/${existsSync(`${path}/report.html`) ? 'report.html' : ' (its report could not be written)'}`,
-      `  shrink:   ${ordealCommand('minimise', path)}`,
-    ];
-  });
   const perHour = showCount(Math.round((runs.length / elapsedMs) * hourMs));
   const starved =
     repeated === 0 ? '' : `; ${countOf(repeated, 'attempt')} had to be repeated because this machine was too busy`;
   return [
     '',
     inColumns(rows),
-    ...found,
+    ...bugLines(journal),
     '',
     `${countOf(runs.length, 'episode')} in ${showHours(elapsedMs)} (${perHour} per hour), seed ${drawing.seed}${starved}`,
-    `report of all runs: ${ordealCommand('report', shownPath(out))}`,
+    `report of all runs: ${ordealCommand('report', shownPath(journal.out))}`,
     '',
   ].join('\n');
+}
+
+/** Each bug that has failed an episode, with the shortest episode that has its main symptom. */
+function bugLines(journal: Journal): readonly string[] {
+  const decision = decideJob([journal]);
+  const bugs = bugsOfSightings([journal], decision);
+  const seen = decision.counted
+    .flatMap(({ execution }) => (execution.role === 'episode' ? execution : []))
+    .toSorted((one, other) => one.result.seconds - other.result.seconds)
+    .flatMap(run => run.violations.map(each => ({ run, signature: each.signature, bug: bugs.get(each) })));
+  return [...groupBy(seen, ({ bug }) => bug)].flatMap(([bug, own]) => {
+    const shortest = own.find(({ signature }) => signature === bug?.signature)?.run ?? own[0]?.run;
+    if (bug?.status !== 'violated' || !shortest) return [];
+    const path = shownPath(shortest.directory ?? '');
+    const episodes = new Set(own.map(({ run }) => run.alongside ?? run.path));
+    return [
+      '',
+      `${distinctTitle(bug)} on ${shortest.result.system}, in ${countOf(episodes.size, 'episode')}`,
+      `  shortest: ${path}/${existsSync(`${path}/report.html`) ? 'report.html' : ' (its report could not be written)'}`,
+      `  shrink:   ${ordealCommand('minimise', path)}`,
+    ];
+  });
 }

@@ -70,7 +70,7 @@ async function plansOfCases(file: RunFile, seed: string): Promise<readonly Requi
 }
 
 async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkContext): Promise<void> {
-  const { out, stream, quiet, noNewRuns, journal } = context;
+  const { stream, quiet, noNewRuns, journal } = context;
   const runs = episodesSoFar(journal);
   if (!quiet) process.stderr.write(`${openingLine(drawing, flags.for)}\n`);
   const status = (): readonly string[] => statusLines(runs(), drawing, context.leftMs());
@@ -86,5 +86,5 @@ async function runShown(drawing: Drawing, flags: EpisodeFlags, context: WorkCont
     await shown[Symbol.asyncDispose]();
   }
   const all = runsIn(journal, 'episode');
-  stream.write(closingText(all, { drawing, out, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
+  stream.write(closingText(all, { drawing, journal, elapsedMs: shown.elapsedMs(), repeated: shown.pool.repeated }));
 }

@@ -7,8 +7,8 @@ import type { FaultFamily, FaultNames } from '../../base/claims.ts';
 import { groupBy } from '../../base/group-by.ts';
 import { sum } from '../../base/sum.ts';
 import { severityOf, symptomOf } from '../../diagnosis/signature.ts';
-import { findingStatuses, knownBugOf, type Sighting } from '../../journal/execution.ts';
-import { groupFindings } from '../../journal/findings.ts';
+import { bugOf, findingStatuses, knownBugOf, type Sighting } from '../../journal/execution.ts';
+import { findingKey } from '../../journal/findings.ts';
 import type { Standing } from '../../journal/standing.ts';
 import type { PlacedExecution } from '../../journal/journal.ts';
 import type { EntryOf } from '../../journal/schema.ts';
@@ -17,16 +17,15 @@ import type { Appearance, AuditFinding, AuditRecord } from '../../journal/audit-
 import { appearancesOf } from './appearances.ts';
 
 type Shrunk = readonly EntryOf<'shrunk'>[];
-type Filter = (seen: Sighting) => boolean;
 
 export function findingsIn(
-  standings: readonly Standing<PlacedExecution>[],
+  all: readonly Standing<PlacedExecution>[],
   shrunk: Shrunk,
-  isWanted: Filter = () => true,
 ): Required<Pick<AuditRecord, 'findings' | 'failed'>> {
+  const standings = all.filter(canShowFinding);
   const failing = standings.filter(({ execution }) => execution.violations.length > 0);
   const episodes = groupBy(failing, ({ execution }) => execution.alongside ?? execution.path ?? execution);
-  const byEpisode = Array.from(episodes.values(), runs => sightingsIn(runs, shrunk, isWanted));
+  const byEpisode = Array.from(episodes.values(), runs => sightingsIn(runs, shrunk));
   const executions = standings.map(({ execution }) => execution);
   const findings = mergeFindings(byEpisode.flat()).map(finding => {
     const example = failing.find(({ execution }) => runName(execution.path) === finding.run)?.execution;
@@ -35,14 +34,15 @@ export function findingsIn(
   return { findings, failed: failedCells(byEpisode) };
 }
 
+function canShowFinding({ excuse, execution: { role } }: Standing): boolean {
+  if (excuse === 'unsupported' || excuse === 'unanswered') return false;
+  return excuse === null || (role !== 'shrink' && role !== 'control');
+}
+
 /** The violations of one episode. A symptom counts once, however many of its workloads show it. */
-function sightingsIn(
-  runs: readonly Standing<PlacedExecution>[],
-  shrunk: Shrunk,
-  isWanted: Filter,
-): readonly AuditFinding[] {
+function sightingsIn(runs: readonly Standing<PlacedExecution>[], shrunk: Shrunk): readonly AuditFinding[] {
   const all = runs.flatMap(({ execution, isGuess }) =>
-    execution.violations.filter(isWanted).map(sighting => {
+    execution.violations.map(sighting => {
       const symptom = symptomOf({ ...sighting, workload: execution.result.workload });
       return { ...sighting, symptom, execution, isGuess };
     }),
@@ -51,10 +51,9 @@ function sightingsIn(
     const { signature, title, status, guarantee, symptom, execution } = seen;
     const [worse] = all.filter(other => isWorseOfIncident(other, seen)).toSorted(bySeverity);
     const appearance = appearanceOf(seen, shrunk);
-    const knownBug = knownBugOf(seen);
+    const [bug, knownBug] = [bugOf(seen), knownBugOf(seen)];
     const isFirst =
-      all.find(other => other.status === status && (knownBugOf(other) ?? other.symptom) === (knownBug ?? symptom)) ===
-      seen;
+      all.find(other => other.status === status && (bugOf(other) ?? other.symptom) === (bug ?? symptom)) === seen;
     // A crash has no diagnosis.
     const diagnosed = execution.result.findings.find(each => each.signature === signature);
     const sentences = diagnosed?.sentences ?? seen.sentences ?? execution.result.reasons.slice(0, mostReasons);
@@ -63,6 +62,7 @@ function sightingsIn(
       ...appearance,
       title,
       ...(seen.fingerprint && { fingerprint: seen.fingerprint }),
+      ...(bug !== undefined && { bug }),
       ...(knownBug !== undefined && { knownBug }),
       sentences: state === undefined ? sentences : [state, ...sentences],
       status,
@@ -105,7 +105,8 @@ function appearanceOf({ signature, suspects, execution }: Seen, shrunk: Shrunk):
 /** Wrong data and a store that does not recover are two findings. Without a fault, nothing connects two workloads. */
 function isWorseOfIncident(other: Seen, seen: Seen): boolean {
   if (other.status !== seen.status || other.symptom === seen.symptom || bySeverity(other, seen) >= 0) return false;
-  if ((other.guarantee === 'recovery') !== (seen.guarantee === 'recovery')) return false;
+  if (bugOf(other) !== bugOf(seen) || (other.guarantee === 'recovery') !== (seen.guarantee === 'recovery'))
+    return false;
   if (seen.suspects.length === 0) return other.execution === seen.execution;
   return seen.suspects.some(({ kind }) => other.suspects.some(each => each.kind === kind));
 }
@@ -141,9 +142,8 @@ export function familiesOf(faults: readonly FaultNames[]): FaultFamily[] {
 
 /** The most severe first. Each has the fields of its simplest example. */
 export function mergeFindings<F extends AuditFinding>(findings: readonly F[]): F[] {
-  const byStatus = [...groupBy(findings, ({ status }) => status).values()];
-  const alike = byStatus.flatMap(own => groupFindings(own, each => ({ ...each, system: '', isAudit: true })));
-  const merged = alike.map((same): F => {
+  const alike = groupBy(findings, each => each.status + findingKey({ ...each, system: '', isAudit: true }));
+  const merged = Array.from(alike.values(), (same): F => {
     const appearances = mergeAppearances(same.flatMap(appearancesOf));
     // The example should have the faults under which the finding usually shows.
     const byFaults = groupBy(same, ({ kinds }) => kinds.join());
@@ -151,7 +151,7 @@ export function mergeFindings<F extends AuditFinding>(findings: readonly F[]): F
     const [example] = same.toSorted(
       (one, other) =>
         Number(one.isGuess ?? 0) - Number(other.isGuess ?? 0) ||
-        (one.knownBug === undefined ? 0 : bySeverity(one, other)) ||
+        ((one.bug ?? one.knownBug) === undefined ? 0 : bySeverity(one, other)) ||
         bySimplicity(one, other) ||
         frequency(other) - frequency(one) ||
         openingLength(one) - openingLength(other),

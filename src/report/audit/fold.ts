@@ -32,7 +32,7 @@ export function foldFindings<F extends AuditFinding>(findings: readonly F[]): F[
 
 function isSymptom(finding: AuditFinding, group: readonly [AuditFinding, ...AuditFinding[]]): boolean {
   const [worst] = group;
-  if (finding.status !== worst.status || finding.isGuess !== worst.isGuess) return false;
+  if (finding.status !== worst.status || finding.isGuess !== worst.isGuess || finding.bug !== worst.bug) return false;
   // A bug that needs no fault is in every episode, so its company proves nothing.
   if (needsNoFault(finding) !== needsNoFault(worst)) return false;
   const symptoms = new Set(group.map(symptomOf));

@@ -10,12 +10,11 @@ import { totalWork } from '../../base/work.ts';
 import { findingPlan } from '../../journal/finding-plan.ts';
 import { intoJobs } from '../../journal/jobs.ts';
 import { runDirectory } from '../../run/run-directory.ts';
+import { intoBugs } from '../bugs.ts';
 import { ordealCommand, runAgain } from '../commands.ts';
 import { baselineOf, mergeBaselines } from './baseline.ts';
 import { caveatsIn } from './caveats.ts';
 import { totalEffort } from './effort.ts';
-import { mergeFindings } from './findings.ts';
-import { foldFindings } from './fold.ts';
 import { mergeFunctions } from './functions.ts';
 import { matrixOf } from './matrix.ts';
 import { mergeObligations } from './obligations.ts';
@@ -39,9 +38,7 @@ function newestFirst([one]: readonly StoredAudit[], [other]: readonly StoredAudi
 /** `shards` has every attempt at each shard, the newest first. */
 function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline']): AuditReport {
   const { out: _, isCutShort: _isCutShort, passed: _passed, ...first } = present(shards.at(-1));
-  const findings = mergeFindings(
-    shards.flatMap(({ out, findings: own }) => own.map(finding => withCommands(finding, out))),
-  );
+  const findings = intoBugs(shards.flatMap(({ out, findings: own }) => own.map(finding => withCommands(finding, out))));
   const baselines = shards.flatMap(({ baseline }) => baseline ?? []);
   const isCutShort = [...groupBy(shards, ({ shard }) => shard.index).values()].some(([last]) => last?.isCutShort);
   const functions = mergeFunctions(shards.map(shard => shard.functions ?? []));
@@ -66,7 +63,7 @@ function reportOf(shards: readonly StoredAudit[], earlier: AuditRecord['baseline
     contradicted: shards.flatMap(({ contradicted = [] }) => contradicted),
     failed: shards.flatMap(({ failed = [] }) => failed),
     ...(isCutShort && { isCutShort }),
-    findings: foldFindings(findings),
+    findings,
     repeated: shards.flatMap(({ repeated = [] }) => repeated),
     guesses: [...new Set(shards.flatMap(({ guesses = [] }) => guesses))],
     advice: [...new Map(shards.flatMap(({ advice = [] }) => advice).map(each => [each.option, each])).values()],

@@ -79,7 +79,7 @@ function recordOf(journal: Journal, audit: EntryOf<'audit'>, decision: JobDecisi
     contradicted: byCell(
       relevant.flatMap(({ excuse, execution }) => (excuse === 'replaced' ? [] : contradictedCells(execution))),
     ).map(own => ({ ...tally(own), workloads: [...new Set(own.map(({ each }) => each.result.workload))] })),
-    ...findingsIn(relevant.filter(canShowFinding), entriesOfType(journal, 'shrunk')),
+    ...findingsIn(standings, entriesOfType(journal, 'shrunk')),
     inconclusive: standings
       .filter(
         ({ excuse, verdict, isDead }) => excuse === null && !isConclusive(verdict) && (isDead || !isRoutine(verdict)),
@@ -165,8 +165,4 @@ function listed({
     reason: reasons.slice(0, 2).join('; ') || title,
     run: runName(path),
   };
-}
-
-function canShowFinding({ excuse, execution: { role } }: Standing): boolean {
-  return excuse === null || (role !== 'shrink' && role !== 'control');
 }

@@ -11,7 +11,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { cut } from '../../base/text.ts';
 import type { Identified } from '../../diagnosis/signature.ts';
 import { decideJob, gapsOf, testedBy } from '../../journal/decision.ts';
-import { isTrial, type Sighting } from '../../journal/execution.ts';
+import { bugOf, isTrial, type Sighting } from '../../journal/execution.ts';
 import { jobsOf } from '../../journal/jobs.ts';
 import { factsOf, lastActivity, type PlacedExecution } from '../../journal/journal.ts';
 import { guessInWords } from '../../journal/survey-schema.ts';
@@ -29,7 +29,7 @@ import type { AuditFinding } from '../../journal/audit-schema.ts';
 import { type BugState, bugStates, listedBugs, runsInOrder, stateOf } from '../../journal/bugs.ts';
 import { type Build, mergeBuilds } from '../../journal/build-schema.ts';
 import { type Replayed, shortId } from '../../journal/nights/track.ts';
-import { bugOf, findingsOfSightings } from '../overview/symptoms.ts';
+import { type BugsOfSightings, bugsOfSightings } from '../bugs.ts';
 import { nightOf } from './night.ts';
 
 type Result = Pick<IndexRun, 'verdict' | 'exit' | 'wasRetried' | 'reasons' | 'reasonsLeftOut' | 'surprises'>;
@@ -94,7 +94,6 @@ export interface RowOptions {
 }
 
 type Entered = Standing<PlacedExecution>;
-type Groups = ReadonlyMap<Sighting, AuditFinding | undefined>;
 
 const mostReasons = 3;
 const longestReason = 300;
@@ -126,10 +125,7 @@ function rowsOfJob(
   const removed = decision.counted.filter(({ execution }) => execution.isRemoved);
   const mixes = groupBy(removed, ({ execution }) => execution.alongside);
   const shown = new Set(job.flatMap(shownDirectories));
-  const groups = findingsOfSightings(
-    decision.standings,
-    job.flatMap(each => entriesOfType(each, 'shrunk')),
-  );
+  const groups = bugsOfSightings(job, decision);
   const rows = Array.from(shown, (path): ReadRun => {
     const standings = present(byDirectory.get(path));
     const own = present(standings[0]);
@@ -171,7 +167,11 @@ function rowsOfJob(
 }
 
 /** The first standing is that of the run, and the others are those of cases that checked its history again. */
-function rowOf(standings: readonly Entered[], { measured, checkers, ...details }: RunDetails, groups: Groups): ReadRun {
+function rowOf(
+  standings: readonly Entered[],
+  { measured, checkers, ...details }: RunDetails,
+  groups: BugsOfSightings,
+): ReadRun {
   const own = present(standings[0]);
   const { verdict, reasons: all, surprises } = resultOf(standings);
   const reasons = own.excuse === null ? all : [`not counted: ${excuses[own.excuse]}`, ...all];
@@ -215,7 +215,7 @@ function resultOf(standings: readonly Entered[]): Pick<Result, 'verdict' | 'reas
 function findingsOf(
   { result, violations, directory }: PlacedExecution,
   checkers: RunDetails['checkers'],
-  groups: Groups,
+  groups: BugsOfSightings,
 ): readonly ReadFinding[] {
   // The runs of early releases have only their diagnosis.
   const unlisted = result.findings.filter(({ signature }) => !violations.some(each => each.signature === signature));

@@ -30,6 +30,7 @@ export function instantRun(journal, { name, planned, purpose }, events = {}) {
     isKilled = false,
     isDead = false,
     observed = {},
+    controls,
     ...circumstances
   } = events;
   const { plan } = planned;
@@ -69,7 +70,7 @@ export function instantRun(journal, { name, planned, purpose }, events = {}) {
     ],
     ...observed,
   };
-  const record = { end, problems: [...problems, ...idle], scope, observations };
+  const record = { end, problems: [...problems, ...idle], scope, observations, ...(controls && { controls }) };
   const directory = createRunDirectory(journal.out, plan, {
     isLatest: false,
     folder: isTrial(purpose) ? 'trials' : 'runs',

@@ -1,0 +1,91 @@
+/** Each bug of a store is one row with the right status, in every format, and its story names only its own trigger. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { enterBugs } from '../../src/cli/bugs/evidence.ts';
+import { lastInvocation } from '../../src/cli/report-sources.ts';
+import { closingText } from '../../src/cli/run/episodes-text.ts';
+import { summaryText } from '../../src/report/audit/terminal.ts';
+import { callSchema, published } from '../../src/report/call/call.ts';
+import { journalResult } from '../../src/report/call/from-journal.ts';
+import { callMarkdown } from '../../src/report/call/markdown.ts';
+import { bugsText } from '../../src/report/known-bugs.ts';
+import { makeIndex } from '../../src/report/many-runs/many-runs.ts';
+import { indexText } from '../../src/report/many-runs/terminal.ts';
+import { fuzzRuns } from '../fuzz-runs.ts';
+import { Workplace } from '../promises/ordeal.ts';
+import { auditOf } from '../report/instant-episodes.ts';
+import { bugWith, defects, families, plannedWith, runPlanted } from './planted-store.ts';
+
+const kinds = Object.keys(families);
+const screen = { colour: false, width: 200, verbose: false, page: null };
+
+/** Each schedule is the fault kinds of one run. */
+async function check(bugs, schedules, isAudit) {
+  using place = new Workplace();
+  const journal = await auditOf(place.out, [], { command: isAudit ? 'audit' : 'run', hasEnded: false });
+  const { known } = plannedWith(bugs, kinds, isAudit);
+  enterBugs(
+    journal,
+    known.bugs.flatMap(bug => bug.causes.map(cause => ({ bug, cause }))),
+  );
+  for (const schedule of schedules) {
+    const planned = plannedWith(bugs, schedule, isAudit);
+    const { findings } = await runPlanted(journal, bugs, planned, isAudit ? 'episode' : 'case');
+    for (const { violation, cases } of findings) {
+      const named = Array.from(cases[0].sentences.join().matchAll(/fault #(\d+)/g), ([, id]) => schedule[id - 1]);
+      const { trigger } = bugWith(bugs, violation);
+      expect(
+        named.filter(kind => kind !== trigger),
+        cases[0].sentences.join(),
+      ).toEqual([]);
+      if (violation === 'lost-write') expect(named).toEqual([trigger]);
+    }
+  }
+  journal.append({ type: 'end', interrupted: false, seconds: 0 });
+
+  const call = journalResult(journal);
+  const json = callSchema.parse(JSON.parse(JSON.stringify(published(call))));
+  const index = makeIndex({ journals: await lastInvocation(place.out), path: 'index.html' });
+  const gist = ({ status, name, signatures }) => [status, name, ...signatures.toSorted()].join(' ');
+  const rows = bugs.map(({ name, isAccepted }) => {
+    const signatures = defects[name].symptoms.map(each => `${each}:lin-kv`);
+    return gist(isAccepted ? { status: 'known', name, signatures } : { status: 'new', signatures });
+  });
+  for (const { overview } of [json, index]) expect(overview.bugs.map(gist).toSorted()).toEqual(rows.toSorted());
+
+  const accepted = known.bugs.length;
+  const fresh = bugs.length - accepted;
+  expect(json.exit).toBe(Number(fresh > 0));
+  const counts = (text, ...rows) => rows.map(row => text.match(row)?.length ?? 0);
+  const ending = isAudit ? summaryText(call.summary, { ...screen, overview: call.overview }) : bugsText(call, 200);
+  // Without a bug on file, an invocation ends with its findings instead of rows.
+  for (const text of [indexText(index, screen), ...(accepted > 0 ? [ending] : [])])
+    expect(counts(text, /^✗ new /gm, /^· known /gm)).toEqual([fresh, accepted]);
+  for (const text of [index.markdown, ...(isAudit || accepted > 0 ? [callMarkdown(call, () => '')] : [])])
+    expect(counts(text, /^\| ❌ new /gm, /^\| known /gm)).toEqual([fresh, accepted]);
+  if (!isAudit) return;
+  expect(json.audits[0].findings.map(({ knownBug }) => knownBug).toSorted()).toEqual(
+    json.overview.bugs.map(({ name }) => name).toSorted(),
+  );
+  const episodes = closingText([], { drawing: { cases: [] }, journal, elapsedMs: 1, repeated: 0 });
+  expect(counts(episodes, /shortest: /g)).toEqual([fresh]);
+}
+
+test('a new bug in a partition is one row, and the accepted loss after a kill stays known', async () => {
+  const loss = { name: 'loss', trigger: 'kill', isAccepted: true };
+  await check([loss, { name: 'outdated', trigger: 'partition' }], [['partition', 'pause', 'kill']], false);
+});
+
+test('the rows are the planted bugs', async () => {
+  const everyKind = fc.shuffledSubarray(kinds, { minLength: kinds.length });
+  const anyBugs = fc
+    .tuple(fc.shuffledSubarray(Object.keys(defects), { minLength: 1 }), everyKind, fc.subarray(Object.keys(defects)))
+    .map(([names, triggers, accepted]) =>
+      names.map((name, at) => ({ name, trigger: triggers[at], isAccepted: accepted.includes(name) })),
+    );
+  const further = fc.array(fc.shuffledSubarray(kinds), { maxLength: 2 });
+  const property = fc.asyncProperty(anyBugs, everyKind, further, fc.boolean(), (bugs, first, others, isAudit) =>
+    check(bugs, [first, ...others], isAudit),
+  );
+  await fc.assert(property, { numRuns: fuzzRuns(300, 20) });
+}, 120_000);
