@@ -22,7 +22,7 @@ const options = Object.fromEntries(
   Object.entries(defaults).map(([name, value]) => [name, { type: 'string', default: value }]),
 );
 const { values, positionals } = parseArgs({ options, allowPositionals: true });
-const parts = { alone, pairs, unchanged, time, zookeeper, etcd };
+const parts = { alone, pairs, unchanged: oneBug, time, zookeeper, etcd };
 const [folder, ...chosen] = positionals;
 if (!folder || chosen.some(name => !(name in parts)))
   throw new Error(`usage: run.mjs OUT [${Object.keys(parts).join(' | ')}]...`);
@@ -115,7 +115,7 @@ async function pairs() {
 }
 
 /** The bug shows in every gate, so each needs a control. Only the first gates are timed against the correct store. */
-async function unchanged() {
+async function oneBug() {
   const store = 'one-node';
   const known = await accepted(store, 'tail');
   if (!known) return;

@@ -57,6 +57,7 @@ export function onlyFaults(
   return [...kept.values()];
 }
 
-function withoutElection({ election: _, ...cue }: Cue): Cue {
-  return cue;
+function withoutElection(cue: Cue): Cue {
+  const { election: _, ...rest } = cue;
+  return rest;
 }

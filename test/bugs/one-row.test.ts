@@ -56,7 +56,7 @@ async function check(bugs, schedules, isAudit) {
   const accepted = known.bugs.length;
   const fresh = bugs.length - accepted;
   expect(json.exit).toBe(Number(fresh > 0));
-  const counts = (text, ...rows) => rows.map(row => text.match(row)?.length ?? 0);
+  const counts = (text, ...patterns) => patterns.map(each => text.match(each)?.length ?? 0);
   const ending = isAudit ? summaryText(call.summary, { ...screen, overview: call.overview }) : bugsText(call, 200);
   // Without a bug on file, an invocation ends with its findings instead of rows.
   for (const text of [indexText(index, screen), ...(accepted > 0 ? [ending] : [])])
@@ -64,8 +64,8 @@ async function check(bugs, schedules, isAudit) {
   for (const text of [index.markdown, ...(isAudit || accepted > 0 ? [callMarkdown(call, () => '')] : [])])
     expect(counts(text, /^\| ❌ new /gm, /^\| known /gm)).toEqual([fresh, accepted]);
   if (!isAudit) return;
-  expect(json.audits[0].findings.map(({ knownBug }) => knownBug).toSorted()).toEqual(
-    json.overview.bugs.map(({ name }) => name).toSorted(),
+  expect(json.audits[0].findings.map(({ knownBug }) => String(knownBug)).toSorted()).toEqual(
+    json.overview.bugs.map(({ name }) => String(name)).toSorted(),
   );
   const episodes = closingText([], { drawing: { cases: [] }, journal, elapsedMs: 1, repeated: 0 });
   expect(counts(episodes, /shortest: /g)).toEqual([fresh]);
