@@ -6,6 +6,7 @@
  * the other attempts, so the operation fails only if all of them did.
  */
 import { present } from '../base/assert.ts';
+import { canonicalJson } from '../base/canonical-json.ts';
 import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
 import { type Clock, sleep } from '../base/time.ts';
@@ -38,6 +39,12 @@ const firstPauseMs = 20;
 const longestWaitMs = 2_000;
 /** This share of the promptly acknowledged writes is sent again, as if the response had been lost. */
 const repeatedShare = 0.05;
+
+const contradiction: Completion = {
+  type: 'info',
+  error: 'it was acknowledged, but got another response when it was repeated with the same request id',
+  errorCode: 'repeat-differs',
+};
 
 /** Connects to the node. Without `functions`, the result is the ordinary client. */
 export async function connectRetrying(options: RetryOptions): Promise<Client> {
@@ -124,6 +131,7 @@ async function sendUntilKnown(sending: Sending, invocation: Invocation, context:
     const answered = new AbortController();
     await Promise.race([send(node), sleep(clock, firstPatienceMs, answered.signal).catch(() => undefined)]);
     answered.abort();
+    if (isContradicted(attempts)) return contradiction;
   }
   return outcomeOfAttempts(attempts) ?? unknownOutcome(attempts);
 }
@@ -149,6 +157,13 @@ export function outcomeOfAttempts(attempts: readonly Attempt[]): Completion | nu
 /** The store has answered the question, as by refusing a cas, or has no room, so a retry would get the same response. */
 function isFinalAnswer({ completion }: Attempt): boolean {
   return completion?.errorCode === 'quota-exceeded' || (completion?.type === 'fail' && completion.value !== undefined);
+}
+
+/** A store that is unavailable for the repetition contradicts nothing. One that decides the request anew has not remembered it. */
+function isContradicted([first, repeat]: readonly Attempt[]): boolean {
+  const { type, value } = repeat?.completion ?? {};
+  if (type === 'ok') return canonicalJson(value ?? null) !== canonicalJson(first?.completion?.value ?? null);
+  return type === 'fail' && value !== undefined;
 }
 
 function unknownOutcome(attempts: readonly Attempt[]): Completion {

@@ -52,6 +52,8 @@ const fates = {
   'quota-exceeded': 'none',
   /** The operation is `ok`, but was sent more than once with the same request id. */
   retried: 'none',
+  /** The store acknowledged a request, and then refused its repetition with the same request id, or returned another value. */
+  'repeat-differs': 'unchecked',
 } as const satisfies Record<string, Fate>;
 
 export type OperationErrorCode = keyof typeof fates;

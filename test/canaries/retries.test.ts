@@ -62,6 +62,37 @@ const clients = {
   'a client program': { command: ['python3', '-S', '-c', program], retries: ['add'] },
 };
 
+test.for([
+  [true, 0],
+  [false, 2],
+] as const)('a register that remembers request ids: %s', async ([remembers, exit], { expect }) => {
+  using place = new Workplace();
+  const [values, statuses] = [new Map(), new Map()];
+  async function respond(request, response) {
+    const { f, key, id, from, to } = request.method === 'POST' ? await json(request) : {};
+    if (!remembers || !statuses.has(id)) {
+      statuses.set(id, f === 'cas' && String(values.get(key)) !== String(from) ? 409 : 200);
+      if (to !== undefined && statuses.get(id) === 200) values.set(key, to);
+    }
+    response.writeHead(statuses.get(id)).end(JSON.stringify({ value: values.get(key) ?? null }));
+  }
+  const server = createServer((request, response) => void respond(request, response)).listen(0, '127.0.0.1');
+  using _ = { [Symbol.dispose]: () => server.close() };
+  await once(server, 'listening');
+  const common = { key: '{key}', id: '{request.id}' };
+  const functions = {
+    read: post({ ...common, f: 'read' }, { status: 200, value: '$.value' }),
+    write: post({ ...common, f: 'write', to: '{value}' }),
+    cas: { ...post({ ...common, f: 'cas', from: '{from}', to: '{to}' }), refused: 409 },
+    'clean-up': post({ f: 'clean-up' }),
+  };
+  const system = { endpoints: { a: `127.0.0.1:${server.address().port}` }, client: { functions } };
+  const file = join(place.out, 'ordeal.yaml');
+  writeFileSync(file, JSON.stringify({ system, workload: 'lin-kv', concurrency: 1, rate: 1000, timeout: '10s' }));
+  const ended = await place.ordeal('run', file, '--time-limit', '4s', '--seed', '1');
+  expect(ended.exit, ended.stdout + ended.stderr).toBe(exit);
+});
+
 for (const [way, client] of Object.entries(clients)) {
   test.for([
     ['none', 0],

@@ -77,7 +77,8 @@ test('it is ok if an attempt was, fails only if all did, keeps its identity, and
     async responses => {
       const { outcome, sent, open } = await scripted(responses);
       const types = sent.map(({ type }) => type);
-      expect(outcome.type).toBe(types.includes('ok') ? 'ok' : types.includes('info') ? 'info' : 'fail');
+      if (outcome.errorCode === 'repeat-differs') expect(responses).toMatchObject({ 1: { value: 'refused' } });
+      else expect(outcome.type).toBe(types.includes('ok') ? 'ok' : types.includes('info') ? 'info' : 'fail');
       expect(new Set(sent.map(({ request }) => request)).size).toBe(1);
       expect(sent.filter(({ wasUsable }) => !wasUsable)).toEqual([]);
       expect(open.size).toBe(0);
@@ -106,6 +107,26 @@ test('no retry hides an invalid response', async () => {
   const invalid = { type: 'info', errorCode: 'malformed-response' };
   for (const responses of [[invalid], [{ type: 'info' }, invalid]])
     expect((await scripted(responses)).outcome).toEqual(invalid);
+});
+
+test.each([
+  [{ type: 'ok', value: 1 }, 'retried'],
+  [{ type: 'fail' }, 'retried'],
+  [{ type: 'info' }, 'retried'],
+  [{ type: 'ok', value: 2 }, 'repeat-differs'],
+  [{ type: 'fail', value: 'refused' }, 'repeat-differs'],
+])('an acknowledged write whose repetition gets %j is %s', async (repeat, errorCode) => {
+  const identities = new Set();
+  const connect = async () => ({
+    invoke: async (_, { request }) =>
+      identities.has(request) ? repeat : identities.add(request) && { type: 'ok', value: 1 },
+    [Symbol.asyncDispose]: async () => undefined,
+  });
+  const options = { node: 'n1', nodes, functions: ['add'], clock: steppedClock(), random: Random.fromSeed(1), connect };
+  await using client = await connectRetrying(options);
+  const codes = new Set();
+  for (let count = 0; count < 200; count++) codes.add((await client.invoke(add, { retryAt: 'any-node' })).errorCode);
+  expect(codes).toEqual(new Set([undefined, errorCode]));
 });
 
 test('other functions and later phases are not retried, and each write has the next identity', async () => {
