@@ -1,6 +1,6 @@
 /**
  * What `--fault` and the key `fault` select in an audit. A kind or a family stands for all its variants, and a nemesis for the faults
- * that it schedules. One of rounds stands for their kinds. A name that is both a kind and a nemesis means the kind.
+ * that it schedules. One with all the usual rounds stands for their kinds. A name that is both a kind and a nemesis means the kind.
  */
 import { orElse } from '../base/or-else.ts';
 import { faultNames } from '../config/claims.ts';
@@ -8,7 +8,8 @@ import { allFaults } from '../config/nemesis/named-faults.ts';
 import { isNemesis, nemesisByName, unknownFault } from '../config/nemesis/nemesis.ts';
 import { atPlace, type RunRequest } from '../config/request.ts';
 import { faultKind } from '../fault/kinds/catalogue.ts';
-import { roundKinds } from '../fault/rounds/rounds.ts';
+import { roundKinds, usualRounds } from '../fault/rounds/rounds.ts';
+import type { Rounds } from '../fault/schedule.ts';
 import type { PlannedRun } from '../run/plan.ts';
 import { declaredFaults } from '../system/endpoints/command-fault.ts';
 import { planFor, type Subject } from './subject.ts';
@@ -39,7 +40,7 @@ export async function selectFaults(subject: Subject, flagged: readonly string[] 
   const scheduled = [
     ...new Set(plan.schedule.flatMap(({ kind, ifUnavailable }) => (ifUnavailable === 'omit' ? [] : kind))),
   ];
-  const plain = nemeses.filter(name => !hasRounds(name, subject));
+  const plain = nemeses.filter(name => !hasUsualRounds(name, subject));
   if (plain.length < nemeses.length) faults.push(...roundKinds);
   // Only the catalogue knows how to prepare for these.
   const dependent = scheduled.filter(kind => faultKind(kind, base.faults).audit?.after !== undefined);
@@ -54,11 +55,17 @@ export async function selectFaults(subject: Subject, flagged: readonly string[] 
 export function configuredNemeses(subject: Subject): readonly string[] {
   const { nemesis = [], limitsAudit } = subject.request;
   const known = limitsAudit ? [allFaults, ...faultNames(subject.base.faults)] : [];
-  return nemesis.filter(name => !known.includes(name) && !hasRounds(name, subject));
+  return nemesis.filter(name => !known.includes(name) && !hasUsualRounds(name, subject));
 }
 
-function hasRounds(name: string, { base }: Subject): boolean {
-  return orElse(() => nemesisByName(name, base.faults, declaredFaults(base.plan.system)).body.type === 'rounds', false);
+export function roundsOf(name: string, { base }: Subject): Rounds | undefined {
+  const body = orElse(() => nemesisByName(name, base.faults, declaredFaults(base.plan.system)).body, null);
+  return body?.type === 'rounds' ? { names: body.names, ...(body.group && { group: body.group }) } : undefined;
+}
+
+function hasUsualRounds(name: string, subject: Subject): boolean {
+  const { names = [], group } = roundsOf(name, subject) ?? {};
+  return group === undefined && usualRounds.every(round => names.includes(round));
 }
 
 /** A plan that is long enough for every fault of these nemeses. */

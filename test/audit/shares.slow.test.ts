@@ -1,15 +1,19 @@
 /** How the planner divides the time of an audit, and of several nights. Nothing is started. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { omittedIn } from '../../src/audit/planner/omitted.ts';
 import { Planner } from '../../src/audit/planner/planner.ts';
 import { shareOf, sourceNames } from '../../src/audit/planner/shares.ts';
-import { selectFaults } from '../../src/audit/fault-selection.ts';
+import { planSchedule, selectFaults } from '../../src/audit/fault-selection.ts';
 import { subjectOf } from '../../src/audit/subject.ts';
 import { survey } from '../../src/audit/survey/survey.ts';
 import { Random } from '../../src/base/random.ts';
 import { sum } from '../../src/base/sum.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
+import { roundNames } from '../../src/fault/rounds/rounds.ts';
+import { Workplace } from '../promises/ordeal.ts';
 import { recipesIn, recipesTried } from '../../src/journal/nights/recipes.ts';
 
 async function spaceOf(request, options = {}) {
@@ -128,12 +132,35 @@ test.each([
   expect(turnsWithin(space).some(({ source }) => source === 'elections')).toBe(expected);
 });
 
+test.each(roundNames)('an audit that is limited to the round %s injects only the faults of that round', async round => {
+  using place = new Workplace();
+  const file = join(place.out, 'rounds.yaml');
+  writeFileSync(file, `hypothesis: It holds.\nrounds: [${round}]`);
+  const subject = await subjectOf('', { seed: '1', system: 'etcd' });
+  const { space } = await survey(subject, await selectFaults(subject, [file]));
+  const episodes = turnsWithin(space, { budgetMs: 200_000, omitted: ['crash-states'] });
+  const sortOf = ({ kind, target }) => `${kind} ${target.replace(/\d/, '')}`;
+  const own = (await planSchedule(subject, [file])).plan.schedule.map(sortOf);
+  const sameSize = episodes.filter(({ nodes }) => nodes === subject.base.plan.nodes.length);
+  expect(own).toEqual(expect.arrayContaining(sameSize.flatMap(({ schedule }) => schedule.map(sortOf))));
+  expect(episodes.map(({ source }) => source)).toContain('elections');
+});
+
+test('the guide has the shares of the code', async () => {
+  const rows = readFileSync('docs/guides/audit.md', 'utf8').matchAll(/^\|.+\| (\d+)% \|(?: (\d+)%)? \|$/gm);
+  const spaces = [etcd, await spaceOf({ system: 'postgres' })];
+  const shown = Array.from(rows, ([, ...shares]) => shares.map(share => Number(share ?? 0) / 100));
+  expect(shown).toEqual(sourceNames.map(name => spaces.map(space => shareOf(name, space))));
+});
+
 test.each([
-  ["[kv, '{nodes:{peer},,}']", 600_000, true],
+  ["[kv, '{nodes:{peer},,}']", 300_000, true],
   ["[kv, '{nodes:{peer},,}']", 180_000, false],
   ["[kv, 'n1,n2,n3']", 600_000, false],
 ])('a store with the command %s has elections of five nodes in %i ms: %s', async (command, budgetMs, expected) => {
   const text = `system: {image: kv, nodes: 3, command: ${command}, client: etcd}`;
   const space = await spaceOf(parseRunFile(text, 'ordeal.yaml', { environment: {} }).request, { budgetMs });
-  expect(turnsWithin(space).some(({ source, nodes }) => source === 'elections' && nodes === 5)).toBe(expected);
+  expect(turnsWithin(space, { budgetMs }).some(({ source, nodes }) => source === 'elections' && nodes === 5)).toBe(
+    expected,
+  );
 });

@@ -36,9 +36,8 @@ export class Elections implements Source {
     const { space, random, allows, omits } = context;
     const setup = this.setupFor(context);
     const nodes = setup && space.replicas?.[setup.nodes];
-    const names = usualRounds.filter(
-      name => !omits(name) && (name !== 'catch-up' || space.loads.includes('saturated')),
-    );
+    const { names: wanted = usualRounds, ...aim } = space.rounds ?? {};
+    const names = wanted.filter(name => !omits(name) && (name !== 'catch-up' || space.loads.includes('saturated')));
     if (!setup || !nodes || nodes.length < 2 || names.length === 0) return null;
 
     // Delays may need another network, and so another cluster than that of the survey.
@@ -63,7 +62,8 @@ export class Elections implements Source {
     const mild =
       this.turn % 3 === 2 ? space.moves.filter(move => move.isMild && canMix(move) && fits(move, setup)) : [];
     const background = space.spacing.atOnce > 1 ? random.fork('mild').shuffle(mild).slice(0, 1) : [];
-    const all = [...drafts, ...background.map(({ kind, aim }) => ({ beginMs: 0, endMs, kind, ...aim }))];
+    const throughout = background.map(move => ({ beginMs: 0, endMs, kind: move.kind, ...move.aim }));
+    const all = [...drafts.map(draft => ({ ...draft, ...aim })), ...throughout];
     const slowly = (timeMs: number): number => Math.round(timeMs * space.slower);
     const episode: Episode = {
       ...setup,
@@ -91,7 +91,7 @@ export class Elections implements Source {
     );
     const workload = turn % 3 === 2 && others.length > 0 ? this.deal('workload', others) : best;
     const usual = usualSetup(space, workload);
-    const wanted = turn === 0 ? usual.nodes : turn % 4 === 3 ? 5 : 3;
+    const wanted = turn === 0 ? usual.nodes : turn % 4 === 2 ? 5 : 3;
     return {
       ...usual,
       nodes: space.nodeCounts.includes(wanted) ? wanted : usual.nodes,
@@ -106,9 +106,9 @@ export function electingWithin(schedule: Episode['schedule'], withinMs: number):
   return schedule.map(fault => withCues(fault, cue => (cue.election ? { ...cue, withinMs } : cue)));
 }
 
-/** A variant that shows that the step is selected, available and claimed. The faults of a nemesis stand only for themselves. */
-function moveLike({ kind, parameters, target }: Step, setup: Setup, { moves }: Space): Move | undefined {
-  const own = moves.filter(move => move.kind === kind && move.isBuiltIn && !move.when);
+/** A variant that shows that the step is selected, available and claimed. The faults of other nemeses stand only for themselves. */
+function moveLike({ kind, parameters, target }: Step, setup: Setup, { moves, rounds }: Space): Move | undefined {
+  const own = moves.filter(move => move.kind === kind && (move.isBuiltIn || rounds) && !move.when);
   const like = own.find(move => move.aim.parameters['shape'] === parameters['shape'] && fits(move, setup));
   return like && own.every(canMix) ? { ...like, aim: { target, parameters } } : undefined;
 }

@@ -7,6 +7,7 @@ import type { LoadPattern } from '../../base/data-kinds.ts';
 import type { KeyShape, ShapeName } from '../../base/key-shape.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Timetable } from '../../fault/part-of-schedule.ts';
+import type { Rounds } from '../../fault/schedule.ts';
 import type { NamedFault } from '../../verdict/scope.ts';
 import type { Move } from '../../orchestrator/applicable/move.ts';
 
@@ -19,6 +20,8 @@ export interface Space {
   readonly nodeCounts: readonly number[];
   /** By the size of the cluster, the nodes among which its majorities are counted. @default unknown, so there are no elections */
   readonly replicas?: Readonly<Record<number, readonly NodeName[]>>;
+  /** @default the usual ones */
+  readonly rounds?: Rounds | undefined;
   readonly loads: readonly Load[];
   /** Factors for the duration of faults. */
   readonly stretches: readonly number[];

@@ -20,7 +20,7 @@ import type { StoreFacts } from '../../survey/facts.ts';
 import { descriptionOf } from '../../system/catalogue.ts';
 import { listsNodes } from '../../system/described/placeholders.ts';
 import { isShared } from '../../system/shared/access.ts';
-import { configuredNemeses, planSchedule } from '../fault-selection.ts';
+import { configuredNemeses, planSchedule, roundsOf } from '../fault-selection.ts';
 import type { Move, Space } from '../planner/space.ts';
 import { planFor, type Subject } from '../subject.ts';
 import { type Asked, type Available, bestCapabilities } from '../../orchestrator/applicable/capabilities.ts';
@@ -67,6 +67,7 @@ export async function survey(subject: Subject, options: SurveyOptions): Promise<
   const clusters = await clustersOf(subject, usable[0], options.budgetMs);
   const { moves, ...found } = await surveyFaults(subject, { ...options, usable, clusters });
   const isOfNodes = ({ kind }: Pick<Move, 'kind'>): boolean => changesNodes(faultKind(kind, usable[0].faults).holds);
+  const rounds = options.faults && options.nemeses?.flatMap(name => roundsOf(name, subject) ?? [])[0];
   const space: Space = {
     workloads: usable.map(planned => ({
       ...choiceOf(planned, subject),
@@ -74,7 +75,10 @@ export async function survey(subject: Subject, options: SurveyOptions): Promise<
     })),
     moves,
     nodeCounts: clusters.map(({ plan }) => plan.nodes.length),
-    replicas: Object.fromEntries(clusters.map(planned => [planned.plan.nodes.length, replicasOf(planned)])),
+    replicas: Object.fromEntries(
+      clusters.map(planned => [planned.plan.nodes.length, replicasOf(planned, rounds?.group)]),
+    ),
+    rounds,
     // Others depend on a shared store, so it gets only the configured load.
     loads: request.rate === undefined && !isShared(subject.base.system) ? ['usual', 'busy', 'saturated'] : ['usual'],
     // Long faults outlast failure detectors, and short ones end in the middle of a failover.
@@ -90,8 +94,8 @@ export async function survey(subject: Subject, options: SurveyOptions): Promise<
   return { ...chosen, ...found, space, facts: options.facts };
 }
 
-function replicasOf({ plan }: PlannedRun): readonly NodeName[] {
-  return replicasIn(plan.groups ?? [soleGroup(plan.nodes)]);
+function replicasOf({ plan }: PlannedRun, group?: string): readonly NodeName[] {
+  return replicasIn((plan.groups ?? [soleGroup(plan.nodes)]).filter(({ name }) => name === (group ?? name)));
 }
 
 /** A size that turns out not to form a cluster costs a shorter audit too much of its time. */

@@ -19,8 +19,8 @@ Examples:
   $ ordeal audit --resume                          continue after Ctrl-C or a crash
   $ ordeal audit --for 2h --shard 2/8 --seed 41    one of eight machines; merge with ordeal report
 
-An audit tries each workload and each fault once, then combinations, then variations of episodes that showed unusual
-behaviour. A violation of a claim fails it; one outside the claims is reported as observed. See docs/guides/audit.md.
+An audit divides its time among elections, crash states, a list of workloads and faults, and random combinations.
+A violation of a claim fails it; one outside the claims is reported as observed. See docs/guides/audit.md.
 `;
 
 export const subcommand: Command = withOptions(new Command('audit'), 'audit', { examples })
