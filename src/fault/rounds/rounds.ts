@@ -160,11 +160,11 @@ function rotation({ script, random, nodes }: RoundContext): void {
   };
   const first = order.slice(0, majority);
   returnOf(first);
-  // The only node that both majorities have in common must remember what the first one decided.
-  const common = random.pick(first);
-  const leaving = random.chance(0.5) ? first : first.filter(node => node !== common);
+  // The few nodes that both majorities have in common must remember what the first one decided.
+  const common = random.shuffle(first).slice(0, 2 * majority - nodes.length);
+  const leaving = random.chance(0.5) ? first : first.filter(node => !common.includes(node));
   for (const node of leaving) away.set(node, script.begin(leave(node)));
-  returnOf([common, ...order.slice(majority)]);
+  returnOf([...common, ...order.slice(majority)]);
 }
 
 /** Two faults overlap at random times, as in a plain Jepsen test. They find what no round was written for. */

@@ -1,4 +1,4 @@
-/** Makes a schedule of rounds. They come in the order of their list at first, and then again and again in random order. */
+/** Makes a schedule of rounds. The first few of their list come first, so that the shortest run has them, and the others in random order. */
 import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
@@ -24,6 +24,7 @@ export interface RoundsOptions {
 const recovery: Cue = { writes: 3, everyNode: true, thenMs: 200, withinMs: 2_000 };
 const recoveryMs = 600;
 const roundDeck = 'round';
+const openingRounds = 3;
 const leadMs = 500;
 const tailMs = 500;
 /** The last round is squeezed into what is left of the time, unless that is less than this share of its length. */
@@ -59,10 +60,9 @@ export function dealer(random: Random): RoundContext['deal'] {
   let shuffles = 0;
   return (name, options) => {
     const left = decks.get(name)?.filter(at => at < options.length) ?? [];
-    const fresh =
-      name === roundDeck && !decks.has(name)
-        ? [...options.keys()]
-        : random.fork(shuffles++).shuffle([...options.keys()]);
+    const all = [...options.keys()];
+    const fixed = name === roundDeck && !decks.has(name) ? openingRounds : 0;
+    const fresh = [...all.slice(0, fixed), ...random.fork(shuffles++).shuffle(all.slice(fixed))];
     const deck = left.length > 0 ? left : fresh;
     decks.set(name, deck.slice(1));
     return options[present(deck[0])] as (typeof options)[number];
