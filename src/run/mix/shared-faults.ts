@@ -8,6 +8,7 @@ import type { Random } from '../../base/random.ts';
 import type { Recorder } from '../../history/record/recorder.ts';
 import { Ledger } from '../nemesis/ledger.ts';
 import { type NemesisOptions, RunningNemesis } from '../nemesis/nemesis.ts';
+import { hasCue } from '../../fault/cue.ts';
 import { slackOf } from '../nemesis/schedule-time.ts';
 import { leaderCandidates } from '../nemesis/scopes.ts';
 import { StoreWatch } from '../nemesis/store-watch.ts';
@@ -50,7 +51,8 @@ export class SharedFaults {
     try {
       this.nemesis = new RunningNemesis({
         schedule: plan.schedule,
-        slackMs: slackOf(plan),
+        // Cues are awaited to the end. The clients stop after the slack, and the rest of the schedule is then left out.
+        slackMs: plan.isElastic && plan.schedule.some(hasCue) ? Infinity : slackOf(plan),
         ownKinds: first.faults,
         cluster: open.cluster,
         aside: first.aside,
