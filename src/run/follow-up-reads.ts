@@ -7,6 +7,7 @@ import { nanosPerMs } from '../base/time.ts';
 import type { Invocation } from '../history/event.ts';
 import { isWrite } from '../workloads/writes.ts';
 import type { Generator } from '../generator/generator.ts';
+import type { LoadAt } from '../generator/load.ts';
 import { around, noted } from '../generator/step.ts';
 import { keysOf, type Workload } from '../generator/workload.ts';
 
@@ -15,6 +16,9 @@ export interface FollowUps {
   readonly readFunctions: readonly string[];
   /** So many threads belong to the inner generator. The others follow its writes. */
   readonly writers: number;
+  /** The least time between two reads of one reader. */
+  readonly leastGapNanos: Nanos;
+  readonly loadAt: LoadAt;
 }
 
 interface State {
@@ -37,7 +41,7 @@ export function withFollowUpReads(options: FollowUps, inner: Generator<Invocatio
 }
 
 function following(options: FollowUps, state: State, inner: Generator<Invocation>): Generator<Invocation> {
-  const { workload, readFunctions, writers } = options;
+  const { workload, readFunctions, writers, leastGapNanos, loadAt } = options;
   const changed = (change: Partial<State>, next = inner): Generator<Invocation> =>
     following(options, { ...state, ...change }, next);
   const self: Generator<Invocation> = {
@@ -50,8 +54,10 @@ function following(options: FollowUps, state: State, inner: Generator<Invocation
         return around(step, self, inner, next => changed({}, next));
       }
       if (state.isOver) return { kind: 'done' };
+      const load = loadAt(time);
+      if (load?.pattern === 'silence') return { kind: 'pending', until: load.until, next: self };
       const last = state.reads[thread - writers];
-      const gap = last?.of === state.acknowledged ? gapsNanos.otherwise : gapsNanos.afterWrite;
+      const gap = Math.max(leastGapNanos, last?.of === state.acknowledged ? gapsNanos.otherwise : gapsNanos.afterWrite);
       if (last && time < last.time + gap) return { kind: 'pending', until: last.time + gap, next: self };
       const value = state.acknowledged.length > 0 ? workload.finalReads(state.acknowledged)[0] : undefined;
       if (!value) return { kind: 'pending', until: time + gap, next: self };

@@ -130,7 +130,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   const paced = underLoad({ ...run, ...load, isUnthrottled: () => cues.floods }, random.fork('stagger'), main);
   const limited = timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced);
   const nextProcess = await askClients(run, {
-    ...clientsFor(run, limited),
+    ...clientsFor(run, limited, load),
     takesClients: node => takesClients(run, node),
     patienceMsAt: time => (load.loadAt(time)?.pattern === 'impatience' ? impatientTimeoutMs : Infinity),
     signal,
@@ -166,12 +166,15 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
 }
 
 /** Adds the clients that follow writes, and makes every second client of a node patient, if the plan says so. */
-function clientsFor({ plan, workload }: StartedRun, generator: Generator<Invocation>): Asking {
+function clientsFor({ plan, workload }: StartedRun, generator: Generator<Invocation>, { loadAt }: Load): Asking {
   const { nodes, concurrency: writers, followsWrites, patientTimeoutMs } = plan;
   const isPatient = (thread: number): boolean => thread < writers && Math.floor(thread / nodes.length) % 2 === 1;
   const longTimeoutMsOf = (thread: number): number | undefined => (isPatient(thread) ? patientTimeoutMs : undefined);
   if (!followsWrites || !showsStaleReads(workload)) return { generator, threads: writers, longTimeoutMsOf };
-  const following = withFollowUpReads({ workload, readFunctions: readFunctionsOf(workload, []), writers }, generator);
+  // Together, the readers send no more than the rate of the workload.
+  const leastGapNanos = plan.rate === 0 ? 0 : Math.round((nodes.length * nanosPerSecond) / plan.rate);
+  const readFunctions = readFunctionsOf(workload, []);
+  const following = withFollowUpReads({ workload, readFunctions, writers, leastGapNanos, loadAt }, generator);
   return { generator: following, threads: writers + nodes.length, longTimeoutMsOf };
 }
 

@@ -39,6 +39,34 @@ test('an audit has the same rounds', () => {
   expect(nemesisByName('elections').body.names).toEqual(usualRounds);
 });
 
+test('the gates of twenty seeds reach a split of the cluster and the loss of all nodes', async () => {
+  const plan = seed => planRun({ nemesis: ['elections'], seed: `${seed}`, nodes: 5, timeLimit: '15s' });
+  const schedules = (await Promise.all(Array.from({ length: 20 }, (_, seed) => plan(seed)))).map(
+    each => each.plan.schedule,
+  );
+  expect(schedules.flat().some(({ kind, target }) => kind === 'partition' && target === 'all')).toBe(true);
+  expect(
+    schedules.some(
+      own => new Set(own.filter(({ target }) => /^n\d/.test(target)).map(({ target }) => target)).size === 5,
+    ),
+  ).toBe(true);
+});
+
+test('the clients that follow writes keep to the rate and to silences', async () => {
+  const { events, mainMs } = await runElected({}, { timeLimit: '10s', rate: 20, load: ['silence'] });
+  const times = events.filter(({ type }) => type === 'invoke').map(({ time }) => time / 1e6);
+  const [begin, end] = ['main', 'heal'].map(name => events.find(event => event.name === name).time / 1e6);
+  const own = times.filter(time => time > begin && time < end);
+  expect(own.length).toBeLessThan((2.5 * 20 * mainMs) / 1000);
+  expect(Math.max(...own.slice(1).map((time, at) => time - own[at]))).toBeGreaterThan(750);
+});
+
+test('faults of a long run still wait for slow elections when its slack is used up', async () => {
+  const { verdict, facts, mainMs } = await runElected({ electionMs: 6_000 }, { timeLimit: '150s', rate: 5 });
+  expect([verdict, mainMs < 220_000]).toEqual(['pass', true]);
+  expect(facts.stakes.leaderChanges).toBeGreaterThan(19);
+});
+
 test('a single node cannot have it', async () => {
   await expect(planRun({ nemesis: ['elections'], nodes: 1 })).rejects.toMatchObject({ code: 'FAULT_IMPOSSIBLE' });
 });

@@ -2,7 +2,7 @@
  * A register store in simulated time whose election takes longer than a usual fault. Every request needs the leader. With `isStale`,
  * a leader that wakes up serves the reads that wait on its established connections before it learns that it was deposed.
  */
-import { mkdtempSync, rmSync } from 'node:fs';
+import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { onTestFinished } from 'vitest';
@@ -56,6 +56,10 @@ export async function runInSimulatedTime(openOn, { request = {}, changes = {}, .
     reasons: verdict.reasons,
     facts,
     plan,
+    events: readFileSync(prepared.directory.history, 'utf8')
+      .trim()
+      .split('\n')
+      .map(line => JSON.parse(line)),
     mainMs: (phaseAt('heal') - phaseAt('main')) / 1e6,
     violations: judgement.diagnosis.findings.map(({ violation }) => violation),
     faults: judgement.faults.map(({ fault, beginTime, endTime }) => ({ ...fault, ms: (endTime - beginTime) / 1e6 })),
