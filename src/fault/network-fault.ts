@@ -21,7 +21,7 @@ export interface NetworkFaultOptions extends Pick<Fault, 'description' | 'target
   /** At most one for each link. */
   readonly rules: readonly LinkRule[];
   /** The counter that shows that the rules had an effect. */
-  readonly effect: Exclude<keyof LinkCounters, 'sent' | 'crossed'>;
+  readonly effect: Exclude<keyof LinkCounters, 'sent' | 'crossed' | 'bypassed'>;
 }
 
 /** How long it may take until nothing passes a cut link, and until a healed link is open. */
@@ -63,7 +63,7 @@ export function networkFault(options: NetworkFaultOptions): Fault {
       if (cuts.length > 0) closedAfterMs = Math.round((clock.now() - since) / nanosPerMs);
     },
     async effect() {
-      const counted = (await count()).map((after, at) => ({ link: rules[at] as Link, before: before[at], after }));
+      const counted = (await count()).map((after, at) => ({ link: rules[at] as LinkRule, before: before[at], after }));
       const { tookEffect, evidence } = effectOf(options, counted);
       const words = [evidence];
       const all = cuts.length === 1 ? 'the link was' : `all ${cuts.length} links were`;
@@ -85,7 +85,7 @@ export function networkFault(options: NetworkFaultOptions): Fault {
 
 /** The counters of one link. `before` is missing when the fault never began. */
 interface Counted {
-  readonly link: Link;
+  readonly link: LinkRule;
   readonly before: LinkCounters | undefined;
   readonly after: LinkCounters;
 }
@@ -112,6 +112,12 @@ function measure(counted: readonly Counted[], effect: NetworkFaultOptions['effec
   if (crossed > 0) {
     const advice = "let the members use their pods' addresses, as with a headless Service";
     return { tookEffect: false, evidence: `${countOf(crossed, 'masqueraded packet')} crossed the cut; ${advice}` };
+  }
+  // A cut has stopped such packets too, and those that a rule for one port has missed may have had another port.
+  const bypassed = counted.some(({ link }) => link.cut || link.port) ? 0 : sum(growth('bypassed'));
+  if (bypassed > 0) {
+    const packets = countOf(bypassed, 'multicast, broadcast or link-local packet');
+    return { tookEffect: false, evidence: `${packets} bypassed the overlay; let the nodes use unicast, or set port` };
   }
   const hits = growth(effect);
   const total = sum(hits);

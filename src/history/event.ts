@@ -181,6 +181,8 @@ export type PhaseName = (typeof phases)[number];
 export interface PhaseEvent extends Recorded {
   readonly type: 'phase';
   readonly name: PhaseName;
+  /** With `settle`: how long the healing had to wait for TCP to retransmit between nodes. */
+  readonly backoffMs?: number;
 }
 
 /** Ends the `liveness` phase. A history has at most one. */

@@ -141,6 +141,8 @@ export interface LinkCounters {
   readonly throttled: number;
   /** Packets that passed a cut under another address. Omitted where that cannot happen. */
   readonly crossed?: number;
+  /** Packets that took a way on which only cuts hold. Omitted where there is no such way. */
+  readonly bypassed?: number;
 }
 
 export interface Network {
@@ -264,6 +266,8 @@ export interface PowerControl {
   limits?(): readonly string[];
   /** The writable volumes that the losses so far did not reach. */
   leftOut?(): readonly string[];
+  /** Call before the kill, so that it closes no connection for the peers. The node's next start ends the silence. */
+  silence?(node: NodeName): Promise<void>;
   /** The node must be dead. Resolves with whether something is gone that was never synced, when the disk can be used again. */
   lose(node: NodeName): Promise<boolean>;
   /** As `lose`, but a seeded part of the unsynced pages survives. */
@@ -372,6 +376,8 @@ export interface Cluster extends AsyncDisposable {
   readonly services?: readonly NodeName[];
   readonly network: Network;
   readonly processes: ProcessControl;
+  /** Names the TCP retransmissions that are pending between nodes. Each attempt has another name. Omitted without TCP. */
+  retransmissions?(): Promise<readonly string[]>;
   /** Present with the capabilities `delete-pod` and `evict-pod`. */
   readonly kubernetes?: PodControl;
   /** Present with the capability `reset-clients`. */

@@ -52,7 +52,7 @@ FALSE_ALARM: Recorded in `verdict.json` when `--bail` stopped a run whose histor
 FAULT_IMPOSSIBLE: A fault does not fit this cluster, such as a bridge partition with fewer than three nodes.
 FAULT_UNAVAILABLE: The system or host lacks a capability that the nemesis needs. Run `ordeal doctor`, or choose another nemesis.
 FILE_EXISTS: "`ordeal init` would overwrite a file. Pass `--force`, or `--resume`."
-FIXED_ADDRESSES: Fixed container addresses bypass the overlay. Remove `ipv4_address` or `--network overlay`.
+FIXED_ADDRESSES: The overlay does not support fixed container addresses. Remove `ipv4_address` or `--network overlay`.
 GO_MISSING: This store version is compiled from source. Install Go, or use an image.
 HISTORY_TOO_LARGE: The history exceeds available memory or the decompression limit. Decompress it first, or record a shorter run.
 HOST_LIMIT: The host ran out of disk space, quota, file descriptors or memory, or hit its file size limit.

@@ -249,7 +249,7 @@ function lastTime(reads: readonly Operation[]): string {
   return `The last attempt (${atNode(last)}) ended ${last.outcome}${last.error ? `: ${last.error}` : ''}.`;
 }
 
-/** When a difference was last seen, counted from healing; or that there never was one. */
+/** When a difference was last seen, counted from healing without TCP's back-off; or that there never was one. */
 function timeOfAgreement(
   history: History,
   asked: readonly Operation[],
@@ -267,7 +267,8 @@ function timeOfAgreement(
         ];
   const splits = [...subjects.values()].flatMap(({ lastSplit }) => lastSplit ?? []);
   if (splits.length === 0) return { when: ' (first check)', notes, afterMs: { convergedMs: 0 } };
-  const after = splits.reduce((latest, time) => Math.max(latest, time)) - healed.time;
+  const backoff = (phaseStart(history, 'settle')?.backoffMs ?? 0) * 1e6;
+  const after = splits.reduce((latest, time) => Math.max(latest, time)) - healed.time - backoff;
   return { when: ` ${formatNanos(after)} after healing`, notes, afterMs: { convergedMs: Math.round(after / 1e6) } };
 }
 

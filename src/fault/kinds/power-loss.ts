@@ -45,6 +45,8 @@ export function powerFailure(context: FaultContext, lose: (node: NodeName) => Pr
     context,
     patienceMs,
     async strike(node, isOver) {
+      await power.silence?.(node);
+      if (isOver()) return;
       await killNode(processes, node);
       // The node may be starting again already.
       if (isOver()) return;

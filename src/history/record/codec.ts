@@ -103,6 +103,7 @@ export function writeEvent(out: JsonBytes, event: HistoryEvent): JsonBytes {
       break;
     case 'phase':
       out.ascii(',"type":"phase","name":').value(event.name);
+      if (event.backoffMs !== undefined) out.ascii(',"backoffMs":').value(event.backoffMs);
       break;
     default:
       out.ascii(',"process":').value(event.process).ascii(',"type":').value(event.type);
@@ -190,7 +191,7 @@ const eventMembers: Readonly<Record<HistoryEvent['type'], readonly string[]>> = 
   fault: ['index', 'time', 'type', 'phase', 'fault'],
   replica: ['index', 'time', 'type', 'node', 'state'],
   role: ['index', 'time', ...roleMembers],
-  phase: ['index', 'time', 'type', 'name'],
+  phase: ['index', 'time', 'type', 'name', 'backoffMs'],
   liveness: ['index', 'time', 'type', 'probe'],
 };
 const types = Object.keys(eventMembers) as HistoryEvent['type'][];
@@ -207,7 +208,10 @@ function decodeEvent(members: Members): HistoryEvent {
 
 function decodeOther(members: Members, type: 'fault' | 'replica' | 'role' | 'phase' | 'liveness'): EventDraft {
   if (type === 'liveness') return { type, probe: decodeLiveness(members) };
-  if (type === 'phase') return { type, name: members.oneOf('name', phases) };
+  if (type === 'phase') {
+    const backoff = members.raw['backoffMs'] === undefined ? {} : { backoffMs: members.whole('backoffMs') };
+    return { type, name: members.oneOf('name', phases), ...backoff };
+  }
   if (type === 'replica') return { type, node: members.string('node'), state: members.record('state') };
   if (type === 'role') {
     const term = members.raw['term'] === undefined ? {} : { term: members.whole('term') };

@@ -198,9 +198,15 @@ export class Recorder implements AsyncDisposable {
     return this.record({ index: this.events, time: this.time(), type: 'liveness', probe });
   }
 
-  phase(name: PhaseName): PhaseEvent {
+  phase(name: PhaseName, backoffMs = 0): PhaseEvent {
     this.assertUsable();
-    return this.record({ index: this.events, time: this.time(), type: 'phase', name });
+    return this.record({
+      index: this.events,
+      time: this.time(),
+      type: 'phase',
+      name,
+      ...(backoffMs > 0 && { backoffMs }),
+    });
   }
 
   /** Writes the closing line, or only closes the file after a failure. Further calls do nothing. */

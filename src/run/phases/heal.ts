@@ -1,10 +1,12 @@
 /** Heal: undoes every fault, and lets the remaining spares join. One run does this for all of a mix. */
+import { formatDurationMs } from '../../base/duration.ts';
 import { heldFunctions } from '../../fault/kinds/hold.ts';
 import type { RunFacts } from '../facts.ts';
 import { type GraceMs, graceForLateTimers } from '../late-timers.ts';
 import type { RunningNemesis } from '../nemesis/nemesis.ts';
 import { savePoints } from '../nemesis/points.ts';
 import { joinSpares } from '../spares.ts';
+import { awaitRetransmissions } from '../tcp-backoff.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 import type { RunningFaults } from './workload.ts';
 
@@ -12,13 +14,16 @@ export interface Healed extends PhaseResult {
   /** Whether every fault was undone, and every node has recovered. */
   readonly isHealed: boolean;
   readonly graceMs: GraceMs;
+  readonly backoffMs: number;
 }
 
-type Healing = Required<Pick<RunFacts, 'errors' | 'notReady' | 'skipped' | 'unended'>>;
+const notableBackoffMs = 2_000;
+
+type Healing = Required<Pick<RunFacts, 'errors' | 'notReady' | 'skipped' | 'unended'>> & { backoffMs: number };
 
 export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise<Healed> {
   run.recorder.phase('heal');
-  const { errors, notReady, skipped, unended } = await run.mix.together(run, all => {
+  const { errors, notReady, skipped, unended, backoffMs } = await run.mix.together(run, all => {
     const active = all.find(each => !each.signal.aborted);
     return healCluster(active ?? run, nemesis);
   });
@@ -27,10 +32,12 @@ export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise
   const notes = unended.map(fault => `fault #${fault.id} (${fault.kind}): ${fault.description} (${fault.evidence})`);
   const pointNotes = await savePoints(run, nemesis.chosen);
   notes.push(...pointNotes);
+  if (backoffMs >= notableBackoffMs) notes.push(`deadlines began after ${formatDurationMs(backoffMs)} of TCP back-off`);
   const held = heldFunctions(run.plan.schedule, nemesis.chosen);
   return {
     isHealed: errors.length === 0 && notReady.length === 0,
     graceMs,
+    backoffMs,
     facts: { errors, notReady, skipped, notes, ...(unended.length > 0 && { unended }), ...(held && { held }) },
   };
 }
@@ -38,6 +45,13 @@ export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise
 async function healCluster(run: StartedRun, nemesis: RunningNemesis): Promise<Healing> {
   await nemesis.heal();
   const hasRecovered = nemesis.errors.length === 0 && nemesis.notReady.length === 0;
+  const backoffMs = hasRecovered ? await awaitRetransmissions(run) : 0;
   const { errors, notReady } = hasRecovered ? await joinSpares(run) : nemesis;
-  return { errors: [...errors], notReady: [...notReady], skipped: [...nemesis.skipped], unended: nemesis.unended() };
+  return {
+    errors: [...errors],
+    notReady: [...notReady],
+    skipped: [...nemesis.skipped],
+    unended: nemesis.unended(),
+    backoffMs,
+  };
 }

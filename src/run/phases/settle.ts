@@ -25,10 +25,10 @@ const afterCrashMs = 50;
 /** As long as for a node that does not answer, in units of the time to converge. */
 const secondChance = 3;
 
-export async function settle(run: StartedRun, { isHealed }: Healed): Promise<Settled> {
+export async function settle(run: StartedRun, { isHealed, backoffMs }: Healed): Promise<Settled> {
   const isSkipped = run.signal.aborted || !isHealed;
   if (!isSkipped) {
-    run.recorder.phase('settle');
+    run.recorder.phase('settle', backoffMs);
     await idle(run);
   }
   // A run that skips the phase still takes the step, because the others of its mix wait for it.

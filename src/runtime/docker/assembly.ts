@@ -43,6 +43,8 @@ export interface AssemblyOptions extends NetworkWishes {
   readonly pod: (node: NodeAddress, nodes: readonly NodeAddress[]) => PodSpec;
   readonly support?: SupportSpec;
   readonly overlay: boolean;
+  /** Whether the kernel can limit TCP's back-off; see `network/direct/backoff.ts`. */
+  readonly limitsBackoff: boolean;
   /** Whether each node needs a disk of its own, which can be stalled or lose its power. */
   readonly realDisks: boolean;
   /** Collects those disks. */
@@ -89,7 +91,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   const { engine, run, overlay } = options;
   const { docker } = engine;
   if (overlay && options.fixedAddresses) {
-    throw new OrdealError('containers that use fixed addresses do not go through the overlay network', {
+    throw new OrdealError('the overlay network does not support containers with fixed addresses', {
       code: 'FIXED_ADDRESSES',
       hint: 'run without --network overlay, or remove ipv4_address and let the services find each other by their names',
     });
@@ -211,7 +213,8 @@ async function startHolders(
   options: AssemblyOptions & { readonly network: RunNetwork; readonly image: string },
 ): Promise<readonly HeldNode[]> {
   const overlay = options.overlay ? planned.map(({ node }) => node) : null;
-  const common = { ...options, docker: options.engine.docker, network: options.network.name, overlay };
+  const { name: network, hasIpv6 } = options.network;
+  const common = { ...options, docker: options.engine.docker, network, hasIpv6, overlay };
   return await Promise.all(planned.map(async one => ({ ...one, holder: await startHolder({ ...common, ...one }) })));
 }
 

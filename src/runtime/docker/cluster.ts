@@ -38,6 +38,7 @@ import { leaveRunning } from './evidence/leave-running.ts';
 import { awaitJobs, describeJobs } from './jobs.ts';
 import { launch, type LaunchedCluster } from './launch.ts';
 import { removeOrWarn } from './leftovers.ts';
+import { retransmissions } from './network/direct/backoff.ts';
 import { DirectNetwork } from './network/direct/direct-network.ts';
 import type { Peer } from './network/direct/rules.ts';
 import { twoNetworks } from './network/two-networks.ts';
@@ -170,16 +171,14 @@ export class DockerCluster implements Cluster {
     if (this.points && options.isRecorded)
       this.crashStates = new DockerRecorder({ ...recorded, subnet: present(parts.subnet) });
     else if (this.points && options.needs?.has('functions')) this.functions = new DockerFunctions(wrapped, clock);
-    // A wrapped node starts through its points, which observe its recovery.
-    const start = (name: NodeName): Promise<void> =>
-      (find(name).parts.isWrapped ? present(this.points) : supervisor.processes).start(name);
+    const start = (name: NodeName): Promise<void> => this.startNode(name, direct);
     this.processes = { ...supervisor.processes, start: order?.optional(start) ?? start };
     this.resources = supervisor.resources(resourceControl(find, engine));
     this.disks = supervisor.disks(diskControl(find));
     this.damage = supervisor.damage(damageControl(find));
     const dataOf = (name: NodeName) => present(find(name).parts.data, `${name} has a data folder`);
     this.stalls = stallControl(name => dataOf(name).disks);
-    this.power = powerControl(dataOf, name => shellOf(find(name)));
+    this.power = powerControl(dataOf, name => shellOf(find(name)), direct);
     this.versions = supervisor.versions(versionControl(find));
     if (options.membership) this.membership = supervisor.membership(options.membership(this));
     if (this.membership && options.spares?.length) {
@@ -211,6 +210,13 @@ export class DockerCluster implements Cluster {
     this.capabilities = capabilities;
     this.missing = missing;
     if (groups) this.groups = groups;
+  }
+
+  retransmissions(): Promise<readonly string[]> {
+    const { nodes } = this.launched.parts;
+    const holders = nodes.map(({ holder }) => holder);
+    const inOverlay = nodes.map(({ node }) => node.peerAddress);
+    return retransmissions(holders, inOverlay);
   }
 
   /** Where a client reaches this port of the node. */
@@ -280,6 +286,13 @@ export class DockerCluster implements Cluster {
 
   [Symbol.asyncDispose](): Promise<void> {
     return this.holds.close();
+  }
+
+  /** A wrapped node starts through its points, which observe its recovery. */
+  private async startNode(name: NodeName, direct: DirectNetwork): Promise<void> {
+    // Waiting without need would let a later action on the node overtake this one.
+    if (direct.silent.has(name)) await direct.endSilence(name);
+    await (this.pod(name).parts.isWrapped ? present(this.points) : this.supervisor.processes).start(name);
   }
 
   private addPod(given: Omit<PodOptions, 'ready'>, options: DockerClusterOptions): void {

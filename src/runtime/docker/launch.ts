@@ -68,9 +68,10 @@ export async function launch<Started>(
     const tried = options.attach === undefined ? await tryEngine(common) : null;
     const wantsWrapper = options.needs?.has('points') && options.attach === undefined;
     const noWrapper = wantsWrapper ? await whyNoWrapper(common) : undefined;
+    const wishes = { overlay: options.network === 'overlay', limitsBackoff: tried?.limitsBackoff ?? false };
     const parts =
       options.attach === undefined
-        ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null, skewsClocks })
+        ? await assemble({ ...common, ...wishes, wraps: noWrapper === null, skewsClocks })
         : await attach(options.attach, common);
     if (options.network === 'overlay') overlay = await startOverlay(parts, options);
     if (parts.tunnelAt) tunnel = await startTunnel(parts.tunnelAt, common);

@@ -5,6 +5,7 @@ import type { NodeName } from '../../base/names.ts';
 import { hide } from '../../base/secrets/secrets.ts';
 import { every, repeatUntil } from '../../base/time.ts';
 import type { AvailableFaults, Cluster } from '../cluster.ts';
+import { retransmissions } from '../docker/network/direct/backoff.ts';
 import { DirectNetwork } from '../docker/network/direct/direct-network.ts';
 import { kernelCapabilities } from '../docker/network/direct/kernel-capabilities.ts';
 import { probePort } from '../docker/network/direct/rules.ts';
@@ -84,6 +85,7 @@ export class PodCluster implements AsyncDisposable {
       nodes: Array.from(this.members, ([name, { link }]) => ({ name, address: link.peer.address })),
       network: this.faults.networkControl(this.network),
       processes: this.faults.processControl(),
+      retransmissions: () => retransmissions(this.network ? Array.from(this.members.values(), ({ link }) => link) : []),
       kubernetes: this.faults.podControl(),
       readyDeadlineMs: returnsWithinMs + options.readyDeadlineMs,
       crashed: supervisor.crashed,

@@ -31,6 +31,12 @@ describe('replicas that agree', () => {
     expect(result.summary).toMatchInlineSnapshot(`"all 3 replicas converged 1.000 s after healing"`);
   });
 
+  test("are not charged with the wait for TCP's back-off", () => {
+    const history = round(round(healed(), 5, null, 5), 5, 5, 5).history();
+    const phases = history.phases.map(phase => (phase.name === 'settle' ? { ...phase, backoffMs: 400 } : phase));
+    expect(verdictOf(convergence, { ...history, phases })).toMatchObject({ stats: { convergedMs: 600 } });
+  });
+
   test('are called both when there are two', () => {
     expect(
       withFields(verdictOf(convergence, round(healed('lww-map', ['n1', 'n2']), 5, 5).history()), { validity: 'valid' })

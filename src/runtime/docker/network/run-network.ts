@@ -12,6 +12,7 @@ import { chooseSubnet, fixedSubnet, interfaceSubnets, type Subnet } from './subn
 export interface RunNetwork {
   readonly name: string;
   readonly subnet: Subnet;
+  readonly hasIpv6: boolean;
 }
 
 const attempts = 8;
@@ -43,7 +44,7 @@ export async function createRunNetwork(
         IPAM: { Driver: 'default', Config: pools },
         Labels: labelsOf({ run, role: 'network' }),
       });
-      return { name, subnet };
+      return { name, subnet, hasIpv6: withIpv6 };
     } catch (error) {
       if (statusOf(error) === null) throw error;
       refusal = (error as Error).message;

@@ -11,6 +11,7 @@ import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/time.ts';
 import { labelsOf } from '../labels.ts';
+import { limitedBackoff } from '../network/direct/backoff.ts';
 import type { Peer } from '../network/direct/rules.ts';
 import { dataPaths, type NodeAddress, type PodSpec } from '../spec.ts';
 import { HolderShell } from './holder-shell.ts';
@@ -27,6 +28,8 @@ export interface HolderOptions {
   readonly volumes: readonly { readonly name: string; readonly inHolder: string }[];
   /** All nodes, if they are to find each other in the overlay; null without an overlay. */
   readonly overlay: readonly NodeAddress[] | null;
+  readonly hasIpv6: boolean;
+  readonly limitsBackoff: boolean;
 }
 
 export interface Holder extends Disposable {
@@ -69,6 +72,8 @@ export function peerIn(network: string, name: string, inspection: Docker.Contain
   return { name, mac: endpoint.MacAddress, address: endpoint.IPAddress, address6: endpoint.GlobalIPv6Address || null };
 }
 
+/** The engine enables IPv6 only on its own device, and the overlay needs it too. */
+const ipv6OnNewDevices = { 'net.ipv6.conf.default.disable_ipv6': '0' };
 const mostProcesses = 200;
 const ownBytes = 128 * 1024 * 1024;
 
@@ -85,6 +90,7 @@ function holderConfig(options: HolderOptions): Docker.ContainerCreateOptions {
       CapDrop: ['ALL'],
       // Beside the rules: to empty and refill the data folder of a store that runs as another user.
       CapAdd: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER', 'CHOWN'],
+      Sysctls: { ...(options.limitsBackoff && limitedBackoff), ...(overlay && options.hasIpv6 && ipv6OnNewDevices) },
       PidsLimit: mostProcesses,
       // What fills the disk of the node counts as memory of the holder.
       Memory: ownBytes + Math.max(1, dataPaths(spec).length) * (spec.data?.sizeBytes ?? defaultDataBytes),

@@ -17,6 +17,7 @@ import { assert } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
 import { uniqueFolder } from '../../../base/own-folder.ts';
 import type { PowerControl } from '../../cluster.ts';
+import type { DirectNetwork } from '../network/direct/direct-network.ts';
 import { perl, type Shell } from '../storage/scripts.ts';
 import { tearWrites } from '../storage/torn-writes.ts';
 import { OwnMount } from './own-mount.ts';
@@ -44,6 +45,7 @@ const trace = '.ordeal-unsynced';
 export function powerControl(
   dataOf: (node: NodeName) => Pick<OwnData, 'disks' | 'leftOut'>,
   shellOf: (node: NodeName) => Shell,
+  network: Pick<DirectNetwork, 'silence'>,
 ): Required<PowerControl> {
   const outages = new Map<NodeName, readonly Outage[]>();
   const spared = new Set<string>();
@@ -65,6 +67,7 @@ export function powerControl(
     outages.set(node, outage);
     for (const disk of disks) outage.push(await outageOf(disk));
     for (const each of outage) await onHost(each, copyMedium);
+    await network.silence(node, 'dead');
     for (const path of leftOut) spared.add(path);
     const result = await act(outage);
     await restore(node);
@@ -72,6 +75,7 @@ export function powerControl(
   }
   return {
     restore,
+    silence: node => network.silence(node, 'dying'),
     limits: () => (hasTorn ? [keptByTear] : []),
     leftOut: () => [...spared],
     lose: node => during(node, outage => cutPower(outage, dropDriveCache)),

@@ -6,6 +6,7 @@ import { orElse } from '../../../base/or-else.ts';
 import { type Clock, hostTimeMicros, repeatUntil } from '../../../base/time.ts';
 import type { ClockOffset, CrashStateControl, FolderImage, RestoreOptions } from '../../crash-states.ts';
 import type { Supervisor } from '../../nodes/supervisor.ts';
+import { forgetConnections } from '../network/direct/resets.ts';
 import type { HolderShell } from '../pod/holder-shell.ts';
 import type { Pod } from '../pod/pod.ts';
 import { restoreFolder } from '../storage/restore-folder.ts';
@@ -122,6 +123,7 @@ export class DockerRecorder implements CrashStateControl {
   async start(name: NodeName, signal: AbortSignal): Promise<void> {
     const { log: output, holder } = this.waiting.get(name)?.parts ?? {};
     this.waiting.delete(name);
+    await this.options.pods.find(pod => pod.name === name)?.parts.holder.shell.run(forgetConnections);
     output?.recent.clear();
     output?.mark('start');
     await holder?.shell.run(`printf g 1<>${restart}`);

@@ -23,6 +23,7 @@ import { type Dial, dialDirectly } from '../dial.ts';
 import { probeAsClient } from './client-probe.ts';
 import { resetClients } from './resets.ts';
 import { clientProbes, fromClients, loadRules, type Peer, probePort, ruleset, toClients, toPeer } from './rules.ts';
+import { beginSilence, endSilence, type SilenceStage } from './silence.ts';
 import { noQueues, peerOfClass, queues, showQueues } from './traffic-control.ts';
 
 export interface NetworkMember extends Pick<Holder, 'peer' | 'isJoined'> {
@@ -51,6 +52,8 @@ const secondLookMs = 10;
 type QueueCounts = Pick<LinkCounters, 'throttled' | 'delayed'>;
 
 export class DirectNetwork implements Network, ConnectionControl {
+  /** The nodes without power, whose silence must end before they start. */
+  readonly silent = new Set<NodeName>();
   private readonly options: DirectNetworkOptions;
   /** The last rules that were asked for. */
   private latest: readonly LinkRule[] = [];
@@ -123,6 +126,17 @@ export class DirectNetwork implements Network, ConnectionControl {
 
   reset(node: NodeName, port?: number): Promise<number> {
     return resetClients(this.holder(node), [...this.peersOf(node), ...this.options.others()], port);
+  }
+
+  async silence(node: NodeName, stage: SilenceStage): Promise<void> {
+    const { holders, others } = this.options;
+    this.silent.add(node);
+    await this.holder(node).shell.run(beginSilence(stage, [...holders.map(({ peer }) => peer), ...others()]));
+  }
+
+  async endSilence(node: NodeName): Promise<void> {
+    await this.holder(node).shell.run(endSilence);
+    this.silent.delete(node);
   }
 
   private async configure(holder: NetworkMember, rules: readonly LinkRule[]): Promise<void> {

@@ -9,6 +9,9 @@ import type { Peer } from './rules.ts';
 /** `ss` prints only the sockets that the kernel has closed. */
 const abort = 'ss --kill --tcp --numeric --no-header';
 
+/** Destroys every connection, also those that linger after their program has ended, if the kernel can. */
+export const forgetConnections = `${abort} state connected >/dev/null 2>&1 || true`;
+
 /** Fails unless the kernel aborts a socket that the script has opened itself. */
 export const tryReset = String.raw`perl -MIO::Socket::INET -e '
   my $socket = IO::Socket::INET->new(Listen => 1, LocalAddr => "127.0.0.1") or die "$!\n";

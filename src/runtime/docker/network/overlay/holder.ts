@@ -43,3 +43,15 @@ export function holderCommand({ member, gateway, hubPort }: HolderOptions): stri
       `sleep 0.05; done; tail -n 5 ${log} >&2; exit 1)`,
   ].join(' ');
 }
+
+/** A command that sends packets for the peers' addresses in the Docker network through the hub too. The device must exist. */
+export function routeCommand(member: OverlayMember, members: readonly OverlayMember[]): string {
+  const route = (to?: string | null, from?: string | null): string[] =>
+    to && from ? [`ip route replace ${to} dev ${overlayDevice} src ${from}`] : [];
+  const peers = members.filter(peer => peer !== member);
+  const routes = peers.flatMap(peer => [
+    ...route(peer.address, member.address),
+    ...route(peer.address6, member.address6),
+  ]);
+  return ['true', ...routes].join(' && ');
+}

@@ -7,6 +7,7 @@ export interface OverlayMember {
   readonly name: NodeName;
   /** The address of its holder in the Docker network. */
   readonly address: string;
+  readonly address6?: string | null;
   /** Its address in the overlay. The first three numbers are the same for all members, the last is from 1 to 254. */
   readonly overlay: string;
   /** The UDP port from which its holder sends. @default 10099 */

@@ -1,18 +1,18 @@
 /**
  * The overlay network of a cluster in Docker: every packet between two nodes goes through a hub in the harness.
  *
- * Each holder has a TUN device with an address in the overlay, and the nodes know each other only by these addresses.
- * What is sent to the device leaves the holder as a datagram to the hub, which forwards it to the holder of the
- * receiver. So this works on any kernel, each direction of a link can be impaired on its own, and every packet is
- * counted.
+ * Each holder has a TUN device with an address in the overlay, for which the node's name stands. The addresses of the
+ * other nodes' containers, IPv4 and IPv6, are routed to the device too. What is sent to it leaves the holder as a
+ * datagram to the hub, which forwards it to the holder of the receiver. So this works on any kernel, each direction of
+ * a link can be impaired on its own, and every packet is counted.
  *
  *     store n1 ── ordeal0 ── socat ══ UDP ══> hub ══ UDP ══> socat ── ordeal0 ── store n2
  *
  * The hub has a thread of its own (`thread/worker.ts`), so that a busy harness does not make the network slow.
  *
- * How it can mislead: only packets to overlay addresses pass the hub. Nodes that find out each other's container
- * addresses can bypass it. Clients use the container addresses on purpose. And when the thread ends, every packet
- * between the nodes stops. To the store that looks like a cut of all links; `lost` tells the truth.
+ * How it can mislead: multicast, broadcast and link-local packets do not pass the hub; see `../two-networks.ts`. And
+ * when the thread ends, every packet between the nodes stops. To the store that looks like a cut of all links;
+ * `lost` tells the truth.
  */
 import { Worker } from 'node:worker_threads';
 import { AssertionError, present } from '../../../../base/assert.ts';
@@ -22,7 +22,7 @@ import { compiledFile } from '../../../../base/package-files.ts';
 import type { Random } from '../../../../base/random.ts';
 import { type Clock, nanosPerMs, withDeadline } from '../../../../base/time.ts';
 import type { Capability, Link, LinkCounters, LinkRule, Network } from '../../../cluster.ts';
-import { holderCommand } from './holder.ts';
+import { holderCommand, routeCommand } from './holder.ts';
 import type { OverlayMember } from './member.ts';
 import type { HubMessage, HubRequest, HubService, HubTask } from './thread/messages.ts';
 
@@ -114,7 +114,7 @@ export class OverlayNetwork implements Network {
     const { members, gateway } = this.options;
     const found = members.find(member => member.name === name);
     const member = present(found, `the overlay has no member "${name}"`);
-    return holderCommand({ member, gateway, hubPort: this.hubPort });
+    return `${holderCommand({ member, gateway, hubPort: this.hubPort })} && ${routeCommand(member, members)}`;
   }
 
   /** Waits until every node can be reached. Rejects with an `OrdealError` that names the nodes that cannot. */

@@ -20,7 +20,7 @@ export async function startOverlay(
       exit: exitCode.unavailable,
     });
   const overlay = await OverlayNetwork.start({
-    members: parts.nodes.map(({ node }) => ({ name: node.name, address: node.address, overlay: node.peerAddress })),
+    members: parts.nodes.map(({ node, holder }) => ({ ...holder.peer, overlay: node.peerAddress })),
     gateway: parts.gateway,
     random,
     clock,

@@ -22,12 +22,12 @@ describe('a hub without rules', () => {
 describe('the hub does not forward', () => {
   const own = { from: '10.99.3.1', text: 'x' };
   const cases: readonly (readonly [string, Buffer])[] = [
-    ['an IPv6 packet', Buffer.concat([Buffer.from([0x60]), Buffer.alloc(47)])],
+    ['an IPv6 packet from an unknown address', Buffer.concat([Buffer.from([0x60]), Buffer.alloc(47)])],
     ['a datagram that is no IP packet', Buffer.from('what is this, and who are you?')],
     ['an empty datagram', Buffer.alloc(0)],
     ['half a header', packetOf({ ...own, to: '10.99.3.2' }).subarray(0, 19)],
     ["a packet with another node's address", packetOf({ ...own, from: '10.99.3.3', to: '10.99.3.2' })],
-    ['a packet from the address of the container', packetOf({ ...own, from: '172.30.0.1', to: '10.99.3.2' })],
+    ['a packet from the address of the gateway', packetOf({ ...own, from: '172.30.0.1', to: '10.99.3.2' })],
     ['broadcast in the overlay', packetOf({ ...own, to: '10.99.3.255' })],
     ['broadcast', packetOf({ ...own, to: '255.255.255.255' })],
     ['multicast', packetOf({ ...own, to: '224.0.0.251' })],

@@ -1,32 +1,40 @@
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';
 import { Random } from '../../../../../src/base/random.ts';
+import { ownPacket, tcp } from '../../../../../src/runtime/docker/network/overlay/packet/own-packet.ts';
 import {
   addressBytes,
-  destinationHost,
-  destinationPrefix,
+  destinationOf,
   isReadable,
-  prefixOf,
-  sourceHost,
-  sourcePrefix,
+  portsOf,
+  sourceOf,
   withFlippedBit,
 } from '../../../../../src/runtime/docker/network/overlay/packet/packet.ts';
 import { mentioning, thrownBy, withSnapshot } from '../../../../messages.ts';
 import { packetOf } from './packets.ts';
 
+function addressText(bytes: Buffer): string {
+  if (bytes.length === 4) return bytes.join('.');
+  return new URL(`http://[${bytes.toString('hex').match(/.{4}/g).join(':')}]`).hostname.slice(1, -1);
+}
+
 describe('reading a packet', () => {
-  test('returns the hosts of sender and receiver', () => {
+  test('returns the addresses and ports of both versions', () => {
+    const address6 = fc.ipV6().map(text => new URL(`http://[${text}]`).hostname.slice(1, -1));
     fc.assert(
-      fc.property(fc.ipV4(), fc.ipV4(), (from, to) => {
-        const packet = packetOf({ from, to, text: 'x' });
+      fc.property(fc.oneof(fc.tuple(fc.ipV4(), fc.ipV4()), fc.tuple(address6, address6)), ends => {
+        const [from, to] = ends.map(addressBytes);
+        const message = Buffer.concat([Buffer.from([0, 7, 1, 0]), Buffer.alloc(16)]);
+        const packet = ownPacket({ protocol: tcp, from, to, message });
         expect(isReadable(packet)).toBe(true);
-        expect([sourcePrefix(packet), sourceHost(packet)]).toEqual([prefixOf(from), addressBytes(from)[3]]);
-        expect([destinationPrefix(packet), destinationHost(packet)]).toEqual([prefixOf(to), addressBytes(to)[3]]);
+        expect([sourceOf(packet), destinationOf(packet)].map(addressText)).toEqual(ends);
+        expect(portsOf(packet)).toEqual([256, 7]);
       }),
+      { seed: 1 },
     );
   });
 
-  test('returns nothing when it is too short or not IPv4', () => {
+  test('returns nothing when it is too short for its version', () => {
     const packet = packetOf({ from: '10.0.0.1', to: '10.0.0.2', text: '' });
     expect(isReadable(packet)).toBe(true);
     expect(isReadable(packet.subarray(0, 19))).toBe(false);
@@ -36,7 +44,7 @@ describe('reading a packet', () => {
   });
 
   test('an invalid address is refused', () => {
-    for (const text of ['10.0.0', '10.0.0.256', '::1', '10.0.0.1.2', 'n1', '']) {
+    for (const text of ['10.0.0', '10.0.0.256', ':::1', '10.0.0.1.2', 'n1', '']) {
       expect(
         withSnapshot(
           thrownBy(() => addressBytes(text)),

@@ -54,12 +54,12 @@ describe('a rejected TCP segment', () => {
     ],
     [
       'without an acknowledgement is reset behind its data',
-      { flags: 1, sequence: 7, data: 'abc' },
-      `${back} flags 20 sequence 0 acknowledges 11`,
+      { flags: 1, sequence: 7, data: 'abcd' },
+      `${back} flags 20 sequence 0 acknowledges 12`,
     ],
     [
       'of a connection is reset where the sender waits',
-      { flags: 24, sequence: 7, acknowledges: 99, data: 'abc' },
+      { flags: 24, sequence: 7, acknowledges: 99, data: 'abcd' },
       `${back} flags 4 sequence 99 acknowledges 0`,
     ],
     ['that is a reset itself is not answered', { flags: 4, sequence: 7 }, null],

@@ -6,7 +6,7 @@
  * node that really sent it and the node that it is addressed to. A link without rules costs no more than reading the
  * header. Packets that are delayed wait in one queue; a cut takes effect at once, even on them.
  *
- *     n1 ──> socket ──┬─ not IPv4, from no node, or not to one node: dropped
+ *     n1 ──> socket ──┬─ not IP, from no node, or not to one node: dropped
  *                     ├─ no rule: forwarded at once ────────────────> n2
  *                     └─ cut or lost; or due = line + delay + jitter + held back ──> queue ──> n2
  *                                                    a cut empties the queue ───^
@@ -26,7 +26,7 @@ import type { Link, LinkCounters, LinkRule } from '../../../../cluster.ts';
 import { Transit } from '../../../../link/transit.ts';
 import type { OverlayMember } from '../member.ts';
 import { echoReplyNumber, echoRequestPacket } from '../packet/echo.ts';
-import { destinationHost, destinationPrefix, isReadable, sourceHost, sourcePrefix } from '../packet/packet.ts';
+import { destinationOf, isReadable, sourceOf } from '../packet/packet.ts';
 import { rejection } from '../packet/rejection.ts';
 import type { OverlayLink } from './overlay-link.ts';
 import { Prober, type Question } from './prober.ts';
@@ -76,9 +76,8 @@ export class Hub {
     if (this.transit.size > 0) this.transit.deliverDue();
     const { stations } = this;
     const from = stations.from(source.address, source.port);
-    if (!from || !isReadable(packet)) return;
-    // Answers to any other address than the node's own in the overlay would bypass the hub.
-    if (sourceHost(packet) === from.host && sourcePrefix(packet) === stations.prefix) this.route(from, packet);
+    // Answers to any other address than the node's own would bypass the hub.
+    if (from && isReadable(packet) && stations.ownerOf(sourceOf(packet)) === from) this.route(from, packet);
   }
 
   /** Replaces all rules. Each link must be between two different members. */
@@ -111,16 +110,14 @@ export class Hub {
   }
 
   private route(from: Station, packet: Buffer): void {
-    const { stations } = this;
-    const host = destinationHost(packet);
+    const to = this.stations.ownerOf(destinationOf(packet));
     const number = echoReplyNumber(packet);
     if (number !== null) {
-      this.prober.answered({ from: from.host, to: host === stations.hub.host ? null : host, number });
+      this.prober.answered({ from: from.host, to: to?.host ?? null, number });
       return;
     }
-    const to = stations.at(host);
-    const link = from.links[host]?.laneOf(packet);
-    if (!to || !link || destinationPrefix(packet) !== stations.prefix) return;
+    const link = to && from.links[to.host]?.laneOf(packet);
+    if (!link) return;
     link.state.counters.sent++;
     if (link.state.effect === null) this.forward(to, packet);
     else this.carry(from, { link, to, packet });

@@ -1,13 +1,13 @@
 /**
- * The members of the overlay, found by the address of a datagram and by the last byte of an overlay address. Both are
- * plain look-ups, because they are done for every packet.
+ * The members of the overlay, found by the address of a datagram and by the addresses in a packet. Both are plain
+ * look-ups, because they are done for every packet.
  */
 import { assert, present } from '../../../../../base/assert.ts';
 import type { NodeName } from '../../../../../base/names.ts';
 import type { Random } from '../../../../../base/random.ts';
 import type { Link } from '../../../../cluster.ts';
 import { defaultHolderPort, type OverlayMember } from '../member.ts';
-import { hostOf, type Prefix, prefixOf } from '../packet/packet.ts';
+import { addressBytes, hostOf, type Prefix, prefixOf } from '../packet/packet.ts';
 import { OverlayLink } from './overlay-link.ts';
 
 /** A member and its links to the others. */
@@ -25,12 +25,13 @@ export interface Station {
 const lastHost = 254;
 
 export class Stations {
-  readonly prefix: Prefix;
+  private readonly prefix: Prefix;
   /** An overlay address that no member has: the hub uses it for itself. */
   readonly hub: { readonly overlay: string; readonly host: number };
   readonly all: readonly Station[];
   private readonly byHost: (Station | undefined)[] = [];
   private readonly byAddress = new Map<string, Map<number, Station>>();
+  private readonly owners = new Map<string, Station>();
   private readonly byName = new Map<NodeName, Station>();
 
   constructor(members: readonly OverlayMember[], random: Random) {
@@ -49,6 +50,11 @@ export class Stations {
     return this.byAddress.get(address)?.get(port);
   }
 
+  /** The member that has this address, in the overlay or in the Docker network. */
+  ownerOf(address: Buffer): Station | undefined {
+    return this.owners.get(address.toString('hex'));
+  }
+
   at(host: number): Station | undefined {
     return this.byHost[host];
   }
@@ -61,7 +67,7 @@ export class Stations {
     return present(this.named(from).links[this.named(to).host], `the overlay has no link from ${from} to itself`);
   }
 
-  private add({ name, address, overlay, port = defaultHolderPort }: OverlayMember): Station {
+  private add({ name, address, address6, overlay, port = defaultHolderPort }: OverlayMember): Station {
     const host = hostOf(overlay);
     assert(prefixOf(overlay) === this.prefix, `${name}: ${overlay} is not in the same /24 as the others`);
     assert(host >= 1 && host <= lastHost, `${name}: ${overlay} is not the address of one node`);
@@ -71,6 +77,8 @@ export class Stations {
     const station: Station = { name, address, port, overlay, host, links: [] };
     this.byHost[host] = station;
     this.byName.set(name, station);
+    for (const own of [overlay, address, address6])
+      if (own) this.owners.set(addressBytes(own).toString('hex'), station);
     const ports = this.byAddress.get(address) ?? new Map<number, Station>();
     this.byAddress.set(address, ports.set(port, station));
     return station;

@@ -7,7 +7,7 @@
  *
  * How it can mislead: the kernel answers, so a node is reached even when its processes are dead or paused.
  */
-import { checksum, icmp, ownPacket } from './own-packet.ts';
+import { icmp, ownPacket } from './own-packet.ts';
 import { addressBytes, headerBytes, protocolOf } from './packet.ts';
 
 export interface EchoRequest {
@@ -30,7 +30,6 @@ export function echoRequestPacket({ from, to, number }: EchoRequest): Buffer {
   message[0] = echoRequest;
   mark.copy(message, icmpBytes);
   message.writeUInt32BE(number, icmpBytes + mark.length);
-  message.writeUInt16BE(checksum(message), 2);
   return ownPacket({ protocol: icmp, from: addressBytes(from), to: addressBytes(to), message });
 }
 

@@ -5,8 +5,8 @@
  * How it can mislead: the reset ends the connection only at the sender. The other end learns nothing until it sends as
  * well and its own direction is rejected.
  */
-import { checksum, icmp, ownPacket, tcp } from './own-packet.ts';
-import { addressBytes, headerBytes, protocolOf } from './packet.ts';
+import { icmp, icmp6, ownPacket, tcp } from './own-packet.ts';
+import { addressBytes, destinationOf, isVersion6, payloadOf, protocolOf, sourceOf } from './packet.ts';
 
 const tcpHeaderBytes = 20;
 const finish = 0x01;
@@ -14,24 +14,24 @@ const synchronise = 0x02;
 const reset = 0x04;
 const acknowledge = 0x10;
 
-const unreachable = 3;
-const prohibited = 13;
-const echoRequest = 8;
+/** For each version of ICMP: the type and code of "prohibited", and the type of an echo request. */
+const version4 = { protocol: icmp, prohibited: [3, 13], echoRequest: 8 } as const;
+const version6 = { protocol: icmp6, prohibited: [1, 1], echoRequest: 128 } as const;
 
 /** Null for packets that must not be answered, such as answers. `hub` is the hub's address in the overlay. */
 export function rejection(packet: Buffer, hub: string): Buffer | null {
-  const payload = packet.subarray(4 * ((packet[0] as number) & 15));
-  const isLaterFragment = (packet.readUInt16BE(6) & 0x1fff) !== 0;
-  if (isLaterFragment || payload.length < 8) return null;
+  const payload = payloadOf(packet);
+  if (payload.length < 8) return null;
   if (protocolOf(packet) === tcp) return resetOf(packet, payload);
-  if (protocolOf(packet) === icmp && payload[0] !== echoRequest) return null;
+  const { protocol, prohibited, echoRequest } = isVersion6(packet) ? version6 : version4;
+  if (protocolOf(packet) === protocol && payload[0] !== echoRequest) return null;
   const message = Buffer.alloc(8 + packet.length - payload.length + 8);
-  message[0] = unreachable;
-  message[1] = prohibited;
+  message.set(prohibited);
   // The header and eight bytes of the payload tell the sender which packet this is about.
   packet.copy(message, 8, 0, message.length - 8);
-  message.writeUInt16BE(checksum(message), 2);
-  return ownPacket({ protocol: icmp, from: addressBytes(hub), to: sourceBytes(packet), message });
+  // The hub has no IPv6 address of its own.
+  const from = isVersion6(packet) ? destinationOf(packet) : addressBytes(hub);
+  return ownPacket({ protocol, from, to: sourceOf(packet), message });
 }
 
 /** The reset for a connection that does not exist (RFC 9293, 3.10.7.1). */
@@ -45,19 +45,11 @@ function resetOf(packet: Buffer, segment: Buffer): Buffer | null {
   message[13] = flags & acknowledge ? reset : reset | acknowledge;
   if (flags & acknowledge) segment.copy(message, 4, 8, 12);
   else message.writeUInt32BE((segment.readUInt32BE(4) + sequenceLength(segment, flags)) % 2 ** 32, 8);
-  const from = packet.subarray(16, headerBytes);
-  const to = sourceBytes(packet);
-  const pseudoHeader = Buffer.from([...from, ...to, 0, tcp, 0, tcpHeaderBytes]);
-  message.writeUInt16BE(checksum(Buffer.concat([pseudoHeader, message])), 16);
-  return ownPacket({ protocol: tcp, from, to, message });
+  return ownPacket({ protocol: tcp, from: destinationOf(packet), to: sourceOf(packet), message });
 }
 
 /** How many sequence numbers a segment uses: one for each byte, and one each for SYN and FIN. */
 function sequenceLength(segment: Buffer, flags: number): number {
   const data = Math.max(0, segment.length - 4 * ((segment[12] as number) >> 4));
   return data + (flags & synchronise ? 1 : 0) + (flags & finish ? 1 : 0);
-}
-
-function sourceBytes(packet: Buffer): Buffer {
-  return packet.subarray(12, 16);
 }

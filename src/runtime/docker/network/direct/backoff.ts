@@ -1,0 +1,43 @@
+/**
+ * TCP doubles its wait after each lost packet, up to two minutes. So a connection can stay silent after a cut for as long
+ * as the cut lasted, which is no fault of the store. Since Linux 6.15 the wait can be limited. Elsewhere, and for sockets
+ * with a limit of their own, a run waits for the pending retransmissions before its deadlines begin.
+ */
+import type { HolderShell } from '../../pod/holder-shell.ts';
+import { printSockets } from '../../pod/open-ports.ts';
+import { addressBytes } from '../overlay/packet/packet.ts';
+import type { Peer } from './rules.ts';
+
+/** Prints nothing if the kernel cannot limit the wait. */
+export const findBackoffLimit = 'ls /proc/sys/net/ipv4 | grep -x tcp_rto_max_ms || true';
+
+/**
+ * The limit is the lowest that the kernel accepts. TCP gives up after a number of attempts, so these are raised until it
+ * takes about as long as by default. Only an established connection gives up sooner: after 4 minutes instead of 15.
+ */
+export const limitedBackoff: Readonly<Record<string, string>> = {
+  'net.ipv4.tcp_rto_max_ms': '1000',
+  'net.ipv4.tcp_retries2': '255',
+  'net.ipv4.tcp_orphan_retries': '100',
+  'net.ipv4.tcp_syn_retries': '127',
+  'net.ipv4.tcp_synack_retries': '60',
+};
+
+/** Names each by its two ends and the number of attempts so far. `aliases` are further addresses of the members. */
+export async function retransmissions(
+  members: readonly { readonly peer: Peer; readonly shell: Pick<HolderShell, 'run'> }[],
+  aliases: readonly string[] = [],
+): Promise<string[]> {
+  const addresses = [...aliases, ...members.flatMap(({ peer }) => [peer.address, peer.address6 ?? peer.address])];
+  const inHex = addresses.map(address => `${addressBytes(address).swap32().toString('hex').toUpperCase()}:`);
+  const tables = await Promise.all(members.map(({ shell }) => shell.run(printSockets)));
+  const rows = tables.flatMap(table => table.split('\n'));
+  return rows.flatMap(row => {
+    const [, local, remote = '', , , timer = '', retransmitted, , probes, inode] = row.trim().split(/ +/);
+    // A socket without an inode is closed, so nobody waits for it.
+    if (inode === '0' || !inHex.some(address => remote.includes(address))) return [];
+    // The timers 1 and 4 repeat data and window probes.
+    const isPending = /^0[14]/.test(timer) && (retransmitted !== '00000000' || probes !== '0');
+    return isPending ? [`${local} ${remote} ${retransmitted} ${probes}`] : [];
+  });
+}
