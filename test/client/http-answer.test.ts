@@ -29,7 +29,7 @@ test.each([
   expect([type, errorCode]).toEqual(['info', code]);
 });
 
-test.each(['timeout', 'time out', 'time-out', 'timedout', 'timed out', 'TIMED_OUT', '{"a":false,"b":"deadline"}'])(
+test.each(['timeout', 'time out', 'time-out', 'timedout', 'timed out', 'TIMED_OUT', '{"a":"deadline","b":false}'])(
   'no declared rejection is believed with %j',
   body => {
     for (const outcome of ['fail', 'refused', 'not-found', 'wrong-node'])
@@ -117,6 +117,7 @@ test.each([
   [{ base64: 'body' }, 'MQ', 1],
   [{ base64: 'body' }, 'MQ==', 1],
   [{ base64: 'body' }, 'MQ==MQ==', undefined],
+  [{ base64: 'body' }, 'M=Q', undefined],
   [{ body: 'v=(\\d)' }, 'w=1', undefined],
 ])('the value %j of %j is %j', (value, body, expected) => {
   const read = completionOf([rule('ok', [], { value })], 'read', answer(200, body, { headers: { 'x-value': '7' } }));
@@ -129,7 +130,8 @@ test('placeholders are filled in every kind of rule, and match only themselves',
     ending(completionOf(outcomesFor([rule('fail', 503), rule('ok', 200, more)], parts), 'read', answer(200, body)));
   expect(['a.c', 'abc'].map(body => filled({ body: '^{key}$' }, body))).toEqual(['ok', 'info unlisted-success']);
   expect(filled({ value: { body: '{key}=(\\d)' } }, 'abc=1 a.c=2')).toBe('ok 2');
-  expect(outcomesFor([rule('ok', [], { value: '$.{key}' })], { key: 'k' })[0].value).toBe('$.k');
+  for (const withKey of [key => ({ value: `$.${key}` }), key => ({ value: { header: key } }), key => ({ body: key })])
+    expect(outcomesFor([rule('ok', [], withKey('{key}'))], { key: 'k' })).toEqual([rule('ok', [], withKey('k'))]);
 });
 
 test('the last cookie of each name is kept, without its attributes', () => {

@@ -100,6 +100,7 @@ describe('a response that may have been cut off', () => {
     ['info', 'not sto', [ok, okByBody, { ...failsByBody, status: [200] }]],
     ['info', 'not stored', [ok, failsByBody]],
     ['info', 'not sto', [ok, { outcome: 'refused', status: [200], json: { '$.swapped': false } }]],
+    ['info', '"not stored"', [{ ...ok, json: { $: 'not stored' } }, failsByBody]],
     ['ok', 'not sto', [ok, { ...failsByBody, status: [503] }]],
     ['ok', 'done', [okByBody, failsByBody]],
     ['ok', 'do', [ok, okByBody, { outcome: 'fail', status: [] }]],

@@ -49,13 +49,13 @@ describe('a client of the pool', () => {
     expect((await poolOf(fresh, () => Promise.reject(new Error('no route'))).send('b', {}, {})).type).toBe('fail');
   });
 
-  const retrying = client =>
+  const retrying = (client, { isChosen = false } = {}) =>
     connectRetrying({
       node: 'a',
       nodes: ['a'],
       functions: ['add'],
       clock: { schedule: () => () => undefined },
-      random: { shuffle: list => list },
+      random: { shuffle: list => list, chance: () => isChosen },
       connect: async () => client,
     });
 
@@ -64,6 +64,21 @@ describe('a client of the pool', () => {
       await using client = await retrying({ ...fresh, ended: flag, hasPendingError: flag });
       expect([client.ended, client.hasPendingError]).toEqual([flag, flag]);
     }
+  });
+
+  test.each([
+    [true, ok, 2],
+    [false, ok, 1],
+    [true, fail, 1],
+  ])('gets a write again if chance wants that (%s) and it was acknowledged: %j', async (isChosen, ending, count) => {
+    const [signals, { signal }] = [[], new AbortController()];
+    const invoke = async (_, context) => {
+      signals.push(context.signal);
+      return ending;
+    };
+    await using client = await retrying(clientOf(invoke), { isChosen });
+    expect((await client.invoke({ f: 'add' }, { retryAt: 'same-node', signal })).type).toBe(ending.type);
+    expect(signals).toEqual(Array.from({ length: count }, () => signal));
   });
 
   test('that is closed during an attempt leaves the outcome unknown', async () => {
@@ -83,7 +98,7 @@ describe('over HTTP', () => {
     [['cas'], { cas: [step('HEAD'), step('POST', { onlyReads: true }), once] }],
     [[], { cas: [step('POST'), once] }],
     [[], { cas: [step('GET', { onlyReads: false }), once] }],
-    [[], { cas: [once, step('GET')] }],
+    [[], { cas: [once, step('GET')], add: [step('GET'), once, step('GET')] }],
     [[], { cas: [step('GETSET'), once], add: [step('FORGET'), once] }],
     [[], { read: [once], scan: [once] }],
     [['cas', 'write', 'create'], { cas: [once], write: [{ ...once, outcomes: [{ outcome: 'ok' }] }], create: [once] }],

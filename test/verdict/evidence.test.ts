@@ -65,6 +65,7 @@ describe('a run', () => {
     ['that is stuck on a busy host', found('no-answer'), { ...busy, stuck: true }, 'fail'],
     ['that is unreadable and stuck on a busy host', found('unreadable'), { ...busy, stuck: true }, 'fail'],
     ['that is late while something is stuck', found('not-converged'), { ...busy, stuck: true }, 'unknown'],
+    ['that is half done while something is stuck', found('half-done'), { ...busy, stuck: true }, 'unknown'],
     ['that is silent while something has stalled', found('no-answer'), { ...busy, stalled: true }, 'unknown'],
   ])('%s', (_, results, facts, got) => {
     expect(decideRun(recordOf(checked(results), facts)).got).toBe(got);
