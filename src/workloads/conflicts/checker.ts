@@ -22,8 +22,8 @@ import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { forgettingSpans, stretchOf } from '../shared/forgetting.ts';
 import { behind } from '../shared/replicas.ts';
 import { registerEnding } from './ending.ts';
-import { type Conflict, conflictIn } from './rivals.ts';
-import { isChange, type Replacement, replacementsOf, stateOf, type WinnerRule } from './winners.ts';
+import { changesBefore, type Conflict, isChange, provenConflict, stateOf } from './rivals.ts';
+import { type Replacement, replacementsOf, type WinnerRule } from './winners.ts';
 
 const kinds = {
   'lost-value': { noun: 'lost value', violation: 'lost-write' },
@@ -89,11 +89,13 @@ function check(history: History, anomalies: RegisterAnomalies, rule: WinnerRule)
       keys.split++;
       continue;
     }
-    const replacements = replacementsOf(final, operations, rule);
-    const lost = replacements.at(-1)?.newer;
-    const lostToRival = !lost && replacementsOf(final, operations, { ...rule, ignoresRivals: true }).length > 0;
+    const own = { operations, changes: changesBefore(final, operations) };
+    const replacements = replacementsOf(final, own, rule);
+    const lostToRival = replacements.some(({ isExcused }) => isExcused);
+    const lost = lostToRival ? undefined : replacements.at(-1)?.newer;
     if (lostToRival) keys.excused++;
-    const conflict = conflictIn(operations, { faults: history.faults, lostToRival });
+    // Only a conflict explains such a final value.
+    const conflict = provenConflict(own, history.faults) ?? (lostToRival ? 'concurrent' : null);
     if (conflict) conflicts.push(conflict);
     if (!lost) continue;
     if (mayBeStale || withoutFollowers(history, silentNodes(history, reads)).length > 0) lagging.push(final);

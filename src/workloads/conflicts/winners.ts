@@ -1,9 +1,9 @@
 /**
  * Which changes of a key may win. A change may, unless an acknowledged one has *replaced* it.
  *
- * A change is *based on* what its replica had last acknowledged or returned, and replaces that, unless a fault may have made the replica
- * forget. But a store such as CouchDB may attach a write to the branch of an open *rival*, a change with another base. Such a write
- * replaces its base only if its replica returned it. A rival is open until a change is based on it, or its replica shows the winner.
+ * A change replaces its base, unless a fault may have made the replica forget. But a store such as CouchDB may attach a write to the
+ * branch of a *rival*: a change with another base that it conflicts with, as `rivals.ts` defines that. Such a write replaces its base
+ * only if its replica returned it.
  *
  *     n1   write 1 |---|   write 2 |---|                           write 4 |---|
  *     n2                                  write 3 |---|
@@ -14,10 +14,10 @@
  */
 import { present } from '../../base/assert.ts';
 import { countWhile } from '../../base/bisect.ts';
-import { groupBy } from '../../base/group-by.ts';
 import { replicaName } from '../../checker/convergence/imported-reads.ts';
 import type { Operation } from '../../history/operation.ts';
 import { valueKey } from '../../model/value.ts';
+import { type BasedChange, conflictsWith, isChange, type KeyChanges, type State, stateOf } from './rivals.ts';
 
 export interface Replacement {
   /** Null for the absence of the key before its first write. */
@@ -25,30 +25,20 @@ export interface Replacement {
   /** Shows that `old` had arrived: itself, or a read. */
   readonly known: Operation | null;
   readonly newer: Operation;
+  /** Whether `newer` has a rival, so that `old` may win after all. */
+  readonly isExcused?: boolean;
 }
 
 export interface WinnerRule {
   readonly isByTime: boolean;
-  readonly ignoresRivals?: boolean;
   /** Whether the replica may have lost what `known` shows before it made the change. */
   readonly mayHaveForgotten: (known: Operation, change: Operation) => boolean;
 }
 
-type State = string | number;
-
-/** What a change leaves in its key, or a read found there. */
-export function stateOf({ f, input = null, output = null }: Operation): State {
-  return valueKey(f === 'delete' ? null : f === 'read' ? output : input);
-}
-
-export function isChange({ f, outcome }: Operation): boolean {
-  return f !== 'read' && outcome !== 'fail';
-}
-
-/** `operations`: those of one key. Returns what replaced each source of the value that `final` read; nothing if one of them may win. */
+/** Returns the change that followed each source of the value that `final` read; nothing if one of them is the latest. */
 export function replacementsOf(
   final: Operation,
-  operations: readonly Operation[],
+  { operations, changes }: KeyChanges,
   rule: WinnerRule,
 ): readonly Replacement[] {
   const winner = stateOf(final);
@@ -59,9 +49,9 @@ export function replacementsOf(
   if (!last) return [];
   if (sources.length === 0) return isAbsent ? [{ old: null, known: null, newer: last }] : [];
 
-  const candidates = rule.isByTime
+  const candidates: readonly Successor[] = rule.isByTime
     ? earlier.filter(each => each.return < last.call && stateOf(each) === winner).map(known => ({ known, newer: last }))
-    : unrivalled(earlier, winner, rule).filter(
+    : successorsOf(winner, changes).filter(
         ({ known, newer }) => newer.return < final.call && !rule.mayHaveForgotten(known, newer),
       );
   const firstValues = new Map<string, number>();
@@ -77,68 +67,25 @@ export function replacementsOf(
     return !isAbsent || followsDelete ? first : undefined;
   };
   const replaced = new Map<Operation, Replacement>();
-  for (const { known, newer } of candidates) {
-    const old = known.f === 'read' ? sourceOf(known) : known;
-    if (old && !replaced.has(old)) replaced.set(old, { old, known, newer });
+  for (const each of candidates) {
+    const old = each.known.f === 'read' ? sourceOf(each.known) : each.known;
+    if (old && (!replaced.has(old) || replaced.get(old)?.isExcused)) replaced.set(old, { ...each, old });
   }
   return replaced.size === sources.length ? [...replaced.values()] : [];
 }
 
-interface BasedChange {
-  readonly change: Operation;
-  /** The last operation of its replica. If that read what the replica had just changed, that change. */
-  readonly base: Operation | undefined;
-  /** When its replica next showed the winner. */
-  readonly outvotedAt: number;
-  readonly isReadBack: boolean;
-}
+type Successor = Omit<Replacement, 'old'> & { readonly known: Operation };
 
-/** The changes that are based on the winner and that no rival excuses. */
-function unrivalled(
-  operations: readonly Operation[],
-  winner: State,
-  { ignoresRivals }: WinnerRule,
-): readonly { readonly known: Operation; readonly newer: Operation }[] {
-  const lanes = [...groupBy(operations, replicaName).values()];
-  const changes = lanes
-    .flatMap(lane => basedChanges(lane, winner))
-    .toSorted((one, other) => one.change.id - other.change.id);
-  const byBase = groupBy(changes, ({ base }) => base && stateOf(base));
-  const others = changes.filter(
-    ({ change, base }) => stateOf(change) !== winner && !(base && stateOf(base) === winner),
-  );
-  let latest = -1;
-  const openUntil = others.map(({ change, outvotedAt }) => {
-    const heirs = byBase.get(stateOf(change)) ?? [];
-    const heir = heirs[countWhile(heirs.length, at => present(heirs[at]).change.call <= change.call)];
-    latest = Math.max(latest, Math.min(outvotedAt, heir?.change.call ?? Infinity));
-    return latest;
+/** Returns the changes that are based on the winner. */
+function successorsOf(winner: State, changes: readonly BasedChange[]): readonly Successor[] {
+  const isSuccessor = ({ base }: BasedChange): boolean => base !== undefined && stateOf(base) === winner;
+  const others = changes.filter(each => stateOf(each.change) !== winner && !isSuccessor(each));
+  let longest: BasedChange | undefined;
+  const longestOpen = others.map(each => (longest = longest && longest.openUntil > each.openUntil ? longest : each));
+  return changes.filter(isSuccessor).map(each => {
+    const { change, base, isReadBack } = each;
+    const rival = longestOpen[countWhile(others.length, at => present(others[at]).change.call < change.return) - 1];
+    const isExcused = change.f === 'write' && !isReadBack && rival !== undefined && conflictsWith(each, rival);
+    return { known: present(base), newer: change, isExcused };
   });
-  return (byBase.get(winner) ?? []).flatMap(({ change, base, isReadBack }) => {
-    const begun = countWhile(others.length, at => present(others[at]).change.call < change.return);
-    const isExcused = change.f === 'write' && !isReadBack && (openUntil[begun - 1] ?? -1) > change.call;
-    return isExcused && !ignoresRivals ? [] : [{ known: present(base), newer: change }];
-  });
-}
-
-/** `lane`: the operations of one replica. */
-function basedChanges(lane: readonly Operation[], winner: State): readonly BasedChange[] {
-  const ended = lane.filter(({ outcome }) => outcome === 'ok').toSorted((one, other) => one.return - other.return);
-  const bases: Operation[] = [];
-  for (const operation of ended) {
-    const held = bases.at(-1);
-    const confirms = held && held.f !== 'read' && operation.f === 'read' && stateOf(held) === stateOf(operation);
-    bases.push(confirms ? held : operation);
-  }
-  const lastReads = new Map(ended.filter(({ f }) => f === 'read').map(read => [stateOf(read), read.return]));
-  const winning = ended.filter(operation => stateOf(operation) === winner);
-  const endedBefore = (list: readonly Operation[], index: number): number =>
-    countWhile(list.length, at => present(list[at]).return < index);
-  return lane.filter(isChange).map(change => ({
-    change,
-    base: bases[endedBefore(ended, change.call) - 1],
-    outvotedAt:
-      winning[endedBefore(winning, change.outcome === 'ok' ? change.return : change.call)]?.return ?? Infinity,
-    isReadBack: (lastReads.get(stateOf(change)) ?? -1) > change.return,
-  }));
 }
