@@ -1,12 +1,14 @@
 /**
- * How long the survey, the self-test and the control repeat a request to a store without faults.
+ * Repeats a request to a store without faults. The survey, the self-test and the control say only what a round is: which responses
+ * are worth waiting out, for how long and with which pauses is decided here.
  *
  * Until something has worked, every error may come from a store that is still starting. Some stores then accept one write and stall
  * while their other parts start, so silence and temporary errors keep the warm-up allowance until every basic operation has worked.
  */
 import type { Nanos } from '../base/names.ts';
-import { type Clock, nanosPerMs } from '../base/time.ts';
+import { type Clock, nanosPerMs, sleep } from '../base/time.ts';
 import { wasProcessed } from '../generator/probe.ts';
+import { isUnchecked } from '../history/error-code.ts';
 import type { Attempt } from './self-test/asker.ts';
 
 /**
@@ -35,6 +37,21 @@ const shares: Readonly<Record<Outlook, number>> = {
   stale: 1,
   temporary: 1,
 };
+
+const firstPauseMs = 50;
+/** A round may start programs. */
+const longestPauseMs = 500;
+
+export interface Tried<T> {
+  /** This counts if no further round follows. */
+  readonly result: T;
+  /** @default final */
+  readonly outlook?: Outlook;
+  /** When the request was first made. @default when the first round began */
+  readonly askedAt?: Nanos;
+  /** Whether the rounds so far show too little, however long they took. @default false */
+  readonly isTooEarly?: boolean;
+}
 
 export class Patience {
   /** How long the first cluster that served anything took for that. */
@@ -78,20 +95,35 @@ export class Patience {
     this.warmUpNanos = this.servedAt - this.openedAt;
   }
 
+  /** Returns the result of the last round. After the abort, no round begins. */
+  async repeat<T>(signal: AbortSignal, tryOnce: (round: number) => Promise<Tried<T>>): Promise<T> {
+    const { clock } = this;
+    const begin = clock.now();
+    let unavailableAt = 0;
+    for (let round = 0; ; round++) {
+      const { result, outlook = 'final', askedAt = begin, isTooEarly = false } = await tryOnce(round);
+      if (isUnavailable(outlook)) unavailableAt = clock.now();
+      // A replica cannot catch up while the store stalls.
+      const since = outlook === 'stale' && this.isWarmingUp ? Math.max(askedAt, unavailableAt) : askedAt;
+      if (!isTooEarly && (outlook === 'final' || clock.now() >= this.deadline(outlook, since))) return result;
+      await sleep(clock, Math.min(longestPauseMs, firstPauseMs * (round + 1)), signal).catch(() => undefined);
+      if (signal.aborted) return result;
+    }
+  }
+
   get isWarmingUp(): boolean {
     return this.warmUpNanos === null && this.clock.now() < this.afterFirstOpen(this.allowance.warmUpMs);
   }
 
   /** Until when a request that was first made at `askedAt` is repeated after such a miss. It changes as the store warms up. */
-  deadline(outlook: Outlook, askedAt: Nanos): Nanos {
+  private deadline(outlook: Outlook, askedAt: Nanos): Nanos {
     const { servedAt, openedAt, warmUpNanos, allowance } = this;
     // An operation may need a warm-up of its own.
     const hasOwnTime = outlook === 'stale' || (outlook === 'temporary' && servedAt !== null);
     const since = Math.max(servedAt ?? openedAt + 2 * (warmUpNanos ?? 0), hasOwnTime ? askedAt : 0);
     const usual = since + shares[outlook] * allowance.othersMs * nanosPerMs;
     if (warmUpNanos !== null) return usual;
-    if (outlook === 'temporary' || outlook === 'silence')
-      return Math.max(usual, this.afterFirstOpen(allowance.warmUpMs));
+    if (isUnavailable(outlook)) return Math.max(usual, this.afterFirstOpen(allowance.warmUpMs));
     return servedAt === null ? Math.max(usual, this.afterFirstOpen(allowance.firstMs)) : usual;
   }
 
@@ -105,10 +137,21 @@ export function isSilence({ isLate, transcript }: Attempt): boolean {
   return isLate && transcript?.program === undefined;
 }
 
-/** A timeout, or a server error in response to a declared request. A response that the client cannot read has a code. */
-export function isUnavailable(attempt: Attempt): boolean {
-  const { completion, transcript } = attempt;
-  if (isSilence(attempt) || completion.errorCode === 'temporarily-unavailable') return true;
-  const isDeclared = transcript !== null && transcript.program === undefined;
-  return isDeclared && !wasProcessed(completion) && completion.errorCode === undefined;
+/** Classifies a response that was not the expected one. */
+export function outlookOf({ completion, transcript, isLate, isNonsense }: Attempt): Outlook {
+  const { errorCode, type } = completion;
+  if (errorCode === 'not-supported') return 'final';
+  if (errorCode === 'temporarily-unavailable') return 'temporary';
+  if (isLate) return 'silence';
+  if (errorCode === 'unreachable') return 'temporary';
+  const isUnlisted = errorCode === 'unlisted-status' || errorCode === 'unlisted-success';
+  if (errorCode === 'client-ended' || wasProcessed(completion) || isNonsense || isUnlisted || isUnchecked(errorCode))
+    return 'definite';
+  // The description of a request lists the errors that a correct store may return.
+  const isListed = transcript !== null && transcript.program === undefined && errorCode === undefined;
+  return type === 'fail' && !isListed ? 'unclear' : 'temporary';
+}
+
+export function isUnavailable(outlook: Outlook): boolean {
+  return outlook === 'temporary' || outlook === 'silence';
 }

@@ -1,7 +1,7 @@
 /** Puts the questions of one dialect to one cluster, each in rounds until it works or the patience for its kind of miss is over. */
 import { present } from '../base/assert.ts';
 import type { NodeName } from '../base/names.ts';
-import { type Clock, sleep } from '../base/time.ts';
+import type { Clock } from '../base/time.ts';
 import type { Invocation } from '../history/event.ts';
 import type { Patience } from '../run/patience.ts';
 import type { Plan } from '../run/plan.ts';
@@ -30,8 +30,6 @@ const leastRounds = 3;
 const leastSilentRounds = 2;
 /** A long timeout is meant for faults. It is reached by doubling this one. */
 const firstTimeoutMs = 1_000;
-const pauseMs = 50;
-const longestPauseMs = 250;
 /** Quadrupled after each round with a wrong response. */
 const firstVisibleMs = 250;
 
@@ -60,11 +58,10 @@ export class Interview implements AsyncDisposable {
 
   /** Null if it works. Rejects after the abort, and if the client cannot be started. */
   async answer(question: Question): Promise<Miss | null> {
-    const { patience, nodes, clock, signal, plan } = this.setting;
-    const askedAt = clock.now();
+    const { patience, nodes, signal, plan } = this.setting;
     let misses: Miss[] = [];
     let hadServed = patience.hasServed;
-    for (;;) {
+    const last = await patience.repeat<Miss | null>(signal, async () => {
       const wrong = misses.filter(({ answer }) => answer === 'wrong').length;
       const visibleWithinMs = Math.min(plan.convergenceDeadlineMs, firstVisibleMs * 4 ** Math.min(wrong, 2));
       const round = this.round(question.isStrict ? 0 : visibleWithinMs);
@@ -72,19 +69,20 @@ export class Interview implements AsyncDisposable {
       signal.throwIfAborted();
       if (miss === null) {
         patience.noteServed();
-        return null;
+        return { result: null };
       }
-      if (miss.outlook === 'final' || (question.isStrict && miss.answer === 'wrong')) return miss;
+      if (miss.outlook === 'final' || (question.isStrict && miss.answer === 'wrong')) return { result: miss };
       // What went wrong before the store served anything says nothing about the question.
       misses = hadServed === patience.hasServed ? [...misses, miss] : [];
       hadServed = patience.hasServed;
       if (!round.hasBegun) this.node = present(nodes[(nodes.indexOf(this.node) + 1) % nodes.length]);
       const hadEnough = !this.wasImpatient && misses.length >= this.roundsNeededAfter(miss, round);
-      if (hadEnough && clock.now() >= patience.deadline(miss.outlook, askedAt)) return mostTelling(misses);
       // Others can use the time.
       if (hadEnough) await this.rest();
-      await sleep(clock, Math.min(longestPauseMs, pauseMs * misses.length), signal);
-    }
+      return { result: hadEnough ? mostTelling(misses) : miss, outlook: miss.outlook, isTooEarly: !hadEnough };
+    });
+    signal.throwIfAborted();
+    return last;
   }
 
   /** One with its own clients, which begins at the node that this one has found. */

@@ -2,8 +2,7 @@
 import { hideIn } from '../base/secrets/secrets.ts';
 import { wasProcessed } from '../generator/probe.ts';
 import { accepted } from '../generator/trial.ts';
-import { isUnchecked } from '../history/error-code.ts';
-import type { Outlook } from '../run/patience.ts';
+import { type Outlook, outlookOf } from '../run/patience.ts';
 import type { Attempt } from '../run/self-test/asker.ts';
 import { attemptInWords } from '../run/self-test/mistake.ts';
 import type { Answer, Result } from './facts.ts';
@@ -32,7 +31,8 @@ export class Miss extends Error {
     super(options.otherwise);
     this.attempt = options.attempt;
     this.before = options.before;
-    [this.answer, this.outlook] = meaningOf(options);
+    this.answer = answerOf(options);
+    this.outlook = outlookOf(options.attempt);
     this.isViolation = this.answer === 'wrong' && options.isViolation === true;
   }
 
@@ -70,17 +70,11 @@ export class Miss extends Error {
   }
 }
 
-function meaningOf({ attempt, before, isOptional }: MissOptions): readonly [Answer, Outlook] {
-  const { completion, isLate, isNonsense } = attempt;
-  const { errorCode, type } = completion;
-  if (errorCode === 'not-supported') return ['unsupported', 'final'];
-  if (errorCode === 'temporarily-unavailable') return ['unavailable', 'temporary'];
-  if (isLate) return ['unanswered', 'silence'];
-  if (errorCode === 'unreachable') return ['unanswered', 'temporary'];
-  if (errorCode === 'client-ended') return ['unanswered', 'definite'];
+function answerOf({ attempt: { completion, isLate }, before, isOptional }: MissOptions): Answer {
+  const { errorCode } = completion;
+  if (errorCode === 'not-supported') return 'unsupported';
+  if (errorCode === 'temporarily-unavailable') return 'unavailable';
+  if (isLate || errorCode === 'unreachable' || errorCode === 'client-ended') return 'unanswered';
   // Only a store that has understood the earlier operations can be said to respond wrongly.
-  if (wasProcessed(completion)) return [before && !isOptional ? 'wrong' : 'rejected', 'definite'];
-  const isUnlisted = errorCode === 'unlisted-status' || errorCode === 'unlisted-success';
-  if (isNonsense || isUnlisted || isUnchecked(errorCode)) return ['rejected', 'definite'];
-  return ['rejected', type === 'fail' ? 'unclear' : 'temporary'];
+  return wasProcessed(completion) && before && !isOptional ? 'wrong' : 'rejected';
 }

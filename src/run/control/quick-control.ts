@@ -7,6 +7,7 @@
 import type { NodeName } from '../../base/names.ts';
 import type { Probe } from '../../generator/probe.ts';
 import type { StartedRun } from '../phases/phase.ts';
+import { Patience } from '../patience.ts';
 import { Asker } from '../self-test/asker.ts';
 import { takesClients } from '../spares.ts';
 import { passedOn } from './passed.ts';
@@ -56,7 +57,8 @@ export class QuickControl implements AsyncDisposable {
     const nodes = plan.nodes
       .filter(node => takesClients(run, node))
       .toSorted((one, other) => Number(other === writer) - Number(one === writer));
-    await this.tryOnce({ ...run, asker, nodes, signal, patienceMs: 0 }, probe);
+    const patience = new Patience(clock, { firstMs: 0, othersMs: 0 });
+    await this.tryOnce({ ...run, asker, nodes, signal, patienceMs: 0, patience }, probe);
   }
 
   private async tryOnce(stage: ControlStage, probe: Probe): Promise<void> {

@@ -4,7 +4,7 @@ import type { Probe } from '../../generator/probe.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import type { Workload } from '../../generator/workload.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
-import { isUnavailable, type Patience } from '../patience.ts';
+import type { Patience } from '../patience.ts';
 import type { Asker, Attempt } from '../self-test/asker.ts';
 import type { Stage } from '../stage.ts';
 
@@ -12,20 +12,13 @@ export interface ControlStage extends Pick<Stage, 'plan' | 'workload' | 'clock' 
   readonly asker: Asker;
   /** Those that take clients now. */
   readonly nodes: readonly NodeName[];
-  /** The unit of the time for which a rejected request is repeated. */
+  /** The unit of the time that the same request would get after the faults. The control must not give it less. */
   readonly patienceMs: number;
-  /** Extends that time for a store that is warming up. @default it is not extended */
-  readonly patience?: Patience;
-}
-
-/** Whether these rejections may all come from a store that is still starting. */
-export function mayBeStarting({ patience }: ControlStage, rejections: readonly Attempt[]): boolean {
-  return patience?.isWarmingUp === true && rejections.length > 0 && rejections.every(isUnavailable);
+  readonly patience: Patience;
 }
 
 /** Beyond the keys of the self-test. */
 export const firstControlKey = unusedNumber + 500_000;
-export const pauseMs = 200;
 
 /** Null if the operations of the workload may fail by design, or its checkers may expect only those of the generator. */
 export function triableProbe({ probe, mustSucceed }: Workload): Probe | null {

@@ -2,15 +2,17 @@
  * Tries a final read on every node. One that rejects it while its peers serve it is no part of the store, or its responses are
  * described wrongly. One that stays empty was never joined to the others.
  */
+import { present } from '../../base/assert.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
-import { nanosPerMs, sleep } from '../../base/time.ts';
+import { nanosPerMs } from '../../base/time.ts';
 import type { SelfTest } from '../../generator/trial.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { outlookOf } from '../patience.ts';
 import type { Attempt } from '../self-test/asker.ts';
 import { cannotRead, neverReplicated } from './mistakes.ts';
-import { type ControlStage, controlRead, isSilent, mayBeStarting, pauseMs } from './stage.ts';
+import { type ControlStage, controlRead, isSilent } from './stage.ts';
 
 export interface ReadsTrial {
   /** Empty unless it has passed. */
@@ -35,7 +37,7 @@ const firstUnusedRound = 200;
 const misunderstandings: readonly Completion['errorCode'][] = ['unlisted-status', 'unlisted-success', 'not-supported'];
 
 export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: Written): Promise<ReadsTrial> {
-  const { workload, patienceMs, asker, nodes, clock, signal } = stage;
+  const { workload, patience, patienceMs, asker, nodes, clock, signal } = stage;
   const read = controlRead(stage, writes);
   if (read === null) return { readers: [], hasData: false, error: null, rejecting: [] };
 
@@ -44,7 +46,8 @@ export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: W
   const latest = new Map<NodeName, Attempt>();
   const begin = clock.now();
   let laterWrites = 0;
-  for (let pending = nodes; ; await sleep(clock, pauseMs, signal).catch(() => undefined)) {
+  let pending = nodes;
+  return await patience.repeat(signal, async () => {
     for (const node of pending) latest.set(node, await asker.ask(node, read));
     const all = [...latest.values()];
     const served = all.filter(({ completion }) => completion.type === 'ok');
@@ -58,7 +61,7 @@ export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: W
       rejecting: served.length > 0 && unaware.length === 0 ? rejected.map(({ node }) => node) : [],
     });
     pending = [...rejected, ...unaware].map(({ node }) => node);
-    if (pending.length === 0 || signal.aborted) return ended(null);
+    if (pending.length === 0 || signal.aborted) return { result: ended(null) };
 
     const waitedUnits = (clock.now() - begin) / nanosPerMs / patienceMs;
     // A store that lost one update does replicate, and its checkers report the loss.
@@ -69,10 +72,10 @@ export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: W
     }
     // At most as long as the final reads would wait.
     const units = unaware.length === 0 && rejected.every(isMisunderstanding) ? 1 : 3;
-    if (waitedUnits < units || mayBeStarting(stage, rejected)) continue;
-    if (rejected.length > 0) return ended(cannotRead(rejected, served));
-    return ended(aware ? neverReplicated(aware, unaware) : null);
-  }
+    const [first] = rejected;
+    const error = first ? cannotRead(rejected, served) : neverReplicated(present(aware), unaware);
+    return { result: ended(error), outlook: first ? outlookOf(first) : 'definite', isTooEarly: waitedUnits < units };
+  });
 }
 
 function rejectionsAmong(all: readonly Attempt[], servedCount: number): readonly Attempt[] {

@@ -3,13 +3,14 @@
  * that now exists. The final reads that follow read it back.
  */
 import type { NodeName } from '../../base/names.ts';
-import { nanosPerMs, sleep } from '../../base/time.ts';
+import { nanosPerMs } from '../../base/time.ts';
 import type { Probe, ProbeClient } from '../../generator/probe.ts';
 import type { Invocation } from '../../history/event.ts';
 import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
+import { outlookOf } from '../patience.ts';
 import type { Attempt } from '../self-test/asker.ts';
 import type { Rejection } from './evidence.ts';
-import { type ControlStage, firstControlKey, isSilent, mayBeStarting, pauseMs } from './stage.ts';
+import { type ControlStage, firstControlKey, isSilent } from './stage.ts';
 
 export interface ProbeTrial {
   readonly hasPassed: boolean;
@@ -63,28 +64,28 @@ class Prober {
   }
 
   /** Gives the task to one node after another, until one completes it. */
-  async offer(
+  offer(
     task: Task,
     { nodes, deadlineMs }: { readonly nodes: readonly NodeName[]; readonly deadlineMs: number },
   ): Promise<Offer> {
-    const { clock, signal } = this.stage;
+    const { clock, signal, patience } = this.stage;
     const deadline = clock.now() + deadlineMs * nanosPerMs;
-    for (;;) {
+    return patience.repeat<Offer>(signal, async round => {
+      // Otherwise each node could get a key of the same shard in every round.
+      if (round > 0) this.fresh++;
       const failures: Attempt[] = [];
       for (const node of nodes) {
         const { isAccepted, writes, last } = await this.attempt(node, task);
-        if (isAccepted) return { isAccepted, node, writes };
+        if (isAccepted) return { result: { isAccepted, node, writes } };
         if (last) failures.push(last);
       }
       // The silent node may be the one that would accept it.
-      if (signal.aborted || failures.some(isSilent)) return { isAccepted: false, rejection: null };
+      if (signal.aborted || failures.some(isSilent)) return { result: { isAccepted: false, rejection: null } };
       const telling = failures.find(({ completion }) => completion.errorCode !== 'wrong-node') ?? failures[0];
-      const isWaiting = deadlineMs > 0 && mayBeStarting(this.stage, telling ? [telling] : []);
-      if (clock.now() >= deadline && !isWaiting) return { isAccepted: false, rejection: telling ?? null };
-      // Otherwise each node could get a key of the same shard in every round.
-      this.fresh++;
-      await sleep(clock, pauseMs, signal).catch(() => undefined);
-    }
+      const result = { isAccepted: false, rejection: telling ?? null } as const;
+      if (deadlineMs === 0) return { result };
+      return { result, outlook: telling ? outlookOf(telling) : 'definite', isTooEarly: clock.now() < deadline };
+    });
   }
 
   private async attempt(

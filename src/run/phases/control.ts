@@ -53,7 +53,10 @@ export async function runControl(
   const nodes = plan.nodes.filter(node => takesClients(run, node));
   const patienceMs = plan.convergenceDeadlineMs;
   const clock = asker.patienceClock;
-  const stage: ControlStage = { ...run, clock, asker, nodes, patienceMs, patience: new Patience(clock) };
+  const patience = new Patience(clock);
+  // The self-test has passed.
+  patience.noteServed();
+  const stage: ControlStage = { ...run, clock, asker, nodes, patienceMs, patience };
   const end = (error: OrdealError): void => {
     if (!signal.aborted) run.misconfiguration.end(error);
   };

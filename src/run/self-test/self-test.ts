@@ -19,7 +19,15 @@ import type { Client } from '../../client/client.ts';
 import { configurationError, loginGraceMs, misconfigurationOf } from '../../client/misconfiguration.ts';
 import type { SelfTest, Trial } from '../../generator/trial.ts';
 import type { Outcome } from '../../history/event.ts';
-import { type Allowance, isSilence, isUnavailable, Patience, usualAllowance } from '../patience.ts';
+import {
+  type Allowance,
+  isSilence,
+  isUnavailable,
+  type Outlook,
+  outlookOf,
+  Patience,
+  usualAllowance,
+} from '../patience.ts';
 import { Asker, type AskerOptions, type Attempt } from './asker.ts';
 import { type Missed, mistakeIn, nobody } from './mistake.ts';
 
@@ -34,8 +42,6 @@ export interface SelfTestOptions extends AskerOptions {
 }
 
 const pauseMs = 50;
-/** Between two rounds. Each may start programs. */
-const longestPauseMs = 1_000;
 
 /**
  * Returns the number of the next process. Throws `CLIENT_DOES_NOT_WORK` or `STORE_NOT_SET_UP`. Returns also when the
@@ -71,15 +77,15 @@ function failOnMisconfiguration({ clock }: SelfTestOptions): NonNullable<AskerOp
   };
 }
 
-async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Missed | null> {
+function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Missed | null> {
   const { test, clock, signal, patience: allowance = usualAllowance } = options;
   const missed = new Map<number, Missed>();
   const fitted = new Set<number>();
   // Every trial is basic, so the warm-up lasts as long as the test.
   const patience = new Patience(clock, allowance);
   let progressAt = clock.now();
-  const deadline = (): number => patience.deadline('stale', progressAt);
-  for (let round = 0; ; round++) {
+  return patience.repeat<Missed | null>(signal, async round => {
+    let outlook: Outlook = 'stale';
     const trials = test.trials(round);
     let before: Attempt | null = null;
     const writers = new Map<unknown, NodeName>();
@@ -89,12 +95,13 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
         ? present(before).node
         : (writers.get(trial.invocation.key) ?? null);
       // Half of the time, so that a write that was lost for good gets a successor.
-      const until = Math.min(deadline(), clock.now() + (allowance.othersMs / 2) * nanosPerMs);
+      const until = clock.now() + (allowance.othersMs / 2) * nanosPerMs;
       const attempt = await askAll({ ...options, nodes: nodesFor(trial, writer, options.nodes), asker, trial, until });
-      if (attempt.isNonsense) return { trial, attempt, before };
+      if (attempt.isNonsense) return { result: { trial, attempt, before } };
       if (!isUnderstood(trial, attempt) || (isSilence(attempt) && patience.isWarmingUp)) {
         missed.set(position, { trial, attempt, before });
-        if (isUnavailable(attempt) && patience.isWarmingUp) progressAt = clock.now();
+        // The survey may go on without an operation, but a run cannot. So every response may be that of a replica which lags.
+        if (isUnavailable(outlookOf(attempt))) outlook = 'temporary';
         break;
       }
       if (changes(trial) && attempt.completion.type === 'ok') patience.noteServed();
@@ -103,17 +110,15 @@ async function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Miss
       if (writer !== null && before !== null) {
         const asked = clock.now();
         const alone = await findUnaware({ ...options, asker, trial });
-        if (alone !== null) return { trial: notShared(trial, writer, alone.node), attempt: alone, before };
+        if (alone !== null) return { result: { trial: notShared(trial, writer, alone.node), attempt: alone, before } };
         progressAt += clock.now() - asked;
       }
       before = attempt;
       if (changes(trial)) writers.set(trial.invocation.key, attempt.node);
     }
-    if (fitted.size === trials.length) return null;
     const first = trials.findIndex((_, position) => !fitted.has(position));
-    if (clock.now() >= deadline() || signal.aborted) return missed.get(first) ?? null;
-    await sleep(clock, Math.min(longestPauseMs, pauseMs * 2 ** round), signal).catch(() => undefined);
-  }
+    return first < 0 ? { result: null } : { result: missed.get(first) ?? null, outlook, askedAt: progressAt };
+  });
 }
 
 /** A client that says `ok` when no node has heard it would do so whenever a node is down. */

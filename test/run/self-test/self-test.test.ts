@@ -89,6 +89,31 @@ test.each([3, 8, 14, 40].flatMap(seconds => ['hang', 'get a server error'].map(h
   },
 );
 
+test.each([
+  [{ type: 'info', error: 'the program caught an exception' }, true],
+  [{ type: 'fail', errorCode: 'unreachable' }, true],
+  [{ type: 'fail', errorCode: 'temporarily-unavailable' }, true],
+  [{ type: 'info', errorCode: 'unlisted-status' }, false],
+])('as in the survey, %j for 30 s after the first write is waited out: %s', async (error, isWaitedOut) => {
+  const clock = new FakeClock();
+  const values = new Map<unknown, unknown>();
+  const connect = async () => ({
+    async invoke({ f, key, value }) {
+      if (values.size > 0 && clock.now() < 30e9) return error;
+      if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
+      values.set(key, value);
+      return { type: 'ok' };
+    },
+    [Symbol.asyncDispose]: async () => undefined,
+  });
+  const subject = { test: workloadByName('rw-kv').selfTest as SelfTest, nodes: ['n1'], connect };
+  const code = await tested(clock, subject).then(
+    () => null,
+    thrown => thrown.code,
+  );
+  expect(code).toBe(isWaitedOut ? null : 'CLIENT_DOES_NOT_WORK');
+});
+
 test('warm-up outlasts a stall that follows the first write', async () => {
   const clock = new FakeClock();
   const values = new Map<unknown, unknown>();
