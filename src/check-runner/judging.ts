@@ -10,6 +10,7 @@ import { anomaliesIn } from '../checker/anomalies.ts';
 import type { CheckerOptions } from '../check-catalogue/catalogue.ts';
 import type { Announce, Checker, CheckResult } from '../checker/checker.ts';
 import { isConsistency } from '../checker/consistency/levels.ts';
+import { notesOnEnding } from '../checker/convergence/ending.ts';
 import { liveness } from '../checker/liveness.ts';
 import { type Availability, availabilityOf } from '../check-catalogue/measure/availability.ts';
 import { type Coverage, coverageOf, type Expectation } from '../check-catalogue/measure/coverage.ts';
@@ -83,6 +84,7 @@ export function* judgingHistory(
   const hasModel = names.some(isConsistency);
   if (task.initial !== undefined && !hasModel) throw initialForNobody(task);
   const notes = [...history.notes, ...(history.header.imported?.doubts ?? []).map(({ message }) => message)];
+  notes.push(...notesOnEnding(history, checkers));
   const header = settledHeader(history, readings);
   yield { kind: 'loaded', facts: { ...factsOf(history, task.expectation), header, notes }, checkers: names };
   const results = [...task.earlier];

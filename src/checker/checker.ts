@@ -146,7 +146,7 @@ export type CheckResult = {
 /** Reports a final verdict before optional work on it. This result counts if that work runs out of time or memory. */
 export type Announce = (result: CheckResult) => void;
 
-/** What a checker needs from the reads after healing. Runs and simulations go on reading until it has that, or the time is up. */
+/** What a checker needs from the reads after healing. Runs and simulations read until it has that; `check` says what a file lacks. */
 export interface Ending {
   /** The functions that show the data, and those that change it. A simulation uses `accounts` if its episode has no others. */
   readonly reads?: readonly string[];
@@ -155,6 +155,10 @@ export interface Ending {
   readonly accounts?: () => Accounts;
   /** Whether the replicas must keep agreeing for `stable-for`, because old data may return. @default false */
   readonly mustLast?: boolean;
+  /** Whether it compares the replicas. Once they were seen to lag, their agreement must last. @default false */
+  readonly comparesReplicas?: boolean;
+  /** Whether it reports a replica that lags, which is then no reason to keep reading. @default false */
+  readonly forbidsLag?: boolean;
 }
 
 export interface Checker extends Importable {

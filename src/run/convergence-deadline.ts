@@ -8,16 +8,15 @@
 import type { Guarantee } from '../base/claims.ts';
 import type { Nanos } from '../base/names.ts';
 import { nanosPerMs } from '../base/time.ts';
+import type { Ending } from '../checker/checker.ts';
 import type { LastAnswers } from '../checker/convergence/last-answers.ts';
 import type { Plan } from './plan.ts';
 import { StallWatch, type WatchedRound } from './stall-watch.ts';
 
 export interface DeadlineOptions {
   readonly plan: Pick<Plan, 'convergenceDeadlineMs' | 'lateDeadlineMs' | 'stableForMs' | 'isEventual' | 'mayDiverge'>;
-  /** Whether final reads that differ show the store to be eventually consistent. @default false */
-  readonly mayBeEventual?: boolean;
-  /** See `Ending`. */
-  readonly mustLast?: boolean;
+  /** @default the first agreement is enough */
+  readonly ending?: Ending;
   /** How many rounds confirm an agreement. @default 10 */
   readonly stableRounds?: number;
   /** Returns evidence that the host is overloaded, or null. Replicas that differ then get more time. */
@@ -120,13 +119,14 @@ export class ConvergenceDeadline {
   }
 
   private stableForMs(): number {
-    const { plan, mustLast, mayBeEventual, wrapUp } = this.options;
+    const { plan, ending = {}, wrapUp } = this.options;
     if (wrapUp?.aborted) return 0;
     if (plan.stableForMs !== undefined) return plan.stableForMs;
     if (plan.isEventual) return usualStableMs;
     const hasLagged = [...this.answers.subjects.values()].some(
       ({ f, lastSplit }) => f !== 'replica' && lastSplit !== null,
     );
-    return mustLast || (mayBeEventual && hasLagged) ? Math.min(usualStableMs, plan.convergenceDeadlineMs) : 0;
+    const mustLast = ending.mustLast || (hasLagged && ending.comparesReplicas && !ending.forbidsLag);
+    return mustLast ? Math.min(usualStableMs, plan.convergenceDeadlineMs) : 0;
   }
 }

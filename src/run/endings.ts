@@ -11,5 +11,7 @@ export function endingOf(run: Pick<RunOptions, 'workload' | 'checkers' | 'system
   const names = [...workload.checkers, ...checkers.map(each => (typeof each === 'string' ? each : each.name))];
   const endings = endingsOf(names, [...custom, ...(workload.ownCheckers ?? [])]);
   const accounts = workload.accounts?.bind(workload) ?? endings.find(each => each.accounts)?.accounts;
-  return { ...(accounts && { accounts }), mustLast: endings.some(({ mustLast }) => mustLast) };
+  const any = (need: keyof Ending): boolean => endings.some(each => each[need]);
+  const needs = { mustLast: any('mustLast'), comparesReplicas: any('comparesReplicas'), forbidsLag: any('forbidsLag') };
+  return { ...(accounts && { accounts }), ...needs };
 }

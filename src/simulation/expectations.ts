@@ -57,8 +57,9 @@ export function isSimulated({ header, phases }: History): boolean {
 /** Data may expire on all replicas alike. So the later reads count only if they diverge, or if a checker needs them. */
 export function withExpectedEnding(history: History, names: readonly string[]): History {
   const later = lastingHistories.get(history);
-  const isNeeded = endingsOf(names).some(({ mustLast, accounts }) => mustLast || (accounts && later?.wasBehind));
-  const longer = isNeeded || names.includes('convergence') ? later?.history() : undefined;
+  const endings = endingsOf(names);
+  const isNeeded = endings.some(({ mustLast, accounts }) => mustLast || (accounts && later?.wasBehind));
+  const longer = isNeeded || endings.some(({ comparesReplicas }) => comparesReplicas) ? later?.history() : undefined;
   const lasting = longer && withExpectedAnswers(longer, names);
   return lasting && (isNeeded || differs(lasting, lasting.header.answers))
     ? lasting

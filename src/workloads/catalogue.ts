@@ -1,6 +1,8 @@
 /** The workloads that come with ordeal, by name. */
 import { byName } from '../base/by-name.ts';
 import type { Checker, Ending } from '../checker/checker.ts';
+import { consistencyModels } from '../checker/consistency/levels.ts';
+import { replicaComparison } from '../checker/convergence/ending.ts';
 import { ownTests } from '../generator/test-commands/own-tests.ts';
 import type { Workload } from '../generator/workload.ts';
 import type { AnswerKind, HistoryHeader } from '../history/event.ts';
@@ -108,7 +110,8 @@ export { conflicts, conflictsWithDeletes, eventual };
 
 /** What these checkers declare of their endings. A custom one replaces the built-in one of its name. */
 export function endingsOf(names: readonly string[], own: readonly Checker[] = []): readonly Ending[] {
-  return names.flatMap(name => [...own, ...workloadCheckers].find(each => each.name === name)?.ending ?? []);
+  const all = [...own, ...workloadCheckers, ...consistencyModels, replicaComparison];
+  return names.flatMap(name => all.find(each => each.name === name)?.ending ?? []);
 }
 
 /** The Maelstrom mappings by workload name. */

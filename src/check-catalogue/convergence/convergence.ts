@@ -26,6 +26,7 @@ import type { Checker, CheckResult } from '../../checker/checker.ts';
 import { collectAnomalies, type AnomalyDetails } from '../../checker/anomalies/anomalies.ts';
 import { atNode, moment, showKey } from '../../checker/anomalies/words.ts';
 import { lackingElements } from '../../checker/convergence/compare-answers.ts';
+import { replicaComparison } from '../../checker/convergence/ending.ts';
 import { hasMarks, lastAnswers } from '../../checker/convergence/final-reads.ts';
 import type { Verified } from '../../checker/verified/verified.ts';
 import { workloads, recordedWorkload } from '../../workloads/catalogue.ts';
@@ -47,7 +48,7 @@ const kinds = {
 } as const;
 
 export const convergence: Checker = {
-  name: 'convergence',
+  ...replicaComparison,
   summary: 'after healing, every replica responds and all return the same data',
   judgesEnd: true,
   metrics: {

@@ -6,6 +6,7 @@ import { byName } from '../../base/by-name.ts';
 import { OrdealError } from '../../base/errors.ts';
 import type { Model } from '../../model/model.ts';
 import { holdingOf } from '../../model/transactional.ts';
+import type { Ending } from '../checker.ts';
 import { hasVersions } from '../guarantees/data.ts';
 import { type Guarantee, includesRule, isGuarantee, rules } from '../guarantees/rules.ts';
 import { isBounded, uncheckedLevel } from '../transactions/bounded-levels.ts';
@@ -15,6 +16,7 @@ interface Named {
   readonly name: string;
   /** One line for `list consistencies`. */
   readonly summary: string;
+  readonly ending?: Ending;
 }
 
 /**
@@ -26,6 +28,7 @@ export const consistencyModels: readonly (Named & { readonly includes: readonly 
     name: 'linearizable',
     summary: 'each operation appears to take effect atomically between its invocation and its completion',
     includes: ['sequential', ...Object.keys(rules)],
+    ending: { forbidsLag: true },
   },
   {
     name: 'sequential',

@@ -66,15 +66,13 @@ async function readEveryNode(
     nextProcess: workload?.nextProcess ?? data.nextProcess,
   });
   const damaged = damagedIn(run);
-  const { checkers } = run.workload;
   const { nodes, convergenceDeadlineMs } = run.plan;
   const promptness = new Promptness(run.clock, convergenceDeadlineMs);
   const end = await readUntilAgreed({
     ...run,
     // A search tries hundreds of crash states.
     plan: crashAimOf(run) ? { stableForMs: 0, ...run.plan } : run.plan,
-    mustLast: endingOf(run).mustLast === true,
-    mayBeEventual: !run.system.hasNoBacklog && checkers.includes('convergence') && !checkers.includes('linearizable'),
+    ending: endingOf(run),
     // The trigger of the known bug may be among the skipped faults.
     ...(healed.facts.skipped?.length && { excusedSplits: 0 }),
     keys,

@@ -4,7 +4,7 @@ import type { Accounts } from '../../checker/accounts.ts';
 import type { Ending } from '../../checker/checker.ts';
 import { valueKey } from '../../model/value.ts';
 
-export const registerEnding: Required<Ending> = {
+export const registerEnding: Ending & Required<Pick<Ending, 'accounts'>> = {
   reads: ['read'],
   changes: ['write', 'delete'],
   accounts: registerAccounts,

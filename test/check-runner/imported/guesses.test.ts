@@ -241,3 +241,15 @@ describe('input', () => {
     );
   });
 });
+
+test.each([
+  [eventual, 1, true],
+  [eventual, 2, false],
+  [{ checkers: ['siblings'] }, 1, true],
+  [{ checkers: ['convergence'] }, 1, false],
+])('with %j and %i rounds of final reads, check says that agreement may not last: %s', (flags, rounds, isNoted) => {
+  const value = flags.checkers?.includes('siblings') ? [1] : 1;
+  const reads = Array.from({ length: rounds }, () => finals('read', value, value)).flat();
+  const { verdict, judgement } = outcomeOf(recorded([1, 'write', 1], ...reads), flags);
+  expect([verdict, judgement.notes.some(note => note.includes('was repeated'))]).toEqual(['pass', isNoted]);
+});

@@ -65,7 +65,7 @@ function replicated(type: DataType, resolution: Resolution, description: Pick<Ch
   return workloadChecker({
     ...description,
     judgesEnd: true,
-    ending: { mustLast: true },
+    ending: { reads: functionsOf[type].read, mustLast: true },
     kinds,
     functions: Object.values(functionsOf[type]).flat(),
     operations: history => operationTypes(history, type),
