@@ -30,6 +30,7 @@ import {
   withExpectedEnding,
   withExpectedVisibility,
 } from './simulation/expectations.ts';
+import { expiryNote } from './simulation/expiry.ts';
 
 interface WithModel {
   readonly model: string | Model;
@@ -78,6 +79,7 @@ expect.extend({
  */
 function result(recorded: Recorded, asked: Asked, isNot: boolean) {
   const { history, judgement } = judged(recorded, asked);
+  if (history.notes.includes(expiryNote)) warnOfExpiry();
   const { verdict } = decideRun(recordOf(judgement));
   const explained = explanation(judgement, verdict, width);
   const text = safeForTerminal([verdict.title, explained === '' ? verdict.reasons.join('\n') : explained].join('\n\n'));
@@ -94,6 +96,17 @@ function result(recorded: Recorded, asked: Asked, isNot: boolean) {
       'Nothing was tested: every read was empty. Name a checker of the data type too, such as replicated-list',
     );
   return { pass: isNot ? verdict.verdict !== 'fail' : verdict.verdict === 'pass', message };
+}
+
+const warned = new Set<string>();
+
+/** A passing matcher has no message, and a property calls it hundreds of times. */
+function warnOfExpiry(): void {
+  const { testPath, currentTestName } = expect.getState();
+  const test = `${testPath} ${currentTestName}`;
+  // oxlint-disable-next-line no-console -- Vitest shows this with the name of the test
+  if (!warned.has(test)) console.warn(`warning: ${expiryNote}`);
+  warned.add(test);
 }
 
 /** fast-check knows a failed precondition by this mark. It is not imported, because it need not be installed. */

@@ -2,8 +2,8 @@
  * The control of a long episode that the test did not ask for.
  *
  * A test of a cache may rely on its episodes being shorter than the lifetime of an entry. So before such an episode counts, the healthy
- * cluster gets its writes again and is left alone for as long as the episode took. If data then vanishes, it expires by design. Any
- * other change, such as an older or an invented value, is no expiry.
+ * cluster gets its writes again and is left alone for as long as the episode took. If data then vanishes, it may expire by design, and
+ * the result says that this was assumed. Any other change, such as an older or an invented value, is no expiry.
  */
 import { isDeepStrictEqual } from 'node:util';
 import { canonicalJson } from '../base/canonical-json.ts';
@@ -15,6 +15,9 @@ import type { Operation } from '../history/operation.ts';
 import { patienceMs } from './clients.ts';
 import { invocationOf } from './episode.ts';
 import { type ProbedCluster, writesIn } from './probe-options.ts';
+
+export const expiryNote =
+  'the store lost idle data without a fault, which was taken for expiry and not checked. If its data must last, set stableForMs, such as 6000';
 
 /** Whether the store's data vanishes through time alone within the length of `history`. Nothing of this is recorded. */
 export async function doesDataExpire({ cluster, clients, episode }: ProbedCluster, history: History): Promise<boolean> {
@@ -49,7 +52,15 @@ export async function doesDataExpire({ cluster, clients, episode }: ProbedCluste
 }
 
 /** Whether the later value lacks a part of the earlier one, and has nothing else. */
-function hasShrunk({ earlier, later, isCounter }: { earlier: unknown; later: unknown; isCounter: boolean }): boolean {
+export function hasShrunk({
+  earlier,
+  later,
+  isCounter,
+}: {
+  earlier: unknown;
+  later: unknown;
+  isCounter: boolean;
+}): boolean {
   // A counter that has expired reads as 0.
   if (later === 0) return typeof earlier === 'number' && earlier !== 0 && isCounter;
   const [before, after] = [partsOf(earlier), partsOf(later)];

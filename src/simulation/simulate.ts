@@ -18,7 +18,7 @@ import { Clients, type EventRange } from './clients.ts';
 import { Cluster } from './cluster.ts';
 import { type Episode, lateDeadlineMs, requireFault, settingsOf, usualStableMs } from './episode.ts';
 import { lastingHistories } from './expectations.ts';
-import { doesDataExpire } from './expiry.ts';
+import { doesDataExpire, expiryNote, hasShrunk } from './expiry.ts';
 import { checkLiveness } from './liveness.ts';
 import type { Machine, SimulatedNode } from './machine.ts';
 import { declaredAnswers, finalReadsOptions } from './read-options.ts';
@@ -46,7 +46,7 @@ async function run(given: Episode, start: (machine: Machine) => SimulatedNode): 
   const cluster = startCluster(episode, start);
   const clients = new Clients(cluster);
   await runWorkload(cluster, clients, episode);
-  const { convergeWithinMs, confirmation, wasBehind = false } = await finalReads(cluster, clients, episode);
+  const { convergeWithinMs, confirmation, wasBehind = false, hasLost } = await finalReads(cluster, clients, episode);
   await checkLiveness({ cluster, clients, episode }, () => startCluster(episode, start));
   const answers = declaredAnswers(episode);
   const header = { ...(answers && { answers }), ...(convergeWithinMs !== undefined && { convergeWithinMs }) };
@@ -57,7 +57,8 @@ async function run(given: Episode, start: (machine: Machine) => SimulatedNode): 
   const outlastsData = isUnaskedLength && (await doesDataExpire({ cluster, clients, episode }, checked));
   cluster.stop();
   // An episode that outlasts the data tests nothing, like the one without operations whose place it took.
-  const history = outlastsData ? clients.history(header, { from: 0, until: clients.recorded }) : checked;
+  const kept = outlastsData ? clients.history(header, { from: 0, until: clients.recorded }) : checked;
+  const history = outlastsData || (omitted && hasLost) ? { ...kept, notes: [...kept.notes, expiryNote] } : kept;
   if (omitted || outlastsData) lastingHistories.set(history, { history: () => clients.history(header), wasBehind });
   return history;
 }
@@ -95,6 +96,8 @@ interface Ended {
   /** The reads after the first agreement. */
   readonly confirmation?: EventRange;
   readonly wasBehind?: boolean;
+  /** Whether those reads lack data that the replicas had agreed on. */
+  readonly hasLost?: boolean;
 }
 
 async function finalReads(cluster: Cluster, clients: Clients, episode: Episode): Promise<Ended> {
@@ -110,13 +113,18 @@ async function finalReads(cluster: Cluster, clients: Clients, episode: Episode):
     const readOn = (more: FinalReadsOptions): Promise<unknown> =>
       cluster.advanceThrough(readUntilAgreed({ ...more, recorder: { ...more.recorder, phase: () => undefined } }));
     const patient = { convergeWithinMs: lateDeadlineMs, ...episode };
-    if (accounts) await readOn({ ...finalReadsOptions(cluster, clients, patient), accounts });
+    const settled = accounts ? finalReadsOptions(cluster, clients, patient) : options;
+    if (accounts) await readOn({ ...settled, accounts });
     // Two rounds are enough, and each costs more than seconds of simulated time.
     await cluster.advance(cluster.timeline.nowMs + stableForMs / 2);
     const again = finalReadsOptions(cluster, clients, episode);
     await readOn({ ...again, plan: { ...again.plan, stableForMs: Math.ceil(stableForMs / 2) }, stableRounds: 1 });
     const confirmation = { from, until: clients.recorded };
-    return { convergeWithinMs: Math.ceil(again.deadlineMs()), confirmation, wasBehind: accounts !== null };
+    const [before, after] = [settled.responses(), again.responses()];
+    const hasLost = [...after].some(([name, later]) =>
+      hasShrunk({ earlier: before.get(name), later, isCounter: true }),
+    );
+    return { convergeWithinMs: Math.ceil(again.deadlineMs()), confirmation, wasBehind: accounts !== null, hasLost };
   }
   const deadlineMs = options.deadlineMs();
   if (clients.succeeded > succeededBefore) return { convergeWithinMs: Math.ceil(deadlineMs) };

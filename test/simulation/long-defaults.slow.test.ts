@@ -1,6 +1,6 @@
 /** What `episodes` chooses by itself must not fail a store whose data expires, and must still find what only a long fault shows. */
 import fc from 'fast-check';
-import { expect, test } from 'vitest';
+import { expect, test, vi } from 'vitest';
 import { episodes, simulate } from '../../src/fast-check.ts';
 import '../../src/vitest.ts';
 
@@ -53,7 +53,23 @@ const check = (store, more = {}) =>
   );
 
 test.each([10_000, 30_000])('a seeded test of a cache with a lifetime of %i ms passes, as on 1.2.0', async ms => {
+  using warn = vi.spyOn(console, 'warn').mockReturnValue();
   expect(await check(cache(ms))).toMatchObject({ failed: false });
+  expect(warn.mock.calls).toEqual([[expect.stringContaining('lost idle data')]]);
+});
+
+test.each([
+  [3000, [expect.stringContaining('stableForMs')]],
+  [Infinity, []],
+])('a short episode says whether data with a lifetime of %d ms was lost after it', async (ms, notes) => {
+  using warn = vi.spyOn(console, 'warn').mockReturnValue();
+  const operations = [{ atMs: 0, node: 'n1', f: 'write', key: 'x', value: 1 }];
+  const episode = { seed: 1, nodes: 1, faults: [], operations, finalReads: options.finalReads };
+  const history = await simulate(episode, cache(ms));
+  expect(history).toBeLinearizable('register');
+  expect([history.notes, warn.mock.calls.flat()]).toEqual([notes, notes]);
+  const asked = expect(await simulate({ ...episode, stableForMs: 6000 }, cache(ms)));
+  (notes.length > 0 ? asked.not : asked).toBeLinearizable('register');
 });
 
 test.each([
