@@ -99,7 +99,7 @@ for (const [column, [way, configure]] of ways.entries()) {
 
 const withGroups = {
   'HTTP in YAML': ({ system: { client } }) => {
-    const scan = post({ f: 'scan', key: '{from}' }, returnsValue);
+    const scan = { ...post({ f: 'scan', key: '{from}', to: '{to}' }, returnsValue), order: 'ascending' };
     const batch = post({ f: 'batch', key: ['{key}', '{key2}'], value: '{value}' });
     client.functions = { ...client.functions, scan, batch };
   },
@@ -108,11 +108,19 @@ const withGroups = {
   },
 };
 
+const wrongScans = ['overlong-scan', 'inventing-scan', 'repeating-scan', 'reversed-scan'].map(bug => ({
+  bug,
+  exit: 1,
+  findings: ['phantom'],
+}));
+
 for (const [way, declare] of Object.entries(withGroups)) {
   test.concurrent.for([
     { bug: 'none', exit: 0, findings: [undefined] },
     { bug: 'skipping-scan', exit: 1, findings: ['lost-write', 'stale-or-lost', 'stale-read', 'old-value'] },
     { bug: 'half-batch', exit: 1, findings: ['phantom'] },
+    // A program returns only the entry that was asked for.
+    ...(way === 'HTTP in YAML' ? wrongScans : []),
   ])(`${way}: scans and batches with the bug $bug`, async ({ bug, exit, findings }, { expect }) => {
     using place = new Workplace();
     const configuration = configurations[way]({ kind: 'keys', bug });

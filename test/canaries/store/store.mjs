@@ -14,7 +14,12 @@ const interfaces = {
     delete: ({ get, set, strikes }, key) => ok(strikes('ignored-delete', get(key)) ? undefined : set(key, null)),
     scan({ get, strikes }, first) {
       const entries = Array.from({ length: 10 }, (_, at) => [first + at, get(first + at)]);
-      return ok(entries.filter(([key, value]) => value !== null && !strikes('skipping-scan', key / 1e6)));
+      const found = entries.filter(([key, value]) => value !== null && !strikes('skipping-scan', key / 1e6));
+      const affects = bug => strikes(bug, first / 1e6);
+      if (affects('overlong-scan')) found.push([first + 10, 1]);
+      if (affects('inventing-scan') && get(first + 9) === null) found.push([first + 9, 666]);
+      if (affects('repeating-scan')) found.push(...found.slice(-1));
+      return ok(affects('reversed-scan') ? found.toReversed() : found);
     },
     batch({ set, strikes }, [key, second], value) {
       set(key, value);
