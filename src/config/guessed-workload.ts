@@ -1,19 +1,16 @@
-/** `init` marks a workload that it could not confirm. While that comment is there, the line is not the user's claim. */
+/** `init` says with the key `guessed` what it could not confirm. While that is there, the workload is not the user's claim. */
 import type { RunRequest } from './request.ts';
 
+/** `workload`: it was not seen to work. `consistency`: it works, but nobody has said that the store promises fresh reads. */
+export const guessedKinds = ['workload', 'consistency'] as const;
+export type Guessed = (typeof guessedKinds)[number];
+
+/** Files from `init` of 1.3 have this comment instead of `guessed: workload`. */
 export const guessedLine = /^workload: .*# guess:.*$/m;
-
-/** `init` gives this reason for a workload that has worked, if nobody has said what the store promises. */
-export const freshReadsGuess = 'reads were fresh, but only you know whether the store promises that';
-
-/** Whether the workload is marked because it has not been seen to work. */
-export function isUnconfirmed(content: string): boolean {
-  return guessedLine.exec(content)?.[0].includes(freshReadsGuess) === false;
-}
 
 export function guessNotices({ isWorkloadGuessed }: RunRequest): readonly string[] {
   if (!isWorkloadGuessed) return [];
   return [
-    'the workload is marked as a guess, and may need more than the store promises; run npx ordeal init --resume, or remove the comment',
+    'the workload is marked as a guess, and may need more than the store promises; run npx ordeal init --resume, or remove the mark',
   ];
 }

@@ -78,6 +78,7 @@ const keys = {
   regressions: key(text, {
     help: 'run the regression plans in this folder first, and save a plan there for each new finding; superseded by ordeal accept',
     flag: '--regressions <folder>',
+    isFreeText: true,
     is: 'path',
     run: 'episodes',
     audit: 'budget',
@@ -94,6 +95,7 @@ const keys = {
   reporter: key(some(text), {
     help: 'also report the result in this form (ordeal list reporters), or by a package or module',
     flag: '--reporter <name[=file]>',
+    isFreeText: true,
     is: 'reporter',
     run: 'output',
     audit: 'output',

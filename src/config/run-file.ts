@@ -26,6 +26,7 @@ import { isJsonObject } from '../base/json-object.ts';
 import { orElse } from '../base/or-else.ts';
 import { inJsonText } from '../client/http-request.ts';
 import { literalVariableNotices } from './environment/literal-variables.ts';
+import { withOptionVariables } from './environment/option-variables.ts';
 import { spellingsOf, UserEnvironment } from './environment/user-environment.ts';
 import {
   type InvocationChoices,
@@ -36,12 +37,12 @@ import {
 } from './invocation-keys.ts';
 import { override, type RunRequest } from './request.ts';
 import type { FileContext } from './file-context.ts';
-import { isUnconfirmed } from './guessed-workload.ts';
+import { type Guessed, guessedKinds, guessedLine } from './guessed-workload.ts';
 import { type CaseChoices, caseSchema, casesOf, type RunCase } from './run-cases.ts';
 import { choicesOf, type RunChoices, runKeySchemas } from './run-keys.ts';
 import { type MatrixChoices, matrixOf, matrixSchema } from './run-matrix.ts';
 import { read, type Typed, zodOf } from './schema/read.ts';
-import { block, list, map, nonEmpty, some, text } from './schema/schema.ts';
+import { block, list, map, nonEmpty, some, text, word } from './schema/schema.ts';
 import { parseYaml, readText, type YamlDocument } from './yaml/document.ts';
 import {
   entriesIfAny,
@@ -63,6 +64,8 @@ export interface RunConfiguration extends RunChoices, InvocationChoices {
   readonly profiles?: Readonly<Record<string, RunChoices & InvocationChoices>>;
   /** Variables of the environment that anybody may see. */
   readonly public?: string | readonly string[];
+  /** What `init` could not confirm. */
+  readonly guessed?: Guessed;
 }
 
 const ownKeys = {
@@ -74,6 +77,9 @@ const ownKeys = {
     'named sets of overrides, selected with --profile',
   ),
   public: some(text).describe('environment variables that are not secret and are not redacted'),
+  guessed: word(guessedKinds).describe(
+    'what init could not confirm: that the workload works, or that reads must be fresh',
+  ),
 } satisfies Record<Exclude<keyof RunConfiguration, keyof RunChoices | keyof InvocationChoices>, Typed>;
 
 export const runFileSchema: z.ZodType = zodOf(
@@ -119,14 +125,13 @@ export interface ReadOptions extends RunFileOptions {
 
 export function readRunFile(document: YamlDocument, { content, computed = '', ...options }: ReadOptions): RunFile {
   const { file } = document;
-  const top = fieldOf(document, code);
-  if (top.value === null) throw invalidValue(top, 'the configuration is empty', 'system: NAME');
-  if (isJsonObject(memberOf(top, 'services').value)) {
+  const given = fieldOf(document, code);
+  if (given.value === null) throw invalidValue(given, 'the configuration is empty', 'system: NAME');
+  if (isJsonObject(memberOf(given, 'services').value)) {
     const hint = `npx ordeal init writes one; or begin with system: {compose: ${basename(file)}, nodes: [...], client: ...}`;
-    throw invalidKey(memberOf(top, 'services'), 'this is a compose file, not an ordeal configuration', hint);
+    throw invalidKey(memberOf(given, 'services'), 'this is a compose file, not an ordeal configuration', hint);
   }
-  const members = new Map([...entriesOf(top)].filter(([, { value }]) => (value ?? null) !== null));
-  const publicNames = orElse(() => read(ownKeys.public, memberOf(top, 'public')), []);
+  const publicNames = orElse(() => read(ownKeys.public, memberOf(given, 'public')), []);
   const environment = new UserEnvironment(options.environment, publicNames);
   // The path contains what HOME and PWD do.
   environment.show(resolve(file));
@@ -137,12 +142,15 @@ export function readRunFile(document: YamlDocument, { content, computed = '', ..
       environment.perShard(() => environment.lookup(name));
   }
   const context: FileContext = { directory: dirname(resolve(file)), environment };
+  const top = withOptionVariables(given, runFileSchema, context);
+  const members = new Map([...entriesOf(top)].filter(([, { value }]) => (value ?? null) !== null));
   // With a malformed key, the well-formed ones are still read, so that their mistakes are reported too.
   if (!runFileSchema.safeParse(top.value).success)
     mapAll([() => read(runFileSchema, top), () => choicesOf(members, context)], task => task());
   const profile = profileOf(top, options.profile, context);
   const choices = choicesOf(members, context);
-  const isWorkloadGuessed = choices.described !== undefined && isUnconfirmed(content);
+  const guessed = members.get('guessed')?.value ?? (guessedLine.test(content) ? 'workload' : null);
+  const isWorkloadGuessed = choices.described !== undefined && guessed === 'workload';
   const request = override({ ...choices, ...(isWorkloadGuessed && { isWorkloadGuessed }) }, profile.request);
   const invocation = overrideOptions(invocationOptionsOf(members, context), profile.options);
   const [listed, matrix] = [members.get('cases'), members.get('matrix')];

@@ -60,6 +60,8 @@ export interface OptionFacts {
   readonly spellingOf?: string;
   /** It changes nothing about what is tested, so each shard may have its own value. */
   readonly perShard?: true;
+  /** Any string is valid, so `${NAME}` stays as it is written. */
+  readonly isFreeText?: true;
 }
 
 export interface Key<Input = unknown> extends OptionFacts {
@@ -113,6 +115,7 @@ const keys = {
   bin: key('bin', text, {
     help: 'a custom node: a command that speaks the Maelstrom protocol on stdin and stdout',
     flag: '--bin <command>',
+    isFreeText: true,
     common: ['run', 'audit'],
     run: 'system',
     audit: 'system',
@@ -283,6 +286,7 @@ const keys = {
   'known-bugs': key('knownBugs', text, {
     help: 'the folder of the files that ordeal accept writes, or none to ignore them (default: ordeal-bugs beside the configuration)',
     flag: '--known-bugs <folder>',
+    isFreeText: true,
     run: 'checks',
     audit: 'checks',
     paths: /^(?!none$)/,
@@ -314,6 +318,7 @@ const keys = {
   seed: key('seed', textOrNumber, {
     help: 'repeat the random choices of an earlier run (default: a new seed, which is printed)',
     flag: '-s, --seed <text>',
+    isFreeText: true,
     common: ['run', 'audit'],
     run: 'system',
     audit: 'system',

@@ -198,7 +198,7 @@ test.each([
 ])('%s', (_, services, files, expected) => {
   const { system, text } = guessed(services, files);
   expect(system).toMatchObject(expected);
-  expect(text).toMatch(/^workload: .*# guess:/m);
+  expect(text).toMatch(/^guessed: workload +# guess:/m);
 });
 
 test.each([
@@ -238,5 +238,5 @@ test('the source of a node needs a program, and then decides its workload', () =
   writeFileSync(join(folder.path, 'main.go'), 'import "github.com/jepsen-io/maelstrom" // type add_ok delta read_ok');
   expect(() => initialFile(folder.path)).toThrow(expect.objectContaining({ code: 'PROGRAM_NOT_BUILT' }));
   writeFileSync(join(folder.path, 'node'), '\0 init_ok type add_ok element delta read_ok', { mode: 0o755 });
-  expect(initialFile(folder.path).text).toMatch(/^workload: g-counter +# guess:/m);
+  expect(initialFile(folder.path).text).toMatch(/^workload: g-counter .*\nguessed: workload/m);
 });

@@ -19,9 +19,23 @@ const proof = { workload: 'rw-kv', works: true, hasLeader: false, failure: null 
 const requestOf = text => parseRunFile(text, 'ordeal.yaml', { environment: {} }).request;
 
 test('a workload that needs fresh reads stays a guess, but an audit still trusts its client', () => {
-  const { text } = initialFile('.', found, { proof: { ...proof, isPromiseGuessed: true } });
-  expect(text).toMatch(/^workload: rw-kv +# guess:/m);
+  const { text } = initialFile('.', found, { proof: { ...proof, guessed: 'consistency' } });
+  expect(text).toMatch(/^guessed: consistency +# guess:/m);
   expect(requestOf(text).isWorkloadGuessed).toBeUndefined();
+});
+
+test.each([
+  ['workload: rw-kv\nguessed: workload', true],
+  ['workload: rw-kv  # guess: in any words\nguessed: consistency', undefined],
+  ['workload: rw-kv  # guess: as 1.3 wrote it', true],
+  ['workload: rw-kv', undefined],
+])('the key decides what is guessed, and the comment only in older files: %j', (lines, isGuessed) => {
+  expect(requestOf(found.system + lines).isWorkloadGuessed).toBe(isGuessed);
+});
+
+test('a workload that was not tried stays a guess without any comment', () => {
+  const { text } = initialFile('.', found, {});
+  expect(requestOf(text.replaceAll(/#.*/g, '')).isWorkloadGuessed).toBe(true);
 });
 
 test.each([

@@ -1,5 +1,6 @@
 /** A variable in a configuration is replaced, or else reported. */
 import { expect, test } from 'vitest';
+import { hide } from '../../src/base/secrets/secrets.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 
@@ -8,8 +9,8 @@ const functions = {
   write: { request: { method: 'PUT', path: '/{key}', body: '{value}' }, ok: 200 },
 };
 const store = more => ({ system: { image: 'a', client: { port: 80, functions }, ...more } });
-const read = configuration =>
-  parseRunFile(JSON.stringify(configuration), 'ordeal.yaml', { environment: { MODE: 'fast' } });
+const read = (configuration, more = {}) =>
+  parseRunFile(JSON.stringify(configuration), 'ordeal.yaml', { environment: { MODE: 'fast', ...more } });
 const withHeader = { client: { port: 80, functions, headers: { mode: '${MODE}' } } };
 
 test.each([
@@ -40,6 +41,56 @@ test('the text stays as it is, and the advice passes the value', () => {
   const environmentOf = MODE =>
     read(store({ environment: { MODE } })).request.described.choice.described.pods.pod.environment;
   expect(['${MODE}', null].map(environmentOf)).toEqual([{ MODE: '${MODE}' }, { MODE: 'fast' }]);
+});
+
+const optionsOf = ({ request, cases, options }) =>
+  JSON.stringify([request, cases, options], (key, value) => (key === 'places' || key === 'place' ? undefined : value));
+
+test.each([
+  ['30s', text => ({ 'time-limit': text })],
+  ['3', text => ({ nodes: text })],
+  ['true', text => ({ overlap: text })],
+  ['required', text => ({ liveness: text })],
+  ['lin-kv', text => ({ workload: text })],
+  ['partition', text => ({ fault: ['kill', text] })],
+  ['15s', text => ({ thresholds: [`recovery < ${text}`] })],
+  ['10m', text => ({ for: text })],
+  ['200', text => ({ cases: [{ name: 'a', rate: text }] })],
+  ['lin-kv', text => ({ matrix: { workload: [text, 'rw-kv'] } })],
+  ['1.24.0-rc', text => store({ image: `store:${text}` })],
+  ['8080', text => store({ client: { port: text, functions } })],
+])('a variable with the value %s works like that value', (value, configure) => {
+  const expected = optionsOf(read(configure(value)));
+  expect(optionsOf(read(configure('${VALUE}'), { VALUE: value }))).toBe(expected);
+  expect(optionsOf(read(configure(`\${VALUE:-${value}}`)))).toBe(expected);
+  expect(hide(value)).toBe(value);
+});
+
+test('a number whose variable is not set is rejected with its name', () => {
+  expect(() => read({ nodes: '${COUNT}' })).toThrow('the variable COUNT is not set');
+});
+
+test('a file still works if only a profile that is not selected lacks its variable', () => {
+  const { request } = read({ profiles: { nightly: { 'time-limit': '${LIMIT}' } } });
+  expect(request.notices).toEqual([expect.stringContaining('${LIMIT}')]);
+});
+
+test('a variable in a malformed request stays secret', () => {
+  const read = { request: 'FETCH?token=${TOKEN}', ok: 200 };
+  const text = JSON.stringify(store({ client: { port: 80, functions: { ...functions, read } } }));
+  let message = '';
+  try {
+    parseRunFile(text, 'ordeal.yaml', { environment: { TOKEN: 'made-up-token' } });
+  } catch (error) {
+    message = hide(error.message);
+  }
+  expect(message).toContain('request');
+  expect(message).not.toContain('made-up-token');
+});
+
+test('shards may differ in a variable of their budget, but not of their workload', () => {
+  const written = key => ['10m', '20m'].map(VALUE => read({ [key]: '${VALUE}' }, { VALUE }).written.join());
+  expect([new Set(written('for')).size, new Set(written('time-limit')).size]).toEqual([1, 2]);
 });
 
 test('every case gets the notice', () => {

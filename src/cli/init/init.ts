@@ -23,7 +23,14 @@ import { guessGate } from './gate.ts';
 import { variablesOf, withExamples } from './http-store.ts';
 import { imageSystem } from './image-system.ts';
 import { missingFaults } from './missing-faults.ts';
-import { allowsStale, eventualLine, promiseAdvice, type PromisedLevel, promisedLevels, provenLine } from './promise.ts';
+import {
+  allowsStale,
+  eventualLine,
+  promiseAdvice,
+  type PromisedLevel,
+  promisedLevels,
+  workloadLines,
+} from './promise.ts';
 import { resume } from './resume.ts';
 import { neverStarted, plannedFrom, type Proof } from './self-test.ts';
 import { describeStatefulSet, type StatefulSetFlags } from './stateful-set.ts';
@@ -225,7 +232,7 @@ function systemIn(folder: string, project: FoundProject | null, language?: Langu
 }
 
 function levelAdvice(text: string, proof: Proof | null, { consistency }: Flags): readonly string[] {
-  if (proof?.isPromiseGuessed) return [`to do: ${promiseAdvice}`];
+  if (proof?.guessed) return [`to do: ${promiseAdvice}`];
   if (consistency || !text.includes(eventualLine('eventual'))) return [];
   return [
     'to do: the file allows stale reads; if the store promises fresh ones, remove consistency and set workload: rw-kv',
@@ -260,14 +267,11 @@ export function initialFile(
     nodes.length > 1 && proof?.hasLeader === true,
   );
   const alongside = gate?.alongside.length ? `, alongside: ${inYaml(gate.alongside)}` : '';
-  const workloadLine =
-    proof?.works || found === toy
-      ? provenLine({ ...proof, workload })
-      : `workload: ${workload}  # guess: not confirmed by a write and a read; what the clients do (npx ordeal list workloads)`;
+  const guessed = proof?.works || found === toy ? proof?.guessed : 'workload';
   const text = `${schemaLine(folder)}# On every change: npx ordeal run ${file} --profile gate
 # Every night:     ${audit}
 ${found.system}
-${isEventual ? eventualLine(promised) : ''}${workloadLine}
+${isEventual ? eventualLine(promised) : ''}${workloadLines(workload, guessed)}
 # fault: ${inYaml(nemesis)}  # the default of a run; setting it also limits an audit (npx ordeal list faults)
 ${dataKindsLine(request, gate?.mangled)}
 

@@ -1,7 +1,6 @@
 /** What the store promises about reads. A stale read shows that it is not linearizable, but fresh reads show nothing. */
 import { createInterface } from 'node:readline/promises';
-import { freshReadsGuess } from '../../config/guessed-workload.ts';
-import type { Proof } from './self-test.ts';
+import type { Guessed } from '../../config/guessed-workload.ts';
 
 export const promisedLevels = ['linearizable', 'eventual', 'last-write-wins'] as const;
 export type PromisedLevel = (typeof promisedLevels)[number];
@@ -17,10 +16,14 @@ export function eventualLine(level: PromisedLevel | undefined): string {
   return `consistency: ${allowsStale(level) ? level : 'eventual'}  # reads may be stale, but replicas must agree in the end\n`;
 }
 
-/** Returns the line for a workload that has worked. */
-export function provenLine({ workload, isPromiseGuessed }: Pick<Proof, 'workload' | 'isPromiseGuessed'>): string {
-  const doubt = isPromiseGuessed ? `guess: ${freshReadsGuess}; ` : '';
-  return `workload: ${workload}  # ${doubt}what the clients do (npx ordeal list workloads)`;
+const reasons: Readonly<Record<Guessed, string>> = {
+  workload: 'not confirmed by a write and a read',
+  consistency: 'reads were fresh, but only you know whether the store promises that',
+};
+
+export function workloadLines(workload: string, guessed: Guessed | undefined): string {
+  const mark = guessed ? `\nguessed: ${guessed}  # guess: ${reasons[guessed]}` : '';
+  return `workload: ${workload}  # what the clients do (npx ordeal list workloads)${mark}`;
 }
 
 /** Returns undefined if the user does not know. */

@@ -7,13 +7,14 @@ import { present } from '../../base/assert.ts';
 import { conflict } from '../../base/errors.ts';
 import { guessedLine } from '../../config/guessed-workload.ts';
 import { configurationName, inYaml } from './found-system.ts';
-import { allowsStale, eventualLine, type PromisedLevel, provenLine } from './promise.ts';
+import { allowsStale, eventualLine, type PromisedLevel, workloadLines } from './promise.ts';
 import { plannedFrom, type Proof } from './self-test.ts';
 import { type Trial, tryProgram } from './trial-run.ts';
 
 /** The self-test chooses these itself. */
 const keysOfRuns = [
   'workload',
+  'guessed',
   'alongside',
   'fault',
   'nemesis',
@@ -31,7 +32,7 @@ export async function resume(text: string, promised?: PromisedLevel): Promise<Tr
   const keys = parseDocument(text, { merge: true }).toJS() as Readonly<Record<string, unknown>>;
   if (promised && 'consistency' in keys)
     throw conflict(`${configurationName} already sets consistency`, 'edit that line, and omit --consistency');
-  const isChosen = 'workload' in keys && !guessedLine.test(text);
+  const isChosen = 'workload' in keys && !keys['guessed'] && !guessedLine.test(text);
   const lines = Object.entries(keys).flatMap(([key, value]) =>
     keysOfRuns.includes(key) ? [] : `${key}: ${inYaml(value)}\n`,
   );
@@ -57,8 +58,11 @@ interface Proven {
 }
 
 function withWorkloads(text: string, { proof, alongside }: Proven): string {
-  const line = provenLine(proof);
-  const changed = guessedLine.test(text) ? text.replace(guessedLine, line) : `${text.trimEnd()}\n${line}\n`;
+  const lines = workloadLines(proof.workload, proof.guessed);
+  const unmarked = text.replace(/^guessed:.*\r?\n?/m, '');
+  const changed = /^workload:/m.test(text)
+    ? unmarked.replace(/^workload:.*/m, lines)
+    : `${unmarked.trimEnd()}\n${lines}\n`;
   const list = parseDocument(changed).getIn(['profiles', 'gate', 'alongside'], true);
   if (!alongside || !isSeq(list) || !list.flow) return changed;
   const [start, end] = present(list.range);

@@ -16,7 +16,7 @@ export interface Proof {
   /** Whether a read was stale, in a store whose protocol does not forbid that. */
   readonly isStale?: boolean;
   /** Whether the workload needs fresh reads, and nobody has said that the store promises them. */
-  readonly isPromiseGuessed?: boolean;
+  readonly guessed?: 'consistency';
   /** Why the run did not pass. */
   readonly failure: Error | null;
 }

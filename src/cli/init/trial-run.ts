@@ -133,7 +133,7 @@ async function prove(found: FoundSystem, surveyed: Surveyed, options: ObserveOpt
 async function withPromise(found: FoundSystem, strict: ProvenGate, options: ObserveOptions): Promise<ProvenGate> {
   const promised = isInteractive() ? await askForPromise(options.signal) : undefined;
   if (allowsStale(promised)) return await proveGate(found, conflicts.name, options);
-  return { ...strict, proof: { ...strict.proof, isPromiseGuessed: promised === undefined } };
+  return { ...strict, proof: { ...strict.proof, ...(!promised && { guessed: 'consistency' }) } };
 }
 
 /** Nodes that ran on their own volumes may not start on the small, empty disk that `data` gives them. */

@@ -36,7 +36,7 @@ export function literalVariableNotices(top: Field): readonly string[] {
     const variables = enumerate(names.map(name => `\${${name}}`));
     const advice = path.includes('environment')
       ? `to pass a variable of yours to the nodes, list it without a value: environment: {${names[0]}: null}`
-      : 'variables are replaced only in requests, connection, endpoints, kubernetes and compose files';
+      : 'either it is not set, or this is free text, which a shell or the store may interpret';
     return `warning: ${file}${line ? `:${line}` : ''}: ordeal does not replace ${variables} in ${formatPath(path)}; ${advice}`;
   });
 }
@@ -46,7 +46,7 @@ function namesIn(text: string): readonly string[] {
 }
 
 /** Skips anchors, whose texts count where they are used, and the objects of a module that are no plain data. */
-function* textsIn(field: Field, seen: Set<unknown>): Generator<Field<string>> {
+export function* textsIn(field: Field, seen: Set<unknown>): Generator<Field<string>> {
   const { value, path } = field;
   if (typeof value === 'string') yield { ...field, value };
   if (typeof value !== 'object' || value === null || seen.has(value)) return;
