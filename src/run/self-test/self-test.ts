@@ -100,7 +100,7 @@ function firstMissed(options: SelfTestOptions, asker: Asker): Promise<Missed | n
       if (attempt.isNonsense) return { result: { trial, attempt, before } };
       if (!isUnderstood(trial, attempt) || (isSilence(attempt) && patience.isWarmingUp)) {
         missed.set(position, { trial, attempt, before });
-        // The survey may go on without an operation, but a run cannot. So every response may be that of a replica which lags.
+        // Any other response may come from a replica that lags.
         if (isUnavailable(outlookOf(attempt))) outlook = 'temporary';
         break;
       }
