@@ -5,14 +5,14 @@
  * The range may hold keys of other runs on the cluster. An entry that this run did not write is therefore read by itself. Values are
  * unique, so if scans list it before and after a read that finds something else, it was never there.
  *
- * How it can mislead: an entry that is invented only for a moment, or that a read confirms, is found only by the scans of its own key.
+ * How it can mislead: an entry that is invented only once, or that a read confirms, is found only by the scans of its own key.
  */
 import type { Key } from '../base/names.ts';
 import { showValue } from '../base/text.ts';
 import type { Client, InvokeContext } from '../client/client.ts';
-import { digitsOf, type Listing, type ScanCompletion, scanRange } from '../client/key-groups.ts';
+import { digitsOf, keysPerScan, type Listing, type ScanCompletion, scanRange } from '../client/key-groups.ts';
 import type { Completion } from '../history/event.ts';
-import { valueKey } from '../model/value.ts';
+import { sameValue, valueKey } from '../model/value.ts';
 import { numberIn } from './shaped-values.ts';
 
 interface Found {
@@ -26,6 +26,9 @@ export class Scans {
   /** The entries that were written, or that a read has confirmed. */
   private readonly known = new Set<string | number>();
 
+  /** The entries that a read has missed. Each client has its own, because another replica may lag. */
+  private readonly missed = new WeakMap<Client, Set<string | number>>();
+
   noteWrite(key: Key | null, value: unknown): void {
     this.known.add(valueKey([key, value]));
   }
@@ -38,20 +41,29 @@ export class Scans {
       const flaw = flawIn(listing);
       return flaw === null ? [plain, listing] : [{ ...plain, value: `scan: ${flaw}` }, undefined];
     };
-    const [first, listing] = await scan();
-    const suspect = listing && this.unknownIn(listing, key)[0];
-    if (!suspect) return first;
-    const read = await client.invoke({ f: 'read', key: suspect.key, value: null }, context);
-    if (read?.type !== 'ok') return read;
-    if (valueKey(read.value ?? null) === valueKey(suspect.value)) {
-      this.noteWrite(suspect.key, suspect.value);
-      return first;
+    const missed = this.missed.get(client) ?? new Set();
+    this.missed.set(client, missed);
+    let suspect: Found | undefined;
+    for (;;) {
+      const [completion, listing] = await scan();
+      if (!listing) return completion;
+      const unknown = this.unknownIn(listing, key);
+      const again = unknown.find(entry => missed.has(valueKey(entry)) || sameValue(entry, suspect ?? null));
+      if (again) {
+        const entry = `the key ${again.key - key + listing.key} with ${showValue(again.value)}`;
+        return { ...completion, value: `scan: no read finds ${entry}` };
+      }
+      if (suspect || !unknown[0]) return completion;
+      suspect = unknown[0];
+      const read = await client.invoke({ f: 'read', key: suspect.key, value: null }, context);
+      if (read?.type !== 'ok') return read;
+      if (sameValue(read.value ?? null, suspect.value)) {
+        this.noteWrite(suspect.key, suspect.value);
+        return completion;
+      }
+      // A longer key may belong to another workload, whose values repeat.
+      if (Math.abs(suspect.key - key) < keysPerScan) missed.add(valueKey(suspect));
     }
-    const [second, again] = await scan();
-    const isListed = again && this.unknownIn(again, key).some(entry => valueKey(entry) === valueKey(suspect));
-    if (!isListed) return second;
-    const entry = `the key ${suspect.key - key + again.key} with ${showValue(suspect.value)}`;
-    return { ...second, value: `scan: no read finds ${entry}` };
   }
 
   /** Without the scanned key, whose value the checker gets, and without keys beyond a range that has no end. */

@@ -73,6 +73,14 @@ test('a scan that still lists deleted keys fails', async () => {
   expect(run.verdict).toBe('fail');
 });
 
+test.each([2, 3, 7])('an entry that only one scan in %i invents fails', async period => {
+  let scans = 0;
+  const inventing = (own, { to }) =>
+    scans++ % period === 0 && own.every(([name]) => name !== to) ? [...own, [to, -666]] : own;
+  const options = { workload: 'rw-kv', shape: 'keys=30', rate: 2_000, clientFeatures: ['scan'] };
+  expect((await runStore(scanning(inventing), options)).violations).toEqual(['phantom']);
+});
+
 test('entries of other runs, which may change during a scan, are no violation', async () => {
   const offsets = fc.uniqueArray(fc.integer({ min: 1, max: 19 }), { minLength: 1 });
   await fc.assert(

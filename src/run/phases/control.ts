@@ -72,7 +72,8 @@ export async function runControl(
   const { readers, hasData, error, rejecting } = await tryFinalReads(stage, { writes, selfTest: sharedTest });
   passed.readers = readers;
   const control = { hasWritten: tried.hasPassed || hasData, writes, nextProcess: asker.nextProcess };
-  if (error && setsAside && rejecting.length > 0 && !signal.aborted) return { ...control, rejecting: { nodes: rejecting, error } };
+  if (error && setsAside && rejecting.length > 0 && !signal.aborted)
+    return { ...control, rejecting: { nodes: rejecting, error } };
   if (error) end(error);
   return control;
 }
