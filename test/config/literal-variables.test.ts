@@ -76,8 +76,8 @@ test('a file still works if only a profile that is not selected lacks its variab
 });
 
 test('a variable in a malformed request stays secret', () => {
-  const read = { request: 'FETCH?token=${TOKEN}', ok: 200 };
-  const text = JSON.stringify(store({ client: { port: 80, functions: { ...functions, read } } }));
+  const bad = { request: 'FETCH?token=${TOKEN}', ok: 200 };
+  const text = JSON.stringify(store({ client: { port: 80, functions: { ...functions, read: bad } } }));
   let message = '';
   try {
     parseRunFile(text, 'ordeal.yaml', { environment: { TOKEN: 'made-up-token' } });

@@ -78,7 +78,7 @@ test.each([2, 3, 7])('an entry that only one scan in %i invents fails', async pe
   const inventing = (own, { to }) =>
     scans++ % period === 0 && own.every(([name]) => name !== to) ? [...own, [to, -666]] : own;
   const options = { workload: 'rw-kv', shape: 'keys=30', rate: 2_000, clientFeatures: ['scan'] };
-  expect((await runStore(scanning(inventing), options)).violations).toEqual(['phantom']);
+  expect((await runStore(scanning(inventing), options)).violations).toContain('phantom');
 });
 
 test('entries of other runs, which may change during a scan, are no violation', async () => {

@@ -180,7 +180,8 @@ async function askAll({ asker, trial, until, nodes, clock, signal }: Question): 
   for (let turn = 0; ; turn++) {
     const attempt = await asker.ask(nodes[turn % nodes.length] as NodeName, trial.invocation);
     if (attempt.isNonsense || isUnderstood(trial, attempt)) return attempt;
-    if (best === null || weight(attempt) >= weight(best)) best = attempt;
+    // Of equal responses, that of the first node counts for a change, and the latest for a read.
+    if (best === null || weight(attempt) >= weight(best) + Number(changes(trial))) best = attempt;
     if (clock.now() >= until || signal.aborted) return best;
     if ((turn + 1) % nodes.length > 0) continue;
     if (changes(trial)) return best;
