@@ -23,7 +23,7 @@ export function problems({
     ...(truncated === null ? [] : [`The history is incomplete: ${truncated}`]),
     ...(isExplainedElsewhere ? [] : verdict.reasons.filter(reason => !summaries.includes(reason))),
     ...(crashed ? [crashed] : []),
-    ...knownInWords(diagnosis.findings),
+    ...knownInWords(diagnosis.findings, verdict.verdict),
     ...errors,
     // A starved run that is `unknown` already lists these among its reasons.
     ...(starved && verdict.verdict === 'unknown' ? [] : notReady),

@@ -68,8 +68,12 @@ export function isNew({
  * A sentence for each finding that resembles a known bug. Those of earlier releases have only their entry. Unless all findings are
  * known, each sentence begins with the title of its own finding, so that it cannot be read as being about another.
  */
-export function knownInWords(findings: readonly (Mark & Pick<Finding, 'signature' | 'title'>)[]): readonly string[] {
-  const hasNew = findings.some(isNew);
+export function knownInWords(
+  findings: readonly (Mark & Pick<Finding, 'signature' | 'title'>)[],
+  verdict?: string,
+): readonly string[] {
+  // A run also fails for a crash, or for what its control found.
+  const hasNew = verdict === 'fail' || findings.some(isNew);
   const sentences = findings.flatMap(finding => {
     const { quarantine, knownElsewhere, signature, title, bug } = finding;
     const subject = isNew(finding) ? `${title}: ` : hasNew ? `Also found, and excused: "${title}" is the ` : '';

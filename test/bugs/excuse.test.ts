@@ -331,6 +331,7 @@ test('the mark of a known bug names its own finding when another one is new', ()
     bug: { name: 'a', state: 'known', sentence: 'known bug a' },
   };
   expect(knownInWords([known])).toEqual(['known bug a']);
+  expect(knownInWords([known], 'fail')).toEqual([expect.stringContaining('"Lost"')]);
   expect(knownInWords([{ signature: 'stale-read:w', title: 'Stale' }, known])).toEqual([
     expect.stringContaining('"Lost"'),
   ]);

@@ -16,7 +16,7 @@ export function bugsHeadline({ bugs }: Overview): string | null {
   const counts = Array.from(
     groupBy(urgent, ({ status }) => status),
     ([status, { length }]) => {
-      if (status === 'known') return `${countOf(length, 'bug')} accepted since`;
+      if (status === 'known') return `${countOf(length, 'bug')} that failed before being accepted`;
       if (status === 'new' || status === 'rare') return countOf(length, `${status} bug`);
       return `${countOf(length, 'bug')} ${status === 'worse' ? 'got worse' : status}`;
     },

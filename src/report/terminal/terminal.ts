@@ -84,7 +84,7 @@ export function explanation(
   { verdict, reasons, cause, scope = [] }: Verdict,
   room: number,
 ): string {
-  const known = knownInWords(diagnosis.findings);
+  const known = knownInWords(diagnosis.findings, verdict);
   const listed = (texts: readonly string[]): string => texts.map(text => point('→', text, room)).join('\n');
   if (verdict === 'pass') return [listed(known), ...scope].filter(Boolean).join('\n');
   const findings = diagnosis.findings[0]?.signature === cause ? diagnosis.findings : [];

@@ -1,6 +1,7 @@
 /**
  * The top of the overview: the verdict, what is new, and what else needs a look.
  */
+import { groupBy } from '../../../base/group-by.ts';
 import { countsInWords, openingOf } from '../../audit/headline.ts';
 import { showForeign } from '../../format.ts';
 import { failedLastNight } from '../../many-runs/cells.ts';
@@ -30,7 +31,10 @@ export function banner({ data }: Context): HTMLElement {
   const opening = summary && openingOf(summary, overview);
   const audits = summary?.audits.map(({ name, startedAt }) => `Audit of ${name}, ${showMinute(startedAt)} UTC`) ?? [];
   const facts = summary ? [...audits, countsInWords(summary)] : [lastNightInWords(data)];
-  const failed = failedLastNight(data).map(({ combination, reason }) => `${combinationName(combination)}: ${reason}`);
+  const failed = Array.from(
+    groupBy(failedLastNight(data), ({ reason }) => reason),
+    ([reason, same]) => `${same.map(({ combination }) => combinationName(combination)).join('; ')}: ${reason}`,
+  );
   const notes = [...overview.notes, ...(opening?.notes ?? [...newsLines(data), ...failed])];
   const rest = list(notes.splice(mostNotes), { class: 'notes' });
   const sentences = opening ? [opening.facts ?? [], opening.sentences].flat() : (data.scope ?? []);

@@ -33,7 +33,9 @@ export function finding(context: Context): HTMLElement {
   const facts = [data.verdict.cause, data.title, data.run?.host.commit && `commit ${commitInWords(data.run.host)}`];
   const complaints = knownInWords(data.diagnosis.findings.filter(isNew));
   // What is excused is no complaint.
-  const excused = knownInWords(data.diagnosis.findings).filter(text => !complaints.includes(text));
+  const excused = knownInWords(data.diagnosis.findings, data.verdict.verdict).filter(
+    text => !complaints.includes(text),
+  );
   const header = element(
     'header',
     { id: 'verdict', class: `banner ${verdicts[verdict].tone}` },
