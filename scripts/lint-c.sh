@@ -9,7 +9,7 @@ wrapper=src/runtime/docker/points/wrapper
 # These are older than the rules. Add no file here.
 exempt=(
   "$wrapper"/{breakpoints,call-log,calls,descriptors,effects,holds,journal,main,open-files}.c
-  "$wrapper"/{selection,snapshot,symbols,tracer,traps,unsynced,watched}.c
+  "$wrapper"/{recorder,selection,snapshot,symbols,traps,unsynced,watched}.c
   "$wrapper"/{filter,functions,recording,wrapper}.h
   src/runtime/docker/pod/offset-reader/offset-reader.c
   src/system/own-tests/library/voidstar.c

@@ -6,3 +6,5 @@ RUN gcc -O2 -Wall -Wextra -Werror -Wno-format-truncation -static -pthread -s -o 
 
 FROM scratch
 COPY --from=0 /ordeal-wrapper /ordeal-wrapper
+# Nodes with clock faults get it on a volume, so that their holder can run it too.
+COPY --from=0 /ordeal-wrapper /ordeal/clock/wrapper

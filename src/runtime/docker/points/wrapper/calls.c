@@ -23,9 +23,8 @@ static const struct known { int number; const char *name; enum form form; } know
 #define NOTIFY BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_USER_NOTIF)
 #define OPEN_RULE(number, flags, modes) SKIP(BPF_JEQ, number, 0, 4), LOAD(flags), SKIP(BPF_JSET, modes, 0, 1), NOTIFY, ALLOW
 
-// Returns the listener.
-int install_filter(void) {
-  bool places = can_place_descriptors();
+// Returns the listener. `places` says whether data files get high descriptors.
+int install_filter(bool places) {
   unsigned write_modes = places ? O_ACCMODE : 0;
   struct sock_filter head[] = {
     LOAD(arch), SKIP(BPF_JEQ, ARCHITECTURE, 1, 0), ALLOW,

@@ -3,10 +3,9 @@
 // Only descendants of the wrapper are traced. A stop is classified by its signal and address alone, because a thread may
 // report a breakpoint that has been removed since.
 #include "functions.h"
-#include <sys/ptrace.h>
+#include "tracing.h"
 #include <sys/resource.h>
 #include <sys/user.h>
-#include <sys/wait.h>
 #include <time.h>
 
 #define ORDERS_EVERY_US 5000
@@ -54,11 +53,6 @@ bool traces_functions(int given_control) {
   if (child == 0) _exit(ptrace(PTRACE_TRACEME, 0, 0, 0) ? errno : 0);
   if (child < 0 || waitpid(child, &status, 0) < 0) fail("fork");
   return status == 0 || refuse(WIFEXITED(status) ? strerror(WEXITSTATUS(status)) : "the caller is killed");
-}
-
-// Called by the child.
-void stop_after_exec(void) {
-  ptrace(PTRACE_TRACEME, 0, 0, 0);
 }
 
 static struct process *process_with(pid_t thread) {
@@ -148,21 +142,32 @@ static void handle_exec(pid_t pid) {
   enter_program(pid);
 }
 
-static void handle_stop(pid_t thread, int status) {
+// Only its death, or an exec by another thread, wakes a thread that is held.
+static void forget_hold(pid_t thread) {
+  for (int at = 0; at < held_count; at++) if (held[at].thread == thread) end_hold(at);
+}
+
+static void forget_thread(pid_t thread) {
+  forget_hold(thread);
+  threads[thread] = (struct thread){0};
+  forget_process(thread);
+}
+
+static bool handle_stop(pid_t thread, int status) {
   int event = status >> 16, signal = WSTOPSIG(status);
+  forget_hold(thread);
   if (event == PTRACE_EVENT_EXEC) handle_exec(thread);
   // A new process gets the trap before it runs.
   process_with(thread);
   const struct function *stepped = threads[thread].stepped;
   if (stepped) finish_step(thread);
-  // The whole process was stopped, and stays so until SIGCONT.
-  if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) return (void)ptrace(PTRACE_LISTEN, thread, 0, 0);
   siginfo_t cause = {0};
   if (!event && signal == SIGTRAP) ptrace(PTRACE_GETSIGINFO, thread, 0, &cause);
   if (cause.si_code == SI_KERNEL && process_with(thread)->is_closed) give_up(thread);
   struct function *function = cause.si_code == SI_KERNEL ? rewind_to_function(thread) : NULL;
   if (function) enter_function(thread, function, function == stepped);
-  else ptrace(PTRACE_CONT, thread, 0, event || cause.si_code == TRAP_TRACE ? 0 : signal);
+  else if (cause.si_code == TRAP_TRACE) ptrace(PTRACE_CONT, thread, 0, 0);
+  return function || cause.si_code == TRAP_TRACE;
 }
 
 static void start_hold(void) {
@@ -184,62 +189,31 @@ static void follow_orders(void) {
   }
 }
 
-// The program has stopped after its exec. It is attached anew, because only a seized process can stay stopped by SIGSTOP.
-static void seize(pid_t program) {
-  long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACEEXEC | PTRACE_O_EXITKILL;
-  siginfo_t stop;
-  waitid(P_PID, program, &stop, WSTOPPED | WEXITED | WNOWAIT);
-  ptrace(PTRACE_DETACH, program, 0, SIGSTOP);
-  waitid(P_PID, program, &stop, WSTOPPED | WEXITED | WNOWAIT);
-  if (ptrace(PTRACE_SEIZE, program, 0, options)) refuse(strerror(errno));
-  else enter_program(program);
-  kill(program, SIGCONT);
-}
-
 // Each process takes a descriptor.
 static void raise_file_limit(void) {
   struct rlimit limit;
   if (!getrlimit(RLIMIT_NOFILE, &limit)) setrlimit(RLIMIT_NOFILE, &(struct rlimit){limit.rlim_max, limit.rlim_max});
 }
 
-static void receive_signal(pid_t program, bool wakes_for_stops, long within_us) {
-  sigset_t wanted;
-  sigfillset(&wanted);
-  if (!wakes_for_stops) sigdelset(&wanted, SIGCHLD);
-  forward_signal(program, sigtimedwait(&wanted, NULL, &(struct timespec){0, MAX(0, within_us) * 1000}));
+static long advance(void) {
+  static long orders_due_us, arming_due_us;
+  if (now_us() >= orders_due_us) {
+    follow_orders();
+    orders_due_us = now_us() + ORDERS_EVERY_US;
+  }
+  if (!held_count && now_us() >= arming_due_us) {
+    arm_next();
+    arming_due_us = now_us() + (orders.hold ? ARMING_EVERY_US : ORDERS_EVERY_US);
+  }
+  long due_us = held_count ? held[0].since_us + 1000L * orders.hold_ms : arming_due_us;
+  if (held_count && now_us() >= due_us) release_first();
+  return 1000 * (MIN(orders_due_us, due_us) - now_us());
 }
 
-void follow_functions(pid_t program) {
+void follow_functions(bool is_traced) {
+  if (!is_traced) refuse(strerror(errno));
   if (!(threads = calloc(MOST_PIDS, sizeof *threads))) fail("calloc");
   raise_file_limit();
   start_hold();
-  seize(program);
-  for (long orders_due_us = 0, arming_due_us = 0;;) {
-    if (now_us() >= orders_due_us) {
-      follow_orders();
-      // Under load there is always another stop to handle.
-      receive_signal(program, false, 0);
-      orders_due_us = now_us() + ORDERS_EVERY_US;
-    }
-    if (!held_count && now_us() >= arming_due_us) {
-      arm_next();
-      arming_due_us = now_us() + (orders.hold ? ARMING_EVERY_US : ORDERS_EVERY_US);
-    }
-    long due_us = held_count ? held[0].since_us + 1000L * orders.hold_ms : arming_due_us;
-    if (held_count && now_us() >= due_us) release_first();
-    int status;
-    pid_t thread = waitpid(-1, &status, WNOHANG | __WALL);
-    if (thread <= 0) {
-      receive_signal(program, true, MIN(orders_due_us, due_us) - now_us());
-      continue;
-    }
-    // Only its death, or an exec by another thread, wakes a thread that is held.
-    for (int at = 0; at < held_count; at++) if (held[at].thread == thread) end_hold(at);
-    if (WIFSTOPPED(status)) handle_stop(thread, status);
-    else if (thread == program) end_with_program(status);
-    else {
-      threads[thread] = (struct thread){0};
-      forget_process(thread);
-    }
-  }
+  add_follower(&(struct follower){.on_stop = handle_stop, .on_end = forget_thread, .advance = advance});
 }

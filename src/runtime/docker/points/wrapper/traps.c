@@ -28,7 +28,7 @@ static bool is_hit, is_dying, awaits_next;
 static struct call previous, unsynced_rename;
 
 static void map_revision(void) {
-  int fd = openat(control, "revision", O_RDONLY);
+  int fd = openat(control, "revision", O_RDONLY | O_CLOEXEC);
   if (fd < 0 || (revision = mmap(NULL, sizeof *revision, PROT_READ, MAP_SHARED, fd, 0)) == MAP_FAILED) fail("revision");
   close(fd);
 }

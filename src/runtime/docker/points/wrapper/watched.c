@@ -40,7 +40,6 @@ static const struct watched watched[] = {
 #endif
 };
 
-#define TRACE BPF_STMT(BPF_RET | BPF_K, SECCOMP_RET_TRACE)
 #define TRACE_IF_SET(number, argument, bits) SKIP(BPF_JEQ, number, 0, 4), LOAD(argument), SKIP(BPF_JSET, bits, 0, 1), TRACE, ALLOW
 
 // Returns 0, or -1 with errno.

@@ -1,5 +1,12 @@
 // ordeal-wrapper runs a container's entry point under a seccomp filter. The kernel suspends every call that may change a
 // file and asks the wrapper what to do with it. A wrapper that records traces these calls instead; see recording.h.
+//
+// The files form layers, and each calls only its own and those before it:
+//   1. The base has process.c, folders.c, open-files.c, journal.c, calls.c and the loop in tracing.c.
+//   2. The features do not call each other. They are traps (traps.c, descriptors.c, unsynced.c), restarts.c,
+//      recordings (recording.h), holds (functions.h) and clocks (clocks.h).
+//   3. main.c chooses among them, and starts the program.
+#pragma once
 #define _GNU_SOURCE
 #include <errno.h>
 #include <fcntl.h>
@@ -34,16 +41,15 @@ struct call {
   int fd;
 };
 
-// main.c
+// process.c
 __attribute__((noreturn)) void fail(const char *what);
 _Noreturn void end_container(int code);
 void start_thread(void *(*run)(void *), void *argument);
 void forward_signal(pid_t program, int received);
 int exit_code_of(int status);
-_Noreturn void end_with_program(int status);
 
 // calls.c
-int install_filter(void);
+int install_filter(bool places);
 bool describe(const struct seccomp_notif *request, struct call *call);
 ssize_t read_memory(pid_t thread, __u64 address, void *into, size_t bytes);
 bool path_at(pid_t thread, int folder, __u64 address, char *path);
@@ -67,8 +73,7 @@ const char *data_name(const char *path);
 
 // holds.c
 bool traces_functions(int control);
-void stop_after_exec(void);
-_Noreturn void follow_functions(pid_t program);
+void follow_functions(bool is_traced);
 
 // journal.c
 void open_journal(int control);
@@ -84,9 +89,10 @@ long field_of(const char *path, const char *label);
 // restarts.c
 void await_restart(pid_t program, int control);
 
-// tracer.c
+// recorder.c
 bool starts_recording(int control);
-void trace(pid_t program, int go);
+void follow_recording(bool is_traced);
+void end_recording(int code);
 
 // watched.c
 int install_trace_filter(void);

@@ -1,9 +1,8 @@
-// Traces a program that is being recorded, and lets its calls on the data folder run one after the other.
+// Follows a program that is being recorded, and lets its calls on the data folder run one after the other.
 //
 // The harness orders a recording with the file `record`, and steers it with two signals; see ../recorder.ts.
 #include "recording.h"
-#include <sys/ptrace.h>
-#include <sys/wait.h>
+#include "tracing.h"
 
 // Closes the log with a snapshot. The program runs on.
 #define SIGNAL_FINISH 63
@@ -12,8 +11,6 @@
 
 // A call that takes longer may be waiting for one that we hold back.
 #define LONGEST_CALL_NS 5000000000L
-// Under load there is always another stop to handle.
-#define STOPS_PER_SIGNAL 64
 
 struct waiting { struct waiting *next; struct stopped call; };
 
@@ -23,8 +20,6 @@ static struct waiting *queue;
 static struct stopped running;
 static long running_since_ns;
 static bool is_finishing;
-// The exit code, once the container is to end.
-static int ending = -1;
 
 static long now_ns(void) {
   return clock_ns(CLOCK_MONOTONIC);
@@ -73,14 +68,10 @@ static void forget_thread(pid_t thread) {
   }
 }
 
-static void handle_stop(pid_t thread, int status) {
-  int event = status >> 16, signal = WSTOPSIG(status);
-  bool is_call_end = signal == (SIGTRAP | 0x80);
-  if (event == PTRACE_EVENT_SECCOMP) return enter_call(thread);
-  // The whole process was stopped, and stays so until SIGCONT.
-  if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) return (void)ptrace(PTRACE_LISTEN, thread, 0, 0);
-  if (is_call_end && leave_call(thread)) return;
-  ptrace(PTRACE_CONT, thread, 0, event || is_call_end ? 0 : signal);
+static bool handle_stop(pid_t thread, int status) {
+  if (status >> 16 != PTRACE_EVENT_SECCOMP) return WSTOPSIG(status) == CALL_STOP && leave_call(thread);
+  enter_call(thread);
+  return true;
 }
 
 static void start_next_call(void) {
@@ -98,7 +89,7 @@ static void start_next_call(void) {
 }
 
 // Returns if the program has failed before it was first ready, perhaps for lack of asynchronous I/O.
-static void end_program(void) {
+void end_recording(int code) {
   kill(-1, SIGKILL);
   // Threads change mapped memory until they are gone.
   while (waitpid(-1, NULL, __WALL) > 0) continue;
@@ -106,17 +97,17 @@ static void end_program(void) {
   finish_syncs(LONG_MAX);
   scan_mappings(true);
   log_mark(ENDED, 0, "");
-  end_container(ending);
+  end_container(code);
 }
 
 // Does what must happen between two calls.
-static void advance(void) {
+static void between_calls(void) {
   if (running.thread && now_ns() - running_since_ns > LONGEST_CALL_NS) {
     log_gap("blocked", "");
     leave_call(running.thread);
   }
   if (running.thread) return;
-  if (ending >= 0) return;
+  if (is_ending()) return;
   finish_syncs(now_ns());
   if (now_ns() >= next_scan_ns()) scan_mappings(false);
   if (is_logging() && (is_finishing || is_log_full())) {
@@ -126,36 +117,25 @@ static void advance(void) {
   start_next_call();
 }
 
-static long idle_ns(void) {
-  long due_ns = running.thread ? LONG_MAX : MIN(next_return_ns(), next_scan_ns()), left_ns = due_ns - now_ns();
-  return MAX(0, MIN(left_ns, LONGEST_CALL_NS));
+static long advance(void) {
+  between_calls();
+  return running.thread ? LONGEST_CALL_NS : MIN(next_return_ns(), next_scan_ns()) - now_ns();
 }
 
-static void receive_signal(pid_t program, long within_ns) {
-  sigset_t all;
-  sigfillset(&all);
-  int received = sigtimedwait(&all, NULL, &(struct timespec){within_ns / 1000000000L, within_ns % 1000000000L});
+static bool take_signal(int received) {
   if (received == SIGNAL_FINISH) is_finishing = true;
-  else if (received == SIGNAL_KILL) ending = 128 + SIGKILL, has_declined = false;
-  else forward_signal(program, received);
+  if (received == SIGNAL_KILL) {
+    has_declined = false;
+    end_following(128 + SIGKILL);
+  }
+  return received == SIGNAL_FINISH || received == SIGNAL_KILL;
 }
 
-// The program waits for a byte from `go`, which says whether it is traced.
-void trace(pid_t program, int go) {
-  long options = PTRACE_O_TRACECLONE | PTRACE_O_TRACEFORK | PTRACE_O_TRACEVFORK | PTRACE_O_TRACESECCOMP | PTRACE_O_TRACESYSGOOD;
-  bool is_traced = !ptrace(PTRACE_SEIZE, program, 0, options);
+static bool has_running_call(void) {
+  return running.thread;
+}
+
+void follow_recording(bool is_traced) {
   if (!is_traced) log_gap("untraced", "");
-  if (write(go, &is_traced, 1) != 1) fail("cannot start the program");
-  for (unsigned long stops = 1; ending < 0 || running.thread; stops++) {
-    int status;
-    pid_t thread = waitpid(-1, &status, WNOHANG | __WALL);
-    if (thread <= 0) receive_signal(program, idle_ns());
-    else if (WIFSTOPPED(status)) handle_stop(thread, status);
-    else forget_thread(thread);
-    if (thread == program && !WIFSTOPPED(status)) ending = exit_code_of(status);
-    // SIGCHLD would always come first, so it is taken before any other signal is looked for.
-    for (int turn = 0; turn < 2 && stops % STOPS_PER_SIGNAL == 0; turn++) receive_signal(program, 0);
-    advance();
-  }
-  end_program();
+  add_follower(&(struct follower){handle_stop, forget_thread, advance, take_signal, has_running_call});
 }
