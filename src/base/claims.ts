@@ -44,6 +44,10 @@ export interface Claims {
   readonly except: readonly ClaimException[];
   /** Whether the store also recovers from the crash states that only POSIX allows. @default false */
   readonly posix?: boolean;
+  /** The clock that its timers and leases follow. Only `wall-clock` excuses those that are late after a clock fault. @default 'monotonic' */
+  readonly expiry?: 'monotonic' | 'wall-clock';
+  /** The fraction by which a node's clocks may run fast or slow. @default 0.0005 */
+  readonly drift?: number;
 }
 
 export interface ClaimException {

@@ -1,6 +1,7 @@
 /**
  * The configuration keys `claims` and `tuning`.
  */
+import { z } from 'zod';
 import { unknownName } from '../base/by-name.ts';
 import { type Claims, faultFamilies, guaranteeNames, strongClaims } from '../base/claims.ts';
 import { isJsonObject } from '../base/json-object.ts';
@@ -42,15 +43,22 @@ const strong = before(
   word(['strong']),
 ).transform(() => strongClaims);
 
+const fraction = before(field => {
+  const value = Number(field.value);
+  if (value > 0 && value < 1) return value;
+  throw invalidValue(field, 'must be a number between 0 and 1', '0.01 stands for 1%');
+}, z.number().gt(0).lt(1));
+
 export const claims = either(strong, [
   isJsonObject,
-  block(
-    {
-      except: list(claimException),
-      posix: boolean.describe('also fail on crash states that only POSIX allows (docs/guides/crash-states.md)'),
-    },
-    { required: { except: '' } },
-  ),
+  block({
+    except: list(claimException),
+    posix: boolean.describe('also fail on crash states that only POSIX allows (docs/guides/crash-states.md)'),
+    expiry: word(['monotonic', 'wall-clock']).describe(
+      'the clock that timers and leases follow; wall-clock lets them be late after a clock fault (default: monotonic)',
+    ),
+    drift: fraction.describe("the fraction by which a node's clocks may run fast or slow (default: 0.0005)"),
+  }).transform(({ except = [], ...others }) => ({ except, ...others })),
 ]);
 export const tuning = map(nonEmpty(some(textOrNumber)));
 

@@ -8,7 +8,7 @@
  * after a `begin` that rejected or was given up on.
  */
 import type { z } from 'zod';
-import type { FaultFamily } from '../base/claims.ts';
+import type { Claims, FaultFamily } from '../base/claims.ts';
 import type { LoadPattern } from '../base/data-kinds.ts';
 import type { Place } from '../base/errors.ts';
 import type { Importable } from '../base/imports.ts';
@@ -37,7 +37,7 @@ export interface FaultKind extends Importable {
   readonly forgets: Forgettable;
   /** Whether its targets may stay damaged. Then, over the whole run, faults destroy data only on a minority. @default false */
   readonly leavesDamage?: boolean;
-  /** By how much a timer that a node sets during the fault may fire late afterwards. @default 0 */
+  /** By how much a timer that a node sets during the fault may fire late afterwards. For a clock fault, this needs `claims.expiry`. @default 0 */
   readonly delaysTimersMs?: (parameters: Parameters) => number;
   /** Whether it lets a spare join. Its target is then the next spare, and the cluster is founded without that. @default false */
   readonly addsMember?: boolean;
@@ -158,6 +158,7 @@ export interface FaultContext {
   readonly clock: Clock;
   /** Lets a fault react to the store. Missing outside a run, as in `ordeal doctor`. */
   readonly store?: StoreView;
+  readonly claims?: Omit<Claims, 'except'> | undefined;
 }
 
 /** What any store can tell a fault. Each `on` method returns a function that removes its listener. */

@@ -99,6 +99,8 @@ export interface FaultRecord {
   readonly forgets?: Forgettable;
   /** Set if it changes the clocks of its targets. The kind `clock` does so, too, where this is missing. */
   readonly changesClock?: boolean;
+  /** Set for a clock fault if the store does not claim wall-clock expiry, so that its timers must be on time afterwards. */
+  readonly keepsTimers?: boolean;
   /** The targets that it left with damaged files. They need not respond from then on. Missing in the `begin` event. */
   readonly damaged?: readonly NodeName[];
   /** Whether the fault was seen to take effect. Missing in the `begin` event. */

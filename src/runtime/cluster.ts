@@ -76,6 +76,10 @@ export const allCapabilities = [
   /** The store can be backed up and restored. */
   'backup',
   'clock',
+  /** With `clock`: wall clocks can flip between two times. */
+  'strobe',
+  /** With `clock`: all clocks can run at another rate. */
+  'drift',
   /** Run commands inside of the nodes. */
   'exec',
   /** Clients run in processes of their own, which can be stopped. */
@@ -304,12 +308,21 @@ export interface BackupControl {
   restore(node: NodeName, deadlineMs: number): Promise<number>;
 }
 
-/** The wall clocks of the nodes. The clock of the machine is never touched. */
+/** The clocks of the nodes. The clock of the machine is never touched. */
 export interface ClockControl {
-  /** Sets the wall clock of the node this far from the true time; 0 sets it right. */
-  skew(node: NodeName, offsetMs: number): Promise<void>;
-  /** The offset as measured on the node. */
+  /** Sets the wall clock of the node this far from the true time; 0 without a pace ends every clock fault. */
+  skew(node: NodeName, offsetMs: number, pace?: ClockPace): Promise<void>;
+  /** The offset of the node's wall clock. */
   offsetMs(node: NodeName): Promise<number>;
+  /** Why the last `skew` may not have reached the store, or null if one of its processes has read the changed clock. */
+  whyUnfelt?(node: NodeName): Promise<string | null>;
+}
+
+export interface ClockPace {
+  /** The offset holds only during every other period of this length. Needs the capability `strobe`. */
+  readonly strobeMs?: number;
+  /** All clocks and timers run this many times as fast as the true time. Needs the capability `drift`. */
+  readonly rate?: number;
 }
 
 /** Clients that run in processes of their own. */

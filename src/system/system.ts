@@ -5,6 +5,7 @@
  * `leadsAlone` faults that wait for `primary-alone`; `replica` the comparison of what the nodes store, and with `role`
  * faults that wait for `primary-ahead`.
  */
+import type { Claims } from '../base/claims.ts';
 import type { ClientFeature, DataKind } from '../base/data-kinds.ts';
 import type { NetworkKind } from '../runtime/docker/spec.ts';
 import type { Importable } from '../base/imports.ts';
@@ -61,6 +62,8 @@ export interface System extends Importable {
    * omitted, capabilities are known only after opening.
    */
   atBest?(options: DryOptions): AvailableFaults;
+  /** The clock that a built-in store's timers are known to follow. A plan's claims take precedence. */
+  readonly expiry?: Claims['expiry'];
   open(options: OpenOptions): Promise<OpenSystem>;
 }
 

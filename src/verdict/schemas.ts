@@ -31,6 +31,8 @@ export const exitSchema = z.literal(Object.values(exitCode));
 
 export const claimsSchema: z.ZodType<Claims> = z.object({
   posix: z.boolean().exactOptional(),
+  expiry: z.enum(['monotonic', 'wall-clock']).exactOptional(),
+  drift: z.number().positive().lt(1).exactOptional(),
   except: z.array(
     z.object({
       guarantees: z.array(z.enum(guaranteeNames)),

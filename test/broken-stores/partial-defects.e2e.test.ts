@@ -126,3 +126,13 @@ test.each<[string, string, Store]>([
   const { verdict, reasons } = await runStore(store, { ...options, workload });
   expect(verdict, reasons.join('\n')).toBe('pass');
 });
+
+test.each([
+  ['monotonic', 'fail'],
+  ['wall-clock', 'pass'],
+])('leases that a clock fault prolongs, in a store that claims %s expiry: %s', async (expiry, expected) => {
+  const store = stopsTimers(({ hit }) => !hit, 20_000);
+  const claims = { expiry, except: [] };
+  const { verdict, reasons } = await runStore(store, { ...options, workload: 'lease', offsetMs: 30_000, claims });
+  expect(verdict, reasons.join('\n')).toBe(expected);
+});

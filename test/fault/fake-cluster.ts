@@ -99,7 +99,7 @@ const bringing: Readonly<Record<Control, readonly Capability[]>> = {
   versions: ['upgrade'],
   backups: ['backup'],
   membership: ['members', 'spares'],
-  clocks: ['clock'],
+  clocks: ['clock', 'strobe', 'drift'],
   commands: ['exec'],
   clients: ['pause-clients'],
   shards: ['move-shards'],
@@ -544,9 +544,9 @@ export class FakeCluster implements Cluster {
 
   private clockControl(): ClockControl {
     return {
-      skew: async (node, offsetMs) => {
+      skew: async (node, offsetMs, pace) => {
         await this.before('skew', node);
-        if (offsetMs === 0) this.offsets.delete(node);
+        if (offsetMs === 0 && pace?.rate === undefined) this.offsets.delete(node);
         else this.offsets.set(node, offsetMs);
         this.log.push(`skew ${node} ${offsetMs}`);
       },

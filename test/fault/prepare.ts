@@ -1,7 +1,7 @@
 /** Prepares faults for a cluster in memory. */
 import type { NodeName } from '../../src/base/names.ts';
 import { Random } from '../../src/base/random.ts';
-import type { Fault, Parameters } from '../../src/fault/fault.ts';
+import type { Fault, FaultContext, Parameters } from '../../src/fault/fault.ts';
 import { faultKind } from '../../src/fault/kinds/catalogue.ts';
 import { LinkTable } from '../../src/fault/link-table.ts';
 import { FakeClock } from '../fake-clock.ts';
@@ -16,6 +16,7 @@ export interface PrepareOptions {
   readonly links?: LinkTable;
   readonly clock?: FakeClock;
   readonly seed?: number;
+  readonly claims?: FaultContext['claims'];
 }
 
 /** Fails when there is nothing to do. */
@@ -30,7 +31,10 @@ export function tryPrepare(options: PrepareOptions): Fault | null {
   const { targets = kind === 'restore' ? cluster.nodes.map(({ name }) => name) : ['n2'] } = options;
   const { links = new LinkTable(cluster.network), clock = new FakeClock() } = options;
   const random = Random.fromSeed(seed);
-  return faultKind(kind).prepare({ cluster, links, target, targets, random, clock }, parameters);
+  return faultKind(kind).prepare(
+    { cluster, links, target, targets, random, clock, claims: options.claims },
+    parameters,
+  );
 }
 
 /** A cluster with every capability and two clients. */

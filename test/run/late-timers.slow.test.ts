@@ -17,20 +17,34 @@ const stalls = {
 };
 
 test.each(Object.keys(stalls))(
-  'a store that %s may wait for a timer that it set while its clock was ahead, and no longer',
+  'a store that %s may wait for a timer that it set while its clock was ahead, if it claims wall-clock expiry, and no longer',
   async name => {
     const durations = fc.constantFrom(4_000, 9_000, 14_000);
-    const property = fc.asyncProperty(durations, durations, fc.boolean(), async (stallMs, byMs, isAhead) => {
-      const store = except(request =>
-        request.hit && request.nowMs < 500 + stallMs ? stalls[name](request) : undefined,
-      );
-      const { verdict, reasons } = await runStore(store, { workload: 'g-set', offsetMs: isAhead ? byMs : -byMs });
-      expect(verdict, reasons.join('\n')).toBe(isAhead && stallMs <= byMs ? 'pass' : 'fail');
-    });
+    const expiries = fc.constantFrom('wall-clock', 'monotonic');
+    const property = fc.asyncProperty(
+      durations,
+      durations,
+      fc.boolean(),
+      expiries,
+      async (stallMs, byMs, isAhead, expiry) => {
+        const store = except(request =>
+          request.hit && request.nowMs < 500 + stallMs ? stalls[name](request) : undefined,
+        );
+        const { verdict, reasons } = await runStore(store, {
+          workload: 'g-set',
+          offsetMs: isAhead ? byMs : -byMs,
+          claims: { expiry, except: [] },
+        });
+        expect(verdict, reasons.join('\n')).toBe(
+          expiry === 'wall-clock' && isAhead && stallMs <= byMs ? 'pass' : 'fail',
+        );
+      },
+    );
     const examples = [
-      [9_000, 9_000, true],
-      [9_000, 4_000, true],
+      [9_000, 9_000, true, 'wall-clock'],
+      [9_000, 9_000, true, 'monotonic'],
+      [9_000, 4_000, true, 'wall-clock'],
     ];
-    await fc.assert(property, { numRuns: fuzzRuns(12, 4), examples });
+    await fc.assert(property, { numRuns: fuzzRuns(12, 5), examples });
   },
 );

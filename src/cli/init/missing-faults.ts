@@ -20,7 +20,7 @@ const lines: Readonly<Partial<Record<Capability, string>>> = {
   spares: membership,
   upgrade: 'upgrade-to: IMAGE',
   backup: 'backup: {take: COMMAND, restore: COMMAND}',
-  clock: 'faketime: true  # needs libfaketime in the image',
+  clock: 'image: IMAGE',
   maintenance: 'maintenance: {tasks: {compact: COMMAND}}',
   'snapshot-transfer': 'maintenance: {snapshot-transfer: {command: COMMAND, log: TEXT}}',
 };

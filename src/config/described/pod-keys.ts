@@ -54,7 +54,7 @@ export const podKeys = {
     'where the volume at data is; use disk if the store cannot run on tmpfs (default: memory)',
   ),
   faketime: either(containerPath, [value => typeof value === 'boolean', boolean]).describe(
-    'path of libfaketime in the image, or true to search for it; it does not affect Go or statically linked programs (default: searched by runs with clock faults)',
+    'path of libfaketime in the image, or true to search for it; it is used only where the wrapper cannot shift clocks, as on arm64 (default: searched there)',
   ),
   'upgrade-to': converted(text, imageOf).describe(
     'image for rolling upgrades (docs/guides/maintenance.md#rolling-upgrades)',

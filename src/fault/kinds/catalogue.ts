@@ -11,7 +11,7 @@ import type { FaultKind, ScheduledFault } from '../fault.ts';
 import { checkAim, groupsAimedAt, soleGroup } from '../scope.ts';
 import { namesIn } from '../target.ts';
 import { backup, restore } from './backup.ts';
-import { clock } from './clock.ts';
+import { clock, strobe } from './clock.ts';
 import { corruptFile } from './corrupt-file.ts';
 import { cpu } from './cpu.ts';
 import { crashPoint } from './crash-point.ts';
@@ -19,6 +19,7 @@ import { crashState } from './crash-state.ts';
 import { cutClients } from './cut-clients.ts';
 import { diskFull } from './disk-full.ts';
 import { diskStall } from './disk-stall.ts';
+import { drift } from './drift.ts';
 import { exec } from './exec.ts';
 import { flap } from './flap.ts';
 import { grow } from './grow.ts';
@@ -82,6 +83,8 @@ export const faultKinds: readonly FaultKind[] = [
   evictPod,
   rollingRestart,
   hold,
+  strobe,
+  drift,
 ];
 
 /** With the one that no nemesis injects. */

@@ -1,33 +1,31 @@
 /**
- * Moves the wall clocks of nodes forward or back in one jump; the clock of the machine is never touched.
- *
- * Begin and end measure the clock on the node, and reject when it is not where it was set. How it can mislead: systems that
- * measure time by the monotonic clock, as they should, do not notice. And programs that ask the kernel without the C
- * library, as Go programs do, cannot be deceived in this way, although the measurement is.
+ * Moves the wall clocks of nodes forward or back, once or many times a second. The monotonic clocks do not change, as on a real
+ * machine, so systems that measure time by them do not notice.
  */
 import { z } from 'zod';
-import { present } from '../../base/assert.ts';
-import type { NodeName } from '../../base/names.ts';
-import { repeatUntil } from '../../base/time.ts';
-import type { Fault, FaultContext, FaultKind } from '../fault.ts';
-import { nodeFault } from '../node-fault.ts';
-import { requireRunning } from '../node-state.ts';
+import type { FaultContext, FaultKind, FaultRequest } from '../fault.ts';
+import { clockFault, off } from './clock-fault.ts';
 
-/** A smaller offset cannot be told from the time that the measurement takes. */
-const leastMs = 500;
-/** libfaketime has no limit of its own, but a later time has no exact number of milliseconds. */
+/** A later time has no exact number of milliseconds. */
 const mostYears = 250_000;
 const mostMs = mostYears * 365 * 86_400_000;
+const offsetSchema = z
+  .number()
+  .int()
+  .min(-mostMs)
+  .max(mostMs)
+  .refine(value => value !== 0, { error: 'must be at least 1ms' });
 const schema = z.strictObject({
-  offsetMs: z
-    .number()
-    .int()
-    .min(-mostMs)
-    .max(mostMs)
-    .refine(value => Math.abs(value) >= leastMs, { error: `must be at least ${leastMs}ms` })
-    .default(60_000),
+  offsetMs: offsetSchema.default(60_000),
   direction: z.enum(['forward', 'back', 'random']).optional(),
 });
+const strobeSchema = schema.extend({
+  offsetMs: offsetSchema.default(200),
+  periodMs: z.number().int().min(1).max(3_600_000).default(10),
+});
+
+const contradiction = ({ parameters: { offsetMs, direction } }: FaultRequest): string | null =>
+  Number(offsetMs) < 0 && direction !== undefined ? 'a negative offset already has a direction' : null;
 
 export const clock: FaultKind = {
   name: 'clock',
@@ -39,52 +37,42 @@ export const clock: FaultKind = {
   forgets: 'nothing',
   schema,
   needs: () => ['clock'],
-  contradiction: ({ parameters: { offsetMs, direction } }) =>
-    Number(offsetMs) < 0 && direction !== undefined ? 'a negative offset already has a direction' : null,
+  contradiction,
   // The end of a jump forward is a jump back.
   delaysTimersMs(parameters) {
     const { offsetMs, direction } = schema.parse(parameters);
     return direction === 'back' ? 0 : Math.max(0, offsetMs);
   },
   prepare(context, parameters) {
-    const { offsetMs, direction = 'forward' } = schema.parse(parameters);
-    const way = direction === 'random' ? context.random.pick(['forward', 'back'] as const) : direction;
-    return clockFault(context, way === 'back' ? -offsetMs : offsetMs);
+    const offsetMs = signedOffsetMs(context, schema.parse(parameters));
+    return clockFault(context, { offsetMs, words: off(offsetMs) });
   },
 };
 
-const withinMs = 1_000;
-const betweenLooksMs = 100;
+export const strobe: FaultKind = {
+  name: 'strobe',
+  summary: 'flips wall clocks between an offset and the right time, once every period',
+  audit: {
+    variants: [
+      { target: 'primaries', parameters: { offsetMs: 60_000, periodMs: 100 } },
+      { parameters: { direction: 'random' } },
+    ],
+  },
+  holds: 'clock',
+  forgets: 'nothing',
+  isOptIn: true,
+  schema: strobeSchema,
+  needs: () => ['clock', 'strobe'],
+  contradiction,
+  delaysTimersMs: parameters => Math.abs(strobeSchema.parse(parameters).offsetMs),
+  prepare(context, parameters) {
+    const { periodMs, ...jump } = strobeSchema.parse(parameters);
+    const offsetMs = signedOffsetMs(context, jump);
+    return clockFault(context, { offsetMs, strobeMs: periodMs, words: `${off(offsetMs)} every other ${periodMs} ms` });
+  },
+};
 
-function clockFault(context: FaultContext, offsetMs: number): Fault {
-  const { cluster, targets, clock: time } = context;
-  const clocks = present(cluster.clocks, 'the cluster has the capability clock');
-  const toleranceMs = Math.min(1_000, Math.abs(offsetMs) / 2);
-
-  const set = async (node: NodeName, wantedMs: number): Promise<void> => {
-    await clocks.skew(node, wantedMs);
-    const isSet = (ms: number): boolean => Math.abs(ms - wantedMs) <= toleranceMs;
-    const limits = { clock: time, withinMs, everyMs: betweenLooksMs };
-    const measuredMs = await repeatUntil(limits, () => clocks.offsetMs(node), isSet);
-    if (!isSet(measuredMs)) throw new Error(`its clock is ${off(measuredMs)} and should be ${off(wantedMs)}`);
-  };
-  return nodeFault({
-    context,
-    description: `${targets.join(' ')}: clock ${off(offsetMs)}`,
-    strike: node => set(node, offsetMs),
-    async measure(node) {
-      const ms = await clocks.offsetMs(node);
-      return { tookEffect: Math.abs(ms - offsetMs) <= toleranceMs, evidence: `measured ${off(ms)}` };
-    },
-    async undo(node) {
-      await set(node, 0);
-      await requireRunning(cluster.processes, node);
-    },
-  });
-}
-
-/** `60000 ms ahead` */
-function off(ms: number): string {
-  const whole = Math.round(ms);
-  return whole === 0 ? 'right' : `${Math.abs(whole)} ms ${whole > 0 ? 'ahead' : 'behind'}`;
+function signedOffsetMs({ random }: FaultContext, { offsetMs, direction }: z.output<typeof schema>): number {
+  const way = direction === 'random' ? random.pick(['forward', 'back'] as const) : direction;
+  return way === 'back' ? -offsetMs : offsetMs;
 }

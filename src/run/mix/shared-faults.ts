@@ -6,6 +6,7 @@ import { present } from '../../base/assert.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { Recorder } from '../../history/record/recorder.ts';
+import { clockClaims } from '../late-timers.ts';
 import { Ledger } from '../nemesis/ledger.ts';
 import { type NemesisOptions, RunningNemesis } from '../nemesis/nemesis.ts';
 import { hasCue } from '../../fault/cue.ts';
@@ -17,7 +18,7 @@ import { Roles } from '../roles.ts';
 import type { RunOptions } from '../run-options.ts';
 import type { Stage } from '../stage.ts';
 
-export interface Observer extends Stage, Pick<RunOptions, 'directory' | 'faults'> {
+export interface Observer extends Stage, Pick<RunOptions, 'directory' | 'faults' | 'system'> {
   readonly random: Random;
   /** See `AdmissionOptions`. */
   readonly aside?: readonly NodeName[];
@@ -54,6 +55,7 @@ export class SharedFaults {
         // Cues are awaited to the end. The clients stop after the slack, and the rest of the schedule is then left out.
         slackMs: plan.isElastic && plan.schedule.some(hasCue) ? Infinity : slackOf(plan),
         ownKinds: first.faults,
+        claims: clockClaims(first),
         cluster: open.cluster,
         aside: first.aside,
         store,

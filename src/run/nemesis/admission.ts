@@ -9,7 +9,7 @@ import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import { type Clock, withDeadline } from '../../base/time.ts';
 import { type Leadership, type StateQuestion, stateQuestion } from '../../fault/awaited-state.ts';
-import { type Fault, type FaultKind, lengthOf, type ScheduledFault } from '../../fault/fault.ts';
+import { type Fault, type FaultContext, type FaultKind, lengthOf, type ScheduledFault } from '../../fault/fault.ts';
 import { type CompleteFaultKind, faultKind } from '../../fault/kinds/catalogue.ts';
 import type { LinkTable } from '../../fault/link-table.ts';
 import { inspectAll, isStoppedByDamage } from '../../fault/node-state.ts';
@@ -25,7 +25,7 @@ import { eligibleScopes, leaderCandidates } from './scopes.ts';
 import type { StoreWatch } from './store-watch.ts';
 
 /** What the system cannot tell about its leader is left out. */
-export interface AdmissionOptions extends Leadership {
+export interface AdmissionOptions extends Leadership, Pick<FaultContext, 'claims'> {
   readonly cluster: Cluster;
   /** The times count from the start of the nemesis. */
   readonly schedule: readonly ScheduledFault[];
@@ -209,7 +209,20 @@ export class Admission {
       return 'no further node may lose data in this run';
     if (targets.length === 0) return note ?? kind.whyNothing;
     const fault = upgradeFault(
-      kind.prepare({ cluster, clock, links, store, target, targets, scope, random: random.fork('fault') }, parameters),
+      kind.prepare(
+        {
+          cluster,
+          clock,
+          links,
+          store,
+          target,
+          targets,
+          scope,
+          random: random.fork('fault'),
+          claims: this.options.claims,
+        },
+        parameters,
+      ),
     );
     if (!fault) return kind.whyNothing;
     this.budget.spend(request, targets);

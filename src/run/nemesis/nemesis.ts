@@ -206,7 +206,8 @@ export class RunningNemesis implements AsyncDisposable {
     const description = noted(fault.description);
     const { targets, groups, isOneWay } = fault;
     const sides = { ...(groups && { groups }), ...(isOneWay && { isOneWay }) };
-    const changed = { forgets, ...(holds === 'clock' && { changesClock: true }) };
+    const timers = this.options.claims?.expiry !== 'wall-clock' && { keepsTimers: true };
+    const changed = { forgets, ...(holds === 'clock' && { changesClock: true, ...timers }) };
     const record = { id, kind: name, targets, description, ...sides, ...changed };
     // A node that restarts loses its connections.
     const hasWaitingClients = planned.failoverWithinMs !== undefined && forgets === 'nothing';

@@ -25,14 +25,16 @@ import { createRunNetwork, type RunNetwork } from './network/run-network.ts';
 import { addressesIn, overlayAddress } from './network/subnet.ts';
 import type { TunnelPlace } from './network/tunnel/start-tunnel.ts';
 import { createOwnVolume, type OwnContainer } from './ownership.ts';
-import { faketimeEnvironment, prepareClocks, withFaketimeFound } from './pod/faketime.ts';
-import { type Holder, startHolder } from './pod/holder.ts';
+import type { ClockWishes } from './pod/clock-means.ts';
+import { chooseMeans, prepareClocks } from './pod/clocks.ts';
+import { faketimeEnvironment } from './pod/faketime.ts';
+import { type Holder, holderClock, startHolder } from './pod/holder.ts';
 import { holderImage } from './pod/holder-image.ts';
 import { createOwnDisks, type OwnDisks } from './pod/own-disks.ts';
 import type { PodParts } from './pod/pod.ts';
 import type { RealDisk } from './pod/real-disk.ts';
 import { createVolumes, handOver, otherVolumes, type Volume } from './pod/volumes.ts';
-import { installWrapper, wrapped } from './points/wrap.ts';
+import { installWrapper, type WrapperJobs, wrapped } from './points/wrap.ts';
 import type { ContainerSpec, ImageSpec, NetworkWishes, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
 import { createSupport, type SupportContainer } from './support.ts';
 
@@ -51,8 +53,8 @@ export interface AssemblyOptions extends NetworkWishes {
   readonly disks: RealDisk[];
   /** Whether the nodes must be able to change their version. */
   readonly upgrades: boolean;
-  /** Whether nodes load their libfaketime, which slows down every reading of the time. */
-  readonly skewsClocks: boolean;
+  /** Null unless the cluster is to get clock faults. */
+  readonly clocks: ClockWishes | null;
   /** Whether nodes with a data folder run under the seccomp wrapper. */
   readonly wraps: boolean;
   /** How clients reach the nodes. `auto`: by the containers' own addresses if this machine can. @default 'auto' */
@@ -126,7 +128,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   const common = { ...options, docker, network: network.name, images, copies, inOwnGroup };
   const nodes = await Promise.all(held.map(node => createNode(node, common)));
   const noWrapper = await installWrapper(nodes, common);
-  if (options.skewsClocks) await prepareClocks(nodes, common);
+  await prepareClocks(nodes, common);
   const support = await Promise.all(
     supporting.map(([name, spec]) =>
       createSupport({
@@ -219,30 +221,32 @@ async function startHolders(
 }
 
 async function createNode(
-  { node, spec: given, volumes, holder }: HeldNode,
+  { node, spec, volumes, holder }: HeldNode,
   options: AssemblyOptions & { readonly images: Images; readonly copies: Copies; readonly inOwnGroup: boolean },
 ): Promise<PodParts> {
-  const { engine, run, directory, images, copies, inOwnGroup, upgrades, skewsClocks } = options;
+  const { engine, run, directory, images, copies, inOwnGroup, upgrades, clocks } = options;
   const { docker } = engine;
   const { name } = node;
   const handed = await handOver(volumes, holder);
-  const spec = await withFaketimeFound(given, { docker, run, image: imageIn(images, given.image) });
+  const search = { docker, run, image: imageIn(images, spec.image) };
+  const clockMeans = clocks ? await chooseMeans(spec, clocks, search) : undefined;
   const common = { docker, copies, inOwnGroup, network: { mode: `container:${holder.container.id}` } };
   const system = {
     ...common,
     belonging: { run, role: 'system', node: name },
   } as const;
-  const isWrapped = options.wraps && spec.data !== undefined;
+  const hasPoints = options.wraps && spec.data !== undefined;
+  const jobs: WrapperJobs = { hasPoints, clocks: clockMeans?.by === 'wrapper' ? clockMeans.shifts : null };
+  const isWrapped = hasPoints || jobs.clocks !== null;
   const startedFrom = async (wanted: ImageSpec) => {
     const image = imageIn(images, wanted);
-    const library = skewsClocks ? spec.faketimeLibrary : undefined;
     const { Config: config } = await docker.getImage(image).inspect();
     const named = [...Object.keys(spec.environment ?? {}), ...(config.Env ?? []).map(each => each.replace(/=.*/s, ''))];
     const environment = {
       ...backtraceVariables(named),
-      ...(library !== undefined && faketimeEnvironment(library, spec, config)),
+      ...(clockMeans?.by === 'library' && faketimeEnvironment(clockMeans.library, spec, config)),
     };
-    return { image, environment, spec: isWrapped ? wrapped(spec, config) : spec };
+    return { image, environment, spec: isWrapped ? wrapped(spec, config, jobs) : spec };
   };
   const container = await createContainer({
     ...system,
@@ -274,13 +278,13 @@ async function createNode(
   );
   const data = handed && { ...handed, leftOut: await otherVolumes(container, volumes) };
   const log = new ContainerLog(join(directory, 'nodes', `${name}.log`));
-  return { node, spec, holder, container, upgraded, beside, data, log, isWrapped };
+  return { node, spec, holder, container, upgraded, beside, data, log, isWrapped, hasPoints, clockMeans };
 }
 
 /** Data in the container itself would be lost by an upgrade, which replaces the container. A file of the host is no place for data. */
 async function requireVolume(node: NodeName, container: Docker.Container): Promise<void> {
   const { Mounts: mounts } = await container.inspect();
-  if (mounts.some(({ Type, RW }) => Type === 'volume' && RW)) return;
+  if (mounts.some(({ Type, RW, Destination }) => Type === 'volume' && RW && Destination !== holderClock)) return;
   throw new OrdealError(`${node} has no volume, so it would lose its data when it is upgraded`, {
     code: 'UPGRADE_WITHOUT_VOLUME',
     hint: 'declare its data directory: data: /path',

@@ -14,10 +14,14 @@ import {
 import type { MaintenanceOffer } from '../maintenance.ts';
 import type { KernelCapabilities } from './network/direct/kernel-capabilities.ts';
 import { overlayCapabilities, overlayOutOfReach } from './network/overlay/overlay-network.ts';
+import type { ClockMeans } from './pod/clock-means.ts';
 import type { PodSpec } from './spec.ts';
 
+/** `clockMeans` is known only for a cluster that was started for clock faults. */
+type NodeSpec = PodSpec & { readonly clockMeans?: ClockMeans | undefined };
+
 export interface CapabilityOptions {
-  readonly specs: readonly PodSpec[];
+  readonly specs: readonly NodeSpec[];
   readonly kernel: KernelCapabilities;
   /** Whether the nodes reach each other through the overlay network. */
   readonly overlay: boolean;
@@ -42,7 +46,7 @@ const needsData = 'the store has no data folder on a volume of its own';
 
 export interface GroupedOptions extends Omit<CapabilityOptions, 'specs' | 'members' | 'spares' | 'offers'> {
   /** The nodes that faults may hit. */
-  readonly specs: ReadonlyMap<NodeName, PodSpec>;
+  readonly specs: ReadonlyMap<NodeName, NodeSpec>;
   readonly groups: readonly NodeGroup[] | undefined;
   /** The nodes that can leave the store and join it. */
   readonly replaceable: readonly NodeName[];
@@ -92,6 +96,8 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
   const { specs, kernel, overlay, realDisks, members, spares = false, hasShards, offers = [], without } = options;
   const all = (part: keyof PodSpec): boolean => specs.every(spec => spec[part] !== undefined);
   const needsRealDisk = all('data') ? 'the cluster was started without disks of its own' : needsData;
+  const unwrapped = specs.flatMap(({ clockMeans: means }) => (means && means.by !== 'wrapper' ? [means] : []));
+  const noWrapper = `the wrapper cannot shift clocks (${unwrapped[0]?.reason})`;
   /** For each: whether the cluster has it, and otherwise why not. */
   const conditions: readonly (readonly [Capability, boolean, string])[] = [
     ['stop', !specs.some(({ init }) => init), 'an init process runs before the store'],
@@ -110,11 +116,9 @@ export function clusterCapabilities(options: CapabilityOptions): Available {
     ],
     ['spares', spares, 'the system is not known to form without some of its nodes: set membership.spares'],
     ['backup', all('backup') && all('data'), 'the system does not define a backup procedure or a data directory'],
-    [
-      'clock',
-      all('faketimeLibrary'),
-      'it needs libfaketime in the image (faketime: true, or its path), which has no effect on Go or static programs',
-    ],
+    ['clock', !unwrapped.some(({ by }) => by === 'nothing'), `${noWrapper}, and the image has no libfaketime`],
+    ['strobe', unwrapped.length === 0, noWrapper],
+    ['drift', unwrapped.length === 0, noWrapper],
     ['move-shards', hasShards, 'the store has no shards, or ordeal cannot move them'],
     [
       'maintenance',

@@ -43,8 +43,9 @@ import { DirectNetwork } from './network/direct/direct-network.ts';
 import type { Peer } from './network/direct/rules.ts';
 import { twoNetworks } from './network/two-networks.ts';
 import { backupControl } from './pod/backups.ts';
+import { clockControl } from './pod/clocks.ts';
 import { Commands } from './pod/commands.ts';
-import { clockControl, diskControl, versionControl } from './pod/controls.ts';
+import { diskControl, versionControl } from './pod/controls.ts';
 import { firstStart } from './pod/first-start.ts';
 import { resourceControl } from './pod/limits.ts';
 import { listeners } from './pod/open-ports.ts';
@@ -165,7 +166,7 @@ export class DockerCluster implements Cluster {
     void overlay?.lost.then(sentence => supervisor.reportCrash(sentence));
     for (const node of parts.nodes)
       this.addPod({ ...node, clock, order, readyDeadlineMs, onRejoined: () => direct.renew(node.node.name) }, options);
-    const wrapped = [...this.pods.values()].filter(pod => pod.parts.isWrapped);
+    const wrapped = [...this.pods.values()].filter(pod => pod.parts.hasPoints);
     if (wrapped.length > 0) this.points = new DockerPoints(wrapped, supervisor, clock);
     const recorded = { pods: wrapped, supervisor, clock, running: () => this.running() };
     if (this.points && options.isRecorded)
@@ -185,7 +186,7 @@ export class DockerCluster implements Cluster {
       const { membership, processes } = this;
       this.spares = supervisor.spares(options.spares, { membership, processes });
     }
-    this.clocks = clockControl(find);
+    this.clocks = clockControl(name => find(name).parts);
     const container = (name: NodeName): Docker.Container => this.containerOf(name);
     this.commands = new Commands({ supervisor, container, clock });
     this.files = new ContainerFiles(container, name => this.pods.get(name)?.versions ?? [container(name)]);
@@ -292,7 +293,7 @@ export class DockerCluster implements Cluster {
   private async startNode(name: NodeName, direct: DirectNetwork): Promise<void> {
     // Waiting without need would let a later action on the node overtake this one.
     if (direct.silent.has(name)) await direct.endSilence(name);
-    await (this.pod(name).parts.isWrapped ? present(this.points) : this.supervisor.processes).start(name);
+    await (this.pod(name).parts.hasPoints ? present(this.points) : this.supervisor.processes).start(name);
   }
 
   private addPod(given: Omit<PodOptions, 'ready'>, options: DockerClusterOptions): void {
@@ -383,7 +384,7 @@ function availableFaults(
   faulted: LaunchedCluster['parts']['nodes'],
 ): ReturnType<typeof groupedCapabilities> {
   return groupedCapabilities({
-    specs: new Map(faulted.map(({ node, spec }) => [node.name, spec])),
+    specs: new Map(faulted.map(({ node, spec, clockMeans }) => [node.name, { ...spec, clockMeans }])),
     groups: options.groups,
     kernel,
     overlay: overlay !== null,

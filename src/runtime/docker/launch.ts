@@ -63,15 +63,17 @@ export async function launch<Started>(
     if (options.fixedAddresses) await cleanedUp;
     const realDisks = onRealDisk.some(name => options.needs?.has(name)) && whyNoMount(engine) === null;
     const upgrades = options.needs?.has('upgrade') ?? false;
-    const skewsClocks = options.needs?.has('clock') ?? true;
     const common = { onProgress: () => undefined, ...options, engine, run, signal, realDisks, disks, upgrades };
     const tried = options.attach === undefined ? await tryEngine(common) : null;
     const wantsWrapper = options.needs?.has('points') && options.attach === undefined;
     const noWrapper = wantsWrapper ? await whyNoWrapper(common) : undefined;
+    const wantsClocks = options.needs?.has('clock') && options.attach === undefined;
+    const drifts = options.needs?.has('drift') ?? false;
+    const clocks = wantsClocks ? { drifts, noWrapper: await whyNoWrapper(common, 'clocks') } : null;
     const wishes = { overlay: options.network === 'overlay', limitsBackoff: tried?.limitsBackoff ?? false };
     const parts =
       options.attach === undefined
-        ? await assemble({ ...common, ...wishes, wraps: noWrapper === null, skewsClocks })
+        ? await assemble({ ...common, ...wishes, wraps: noWrapper === null, clocks })
         : await attach(options.attach, common);
     if (options.network === 'overlay') overlay = await startOverlay(parts, options);
     if (parts.tunnelAt) tunnel = await startTunnel(parts.tunnelAt, common);

@@ -121,8 +121,8 @@ export interface PodSpec extends ContainerSpec {
     readonly on?: 'memory' | 'disk';
   };
   /**
-   * Path of libfaketime in the image, which lets faults set the wall clock. If omitted, the fault `clock` is not
-   * available.
+   * Path of libfaketime in the image, which shifts the wall clock where the wrapper cannot. If omitted, the usual folders are
+   * searched.
    */
   readonly faketimeLibrary?: string;
   /** The version to which the fault `rolling-upgrade` changes the node. If omitted, the fault is not available. */

@@ -49,6 +49,7 @@ export function dockerSystem(description: DockerDescription, chosen: Readonly<Re
     hasNamespaces: description.mixesWorkloads ?? false,
     ignoresWorkload: description.ignoresWorkload ?? false,
     preparesFor: preparedAtStart,
+    expiry: description.claims?.(settings).expiry,
     ...(description.dataKinds && { dataKinds: description.dataKinds }),
     ...(description.clientFeatures && { clientFeatures: description.clientFeatures }),
     runsSideBySide: description.networkWishes?.fixedAddresses === undefined,
@@ -84,6 +85,7 @@ const preparedAtStart = [
   'spares',
   'slow-clients',
   'clock',
+  'drift',
 ] as const;
 
 const neverAborted = new AbortController().signal;

@@ -4,7 +4,7 @@ import type { NodeName } from '../../base/names.ts';
 import type { ClusterContext } from '../../client/protocol.ts';
 import type { MemberControl } from '../../runtime/cluster.ts';
 import type { DockerCluster, DockerClusterOptions } from '../../runtime/docker/cluster.ts';
-import { findFaketime, type NodeAddress } from '../../runtime/docker/spec.ts';
+import type { NodeAddress } from '../../runtime/docker/spec.ts';
 import type { OpenOptions } from '../system.ts';
 import type { DockerDescription, NodeSpec, PodContext } from './description.ts';
 import { declaredGroups, groupsOf, groupWith } from './groups.ts';
@@ -35,7 +35,6 @@ export function membersOf(
   );
   const spares = growable.filter(node => options.spares?.includes(node));
   const pods = new Map<NodeName, PodContext<Settings>>();
-  const clocks = description.isCustom && needs?.has('clock') ? { faketimeLibrary: findFaketime } : {};
   return {
     nodes: groups.flatMap(group => group.nodes),
     groups: declaredGroups(groups),
@@ -57,7 +56,7 @@ export function membersOf(
       // A backup is restored when every spare has joined.
       const { backup } = first.length < peers.length ? description.pod(context) : spec;
       const named = description.isCustom && growable.includes(node.name) && withPeers(spec, first);
-      return { ...clocks, ...spec, ...named, ...(backup && { backup }), ports: group.ports?.(node.name) ?? [] };
+      return { ...spec, ...named, ...(backup && { backup }), ports: group.ports?.(node.name) ?? [] };
     },
     control(cluster, context) {
       const controls = groups.map(

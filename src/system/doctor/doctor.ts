@@ -1,7 +1,7 @@
 /**
  * The system on which `ordeal doctor` tries every fault. Its nodes store nothing: they send each other a packet fifty
- * times a second, have a file on their volume, and allocate some memory again and again. It needs no image but the
- * holder's.
+ * times a second, have a file on their volume, and read the clock and allocate some memory again and again. It needs no
+ * image but the holder's.
  */
 import { z } from 'zod';
 import { connectTo } from '../../client/socket.ts';
@@ -50,5 +50,5 @@ echo something >/data/file
 perl -MIO::Socket::INET -e '$server = IO::Socket::INET->new(Listen => 64, LocalPort => ${port}, ReuseAddr => 1);
   $open[$count++ % 8] = $_ while $_ = $server->accept' &
 while :; do for peer in "$@"; do printf %200s x 2>/dev/null >/dev/udp/$peer/${port}; done 2>/dev/null; sleep 0.02; done &
-while :; do memory=$(head -c 20000000 /dev/zero | tr '\\0' x); sleep 0.3; done
+while :; do now=$EPOCHSECONDS memory=$(head -c 20000000 /dev/zero | tr '\\0' x); sleep 0.3; done
 `;

@@ -46,6 +46,7 @@ export const postgresTwoPhase = {
   name: 'postgres-two-phase',
   summary: 'a coordinator (n1) whose transactions change two PostgreSQL 15 servers (two-phase commit)',
   claims: () => ({
+    expiry: 'wall-clock',
     except: [
       {
         guarantees: ['durability', 'convergence', 'recovery'],

@@ -56,6 +56,7 @@ type Settings = z.output<typeof settings>;
 export const postgres = {
   ...postgresProtocol,
   summary: 'PostgreSQL 15, a single server or with a standby that serves reads',
+  claims: () => ({ expiry: 'wall-clock', except: [] }),
   tuning: {
     maintenance: maintenanceTuning,
     buffers: ['1MB', '128MB'],

@@ -43,6 +43,7 @@ export const redisCluster = {
   summary: 'Redis Cluster: keys sharded across primaries, with slot migration',
   oldRelease,
   claims: () => ({
+    expiry: 'wall-clock',
     except: [tornLog, { guarantees: ['durability'], under: ['data-loss'], reason: 'this cluster has no replicas' }],
   }),
   tuning: { 'rewrite-after': ['4kb', '64mb'] },

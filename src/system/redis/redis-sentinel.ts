@@ -52,6 +52,7 @@ export const redisSentinel = {
   summary: 'Redis with replicas, and sentinels that replace the primary',
   oldRelease,
   claims: () => ({
+    expiry: 'wall-clock',
     except: [
       tornLog,
       {

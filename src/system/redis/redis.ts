@@ -85,7 +85,7 @@ export const redis = {
   },
   summary: 'Redis, a single server',
   oldRelease,
-  claims: () => ({ except: [tornLog] }),
+  claims: () => ({ expiry: 'wall-clock', except: [tornLog] }),
   tuning: {
     'rewrite-after': ['4kb', '64mb'],
     storage: ['plain-log', 'lazy-free'],

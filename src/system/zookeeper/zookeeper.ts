@@ -3,8 +3,7 @@
  *
  * Writes go through the leader, and each member answers reads from its own copy. docs/stores/coordination.md#zookeeper says what passes and what fails.
  *
- * Failover takes about 1.2 s after a kill, and 2.2 to 2.5 s after a partition. Never set `FAKETIME_DONT_FAKE_MONOTONIC` for clock
- * faults: it breaks Java's timed waits.
+ * Failover takes about 1.2 s after a kill, and 2.2 to 2.5 s after a partition.
  */
 import { z } from 'zod';
 import { dataKinds } from '../../base/data-kinds.ts';

@@ -82,11 +82,11 @@ function expiriesOf(leases: readonly Lease[]): readonly Record<'grant' | 'end', 
   );
 }
 
-/** The end of the last request or fault that may have extended the lease before this read. A wrong clock may do so by any amount. */
+/** The end of the last request or fault that may have extended the lease before this read. A wrong clock may do so by any amount, if the store claims wall-clock expiry. */
 function aloneSince({ grant, extensions }: Lease, read: Operation, faults: readonly FaultWindow[]): Nanos {
   const requests = extensions.filter(({ call }) => call < read.return).map(({ returnTime }) => returnTime);
   const disturbances = faults
     .filter(({ begin, end }) => begin < read.return && end > (grant?.call ?? 0))
-    .map(({ fault, endTime }) => (changesClock(fault) ? Infinity : endTime));
+    .map(({ fault, endTime }) => (changesClock(fault) && !fault.keepsTimers ? Infinity : endTime));
   return [...requests, ...disturbances].reduce((latest, time) => Math.max(latest, time), 0);
 }

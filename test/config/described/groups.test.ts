@@ -49,7 +49,7 @@ test('clients count only their own nodes, and the plan can be stored', () => {
 test('each group has its own capabilities', () => {
   const plan = planOf(groups('', maintained));
   const [db, meta] = systemFor(plan.system).atBest?.(plan).groups ?? [];
-  for (const need of ['wipe', 'clock', 'upgrade', 'backup', 'members'] as const) {
+  for (const need of ['wipe', 'upgrade', 'backup', 'members'] as const) {
     expect([need, db?.capabilities.has(need), meta?.capabilities.has(need)]).toEqual([need, false, true]);
   }
 });

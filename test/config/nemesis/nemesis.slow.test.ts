@@ -454,7 +454,7 @@ describe('the offset of a clock', () => {
 
   test.each([
     'fault: clock, for: 2s, offset: -1h..1h',
-    'fault: clock, for: 2s, offset: -100ms',
+    'fault: clock, for: 2s, offset: 0ms',
     'fault: clock, for: 2s, offset: -1h, direction: back',
     'fault: clock, for: 2s, offset: 300000y',
     'fault: clock, for: -2s',

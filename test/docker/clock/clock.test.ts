@@ -1,63 +1,160 @@
 /**
- * Clock offsets, as a process in the node sees them.
+ * Clock faults, as the processes of a store see them. The node runs each command that it receives on a port.
  *
- * @covers src/runtime/docker/pod src/runtime/docker/trials src/fault/kinds/clock.ts
+ * @covers src/runtime/docker/pod src/runtime/docker/points src/runtime/docker/trials src/fault/kinds/clock.ts
  */
+import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
-import type { Capability } from '../../../src/runtime/cluster.ts';
 import { findFaketime } from '../../../src/runtime/docker/spec.ts';
 import { textCluster } from '../text-cluster.ts';
 
 const dayMs = 86_400_000;
 const yearMs = 365 * dayMs;
+const everyProbe =
+  '/probe-static read; /probe-dynamic read; /probe-static wait 200 & /probe-go & python3 /probe.py; wait';
 
-const clusterNeeding = (...needs: readonly Capability[]) =>
-  textCluster({
+async function nodeNeeding(needs, spec = {}, options = {}) {
+  const fixture = await textCluster({
     nodes: ['n1'],
     needs: new Set(needs),
     pod: () => ({
       image: { name: 'test-clock', build: { directory: fileURLToPath(new URL('.', import.meta.url)) } },
-      entrypoint: ['tail', '-f', '/dev/null'],
+      entrypoint: ['socat', 'TCP-LISTEN:7000,fork,reuseaddr', 'EXEC:sh,nofork'],
       ports: [],
-      faketimeLibrary: findFaketime,
+      ...spec,
     }),
     ready: async () => null,
+    ...options,
   });
+  const { cluster, inside } = fixture;
+  return {
+    cluster,
+    inside,
+    clocks: cluster.clocks,
+    run: async command =>
+      (
+        await inside('n1', 'holder', `echo '${command}' | socat -t 30 - TCP:127.0.0.1:7000,retry=50,interval=0.1`)
+      ).trim(),
+    async [Symbol.asyncDispose]() {
+      await cluster[Symbol.asyncDispose]();
+      fixture[Symbol.dispose]();
+    },
+  };
+}
 
-test('nodes load libfaketime only for clock faults', async () => {
-  using fixture = await clusterNeeding('kill');
-  await using _ = fixture.cluster;
-  expect(await fixture.inside('n1', 'system', 'grep -c faketime /proc/self/maps')).toMatch(/^0\s*$/);
+function rowsOf(output, type) {
+  const rows = output.split(/\r?\n/).map(line => line.split(' '));
+  return rows.filter(([first]) => first === type).map(([, name, ...numbers]) => [name, ...numbers.map(Number)]);
+}
+
+/** A wait that was not translated would end at once, or a day late. */
+async function expectShifted({ clocks, run }, offsetMs) {
+  await clocks.skew('n1', offsetMs);
+  const before = Date.now();
+  const output = await run(everyProbe);
+  const isOff = ([, seconds]) =>
+    !(1000 * seconds - offsetMs > before - 1_010 && 1000 * seconds - offsetMs < Date.now() + 1_000);
+  expect(rowsOf(output, 'wall')).toHaveLength(14);
+  expect(rowsOf(output, 'wall').filter(isOff)).toEqual([]);
+  expect(rowsOf(output, 'wait')).toHaveLength(22);
+  expect(rowsOf(output, 'wait').filter(([, shownMs]) => shownMs < 199.9)).toEqual([]);
+  expect(await clocks.whyUnfelt('n1')).toBeNull();
+}
+
+test('a node without clock faults runs its store directly', async () => {
+  await using node = await nodeNeeding(['kill'], { faketimeLibrary: findFaketime });
+  expect(await node.run('cat /proc/1/comm; grep -c -e faketime -e ordeal /proc/self/maps')).toMatch(/^socat\s+0$/);
 });
 
-test('reading a skewed clock allocates no memory, so a signal handler may do it', async () => {
-  using fixture = await clusterNeeding('clock');
-  await using cluster = fixture.cluster;
-  await cluster.clocks.skew('n1', dayMs);
-  expect(await fixture.inside('n1', 'system', '/allocations')).toBe('0');
-  // Without ordeal's own library, the same program does notice allocations.
-  const alone = await fixture.inside('n1', 'system', 'LD_PRELOAD=$(echo $LD_PRELOAD | cut -d" " -f2) /allocations');
-  expect(Number(alone)).toBeGreaterThan(0);
-});
+test('jumps reach every program of a node without root', async () => {
+  await using node = await nodeNeeding(['clock'], { user: 'nobody' });
+  const { clocks, run } = node;
+  await expectShifted(node, dayMs);
+  await expectShifted(node, -dayMs);
 
-test('a clock moves both ways, also past the limits of 32 bits and before 1970', async () => {
-  using fixture = await clusterNeeding('clock');
-  await using cluster = fixture.cluster;
-  for (const offsetMs of [
-    -1_800_000,
-    3 * dayMs,
-    -40 * yearMs,
-    -100 * yearMs - 250,
-    250_000 * yearMs,
-    -250_000 * yearMs,
-    0,
-  ]) {
-    await cluster.clocks.skew('n1', offsetMs);
+  for (const offsetMs of [1, -40 * yearMs, -100 * yearMs - 250, 250_000 * yearMs, -250_000 * yearMs, 0]) {
+    await clocks.skew('n1', offsetMs);
     const before = Date.now();
-    const seenMs = 1_000 * Number(await fixture.inside('n1', 'system', 'date +%s'));
+    const seenMs = 1_000 * Number(await run('date +%s'));
     expect(seenMs - offsetMs).toBeGreaterThan(before - 1_002);
     expect(seenMs - offsetMs).toBeLessThan(Date.now() + 2);
-    expect(Math.abs((await cluster.clocks.offsetMs('n1')) - offsetMs)).toBeLessThan(1_000);
+    expect(await clocks.offsetMs('n1')).toBe(offsetMs);
   }
+
+  // Waits for a time of day end when the clock jumps past it.
+  const waiting = run('/probe-static wall 3600000');
+  while (Number(await run('grep -l probe-static /proc/[0-9]*/comm | wc -l')) < 5) await setTimeout(20);
+  await clocks.skew('n1', dayMs);
+  expect(rowsOf(await waiting, 'wait')).toHaveLength(4);
+
+  await clocks.skew('n1', yearMs, { strobeMs: 3 });
+  const days = (await run('for n in $(seq 60); do date +%s; done')).split(/\s+/);
+  expect(new Set(days.map(seconds => Math.round((1000 * seconds - Date.now()) / dayMs) || 0))).toEqual(
+    new Set([0, 365]),
+  );
+
+  // A command from outside the store proves nothing.
+  await clocks.skew('n1', dayMs);
+  await node.inside('n1', 'system', 'date');
+  expect(await clocks.whyUnfelt('n1')).toEqual(expect.any(String));
+});
+
+test('drift changes the length of every wait, and no change makes the monotonic clock step back', async () => {
+  await using node = await nodeNeeding(['clock', 'drift']);
+  const { clocks, run } = node;
+  await expectShifted(node, -dayMs);
+
+  await clocks.skew('n1', 0, { rate: 0.5 });
+  const slow = rowsOf(await run(everyProbe), 'wait');
+  expect(slow).toHaveLength(22);
+  expect(slow.filter(([, shownMs, trueMs]) => shownMs < 199.9 || trueMs < 385)).toEqual([]);
+
+  await clocks.skew('n1', 0, { rate: 3_600 });
+  const hour = rowsOf(await run('/probe-static wait 3600000'), 'wait');
+  expect(hour.filter(([, shownMs]) => shownMs >= 3_599_999)).toHaveLength(18);
+
+  // Waits in progress follow a change, apart from timers that send a signal.
+  await clocks.skew('n1', 0);
+  const waiting = run('/probe-static wait 3600000');
+  while (Number(await run('grep -l probe-static /proc/[0-9]*/comm | wc -l')) < 19) await setTimeout(20);
+  await clocks.skew('n1', 0, { rate: 3_600 });
+  while (Number(await run('grep -l probe-static /proc/[0-9]*/comm | wc -l')) > 4) await setTimeout(20);
+  await run('kill $(grep -l probe-static /proc/[0-9]*/comm | cut -d/ -f3)');
+  expect(rowsOf(await waiting, 'wait').filter(([, shownMs]) => shownMs >= 3_599_999)).toHaveLength(15);
+
+  let steps;
+  void run('/probe-static steady 700').then(output => (steps = output));
+  for (let turn = 0; steps === undefined; turn++) {
+    await clocks.skew('n1', turn % 2 ? dayMs : -dayMs, { rate: [0.001, 1, 200][turn % 3] });
+  }
+  expect(steps).toBe('0');
+});
+
+test.each([
+  ['holds and crash points', ['functions'], {}],
+  ['a recording', [], { isRecorded: true }],
+])('clocks work beside %s', async (_, needs, options) => {
+  await using node = await nodeNeeding(['clock', 'drift', 'points', ...needs], { data: { path: '/data' } }, options);
+  await expectShifted(node, dayMs);
+});
+
+test('libfaketime stands in for the wrapper with the same proof, and leaves the monotonic clock alone', async () => {
+  await using node = await nodeNeeding(['clock'], { faketimeLibrary: findFaketime, capAdd: ['SYS_PTRACE'] });
+  const { cluster, clocks, run, inside } = node;
+  expect(['clock', 'strobe', 'drift'].filter(name => cluster.capabilities.has(name))).toEqual(['clock']);
+  const monotonic = 'python3 -c "import time; print(time.monotonic())"';
+  const before = Number(await run(monotonic));
+  await clocks.skew('n1', -dayMs);
+  expect(await clocks.offsetMs('n1')).toBe(-dayMs);
+  await inside('n1', 'system', 'date');
+  expect(await clocks.whyUnfelt('n1')).toEqual(expect.any(String));
+  expect(Math.round((1000 * Number(await run('date +%s')) - Date.now()) / dayMs)).toBe(-1);
+  expect(await clocks.whyUnfelt('n1')).toBeNull();
+  expect(Number(await run(monotonic))).toBeGreaterThan(before);
+
+  // A signal handler may read the time, so that must allocate no memory. Without ordeal's own library, it does.
+  expect(await inside('n1', 'system', '/allocations')).toBe('0');
+  const alone = await inside('n1', 'system', 'LD_PRELOAD=$(echo $LD_PRELOAD | cut -d" " -f2) /allocations');
+  expect(Number(alone)).toBeGreaterThan(0);
 });

@@ -62,7 +62,7 @@ const cases = [
     expected: { hit: ['primary'] },
   },
   {
-    name: 'clock faults find the group whose image has libfaketime',
+    name: 'clock faults hit only the group that they name',
     system: { client: 'postgres', groups: { db: { nodes: ['primary'] }, cache: { nodes: ['a'], clients: false } } },
     run: { nemesis: fileURLToPath(new URL('clock.yaml', import.meta.url)) },
     expected: { hit: ['primary'], untouched: ['a', 'idle'] },

@@ -591,13 +591,7 @@ describe('a skewed clock', () => {
     expect(withSnapshot(contradiction({ target: 'one', parameters: { offsetMs: -900, direction: 'back' } }))).toEqual(
       anyMessage,
     );
-    expect([499, -499, 0, 500, -500].map(offsetMs => schema.safeParse({ offsetMs }).success)).toEqual([
-      false,
-      false,
-      false,
-      true,
-      true,
-    ]);
+    expect([0, 0.5, 1, -1].map(offsetMs => schema.safeParse({ offsetMs }).success)).toEqual([false, false, true, true]);
   });
 
   test('rejects when it does not move, and when it cannot be set right', async () => {
@@ -617,6 +611,26 @@ describe('a skewed clock', () => {
     expect(withSnapshot(await rejectionOf(clock.run(fault.end())), 'message')).toMatchObject({
       message: mentioning('n2', '20000 ms'),
     });
+  });
+
+  test.each(['clock', 'strobe', 'drift'])('takes no effect as %s unless the store has read it', async kind => {
+    const cluster = everything();
+    const fault = prepare({ cluster, kind });
+    await fault.begin();
+    cluster.clocks.whyUnfelt = async () => 'unread';
+    expect(await fault.effect()).toEqual({ tookEffect: false, evidence: 'n2: unread' });
+    cluster.clocks.whyUnfelt = async () => null;
+    expect(await fault.effect()).toMatchObject({ tookEffect: true });
+  });
+
+  test.each([
+    [{}, undefined, 1.0005],
+    [{ direction: 'slow' }, { drift: 0.25 }, 0.75],
+    [{ rate: 200 }, { drift: 0.25 }, 200],
+  ])('drifts with %j and the claims %j at the rate %d', (parameters, claims, rate) => {
+    expect(prepare({ cluster: everything(), kind: 'drift', parameters, claims }).description).toContain(
+      ` ${rate} times`,
+    );
   });
 
   test('may take a moment until the node sees it', async () => {

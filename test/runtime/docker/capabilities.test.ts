@@ -34,7 +34,6 @@ test('what is missing has a reason, and the overlay is named where it would help
     members: expect.stringContaining('membership'),
     spares: mentioning('membership.spares'),
     backup: mentioning('backup'),
-    clock: expect.stringContaining('faketime'),
     maintenance: mentioning('maintenance.tasks'),
     'snapshot-transfer': mentioning('maintenance.snapshot-transfer'),
     'delete-pod': mentioning('Kubernetes'),

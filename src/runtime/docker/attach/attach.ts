@@ -74,6 +74,8 @@ const without: Readonly<Record<Exclude<Capability, Undoable>, string>> = {
   'snapshot-transfer': 'the data of a running cluster is not touched',
   'move-shards': 'the data could not be moved back if ordeal were killed meanwhile',
   clock: 'the clock of a running cluster is not touched',
+  strobe: 'the clock of a running cluster is not touched',
+  drift: 'the clock of a running cluster is not touched',
   exec: 'a command could not be undone if ordeal were killed meanwhile',
 };
 

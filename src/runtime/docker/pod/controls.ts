@@ -1,15 +1,12 @@
 /**
- * What a fault can do to a node besides its network, its process and its limits: fill its disk, and change its version or clock.
+ * What a fault can do to a node besides its network, its process and its limits: fill its disk, and change its version.
  *
  * The data volume is mounted in the holder as well, so it is filled and emptied without any tool in the store's image.
  */
-import { buffer } from 'node:stream/consumers';
 import { formatBytes } from '../../../base/bytes.ts';
 import type { NodeName } from '../../../base/names.ts';
-import { wallMs } from '../../../base/time.ts';
-import type { ClockControl, DiskControl, VersionControl } from '../../cluster.ts';
+import type { DiskControl, VersionControl } from '../../cluster.ts';
 import { eachFolder, findEntries, shellOf } from '../storage/scripts.ts';
-import { holderClock } from './holder.ts';
 import type { Pod } from './pod.ts';
 
 type Find = (node: NodeName) => Pod;
@@ -60,41 +57,6 @@ export function versionControl(find: Find): VersionControl {
     async image(node) {
       const { Config, Image } = await find(node).container.inspect();
       return { name: Config.Image, digest: Image };
-    },
-  };
-}
-
-/**
- * libfaketime in the store's container reads the offset from this file, which is on a volume that the holder mounts as
- * well.
- */
-export const clockFile = 'offset';
-
-export function clockControl(find: Find): ClockControl {
-  const offsetsMs = new Map<NodeName, number>();
-  return {
-    async skew(node, offsetMs) {
-      offsetsMs.set(node, offsetMs);
-      const seconds = `${offsetMs < 0 ? '' : '+'}${(offsetMs / 1000).toFixed(3)}`;
-      // Renaming is atomic, so no reader sees half of the file.
-      await find(node).parts.holder.shell.run(
-        `cd ${holderClock} && echo '${seconds}' >.next && mv .next ${clockFile}; cd /`,
-      );
-    },
-    async offsetMs(node) {
-      const exec = await find(node).container.exec({ Cmd: ['date', '+%s.%3N'], AttachStdout: true });
-      const before = wallMs();
-      const printed = await buffer(await exec.start({}));
-      const after = wallMs();
-      // Before 1970, the seconds are negative and the milliseconds count forward from them.
-      const [, seconds, milliseconds] = /(-?\d+)\.(\d{3})/.exec(printed.toString('latin1')) ?? [];
-      const there = 1000 * Number(seconds) + Number(milliseconds);
-      if (Number.isNaN(there)) throw new Error(`cannot read the clock of ${node}`);
-      // On a busy host, the reading takes longer than any tolerance. It still tells the offset that was set from none.
-      const isPossible = (ms: number): boolean => there - after <= ms && ms <= there - before;
-      const setMs = offsetsMs.get(node) ?? 0;
-      if (isPossible(setMs) && (setMs === 0 || !isPossible(0))) return setMs;
-      return Math.round(there - (before + after) / 2);
     },
   };
 }

@@ -18,6 +18,7 @@ import type { ContainerLog } from '../container/container-log.ts';
 import { nullIfMissing, statusOf, unless } from '../engine/engine.ts';
 import type { OwnContainer } from '../ownership.ts';
 import type { NodeAddress, PodSpec } from '../spec.ts';
+import type { ClockMeans } from './clock-means.ts';
 import type { Holder } from './holder.ts';
 import { openPorts } from './open-ports.ts';
 import type { OwnData } from './volumes.ts';
@@ -35,8 +36,12 @@ export interface PodParts {
   /** Omitted unless the run has created a volume for the node's data. */
   readonly data?: OwnData | undefined;
   readonly log: ContainerLog;
-  /** Whether the store is a child of the seccomp wrapper; see `points/`. */
+  /** Whether the store is a child of the wrapper; see `points/`. */
   readonly isWrapped?: boolean;
+  /** Whether the wrapper intercepts the store's file calls. */
+  readonly hasPoints?: boolean;
+  /** Omitted unless the cluster was started for clock faults. */
+  readonly clockMeans?: ClockMeans | undefined;
 }
 
 /** See `RestartOrder`. */

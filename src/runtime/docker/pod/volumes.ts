@@ -1,4 +1,4 @@
-/** The volumes of a node, which its holder mounts as well: for its data, the offset of its clock, and its wrapper. */
+/** The volumes of a node, which its holder mounts as well: for its data, its clocks, and its wrapper. */
 import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import type { NodeName } from '../../../base/names.ts';
@@ -8,6 +8,7 @@ import { type Engine, statusOf } from '../engine/engine.ts';
 import { createOwnVolume, type OwnVolume } from '../ownership.ts';
 import { controlFolder } from '../points/channel.ts';
 import { dataPaths, type PodSpec } from '../spec.ts';
+import type { ClockWishes } from './clock-means.ts';
 import { defaultDataBytes, type Holder, holderClock, holderData } from './holder.ts';
 import type { OwnDisk } from './own-disks.ts';
 import { type MountedDisk, mountOptions } from './real-disk.ts';
@@ -41,9 +42,11 @@ interface VolumeOptions {
   /** One for each data folder, or none. */
   readonly disks: readonly OwnDisk[];
   readonly wraps: boolean;
+  readonly clocks: ClockWishes | null;
 }
 
-const clockBytes = 64 * 1024;
+/** The volume holds a copy of the wrapper. */
+const clockBytes = 4 * 1024 * 1024;
 /** A recording has up to 128 MiB of calls, and then a copy of the data folder. */
 const journalBytes = 512 * 1024 * 1024;
 
@@ -54,7 +57,7 @@ const journalBytes = 512 * 1024 * 1024;
 export async function createVolumes(
   node: NodeName,
   spec: PodSpec,
-  { engine, run, disks, wraps }: VolumeOptions,
+  { engine, run, disks, wraps, clocks }: VolumeOptions,
 ): Promise<readonly Volume[]> {
   const attempt = (kind: string, DriverOpts: DriverOptions): Promise<OwnVolume> =>
     createOwnVolume(
@@ -68,7 +71,7 @@ export async function createVolumes(
       return attempt(kind, inPages(options));
     });
   const volumes: Volume[] = [];
-  const { data, faketimeLibrary } = spec;
+  const { data } = spec;
   const paths = dataPaths(spec);
   for (const [at, inSystem] of paths.entries()) {
     const disk = disks[at] ?? null;
@@ -82,7 +85,7 @@ export async function createVolumes(
       inSystem,
     });
   }
-  if (faketimeLibrary !== undefined) {
+  if (clocks) {
     const own = await create('clock', inMemory(clockBytes));
     volumes.push({ ...own, disk: null, inHolder: holderClock, inSystem: holderClock });
   }

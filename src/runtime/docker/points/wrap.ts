@@ -6,6 +6,7 @@ import { OrdealError } from '../../../base/errors.ts';
 import { packageFile } from '../../../base/package-files.ts';
 import { type GivenFile, type GiveOptions, giveFile } from '../container/give-file.ts';
 import { ensureImage } from '../engine/image.ts';
+import { holderClock } from '../pod/holder.ts';
 import type { PodParts } from '../pod/pod.ts';
 import { dataPaths, type PodSpec } from '../spec.ts';
 import { remembered } from '../trials/remembered.ts';
@@ -17,15 +18,42 @@ const wrapper: GivenFile = {
   path: '/ordeal-wrapper',
 };
 
+export const clockWrapper: GivenFile = { ...wrapper, path: `${holderClock}/wrapper` };
+export const clockPage = `${holderClock}/page`;
+
+/** What the wrapper does for a node. */
+export interface WrapperJobs {
+  readonly hasPoints: boolean;
+  readonly clocks: 'jumps' | 'drift' | null;
+}
+
+const trialSeconds = 60;
+const dayMs = 86_400_000;
+
+/** Each is a script that ends in the wrapper, and succeeds if the wrapper can do the job. */
+const trials = {
+  // The kernel may be too old, or may have given its one seccomp listener to another program.
+  wrapper:
+    `mkdir ${controlFolder} && ${createChannel} && ` +
+    `exec ${wrapper.path} /tmp ${controlFolder} drop-ptrace timeout ${trialSeconds} sh -c 'echo >/tmp/file'`,
+  // The processor may not be x86-64, or ptrace may be forbidden.
+  clocks:
+    `${wrapper.path} --clock /tmp/page ${dayMs} 0 1 >/dev/null && exec ${wrapper.path} --drift /tmp/page - - drop-ptrace ` +
+    `timeout ${trialSeconds} sh -c "sleep 0.01; test \\$(date +%s) -gt $(date -d '1 hour' +%s)"`,
+};
+
 type ImageCommand = Partial<Pick<Docker.ImageInspectInfo['Config'], 'Entrypoint' | 'Cmd'>>;
 
 /** Builds the wrapper and tries it. Resolves with why this engine cannot have it, or null. */
-export async function whyNoWrapper(options: TrialOptions): Promise<string | null> {
+export async function whyNoWrapper(
+  options: TrialOptions,
+  name: keyof typeof trials = 'wrapper',
+): Promise<string | null> {
   try {
     const image = await ensureImage(wrapper.image, { ...options, docker: options.engine.docker });
-    const attempt = async (): Promise<Tried> => ({ image, reason: await tryWrapper(options) });
+    const attempt = async (): Promise<Tried> => ({ image, reason: await tryWrapper(trials[name], options) });
     const isFinal = (tried: Tried): boolean => tried.image === image && tried.reason === null;
-    return (await remembered({ ...options, name: 'wrapper', attempt, isFinal })).reason;
+    return (await remembered({ ...options, name, attempt, isFinal })).reason;
   } catch (error) {
     if (options.signal.aborted || !(error instanceof OrdealError)) throw error;
     return error.message;
@@ -37,13 +65,9 @@ interface Tried {
   readonly reason: string | null;
 }
 
-const trialSeconds = 60;
-
-/** The kernel may be too old, or may have given its one seccomp listener to another program. */
-function tryWrapper(options: TrialOptions): Promise<string | null> {
-  const start = `exec ${wrapper.path} /tmp ${controlFolder} drop-ptrace timeout ${trialSeconds} sh -c 'echo >/tmp/file'`;
+function tryWrapper(script: string, options: TrialOptions): Promise<string | null> {
   const settings = {
-    Entrypoint: ['bash', '-c', `mkdir ${controlFolder} && ${createChannel} && ${start}`],
+    Entrypoint: ['bash', '-c', script],
     Tty: true,
     HostConfig: { CapAdd: ['SYS_PTRACE'], LogConfig: { Type: 'json-file', Config: {} } },
   };
@@ -59,13 +83,20 @@ function tryWrapper(options: TrialOptions): Promise<string | null> {
   });
 }
 
-export function wrapped(spec: PodSpec, image: ImageCommand): PodSpec {
+export function keepsPtrace({ capAdd = [] }: PodSpec): boolean {
+  return capAdd.some(name => /^(CAP_)?(SYS_PTRACE|ALL)$/i.test(name));
+}
+
+export function wrapped(spec: PodSpec, image: ImageCommand, { hasPoints, clocks }: WrapperJobs): PodSpec {
   const { capAdd = [] } = spec;
-  // The wrapper needs SYS_PTRACE to see the files of a store that changes its user. The store does not inherit it.
-  const ptrace = capAdd.some(name => /^(CAP_)?(SYS_PTRACE|ALL)$/i.test(name)) ? 'keep-ptrace' : 'drop-ptrace';
   return {
     ...spec,
-    entrypoint: [wrapper.path, dataPaths(spec).join(':'), controlFolder, ptrace],
+    entrypoint: [
+      ...(clocks ? [clockWrapper.path, `--${clocks}`, clockPage] : [wrapper.path]),
+      ...(hasPoints ? [dataPaths(spec).join(':'), controlFolder] : ['-', '-']),
+      // The wrapper needs SYS_PTRACE to see the files of a store that changes its user. The store does not inherit it.
+      keepsPtrace(spec) ? 'keep-ptrace' : 'drop-ptrace',
+    ],
     command: commandLine(spec, image),
     capAdd: [...capAdd, 'SYS_PTRACE'],
     // The wrapper is an init process itself.
@@ -86,7 +117,7 @@ export async function installWrapper(
   options: Omit<GiveOptions, 'containers'>,
 ): Promise<string | null> {
   const containers = new Map<string, Docker.Container>();
-  for (const { node, holder, container, upgraded } of nodes.filter(({ isWrapped }) => isWrapped)) {
+  for (const { node, holder, container, upgraded } of nodes.filter(({ hasPoints }) => hasPoints)) {
     await holder.shell.run(createChannel);
     containers.set(node.name, container);
     if (upgraded) containers.set(`${node.name} (upgraded)`, upgraded);

@@ -18,6 +18,14 @@ static char *in_environment(const char *name) {
   return NULL;
 }
 
+// Proves that the store has read a shifted clock. Health checks and other commands have sessions of their own.
+static void mark_as_read(const char *path) {
+  char mark[256];
+  if (getsid(0) != 1 || strlen(path) + sizeof ".read" > sizeof mark) return;
+  int file = open(strcat(strcpy(mark, path), ".read"), O_RDONLY | O_CREAT | O_CLOEXEC, 0644);
+  if (file >= 0) close(file);
+}
+
 // Keeps the last offset if the file cannot be read, as in a process without a free descriptor.
 static char *offset_in(const char *path) {
   static __thread char offset[64] = "+0";
@@ -31,6 +39,7 @@ static char *offset_in(const char *path) {
       memcpy(offset, text, sizeof offset);
     }
   }
+  if (strpbrk(offset, "123456789")) mark_as_read(path);
   errno = error;
   return offset;
 }

@@ -1,0 +1,6 @@
+FROM debian:bookworm-slim
+RUN apt-get update \
+  && apt-get install -y --no-install-recommends python3 \
+  && rm -rf /var/lib/apt/lists/*
+COPY store.py /store.py
+CMD ["python3", "/store.py"]
