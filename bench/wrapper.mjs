@@ -1,9 +1,10 @@
 /**
  * The cost of the seccomp wrapper while no fault is armed: write throughput of a wrapped node divided by that of a plain one.
  *
- *   npm run build && node bench/wrapper.mjs [--coverage] [seconds] [rounds] [systems...]
+ *   npm run build && node bench/wrapper.mjs [--coverage | --clock | --drift] [seconds] [rounds] [systems...]
  *
- * With --coverage, both nodes are wrapped, and the second one also has a breakpoint on each function.
+ * With --coverage, both nodes are wrapped, and the second one also has a breakpoint on each function. With --clock or
+ * --drift, both are wrapped too, and the second one is also prepared for that fault.
  *
  * Short rounds alternate between the two nodes, so that both see the same load. Writes per CPU second of the container,
  * wrapper included, give the ratio for a store that is limited only by its own CPU time.
@@ -16,12 +17,17 @@ import { Random } from '../build/base/random.js';
 import { systemClock } from '../build/base/time.js';
 import { systemFor } from '../build/system/catalogue.js';
 
-const isCoverage = process.argv.includes('--coverage');
-const words = process.argv.slice(2).filter(word => word !== '--coverage');
+const modes = {
+  '--coverage': { base: ['points'], added: ['functions'], columns: ['Wrapped', 'Traced'] },
+  '--clock': { base: ['points'], added: ['clock'], columns: ['Wrapped', 'With clocks'] },
+  '--drift': { base: ['points'], added: ['clock', 'drift'], columns: ['Wrapped', 'With drift'] },
+};
+const mode = process.argv.find(word => word in modes);
+const words = process.argv.slice(2).filter(word => word !== mode);
 const [seconds = 0.5, rounds = 20] = words.slice(0, 2).map(Number);
-const systems = words.length > 2 ? words.slice(2) : ['etcd', ...(isCoverage ? [] : ['zookeeper']), 'postgres', 'redis'];
-const [base, added] = isCoverage ? [['points'], 'functions'] : [[], 'points'];
-const [without, withIt] = isCoverage ? ['Wrapped', 'Traced'] : ['Plain', 'Wrapped'];
+const systems = words.length > 2 ? words.slice(2) : ['etcd', ...(mode ? [] : ['zookeeper']), 'postgres', 'redis'];
+const { base, added, columns } = modes[mode] ?? { base: [], added: ['points'], columns: ['Plain', 'Wrapped'] };
+const [without, withIt] = columns;
 const signal = new AbortController().signal;
 const clientCount = 10;
 
@@ -29,7 +35,7 @@ console.log(
   `| Store | ${without} writes/s | ${withIt} writes/s | Ratio | Ratio per CPU second |\n|---|---|---|---|---|`,
 );
 for (const name of systems) {
-  const sides = [await start(name, base), await start(name, [...base, added])];
+  const sides = [await start(name, base), await start(name, [...base, ...added])];
   for (const side of sides) await write(side, 4 * seconds);
   const totals = await Promise.all(sides.map(async side => ({ writes: 0, seconds: 0, cpu: -(await cpuOf(side)) })));
   for (let round = 0; round < rounds; round++) {
