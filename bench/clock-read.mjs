@@ -25,7 +25,7 @@ let nativeNs;
 for (const [name, ...setting] of rows) {
   const ns = await measure(...setting);
   nativeNs ??= ns;
-  console.log(`| ${name} | ${ns} | ${(ns / nativeNs).toFixed(2)} |`);
+  console.log(`| ${[name, ns, (ns / nativeNs).toFixed(2)].map(String).join(' | ')} |`);
 }
 
 async function measure(needs, offsetMs, pace) {

@@ -27,7 +27,8 @@ async function nodeNeeding(needs, spec = {}, options = {}) {
     ready: async () => null,
     ...options,
   });
-  const { cluster, inside } = fixture;
+  const { cluster } = fixture;
+  const inside = (node, where, command) => fixture.inside(node, where, command);
   return {
     cluster,
     inside,
