@@ -65,7 +65,9 @@ test.each(['etcd', 'nats', 'zookeeper'])('%s begins with elections, which get ha
 test('a single node spends most of its time on crash states, and begins with its storage', async () => {
   const turns = turnsWithin(await spaceOf({ system: 'postgres' }));
   expect(timeOf(turns, 'crash-states')).toBeGreaterThan(300_000);
-  expect(turns.slice(0, 5).flatMap(kindsOf)).not.toContain('pause');
+  // A swarm draws its kinds at random.
+  const planned = turns.slice(0, 5).filter(({ source }) => source !== 'swarms');
+  expect(planned.flatMap(kindsOf)).not.toContain('pause');
   expect(turns.map(({ source }) => source)).toContain('swarms');
 });
 
