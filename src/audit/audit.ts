@@ -7,7 +7,7 @@
 import { join } from 'node:path';
 import { present } from '../base/assert.ts';
 import { Random } from '../base/random.ts';
-import { nanosPerMs, systemClock } from '../base/time.ts';
+import { systemClock } from '../base/time.ts';
 import { withPlan } from '../config/plan/plan-run.ts';
 import { type FailoverTimes, failoverLimitMs, untilFailover } from '../fault/until-failover.ts';
 import type { HistoryEvent } from '../history/event.ts';
@@ -102,9 +102,6 @@ export class Audit implements EpisodeSource {
   private readonly points = new PointCoverage();
   private readonly functions = new ReachedFunctions();
   private readonly ending = new Ending();
-  private readonly clock = systemClock();
-  /** When each episode under way ended its main phase. */
-  private readonly healedAt = new Map<number | undefined, number>();
   private readonly finished = new Set<number | undefined>();
   private readonly failoverTimes: FailoverTimes[] = [];
   private number: number;
@@ -177,7 +174,7 @@ export class Audit implements EpisodeSource {
 
   async run(options: AuditOptions): Promise<void> {
     const { journal, noNewRuns, leftMs, overtimeMs = () => 0, owesEpisode = false } = options;
-    const { ending, clock } = this;
+    const { ending } = this;
     this.options = options;
     if (this.share.crashStates?.isAlone) {
       await replayBaseline(this.subject, this.survey, { ...options, discard: noNewRuns });
@@ -190,7 +187,7 @@ export class Audit implements EpisodeSource {
     );
     queue.add(await this.catchUp(journal, feedback), { hasBreadth: false });
     if (this.finished.size > 0) ending.noteResult();
-    using _ = ending.watch({ clock, noNewRuns, leftMs, overtimeMs, owesEpisode });
+    using _ = ending.watch({ clock: systemClock(), noNewRuns, leftMs, overtimeMs, owesEpisode });
     const onOutcome = (outcome: CaseOutcome, episode: PooledCase): void => {
       const planned = withPlan(episode.planned, outcome.plan);
       const path = outcome.directory && journal.pathOf(outcome.directory);
@@ -198,7 +195,8 @@ export class Audit implements EpisodeSource {
         journal.entries.findLast((each): each is EntryOf<'run'> => each.type === 'run' && each.path === path),
       );
       this.finished.add(execution.episode);
-      ending.noteResult(this.closingMsOf(outcome));
+      // A failure waits for deadlines, and so says little about the next episode.
+      ending.noteResult(outcome.plan.episode, outcome.isClean && !outcome.plan.idleMs);
       if (outcome.alongside === undefined) this.appendPoints(journal);
       else this.isStarved = outcome.run?.facts.starved !== undefined;
       if (outcome.alongside === undefined) this.settle(outcome);
@@ -259,16 +257,9 @@ export class Audit implements EpisodeSource {
     return Number.isFinite(mostEpisodes) ? mostEpisodes === 1 && guessed.length === 0 : budgetMs >= calmStartFromMs;
   }
 
-  private watch({ episode, idleMs }: Plan, event: HistoryEvent): void {
+  private watch({ episode }: Plan, event: HistoryEvent): void {
     if (event.type === 'fault' && event.phase === 'end') this.ending.noteFaultEnded();
-    if (event.type === 'phase' && event.name === 'heal' && !idleMs) this.healedAt.set(episode, this.clock.now());
-  }
-
-  /** A failure waits for deadlines, and so says little about the next episode. */
-  private closingMsOf({ plan, isClean }: CaseOutcome): number | undefined {
-    const healedAt = this.healedAt.get(plan.episode);
-    this.healedAt.delete(plan.episode);
-    return healedAt !== undefined && isClean ? (this.clock.now() - healedAt) / nanosPerMs : undefined;
+    if (event.type === 'phase') this.ending.notePhase(episode, event.name);
   }
 
   /** Takes in what ran before the audit was resumed. Returns the findings that still wait to be shrunk. */

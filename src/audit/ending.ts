@@ -6,6 +6,7 @@
  * pool, which stops every run `stopAfterMs` after the end of the whole budget.
  */
 import { type Clock, every, nanosPerMs } from '../base/time.ts';
+import type { PhaseName } from '../history/event.ts';
 import type { Stops } from '../orchestrator/pool/stops.ts';
 
 export interface EndingOptions {
@@ -24,6 +25,8 @@ export const stopAfterMs = 12_000;
 const firstEpisodeMs = 4_000;
 /** Then it must heal, even if no fault has ended. */
 const lastWrapUpMs = 7_000;
+/** Reading back may take this share of the main phase. */
+const readBackShare = 0.25;
 const lookEveryMs = 250;
 
 export class Ending implements Stops {
@@ -39,6 +42,8 @@ export class Ending implements Stops {
   private hasFaultEnded = false;
   private hasResult = false;
   private closingMs = 0;
+  /** When each episode under way began and ended its main phase. */
+  private readonly phases = new Map<number | undefined, { readonly mainAt: number; healedAt?: number }>();
 
   /** Until the result is disposed of. */
   watch(options: EndingOptions): Disposable {
@@ -64,20 +69,34 @@ export class Ending implements Stops {
     this.hasFaultEnded = true;
   }
 
-  /** `closingMs`: how long the episode took after its main phase, if that is typical. */
-  noteResult(closingMs = this.closingMs): void {
+  notePhase(episode: number | undefined, name: PhaseName): void {
+    const [now, earlier] = [this.options?.clock.now() ?? 0, this.phases.get(episode)];
+    if (name === 'main') this.phases.set(episode, { mainAt: now });
+    if (name === 'heal' && earlier) earlier.healedAt = now;
+  }
+
+  /** `isTypical`: whether the time after its healing says how long the next episode will need. */
+  noteResult(episode?: number, isTypical = false): void {
+    const { healedAt } = this.phases.get(episode) ?? {};
+    this.phases.delete(episode);
     this.hasResult = true;
-    this.closingMs = closingMs;
+    if (isTypical && healedAt !== undefined) this.closingMs = this.msSince(healedAt);
     this.look();
+  }
+
+  private msSince(time: number): number {
+    return ((this.options?.clock.now() ?? time) - time) / nanosPerMs;
   }
 
   private look(): void {
     if (this.options === null) return;
     const { clock, noNewRuns, leftMs, overtimeMs, owesEpisode } = this.options;
     if (noNewRuns.aborted) this.upAt ??= clock.now() - overtimeMs() * nanosPerMs;
-    const overMs = this.upAt === null ? -leftMs() : (clock.now() - this.upAt) / nanosPerMs;
-    // A store that recovers slowly must begin to do so before the time is up.
-    const isDue = noNewRuns.aborted || overMs + this.closingMs >= stopAfterMs;
+    const overMs = this.upAt === null ? -leftMs() : this.msSince(this.upAt);
+    // A store that recovers slowly, or has much to read back, must begin before the time is up.
+    const working = [...this.phases.values()].filter(({ healedAt }) => healedAt === undefined);
+    const closingMs = Math.max(this.closingMs, ...working.map(({ mainAt }) => readBackShare * this.msSince(mainAt)));
+    const isDue = noNewRuns.aborted || overMs + closingMs >= stopAfterMs;
     if (isDue && (this.hasBegun || this.hasResult || !owesEpisode)) this.noMoreRuns.abort();
     const isFirstDue = (this.hasFaultEnded && overMs >= firstEpisodeMs) || overtimeMs() >= lastWrapUpMs;
     if (this.hasResult ? isDue : isFirstDue) this.wrappingUp.abort();

@@ -39,15 +39,45 @@ async function endingWith(events, { owesEpisode = false, surveySeconds = 0 } = {
 
 const begins = ending => ending.noteBegun();
 const endsFault = ending => ending.noteFaultEnded();
-const closesIn = seconds => ending => ending.noteResult(seconds * 1_000);
+const works = ending => ending.notePhase(2, 'main');
+const heals = ending => ['main', 'heal'].forEach(name => ending.notePhase(1, name));
+const ends = ending => ending.noteResult(1, true);
+
+test('a long episode begins to read back before the time is up', async () => {
+  const [clock, ending] = [new FakeClock(), new Ending()];
+  const leftMs = () => 90_000 - clock.now() / 1e6;
+  using _ = ending.watch({
+    clock,
+    noNewRuns: new AbortController().signal,
+    leftMs,
+    overtimeMs: () => 0,
+    owesEpisode: false,
+  });
+  ends(ending);
+  works(ending);
+  await clock.advance(80_000);
+  expect(ending.wrapUp.aborted).toBe(false);
+  await clock.advance(2_000);
+  expect(ending.wrapUp.aborted).toBe(true);
+});
 
 test.each([
   [
     'runs are wrapped up on time, and stopped 12 s later',
-    [[10, closesIn(2)]],
+    [
+      [8, heals],
+      [10, ends],
+    ],
     { noNewRuns: 20, wrapUp: 20, discard: 32 },
   ],
-  ['a store that recovers slowly begins earlier', [[10, closesIn(17)]], { noNewRuns: 15, wrapUp: 15, discard: 32 }],
+  [
+    'a store that recovers slowly begins earlier',
+    [
+      [1, heals],
+      [15, ends],
+    ],
+    { noNewRuns: 18, wrapUp: 18, discard: 32 },
+  ],
   ['a first episode is shortened', [[5, endsFault]], { noNewRuns: 20, wrapUp: 24 }],
   ['a first episode waits for its first fault', [[26, endsFault]], { noNewRuns: 20, wrapUp: 26 }],
   ['a first episode heals in time for a result', [[30, endsFault]], { noNewRuns: 20, wrapUp: 27 }],
@@ -59,7 +89,7 @@ test('a survey that uses up the time is followed by one episode, which ends on t
   const events = [
     [23, begins],
     [25, endsFault],
-    [28, closesIn(3)],
+    [28, ends],
   ];
   expect(await endingWith(events, { owesEpisode: true, surveySeconds: 22 })).toEqual({
     noNewRuns: 23,
