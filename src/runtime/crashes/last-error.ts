@@ -18,6 +18,7 @@ export const fatalReport =
 
 /** So many lines may follow an error while the program shuts down. */
 const nearEnd = 30;
+const linesOfExit = 3;
 const longestTrace = 1_200;
 /** A last line without a level is taken for an error if it has one of these words. It may otherwise be any request. */
 const mayBeError =
@@ -27,11 +28,7 @@ const mayBeError =
 export function lastErrorIn(lines: readonly string[], { isAbrupt = false } = {}): LastError | null {
   const reportAt = lastReportIn(lines);
   const reported = reportAt < 0 ? null : traceAt(lines, reportAt);
-  // A program may exit right after it has recovered from a panic. If it goes on, the panic explains nothing.
-  if (reported?.isRecovered && (isAbrupt || lines.slice(reported.end).some(Boolean))) {
-    const later = lastErrorIn(lines.slice(reported.end), { isAbrupt });
-    return later && { ...later, at: reported.end + later.at };
-  }
+  if (reported?.isRecovered) return afterRecovery(reported, lines.slice(reported.end), isAbrupt);
   if (reported) return reported;
   if (reportAt >= 0 && reportAt >= lines.length - longestTrace) return errorAt(lines, reportAt);
   const framesAt = nativeTraceIn(lines, isAbrupt ? longestTrace : nearEnd);
@@ -55,6 +52,15 @@ export function lastErrorIn(lines: readonly string[], { isAbrupt = false } = {})
     return { ...error, isGeneric: error.frames.length === 0 && !mayBeError.test(error.message) };
   }
   return framesAt === null ? null : { ...errorAt(lines, framesAt), message: '' };
+}
+
+/** A program may log a few lines and exit after it has recovered from a panic. If it goes on, the panic explains nothing. */
+function afterRecovery(panic: PlacedTrace, following: readonly string[], isAbrupt: boolean): LastError | null {
+  const later = lastErrorIn(following, { isAbrupt });
+  if (isAbrupt || following.filter(Boolean).length > linesOfExit)
+    return later && { ...later, at: panic.end + later.at };
+  // The later error may be the real cause, so it tells crashes apart too.
+  return later ? { ...panic, details: [causeWords + later.message, ...(panic.details ?? [])] } : panic;
 }
 
 /** -1 if the store has logged on after it, because it was then about another process. */

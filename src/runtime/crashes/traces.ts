@@ -82,11 +82,14 @@ function goTrace(lines: readonly string[]): Trace | null {
     some.map(({ name }) => posix.basename(name).replace(/\.(func|gowrap|deferwrap)\d.*|\[\.\.\.\]/g, ''));
   const own = shown.filter(({ name, file }) => !goLibrary.test(name) && !/@v\d|\/vendor\//.test(file));
   const isRepeated = lines.slice(0, header).some(line => / \[recovered|^\tpanic: /.test(line));
-  const isRecovered =
+  // The value of a panic can hold the stack of an earlier one. The runtime then prints its own below it.
+  const isRaisedAgain = /^goroutine \d+ \[running/.test(lines.slice(length).find(Boolean) ?? '');
+  const wasCaught =
     calls[0]?.name === 'runtime/debug.Stack' ||
     (!isRepeated &&
       lines[0]?.startsWith('panic') === true &&
       calls.slice(0, Math.max(0, panicAt)).some(({ name }) => !name.startsWith('runtime.')));
+  const isRecovered = wasCaught && !isRaisedAgain;
   return { message, frames: namesOf(shown), details: callers(namesOf(shown), namesOf(own)), isRecovered, length };
 }
 

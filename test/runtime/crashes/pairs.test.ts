@@ -119,10 +119,36 @@ test('a recovered panic is no crash, and does not explain a later one', () => {
   // `runtime.Stack` prints the same without its own frame.
   for (const output of [logged, logged.replace(/runtime\/debug.*\n.*\n/, '')]) {
     expect(printed(output).takeCrash()).toBeNull();
-    expect(of({ code: 1, output: `${output}cannot open the log` }).message).toBe('cannot open the log');
+    expect(of({ code: 1, output: `${output}${'serving\n'.repeat(3)}cannot open the log` }).message).toBe(
+      'cannot open the log',
+    );
     expect(printed(output + recorded['go: nil-a'][0].output).takeCrash()).not.toBeNull();
   }
 });
+
+test('a program that exits or panics again after it has recovered keeps its crashes apart', () => {
+  const logged = read('reports/go-recovered.txt').toString();
+  const outputs = [logged, logged.replace(/^panic: .*/m, 'panic: the other invariant is broken')];
+  const again = '\ngoroutine 1 [running]:\nmain.main()\n\t/app/main.go:20 +0x45\n';
+  const endings = ['', 'bye', '2027/01/01 10:00:00 FATAL shutting down', 'cannot open the log', again];
+  for (const ending of endings) {
+    const [known, seen] = outputs.map(output => of({ code: 1, output: output + ending }));
+    expect([known.weak, matchesFingerprint({ known, seen })], ending).toEqual([undefined, false]);
+  }
+  const [known, seen] = ['cannot open the log', 'the disk is missing'].map(last =>
+    of({ code: 1, output: logged + last }),
+  );
+  expect(matchesFingerprint({ known, seen })).toBe(false);
+  expect(printed(logged + again).takeCrash()).not.toBeNull();
+});
+
+test.each(['is killed', 'will be terminated', 'gets killed', 'was not killed'])(
+  '"%s" with a signal is only a note',
+  words => {
+    const output = printed(`INFO a stalled worker ${words} with SIGABRT after 30s\n`);
+    expect([output.takeCrash(), output.takeSignalLine()]).toEqual([null, expect.stringContaining(words)]);
+  },
+);
 
 test('a child that dies of a fatal signal has crashed, whatever its parent calls it', () => {
   const property = fc.property(fc.stringMatching(/^[a-z]{3,12}$/), name => {
