@@ -43,7 +43,7 @@ describe('the reach in a history', () => {
     return readHistory(file);
   }
 
-  const oldest = (...ids) => ids.map(oldestLost => ({ oldestLost }));
+  const oldest = (...ids) => ids.map(oldestLost => ({ oldestLost, operations: [] }));
   const citing = (...ids) => [{ operations: ids.map(id => ({ id })) }];
 
   test.each([

@@ -15,13 +15,17 @@ import { fuzzRuns } from '../fuzz-runs.ts';
 const families = { kill: 'crash', pause: 'pause' };
 const loss = { trigger: ['kill'], symptoms: ['lost-write'] };
 
-/** A step is a number of writes or a fault. `lost` has the positions of the lost writes. */
+/** A step is a number of writes, a fault or a read of the first key. `lost` has the positions of the lost writes. */
 function recordOf(steps, lost) {
   let [key, id] = [0, 0];
   const write = () => ({ process: 0, type: 'invoke', node: 'a', f: 'write', key: key++, value: 1 });
   const events = steps.flatMap(step => {
     if (typeof step === 'number')
       return Array.from({ length: step }, write).flatMap(call => [call, { ...call, type: 'ok' }]);
+    if (typeof step === 'object') {
+      const call = { process: 0, type: 'invoke', node: 'a', f: 'read', key: 0, value: null };
+      return [call, { ...call, type: 'ok', value: step.reads }];
+    }
     const fault = { id: ++id, kind: step, targets: ['a'], description: 'a', forgets: 'memory' };
     return ['begin', 'end'].map(phase => ({ type: 'fault', phase, fault }));
   });
@@ -38,9 +42,10 @@ function recordOf(steps, lost) {
   const file = join(folder.path, 'history.jsonl');
   const lines = [header, ...events.map((each, index) => ({ index, time: index, ...each }))];
   writeFileSync(file, `${lines.map(each => JSON.stringify(each)).join('\n')}\n`);
+  const history = readHistory(file);
   const reach = reachOf(
-    readHistory(file),
-    lost.map(oldestLost => ({ oldestLost })),
+    history,
+    lost.map(oldestLost => ({ oldestLost, operations: [[...history.operations].at(-1)] })),
   );
   const faults = Object.entries(families).map(([kind, family]) => ({ kind, family, effective: 1 }));
   const problem = {
@@ -82,6 +87,14 @@ test('an accepted loss of the newest writes excuses itself at any kill, and neve
     }
   });
   fc.assert(property, { numRuns: fuzzRuns(100) });
+});
+
+test('a write that was seen to survive earlier kills reaches to the one that lost it', () => {
+  for (let kills = 1; kills <= 10; kills++) {
+    const span = [Math.floor(480 / kills), { reads: 1 }, 'kill'];
+    const record = recordOf([...Array.from({ length: kills }, () => span).flat(), { reads: null }], [0]);
+    expect(decide(record, { ...loss, reach: 20, repeats: kills }).got, `${kills} kills`).toBe('fail');
+  }
 });
 
 test('a bug that loses everything has no limit', () => {
