@@ -78,11 +78,11 @@ export class Scans {
 
 /** Returns null if the entries are those of the range, once each and in order. The text is short, since reports cut long values. */
 function flawIn({ key, entries, bounds, order }: Listing): string | null {
-  // Beyond a range without an end, a store may have keys of any form.
-  if (bounds.includes('prefix') || (bounds.includes('from') && bounds.includes('to'))) {
-    const outside = entries.find(([name]) => !isWithin(digitsOf(name), { key, bounds }));
-    if (outside) return `outside its range is the key ${String(outside[0])}`;
-  }
+  const isClosed = bounds.includes('prefix') || (bounds.includes('from') && bounds.includes('to'));
+  const outside = isClosed
+    ? entries.find(([name]) => !isWithin(digitsOf(name), { key, bounds }))
+    : beyondOneBound({ key, entries, bounds });
+  if (outside) return `outside its range is the key ${String(outside[0])}`;
   // Only keys of one length sort alike as numbers and as texts.
   const keys = entries.flatMap(([name]) => digitsOf(name) ?? []).filter(each => each.length === String(key).length);
   const { prefix } = scanRange(key);
@@ -92,6 +92,18 @@ function flawIn({ key, entries, bounds, order }: Listing): string | null {
   if (order === undefined) return null;
   const at = own.findIndex((each, index) => index > 0 && each > own[index - 1]! !== (order === 'ascending'));
   return at < 0 ? null : `not ${order}, ${own[at - 1]} precedes ${own[at]}`;
+}
+
+/** Beyond a range without an end, a store may have keys of any form. So only those that look like the scanned key count. */
+function beyondOneBound({ key, entries, bounds }: Omit<Listing, 'order'>): Listing['entries'][number] | undefined {
+  const { from, to } = scanRange(key);
+  const formOf = (name: unknown): string => String(name).replace(/\d+$/, digits => '#'.repeat(digits.length));
+  const [own] = entries.find(([name]) => digitsOf(name) === String(key)) ?? [];
+  const isBeyond = (each: number): boolean =>
+    (bounds.includes('from') && each < from) || (bounds.includes('to') && each > to);
+  return entries.find(
+    ([name]) => own !== undefined && formOf(name) === formOf(own) && isBeyond(Number(digitsOf(name))),
+  );
 }
 
 /** The store may compare keys as numbers or as texts. */

@@ -7,6 +7,7 @@ import { httpClient } from '../../src/client/http.ts';
 import { scanned, scanRange } from '../../src/client/key-groups.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import { firstGroupKeys } from '../../src/generator/shaped-keys.ts';
+import { Scans } from '../../src/run/scans.ts';
 import { groupKeys } from '../../src/run/grouped-keys.ts';
 import { withOwnKeys } from '../../src/system/own-keys.ts';
 import { runStore } from '../broken-stores/run-store.ts';
@@ -104,6 +105,24 @@ test('entries of other runs, which may change during a scan, are no violation', 
     }),
     { seed: 1 },
   );
+});
+
+test.each([
+  ['from', 'kv/1229', false],
+  ['from', 'kv/1240', true],
+  ['from', 'other/1229', true],
+  ['to', 'kv/1240', false],
+  ['to', 'kv/1229', true],
+])('a scan that has only the bound %s may list %s: %s', async (bound, name, isAllowed) => {
+  const invoke = async () =>
+    scanned(1234, {
+      entries: [
+        [name, 7],
+        ['kv/1234', 1],
+      ],
+      bounds: [bound],
+    });
+  expect((await new Scans().read({ invoke }, 1234, {})).value === 1).toBe(isAllowed);
 });
 
 const configured = functions =>
