@@ -85,7 +85,7 @@ function chase(context: RoundContext): void {
   if (lag !== null) script.until({ writes: random.integer(5, 30), withinMs: 0 }, 500);
   let ousted = oust(context);
   script.end(lag);
-  for (let left = deal('successors', [0, 1, 2, 3]); left > 0; left--) {
+  for (let left = deal('successors', [1, 2, 3]); left > 0; left--) {
     const moment = deal('moment', [{}, { writes: 1 }, { writes: 1 }, { writes: 1, thenMs: random.integer(50, 400) }]);
     // A leader that wakes up can be stale only if its successor has written.
     script.until(elected(ousted.length > 1 ? { ...moment, writes: 1 } : moment), electionMs);
