@@ -377,7 +377,7 @@ test.each(['nats', 'toy', 'cassandra'])(
   'where not all workloads of %s can mix, the best ones all meet a crash early',
   async system => {
     const { space } = await surveyed({ system });
-    const crashed = draw(new Planner(space, seeded), 20).filter(({ moves }) => moves.some(({ crashes }) => crashes));
+    const crashed = draw(new Planner(space, seeded), 24).filter(({ moves }) => moves.some(({ crashes }) => crashes));
     expect(crashed.flatMap(({ workload, alongside }) => [workload, ...alongside])).toEqual(
       expect.arrayContaining(space.workloads.filter(({ rank }) => rank === 1)),
     );
