@@ -13,10 +13,19 @@ interface Timed {
   readonly schedule: readonly ScheduledFault[];
 }
 
-/** How much longer than planned the main phase may take. Two slow failovers must leave the time for slow restarts. */
+const usualSlackMs = 60_000;
+
+/**
+ * How much longer than planned the main phase may take. Two slow failovers must leave the time for slow restarts. A schedule of elections
+ * repeats itself, so a slow store gets fewer of them instead, beyond the first few.
+ */
 export function slackOf({ isElastic, schedule }: Timed): number {
+  if (!isElastic) return 0;
   const waitsMs = schedule.flatMap(({ failoverWithinMs }) => failoverWithinMs ?? []);
-  return isElastic ? 60_000 + sum(waitsMs.slice(0, 2)) : 0;
+  const cues = schedule.flatMap(({ beginsOn, endsOn }) => [beginsOn, endsOn]);
+  const electionsMs = cues.flatMap(cue => (cue?.election ? cue.withinMs : []));
+  const ownMs = electionsMs.length > 3 ? Math.min(usualSlackMs, sum(electionsMs.slice(0, 3))) : usualSlackMs;
+  return ownMs + sum(waitsMs.slice(0, 2));
 }
 
 export class ScheduleTime {
