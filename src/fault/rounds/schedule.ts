@@ -27,7 +27,7 @@ const roundDeck = 'round';
 const openingRounds = 3;
 const leadMs = 500;
 const tailMs = 500;
-/** The last round is squeezed into what is left of the time, unless that is less than this share of its length. */
+/** The last round is squeezed into what is left of the time, unless that is less than this share of its length. A shorter one is then tried. */
 const leastShare = 0.6;
 
 export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
@@ -45,7 +45,7 @@ export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
     if (script.faults.length === 0) continue;
 
     const fit = options.mayOverrun ? 1 : Math.min(1, (usableMs - timeMs) / script.timeMs);
-    if (fit < leastShare && faults.length > 0) break;
+    if (fit < leastShare && faults.length > 0) continue;
     for (const fault of script.faults) {
       const { beginMs, endMs } = fault;
       faults.push({ ...fault, beginMs: timeMs + Math.floor(fit * beginMs), endMs: timeMs + Math.ceil(fit * endMs) });

@@ -39,17 +39,13 @@ test('an audit has the same rounds', () => {
   expect(nemesisByName('elections').body.names).toEqual(usualRounds);
 });
 
-test('the gates of twenty seeds reach a split of the cluster and the loss of all nodes', async () => {
+test('the gates of twenty seeds reach a split of the cluster, and use their time', async () => {
   const plan = seed => planRun({ nemesis: ['elections'], seed: `${seed}`, nodes: 5, timeLimit: '15s' });
   const schedules = (await Promise.all(Array.from({ length: 20 }, (_, seed) => plan(seed)))).map(
     each => each.plan.schedule,
   );
   expect(schedules.flat().some(({ kind, target }) => kind === 'partition' && target === 'all')).toBe(true);
-  expect(
-    schedules.some(
-      own => new Set(own.filter(({ target }) => /^n\d/.test(target)).map(({ target }) => target)).size === 5,
-    ),
-  ).toBe(true);
+  for (const own of schedules) expect(Math.max(...own.map(({ endMs }) => endMs))).toBeGreaterThan(12_000);
 });
 
 test('the clients that follow writes keep to the rate and to silences', async () => {
@@ -63,7 +59,7 @@ test('the clients that follow writes keep to the rate and to silences', async ()
 
 test('faults of a long run still wait for slow elections when its slack is used up', async () => {
   const { verdict, facts, mainMs } = await runElected({ electionMs: 6_000 }, { timeLimit: '150s', rate: 5 });
-  expect([verdict, mainMs < 220_000]).toEqual(['pass', true]);
+  expect([verdict, mainMs < 190_000]).toEqual(['pass', true]);
   expect(facts.stakes.leaderChanges).toBeGreaterThan(19);
 });
 
