@@ -21,7 +21,7 @@ async function spaceOf(request, options = {}) {
 }
 
 /** The turns that begin within the budget. `costOf` gives the time that an episode really takes. */
-function turnsWithin(space, { budgetMs = 600_000, seed = 1, costOf = usualCost(space), ...options } = {}) {
+function turnsWithin(space, { budgetMs = 600_000, seed = 1, costOf = usualCost, ...options } = {}) {
   const forMs = shareOf('crash-states', space) * budgetMs;
   let isTaken = false;
   const crashStates = { usualMs: forMs, next: () => (isTaken ? null : { forMs }) };
@@ -36,7 +36,8 @@ function turnsWithin(space, { budgetMs = 600_000, seed = 1, costOf = usualCost(s
   return turns;
 }
 
-const usualCost = space => episode => 1.3 * episode.timeLimitMs + 5_000 + 1_000 * space.slower;
+/** Fitted to audits of the stores in `bench/replication`: restarts stretch the faults, and starting and reading back add a constant. */
+const usualCost = episode => 1.3 * episode.timeLimitMs + 10_000;
 const timeOf = (turns, name) => sum(turns.filter(({ source }) => source === name).map(({ ms }) => ms));
 const kindsOf = ({ moves = [] }) => moves.map(({ kind }) => kind);
 const etcd = await spaceOf({ system: 'etcd' });

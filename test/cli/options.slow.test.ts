@@ -164,7 +164,7 @@ describe.each(commands)('ordeal %s', name => {
     async key => {
       const [value, context = {}] = samples[key]!;
       const narrow = name === 'audit' ? { workload: 'lin-kv', ...context } : context;
-      const episodes = lateKeys.includes(key) ? 90 : 2;
+      const episodes = lateKeys.includes(key) ? 90 : 4;
       const without = await planned(name, narrow, episodes);
       const { notes, plans } = await planned(name, { ...narrow, [key]: value }, episodes);
       const hasEffect = JSON.stringify(plans) !== JSON.stringify(without.plans);

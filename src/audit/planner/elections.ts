@@ -27,7 +27,7 @@ export class Elections implements Source {
   private readonly longestMs: number;
   private turn = 0;
 
-  constructor(random: Random, longestMs = 60_000) {
+  constructor(random: Random, longestMs = 90_000) {
     this.deal = dealer(random);
     this.longestMs = longestMs;
   }

@@ -19,7 +19,7 @@ import { Volleys } from './volleys.ts';
 export interface PlannerOptions {
   /** Shards divide the recipes among them, and draw different episodes otherwise. */
   readonly shard?: Shard;
-  /** The planned length of one episode of elections at most. @default a minute */
+  /** The planned length of one episode of elections at most. @default 90 s */
   readonly longestMs?: number;
   /** The recipes of earlier nights, the oldest first. */
   readonly triedBefore?: readonly string[];

@@ -7,13 +7,13 @@ import { isReplicated, type Space } from './space.ts';
 
 const percent = {
   /** Long episodes with many changes of leader and of majority, under partitions, kills and pauses. */
-  elections: { replicated: 58, single: 0 },
+  elections: { replicated: 52, single: 0 },
   /** Every workload and fault kind, and combinations that have revealed bugs. Each night continues the list. */
-  recipes: { replicated: 20, single: 30 },
+  recipes: { replicated: 27, single: 30 },
   /** Restarts from the states that a crash could leave on the disk. */
   'crash-states': { replicated: 12, single: 52 },
   /** Many brief faults of one variant, such as holds. */
-  volleys: { replicated: 4, single: 6 },
+  volleys: { replicated: 3, single: 6 },
   /** Variants that only a run reveals, such as crash points. */
   discoveries: { replicated: 3, single: 7 },
   /** Random episodes that cover untried pairs, or vary one that showed rare behaviour. */
