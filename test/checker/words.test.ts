@@ -10,7 +10,7 @@ test('a request is written with its key and its argument; only a plain key stand
     .run('n1', 'cas', { key: 'x', input: [1, 2] })
     .run('n1', 'read')
     .history();
-  expect([...history.operations].map(showRequest)).toEqual(['cas x [1,2]', 'read']);
+  expect([...history.operations].map(showRequest)).toEqual(['cas [1,2] on key x', 'read']);
 });
 
 describe('anomalies', () => {

@@ -97,5 +97,5 @@ test.each([
   [{ entrypoint: [] }, ['default']],
 ])('the wrapper runs what Docker would for %j', (given, command) => {
   const spec = { image: { name: 'store' }, ports: [], data: { path: '/data' }, ...given };
-  expect(wrapped(spec, { Entrypoint: ['entry'], Cmd: ['default'] }).command).toEqual(command);
+  expect(wrapped(spec, { Entrypoint: ['entry'], Cmd: ['default'] }, { hasPoints: true }).command).toEqual(command);
 });

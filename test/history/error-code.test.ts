@@ -61,7 +61,13 @@ const oldTexts = [
 ] as const;
 
 test.each([jsonLines, ednLines])('codes survive %o, and the text has no effect on the verdict', write => {
-  const unchecked: unknown[] = ['malformed-response', 'corrupt-value', 'unrecordable-value', 'missing-value'];
+  const unchecked: unknown[] = [
+    'malformed-response',
+    'corrupt-value',
+    'unrecordable-value',
+    'missing-value',
+    'repeat-differs',
+  ];
   const error = fc.record({
     error: fc.constantFrom(undefined, ...oldTexts.map(([text]) => text)),
     errorCode: fc.option(fc.constantFrom(...errorCodes), { nil: undefined, freq: 2 }),
