@@ -49,17 +49,21 @@ const fraction = before(field => {
   throw invalidValue(field, 'must be a number between 0 and 1', '0.01 stands for 1%');
 }, z.number().gt(0).lt(1));
 
-export const claims = either(strong, [
-  isJsonObject,
-  block({
-    except: list(claimException),
-    posix: boolean.describe('also fail on crash states that only POSIX allows (docs/guides/crash-states.md)'),
-    expiry: word(['monotonic', 'wall-clock']).describe(
-      'the clock that timers and leases follow; wall-clock lets them be late after a clock fault (default: monotonic)',
-    ),
-    drift: fraction.describe("the fraction by which a node's clocks may run fast or slow (default: 0.0005)"),
-  }).transform(({ except = [], ...others }) => ({ except, ...others })),
-]);
+const listed = block({
+  except: list(claimException),
+  posix: boolean.describe('also fail on crash states that only POSIX allows (docs/guides/crash-states.md)'),
+  expiry: word(['monotonic', 'wall-clock']).describe(
+    'the clock that timers and leases follow; wall-clock lets them be late after a clock fault (default: monotonic)',
+  ),
+  drift: fraction.describe("the fraction by which a node's clocks may run fast or slow (default: 0.0005)"),
+}).transform(({ except = [], ...others }) => ({ except, ...others }));
+
+/** A file may omit `except`. Released programs read it from a configuration, so the type keeps it required. */
+type Listed = Omit<z.input<typeof listed>, 'except'> & {
+  readonly except: NonNullable<z.input<typeof listed>['except']>;
+};
+
+export const claims = either(strong, [isJsonObject, listed as z.ZodType<Claims, Listed>]);
 export const tuning = map(nonEmpty(some(textOrNumber)));
 
 /** Fault families and kinds. */
