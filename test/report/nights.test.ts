@@ -198,6 +198,11 @@ test('no series of retries and reports removes a finding', () => {
   expect(lastReport([attempt('x', 0)], [attempt('x', 0)])).toEqual({ fails: true, retried: 0 });
 });
 
+test('a pipeline that always changes a tracked file keeps its findings too', () => {
+  const dirty = { build: { commit: 'c', isDirty: true } };
+  expect(lastReport([attempt('x', 0, dirty)], [attempt('o', 1, dirty)])).toEqual({ fails: true, retried: 1 });
+});
+
 test.each([
   ['the next night with the same seed', attempt('o', 24, { startedAt: '2026-01-02T23:00' })],
   ['another seed', attempt('o', 1, { id: 'other', work: 'other' })],

@@ -50,8 +50,9 @@ export function withoutReplaced(stored: Nights, reported: readonly Reported[]): 
 
 /** A fixed seed repeats a job every night. So an attempt of another night must share a shard with the reported job. */
 function isAttemptAt(earlier: NightJob, { job, startedAt }: Reported): boolean {
-  if (earlier.work === undefined || earlier.work !== job.work || earlier.build.isDirty || job.build.isDirty)
-    return false;
+  // A pipeline may change a tracked file in every attempt, so only a change between the two can be a fix.
+  const wasEdited = Boolean(earlier.build.isDirty) !== Boolean(job.build.isDirty);
+  if (earlier.work === undefined || earlier.work !== job.work || wasEdited) return false;
   return earlier.night === job.night || (startedAt <= earlier.at && earlier.at <= job.at);
 }
 
