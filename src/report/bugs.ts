@@ -21,7 +21,9 @@ export type BugsOfSightings = ReadonlyMap<Sighting, AuditFinding | undefined>;
 
 export function bugsOfSightings(job: readonly Journal[], { standings }: JobDecision): BugsOfSightings {
   const shrunk = job.flatMap(journal => entriesOfType(journal, 'shrunk'));
-  const systems = groupBy(standings, ({ execution }) => execution.result.system);
+  // The replay of a bug's plan has no row, so it must not become the example of its bug.
+  const shown = standings.filter(({ excuse, execution }) => excuse !== 'trial' || execution.role !== 'bug');
+  const systems = groupBy(shown, ({ execution }) => execution.result.system);
   return new Map(
     [...systems.values()].flatMap(own => {
       const bugs = intoBugs(findingsIn(own, shrunk).findings);

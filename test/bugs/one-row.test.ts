@@ -8,6 +8,8 @@ import { summaryText } from '../../src/report/audit/terminal.ts';
 import { callSchema, published } from '../../src/report/call/call.ts';
 import { journalResult } from '../../src/report/call/from-journal.ts';
 import { callMarkdown } from '../../src/report/call/markdown.ts';
+import { decideJob } from '../../src/journal/decision.ts';
+import { bugsOfSightings } from '../../src/report/bugs.ts';
 import { bugsText } from '../../src/report/known-bugs.ts';
 import { makeIndex } from '../../src/report/many-runs/many-runs.ts';
 import { indexText } from '../../src/report/many-runs/terminal.ts';
@@ -74,6 +76,15 @@ async function check(bugs, schedules, isAudit) {
 test('a new bug in a partition is one row, and the accepted loss after a kill stays known', async () => {
   const loss = { name: 'loss', trigger: 'kill', isAccepted: true };
   await check([loss, { name: 'outdated', trigger: 'partition' }], [['partition', 'pause', 'kill']], false);
+});
+
+test('the example of a known bug is an episode, and not the replay of its plan', async () => {
+  using place = new Workplace();
+  const bugs = [{ name: 'loss', trigger: 'kill', isAccepted: true }];
+  const journal = await auditOf(place.out, [], { command: 'audit', hasEnded: false });
+  for (const role of ['bug', 'episode']) await runPlanted(journal, bugs, plannedWith(bugs, ['kill'], true), role);
+  const examples = [...bugsOfSightings([journal], decideJob([journal])).values()];
+  expect(examples.map(({ run }) => run)).toEqual([expect.not.stringContaining('trials')]);
 });
 
 test('the rows are the planted bugs', async () => {
