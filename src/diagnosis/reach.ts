@@ -1,6 +1,6 @@
 /**
- * How far back a loss reaches: the number of acknowledged writes between a lost write and the next fault that it was not seen to survive. It tells a store that forgets
- * its last few writes from one that loses old data, although both may lose equally many.
+ * How far back a loss reaches: the number of acknowledged writes between a lost write and the next fault that it was not seen to
+ * survive. It tells a store that forgets its last few writes from one that loses old data, although both may lose equally many.
  *
  * How it can mislead: an unread write may have survived that fault and been lost at a later one, so the true reach may be larger.
  */

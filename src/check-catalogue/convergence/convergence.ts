@@ -18,7 +18,7 @@ import { groupBy } from '../../base/group-by.ts';
 import { canonicalJson } from '../../base/canonical-json.ts';
 import type { NodeName } from '../../base/names.ts';
 import { countOf, enumerate, showValue, times } from '../../base/text.ts';
-import { formatNanos } from '../../base/time.ts';
+import { formatNanos, nanosPerMs } from '../../base/time.ts';
 import type { AnswerKind } from '../../history/event.ts';
 import { type History, phaseStart } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -268,7 +268,7 @@ function timeOfAgreement(
         ];
   const splits = [...subjects.values()].flatMap(({ lastSplit }) => lastSplit ?? []);
   if (splits.length === 0) return { when: ' (first check)', notes, afterMs: { convergedMs: 0 } };
-  const backoff = (phaseStart(history, 'settle')?.backoffMs ?? 0) * 1e6;
+  const backoff = (phaseStart(history, 'settle')?.backoffMs ?? 0) * nanosPerMs;
   const after = splits.reduce((latest, time) => Math.max(latest, time)) - healed.time - backoff;
   return { when: ` ${formatNanos(after)} after healing`, notes, afterMs: { convergedMs: Math.round(after / 1e6) } };
 }

@@ -162,7 +162,7 @@ export class Pool implements AsyncDisposable {
     this.busy.delete(job);
     this.repeating.delete(job);
     this.idle = [...this.idle, job];
-    // Whoever gets the outcome may no longer want what waits.
+    // The caller handles the outcome first, because that can change which run comes next.
     this.clock.schedule(0, () => {
       this.admit();
       this.announceVacancy();

@@ -17,7 +17,7 @@ const usualSlackMs = 60_000;
 
 /**
  * How much longer than planned the main phase may take. Two slow failovers must leave the time for slow restarts. A schedule of elections
- * repeats itself, so a slow store gets fewer of them instead, beyond the first few.
+ * repeats itself, so it gets only the time for three slow ones, and a slow store then has fewer elections.
  */
 export function slackOf({ isElastic, schedule }: Timed): number {
   if (!isElastic) return 0;

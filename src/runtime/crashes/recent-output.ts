@@ -14,7 +14,7 @@ export const keptCharacters = 1 << 20;
 const longestLine = 1_000;
 
 const child = String.raw`\b(?:worker|child|(?:sub)?process|exited:)(?!\w).{0,80}?`;
-/** The child may have any name. Parents send the other signals themselves. "Is killed" announces a rule, and no death. */
+/** The child may have any name. Parents send the other signals themselves. Words such as "is killed" describe a rule, not a death. */
 const bySignal = new RegExp(
   String.raw`(?<!\b(?:is|are|be|gets?|not|never) )\b(?:exited|terminated|killed|died|crashed|was sent)\b.{0,24}?(?:signal:? (4|6|7|8|11)\b|(SIG(?:SEGV|ABRT|BUS|ILL|FPE)))`,
   'i',
