@@ -32,7 +32,7 @@ const pathsOf = some => some.map(({ path }) => path);
 const filesIn = name => readdirSync(join(root, name), { recursive: true }).map(each => join(name, each));
 if (folder) {
   const rewritten = changes?.paths.filter(path => !changes.moved.includes(path));
-  writeFileSync(join(folder, 'changed'), lines(changes?.paths ?? ['src', 'test', 'examples'].flatMap(filesIn)));
+  writeFileSync(join(folder, 'changed'), lines(rewritten ?? ['src', 'test', 'examples'].flatMap(filesIn)));
   writeFileSync(join(folder, 'selected'), lines(pathsOf(selected)));
   writeFileSync(join(folder, 'full-size'), lines(pathsOf(fullSizeProperties(checks, rewritten ?? null))));
 } else {

@@ -5,6 +5,8 @@
  * `origin/main` say where a submission began. So the change is taken to be the last commits, and no test file is left out for it.
  */
 import { spawnSync } from 'node:child_process';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
 
 /** About one large submission. Each commit more may bring the tests of another store, and all of those take hours. */
 export const recentCommits = 100;
@@ -37,8 +39,26 @@ function changesSince(root, revision) {
   const edited = git(root, ['diff', '--name-only', '--no-renames', '-z', base]);
   const added = git(root, ['ls-files', '--others', '--exclude-standard', '-z']);
   if (edited === null || added === null) return null;
-  const moved = git(root, ['diff', '--name-only', '--find-renames=100%', '--diff-filter=R', '-z', base]) ?? '';
-  return { base, isGuess: false, paths: (edited + added).split('\0').filter(Boolean), moved: moved.split('\0') };
+  return { base, isGuess: false, paths: (edited + added).split('\0').filter(Boolean), moved: movedSince(root, base) };
+}
+
+/** The files in which only paths have changed: their own, or those that they name. A wrong path fails the type check or a quick test. */
+function movedSince(root, base) {
+  const listing =
+    git(root, ['diff', '--name-status', '--find-renames=30%', '-l0', '--diff-filter=MR', '-z', base]) ?? '';
+  return Array.from(listing.matchAll(/M\0([^\0]+)\0|R\d+\0([^\0]+)\0([^\0]+)\0/g)).flatMap(match => {
+    const [, edited, before = edited, after = edited] = match;
+    const texts = [git(root, ['show', `${base}:${before}`]) ?? '', readFileSync(join(root, after), 'utf8')];
+    return withoutPaths(texts[0]) === withoutPaths(texts[1]) ? [before, after] : [];
+  });
+}
+
+/** A longer path also makes the formatter break its line, and sort the imports anew. */
+function withoutPaths(text) {
+  const bare = text
+    .replaceAll(/^import [^;]* from '\.[^']*';\n|^.* @covers .*\n/gm, '')
+    .replaceAll(/(\.\.\/|\bsrc\/|compiledFile\(')([\w.-]+\/)*/g, '');
+  return /^\/\*\*/.test(text) ? bare.replaceAll(/,(?=\s*[}\])])|\n\s*|(?<=\W) | (?=\W)/g, '') : bare;
 }
 
 /** The clone may belong to another user. */

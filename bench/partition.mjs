@@ -9,7 +9,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Random } from '../build/base/random.js';
 import { systemClock } from '../build/base/time.js';
-import { systemFor } from '../build/system/catalogue.js';
+import { systemFor } from '../build/config/systems.js';
 
 const times = Number(process.argv[2] ?? 20);
 const network = process.argv[3] ?? 'direct';

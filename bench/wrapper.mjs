@@ -15,7 +15,7 @@ import { join } from 'node:path';
 import Docker from 'dockerode';
 import { Random } from '../build/base/random.js';
 import { systemClock } from '../build/base/time.js';
-import { systemFor } from '../build/system/catalogue.js';
+import { systemFor } from '../build/config/systems.js';
 
 const modes = {
   '--coverage': { base: ['points'], added: ['functions'], columns: ['Wrapped', 'Traced'] },

@@ -79,7 +79,9 @@ async function buildAll() {
     bundleLauncher(),
   ]);
   for (const path of named.data) cpSync(path, join('dist', path), { recursive: true });
-  cpSync('build/report/viewer', 'dist/report/viewer', { recursive: true });
+  cpSync('build/viewer', 'dist/viewer', { recursive: true });
+  // The manual tells users to copy this file from there.
+  cpSync('src/stores/glusterfs/cluster/image/agent.py', 'dist/src/system/glusterfs/image/agent.py');
   copyTypes();
   writeLicences(packages);
   writeManifest();
@@ -130,11 +132,11 @@ async function compileModules() {
 async function bundleViewer() {
   await build({
     entryPoints: {
-      run: 'src/report/viewer/run/main.ts',
-      index: 'src/report/viewer/index/main.ts',
-      style: 'src/report/viewer/style.css',
+      run: 'src/viewer/run/main.ts',
+      index: 'src/viewer/index/main.ts',
+      style: 'src/viewer/style.css',
     },
-    outdir: 'build/report/viewer',
+    outdir: 'build/viewer',
     bundle: true,
     minify: true,
     target: ['chrome110', 'firefox115', 'safari16.4'],

@@ -5,7 +5,7 @@
 set -euo pipefail
 cd "$(dirname "$0")/.."
 
-wrapper=src/runtime/docker/points/wrapper
+wrapper=src/wrapper
 # These are older than the rules. Add no file here.
 exempt=(
   "$wrapper"/{breakpoints,call-log,calls,descriptors,effects,holds,journal,main,open-files}.c

@@ -1,7 +1,7 @@
 /**
  * Writes the folder of an image that compiles Go programs, so that its users need no Go. Needs Go itself.
  *
- *     node scripts/pin-go-image.mjs src/system/nats/2.15.4 1.27.0 nats-server=github.com/nats-io/nats-server/v2@v2.15.4
+ *     node scripts/pin-go-image.mjs src/stores/nats/cluster/2.15.4 1.27.0 nats-server=github.com/nats-io/nats-server/v2@v2.15.4
  *
  * The engine downloads the compiler and the modules, as for the other images: a container lacks the host's certificates and proxy.
  */

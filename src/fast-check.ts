@@ -18,4 +18,4 @@ export type {
 export { type EpisodeOptions, episodes } from './simulation/generate.ts';
 export type { Disk, Machine, SimulatedNode } from './simulation/machine.ts';
 export { simulate } from './simulation/simulate.ts';
-export { toyStore } from './simulation/toy-store.ts';
+export { toyStore } from './stores/toy/simulated.ts';

@@ -40,6 +40,11 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     mayImport: ['base', 'history', 'generator', 'checker', 'workloads', 'runtime', 'client', 'system', 'run'],
     why: 'a simulation records with the phases of a run, and does not know how it will be judged',
   },
+  stores: {
+    mayImport: ['base', 'history', 'workloads', 'runtime', 'fault', 'client', 'system', 'simulation'],
+    why: 'a built-in store uses what a custom one can use, and never judges',
+  },
+  wrapper: { mayImport: [], why: 'the wrapper is a program in C' },
   survey: {
     mayImport: ['base', 'history', 'generator', 'workloads', 'client', 'system', 'run'],
     why: 'a survey asks a store what it can do, and does not know who wants to know',
@@ -90,6 +95,13 @@ const folders: Readonly<Record<string, { readonly mayImport: readonly string[]; 
     ],
     why: 'a verdict and a report are functions of what was recorded',
   }),
+  viewer: {
+    mayImport: [
+      ...['base', 'history', 'model', 'checker', 'check-catalogue', 'diagnosis'],
+      ...['run', 'verdict', 'journal', 'report'],
+    ],
+    why: 'the viewer runs in a browser, and shows what a report contains',
+  },
   ...each(['config', 'orchestrator', 'audit', 'cli', 'legacy', 'index.ts', 'vitest.ts', 'fast-check.ts'], {
     mayImport: ['*'],
     why: 'the highest layer puts everything together',
@@ -106,8 +118,8 @@ const machine: Readonly<Record<string, readonly string[]>> = {
   execa: ['runtime'],
   dockerode: ['runtime'],
   'node:dgram': ['runtime'],
-  'node:net': ['history', 'runtime', 'client', 'system'],
-  'node:http': ['runtime', 'client', 'system'],
+  'node:net': ['history', 'runtime', 'client', 'system', 'stores'],
+  'node:http': ['runtime', 'client', 'system', 'stores'],
   'node:worker_threads': ['checker', 'runtime', 'check-runner', 'report'],
   'node:fs': [
     'base',
@@ -115,6 +127,7 @@ const machine: Readonly<Record<string, readonly string[]>> = {
     'pg-recorder',
     'runtime',
     'system',
+    'stores',
     'run',
     'journal',
     'report',
@@ -169,7 +182,7 @@ describe('the architecture', () => {
 
   test('reports and verdicts take only types and the paths of its files from a run, so that a report opens quickly', () => {
     const offences = files
-      .filter(({ folder }) => ['verdict', 'journal', 'report'].includes(folder))
+      .filter(({ folder }) => ['verdict', 'journal', 'report', 'viewer'].includes(folder))
       .flatMap(({ path, imports }) =>
         imports
           .filter(({ target, isTypeOnly }) => /^(run|check-runner|runtime)\//.test(target) && !isTypeOnly)
@@ -181,7 +194,7 @@ describe('the architecture', () => {
 
   test('check loads no library but its flag parser, and nothing that runs a cluster', () => {
     const loaded = new Set(['cli/check/main.ts', 'cli/check/check-session.ts', 'check-runner/worker.ts']);
-    const forbidden = /^(client|system|fault|runtime|run|simulation)\/|^(?!node:|commander$|.*\.ts$)/;
+    const forbidden = /^(client|system|stores|fault|runtime|run|simulation)\/|^(?!node:|commander$|.*\.ts$)/;
     const offences: string[] = [];
     for (const path of loaded) {
       for (const { target, isTypeOnly, isLazy } of files.find(file => file.path === path)?.imports ?? []) {
@@ -257,7 +270,7 @@ describe('the architecture', () => {
       'orchestrator/judge-stream.ts': 'keeps a copy of what the user gave it',
       'system/lease/logs.ts': 'copies logs, in which they are hidden',
       'system/shared/ledger.ts': 'receives the system with variable names in place of its secrets',
-      'system/toy/journal.ts': 'the data of a node, which does not outlive the run',
+      'stores/toy/journal.ts': 'the data of a node, which does not outlive the run',
     };
     const writers = files.filter(({ text }) =>
       /\b(writeFile|writeFileSync|appendFile|appendFileSync|writeSync|createWriteStream)\b/.test(text),
@@ -309,6 +322,60 @@ describe('the architecture', () => {
     expect(offences.map(({ path }) => path)).toEqual([]);
   });
 });
+
+describe('a part is entered only at its entry point:', () => {
+  /** The files in a folder that other source imports, starts or reads. */
+  const entriesOf = (part: string, outside = files) => {
+    const targets = outside
+      .filter(({ path }) => !path.startsWith(`${part}/`))
+      .flatMap(({ imports, text }) => [
+        ...imports.map(({ target }) => target),
+        ...(text.match(/(?<=compiledFile\('|packageFile\('src\/)[^']+/g) ?? []),
+      ]);
+    return [...new Set(targets.filter(target => `${target}/`.startsWith(`${part}/`)))].toSorted();
+  };
+
+  test.each([
+    ['viewer', 'viewer'],
+    ['wrapper', 'wrapper'],
+    ['cli/init', 'cli/init/init.ts'],
+    ['pg-recorder', 'pg-recorder/record.js'],
+  ])('%s', (part, entry) => expect(entriesOf(part)).toEqual([entry]));
+
+  test('stores', () => {
+    // `ordeal/fast-check` also exports the simulated toy store.
+    const core = files.filter(({ path }) => path !== 'fast-check.ts');
+    expect(entriesOf('stores', core)).toEqual(['stores/catalogue.ts']);
+  });
+
+  test('each store', () => {
+    const catalogue = files.filter(({ path }) => path === 'stores/catalogue.ts');
+    const names = new Set(files.flatMap(({ path }) => /^stores\/(?!toy\/)([^/]+)\//.exec(path)?.[1] ?? []));
+    for (const name of names) expect(entriesOf(`stores/${name}`, catalogue)).toEqual([`stores/${name}/parts.ts`]);
+  });
+
+  test('the checker library', () => {
+    // Workloads build their checkers from these, and reports read their results.
+    const shared = /^checker\/([^/]+$|(anomalies|consistency|convergence|verified)\/)/;
+    // The catalogue of checks is the harness's way to the algorithms.
+    const others = files.filter(({ folder }) => !['check-catalogue', 'index.ts'].includes(folder));
+    expect(entriesOf('checker', others).filter(path => !shared.test(path))).toEqual(otherCheckerEntries);
+  });
+});
+
+/** Any other use of an algorithm goes through `check-catalogue`. This list must not grow. */
+const otherCheckerEntries = [
+  'checker/etcd/etcd.ts',
+  'checker/linearizable/live/live.ts',
+  'checker/linearizable/live/stream.ts',
+  'checker/parts/as-meant.ts',
+  'checker/parts/classify.ts',
+  'checker/properties/properties.ts',
+  ...['accesses', 'cell', 'kinds', 'replicated'].map(name => `checker/replicated/${name}.ts`),
+  'checker/transactions/bounded-levels.ts',
+  ...['cyclic-part', 'edges', 'graph'].map(name => `checker/transactions/graph/${name}.ts`),
+  'checker/transactions/levels.ts',
+];
 
 describe('a workload', () => {
   const inFolder = /^workloads\/(?!shared\/)([^/]+)\//;

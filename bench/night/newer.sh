@@ -15,6 +15,6 @@ if ! docker image inspect debian:trixie-slim >/dev/null 2>&1; then
   rm -r "$copy/base"
 fi
 cp -r "$root/dist" "$root/nemesis" "$root/package.json" "$copy"
-cd "$copy/dist/src/system"
+cd "$copy/dist/src/stores"
 find glusterfs mariadb memcached postgres -name Dockerfile -exec sed -i 's/bookworm/trixie/; s/\(postgresql.\)15/\117/' {} +
-sed -i 's/5\.3\.8/5.7.0/g; s/[0-9a-f]\{64\}/241ec66cea8491787f68c3336f069ac463877af50bdb7676cd9d538f1940dc33/' hazelcast/image/Dockerfile
+sed -i 's/5\.3\.8/5.7.0/g; s/[0-9a-f]\{64\}/241ec66cea8491787f68c3336f069ac463877af50bdb7676cd9d538f1940dc33/' hazelcast/cluster/image/Dockerfile

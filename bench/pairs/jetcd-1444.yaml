@@ -9,7 +9,7 @@ time-limit: 2m
 cases:
   - name: buggy
     system:
-      build: ../../src/system/etcd/image
+      build: ../../src/stores/etcd/cluster/image
       nodes: 1
       command: &etcd [etcd, --data-dir=/data, '--listen-client-urls=http://0.0.0.0:2379', '--advertise-client-urls=http://{address}:2379']
       ports: [2379]
@@ -17,7 +17,7 @@ cases:
     expect: {verdict: fail, anomaly: dirty-read}
   - name: fixed
     system:
-      build: ../../src/system/etcd/image
+      build: ../../src/stores/etcd/cluster/image
       nodes: 1
       command: *etcd
       ports: [2379]

@@ -20,7 +20,7 @@ const targets = {
     tests: ['checker/convergence/rule', 'checker/convergence/convergence', 'checker/convergence/followers'],
   },
   clients: {
-    mutate: ['src/client/*/errors.ts', 'src/runtime/stdio/errors.ts'],
+    mutate: ['src/stores/*/client/errors.ts', 'src/runtime/stdio/errors.ts'],
     tests: ['client/definite-errors', 'client/etcd/errors', 'runtime/stdio/errors'],
   },
   http: {

@@ -17,7 +17,7 @@ import { asSentBy } from '../run/carried-out.ts';
 import { mixOf } from '../run/mix/mix-plan.ts';
 import { describeSystem, type Plan, type PlannedRun, patientTimeoutMs } from '../run/plan.ts';
 import type { StoreFacts } from '../survey/facts.ts';
-import { descriptionOf } from '../system/catalogue.ts';
+import { descriptionOf } from '../config/systems.ts';
 import { consistencyOf } from '../config/consistency.ts';
 import { isEventualLevel, workloadByName } from '../workloads/catalogue.ts';
 import { isShared } from '../system/shared/access.ts';

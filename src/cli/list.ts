@@ -10,7 +10,7 @@ import { consistencies } from '../checker/consistency/levels.ts';
 import { violations, violationTitle } from '../checker/violations.ts';
 import { storePromises } from '../config/store-promises.ts';
 import { listNemeses } from '../config/nemesis/nemesis.ts';
-import { protocols } from '../client/catalogue.ts';
+import { protocols, toy } from '../stores/catalogue.ts';
 import { settingLines } from '../client/protocol.ts';
 import { familyOf } from '../fault/family.ts';
 import type { FaultKind } from '../fault/fault.ts';
@@ -19,9 +19,8 @@ import { metricsOf } from '../verdict/thresholds.ts';
 import { eventualLevels, workloads } from '../workloads/catalogue.ts';
 import { models } from '../model/catalogue.ts';
 import { runnableWith } from '../run/carried-out.ts';
-import { listSystems } from '../system/catalogue.ts';
+import { listSystems } from '../config/systems.ts';
 import { type ClientProtocol, completeProtocol } from '../system/store.ts';
-import { toyBugs } from '../system/toy/bugs.ts';
 import { customParts } from './custom-parts.ts';
 import { reporters } from './run/reporters.ts';
 import { textWidth } from './screen.ts';
@@ -73,7 +72,7 @@ const topics: Readonly<Record<string, (own: readonly Importable[]) => readonly E
   models: own => [...models, ...ofType('model', own)],
   findings: () => violations.map(({ name, title, summary }) => ({ name, summary: `${title}: ${summary}` })),
   bugs: () =>
-    toyBugs.map(({ name, summary, violation, shows, workload, nemesis, needs }) => ({
+    toy.bugs.map(({ name, summary, violation, shows, workload, nemesis, needs }) => ({
       name,
       summary: `${summary}\nshows: ${shows}${needs ? `\nrare:  ${needs}` : ''}\nfound: ${violationTitle(violation)} (${violation})\nwith:  npx ordeal run toy --bug ${name}${needs ? ' --nodes 3 --for 10m --learn' : ''}   (workload ${workload}, fault ${nemesis.join(', ')})`,
     })),

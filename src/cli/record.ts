@@ -8,7 +8,7 @@ import { existsSync, lstatSync, realpathSync, renameSync, rmSync, statSync, writ
 import { dirname, resolve } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { Command } from 'commander';
-import { sealOf } from '../pg-recorder/recording-file.ts';
+import { sealOf } from '../history/recorded-transaction.ts';
 import { exitCode, OrdealError } from '../base/errors.ts';
 import { compiledFile } from '../base/package-files.ts';
 import { shellWord } from '../base/text.ts';

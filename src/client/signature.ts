@@ -1,6 +1,6 @@
 /**
  * How `ordeal init` recognises the servers of a protocol: by their definition in a compose file, and by their answer to a greeting.
- * Each client folder has a `signature.ts`, listed in `signatures.ts`.
+ * A built-in store names its signature in its `parts.ts`.
  */
 
 export interface Signature {

@@ -17,7 +17,7 @@ import { formatVersion, isFormatVersion, rejectNewerFormat } from '../base/forma
 import { isJsonObject } from '../base/json-object.ts';
 import type { KnownFinding } from '../diagnosis/finding.ts';
 import { auditNemesis } from '../verdict/quarantine.ts';
-import { descriptionOf, systemFor } from '../system/catalogue.ts';
+import { descriptionOf, systemFor } from './systems.ts';
 import type { DescribedFault } from '../system/endpoints/stored.ts';
 import { nemesisByName } from './nemesis/nemesis.ts';
 import { completeSettings, parseSettings } from './settings.ts';

@@ -12,7 +12,7 @@ import { OrdealError } from '../base/errors.ts';
 import { limits } from '../base/limits.ts';
 import { readLimited } from '../base/read-limited.ts';
 import { inNumericOrder } from '../base/text.ts';
-import { listSystems } from '../system/catalogue.ts';
+import { listSystems } from './systems.ts';
 import { composeFileIn } from './compose/project.ts';
 import type { InvocationOption } from './invocation-keys.ts';
 import type { RunCase } from './run-cases.ts';

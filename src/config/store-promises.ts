@@ -2,7 +2,7 @@
  * The isolation levels that stores promise under their own names. This loads every client, so `check` imports it on demand.
  */
 import { z } from 'zod';
-import { protocols } from '../client/catalogue.ts';
+import { protocols } from '../stores/catalogue.ts';
 import type { StorePromise } from './consistency.ts';
 
 /** `store:isolation`, for every store whose isolation can be set. */

@@ -99,3 +99,11 @@ export function hashOf(text: string): string {
 export function shortest(text: string): string {
   return /^-?\d+\.\d+$/.test(text) ? text.replace(/\.?0+$/, '') : text;
 }
+
+/**
+ * An empty file that `ordeal record` puts beside a recording, and that is removed when a transaction is lost. Every process of the
+ * application can do that, even on a full disk.
+ */
+export function sealOf(recording: string): string {
+  return `${recording}.whole`;
+}

@@ -1,6 +1,6 @@
 /** The functions of 0.1.0 that make a `System`. */
 import type { Plan } from '../run/plan.ts';
-import { systemFor as currentSystemFor } from '../system/catalogue.ts';
+import { systemFor as currentSystemFor } from '../config/systems.ts';
 import {
   maelstromSystem as currentMaelstromSystem,
   type MaelstromSystemOptions,

@@ -6,7 +6,7 @@
  */
 import { appendFileSync, mkdirSync, unlinkSync } from 'node:fs';
 import { dirname } from 'node:path';
-import type { RecordedTransaction } from '../history/recorded-transaction.ts';
+import { type RecordedTransaction, sealOf } from '../history/recorded-transaction.ts';
 import { safely, warnOnce } from './mishaps.ts';
 
 /** Makes the folder too. */
@@ -25,12 +25,4 @@ export function recordingFile(path: string): (transaction: RecordedTransaction) 
   };
   attempt(() => mkdirSync(dirname(path), { recursive: true }));
   return transaction => attempt(() => appendFileSync(path, `${JSON.stringify(transaction)}\n`));
-}
-
-/**
- * An empty file that `ordeal record` puts beside a recording, and that is removed when a transaction is lost. Every process of the
- * application can do that, even on a full disk.
- */
-export function sealOf(recording: string): string {
-  return `${recording}.whole`;
 }

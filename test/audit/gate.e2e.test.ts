@@ -12,7 +12,7 @@ import fc from 'fast-check';
 import { expect, onTestFinished, test } from 'vitest';
 import { callSchema } from '../../src/report/call/call.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
-import { scriptedServer } from '../client/redis/scripted-server.ts';
+import { scriptedServer } from '../stores/redis/client/scripted-server.ts';
 import { Workplace } from '../promises/ordeal.ts';
 
 const store = join(import.meta.dirname, 'register-store.cjs');

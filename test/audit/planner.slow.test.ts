@@ -21,7 +21,7 @@ import { extremes } from '../../src/audit/recipes/extremes.ts';
 import { episodeOf } from '../../src/audit/recipes/recipe.ts';
 import { planEpisode, subjectOf } from '../../src/audit/subject.ts';
 import { survey, type SurveyOptions } from '../../src/audit/survey/survey.ts';
-import { listSystems } from '../../src/system/catalogue.ts';
+import { listSystems } from '../../src/config/systems.ts';
 import { contextOf, only } from './sources.ts';
 
 async function surveyed(request: RunRequest, options: SurveyOptions = {}) {

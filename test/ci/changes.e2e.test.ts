@@ -51,6 +51,25 @@ test.each([
 });
 
 test.each([
+  ['a move', 'git mv src/a.ts src/b.ts', true],
+  ['another import', "sed -i 's|./old/|../new/|' src/a.ts", true],
+  [
+    'another folder of an image, on a line of its own',
+    "sed -i \"s|('src/old/image')|(\\n  'src/new/image',\\n)|\" src/a.ts",
+    true,
+  ],
+  ['another image', "sed -i 's|old/image|old/other|' src/a.ts", false],
+  ['a move with an edit', "git mv src/a.ts src/b.ts; sed -i 's|1|2|' src/b.ts", false],
+  ['another package', "sed -i 's|./old/x.ts|x|' src/a.ts", false],
+])('whether %s only changes paths', (_, edit, isMoved) => {
+  const source = "/** A. */\nimport { x } from './old/x.ts';\nconst count = 1;\npackageFile('src/old/image');";
+  using place = repository(`echo "${source}" > src/a.ts; commit; ${edit}`);
+  const { paths, moved } = changesIn(place.out, 'HEAD');
+  expect(paths).toContain('src/a.ts');
+  expect(moved.includes('src/a.ts')).toBe(isMoved);
+});
+
+test.each([
   ['a known base leaves out a test file', '', 'HEAD', false, false],
   ['on main, every test file runs', '', '', true, false],
   ['without history, so does every row', shallow, '', true, true],

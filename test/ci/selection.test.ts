@@ -18,7 +18,7 @@ test('every covered path exists', () => {
 
 test.each([
   ['src/run/crash-states/restart.ts', 'test/docker/crash-states.test.ts'],
-  ['src/runtime/docker/points/wrapper/holds.c', 'test/docker/holds.test.ts'],
+  ['src/wrapper/holds.c', 'test/docker/holds.test.ts'],
   ['src/runtime/kubernetes/agent.sh', '.ci/kubernetes'],
   ['examples/nightly/swarm.sh', '.ci/swarm'],
   ['examples/compose-store/ordeal.yaml', 'test/docker/attach.test.ts'],

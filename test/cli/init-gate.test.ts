@@ -2,7 +2,7 @@ import { expect, test } from 'vitest';
 import { guessGate } from '../../src/cli/init/gate.ts';
 import { initialFile } from '../../src/cli/init/init.ts';
 import { mixNotes } from '../../src/cli/run/run-text.ts';
-import { protocols } from '../../src/client/catalogue.ts';
+import { protocols } from '../../src/stores/catalogue.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import type { CaseOutcome } from '../../src/orchestrator/case.ts';

@@ -7,16 +7,16 @@ import { once } from 'node:events';
 import { type AddressInfo, createServer, type Socket } from 'node:net';
 import fc from 'fast-check';
 import { describe, expect, test, vi } from 'vitest';
-import { openConnection as cassandra } from '../../src/client/cassandra/connection.ts';
+import { openConnection as cassandra } from '../../src/stores/cassandra/client/connection.ts';
 import { DefiniteError } from '../../src/client/client.ts';
-import { openConnection as kafka } from '../../src/client/kafka/connection.ts';
-import { openConnection as mongodb } from '../../src/client/mongodb/connection.ts';
-import { openConnection as nats } from '../../src/client/nats/connection.ts';
+import { openConnection as kafka } from '../../src/stores/kafka/client/connection.ts';
+import { openConnection as mongodb } from '../../src/stores/mongodb/client/connection.ts';
+import { openConnection as nats } from '../../src/stores/nats/client/connection.ts';
 import { bytes } from '../../src/client/wire.ts';
 import { FakeClock } from '../fake-clock.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
-import { framed, ready, rows } from './cassandra/scripted-node.ts';
-import { handshake, message } from './mongodb/scripted-server.ts';
+import { framed, ready, rows } from '../stores/cassandra/client/scripted-node.ts';
+import { handshake, message } from '../stores/mongodb/client/scripted-server.ts';
 
 const marker = 'operation';
 

@@ -3,7 +3,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { afterAll, expect, test } from 'vitest';
 import manifest from '../../package.json' with { type: 'json' };
-import { amqpProtocol } from '../../src/client/amqp/amqp.ts';
+import { amqpProtocol } from '../../src/stores/rabbitmq/client/amqp.ts';
 import { driver, pinnedDriver, pinnedVersions } from '../../src/client/driver.ts';
 import { describedSystem } from '../../src/system/described/described.ts';
 import { mentioning, thrownBy, withSnapshot } from '../messages.ts';

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { encodeCommand, ReplyParser } from '../../src/client/redis/resp.ts';
+import { encodeCommand, ReplyParser } from '../../src/stores/redis/client/resp.ts';
 import { bytesOf, textOf } from '../../src/client/stored-bytes.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 

@@ -10,7 +10,7 @@ import { afterAll, describe, expect, test } from 'vitest';
 import { formatVersion } from '../../src/base/format-version.ts';
 import { Random } from '../../src/base/random.ts';
 import { loadPlan } from '../../src/config/plan/load-plan.ts';
-import { descriptionOf } from '../../src/system/catalogue.ts';
+import { descriptionOf } from '../../src/config/systems.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { containersOf } from './containers.mjs';
 import { readJson, recorded, releases } from './releases.ts';

@@ -5,7 +5,7 @@ import { makePlan } from '../../src/config/plan/plan.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
 import type { DockerDescription } from '../../src/system/docker/description.ts';
-import { etcd } from '../../src/system/etcd/etcd.ts';
+import { etcd } from '../../src/stores/etcd/cluster/etcd.ts';
 
 const asked = { nemesis: ['swarm', 'kill-one'], seed: '7' };
 

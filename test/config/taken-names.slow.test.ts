@@ -7,7 +7,7 @@ import { selectFaults } from '../../src/audit/fault-selection.ts';
 import { planFor, subjectOf } from '../../src/audit/subject.ts';
 import { checkers } from '../../src/check-catalogue/catalogue.ts';
 import { catalogueWith } from '../../src/check-runner/own.ts';
-import { protocols } from '../../src/client/catalogue.ts';
+import { protocols } from '../../src/stores/catalogue.ts';
 import { nemesisNames } from '../../src/config/nemesis/nemesis.ts';
 import { planRun } from '../../src/config/plan/plan-run.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
@@ -17,7 +17,7 @@ import { catalogueMoves } from '../../src/orchestrator/applicable/moves.ts';
 import { candidateWorkloads } from '../../src/orchestrator/applicable/workloads.ts';
 import { plannedCheckers } from '../../src/orchestrator/judge-run.ts';
 import { askedOperations } from '../../src/run/carried-out.ts';
-import { listSystems } from '../../src/system/catalogue.ts';
+import { listSystems } from '../../src/config/systems.ts';
 import { allWorkloads, isNamesake, recordedWorkload, workloads } from '../../src/workloads/catalogue.ts';
 import { readJson, recorded, releases } from '../compat/releases.ts';
 

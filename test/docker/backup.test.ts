@@ -15,7 +15,7 @@ test('a backup that only refers to the live data does not pass', async () => {
   writeFileSync(
     file,
     `system:
-  build: ${fileURLToPath(new URL('../../src/system/redis/image', import.meta.url))}
+  build: ${fileURLToPath(new URL('../../src/stores/redis/cluster/image', import.meta.url))}
   command: [--protected-mode, 'no', --dir, /data]
   nodes: 1
   client: redis

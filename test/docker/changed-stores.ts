@@ -5,7 +5,7 @@ import { fileURLToPath } from 'node:url';
 import type { DockerDescription } from '../../src/system/docker/description.ts';
 import { usualPod } from '../../src/system/docker/usual-pod.ts';
 import { isChanged } from '../requested.ts';
-import { folderOf } from '../system/folder-of.ts';
+import { clusterFolderOf } from '../stores/folder-of.ts';
 
 export interface Candidate {
   /** `etcd`, or `t3-etcd-disk.yaml` */
@@ -29,13 +29,14 @@ export function chosen(candidates: readonly Candidate[], { usual, named }: Choic
   return candidates.filter(({ name, source }) => name === usual || isChanged(source)).map(({ name }) => name);
 }
 
-/** The folder of a store and those of the protocols that it imports. */
+/** The cluster of a store, and the clients that it imports, its own or another store's. */
 export function sourceOf(store: string): readonly string[] {
-  const path = folderOf(store);
+  const path = clusterFolderOf(store);
   const folder = fileURLToPath(new URL(`../../${path}`, import.meta.url));
   const files = readdirSync(folder).filter(name => name.endsWith('.ts'));
   const texts = files.map(name => readFileSync(join(folder, name), 'utf8'));
-  return [path, ...texts.flatMap(text => Array.from(text.matchAll(/client\/\w+\//g), ([client]) => `src/${client}`))];
+  const imported = texts.flatMap(text => text.match(/(?<=from ')[.\w/]+\/client\//g) ?? []);
+  return [path, ...imported.map(client => join(path, client)).filter(client => client.startsWith('src/stores/'))];
 }
 
 /** A server that is compiled takes longer than all other tests, so a change to a client does not take it. */

@@ -1,7 +1,7 @@
 /**
  * Holds on a small threaded store with planted defects, and where they are unavailable.
  *
- * @covers src/runtime/docker/points src/runtime/docker/pod src/runtime/* src/fault/* src/fault/kinds/hold.ts src/run/* src/run/nemesis
+ * @covers src/runtime/docker/points src/runtime/docker/pod src/runtime/* src/fault/* src/fault/kinds/hold.ts src/run/* src/run/nemesis src/wrapper
  * @covers src/orchestrator/* src/orchestrator/minimise
  */
 import { readFileSync } from 'node:fs';

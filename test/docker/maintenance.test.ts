@@ -1,7 +1,7 @@
 /**
  * Maintenance on real stores. `ORDEAL_MAINTENANCE=all` adds the slower cases.
  *
- * @covers src/fault src/system src/run/crossings.ts
+ * @covers src/fault src/system src/run/crossings.ts src/stores
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -13,7 +13,7 @@ import { Workplace } from '../promises/ordeal.ts';
 import { requested } from '../requested.ts';
 
 const configured = {
-  build: fileURLToPath(new URL('../../src/system/redis/image', import.meta.url)),
+  build: fileURLToPath(new URL('../../src/stores/redis/cluster/image', import.meta.url)),
   command: ['--protected-mode', 'no', '--dir', '/tmp', '--save', '1', '1'],
   nodes: 1,
   client: 'redis',

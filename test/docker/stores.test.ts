@@ -2,13 +2,13 @@
  * Stores of the catalogue keep the contract of a store. `ORDEAL_STORES=all`, or names such as `etcd,nats`, takes these instead of those that
  * were changed.
  *
- * @covers src/system src/client src/workloads
+ * @covers src/system src/client src/workloads src/stores
  */
 import { expect, test } from 'vitest';
 import { planRun, runAndJudge } from '../../src/index.ts';
-import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
+import { descriptionOf, listSystems } from '../../src/config/systems.ts';
 import { requested } from '../requested.ts';
-import { folderOf } from '../system/folder-of.ts';
+import { clusterFolderOf } from '../stores/folder-of.ts';
 import { chosen, isCompiled, sourceOf } from './changed-stores.ts';
 import { storeContract } from './store-contract.ts';
 
@@ -16,7 +16,7 @@ const stores = listSystems().flatMap(({ name }) => descriptionOf({ name, bugs: [
 const named = requested('ORDEAL_STORES');
 const candidates = stores.map(store => ({
   name: store.name,
-  source: isCompiled(store) ? [folderOf(store.name)] : sourceOf(store.name),
+  source: isCompiled(store) ? [clusterFolderOf(store.name)] : sourceOf(store.name),
 }));
 const taken = chosen(candidates, { usual: 'redis', named });
 for (const store of stores) if (taken.includes(store.name)) storeContract(store);

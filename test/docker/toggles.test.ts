@@ -9,7 +9,7 @@
  * If neither is possible, give the reason in a line `# Probabilistic: ...`. Such a toggle runs only on request. It may miss its finding,
  * which is printed; its safe case must pass all the same.
  *
- * @covers src/system src/client src/workloads src/fault test/toggles
+ * @covers src/system src/client src/workloads src/fault test/toggles src/stores
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -17,10 +17,10 @@ import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
 import { parse } from 'yaml';
 import { present } from '../../src/base/assert.ts';
-import { descriptionOf } from '../../src/system/catalogue.ts';
+import { descriptionOf } from '../../src/config/systems.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { requested } from '../requested.ts';
-import { folderOf } from '../system/folder-of.ts';
+import { clusterFolderOf } from '../stores/folder-of.ts';
 import { type Candidate, chosen, isCompiled } from './changed-stores.ts';
 
 const folder = fileURLToPath(new URL('../toggles', import.meta.url));
@@ -42,7 +42,7 @@ const toggles = readdirSync(folder).flatMap((file): readonly Candidate[] => {
   const compiles = ({ system = common.system, settings }: Case): boolean =>
     isCompiled(present(descriptionOf({ name: present(system), bugs: [] })), { ...common.settings, ...settings });
   if (named === undefined && (isProbabilistic(file) || cases.some(compiles))) return [];
-  const source = all.flatMap(({ system }) => (system === undefined ? [] : [folderOf(system)]));
+  const source = all.flatMap(({ system }) => (system === undefined ? [] : [clusterFolderOf(system)]));
   return [{ name: file, source: [`test/toggles/${file}`, ...source] }];
 });
 

@@ -81,7 +81,7 @@ test('on another architecture, a recipe gives way to the image that it names', a
 test('in a container, ordeal reaches its nodes, mounts its files and leaves their network', async () => {
   using folder = temporaryFolder('inside');
   const image = await ensureImage(
-    { name: 'redis', build: { directory: packageFile('src/system/redis/image') } },
+    { name: 'redis', build: { directory: packageFile('src/stores/redis/cluster/image') } },
     options,
   );
   const system = {

@@ -7,7 +7,7 @@ import { ensureImage } from '../../build/runtime/docker/engine/image.js';
 const folders = {
   'crash-store': 'test/docker/crash-store',
   holder: 'nemesis/holder',
-  wrapper: 'src/runtime/docker/points/wrapper',
+  wrapper: 'src/wrapper',
   'offset-reader': 'src/runtime/docker/pod/offset-reader',
   ...(process.argv.some(name => name.endsWith('canaries')) && { 'race-store': 'test/docker/race-store' }),
 };

@@ -4,12 +4,12 @@
  * These runs mostly wait, so several of them share the machine: `maxConcurrency` in `vitest.config.ts`.
  *
  * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
- * @covers src/check-catalogue src/check-runner src/model src/fault src/system/toy src/runtime/stdio src/runtime/link
+ * @covers src/check-catalogue src/check-runner src/model src/fault src/stores/toy src/runtime/stdio src/runtime/link
  * @covers src/runtime/nodes nemesis
  */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';
-import { toyBugs } from '../../src/system/toy/bugs.ts';
+import { toyBugs } from '../../src/stores/toy/bugs.ts';
 import { Workplace } from './ordeal.ts';
 
 /** A seed may miss a bug. Three seeds have never missed one. */

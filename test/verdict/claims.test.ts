@@ -15,7 +15,7 @@ import { policySchema, recordSchema } from '../../src/verdict/schemas.ts';
 import { type NamedFault, scopeInWords } from '../../src/verdict/scope.ts';
 import { drawEpisode } from '../../src/orchestrator/episodes/draw.ts';
 import { scopeOf } from '../../src/orchestrator/run-scope.ts';
-import { descriptionOf, listSystems } from '../../src/system/catalogue.ts';
+import { descriptionOf, listSystems } from '../../src/config/systems.ts';
 
 const kill: NamedFault = { kind: 'kill', family: 'crash' };
 const pause: NamedFault = { kind: 'pause', family: 'pause' };

@@ -5,7 +5,7 @@ import { limit } from '../../src/generator/limits.ts';
 import { keysOf } from '../../src/generator/workload.ts';
 import { workloadByName, workloads } from '../../src/workloads/catalogue.ts';
 import type { Completion, Invocation } from '../../src/history/event.ts';
-import { listSystems, systemFor } from '../../src/system/catalogue.ts';
+import { listSystems, systemFor } from '../../src/config/systems.ts';
 import { messageAndHint, thrownWith } from '../checked-text.ts';
 import { type Simulated, type SimulateOptions, simulate } from '../generator/simulate.ts';
 

@@ -17,7 +17,7 @@ import type { AuditRecord } from '../../journal/audit-schema.ts';
 import { changesNodes } from '../../run/nemesis/overlap.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import type { StoreFacts } from '../../survey/facts.ts';
-import { descriptionOf } from '../../system/catalogue.ts';
+import { descriptionOf } from '../../config/systems.ts';
 import { listsNodes } from '../../system/described/placeholders.ts';
 import { isShared } from '../../system/shared/access.ts';
 import { configuredNemeses, planSchedule, roundsOf } from '../fault-selection.ts';

@@ -14,7 +14,7 @@ import { canHaveOwnGroups, removeOwnGroups, runsWithLeftGroups } from '../../run
 import { connectEngine, type Engine } from '../../runtime/docker/engine/engine.ts';
 import { type DockerRun, findDockerRuns, removeDockerLeftovers, removeRun } from '../../runtime/docker/leftovers.ts';
 import { endLeftovers, findLeftovers } from '../../runtime/processes/leftovers.ts';
-import { systemFor } from '../../system/catalogue.ts';
+import { systemFor } from '../../config/systems.ts';
 import { dockerSystem } from '../../system/docker/docker.ts';
 import { doctorSystem } from '../../system/doctor/doctor.ts';
 import type { OpenSystem, System } from '../../system/system.ts';

@@ -1,6 +1,6 @@
 /** Guesses from its definition what each service is: a known server, an unknown one, or a job or tool beside the store. */
 import { option, type Product, type Signature, settingIn, variable } from '../../client/signature.ts';
-import { signatures } from '../../client/signatures.ts';
+import { signatures } from '../../stores/catalogue.ts';
 import type { Compose } from '../../config/compose/compose.ts';
 import type { Service } from '../../config/compose/service.ts';
 import { looksLikeJob, looksLikeTool } from './auxiliary.ts';

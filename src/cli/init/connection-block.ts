@@ -1,5 +1,5 @@
 /** Writes the `connection` block from the credentials in the settings of the nodes. A secret is written only by its name. */
-import { protocols } from '../../client/catalogue.ts';
+import { protocols } from '../../stores/catalogue.ts';
 import { type Setting, settingIn } from '../../client/signature.ts';
 import type { UserEnvironment } from '../../config/environment/user-environment.ts';
 import type { Candidate } from './candidates.ts';

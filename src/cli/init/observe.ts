@@ -4,7 +4,7 @@
  */
 import { Random } from '../../base/random.ts';
 import { type Clock, nanosPerMs, sleep } from '../../base/time.ts';
-import { type Greeted, identify } from '../../client/greet.ts';
+import { type Greeted, identify } from './greet.ts';
 import { startedWith } from '../../config/compose/started.ts';
 import { composeContainers, podOf } from '../../config/described/nodes.ts';
 import { DockerCluster } from '../../runtime/docker/cluster.ts';

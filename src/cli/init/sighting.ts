@@ -1,5 +1,5 @@
 /** Corrects the guesses about a service with what was seen while it ran. */
-import type { Greeted } from '../../client/greet.ts';
+import type { Greeted } from './greet.ts';
 import { genericSignatures } from '../../client/signatures.ts';
 import type { Candidate } from './candidates.ts';
 

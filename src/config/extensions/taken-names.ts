@@ -4,9 +4,9 @@
  */
 import { type Importable, originalOf, typeOf } from '../../base/imports.ts';
 import { checkers } from '../../check-catalogue/catalogue.ts';
-import { protocols } from '../../client/catalogue.ts';
+import { protocols } from '../../stores/catalogue.ts';
 import { auditedKinds } from '../../fault/kinds/catalogue.ts';
-import { descriptionOf } from '../../system/catalogue.ts';
+import { descriptionOf } from '../systems.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';
 import { nemesisNames } from '../nemesis/nemesis.ts';
 

@@ -14,7 +14,7 @@ import { findProject, type ProjectContainer, requireUnused } from '../../runtime
 import { connectEngine } from '../../runtime/docker/engine/engine.ts';
 import { removeDockerLeftovers } from '../../runtime/docker/leftovers.ts';
 import type { PodSpec } from '../../runtime/docker/spec.ts';
-import { descriptionOf } from '../../system/catalogue.ts';
+import { descriptionOf } from '../systems.ts';
 import type { DescribedChoice } from '../../system/described/described.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
 import { atPlace, type RunRequest } from '../request.ts';

@@ -7,7 +7,7 @@ import type { Workload } from '../../generator/workload.ts';
 import { allWorkloads } from '../../workloads/catalogue.ts';
 import { isKnownByName } from '../../run/carried-out.ts';
 import type { Plan } from '../../run/plan.ts';
-import { descriptionOf, systemDefaults, systemFor } from '../../system/catalogue.ts';
+import { descriptionOf, systemDefaults, systemFor } from '../systems.ts';
 import type { DockerDescription } from '../../system/docker/description.ts';
 import { declaredGroups, groupsOf } from '../../system/docker/groups.ts';
 import { completeStore, isStore } from '../../system/store.ts';

@@ -2,7 +2,7 @@
 import { formatPlace } from '../../base/errors.ts';
 import type { Importable } from '../../base/imports.ts';
 import type { Plan } from '../../run/plan.ts';
-import { descriptionOf } from '../../system/catalogue.ts';
+import { descriptionOf } from '../systems.ts';
 import type { RunRequest } from '../request.ts';
 
 /** `request` is as it was read, before any module was loaded. */

@@ -19,7 +19,7 @@ import { workloadByName } from '../../workloads/catalogue.ts';
 import { checkersAmong } from '../../check-runner/own.ts';
 import { askedOperations, asSentBy } from '../../run/carried-out.ts';
 import type { Plan, PlannedRun } from '../../run/plan.ts';
-import { descriptionOf, systemFor } from '../../system/catalogue.ts';
+import { descriptionOf, systemFor } from '../systems.ts';
 import { oldReleaseNotices } from '../../system/docker/old-release.ts';
 import type { System } from '../../system/system.ts';
 import { isNemesis } from '../nemesis/nemesis.ts';

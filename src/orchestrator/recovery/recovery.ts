@@ -12,7 +12,7 @@ import { literalCredentials } from '../../run/password.ts';
 import { runDirectory } from '../../run/run-directory.ts';
 import { restoredPlan } from '../../run/saved-password.ts';
 import { ownerOf } from '../../runtime/processes/owner.ts';
-import { systemFor } from '../../system/catalogue.ts';
+import { systemFor } from '../../config/systems.ts';
 import type { DescribedChoice } from '../../system/described/stored.ts';
 import { isShared } from '../../system/shared/access.ts';
 import { heartbeatMs, ledgersOf, StoreLedger } from '../../system/shared/ledger.ts';

@@ -2,7 +2,7 @@
  * What a store that runs in Docker says of itself: how its nodes are made, and the protocol by which clients talk to them.
  * Everything else (containers, network, faults, logs, cleaning up) is the same for all stores and not their concern.
  *
- * A built-in store is a folder in `src/system/`: a description like this, its Dockerfile, and a page in `docs/stores` that says which
+ * A built-in store has such a description and its Dockerfile in `src/stores/NAME/cluster`. Its section in `docs/stores` says which
  * workloads are expected to pass and to fail.
  */
 import type { z } from 'zod';

@@ -8,7 +8,7 @@ import { withValues } from '../../../src/config/environment/user-environment.ts'
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { loadRunFile } from '../../../src/config/run-file.ts';
-import { descriptionOf, systemFor } from '../../../src/system/catalogue.ts';
+import { descriptionOf, systemFor } from '../../../src/config/systems.ts';
 import type { DescribedChoice } from '../../../src/system/described/described.ts';
 import { makeCertificates } from '../../client/certificates.ts';
 

@@ -1,6 +1,6 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
-import { protocols } from '../../../src/client/catalogue.ts';
+import { protocols } from '../../../src/stores/catalogue.ts';
 import { describedOf } from '../../../src/config/described/described.ts';
 import { UserEnvironment, withValues } from '../../../src/config/environment/user-environment.ts';
 import { upgradePlan } from '../../../src/config/plan/upgrade-plan.ts';
@@ -9,7 +9,7 @@ import { planSchema } from '../../../src/config/plan/schema.ts';
 import { parseYaml } from '../../../src/config/yaml/document.ts';
 import { fieldOf } from '../../../src/config/yaml/field.ts';
 import { withoutPassword } from '../../../src/run/password.ts';
-import { systemFor } from '../../../src/system/catalogue.ts';
+import { systemFor } from '../../../src/config/systems.ts';
 import type { DescribedChoice } from '../../../src/system/described/stored.ts';
 import { addressing } from '../../../src/system/endpoints/addresses.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';

@@ -7,7 +7,7 @@ import { present } from '../../../src/base/assert.ts';
 import { makePlan } from '../../../src/config/plan/plan.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { loadRunFile } from '../../../src/config/run-file.ts';
-import { descriptionOf, systemFor } from '../../../src/system/catalogue.ts';
+import { descriptionOf, systemFor } from '../../../src/config/systems.ts';
 import { groupsOf } from '../../../src/system/docker/groups.ts';
 import { NodePorts } from '../../../src/system/docker/node-ports.ts';
 

@@ -7,7 +7,7 @@ import { makePlan } from '../../../src/config/plan/plan.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { loadRunFile } from '../../../src/config/run-file.ts';
 import { requireCapabilities } from '../../../src/fault/kinds/catalogue.ts';
-import { systemFor } from '../../../src/system/catalogue.ts';
+import { systemFor } from '../../../src/config/systems.ts';
 import { fillText } from '../../../src/system/described/placeholders.ts';
 
 const directory = mkdtempSync(join(tmpdir(), 'ordeal-maintenance-'));

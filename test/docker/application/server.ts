@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Random } from '../../../src/base/random.ts';
 import { systemClock } from '../../../src/base/time.ts';
-import { postgresPort } from '../../../src/client/postgres/postgres.ts';
+import { postgresPort } from '../../../src/stores/postgres/client/postgres.ts';
 import type { DockerCluster } from '../../../src/runtime/docker/cluster.ts';
 import { dockerSystem } from '../../../src/system/docker/docker.ts';
-import { postgres } from '../../../src/system/postgres/postgres.ts';
-import { server } from '../../../src/system/postgres/server.ts';
+import { postgres } from '../../../src/stores/postgres/cluster/postgres.ts';
+import { server } from '../../../src/stores/postgres/cluster/server.ts';
 
 export interface Server extends AsyncDisposable {
   /** The variables by which all clients of PostgreSQL find it. */

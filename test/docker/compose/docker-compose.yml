@@ -1,5 +1,5 @@
 x-store: &store
-  build: ../../../src/system/redis/image
+  build: ../../../src/stores/redis/cluster/image
   command: --bind 192.168.233.5 --protected-mode no --dir /data --save "" --appendonly yes --appendfsync always
   volumes: [shared:/shared]
   depends_on:
@@ -13,7 +13,7 @@ services:
     post_start:
       - command: cp /shared/seed /shared/started
   seed:
-    build: ../../../src/system/redis/image
+    build: ../../../src/stores/redis/cluster/image
     entrypoint: sh -c "echo seeded >/shared/seed"
     volumes: [shared:/shared]
 volumes:

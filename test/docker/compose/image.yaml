@@ -1,6 +1,6 @@
 # Three etcd, described by their image and what each is told of the others.
 system:
-  build: ../../../src/system/etcd/image
+  build: ../../../src/stores/etcd/cluster/image
   nodes: 3
   command:
     - etcd

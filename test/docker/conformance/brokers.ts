@@ -1,7 +1,7 @@
 /** Message brokers. */
-import { kafka } from '../../../src/system/kafka/kafka.ts';
-import { nats } from '../../../src/system/nats/nats.ts';
-import { rabbitmq } from '../../../src/system/rabbitmq/rabbitmq.ts';
+import { kafka } from '../../../src/stores/kafka/cluster/kafka.ts';
+import { nats } from '../../../src/stores/nats/cluster/nats.ts';
+import { rabbitmq } from '../../../src/stores/rabbitmq/cluster/rabbitmq.ts';
 import { type Profile, type Server, withLines } from './server.ts';
 
 const natsWith =

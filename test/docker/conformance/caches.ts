@@ -1,10 +1,10 @@
 /** Redis and memcached. */
-import { memcached } from '../../../src/system/memcached/memcached.ts';
-import { memcachedRing } from '../../../src/system/memcached/memcached-ring.ts';
-import { redis } from '../../../src/system/redis/redis.ts';
-import { redisCluster } from '../../../src/system/redis/redis-cluster.ts';
-import { redisSentinel } from '../../../src/system/redis/redis-sentinel.ts';
-import { asArguments, image } from '../../../src/system/redis/settings.ts';
+import { memcached } from '../../../src/stores/memcached/cluster/memcached.ts';
+import { memcachedRing } from '../../../src/stores/memcached/cluster/memcached-ring.ts';
+import { redis } from '../../../src/stores/redis/cluster/redis.ts';
+import { redisCluster } from '../../../src/stores/redis/cluster/redis-cluster.ts';
+import { redisSentinel } from '../../../src/stores/redis/cluster/redis-sentinel.ts';
+import { asArguments, image } from '../../../src/stores/redis/cluster/settings.ts';
 import { type Profile, type Server, withArguments, withLines } from './server.ts';
 
 const redisLimits = [

@@ -5,7 +5,7 @@
  *
  * The variable also takes clients, profiles or cells: `etcd,kafka/tiny,mysql/tiny/g-set`. Runs are kept in `.ordeal/conformance`.
  *
- * @covers src/client src/system src/workloads
+ * @covers src/client src/system src/workloads src/stores
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import { groupBy } from '../../../src/base/group-by.ts';
@@ -15,6 +15,7 @@ import { planRun, type RunRequest, runAndJudge } from '../../../src/index.ts';
 import { WarmCluster } from '../../../src/orchestrator/pool/warm-cluster.ts';
 import { workloadByName } from '../../../src/workloads/catalogue.ts';
 import { affectedRows, requested } from '../../requested.ts';
+import { folderOf } from '../../stores/folder-of.ts';
 import { problemsBesides } from '../known-bugs.ts';
 import { type Cell, cells } from './matrix.ts';
 
@@ -22,7 +23,8 @@ const quick =
   'etcd/quota,nats/defaults/g-set,postgres/defaults/cas-counter,postgres/defaults/range-txn,etcd/defaults/range-txn,mysql/tiny/g-set';
 const out = '.ordeal/conformance';
 
-const affected = affectedRows(quick.split(','), cell => [`src/client/${cell.split('/')[0]}/`, 'src/client/sql/']);
+const storeOf = (cell: string) => cells.find(({ name }) => name.startsWith(cell))!.server.store.name;
+const affected = affectedRows(quick.split(','), cell => [`${folderOf(storeOf(cell))}client/`, 'src/client/sql/']);
 const selected = (requested('ORDEAL_CONFORMANCE')?.split(',') ?? affected).flatMap(prefix => {
   const found = cells.filter(({ name }) => prefix === 'all' || `${name}/`.startsWith(`${prefix}/`));
   if (found.length === 0) throw new Error(`ORDEAL_CONFORMANCE: no cell matches "${prefix}"`);

@@ -1,8 +1,8 @@
 /** Coordination services. */
-import { consul } from '../../../src/system/consul/consul.ts';
-import { etcd } from '../../../src/system/etcd/etcd.ts';
-import { hazelcast } from '../../../src/system/hazelcast/hazelcast.ts';
-import { zooKeeper } from '../../../src/system/zookeeper/zookeeper.ts';
+import { consul } from '../../../src/stores/consul/cluster/consul.ts';
+import { etcd } from '../../../src/stores/etcd/cluster/etcd.ts';
+import { hazelcast } from '../../../src/stores/hazelcast/cluster/hazelcast.ts';
+import { zooKeeper } from '../../../src/stores/zookeeper/cluster/zookeeper.ts';
 import { type Profile, type Server, withArguments, withLines } from './server.ts';
 
 const etcdWith = (flags = '') =>

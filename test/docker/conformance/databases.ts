@@ -1,8 +1,8 @@
 /** SQL, document and wide-column databases. */
-import { cassandra } from '../../../src/system/cassandra/cassandra.ts';
-import { mariadb } from '../../../src/system/mariadb/mariadb.ts';
-import { mongodb } from '../../../src/system/mongodb/mongodb.ts';
-import { postgres } from '../../../src/system/postgres/postgres.ts';
+import { cassandra } from '../../../src/stores/cassandra/cluster/cassandra.ts';
+import { mariadb } from '../../../src/stores/mariadb/cluster/mariadb.ts';
+import { mongodb } from '../../../src/stores/mongodb/cluster/mongodb.ts';
+import { postgres } from '../../../src/stores/postgres/cluster/postgres.ts';
 import { type Server, withArguments, withLines } from './server.ts';
 
 const postgresWith = (flags = '') => withArguments(`--listen_addresses=* ${flags}`);

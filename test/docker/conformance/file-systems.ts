@@ -1,6 +1,6 @@
 /** Distributed file systems. */
-import { glusterfs } from '../../../src/system/glusterfs/glusterfs.ts';
-import { hdfs } from '../../../src/system/hdfs/hdfs.ts';
+import { glusterfs } from '../../../src/stores/glusterfs/cluster/glusterfs.ts';
+import { hdfs } from '../../../src/stores/hdfs/cluster/hdfs.ts';
 import { type Profile, type Server, withLines } from './server.ts';
 
 const hdfsWith = (properties = {}): Profile =>

@@ -2,7 +2,7 @@
  * The conformance matrix: every built-in client, with every workload that it offers, against each profile of its server.
  */
 import { present } from '../../../src/base/assert.ts';
-import { protocols } from '../../../src/client/catalogue.ts';
+import { protocols } from '../../../src/stores/catalogue.ts';
 import type { Protocol } from '../../../src/client/protocol.ts';
 import { askedOperations, runnableWith } from '../../../src/run/carried-out.ts';
 import { dockerSystem } from '../../../src/system/docker/docker.ts';

@@ -1,6 +1,6 @@
 /** Object stores. */
 import { z } from 'zod';
-import { minio } from '../../../src/system/minio/minio.ts';
+import { minio } from '../../../src/stores/minio/cluster/minio.ts';
 import type { Server } from './server.ts';
 
 // Short runs must page, and a region other than the default changes how the bucket is created.

@@ -6,13 +6,13 @@
  * The variable also takes clients or cells: `etcd,redis/mutual`. Each cell starts one server. A run with the right settings must
  * pass, and one with any single mistake must end with `LOGIN_REJECTED`.
  *
- * @covers src/client src/system/docker src/config/described
+ * @covers src/client src/system/docker src/config/described src/stores
  */
 import { readdirSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';
 import { present } from '../../../src/base/assert.ts';
 import { mapValues } from '../../../src/base/json-object.ts';
-import { protocols } from '../../../src/client/catalogue.ts';
+import { protocols } from '../../../src/stores/catalogue.ts';
 import type { ConnectionSpec } from '../../../src/client/connection-spec.ts';
 import { misconfigurationIn } from '../../../src/client/misconfiguration.ts';
 import type { NodeContext, Protocol } from '../../../src/client/protocol.ts';

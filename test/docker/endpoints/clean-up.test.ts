@@ -5,7 +5,7 @@
  *
  * The variable also takes clients: `etcd,kafka`. Without it, only Redis is tested.
  *
- * @covers src/system/endpoints src/system/shared src/system/external src/client
+ * @covers src/system/endpoints src/system/shared src/system/external src/client src/stores
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

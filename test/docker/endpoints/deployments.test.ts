@@ -2,25 +2,25 @@
  * Runs on stores that are deployed unlike the built-in ones: with replicas that are not listed or must not be written, nearly full,
  * or with temporary credentials. `ORDEAL_ENDPOINTS` selects the clients, as in `clean-up.test.ts`.
  *
- * @covers src/system/endpoints src/system/shared src/system/external src/client
+ * @covers src/system/endpoints src/system/shared src/system/external src/client src/stores
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';
 import { execa } from 'execa';
 import { expect, test, vi } from 'vitest';
-import * as etcdClient from '../../../src/client/etcd/etcd.ts';
-import * as kafkaClient from '../../../src/client/kafka/connection.ts';
-import { createTopic, topicNotes } from '../../../src/client/kafka/topic.ts';
-import * as memcachedClient from '../../../src/client/memcached/connection.ts';
-import * as mysqlClient from '../../../src/client/mysql/connection.ts';
-import { ask } from '../../../src/client/nats/client.ts';
-import * as natsClient from '../../../src/client/nats/connection.ts';
+import * as etcdClient from '../../../src/stores/etcd/client/etcd.ts';
+import * as kafkaClient from '../../../src/stores/kafka/client/connection.ts';
+import { createTopic, topicNotes } from '../../../src/stores/kafka/client/topic.ts';
+import * as memcachedClient from '../../../src/stores/memcached/client/connection.ts';
+import * as mysqlClient from '../../../src/stores/mariadb/client/connection.ts';
+import { ask } from '../../../src/stores/nats/client/client.ts';
+import * as natsClient from '../../../src/stores/nats/client/connection.ts';
 import { portOf } from '../../../src/client/protocol.ts';
 import { dockerSystem } from '../../../src/system/docker/docker.ts';
-import { etcd } from '../../../src/system/etcd/etcd.ts';
-import { mariadb } from '../../../src/system/mariadb/mariadb.ts';
-import { memcached } from '../../../src/system/memcached/memcached.ts';
-import { minio } from '../../../src/system/minio/minio.ts';
+import { etcd } from '../../../src/stores/etcd/cluster/etcd.ts';
+import { mariadb } from '../../../src/stores/mariadb/cluster/mariadb.ts';
+import { memcached } from '../../../src/stores/memcached/cluster/memcached.ts';
+import { minio } from '../../../src/stores/minio/cluster/minio.ts';
 import { withArguments } from '../conformance/server.ts';
 import { isSelected, type RunningStore, runningStore, variantOf } from './running-store.ts';
 

@@ -1,20 +1,20 @@
 /** Lists everything in a server, by requests that the clean-up does not use. Values are included where that is cheap. */
-import * as cassandra from '../../../src/client/cassandra/connection.ts';
-import { execute } from '../../../src/client/cassandra/query.ts';
-import * as etcd from '../../../src/client/etcd/etcd.ts';
-import { keyValues } from '../../../src/client/etcd/keys.ts';
-import * as hazelcast from '../../../src/client/hazelcast/connection.ts';
+import * as cassandra from '../../../src/stores/cassandra/client/connection.ts';
+import { execute } from '../../../src/stores/cassandra/client/query.ts';
+import * as etcd from '../../../src/stores/etcd/client/etcd.ts';
+import { keyValues } from '../../../src/stores/etcd/client/keys.ts';
+import * as hazelcast from '../../../src/stores/hazelcast/client/connection.ts';
 import { getOnce } from '../../../src/client/http-connection.ts';
-import * as kafka from '../../../src/client/kafka/connection.ts';
-import * as mongodb from '../../../src/client/mongodb/mongodb.ts';
-import * as mysql from '../../../src/client/mysql/connection.ts';
-import { ask as askNats } from '../../../src/client/nats/client.ts';
-import * as nats from '../../../src/client/nats/connection.ts';
+import * as kafka from '../../../src/stores/kafka/client/connection.ts';
+import * as mongodb from '../../../src/stores/mongodb/client/mongodb.ts';
+import * as mysql from '../../../src/stores/mariadb/client/connection.ts';
+import { ask as askNats } from '../../../src/stores/nats/client/client.ts';
+import * as nats from '../../../src/stores/nats/client/connection.ts';
 import { type NodeContext, portOf } from '../../../src/client/protocol.ts';
 import { connectTo } from '../../../src/client/socket.ts';
 import { int32, int8 } from '../../../src/client/wire.ts';
-import { childrenOfRoot, localValue } from '../../../src/client/zookeeper/client.ts';
-import { openSession } from '../../../src/client/zookeeper/session.ts';
+import { childrenOfRoot, localValue } from '../../../src/stores/zookeeper/client/client.ts';
+import { openSession } from '../../../src/stores/zookeeper/client/session.ts';
 
 export interface Inspected extends NodeContext<unknown> {
   /** Runs a command in the node and returns its output. */

@@ -1,7 +1,7 @@
 /**
  * Runs examples/endpoints. The container only supplies PostgreSQL's programs; ordeal sees two servers on loopback.
  *
- * @covers src/system/endpoints src/system/shared src/system/external src/client/postgres src/client/sql examples/endpoints
+ * @covers src/system/endpoints src/system/shared src/system/external src/stores/postgres/client src/client/sql examples/endpoints
  */
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
@@ -37,7 +37,7 @@ async function freePort(): Promise<string> {
 
 beforeAll(async () => {
   const { docker } = await connectEngine(systemClock());
-  const spec = { name: 'postgres', build: { directory: packageFile('src/system/postgres/image') } };
+  const spec = { name: 'postgres', build: { directory: packageFile('src/stores/postgres/cluster/image') } };
   const image = await ensureImage(spec, { docker, onProgress: () => undefined, signal: new AbortController().signal });
   const [PORT_A, PORT_B] = await Promise.all([freePort(), freePort()]);
   const variables = { PORT_A, PORT_B, DB_PASSWORD: 'example-Password-1' };

@@ -1,15 +1,15 @@
 /** What a client could reconfigure in each server: parameters, users and policies. Rejects if the server does not list them. */
 import { text as allText } from 'node:stream/consumers';
 import { expect } from 'vitest';
-import * as cassandra from '../../../src/client/cassandra/connection.ts';
-import { execute } from '../../../src/client/cassandra/query.ts';
-import * as etcd from '../../../src/client/etcd/etcd.ts';
+import * as cassandra from '../../../src/stores/cassandra/client/connection.ts';
+import { execute } from '../../../src/stores/cassandra/client/query.ts';
+import * as etcd from '../../../src/stores/etcd/client/etcd.ts';
 import { getOnce } from '../../../src/client/http-connection.ts';
-import * as kafka from '../../../src/client/kafka/connection.ts';
-import * as mongodb from '../../../src/client/mongodb/mongodb.ts';
-import * as mysql from '../../../src/client/mysql/connection.ts';
-import { ask as askNats } from '../../../src/client/nats/client.ts';
-import * as nats from '../../../src/client/nats/connection.ts';
+import * as kafka from '../../../src/stores/kafka/client/connection.ts';
+import * as mongodb from '../../../src/stores/mongodb/client/mongodb.ts';
+import * as mysql from '../../../src/stores/mariadb/client/connection.ts';
+import { ask as askNats } from '../../../src/stores/nats/client/client.ts';
+import * as nats from '../../../src/stores/nats/client/connection.ts';
 import { portOf } from '../../../src/client/protocol.ts';
 import { connectTo } from '../../../src/client/socket.ts';
 import { int32, int8, list, text } from '../../../src/client/wire.ts';

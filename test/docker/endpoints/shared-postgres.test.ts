@@ -1,19 +1,19 @@
 /**
  * Runs on a PostgreSQL that other applications use: through PgBouncer, and next to a logical subscriber.
  *
- * @covers src/system/endpoints src/system/shared src/system/external src/client/postgres src/client/sql
+ * @covers src/system/endpoints src/system/shared src/system/external src/stores/postgres/client src/client/sql
  */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';
 import { packageFile } from '../../../src/base/package-files.ts';
 import { systemClock } from '../../../src/base/time.ts';
-import { openConnection } from '../../../src/client/postgres/connection.ts';
+import { openConnection } from '../../../src/stores/postgres/client/connection.ts';
 import { portOf } from '../../../src/client/protocol.ts';
 import { readHistory } from '../../../src/history/read/read.ts';
 import { connectEngine } from '../../../src/runtime/docker/engine/engine.ts';
 import { ensureImage } from '../../../src/runtime/docker/engine/image.ts';
 import { checkersFor } from '../../../src/orchestrator/judge-run.ts';
-import { postgres } from '../../../src/system/postgres/postgres.ts';
+import { postgres } from '../../../src/stores/postgres/cluster/postgres.ts';
 import { type Configuration, type RunningStore, runningStore, variantOf } from './running-store.ts';
 
 const [direct, pooled, poolSize] = [5432, 6432, 3];
@@ -48,7 +48,7 @@ async function sql(database: string, ...statements: readonly string[]): Promise<
 
 beforeAll(async () => {
   const { docker } = await connectEngine(systemClock());
-  const spec = { name: 'postgres', build: { directory: packageFile('src/system/postgres/image') } };
+  const spec = { name: 'postgres', build: { directory: packageFile('src/stores/postgres/cluster/image') } };
   const BASE = await ensureImage(spec, { docker, onProgress: () => undefined, signal: new AbortController().signal });
   const build = { directory: fileURLToPath(new URL('pgbouncer', import.meta.url)), arguments: { BASE } };
   const system = variantOf(

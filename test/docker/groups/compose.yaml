@@ -1,8 +1,8 @@
 x-redis: &redis
-  build: ../../../src/system/redis/image
+  build: ../../../src/stores/redis/cluster/image
   profiles: [redis]
 x-etcd: &etcd
-  build: ../../../src/system/etcd/image
+  build: ../../../src/stores/etcd/cluster/image
   profiles: [etcd]
   expose: [2379]
   command: >-
@@ -11,7 +11,7 @@ x-etcd: &etcd
     --listen-peer-urls http://0.0.0.0:2380 --initial-advertise-peer-urls http://$$HOSTNAME:2380
     --initial-cluster meta1=http://meta1:2380,meta2=http://meta2:2380,meta3=http://meta3:2380'
 x-postgres: &postgres
-  build: ../../../src/system/postgres/image
+  build: ../../../src/stores/postgres/cluster/image
   profiles: [postgres]
   expose: [5432]
 

@@ -3,7 +3,7 @@
  *
  *     ORDEAL_GREETINGS=all npm run test:docker -- greetings
  *
- * @covers src/cli/init src/client
+ * @covers src/cli/init src/client src/stores
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,8 +11,8 @@ import { expect, test } from 'vitest';
 import { Random } from '../../../src/base/random.ts';
 import { systemClock } from '../../../src/base/time.ts';
 import { temporaryFolder } from '../../../src/cli/temporary-folder.ts';
-import { identify } from '../../../src/client/greet.ts';
-import { signatures } from '../../../src/client/signatures.ts';
+import { identify } from '../../../src/cli/init/greet.ts';
+import { signatures } from '../../../src/stores/catalogue.ts';
 import { DockerCluster } from '../../../src/runtime/docker/cluster.ts';
 import { requested } from '../../requested.ts';
 import { cells } from '../conformance/matrix.ts';

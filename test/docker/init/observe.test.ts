@@ -11,7 +11,7 @@ import { packageFile } from '../../../src/base/package-files.ts';
 import { Workplace } from '../../promises/ordeal.ts';
 import { isChanged, requested, runsEverything } from '../../requested.ts';
 
-const build = packageFile('src/system/redis/image');
+const build = packageFile('src/stores/redis/cluster/image');
 /** Neither the program nor its port can be read from this. */
 const hidden = (flags: string) => ({ build, entrypoint: ['sh', '-c', `exec /usr/bin/red?s-server ${flags}`] });
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { expect, test } from 'vitest';
 import { temporaryFolder } from '../../../src/cli/temporary-folder.ts';
 import { readUsage } from '../../../src/report/run-report/node-usage.ts';
-import { nodeEvents } from '../../../src/report/viewer/run/chart/node-events.ts';
+import { nodeEvents } from '../../../src/viewer/run/chart/node-events.ts';
 import { cgroupUsage } from '../../../src/runtime/docker/container/container-usage.ts';
 
 test('a record that begins in mid-life has rates, and a restart ends leadership and resets the counters', () => {

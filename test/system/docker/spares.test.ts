@@ -6,10 +6,10 @@ import { makePlan } from '../../../src/config/plan/plan.ts';
 import { planSchema } from '../../../src/config/plan/schema.ts';
 import { parseRunFile } from '../../../src/config/run-file.ts';
 import { requireIndependent, type Startable } from '../../../src/runtime/docker/start-order.ts';
-import { descriptionOf, systemFor } from '../../../src/system/catalogue.ts';
+import { descriptionOf, systemFor } from '../../../src/config/systems.ts';
 import type { DockerDescription } from '../../../src/system/docker/description.ts';
 import { membersOf } from '../../../src/system/docker/members.ts';
-import { etcd } from '../../../src/system/etcd/etcd.ts';
+import { etcd } from '../../../src/stores/etcd/cluster/etcd.ts';
 
 const names = ['n1', 'n2', 'n3', 'n4', 'n5'];
 

@@ -1,5 +1,5 @@
 /**
- * The clocks of the nodes. The wrapper shifts them for any program; see `../points/wrapper/clocks.h`. Where it cannot run, the
+ * The clocks of the nodes. The wrapper shifts them for any program; see `../../../wrapper/clocks.h`. Where it cannot run, the
  * image's libfaketime shifts the wall clock of programs that use the C library.
  *
  * Either reads its setting from a volume that the holder mounts as well, so a fault outlasts a restart of the node.

@@ -14,7 +14,7 @@ import { type TrialOptions, withTrialContainer } from '../trials/trials.ts';
 import { controlFolder, createChannel } from './channel.ts';
 
 const wrapper: GivenFile = {
-  image: { name: 'wrapper', build: { directory: packageFile('src/runtime/docker/points/wrapper') } },
+  image: { name: 'wrapper', build: { directory: packageFile('src/wrapper') } },
   path: '/ordeal-wrapper',
 };
 

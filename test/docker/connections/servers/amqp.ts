@@ -1,4 +1,4 @@
-import { rabbitmq } from '../../../../src/system/rabbitmq/rabbitmq.ts';
+import { rabbitmq } from '../../../../src/stores/rabbitmq/cluster/rabbitmq.ts';
 import { withLines } from '../../conformance/server.ts';
 import { password, pem, user, type SecuredServer } from '../secured-server.ts';
 

@@ -1,4 +1,4 @@
-import { cassandra } from '../../../../src/system/cassandra/cassandra.ts';
+import { cassandra } from '../../../../src/stores/cassandra/cluster/cassandra.ts';
 import { withLines } from '../../conformance/server.ts';
 import { pem, type SecuredServer } from '../secured-server.ts';
 

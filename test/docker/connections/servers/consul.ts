@@ -1,4 +1,4 @@
-import { consul } from '../../../../src/system/consul/consul.ts';
+import { consul } from '../../../../src/stores/consul/cluster/consul.ts';
 import { password, pem, type SecuredServer } from '../secured-server.ts';
 
 export const server: SecuredServer = {

@@ -1,4 +1,4 @@
-import { etcd } from '../../../../src/system/etcd/etcd.ts';
+import { etcd } from '../../../../src/stores/etcd/cluster/etcd.ts';
 import { withArguments } from '../../conformance/server.ts';
 import { password, pem, type SecuredServer } from '../secured-server.ts';
 

@@ -1,4 +1,4 @@
-import { hazelcast } from '../../../../src/system/hazelcast/hazelcast.ts';
+import { hazelcast } from '../../../../src/stores/hazelcast/cluster/hazelcast.ts';
 import { type SecuredServer } from '../secured-server.ts';
 import { listen, nginx } from '../nginx.ts';
 

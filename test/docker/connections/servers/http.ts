@@ -1,4 +1,4 @@
-import { memcached } from '../../../../src/system/memcached/memcached.ts';
+import { memcached } from '../../../../src/stores/memcached/cluster/memcached.ts';
 import { type SecuredServer } from '../secured-server.ts';
 import { listen, nginx } from '../nginx.ts';
 import { describedSystem } from '../../../../src/system/described/described.ts';

@@ -1,4 +1,4 @@
-import { kafka } from '../../../../src/system/kafka/kafka.ts';
+import { kafka } from '../../../../src/stores/kafka/cluster/kafka.ts';
 import { withLines } from '../../conformance/server.ts';
 import { password, pem, type SecuredServer, type Security, user } from '../secured-server.ts';
 

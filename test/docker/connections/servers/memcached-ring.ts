@@ -1,4 +1,4 @@
-import { memcachedRing } from '../../../../src/system/memcached/memcached-ring.ts';
+import { memcachedRing } from '../../../../src/stores/memcached/cluster/memcached-ring.ts';
 import type { SecuredServer } from '../secured-server.ts';
 import { server as single } from './memcached.ts';
 

@@ -1,4 +1,4 @@
-import { memcached } from '../../../../src/system/memcached/memcached.ts';
+import { memcached } from '../../../../src/stores/memcached/cluster/memcached.ts';
 import { words } from '../../conformance/server.ts';
 import { password, pem, user, type SecuredServer } from '../secured-server.ts';
 

@@ -1,5 +1,5 @@
-import { mongodb } from '../../../../src/system/mongodb/mongodb.ts';
-import { message } from '../../../client/mongodb/scripted-server.ts';
+import { mongodb } from '../../../../src/stores/mongodb/cluster/mongodb.ts';
+import { message } from '../../../stores/mongodb/client/scripted-server.ts';
 import { password, pem, type SecuredServer, user } from '../secured-server.ts';
 
 const database = 'shop';

@@ -1,4 +1,4 @@
-import { mariadb } from '../../../../src/system/mariadb/mariadb.ts';
+import { mariadb } from '../../../../src/stores/mariadb/cluster/mariadb.ts';
 import { words } from '../../conformance/server.ts';
 import { password, pem, user, type SecuredServer } from '../secured-server.ts';
 

@@ -1,4 +1,4 @@
-import { nats } from '../../../../src/system/nats/nats.ts';
+import { nats } from '../../../../src/stores/nats/cluster/nats.ts';
 import { password, pem, type SecuredServer, user } from '../secured-server.ts';
 
 export const server: SecuredServer = {

@@ -1,4 +1,4 @@
-import { postgres } from '../../../../src/system/postgres/postgres.ts';
+import { postgres } from '../../../../src/stores/postgres/cluster/postgres.ts';
 import { words } from '../../conformance/server.ts';
 import { password, pem, user, type SecuredServer } from '../secured-server.ts';
 

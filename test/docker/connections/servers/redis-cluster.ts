@@ -1,4 +1,4 @@
-import { redisCluster } from '../../../../src/system/redis/redis-cluster.ts';
+import { redisCluster } from '../../../../src/stores/redis/cluster/redis-cluster.ts';
 import { words } from '../../conformance/server.ts';
 import { password, type SecuredServer } from '../secured-server.ts';
 import { tlsDirectives } from './redis.ts';

@@ -1,4 +1,4 @@
-import { redisSentinel } from '../../../../src/system/redis/redis-sentinel.ts';
+import { redisSentinel } from '../../../../src/stores/redis/cluster/redis-sentinel.ts';
 import { withLines } from '../../conformance/server.ts';
 import { password, type SecuredServer } from '../secured-server.ts';
 import { tlsDirectives } from './redis.ts';

@@ -1,5 +1,5 @@
-import { redis } from '../../../../src/system/redis/redis.ts';
-import { asArguments } from '../../../../src/system/redis/settings.ts';
+import { redis } from '../../../../src/stores/redis/cluster/redis.ts';
+import { asArguments } from '../../../../src/stores/redis/cluster/settings.ts';
 import { password, pem, type SecuredServer, type Security, user } from '../secured-server.ts';
 
 export function tlsDirectives({ tls, clientCertificate }: Security, port = 6379): readonly string[] {

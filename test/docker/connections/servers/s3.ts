@@ -1,5 +1,5 @@
 /** MinIO always needs a signature, and cannot demand a client certificate. */
-import { minio } from '../../../../src/system/minio/minio.ts';
+import { minio } from '../../../../src/stores/minio/cluster/minio.ts';
 import { password, pem, type SecuredServer, user } from '../secured-server.ts';
 
 const certificates = `cp ${pem.cert} /certs/public.crt && cp ${pem.key} /certs/private.key`;

@@ -1,4 +1,4 @@
-import { hdfs } from '../../../../src/system/hdfs/hdfs.ts';
+import { hdfs } from '../../../../src/stores/hdfs/cluster/hdfs.ts';
 import { pem, type SecuredServer } from '../secured-server.ts';
 
 const xml = (properties: Readonly<Record<string, string | boolean>>): string =>

@@ -1,5 +1,5 @@
 import { createHash } from 'node:crypto';
-import { zooKeeper } from '../../../../src/system/zookeeper/zookeeper.ts';
+import { zooKeeper } from '../../../../src/stores/zookeeper/cluster/zookeeper.ts';
 import { withLines } from '../../conformance/server.ts';
 import { password, pem, user, type SecuredServer } from '../secured-server.ts';
 

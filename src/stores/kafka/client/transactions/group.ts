@@ -1,0 +1,89 @@
+/** Membership in a consumer group (the classic protocol). There is no background thread: each transaction sends one heartbeat. */
+import { bytes, int16, int32, list, Reader, text } from '../../../../client/wire.ts';
+import type { KafkaConnection } from '../connection.ts';
+import { codeOf, illegalGeneration, rebalancing, unknownMember } from '../errors.ts';
+import { partitionCount } from '../requests.ts';
+import { askCoordinator } from './coordinator.ts';
+
+export interface Assignment {
+  readonly coordinator: KafkaConnection;
+  readonly member: string;
+  readonly generation: number;
+  readonly partitions: readonly number[];
+}
+
+/** The least that brokers allow by default. */
+const sessionMs = 6_000;
+/** Members that take longer to rejoin are evicted. If a transaction takes longer, they keep evicting each other. */
+const rebalanceMs = 3_000;
+const noUserData = int32(-1);
+
+export class GroupMember {
+  private member = '';
+  private assigned: Pick<Assignment, 'generation' | 'partitions'> | null = null;
+
+  /** Takes part in rebalances until the group is stable. */
+  async assignment(coordinator: KafkaConnection): Promise<Assignment> {
+    for (;;) {
+      try {
+        if (this.assigned) await this.heartbeat(coordinator, this.assigned.generation);
+        else this.assigned = await this.join(coordinator);
+        return { ...this.assigned, coordinator, member: this.member };
+      } catch (error) {
+        const code = codeOf(error);
+        if (code === unknownMember) this.member = '';
+        else if (code !== rebalancing && code !== illegalGeneration) throw error;
+        this.assigned = null;
+      }
+    }
+  }
+
+  /** Starts a rebalance. An error code only means that the member is gone already, or will expire. */
+  async leave(coordinator: KafkaConnection): Promise<void> {
+    const fields = [text(coordinator.group), text(this.member)];
+    this.member = '';
+    this.assigned = null;
+    await coordinator.ask({ api: 13, version: 1, fields });
+  }
+
+  private async heartbeat(coordinator: KafkaConnection, generation: number): Promise<void> {
+    const fields = [text(coordinator.group), int32(generation), text(this.member)];
+    await askCoordinator(coordinator, { api: 12, version: 1, fields });
+  }
+
+  private async join(coordinator: KafkaConnection): Promise<Pick<Assignment, 'generation' | 'partitions'>> {
+    const { group, topic } = coordinator;
+    const protocols = list([text('ordeal'), embedded(list(text(topic)))]);
+    const joinGroup = [
+      text(group),
+      int32(sessionMs),
+      int32(rebalanceMs),
+      text(this.member),
+      text('consumer'),
+      protocols,
+    ];
+    const joined = await askCoordinator(coordinator, { api: 11, version: 2, fields: joinGroup });
+    const generation = joined.int32();
+    // The protocol and the leader. Only the leader is sent the members.
+    joined.text();
+    joined.text();
+    this.member = joined.text();
+    const members = joined.list(() => ({ id: joined.text(), subscription: joined.bytes() }));
+    // Every rebalance moves the partitions on.
+    const logs = Array.from({ length: partitionCount - 1 }, (_, partition) => partition);
+    const assignments = members.map(({ id }, at) => {
+      const own = logs.filter(partition => (partition + generation) % members.length === at);
+      return [text(id), embedded(list([text(topic), list(...own.map(int32))]))];
+    });
+    const syncGroup = [text(group), int32(generation), text(this.member), list(...assignments)];
+    const own = new Reader((await askCoordinator(coordinator, { api: 14, version: 1, fields: syncGroup })).bytes());
+    own.int16();
+    const topics = own.list(() => ({ name: own.text(), partitions: own.list(() => own.int32()) }));
+    return { generation, partitions: topics.flatMap(({ partitions }) => partitions) };
+  }
+}
+
+/** A subscription or an assignment in version 0 of the consumer protocol. */
+function embedded(topics: Buffer): Buffer {
+  return bytes(Buffer.concat([int16(0), topics, noUserData]));
+}

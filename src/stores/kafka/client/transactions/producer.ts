@@ -1,0 +1,135 @@
+/**
+ * A transactional producer. After any error it must be replaced: the next epoch aborts what this one left open, and
+ * makes brokers reject its delayed requests.
+ */
+import { present } from '../../../../base/assert.ts';
+import { type Clock, DeadlineError, withDeadline } from '../../../../base/time.ts';
+import { int16, int32, int8, list, text } from '../../../../client/wire.ts';
+import type { Brokers } from '../brokers.ts';
+import type { KafkaConnection } from '../connection.ts';
+import { concurrentTransactions, expectNone } from '../errors.ts';
+import type { ProducerIdentity } from '../records.ts';
+import { ofPartitions, produce } from '../requests.ts';
+import { askCoordinator, whileBusy } from './coordinator.ts';
+import { endV2, hasEnabledV2, produceV2 } from './v2.ts';
+
+export interface ProducerOptions {
+  readonly brokers: Brokers;
+  readonly clock: Clock;
+  readonly transactionalId: string;
+  /** Whether an unanswered EndTxn is sent again in the same epoch, as the Java client does. */
+  readonly resendsEnd: boolean;
+  readonly allowsV2: boolean;
+}
+
+/** The transaction of a client that crashed blocks readers for this long. */
+const transactionTimeoutMs = 4_000;
+const resendAfterMs = 250;
+
+export class Producer {
+  identity: ProducerIdentity;
+  readonly isV2: boolean;
+  private readonly options: ProducerOptions;
+  private readonly sequences = new Map<number, number>();
+  /** The partitions of the open transaction. */
+  private readonly added = new Set<number>();
+  private coordinator: KafkaConnection;
+  private isOpen = false;
+
+  static async initialise(options: ProducerOptions): Promise<Producer> {
+    const { brokers, clock, transactionalId } = options;
+    const coordinator = await brokers.coordinator(transactionalId);
+    const isV2 = options.allowsV2 && (await hasEnabledV2(coordinator));
+    const initProducerId = { api: 22, version: 1, fields: [text(transactionalId), int32(transactionTimeoutMs)] };
+    const response = await whileBusy(clock, concurrentTransactions, () => askCoordinator(coordinator, initProducerId));
+    return new Producer({ ...options, isV2 }, coordinator, {
+      transactionalId,
+      id: response.take(8),
+      epoch: response.int16(),
+    });
+  }
+
+  private constructor(
+    options: ProducerOptions & Pick<Producer, 'isV2'>,
+    coordinator: KafkaConnection,
+    identity: ProducerIdentity,
+  ) {
+    this.options = options;
+    this.isV2 = options.isV2;
+    this.coordinator = coordinator;
+    this.identity = identity;
+  }
+
+  /** Returns the offset. */
+  async send(partition: number, value: string): Promise<number> {
+    const [leader] = (await this.options.brokers.leadersOf([partition])).keys();
+    if (!this.isV2 && !this.added.has(partition)) await this.addPartition(partition);
+    this.isOpen = true;
+    const sequence = this.sequences.get(partition) ?? 0;
+    this.sequences.set(partition, sequence + 1);
+    const sent = { partition, value, toAll: true, producer: { ...this.identity, sequence } };
+    return await (this.isV2 ? this.whenReady(() => produceV2(present(leader), sent)) : produce(present(leader), sent));
+  }
+
+  /** Must precede committing the group's offsets. In v1, it sends AddOffsetsToTxn. */
+  async addGroup(): Promise<void> {
+    const fields = this.fields(text(this.coordinator.group));
+    if (!this.isV2) await this.whenReady(() => askCoordinator(this.coordinator, { api: 25, version: 1, fields }));
+    this.isOpen = true;
+  }
+
+  async end(decision: 'commit' | 'abort'): Promise<void> {
+    if (!this.isOpen) return;
+    this.isOpen = false;
+    this.added.clear();
+    const endTxn = (): Promise<ProducerIdentity> => this.endTxn(decision === 'commit');
+    const first = this.options.resendsEnd ? await this.unlessSlow(endTxn()) : await this.whenReady(endTxn);
+    if (first === null) await this.reconnect();
+    this.identity = first ?? (await this.whenReady(endTxn));
+    if (this.isV2) this.sequences.clear();
+  }
+
+  /** Returns the identity for the next transaction. */
+  private async endTxn(commits: boolean): Promise<ProducerIdentity> {
+    if (this.isV2) return await endV2(this.coordinator, this.identity, commits);
+    await askCoordinator(this.coordinator, { api: 26, version: 1, fields: this.fields(int8(commits ? 1 : 0)) });
+    return this.identity;
+  }
+
+  private async reconnect(): Promise<void> {
+    const stalled = this.coordinator;
+    while (this.coordinator === stalled)
+      this.coordinator = (await this.unlessSlow(this.options.brokers.reconnect(stalled))) ?? stalled;
+  }
+
+  /** Null if it takes too long. It is not cancelled then. */
+  private async unlessSlow<T>(pending: Promise<T>): Promise<T | null> {
+    const limit = { clock: this.options.clock, deadlineMs: resendAfterMs, what: 'the coordinator' };
+    try {
+      return await withDeadline(limit, () => pending);
+    } catch (error) {
+      if (error instanceof DeadlineError) return null;
+      throw error;
+    }
+  }
+
+  private async addPartition(partition: number): Promise<void> {
+    const fields = this.fields(list([text(this.coordinator.topic), list(int32(partition))]));
+    await this.whenReady(async () => {
+      const response = await this.coordinator.ask({ api: 24, version: 1, fields });
+      response.int32();
+      ofPartitions(response, [partition], () => expectNone(response.int16()));
+    });
+    this.added.add(partition);
+  }
+
+  /** The coordinator acknowledges EndTxn before it writes the markers, and declines further requests until it has. */
+  whenReady<T>(request: () => Promise<T>): Promise<T> {
+    return whileBusy(this.options.clock, concurrentTransactions, request);
+  }
+
+  private fields(last: Buffer): readonly Buffer[] {
+    const { transactionalId, id, epoch } = this.identity;
+    return [text(transactionalId), id, int16(epoch), last];
+  }
+}

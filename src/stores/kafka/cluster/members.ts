@@ -1,0 +1,87 @@
+/**
+ * Replaces a broker, by the requests that Kafka's own tools send: its replicas are taken from it (`kafka-reassign-partitions.sh`), it
+ * is shut down and unregistered (`kafka-cluster.sh unregister`). A new one registers by starting, and holds nothing until partitions
+ * are reassigned to it.
+ *
+ * How it can mislead: brokers do not list one that is down, registered or not. So one counts as a member as long as it has a replica.
+ */
+import { type KafkaConnection, openConnection } from '../client/connection.ts';
+import { codeOf } from '../client/errors.ts';
+import { kafkaPort, mostReplicas } from '../client/kafka.ts';
+import { library } from '../client/library.ts';
+import { metadata, type Partition } from '../client/requests.ts';
+import { type NodeContext, portOf } from '../../../client/protocol.ts';
+import type { NodeAddress } from '../../../runtime/docker/spec.ts';
+import type { Membership } from '../../../system/docker/description.ts';
+
+export const members = {
+  answerMs: 5_000,
+  stopsFirst: true,
+  async has(context, member) {
+    using connection = await openConnection(portOf(context, kafkaPort));
+    const broker = numberOf(context, member);
+    const { brokers } = await metadata(connection);
+    return brokers.has(broker) || (await partitionsOf(connection)).some(({ replicas }) => replicas.includes(broker));
+  },
+  async drain(context, member) {
+    const broker = numberOf(context, member);
+    await assign(context, replicas => replicas.filter(other => other !== broker));
+  },
+  async remove(context, member) {
+    using connection = await openConnection(portOf(context, kafkaPort));
+    try {
+      await connection.call(wire => library().unregisterBrokerV0.api.async(wire, numberOf(context, member)));
+    } catch (error) {
+      if (codeOf(error) !== notRegistered) throw error;
+    }
+  },
+  async replicate(context, member) {
+    const broker = numberOf(context, member);
+    await assign(context, replicas => [...new Set([...replicas, broker])].slice(0, mostReplicas));
+  },
+} satisfies Membership<unknown>;
+
+const numberOf = ({ nodes }: NodeContext<unknown>, { name }: NodeAddress): number => nodes.indexOf(name) + 1;
+
+interface NamedPartition extends Partition {
+  readonly topic: string;
+  readonly number: number;
+}
+
+/** Asks for these replicas of each partition, and rejects until all partitions have them in sync. */
+async function assign(
+  context: NodeContext<unknown>,
+  change: (replicas: readonly number[]) => readonly number[],
+): Promise<void> {
+  using connection = await openConnection(portOf(context, kafkaPort));
+  const missing: string[] = [];
+  for (const partition of await partitionsOf(connection)) {
+    const replicas = change(partition.replicas);
+    const isAssigned = replicas.length === partition.replicas.length;
+    if (!isAssigned) await reassign(connection, { ...partition, replicas });
+    if (!isAssigned || partition.inSync.length < replicas.length)
+      missing.push(`${partition.topic}-${partition.number} is in sync on the brokers ${partition.inSync.join(', ')}`);
+  }
+  if (missing.length > 0) throw new Error(missing.join('; '));
+}
+
+/** Including that of the committed offsets. */
+export async function partitionsOf(connection: KafkaConnection): Promise<readonly NamedPartition[]> {
+  const all: NamedPartition[] = [];
+  for (const name of [connection.topic, '__consumer_offsets']) {
+    const { partitions } = await metadata(connection, name);
+    if (partitions.size === 0) throw new Error(`the broker does not know the topic ${name}`);
+    for (const [number, partition] of partitions) all.push({ ...partition, topic: name, number });
+  }
+  return all;
+}
+
+const notRegistered = 102;
+
+export async function reassign(
+  connection: KafkaConnection,
+  { topic: name, number, replicas }: NamedPartition,
+): Promise<void> {
+  const topics = [{ name, partitions: [{ partitionIndex: number, replicas: [...replicas] }] }];
+  await connection.call(wire => library().alterPartitionReassignmentsV0.api.async(wire, members.answerMs, topics));
+}

@@ -1,0 +1,96 @@
+/**
+ * With which errors MySQL, MariaDB and Galera refuse a statement or a COMMIT so that nothing has happened and nothing will, provided
+ * that the transaction is then rolled back: some of these errors leave it open.
+ *
+ * How it can mislead: an error during COMMIT (1180) sounds definite, but a node of Galera answers so as well when it does not know what
+ * became of the transaction on the others.
+ *
+ * Sources are in MariaDB 10.11.18. Errors while connecting need no row, since no operation was sent.
+ */
+import { isDefiniteIn, type KnownError } from '../../../client/client.ts';
+
+/**
+ * Galera reports a failed certification as a deadlock. It does the same when a node loses the cluster while replicating a transaction
+ * that was told to abort (wsrep-lib, `certify_commit`), and others may have received that one. So the node must still be connected.
+ */
+export const deadlock = 1213;
+
+export const readOnly = 1290;
+
+/** TiDB's response to `SERIALIZABLE` and `READ UNCOMMITTED`. */
+export const unsupportedIsolation = 8048;
+
+const mysqlErrors: readonly KnownError<number>[] = [
+  {
+    code: 1020,
+    meaning: 'the row has changed since the transaction began',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: 1047,
+    meaning: 'the node is not part of the cluster',
+    definite: true,
+    source: 'sql_parse.cc: mysql_execute_command',
+  },
+  {
+    code: 1062,
+    meaning: 'a unique key has the value already',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: 1114,
+    meaning: 'there is no room for the table',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: 1205,
+    meaning: 'lock wait timeout',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: deadlock,
+    meaning: 'a deadlock, or a conflict with another node',
+    definite: true,
+    source: 'row0mysql.cc: row_mysql_handle_errors',
+  },
+  {
+    code: readOnly,
+    meaning: 'the server is read-only',
+    definite: true,
+    source: 'sql_parse.cc: mysql_execute_command; handler.cc: ha_commit_trans',
+  },
+  {
+    code: 1792,
+    meaning: 'the transaction is read-only',
+    definite: true,
+    source: 'sql_parse.cc: mysql_execute_command',
+  },
+  {
+    code: 9007,
+    meaning: 'an optimistic transaction of TiDB had a write conflict',
+    definite: true,
+    source: 'TiDB documentation: Troubleshoot Write Conflicts in Optimistic Transactions',
+  },
+];
+
+/** Whether an error with this number proves that nothing happened. One that is not in the table proves nothing. */
+export function isDefinite(number: number | undefined): boolean {
+  return isDefiniteIn(mysqlErrors, number);
+}
+
+/** Access denied to the database, user or host; an unknown database; an expired or locked account; TLS required. */
+const loginErrors: ReadonlySet<unknown> = new Set([1044, 1045, 1049, 1130, 1698, 1862, 3118, 3159, 4151]);
+
+/** For an error of connecting. The driver overwrites the code of a TLS error, even that of a lost connection. */
+export function isLoginError({
+  errno,
+  code,
+  message,
+}: Error & { readonly errno?: number | undefined; readonly code: string }): boolean {
+  if (code === 'HANDSHAKE_SSL_ERROR') return /cert|alert/i.test(message);
+  return code === 'HANDSHAKE_NO_SSL_SUPPORT' || loginErrors.has(errno);
+}

@@ -1,0 +1,46 @@
+/**
+ * TiDB speaks MySQL's protocol, but has no serializable level. Its repeatable read is snapshot isolation only in optimistic
+ * transactions: a pessimistic one updates the latest version of a row, as InnoDB does. Source: "TiDB Transaction Isolation Levels"
+ * in its documentation.
+ */
+import { z } from 'zod';
+import type { Protocol } from '../../../client/protocol.ts';
+import { isSingle } from '../../../client/sql/client.ts';
+import { sqlSettings } from '../../../client/sql/settings.ts';
+import { withDefaultPort } from '../../../client/with-context.ts';
+import { connect, mysqlProtocol, prepare } from './mysql.ts';
+
+const settings = z.strictObject({
+  isolation: z
+    .enum(['repeatable-read', 'read-committed'])
+    .default('repeatable-read')
+    .describe('the isolation level of all transactions'),
+  mode: z
+    .enum(['optimistic', 'pessimistic'])
+    .default('optimistic')
+    .describe("the mode of repeatable-read transactions; pessimistic is TiDB's default, and allows lost updates"),
+  ...sqlSettings,
+});
+
+/** An optimistic transaction would ignore read committed. */
+const isOptimistic = ({ isolation, mode }: z.output<typeof settings>): boolean =>
+  isolation === 'repeatable-read' && mode === 'optimistic';
+
+// The maintenance statements are InnoDB's, and no node is a replica of another.
+const { alike: _alike, tasks: _tasks, preflight: _preflight, ...common } = mysqlProtocol;
+
+const tidb: Protocol<typeof settings> = {
+  ...common,
+  name: 'tidb',
+  speaks: common.name,
+  summary: 'TiDB: the mysql client, checked at the levels that TiDB documents',
+  settings,
+  promises(chosen, workload) {
+    if (isSingle(workload)) return ['linearizable'];
+    return [isOptimistic(chosen) ? 'snapshot-isolation' : 'read-committed'];
+  },
+  prepare,
+  connect: context => connect(context, isOptimistic(context.settings) ? 'BEGIN OPTIMISTIC' : 'BEGIN PESSIMISTIC'),
+};
+
+export const tidbProtocol: Protocol = withDefaultPort(tidb, 4000);

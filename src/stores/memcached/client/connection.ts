@@ -1,0 +1,74 @@
+/**
+ * The text protocol of memcached, as far as `lin-kv` needs it.
+ *
+ * Values are JSON text, which contains no line break. So a value is always one line, and its announced length need not
+ * be counted.
+ *
+ * Source: doc/protocol.txt of memcached 1.6.18.
+ */
+import { LoginRejected } from '../../../client/client.ts';
+import { type ConnectOptions, connectWithTls } from '../../../client/socket.ts';
+import { SocketConnection } from '../../../client/socket-connection.ts';
+
+/** The lines of a request, without the line breaks: `get 3`, or `set 3 0 0 1` and `5`. */
+export type Request = readonly string[];
+
+export interface Reply {
+  /** The last line: `END` after what was found, `STORED`, `SERVER_ERROR out of memory storing object`. */
+  readonly status: string;
+  /** What `gets` has found. `cas` expects the token. */
+  readonly item?: { readonly token: string; readonly text: string };
+  /** The lines that `stats` responds with. */
+  readonly statistics?: string;
+}
+
+export type MemcachedConnection = SocketConnection<Request, Reply>;
+
+/** Rejects when there is no server: nothing of an operation was sent. */
+export async function openConnection(options: ConnectOptions): Promise<MemcachedConnection> {
+  return await connectWithTls(options, async socket => {
+    const connection = new SocketConnection(socket, { encode, push: replyReader() });
+    // A proxy accepts connections for a server that is not there: only an answer proves that the server is.
+    const { status } = await connection.ask(['version']);
+    if (status.startsWith('CLIENT_ERROR unauthenticated')) await logIn(connection, options);
+    // A server without authentication would store the credentials as a value.
+    else if (options.user !== undefined && status.startsWith('VERSION'))
+      throw new LoginRejected('the server has no --auth-file');
+    return connection;
+  });
+}
+
+/** The login of the text protocol (`--auth-file`) is a `set` of any key. */
+async function logIn(connection: MemcachedConnection, { user, password = '' }: ConnectOptions): Promise<void> {
+  if (user === undefined) throw new LoginRejected('a user and a password are required');
+  const credentials = `${user} ${password}`;
+  const { status } = await connection.ask([`set login 0 0 ${Buffer.byteLength(credentials)}`, credentials]);
+  if (status !== 'STORED') throw new LoginRejected(status);
+}
+
+function encode(request: Request): string {
+  return request.map(line => `${line}\r\n`).join('');
+}
+
+const oneReply = /^((?:STAT .*\r\n)*)(?:VALUE \S+ \d+ \d+ (\d+)\r\n(.*)\r\n)?((?!VALUE |STAT ).*)\r\n/;
+
+/** Keeps what is incomplete, so the boundaries of the chunks do not matter. */
+function replyReader(): (piece: Buffer) => readonly Reply[] {
+  // One character for each byte, since a chunk may end within a character.
+  let rest = '';
+  return piece => {
+    rest += piece.toString('latin1');
+    const replies: Reply[] = [];
+    for (let found = oneReply.exec(rest); found !== null; found = oneReply.exec(rest)) {
+      const [all, statistics, token, text, status = ''] = found;
+      rest = rest.slice(all.length);
+      const item = token === undefined || text === undefined ? {} : { item: { token, text: utf8(text) } };
+      replies.push({ status: utf8(status), ...item, ...(statistics && { statistics }) });
+    }
+    return replies;
+  };
+}
+
+function utf8(bytes: string): string {
+  return Buffer.from(bytes, 'latin1').toString('utf8');
+}

@@ -1,0 +1,91 @@
+/**
+ * The workloads of an S3 store. A register is an object; a set is a prefix with one object per element.
+ *
+ * S3 compares entity tags, not values. So a cas reads the object and then puts it with `If-Match`. A changed tag does not prove a
+ * changed value, so that conflict is a plain `fail`. A cas from null is a single put with `If-None-Match`.
+ */
+import type { Completion, Invocation } from '../../../history/event.ts';
+import { DefiniteError, type InvokeContext, messageOf, withoutEffect } from '../../../client/client.ts';
+import type { Connected, Operations } from '../../../client/connected-client.ts';
+import { askAnotherNode } from '../../../client/routing.ts';
+import { parsed } from '../../../client/stored-json.ts';
+import type { Bucket } from './bucket.ts';
+import { type S3Failure, s3CodeOf } from './errors.ts';
+
+interface S3Options extends Connected {
+  readonly connection: Bucket;
+  readonly pageSize: string;
+}
+
+type Operation = (options: S3Options, invocation: Invocation, context?: InvokeContext) => Promise<Completion>;
+
+const read = redirectable(async (options, { key }) => {
+  const held = await withoutEffect(options.connection.get(objectKey(options, key)));
+  return { type: 'ok', value: held && parsed(held.text) };
+});
+
+const write = redirectable(async (options, { key, value }) => {
+  await options.connection.put(objectKey(options, key), JSON.stringify(value));
+  return { type: 'ok' };
+});
+
+const remove = redirectable(async (options, { key }) => {
+  await options.connection.delete(objectKey(options, key));
+  return { type: 'ok' };
+});
+
+const cas = redirectable(async (options, { key, value }) => {
+  const [from, to] = value as readonly [unknown, unknown];
+  const [bucket, name, text] = [options.connection, objectKey(options, key), JSON.stringify(to)];
+  if (from === null)
+    return await bucket.put(name, text, { 'if-none-match': '*' }).then(() => ({ type: 'ok' }), refusedCreate);
+  const held = await withoutEffect(bucket.get(name));
+  if (held?.text !== JSON.stringify(from)) {
+    if (held && (await bucket.putsDespiteCondition(name, text))) return { type: 'ok' };
+    return { type: 'fail', value: 'refused', error: 'the value is different' };
+  }
+  if (held.etag === undefined) throw new DefiniteError('the object has no ETag; use the workload rw-kv');
+  await bucket.put(name, text, { 'if-match': held.etag });
+  return { type: 'ok' };
+});
+
+/** Names and bodies are often stored by different services, so a final read returns the bodies. */
+const list = redirectable(async (options, _, context) => {
+  const prefix = objectKey(options, '');
+  const keys = await options.connection.list(prefix, options.pageSize);
+  if (!context?.final)
+    return { type: 'ok', value: keys.map(key => (key.startsWith(prefix) ? parsed(key.slice(prefix.length)) : key)) };
+  const bodies: unknown[] = [];
+  for (const key of keys) {
+    context.signal.throwIfAborted();
+    context.final.onProgress();
+    const held = await options.connection.get(key);
+    if (held) bodies.push(key === prefix + held.text ? parsed(held.text) : `${key} holds ${held.text}`);
+  }
+  return { type: 'ok', value: bodies };
+});
+
+export const operations: Operations<S3Options> = {
+  'lin-kv': { read, write, cas },
+  'rw-kv': { read, write },
+  'g-set': { add: (options, added) => write(options, { ...added, key: JSON.stringify(added.value) }), read: list },
+  'lww-map': { get: read, put: write, remove },
+};
+
+function objectKey({ connection, workload }: S3Options, key: Invocation['key']): string {
+  return `${connection.prefix}${workload}/${key}`;
+}
+
+function refusedCreate(error: unknown): Completion {
+  if (s3CodeOf(error) !== 'PreconditionFailed') throw error;
+  return { type: 'fail', value: 'refused', error: 'the object exists' };
+}
+
+function redirectable(operation: Operation): Operation {
+  return (options, invocation, context) =>
+    operation(options, invocation, context).catch((error: unknown) => {
+      const { redirect } = error as S3Failure;
+      if (redirect === undefined) throw error;
+      return askAnotherNode(messageOf(error), redirect);
+    });
+}

@@ -1,0 +1,106 @@
+/**
+ * One connection to PostgreSQL. The driver is pg, which neither retries nor connects again.
+ */
+import { Socket } from 'node:net';
+import { present } from '../../../base/assert.ts';
+import { CodedFailure, DefiniteError, LoginRejected } from '../../../client/client.ts';
+import { driver } from '../../../client/driver.ts';
+import type { ConnectOptions } from '../../../client/socket.ts';
+import { type Driven, opened, type SqlConnection } from '../../../client/sql/connection.ts';
+import { loginOf, type SqlSettings } from '../../../client/sql/settings.ts';
+import { tlsOptions } from '../../../client/tls.ts';
+import { isDefinite, isLoginError, onlyReads, unreplicated } from './errors.ts';
+
+/** What is used of the driver. */
+interface Pg {
+  readonly Client: new (options: Readonly<Record<string, unknown>>) => PgClient;
+}
+interface PgClient {
+  readonly connection: { readonly stream: Socket };
+  connect(): Promise<void>;
+  /** A list, if the text has several statements. */
+  query(query: Readonly<Record<string, unknown>>): Promise<PgResult | readonly PgResult[]>;
+  on(event: 'error' | 'end' | 'notice', listener: (problem?: Problem) => void): void;
+}
+interface PgResult {
+  readonly command: string;
+  readonly rowCount: number | null;
+  readonly rows: readonly (readonly unknown[])[];
+}
+type Problem = Error & { readonly code?: string; readonly severity?: string };
+
+const administrator = 'postgres';
+
+/** Rejects as `opened` does. With `prepares`, the server keeps each statement that has values, and may reuse its plan. */
+export async function openConnection(
+  options: ConnectOptions,
+  settings: Pick<SqlSettings, 'user' | 'database'>,
+  { prepares = false } = {},
+): Promise<SqlConnection> {
+  const { Client } = driver('pg', options.directory) as Pg;
+  const { user, password, database } = loginOf(options, settings);
+  const socket = new Socket();
+  const client = new Client({
+    host: options.endpoint.host,
+    port: options.endpoint.port,
+    user: user || administrator,
+    password,
+    ...(options.tls && { ssl: tlsOptions(options.tls) }),
+    database: database || administrator,
+    stream: socket,
+  });
+  return await opened(drivenBy(client, socket, prepares), options);
+}
+
+/**
+ * In an error that ends the session: the severity as it is in every language. The driver only tells the translated one. No other message
+ * contains this, because texts have no null characters.
+ */
+const endings = ['\0VFATAL\0', '\0VPANIC\0'];
+
+function drivenBy(client: PgClient, socket: Socket, prepares: boolean): Driven {
+  const names = new Map<string, string>();
+  /** Makes the success of the running statement uncertain. */
+  let warning: string | null = null;
+  const driven: Driven = {
+    socket,
+    ended: false,
+    async connect() {
+      await client.connect().catch((cause: Problem) => {
+        throw isLoginError(cause)
+          ? new LoginRejected(cause.message.replace(/^SASL: .*/, 'a password is required'), { cause })
+          : cause;
+      });
+      // Before the driver reads it. With TLS, this stream is the decrypted one.
+      client.connection.stream.prependListener('data', bytes => {
+        if (endings.some(ending => bytes.includes(ending))) driven.ended = true;
+      });
+    },
+    async query(statement, values) {
+      let count = 0;
+      const text = statement.replaceAll('?', () => `$${++count}`);
+      if (prepares && count > 0 && !names.has(text)) names.set(text, `statement_${names.size}`);
+      warning = null;
+      try {
+        const results = await client.query({ name: names.get(text), text, values, rowMode: 'array' });
+        const { command, rowCount, rows } = present([results].flat().at(-1));
+        if (statement === 'COMMIT' && command === 'ROLLBACK')
+          throw new DefiniteError('the transaction had failed before');
+        if (warning !== null) throw new Error(warning);
+        return { rows, changed: rowCount ?? 0 };
+      } catch (error) {
+        const { code, severity, message } = error as Problem;
+        const isOver = driven.ended || severity === 'FATAL' || severity === 'PANIC';
+        if (isOver || code === onlyReads) driven.ended = true;
+        if (!isOver && code === onlyReads)
+          throw new CodedFailure({ error: `${message} (${code})`, errorCode: 'wrong-node' });
+        throw !isOver && isDefinite(code) ? new DefiniteError(`${message} (${code})`) : error;
+      }
+    },
+  };
+  for (const event of ['error', 'end'] as const) client.on(event, () => (driven.ended = true));
+  client.on('notice', notice => {
+    if (notice?.code === unreplicated) warning = notice.message;
+  });
+  return driven;
+}

@@ -1,0 +1,205 @@
+/**
+ * PostgreSQL's own protocol, spoken to the node that the client belongs to.
+ */
+import { z } from 'zod';
+import { dataKinds } from '../../../base/data-kinds.ts';
+import { type Client, withoutEffect } from '../../../client/client.ts';
+import { connectionKeys } from '../../../client/connection-spec.ts';
+import {
+  atFirstNode,
+  type ClusterContext,
+  type ConnectContext,
+  type NodeContext,
+  type Prepared,
+  type Protocol,
+  portOf,
+} from '../../../client/protocol.ts';
+import { askAnotherNode } from '../../../client/routing.ts';
+import { isSingle, prepareTables, sqlClient, sqlWorkloads, tablesOf } from '../../../client/sql/client.ts';
+import { type Dialect, giveUp, type SqlConnection } from '../../../client/sql/connection.ts';
+import { dropTables } from '../../../client/sql/drop-tables.ts';
+import { otherProductNotes } from '../../../client/sql/other-product.ts';
+import { sqlSettings } from '../../../client/sql/settings.ts';
+import { parsed } from '../../../client/stored-json.ts';
+import { openConnection } from './connection.ts';
+import { framingOf, isStandby, requireTransactions } from './framing.ts';
+import { createUnpublished, observerNotes } from './replication.ts';
+import { postgresTasks } from './tasks.ts';
+import { variedSession } from './varied-statements.ts';
+import { variedDialect, variedFraming, type VariedSettings } from './varied-tables.ts';
+
+export const postgresPort = 5432;
+
+const settings = z.strictObject({
+  isolation: z
+    .enum(['serializable', 'repeatable-read', 'read-committed'])
+    .default('serializable')
+    .describe("the isolation level of all transactions; read-committed is PostgreSQL's default"),
+  reads: z
+    .enum(['any', 'primary'])
+    .default('any')
+    .describe('which nodes serve reads: standbys too, which may lag, or only the primary'),
+  ...sqlSettings,
+});
+/** Only the built-in server has the settings `tables` and `statements`. */
+type Settings = z.output<typeof settings> & VariedSettings & { readonly statements?: 'plain' | 'varied' };
+
+const plainDialect: Dialect = {
+  onDuplicate: 'ON CONFLICT (id) DO UPDATE SET',
+  insertIfAbsent: row => `INSERT INTO ${row} ON CONFLICT (id) DO NOTHING`,
+  text: '?::text',
+  createTable: name => [
+    `CREATE TABLE IF NOT EXISTS ${name} (id text PRIMARY KEY, twin text NOT NULL, content text NOT NULL)`,
+    `CREATE INDEX IF NOT EXISTS ${name}_twin ON ${name} (twin)`,
+  ],
+  createIndexedTable: ({ name, columns, indexed }) => [
+    `CREATE TABLE IF NOT EXISTS ${name} (${columns})`,
+    `CREATE INDEX IF NOT EXISTS ${name}_covering ON ${name} (${indexed})`,
+  ],
+  // There are no hints; see `framing.ts`.
+  through: table => table,
+};
+
+/** A single server: what it has acknowledged, everybody sees who asks afterwards. */
+const promised: Readonly<Record<Settings['isolation'], string>> = {
+  serializable: 'strict-serializable',
+  'repeatable-read': 'strict-snapshot-isolation',
+  'read-committed': 'monotonic-atomic-view',
+};
+
+/** The levels of the distributed databases in `products.ts`. */
+export const documented: typeof promised = {
+  serializable: 'serializable',
+  'repeatable-read': 'snapshot-isolation',
+  'read-committed': 'read-committed',
+};
+
+export const postgresProtocol = {
+  name: 'postgres',
+  summary: "PostgreSQL and compatible stores: transactions at the store's own isolation levels",
+  settings,
+  workloads: () => sqlWorkloads,
+  promises: ({ isolation }, workload) => [isSingle(workload) ? 'linearizable' : promised[isolation]],
+  dataKinds,
+  clientFeatures: ['bulk-delete', 'register-delete', 'scan', 'batch'],
+  ports: [postgresPort],
+  connectionKeys,
+  takesPasswordAlone: true,
+  // Transactions wait for the locks of others.
+  operationTimeoutMs: () => 3_000,
+  async ready(context) {
+    using connection = await connectTo(context);
+    await connection.query('SELECT 1');
+    return null;
+  },
+  async preflight(context) {
+    using connection = await connectTo(context);
+    await requireTransactions(connection, context);
+  },
+  prepare: context => prepare(context, { cockroachdb: 'CockroachDB', yugabytedb: '-YB-' }),
+  mixesWorkloads: true,
+  async cleanUp(context) {
+    using connection = await connectTo(context);
+    // A standby may not have received the tables yet.
+    if (await isStandby(connection)) throw new Error('the node is a standby');
+    await dropTables(connection, { ...context, schema: 'current_schema()' });
+  },
+  connect(context) {
+    return connect(context);
+  },
+  async role(this: void, context) {
+    using connection = await connectTo(context);
+    return { leads: !(await isStandby(connection)) };
+  },
+  replica: ownRows,
+  tasks: postgresTasks(connectTo),
+} satisfies Protocol<typeof settings>;
+
+export async function prepare(
+  context: ClusterContext<Settings>,
+  otherProducts: Readonly<Record<string, string>> = {},
+): Promise<Prepared> {
+  using connection = await connectTo(atFirstNode(context));
+  const { namespace } = context;
+  const dialect = variedDialect(plainDialect, context);
+  const create = (): Promise<void> => prepareTables({ ...context, connection, dialect });
+  await (namespace === undefined ? create() : createUnpublished(connection, namespace, create));
+  const observers = namespace === undefined ? [] : await observerNotes(connection);
+  const product = await otherProductNotes(connection, otherProducts);
+  const { isolation } = context.settings;
+  return {
+    notes: [...observers, ...product],
+    ...(product.length > 0 && { documentedLevels: { [promised[isolation]]: documented[isolation] } }),
+  };
+}
+
+async function connect(context: ConnectContext<Settings>): Promise<Client> {
+  const { settings: chosen, workload, namespace, clock, random } = context;
+  const isVaried = chosen.statements === 'varied';
+  const prepares = isVaried && random.fork('prepares').chance(0.5);
+  const connection = await openConnection(portOf(context, postgresPort), chosen, { prepares });
+  try {
+    if (chosen.reads === 'primary' && (await isStandby(connection))) return standbyClient(connection);
+    const framing = await variedFraming(connection, await framingOf(connection, context), context);
+    const dialect = variedDialect(plainDialect, context);
+    const plain = { connection, framing };
+    const session = isVaried ? variedSession(plain, { workload, random: random.fork('session') }) : plain;
+    return sqlClient({ ...session, dialect, workload, namespace, settings: chosen, clock, random });
+  } catch (error) {
+    return giveUp(connection, error);
+  }
+}
+
+export function connectTo(context: NodeContext<Settings>): Promise<SqlConnection> {
+  return openConnection(portOf(context, postgresPort), context.settings);
+}
+
+/** Sends no operation, and ends when its node is promoted. */
+function standbyClient(connection: SqlConnection): Client {
+  return {
+    get ended() {
+      return connection.ended;
+    },
+    async invoke() {
+      if (!(await withoutEffect(isStandby(connection)))) connection[Symbol.dispose]();
+      return askAnotherNode('the node is a standby');
+    },
+    [Symbol.asyncDispose]: async () => connection[Symbol.dispose](),
+  };
+}
+
+/** The rows that this node has, for a cluster with a standby. Final reads take only a sample of many keys, or avoid the standby. */
+async function ownRows(context: NodeContext<Settings>): Promise<Readonly<Record<string, unknown>> | null> {
+  if (context.nodes.length < 2) return null;
+  using connection = await connectTo(context);
+  const copy: Record<string, unknown> = {};
+  for (const table of tablesOf(context)) {
+    if (await holds(connection, `to_regclass('${table}') IS NULL`)) {
+      // A standby that lacks the table has none of its rows. Any other server without it is no replica.
+      if (await holds(connection, 'pg_is_in_recovery()')) continue;
+      return null;
+    }
+    // Waits for a move of rows before it takes its snapshot; see `varied-tables.ts`.
+    const { rows } = await connection.query(
+      `BEGIN; LOCK ${table} IN ACCESS SHARE MODE; SELECT id, content FROM ${table}`,
+    );
+    await connection.query('COMMIT');
+    // In a set the keys are the elements.
+    for (const [id, content] of rows) copy[String(id)] = context.workload === 'g-set' ? true : parsed(String(content));
+  }
+  return copy;
+}
+
+async function holds(connection: SqlConnection, condition: string): Promise<boolean> {
+  const { rows } = await connection.query(`SELECT 1 WHERE ${condition}`);
+  return rows.length > 0;
+}
+
+/** Null when every standby follows the primary. */
+export async function standbysMissing(context: ClusterContext<Settings>): Promise<string | null> {
+  const standbys = context.nodes.slice(1);
+  if (standbys.length === 0) return null;
+  using connection = await connectTo(atFirstNode(context));
+  const { rows } = await connection.query("SELECT 1 FROM pg_stat_replication WHERE state = 'streaming'");
+  return rows.length === standbys.length ? null : `${rows.length} of ${standbys.length} standbys follow the primary`;
+}

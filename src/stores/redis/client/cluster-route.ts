@@ -1,0 +1,76 @@
+/**
+ * Finds the node of a Redis Cluster that has the key of a command.
+ *
+ * A node that does not have it refuses the command and names another: `MOVED` for good, `ASK` for this command only, while the key is on
+ * its way. Such an answer proves that nothing happened, so following it is no retry.
+ *
+ * A client begins at its own node, and stays with the node that answered for a key until that one refuses or does not answer. So the
+ * clients of a node that was cut off go on using it, as those of a real cluster do.
+ */
+import type { NodeName } from '../../../base/names.ts';
+import { couldNotConnect, withoutEffect } from '../../../client/client.ts';
+import { type Advertised, advertisedNode, type Resolver } from '../../../client/routing.ts';
+import { connectionsBy } from '../../../client/socket-connection.ts';
+import type { RedisConnection } from './connection.ts';
+import { keyPosition, texts } from './operations.ts';
+import { isErrorReply, type Reply } from './resp.ts';
+import type { ServerRoute } from './route.ts';
+
+export interface ClusterRouteOptions {
+  readonly nodes: readonly NodeName[];
+  /** The node to which the client belongs. */
+  readonly own: NodeName;
+  readonly open: (node: NodeName) => Promise<RedisConnection>;
+  readonly nodeAt: Resolver;
+}
+
+/** Nodes that disagree may send a client back and forth. */
+const mostRedirects = 5;
+
+export function clusterRoute({ nodes, own, open, nodeAt }: ClusterRouteOptions): ServerRoute {
+  const connections = connectionsBy(node => open(node).catch(couldNotConnect));
+  const owners = new Map<string, NodeName>();
+  let last = own;
+
+  async function ask(command: readonly string[]): Promise<Reply> {
+    const key = command[keyPosition(command)] ?? '';
+    let node = owners.get(key) ?? own;
+    owners.delete(key);
+    let isAsking = false;
+    for (let redirects = 0; ; redirects++) {
+      const connection = await connections.to(node);
+      // Without it, a node refuses a key that is still on its way.
+      if (isAsking) await withoutEffect(connection.ask(['ASKING']));
+      const reply = await connection.ask(command);
+      const redirect = redirectIn(reply);
+      if (redirect === null || redirects === mostRedirects) {
+        if (!isErrorReply(reply) && !isAsking) owners.set(key, node);
+        last = node;
+        return reply;
+      }
+      node = advertisedNode({ nodeAt }, redirect);
+      isAsking = redirect.isAsk;
+    }
+  }
+  /** `KEYS` lists only what the node that is asked holds itself. */
+  async function askAll(command: readonly string[]): Promise<Reply> {
+    last = own;
+    const replies = await Promise.all(nodes.map(async node => await (await connections.to(node)).ask(command)));
+    return replies.find(isErrorReply) ?? replies.flatMap(texts);
+  }
+  return {
+    connection: async () => ({ ask: command => (command[0] === 'KEYS' ? askAll(command) : ask(command)) }),
+    servedBy: () => (last === own ? undefined : last),
+    [Symbol.dispose]: () => connections[Symbol.dispose](),
+  };
+}
+
+/**
+ * `MOVED 3999 10.0.0.2:6379`. An empty host means the same machine. The host `?` and the port 0 mean that the node has not learnt
+ * the address yet.
+ */
+function redirectIn(reply: Reply): (Advertised & { readonly isAsk: boolean }) | null {
+  const [, kind, host, port] = (isErrorReply(reply) && /^(MOVED|ASK) \d+ (.*):(\d+)$/.exec(reply.error)) || [];
+  if (host === undefined || host === '?' || port === '0') return null;
+  return { host: host || 'localhost', port: Number(port), isAsk: kind === 'ASK' };
+}

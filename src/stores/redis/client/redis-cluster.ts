@@ -1,0 +1,54 @@
+/**
+ * The protocol of Redis, spoken to the nodes of a Redis Cluster, among which the keys are divided.
+ */
+import { z } from 'zod';
+import { type NodeContext, portOf, type Protocol } from '../../../client/protocol.ts';
+import { deleteKeys } from './clean-up.ts';
+import { redisClient } from './client.ts';
+import { clusterRoute } from './cluster-route.ts';
+import { openConnection } from './connection.ts';
+import { redisPort, redisProtocol } from './redis.ts';
+import type { ServerRoute } from './route.ts';
+import { slotControl } from './slots.ts';
+import { redisTasks } from './tasks.ts';
+
+const settings = z.strictObject({
+  reshard: z
+    .enum(['with-keys', 'slots-only'])
+    .default('with-keys')
+    .describe('what the fault move-shards moves: slots with their keys, or slots alone, whose keys are then dropped'),
+});
+
+export const redisClusterProtocol = {
+  name: 'redis-cluster',
+  alike: ['valkey-cluster'],
+  summary: 'Redis Cluster, routing each request to the node that owns the key',
+  settings,
+  workloads: () => ['lin-kv', 'g-set', 'sharded-set'],
+  clientFeatures: redisProtocol.clientFeatures,
+  ports: redisProtocol.ports,
+  connectionKeys: ['user', 'password', 'tls'],
+  takesPasswordAlone: true,
+  ready: redisProtocol.ready,
+  preflight: redisProtocol.preflight,
+  async connect(context) {
+    const route = routeFrom(context);
+    return redisClient({ ...context, writes: route, reads: route });
+  },
+  // Its reads list all keys of every node.
+  exclusiveWorkloads: ['sharded-set'],
+  async cleanUp(context) {
+    using route = routeFrom(context);
+    await deleteKeys(await route.connection(), context);
+  },
+  shards: context => slotControl(context, { withKeys: context.settings.reshard === 'with-keys' }),
+  tasks: redisTasks(redisPort),
+} satisfies Protocol<typeof settings>;
+
+function routeFrom(context: NodeContext<unknown>): ServerRoute {
+  return clusterRoute({
+    ...context,
+    own: context.node,
+    open: node => openConnection(portOf({ ...context, node }, redisPort)),
+  });
+}

@@ -1,0 +1,124 @@
+/**
+ * Moves slots of a Redis Cluster from node to node, as `redis-cli --cluster reshard` does: the new owner expects the slot, the old one
+ * gives away its keys, and then both are told who has the slot.
+ *
+ * Why there is one move at a time, and each ends only when all nodes know of it: a node claims its new slot with a number that it makes
+ * up (its epoch), and a claim with a higher number wins. Of two that do not know of each other, one loses its slot and the keys in it.
+ *
+ * A key never replaces one that is there already. Otherwise a copy that was delayed by a fault could arrive after newer writes.
+ *
+ * Sources: redis.io, "Redis cluster specification"; src/cluster.c of Redis 7.0.
+ */
+import { present } from '../../../base/assert.ts';
+import type { NodeName } from '../../../base/names.ts';
+import { type Clock, repeatUntil, sleep, withDeadline } from '../../../base/time.ts';
+import type { ShardControl } from '../../../runtime/cluster.ts';
+import { type ClusterContext, portOf } from '../../../client/protocol.ts';
+import { type ClusterNode, clusterNodes } from './cluster-nodes.ts';
+import { keyPattern, texts } from './operations.ts';
+import { plain, probe } from './probe.ts';
+import { redisPort } from './redis.ts';
+import type { Reply } from './resp.ts';
+
+type Ask = (...words: readonly string[]) => Promise<Reply>;
+
+/** So long a slot has two owners, that clients meet every stage. */
+const halfwayMs = 50;
+/** For the questions to one node, and until all nodes know of a move. */
+const deadlineMs = 3_000;
+const migrateMs = 500;
+
+export function slotControl(context: ClusterContext<unknown>, { withKeys }: Pick<HandOver, 'withKeys'>): ShardControl {
+  const { nodes, nodeAt, clock } = context;
+  const at = <T>(node: NodeName, questions: (ask: Ask) => Promise<T>, signal = context.signal): Promise<T> =>
+    probe({ ...portOf({ ...context, node, signal }, redisPort), deadlineMs }, ask =>
+      questions(async (...words) => plain(await ask(...words))),
+    );
+  /** The answers of all nodes. Those that give none are left out. */
+  const atAll = async <T>(questions: (ask: Ask) => Promise<T>): Promise<readonly T[]> => {
+    const answers = await Promise.allSettled(nodes.map(node => at(node, questions)));
+    return answers.flatMap(answer => (answer.status === 'fulfilled' ? [answer.value] : []));
+  };
+  const ownersOf = (slot: string): Promise<readonly (NodeName | null)[]> =>
+    atAll(async ask => {
+      const owner = clusterNodes(await ask('CLUSTER', 'NODES')).find(node => node.owns(slot));
+      return owner ? nodeAt(owner.address, Number(owner.port)) : null;
+    });
+  return {
+    inUse: async () => [...new Set((await atAll(slotsInUse)).flat())],
+    async ownerOf(slot) {
+      const [owner = null, ...others] = await ownersOf(slot);
+      return others.every(other => other === owner) ? owner : null;
+    },
+    async move({ shard, from, to }) {
+      // Both connections end together, so that nothing of this attempt is left when the next one begins.
+      await withDeadline({ clock, deadlineMs, what: `moving slot ${shard} from ${from} to ${to}` }, signal => {
+        const attempt = (source: Ask, target: Ask) => handOver({ slot: shard, source, target, withKeys, clock });
+        return at(from, source => at(to, target => attempt(source, target), signal), signal);
+      });
+      const agreement = { clock, withinMs: deadlineMs, everyMs: 20 };
+      const isKnown = (owners: readonly unknown[]): boolean =>
+        owners.filter(owner => owner === to).length === nodes.length;
+      if (!isKnown(await repeatUntil(agreement, () => ownersOf(shard), isKnown)))
+        throw new Error(`not all nodes say yet that slot ${shard} belongs to ${to}`);
+    },
+  };
+}
+
+async function slotsInUse(ask: Ask): Promise<readonly string[]> {
+  const slots: string[] = [];
+  // Keys with the same part in braces are in the same slot.
+  const keys = texts(await ask('KEYS', keyPattern)).map(key => /\{.+?\}/.exec(key)?.[0] ?? key);
+  for (const key of new Set(keys)) slots.push(JSON.stringify(await ask('CLUSTER', 'KEYSLOT', key)));
+  return slots;
+}
+
+interface HandOver {
+  /** Whether the keys of a slot move with it. */
+  readonly withKeys: boolean;
+  readonly slot: string;
+  readonly source: Ask;
+  readonly target: Ask;
+  readonly clock: Clock;
+}
+
+/** Goes on with what an earlier attempt has left halfway. */
+async function handOver({ slot, source, target, withKeys, clock }: HandOver): Promise<void> {
+  const [giver, taker] = [await itself(source), await itself(target)];
+  if (!taker.owns(slot)) {
+    await target('CLUSTER', 'SETSLOT', slot, 'IMPORTING', giver.id);
+    await source('CLUSTER', 'SETSLOT', slot, 'MIGRATING', taker.id);
+    if (withKeys) await moveKeys({ slot, source, target }, taker);
+    await sleep(clock, halfwayMs);
+    await target('CLUSTER', 'SETSLOT', slot, 'NODE', taker.id);
+  }
+  // A node that still has keys of the slot refuses this, and drops them when it hears of the new owner.
+  if (withKeys) await source('CLUSTER', 'SETSLOT', slot, 'NODE', taker.id);
+}
+
+async function itself(ask: Ask): Promise<ClusterNode> {
+  return present(clusterNodes(await ask('CLUSTER', 'NODES')).find(({ isItself }) => isItself));
+}
+
+type Sides = Pick<HandOver, 'slot' | 'source' | 'target'>;
+
+async function moveKeys({ slot, source, target }: Sides, taker: ClusterNode): Promise<void> {
+  for (;;) {
+    const keys = texts(await source('CLUSTER', 'GETKEYSINSLOT', slot, '100'));
+    if (keys.length === 0) return;
+    try {
+      await source('MIGRATE', taker.address, taker.port, '', '0', String(migrateMs), 'KEYS', ...keys);
+    } catch (error) {
+      if (!(error as Error).message.includes('BUSYKEY')) throw error;
+      await removeCopies({ slot, source, target });
+    }
+  }
+}
+
+/** An earlier attempt has copied a key and not heard of it. As long as the old owner has the key, that one is right. */
+async function removeCopies({ slot, source, target }: Sides): Promise<void> {
+  for (const key of texts(await source('CLUSTER', 'GETKEYSINSLOT', slot, '100'))) {
+    await target('ASKING');
+    await target('DEL', key);
+  }
+}

@@ -1,0 +1,164 @@
+/**
+ * Redis with replicas, and sentinels that promote a replica when the primary fails.
+ *
+ * Replication is asynchronous: the primary acknowledges a write before its replicas have it. A primary that is cut off
+ * continues to acknowledge writes of clients that reach it, while the sentinels on the other side promote a replica.
+ * After healing, the old primary discards everything that the new one does not have.
+ *
+ * A sentinel runs beside each server, in its own container in the same network. So a partition affects both, but kill
+ * and pause affect only the server, because a sentinel that was paused does nothing for the next thirty seconds (TILT).
+ */
+import { z } from 'zod';
+import type { NodeName } from '../../../base/names.ts';
+import { type ClusterContext, portOf } from '../../../client/protocol.ts';
+import { redisPort } from '../client/redis.ts';
+import { redisSentinelProtocol, replicaCount, sentinelPort } from '../client/redis-sentinel.ts';
+import { primaryAddress, primaryMisses, primaryName, sentinelMisses } from '../client/sentinel.ts';
+import type { ContainerSpec } from '../../../runtime/docker/spec.ts';
+import {
+  type DockerDescription,
+  type NodeSpec,
+  type PodContext,
+  unsupportedNodes,
+} from '../../../system/docker/description.ts';
+import { replicatedMaintenance } from './maintenance.ts';
+import {
+  asFile,
+  dataPath,
+  image,
+  imageSetting,
+  oldRelease,
+  persistenceSetting,
+  rewriteDirectives,
+  rewriteSetting,
+  serverDirectives,
+  tornLog,
+} from './settings.ts';
+import { startSentinel } from './start-sentinel.ts';
+
+const settings = redisSentinelProtocol.settings.extend({
+  'min-replicas': replicaCount.describe(
+    'a primary with fewer replicas than this rejects writes (min-replicas-to-write)',
+  ),
+  'down-after': z
+    .string()
+    .regex(/^\d{2,6}$/, 'must be a number of milliseconds, such as 5000')
+    .default('1000')
+    .describe('milliseconds without a response before a primary is replaced (down-after-milliseconds)'),
+  persistence: persistenceSetting,
+  image: imageSetting,
+  'rewrite-after': rewriteSetting,
+});
+
+type Settings = z.output<typeof settings>;
+
+export const redisSentinel = {
+  ...redisSentinelProtocol,
+  summary: 'Redis with replicas, and sentinels that replace the primary',
+  oldRelease,
+  claims: () => ({
+    expiry: 'wall-clock',
+    except: [
+      tornLog,
+      {
+        guarantees: ['durability'],
+        under: ['partition', 'crash', 'pause', 'power-loss', 'network', 'disk', 'data-loss', 'resources'],
+        reason: 'replication is asynchronous, so a failover can lose acknowledged writes',
+      },
+    ],
+  }),
+  expected: {
+    keeps: 'every write, as long as the primary is not replaced',
+    breaks: { finds: 'lost elements', nemesis: 'isolate-primary-long' },
+  },
+  settings,
+  // After healing, sentinels take about ten seconds to demote the old primary, so convergence takes longer. See the
+  // page docs/stores/in-memory.md#redis.
+  defaults: () => ({
+    workload: 'g-set',
+    nemesis: ['partition-primary'],
+    nodes: 3,
+    convergenceDeadlineMs: 25_000,
+  }),
+  pod,
+  formed,
+  tuning: { 'rewrite-after': ['4kb', '64mb'] },
+  maintenance: replicatedMaintenance,
+} satisfies DockerDescription<typeof settings>;
+
+const leastNodes = 3;
+const failoverTimeoutMs = 3_000;
+const serverFile = '/ordeal/redis.conf';
+const sentinelFile = '/ordeal/sentinel.conf';
+const startFile = '/ordeal/start-sentinel.sh';
+
+function pod(context: PodContext<Settings>): NodeSpec {
+  const { node, nodes, settings: chosen } = context;
+  const [first] = nodes;
+  if (first === undefined || nodes.length < leastNodes) {
+    throw unsupportedNodes(
+      `redis-sentinel needs at least ${leastNodes} nodes, not ${nodes.length}`,
+      'with fewer, there is no majority of sentinels when one of them is isolated',
+    );
+  }
+  const isFirst = node.name === first.name;
+  const minReplicas = chosen['min-replicas'];
+  const directives = [
+    ...serverDirectives(chosen.persistence),
+    ...rewriteDirectives(chosen['rewrite-after']),
+    `replica-announce-ip ${node.peerAddress}`,
+    // Otherwise the first synchronisation starts after a delay of five seconds.
+    'repl-diskless-sync-delay 0',
+    ...(minReplicas === '0' ? [] : [`min-replicas-to-write ${minReplicas}`, 'min-replicas-max-lag 1']),
+    ...(isFirst ? [] : [`replicaof ${first.peerAddress} ${redisPort}`]),
+  ];
+  return {
+    image: image(chosen.image),
+    entrypoint: ['redis-server'],
+    command: [serverFile],
+    // The servers rewrite their files, so a node that was killed restarts in its last role.
+    files: { [serverFile]: asFile(directives) },
+    data: { path: dataPath },
+    beside: { sentinel: sentinelContainer(context, first.peerAddress) },
+  };
+}
+
+/** `primary` is the address of the first primary. */
+function sentinelContainer({ node, nodes, settings: chosen }: PodContext<Settings>, primary: string): ContainerSpec {
+  const quorum = Math.floor(nodes.length / 2) + 1;
+  const directives = [
+    `port ${sentinelPort}`,
+    'bind 0.0.0.0',
+    'protected-mode no',
+    'dir /tmp',
+    `sentinel announce-ip ${node.peerAddress}`,
+    `sentinel monitor ${primaryName} ${primary} ${redisPort} ${quorum}`,
+    `sentinel down-after-milliseconds ${primaryName} ${chosen['down-after']}`,
+    `sentinel failover-timeout ${primaryName} ${failoverTimeoutMs}`,
+  ];
+  return {
+    image: image(chosen.image),
+    entrypoint: ['sh', startFile],
+    command: [sentinelFile, primary, String(redisPort), String(nodes.length - 1)],
+    files: { [startFile]: startSentinel, [sentinelFile]: asFile(directives) },
+  };
+}
+
+/** The cluster has formed when all sentinels know each other and name one primary, which has all its replicas. */
+async function formed(context: ClusterContext<Settings>): Promise<string | null> {
+  const { nodes, nodeAt, absent = [] } = context;
+  const sentinel = (node: NodeName) => portOf({ ...context, node }, sentinelPort);
+  const missing = await Promise.all(
+    nodes.map(node => sentinelMisses(node, sentinel(node), nodes.length + absent.length)),
+  );
+  const sentence = missing.find(found => found !== null);
+  if (sentence !== undefined) return sentence;
+  const named = await Promise.all(nodes.map(async node => nodeAt((await primaryAddress(sentinel(node))).host)));
+  const [primary = null] = named;
+  if (primary === null || named.some(other => other !== primary)) {
+    return `the sentinels name different primaries: ${named.map(node => node ?? 'an unknown node').join(', ')}`;
+  }
+  const replicas = nodes.filter(node => node !== primary).length;
+  const counts = (address: string): boolean => !absent.includes(nodeAt(address) ?? '');
+  return await primaryMisses(primary, portOf({ ...context, node: primary }, redisPort), replicas, counts);
+}

@@ -1,0 +1,89 @@
+/**
+ * Settings that the Redis stores share: the image, and how data is persisted.
+ */
+import { z } from 'zod';
+import type { ClaimException } from '../../../base/claims.ts';
+import { packageFile } from '../../../base/package-files.ts';
+import { redisPort } from '../client/redis.ts';
+import type { ImageSpec } from '../../../runtime/docker/spec.ts';
+import type { OldRelease } from '../../../system/docker/old-release.ts';
+import { pinnedImage } from '../../../system/docker/version.ts';
+
+const currentImage = pinnedImage('8.8.0');
+
+export const imageSetting = z
+  .string()
+  .default(currentImage)
+  .describe(`an image to use, such as redis:7; ${currentImage}: from conda-forge; empty: Redis 7.0 of Debian`);
+
+export const persistenceSetting = z
+  .enum(['aof-always', 'aof-everysec', 'snapshot', 'none'])
+  .default('aof-always')
+  .describe(
+    'how data is persisted: a log that is synced at each write or each second, occasional snapshots, or not at all',
+  );
+
+export type Persistence = z.output<typeof persistenceSetting>;
+
+export const rewriteSetting = z
+  .enum(['64mb', '4kb'])
+  .default('4kb')
+  .describe('the smallest log that is rewritten (auto-aof-rewrite-min-size)');
+
+/** 64mb is the default of Redis. */
+export function rewriteDirectives(size: z.output<typeof rewriteSetting>): readonly string[] {
+  return size === '64mb' ? [] : [`auto-aof-rewrite-min-size ${size}`];
+}
+
+export const dataPath = '/data';
+
+export function image(name: string): ImageSpec {
+  if (name === currentImage)
+    return {
+      name: 'redis',
+      build: { directory: packageFile('src/stores/redis/cluster/8.8.0') },
+      onlyFor: { architecture: 'amd64', otherwise: 'redis:8.8.0' },
+    };
+  return name === ''
+    ? { name: 'redis', build: { directory: packageFile('src/stores/redis/cluster/image') } }
+    : { name };
+}
+
+export function oldRelease(chosen: { readonly image: string }): OldRelease | null {
+  return chosen.image === '' ? { name: 'Redis 7.0', year: 2022, newer: `image=${currentImage}` } : null;
+}
+
+/** Lines of `redis.conf`. */
+export function serverDirectives(persistence: Persistence): readonly string[] {
+  return [
+    `port ${redisPort}`,
+    'bind 0.0.0.0',
+    'protected-mode no',
+    `dir ${dataPath}`,
+    ...persistenceDirectives[persistence],
+  ];
+}
+
+const persistenceDirectives: Readonly<Record<Persistence, readonly string[]>> = {
+  'aof-always': ['save ""', 'appendonly yes', 'appendfsync always'],
+  'aof-everysec': ['save ""', 'appendonly yes', 'appendfsync everysec'],
+  // The `save` lines of the default configuration.
+  snapshot: ['save 3600 1', 'save 300 100', 'save 60 10000', 'appendonly no'],
+  none: ['save ""', 'appendonly no'],
+};
+
+/** The directives as arguments, for a server without a configuration file: `--save 3600 1`. */
+export function asArguments(directives: readonly string[]): readonly string[] {
+  return directives.flatMap(line => `--${line}`.split(' ')).map(word => (word === '""' ? '' : word));
+}
+
+/** The directives as a configuration file, for a server that rewrites it. */
+export function asFile(directives: readonly string[]): string {
+  return `${directives.join('\n')}\n`;
+}
+
+export const tornLog: ClaimException = {
+  guarantees: ['recovery'],
+  under: ['torn-write'],
+  reason: 'Redis does not start with invalid bytes in its log until an operator runs redis-check-aof',
+};

@@ -1,0 +1,58 @@
+/**
+ * One run in full: its verdict and why, its measurements, and how to repeat it.
+ */
+import { countOf } from '../../base/text.ts';
+import { showForeign, showMs } from '../../report/format.ts';
+import type { Combination, IndexData, IndexRun } from '../../report/many-runs/data.ts';
+import { showHours, showMinute } from '../../report/many-runs/show.ts';
+import { combinationName } from '../../report/many-runs/words.ts';
+import { command } from '../parts/copy.ts';
+import { element } from '../parts/dom.ts';
+import { verdictWord } from './verdict-mark.ts';
+import { withLog } from '../parts/text.ts';
+
+export function runCard(data: IndexData, run: IndexRun): HTMLElement {
+  const { verdict, reasons, reasonsLeftOut, startedAt, path, seed, report, reproduce } = run;
+  const name = `${combinationName(data.combinations[run.combination] as Combination)}, seed ${seed}`;
+  const start = startedAt === null ? showMinute(null) : `${showMinute(startedAt)} UTC`;
+  return element(
+    'article',
+    { class: 'run-card' },
+    element(
+      'p',
+      { class: 'run-title' },
+      verdictWord(verdict),
+      ' ',
+      reportLink(run, showForeign(name, 300)),
+      element('span', { class: 'faint' }, ` ${start}`),
+    ),
+    element(
+      'ul',
+      { class: 'reasons' },
+      ...reasons.map(reason => element('li', {}, ...withLog(reason))),
+      reasonsLeftOut === 0 ? null : element('li', {}, `${reasonsLeftOut} more in verdict.json`),
+    ),
+    element('p', { class: 'facts' }, showForeign(factsOf(run), 400)),
+    reproduce === null ? null : element('p', { class: 'actions' }, ...command(reproduce)),
+    report === null ? element('p', { class: 'facts' }, `No report; the files are in ${showForeign(path, 400)}`) : null,
+  );
+}
+
+/** A link to the report of the run, or plain text if there is none. */
+export function reportLink({ report }: IndexRun, words: string): HTMLElement {
+  return report === null ? element('span', {}, words) : element('a', { href: report }, words);
+}
+
+function factsOf({ measures, durationMs, faults, setup }: IndexRun): string {
+  const { operations, okPerSecond, p99Ms, recoveryMs, convergedMs } = measures;
+  return [
+    ...(durationMs === null ? [] : [showHours(durationMs)]),
+    ...(operations === null ? [] : [countOf(operations, 'operation')]),
+    ...(okPerSecond === null ? [] : [`${okPerSecond.toFixed(1)} ok/s`]),
+    ...(p99Ms === null ? [] : [`p99 ${showMs(p99Ms)}`]),
+    ...(faults === null ? [] : [`${faults.effective} of ${countOf(faults.begun, 'fault')} took effect`]),
+    ...(recoveryMs === null ? [] : [`slowest recovery: ${showMs(recoveryMs)}`]),
+    ...(convergedMs === null ? [] : [`converged ${showMs(convergedMs)} after healing`]),
+    ...(setup === '' ? [] : [`planned: ${setup}`]),
+  ].join(' · ');
+}
