@@ -1,5 +1,5 @@
 /**
- * Repeats a request to a store without faults. The survey, the self-test and the control say only what a round is: which responses
+ * Repeats a request to a store without faults. The survey, the self-test and the rehearsal say only what a round is: which responses
  * are worth waiting out, for how long and with which pauses is decided here.
  *
  * Until something has worked, every error may come from a store that is still starting. Some stores then accept one write and stall

@@ -1,8 +1,8 @@
 /**
- * The liveness probe of an episode, and its control. A write that the store rejects counts against it only if a fresh, healthy cluster
+ * The liveness probe of an episode, and its rehearsal. A write that the store rejects counts against it only if a fresh, healthy cluster
  * accepts such a write. Otherwise its keys may be immutable, so the probe asks for less.
  *
- * The control comes last and only on demand, because it starts nodes, and a test may keep those that it has started last.
+ * The rehearsal comes last and only on demand, because it starts nodes, and a test may keep those that it has started last.
  */
 import { present } from '../base/assert.ts';
 import { canonicalJson } from '../base/canonical-json.ts';
@@ -16,7 +16,7 @@ import type { Cluster } from './cluster.ts';
 import { deadlineMs } from './episode.ts';
 import { type Demand, livenessOptions, type ProbedCluster, writesIn } from './probe-options.ts';
 
-/** Lets the control's cluster elect a leader, and replicate its write. */
+/** Lets the rehearsal's cluster elect a leader, and replicate its write. */
 const settleMs = 2_000;
 
 export async function checkLiveness(probed: ProbedCluster, startAnother: () => Cluster): Promise<void> {
@@ -55,13 +55,13 @@ async function isImpossible(probed: ProbedCluster, demand: Demand, startAnother:
   const [first] = accepted;
   if (first === undefined || (demand === 'same-key' && hasOverwritten(accepted))) return false;
   const cluster = startAnother();
-  const control = { cluster, clients: new Clients(cluster), episode };
+  const rehearsal = { cluster, clients: new Clients(cluster), episode };
   try {
-    if (!(await offer(control, { f: first.f, key: first.key, value: first.input }))) return false;
+    if (!(await offer(rehearsal, { f: first.f, key: first.key, value: first.input }))) return false;
     await cluster.advance(cluster.timeline.nowMs + settleMs);
-    const timeoutsBefore = control.clients.timeouts;
-    const record = await probe(control, demand);
-    return record !== null && wasRejected(record) && control.clients.timeouts === timeoutsBefore;
+    const timeoutsBefore = rehearsal.clients.timeouts;
+    const record = await probe(rehearsal, demand);
+    return record !== null && wasRejected(record) && rehearsal.clients.timeouts === timeoutsBefore;
   } finally {
     cluster.stop();
   }

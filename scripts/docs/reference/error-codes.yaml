@@ -37,7 +37,7 @@ CLUSTER_CLOSED: A node was used after teardown began, usually following an inter
 CLUSTER_NOT_FORMED: The nodes started but did not form a cluster in time. See `nodes/` in the run directory.
 COMPOSE_REQUIRED: The project uses override files, `include` or another [feature that needs Docker Compose](../guides/docker.md#compose-support).
 CONFLICTING_FLAGS: The given flags or configuration keys cannot be combined, or one requires another.
-CONTROL_FAILED: The liveness probe or a final read [cannot pass without faults](../concepts/liveness.md#the-control). Compare the printed exchange with your client and nodes.
+CONTROL_FAILED: The liveness probe or a final read [cannot pass without faults](../concepts/liveness.md#the-rehearsal). Compare the printed exchange with your client and nodes.
 CURL_DOES_NOT_WORK: No two of the [`curl` examples](../guides/configuration.md#http-stores) wrote a key and read it back. The message shows the responses.
 DANGEROUS_VOLUME: A mount would give a container control of the host. Mount only the directories that it needs.
 DEPENDS_ON_SPARE: A service depends on a node that starts only when the cluster [grows](../guides/maintenance.md#growth). Remove that dependency.

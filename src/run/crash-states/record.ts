@@ -6,7 +6,7 @@ import { every } from '../../base/time.ts';
 import { crashAimOf } from '../../fault/kinds/crash-state.ts';
 import type { HistoryEvent } from '../../history/event.ts';
 import { checkClient } from '../phases/check-client.ts';
-import { runControl } from '../phases/control.ts';
+import { rehearse } from '../phases/rehearsal.ts';
 import { type Healed, heal } from '../phases/heal.ts';
 import { loadData } from '../phases/load-data.ts';
 import type { StartedRun } from '../phases/phase.ts';
@@ -77,7 +77,7 @@ async function drive(started: StartedRun): Promise<Healed> {
 async function work(started: StartedRun, schedule: StartedRun['plan']['schedule']): Promise<Healed> {
   const plan = { ...started.plan, schedule, isElastic: true };
   const run = { ...started, plan };
-  const data = await loadData(run, await runControl(run, await checkClient(run)));
+  const data = await loadData(run, await rehearse(run, await checkClient(run)));
   await using faults = await startFaults(run);
   await runWorkload(run, { data, faults });
   const healed = await heal(run, faults);

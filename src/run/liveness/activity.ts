@@ -9,7 +9,7 @@ import type { Backlog } from '../../generator/drain.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import type { CompletionEvent, HistoryEvent, InvokeEvent, PhaseName } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
-import { Evidence } from '../control/evidence.ts';
+import { Evidence } from '../rehearsal/evidence.ts';
 import { EarlierData } from './earlier-data.ts';
 import { Leaders } from './leaders.ts';
 import { Rewrites } from './rewrites.ts';

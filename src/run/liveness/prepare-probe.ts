@@ -7,8 +7,8 @@ import type { Probe } from '../../generator/probe.ts';
 import type { ProbeOptions } from '../../generator/run-probe.ts';
 import type { Completion, Invocation, InvokeEvent } from '../../history/event.ts';
 import { isWrite } from '../../workloads/writes.ts';
-import { passedOn } from '../control/passed.ts';
-import { controlRead } from '../control/stage.ts';
+import { passedOn } from '../rehearsal/passed.ts';
+import { rehearsalRead } from '../rehearsal/stage.ts';
 import { damagedIn } from '../damaged.ts';
 import { notConnected } from '../interpreter/connection.ts';
 import type { GraceMs } from '../late-timers.ts';
@@ -31,7 +31,7 @@ export interface ProbeContext extends Stage, Pick<PlannedRun, 'system'> {
   readonly agreed: boolean;
   readonly graceMs: GraceMs;
   readonly asker: Asker;
-  readonly control: { readonly hasWritten: boolean };
+  readonly rehearsal: { readonly hasWritten: boolean };
 }
 
 /** Consumes what the workload left behind, which would hide a new write. */
@@ -57,7 +57,7 @@ export function prepareProbe(context: ProbeContext, promptness: Promptness): Pre
   const onlyReads = !declared && [...activity.invoked].every(f => f !== 'txn' && readFunctions.includes(f));
   const writes = (invocation: Invocation): boolean => onlyReads || isWrite(invocation, readFunctions);
   const last = latestOf([...activity.lastSuccess.values()].filter(writes));
-  if (last === undefined && !(declared && context.control.hasWritten)) return null;
+  if (last === undefined && !(declared && context.rehearsal.hasWritten)) return null;
 
   const { operationTimeoutMs, concurrency: threads } = plan;
   const continuing = ({ f, key, value }: Invocation): Probe =>
@@ -127,13 +127,13 @@ function servingNodes(context: ProbeContext, isShared: boolean): readonly NodeNa
     ? []
     : plan.nodes.filter(node => activity.servesAlongside(node) && !finalReaders.has(node));
   // A single reader may be a leader, and another node may have taken over since.
-  const alike = isShared && readers.length > 1 ? [...readers, ...silentSinceControl(context)] : [];
+  const alike = isShared && readers.length > 1 ? [...readers, ...silentSinceRehearsal(context)] : [];
   return [...new Set([...alike, ...unheard])].filter(node => !damagedIn({ open }).includes(node));
 }
 
-/** The nodes that served a read in the control, but none in the history. So `convergence` cannot know that they once worked. */
-function silentSinceControl(context: ProbeContext): readonly NodeName[] {
-  const read = controlRead(context, []);
+/** The nodes that served a read in the rehearsal, but none in the history. So `convergence` cannot know that they once worked. */
+function silentSinceRehearsal(context: ProbeContext): readonly NodeName[] {
+  const read = rehearsalRead(context, []);
   const { readers } = passedOn(context);
   if (read === null || readers.length < 2) return [];
   return readers.filter(

@@ -8,22 +8,22 @@ import { messageOf } from '../../client/client.ts';
 import { hasCue } from '../../fault/cue.ts';
 import type { LivenessRecord, QuorumRecord } from '../../history/liveness.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
-import { passedOn } from '../control/passed.ts';
-import { type FailedProbe, hasPassed, whyUnfounded } from '../control/unfounded.ts';
+import { passedOn } from '../rehearsal/passed.ts';
+import { type FailedProbe, hasPassed, whyUnfounded } from '../rehearsal/unfounded.ts';
 import { drainBacklog, prepareProbe } from '../liveness/prepare-probe.ts';
 import { type ProbedStore, probeStore } from '../liveness/probe-store.ts';
 import { type Earlier, hidesFollowers, proveQuorum, quorumGroups } from '../liveness/quorum.ts';
 import { Promptness } from '../promptness.ts';
 import { Asker, type Attempt } from '../self-test/asker.ts';
 import type { WaitBudget } from '../wait-budget.ts';
-import type { Control } from './control.ts';
+import type { Rehearsal } from './rehearsal.ts';
 import type { FinalReads } from './final-reads.ts';
 import type { Healed } from './heal.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 import type { WorkloadResult } from './workload.ts';
 
 interface Inputs {
-  readonly control: Control;
+  readonly rehearsal: Rehearsal;
   readonly workload: WorkloadResult | null;
   readonly healed: Healed;
   readonly reads: FinalReads;
@@ -71,7 +71,7 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
     },
   });
   const probed = await budget.forRecovery(() => probe(run, inputs, asker));
-  if (probed) await requireControl(run, { record: probed.record, lastAttempts: [...lastAttempts.values()], asker });
+  if (probed) await requireRehearsal(run, { record: probed.record, lastAttempts: [...lastAttempts.values()], asker });
   const wasInterrupted = signal.aborted;
   const { latest: leader } = activity.leaders;
   // The quorum proof has deadlines of its own, and this run may now wait for others.
@@ -115,13 +115,13 @@ function unseenFollowers({ open, activity }: StartedRun, led: readonly (NodeName
 
 /** Null for a test template, and after the abort. */
 async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Probed | null> {
-  const { control, workload, healed, reads } = inputs;
+  const { rehearsal, workload, healed, reads } = inputs;
   if (workload === null || run.signal.aborted) return null;
   const { plan, recorder, clock } = run;
   const { isHealed, graceMs } = healed;
   const { agreed } = reads;
   const readFunctions = readFunctionsOf(run.workload, workload.keys);
-  const context = { ...run, generator: workload.generator, readFunctions, agreed, graceMs, asker, control };
+  const context = { ...run, generator: workload.generator, readFunctions, agreed, graceMs, asker, rehearsal };
   let promptness: Promptness | undefined;
   const probed = await probeStore({
     mode: plan.liveness,
@@ -142,7 +142,7 @@ async function probe(run: StartedRun, inputs: Inputs, asker: Asker): Promise<Pro
 }
 
 /** Ends the run if the probe has failed, and could not have passed without faults either. */
-async function requireControl(run: StartedRun, probed: FailedProbe): Promise<void> {
+async function requireRehearsal(run: StartedRun, probed: FailedProbe): Promise<void> {
   if (probed.record.status !== 'probed' || run.signal.aborted) return;
   if (hasPassed(probed.record)) {
     passedOn(run).probe = true;

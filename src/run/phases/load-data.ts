@@ -11,24 +11,24 @@ import type { Clients } from '../mix/earlier-data.ts';
 import { padValues } from '../padded-values.ts';
 import { noteServedFunctions } from '../served-functions.ts';
 import { shapeValues } from '../shaped-values.ts';
-import type { Control } from './control.ts';
+import type { Rehearsal } from './rehearsal.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 
 export interface LoadedData extends PhaseResult {
   readonly cold: ColdData | null;
-  /** Acknowledged in the control, or in earlier runs on this cluster. They must survive this run too. */
+  /** Acknowledged in the rehearsal, or in earlier runs on this cluster. They must survive this run too. */
   readonly earlierWrites: readonly Invocation[];
   /** The keys of those earlier runs. */
   readonly earlierKeys: readonly Key[];
   readonly nextProcess: ProcessId;
 }
 
-export async function loadData(run: StartedRun, control: Control): Promise<LoadedData> {
+export async function loadData(run: StartedRun, rehearsal: Rehearsal): Promise<LoadedData> {
   await run.tests?.first();
   const clients = clientsOf(run);
   wrapClients(run);
-  const earlier = run.earlierData?.recall(run, control.nextProcess, clients);
-  const cold = await writeColdData(run, control.nextProcess);
+  const earlier = run.earlierData?.recall(run, rehearsal.nextProcess, clients);
+  const cold = await writeColdData(run, rehearsal.nextProcess);
 
   const notes = usedGroups(run).map(groupNote);
   if (earlier) notes.push(earlier.note);
@@ -37,9 +37,9 @@ export async function loadData(run: StartedRun, control: Control): Promise<Loade
   if (cold) notes.push(...cold.notes);
   return {
     cold,
-    earlierWrites: [...control.writes, ...(earlier?.writes ?? [])],
+    earlierWrites: [...rehearsal.writes, ...(earlier?.writes ?? [])],
     earlierKeys: earlier?.writes.flatMap(({ key }) => key ?? []) ?? [],
-    nextProcess: cold?.nextProcess ?? control.nextProcess,
+    nextProcess: cold?.nextProcess ?? rehearsal.nextProcess,
     facts: cold ? { notes, dataKinds: cold.kinds } : { notes },
   };
 }

@@ -1,14 +1,14 @@
 /**
- * Set aside: a node that failed the control while its peers passed gets no requests and no faults. It may only support the store, or
+ * Set aside: a node that failed the rehearsal while its peers passed gets no requests and no faults. It may only support the store, or
  * be broken. Either way the other nodes can still be tested, and what they do wrong is a finding. The run cannot pass.
  */
 import type { NodeName } from '../../base/names.ts';
 import { enumerate } from '../../base/text.ts';
-import type { Control } from './control.ts';
+import type { Rehearsal } from './rehearsal.ts';
 import type { StartedRun } from './phase.ts';
 
 /** Returns the run as its clients and its nemesis see it. The runs of a mix share their faults, so they set the same nodes aside. */
-export async function setAside(run: StartedRun, { rejecting }: Control): Promise<StartedRun> {
+export async function setAside(run: StartedRun, { rejecting }: Rehearsal): Promise<StartedRun> {
   const aside = await run.mix.together(rejecting?.nodes ?? [], (all): readonly NodeName[] => [...new Set(all.flat())]);
   if (aside.length === 0) return run;
   const nodes = run.plan.nodes.filter(node => !aside.includes(node));

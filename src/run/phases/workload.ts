@@ -21,7 +21,7 @@ import { staggerWithBursts, timeLimit } from '../../generator/timing.ts';
 import { keysOf } from '../../generator/workload.ts';
 import type { Invocation, InvokeEvent } from '../../history/event.ts';
 import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
-import { QuickControl } from '../control/quick-control.ts';
+import { QuickRehearsal } from '../rehearsal/quick-rehearsal.ts';
 import { endingOf } from '../endings.ts';
 import { inventoryOf, keyOptions } from '../key-shape.ts';
 import { declaredProbe } from '../liveness/declared-probe.ts';
@@ -124,7 +124,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   // Faults wait for a successful write, so that a store that they stop is known to have worked.
   const knowsWrites = declaredProbe(run) !== null;
   await using waiting = new WaitingReads(run, faults.nemesis.failovers, data.nextProcess);
-  await using control = new QuickControl(run);
+  await using rehearsal = new QuickRehearsal(run);
   let invocations = 0;
   const { store, cues } = faults.nemesis;
   const paced = underLoad({ ...run, ...load, isUnthrottled: () => cues.floods }, random.fork('stagger'), main);
@@ -151,7 +151,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
         if (hasWritten || !knowsWrites) faults.allow();
         store.served(invocation, hasWritten);
         if (hasWritten) waiting.noteWrite(invocation);
-        if (hasWritten) control.noteWrite(invocation.node);
+        if (hasWritten) rehearsal.noteWrite(invocation.node);
       }
       accounts?.take(invocation, event.type, event.value);
       inventory?.take(invocation, event.type);

@@ -1,5 +1,5 @@
 /**
- * The control of a store that ordeal sets up itself: a built-in one, or `--bin` nodes. No setup can be wrong there, so nothing waits for
+ * The rehearsal of a store that ordeal sets up itself: a built-in one, or `--bin` nodes. No setup can be wrong there, so nothing waits for
  * it. After the first successful write, it tries the probe and a final read once, beside the workload, until the first fault.
  *
  * It ends no run, and its requests are not in the history. What it saw matters only if the probe fails later; see `unfounded.ts`.
@@ -11,14 +11,14 @@ import { Patience } from '../patience.ts';
 import { Asker } from '../self-test/asker.ts';
 import { takesClients } from '../spares.ts';
 import { passedOn } from './passed.ts';
-import { type ControlStage, controlRead, plainRead, triableProbe } from './stage.ts';
+import { type RehearsalStage, rehearsalRead, plainRead, triableProbe } from './stage.ts';
 import { tryProbe } from './try-probe.ts';
 
 /** Beyond the processes of the history, since a client may identify itself by its number. */
 const firstProcess = 1_000_000;
 
 /** Disposing of it stops it. */
-export class QuickControl implements AsyncDisposable {
+export class QuickRehearsal implements AsyncDisposable {
   private readonly run: StartedRun;
   private readonly stop = new AbortController();
   private done: Promise<void> | undefined;
@@ -61,11 +61,11 @@ export class QuickControl implements AsyncDisposable {
     await this.tryOnce({ ...run, asker, nodes, signal, patienceMs: 0, patience }, probe);
   }
 
-  private async tryOnce(stage: ControlStage, probe: Probe): Promise<void> {
+  private async tryOnce(stage: RehearsalStage, probe: Probe): Promise<void> {
     const { asker, nodes, signal } = stage;
     const tried = probe.isIsolated ? await tryProbe(stage, probe) : null;
     this.run.activity.evidence.rejection = tried?.rejection ?? null;
-    const read = controlRead(stage, tried?.writes ?? []);
+    const read = rehearsalRead(stage, tried?.writes ?? []);
     const asked = read ?? plainRead(stage);
     if (asked === null || signal.aborted) return;
     const attempts = await Promise.all(nodes.map(node => asker.ask(node, asked)));

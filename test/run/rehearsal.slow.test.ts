@@ -1,4 +1,4 @@
-/** The control tells a mistake in the setup from a finding, and never hides one. In simulated time. */
+/** The rehearsal tells a mistake in the setup from a finding, and never hides one. In simulated time. */
 import { describe, expect, test } from 'vitest';
 import type { Completion, Invocation } from '../../src/history/event.ts';
 import { phaseStart } from '../../src/history/history.ts';
@@ -10,7 +10,7 @@ import { brokenStores, except, healthy, type Store, unavailable, wrongNode } fro
 const custom = { clientIsKnown: false, timeLimit: '600ms' };
 const conflict: Completion = { type: 'fail', error: 'status 409' };
 const forbidden: Completion = { type: 'fail', error: 'status 403', errorCode: 'unlisted-status' };
-const isOfControl = ({ key }: Invocation) => Number(key) >= 1_000_500_000;
+const isOfRehearsal = ({ key }: Invocation) => Number(key) >= 1_000_500_000;
 
 /** Rejects a write to a key that has a value. */
 const immutable: Store = ({ create }) => {
@@ -84,7 +84,7 @@ describe('a node', () => {
     expect([history.faults, facts.skipped.length]).toEqual([[], 1]);
   });
 
-  test('that only the control has asked is a finding if it stays silent after a fault', async () => {
+  test('that only the rehearsal has asked is a finding if it stays silent after a fault', async () => {
     const { exit, violations } = await runStore(brokenStores['one silent replica'], {
       workload: 'lin-kv',
       concurrency: 2,
@@ -161,16 +161,16 @@ describe('a store with a known client', () => {
   test.each([
     [false, 0],
     [true, 1],
-  ])('is not excused or delayed by a control that it rejects (turns read-only: %s)', async (stops, expected) => {
+  ])('is not excused or delayed by a rehearsal that it rejects (turns read-only: %s)', async (stops, expected) => {
     const store = except(({ invocation, writes, hit }) =>
-      isOfControl(invocation) || (stops && hit && writes) ? unavailable : undefined,
+      isOfRehearsal(invocation) || (stops && hit && writes) ? unavailable : undefined,
     );
     const { exit, directory } = await runStore(store, { workload: 'lin-kv', timeLimit: '600ms' });
     expect([exit, phaseStart(readHistory(directory.history), 'main')?.time]).toEqual([expected, 0]);
   });
 });
 
-describe('the control hides nothing', () => {
+describe('the rehearsal hides nothing', () => {
   test.each(
     ['rw-kv', 'write-once', 'lww-map', 'g-set'].flatMap(workload => [
       [workload, []] as const,
@@ -197,7 +197,7 @@ describe('the control hides nothing', () => {
       for (const hasStranger of [false, true]) {
         const store = except(({ node, invocation, writes, phase }) => {
           if (hasStranger && node === 'n3') return forbidden;
-          return phase === 'warmup' && !writes && isOfControl(invocation) ? { type: 'ok', value: 77 } : undefined;
+          return phase === 'warmup' && !writes && isOfRehearsal(invocation) ? { type: 'ok', value: 77 } : undefined;
         });
         expect((await runStore(store, { ...custom, workload })).exit).toBe(1);
       }
@@ -206,7 +206,7 @@ describe('the control hides nothing', () => {
 });
 
 test.each(workloads.filter(({ selfTest }) => selfTest).map(({ name }) => name))(
-  '%s passes the control without waiting, and ends with no operation that it has not used',
+  '%s passes the rehearsal without waiting, and ends with no operation that it has not used',
   async workload => {
     const used = new Set<string>();
     const store = except(({ invocation: { f }, phase }) => {
@@ -221,8 +221,8 @@ test.each(workloads.filter(({ selfTest }) => selfTest).map(({ name }) => name))(
 
 test.each([
   ['the self-test', ({ invocation }) => invocation.f === 'read'],
-  ['the probe', ({ invocation, writes }) => writes && isOfControl(invocation)],
-  ['the reads of a node', ({ invocation, writes, node }) => !writes && isOfControl(invocation) && node === 'n3'],
+  ['the probe', ({ invocation, writes }) => writes && isOfRehearsal(invocation)],
+  ['the reads of a node', ({ invocation, writes, node }) => !writes && isOfRehearsal(invocation) && node === 'n3'],
 ])('a store that is unavailable for %s during its first 30 s is waited for', async (_, isHit) => {
   const starting = { type: 'fail', errorCode: 'temporarily-unavailable' };
   const store = except(request => (request.nowMs < 30_000 && isHit(request) ? starting : undefined));

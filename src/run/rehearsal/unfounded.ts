@@ -34,14 +34,14 @@ export async function whyUnfounded(run: StartedRun, failed: FailedProbe): Promis
 
   const { rejection } = evidence;
   if (rejected.length > 0 && !passed.writes) {
-    const failedInControl = rejection?.step === 'rewrite' && !rewrites.haveWorked(rejection.attempt.invocation.f);
-    return failedInControl || rewrites.haveNeverWorked() ? neverRewrote(workload, rejected) : null;
+    const failedInRehearsal = rejection?.step === 'rewrite' && !rewrites.haveWorked(rejection.attempt.invocation.f);
+    return failedInRehearsal || rewrites.haveNeverWorked() ? neverRewrote(workload, rejected) : null;
   }
   const isRejectedAgain = rejection?.step === 'write' && writes.every(({ result }) => result !== 'ok');
   return isRejectedAgain && (await acceptsWorkload(run, failed.asker)) ? rejectedBy(workload, rejection) : null;
 }
 
-/** The control may have been rejected by chance, and the store may have stopped since. */
+/** The rehearsal may have been rejected by chance, and the store may have stopped since. */
 async function acceptsWorkload({ plan, workload, activity }: StartedRun, asker: Asker): Promise<boolean> {
   const write = [...activity.lastSuccess.values()].find(each => isWrite(each, workload.readFunctions ?? []));
   if (write === undefined) return false;

@@ -10,7 +10,7 @@ import { isWrite, readFunctionsOf } from '../../workloads/writes.ts';
 import { outlookOf } from '../patience.ts';
 import type { Attempt } from '../self-test/asker.ts';
 import type { Rejection } from './evidence.ts';
-import { type ControlStage, firstControlKey, isSilent } from './stage.ts';
+import { type RehearsalStage, firstRehearsalKey, isSilent } from './stage.ts';
 
 export interface ProbeTrial {
   readonly hasPassed: boolean;
@@ -26,7 +26,7 @@ type Offer =
   | { readonly isAccepted: true; readonly node: NodeName; readonly writes: readonly Invocation[] }
   | { readonly isAccepted: false; readonly rejection: Attempt | null };
 
-export async function tryProbe(stage: ControlStage, probe: Probe): Promise<ProbeTrial> {
+export async function tryProbe(stage: RehearsalStage, probe: Probe): Promise<ProbeTrial> {
   const { nodes, patienceMs } = stage;
   const prober = new Prober(stage);
   const ended = (step: Rejection['step'], attempt: Attempt | null): ProbeTrial => ({
@@ -50,16 +50,16 @@ export async function tryProbe(stage: ControlStage, probe: Probe): Promise<Probe
   return { hasPassed: true, writes: prober.writes, rejection: null };
 }
 
-const requestFailed = new Error('a request of the control did not succeed');
+const requestFailed = new Error('a request of the rehearsal did not succeed');
 
 /** The probe gets small numbers, as it does at the end of a run. Only its keys are moved out of the workload's way. */
 class Prober {
   /** The acknowledged ones, with their keys in the store. */
   readonly writes: Invocation[] = [];
-  private readonly stage: ControlStage;
+  private readonly stage: RehearsalStage;
   private fresh = 0;
 
-  constructor(stage: ControlStage) {
+  constructor(stage: RehearsalStage) {
     this.stage = stage;
   }
 
@@ -97,7 +97,7 @@ class Prober {
     const writes: Invocation[] = [];
     let last: Attempt | null = null;
     const send: ProbeClient['send'] = async invocation => {
-      last = await asker.ask(node, withControlKey(invocation));
+      last = await asker.ask(node, withRehearsalKey(invocation));
       if (last.completion.type === 'ok' && isWrite(invocation, readFunctions)) {
         writes.push(invocation);
         this.writes.push(last.invocation);
@@ -119,8 +119,8 @@ class Prober {
   }
 }
 
-function withControlKey(invocation: Invocation): Invocation {
+function withRehearsalKey(invocation: Invocation): Invocation {
   const { key } = invocation;
   if (key === null) return invocation;
-  return { ...invocation, key: typeof key === 'number' ? firstControlKey + key : `control-${key}` };
+  return { ...invocation, key: typeof key === 'number' ? firstRehearsalKey + key : `control-${key}` };
 }

@@ -1,4 +1,4 @@
-/** Which operations have ever worked on the store of a run, and which failed before any fault. The control adds to what the history shows. */
+/** Which operations have ever worked on the store of a run, and which failed before any fault. The rehearsal adds to what the history shows. */
 import type { NodeName } from '../../base/names.ts';
 import { wasProcessed } from '../../generator/probe.ts';
 import type { Completion, InvokeEvent } from '../../history/event.ts';
@@ -11,7 +11,7 @@ export interface Rejection {
 }
 
 export class Evidence {
-  /** Set by a control that does not end the run. */
+  /** Set by a rehearsal that does not end the run. */
   rejection: Rejection | null = null;
   private readonly firstFault = new AbortController();
   /** Aborted when the first fault begins. */
@@ -36,7 +36,7 @@ export class Evidence {
     else this.recorded.set(node, new Set([f]));
   }
 
-  /** For a request of the self-test, the control or the probe. */
+  /** For a request of the self-test, the rehearsal or the probe. */
   take({ invocation, completion }: Attempt): void {
     this.note(invocation.f, completion, !this.faultBegun.aborted);
   }

@@ -12,7 +12,7 @@ import type { Completion, Invocation } from '../../history/event.ts';
 import { outlookOf } from '../patience.ts';
 import type { Attempt } from '../self-test/asker.ts';
 import { cannotRead, neverReplicated } from './mistakes.ts';
-import { type ControlStage, controlRead, isSilent } from './stage.ts';
+import { type RehearsalStage, rehearsalRead, isSilent } from './stage.ts';
 
 export interface ReadsTrial {
   /** Empty unless it has passed. */
@@ -36,9 +36,9 @@ const firstUnusedRound = 200;
 /** Responses that waiting is unlikely to change. */
 const misunderstandings: readonly Completion['errorCode'][] = ['unlisted-status', 'unlisted-success', 'not-supported'];
 
-export async function tryFinalReads(stage: ControlStage, { writes, selfTest }: Written): Promise<ReadsTrial> {
+export async function tryFinalReads(stage: RehearsalStage, { writes, selfTest }: Written): Promise<ReadsTrial> {
   const { workload, patience, patienceMs, asker, nodes, clock, signal } = stage;
-  const read = controlRead(stage, writes);
+  const read = rehearsalRead(stage, writes);
   if (read === null) return { readers: [], hasData: false, error: null, rejecting: [] };
 
   const nothing = [null, workload.empty ?? null].map(each => canonicalJson(each));

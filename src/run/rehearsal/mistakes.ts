@@ -1,4 +1,4 @@
-/** The errors of the control: the request that cannot pass without faults, its response, and what to change. */
+/** The errors of the rehearsal: the request that cannot pass without faults, its response, and what to change. */
 import { OrdealError } from '../../base/errors.ts';
 import { hideIn } from '../../base/secrets/secrets.ts';
 import { enumerate } from '../../base/text.ts';

@@ -4,9 +4,9 @@ import type { Cluster } from '../../runtime/cluster.ts';
 import type { Stage } from '../stage.ts';
 
 export interface Passed {
-  /** The writes of the probe, in the control. */
+  /** The writes of the probe, in the rehearsal. */
   writes: boolean;
-  /** The nodes that served the final read of the control. */
+  /** The nodes that served the final read of the rehearsal. */
   readers: readonly NodeName[];
   /** The whole probe, at the end of a run. */
   probe: boolean;

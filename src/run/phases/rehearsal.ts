@@ -1,26 +1,26 @@
 /**
- * Control: the liveness probe and the final reads are tried before the first fault. What cannot pass on a fresh, healthy store
+ * Rehearsal: the liveness probe and the final reads are tried before the first fault. What cannot pass on a fresh, healthy store
  * shows a mistake in the setup, and must not be blamed on the store later.
  *
- * The control never excuses a response. Its operations are in the history, and a run that it ends is still checked.
- * A store that ordeal sets up itself has `control/quick-control.ts` instead.
+ * The rehearsal never excuses a response. Its operations are in the history, and a run that it ends is still checked.
+ * A store that ordeal sets up itself has `rehearsal/quick-rehearsal.ts` instead.
  */
 import type { OrdealError } from '../../base/errors.ts';
 import type { NodeName, ProcessId } from '../../base/names.ts';
 import type { Invocation } from '../../history/event.ts';
 import { askedOperations, carryOutBy } from '../carried-out.ts';
-import { rejectedBy } from '../control/mistakes.ts';
-import { passedOn } from '../control/passed.ts';
-import { type ProbeTrial, tryProbe } from '../control/try-probe.ts';
-import { tryFinalReads } from '../control/try-final-reads.ts';
-import { type ControlStage, triableProbe } from '../control/stage.ts';
+import { rejectedBy } from '../rehearsal/mistakes.ts';
+import { passedOn } from '../rehearsal/passed.ts';
+import { type ProbeTrial, tryProbe } from '../rehearsal/try-probe.ts';
+import { tryFinalReads } from '../rehearsal/try-final-reads.ts';
+import { type RehearsalStage, triableProbe } from '../rehearsal/stage.ts';
 import { Patience } from '../patience.ts';
 import { Asker } from '../self-test/asker.ts';
 import { takesClients } from '../spares.ts';
 import type { CheckedClient } from './check-client.ts';
 import type { StartedRun } from './phase.ts';
 
-export interface Control {
+export interface Rehearsal {
   /** Whether the store has accepted a write of this workload. It must then accept one after the faults too. */
   readonly hasWritten: boolean;
   /** Those of this run, which must survive it. */
@@ -30,16 +30,16 @@ export interface Control {
   readonly rejecting?: { readonly nodes: readonly NodeName[]; readonly error: OrdealError };
 }
 
-export interface ControlOptions {
+export interface RehearsalOptions {
   /** Whether the caller can go on without some nodes. @default false */
   readonly setsAside?: boolean;
 }
 
-export async function runControl(
+export async function rehearse(
   run: StartedRun,
   { nextProcess }: CheckedClient,
-  { setsAside = false }: ControlOptions = {},
-): Promise<Control> {
+  { setsAside = false }: RehearsalOptions = {},
+): Promise<Rehearsal> {
   const { plan, system, workload, signal } = run;
   const probe = triableProbe(workload);
   if (system.clientIsKnown === true || run.tests || signal.aborted || probe === null)
@@ -56,7 +56,7 @@ export async function runControl(
   const patience = new Patience(clock);
   // The self-test has passed.
   patience.noteServed();
-  const stage: ControlStage = { ...run, clock, asker, nodes, patienceMs, patience };
+  const stage: RehearsalStage = { ...run, clock, asker, nodes, patienceMs, patience };
   const end = (error: OrdealError): void => {
     if (!signal.aborted) run.misconfiguration.end(error);
   };
@@ -71,11 +71,11 @@ export async function runControl(
 
   const { readers, hasData, error, rejecting } = await tryFinalReads(stage, { writes, selfTest: sharedTest });
   passed.readers = readers;
-  const control = { hasWritten: tried.hasPassed || hasData, writes, nextProcess: asker.nextProcess };
+  const rehearsal = { hasWritten: tried.hasPassed || hasData, writes, nextProcess: asker.nextProcess };
   if (error && setsAside && rejecting.length > 0 && !signal.aborted)
-    return { ...control, rejecting: { nodes: rejecting, error } };
+    return { ...rehearsal, rejecting: { nodes: rejecting, error } };
   if (error) end(error);
-  return control;
+  return rehearsal;
 }
 
 /** Values are not padded yet: a store may reject large ones. */
