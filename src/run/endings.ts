@@ -15,3 +15,8 @@ export function endingOf(run: Pick<RunOptions, 'workload' | 'checkers' | 'system
   const needs = { mustLast: any('mustLast'), comparesReplicas: any('comparesReplicas'), forbidsLag: any('forbidsLag') };
   return { ...(accounts && { accounts }), ...needs };
 }
+
+/** Whether one of its checkers expects the same final response from every replica. Such reads consume nothing. */
+export function comparesReplicas({ checkers, ownCheckers }: RunOptions['workload']): boolean {
+  return [...endingsOf(checkers), ...endingsOf(checkers, ownCheckers)].some(ending => ending.comparesReplicas);
+}

@@ -2,6 +2,7 @@
 import type { Probe } from '../../generator/probe.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { isKnownByName } from '../carried-out.ts';
+import { comparesReplicas } from '../endings.ts';
 import type { PlannedRun } from '../plan.ts';
 
 export interface DeclaredProbe {
@@ -11,7 +12,7 @@ export interface DeclaredProbe {
 }
 
 export function declaredProbe({ workload, system }: Pick<PlannedRun, 'workload' | 'system'>): DeclaredProbe | null {
-  const { name, operationsOf = name, probe, functions, checkers } = workload;
+  const { name, operationsOf = name, probe, functions } = workload;
   if (probe) return { probe, isReplicated: true };
   const builtIn = workloads.find(each => each.name === operationsOf && !isKnownByName(system.workloads, workload));
   if (!builtIn) return null;
@@ -19,6 +20,6 @@ export function declaredProbe({ workload, system }: Pick<PlannedRun, 'workload' 
   const relatives = workloads.filter(({ model }) => model !== null && model === builtIn.model);
   const lender = [builtIn, ...relatives].find(each => each.functions.every(f => functions.includes(f)));
   if (!lender) return null;
-  const isReplicated = checkers.includes('convergence') || !builtIn.checkers.includes('convergence');
+  const isReplicated = comparesReplicas(workload) || !comparesReplicas(builtIn);
   return { probe: lender.probe, isReplicated };
 }

@@ -4,6 +4,7 @@ import type { Probe } from '../../generator/probe.ts';
 import { unusedNumber } from '../../generator/trial.ts';
 import type { Workload } from '../../generator/workload.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
+import { comparesReplicas } from '../endings.ts';
 import type { Patience } from '../patience.ts';
 import type { Asker, Attempt } from '../self-test/asker.ts';
 import type { Stage } from '../stage.ts';
@@ -30,7 +31,7 @@ export function rehearsalRead(
   { workload, plan }: Pick<Stage, 'plan' | 'workload'>,
   writes: readonly Invocation[],
 ): Invocation | null {
-  if (!workload.checkers.includes('convergence') || plan.mayDiverge) return null;
+  if (!comparesReplicas(workload) || plan.mayDiverge) return null;
   const key = writes.at(-1)?.key ?? workload.keyAccess?.keyOf?.(firstRehearsalKey) ?? firstRehearsalKey;
   return workload.finalReads([key])[0] ?? null;
 }
