@@ -3,6 +3,7 @@
  * no other type or initial state explains the history, and if the reads have something to do with the writes.
  */
 import { showValue } from '../../base/text.ts';
+import { columnsOf, outcomeCodes } from '../../history/columns/columns.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
@@ -63,15 +64,15 @@ function* otherBeginnings(history: History, task: JudgeTask, { type, flags }: Gu
 
 /** Finds a value that nobody wrote, and that is the first thing seen of some key while no key is first seen to be absent. */
 function firstUnwritten(history: History): unknown {
-  const written = new Set([...history.operations].flatMap(storedBy).map(valueKey));
   const firsts = new Map<Operation['key'], unknown>();
   for (const { f, key, outcome, input, output = null } of history.operations) {
     if (outcome !== 'ok' || firsts.has(key)) continue;
     if (f === 'read') firsts.set(key, output);
     else if (f === 'cas' && Array.isArray(input)) firsts.set(key, input[0]);
+    if (firsts.get(key) === null) return undefined;
   }
-  const unwritten = [...firsts.values()].filter(value => !written.has(valueKey(value)));
-  return unwritten.includes(null) ? undefined : unwritten[0];
+  const written = new Set(storedValues(history).map(valueKey));
+  return [...firsts.values()].find(value => !written.has(valueKey(value)));
 }
 
 /** A set or counter shows its initial state only to a read that ends before the first change begins. */
@@ -107,23 +108,36 @@ function* otherCheckers(history: History, task: JudgeTask, { type, flags }: Gues
 }
 
 /** Whether several reads, and nearly all that found something, found nothing that was written. */
-function isMisfit({ operations }: History, { initial }: JudgeTask, { type }: Guess): boolean {
-  const all = [...operations];
-  const stored = [...all.flatMap(storedBy), ...(initial === undefined ? [] : [initial])];
+function isMisfit(history: History, { initial }: JudgeTask, { type }: Guess): boolean {
+  const stored = [...storedValues(history), ...(initial === undefined ? [] : [initial])];
   const written = new Set(stored.map(valueKey));
   const forms = new Set(stored.map(formOf));
-  const found = all
-    .filter(({ f, outcome, output = null }) => f === 'read' && outcome === 'ok' && !isEmpty(output))
-    .map(({ output }): readonly unknown[] => (type !== 'register' && Array.isArray(output) ? output : [output]));
+  const found = readValues(history)
+    .filter(output => !isEmpty(output))
+    .map((output): readonly unknown[] => (type !== 'register' && Array.isArray(output) ? output : [output]));
   const strange = found.filter(items => !items.some(item => written.has(valueKey(item))));
   if (stored.length === 0 || strange.length < 2 || strange.length < nearlyAll * found.length) return false;
   const items = strange.flat();
   return items.every(item => !forms.has(formOf(item))) || new Set(items.map(valueKey)).size >= leastStrangeValues;
 }
 
-function storedBy({ f, input }: Operation): readonly unknown[] {
-  const value: unknown = f === 'cas' && Array.isArray(input) ? input[1] : input;
-  return f === 'read' || value === null ? [] : [value];
+/** This and `readValues` use the columns, because an object for each operation would take as long as the check. */
+function storedValues({ operations }: History): readonly unknown[] {
+  const { f, input, functions, values } = columnsOf(operations);
+  const stored = new Set<unknown>();
+  for (let id = 0; id < f.length; id++) {
+    const [name, given] = [functions[f[id]!], values[input[id]!]];
+    if (name !== 'read') stored.add(name === 'cas' && Array.isArray(given) ? given[1] : given);
+  }
+  return [...stored].filter(value => value !== null);
+}
+
+function readValues({ operations }: History): readonly unknown[] {
+  const { f, output, outcome, functions, values } = columnsOf(operations);
+  const read: unknown[] = [];
+  for (let id = 0; id < f.length; id++)
+    if (functions[f[id]!] === 'read' && outcome[id] === outcomeCodes.ok) read.push(values[output[id]!] ?? null);
+  return read;
 }
 
 /** Clients return these for an absent key, so they fit any type. */
