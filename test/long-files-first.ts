@@ -8,7 +8,7 @@ const longFiles = [
   'broken-stores/operation-kinds.e2e',
   'compat/programs.e2e',
   'audit/audit.e2e',
-  'system/toy/episodes.e2e',
+  'stores/toy/episodes.e2e',
   'broken-stores/matrix.e2e',
   'audit/gate.e2e',
   'audit/evidence.e2e',

@@ -21,7 +21,7 @@ const targets = {
   },
   clients: {
     mutate: ['src/stores/*/client/errors.ts', 'src/runtime/stdio/errors.ts'],
-    tests: ['client/definite-errors', 'client/etcd/errors', 'runtime/stdio/errors'],
+    tests: ['stores/definite-errors', 'stores/etcd/client/errors', 'runtime/stdio/errors'],
   },
   http: {
     mutate: ['src/client/http-{answer,exchange}.ts'],

@@ -259,7 +259,7 @@ describe('a client', () => {
     await using _client = await connect(endpoint, 'locked-set', { lock: 'fenced' });
     const [{ name, command, lines } = { name: '', command: [], lines: [] }] = spawned;
     expect(name).toBe('client-5');
-    expect(command).toEqual([process.execPath, expect.stringMatching(/client\/etcd\/lock-client\.js$/)]);
+    expect(command).toEqual([process.execPath, expect.stringMatching(/etcd\/client\/lock-client\.js$/)]);
     expect(lines.map(line => JSON.parse(line) as unknown)).toEqual([
       {
         type: 'hello',

@@ -50,7 +50,7 @@ describe('the pod', () => {
         restore: 'cp $ORDEAL_BACKUP/dump.rdb /data/appendonly.aof',
       },
     });
-    expect(image.build?.directory).toMatch(/\/src\/system\/redis\/8\.8\.0$/);
+    expect(image.build?.directory).toMatch(/\/src\/stores\/redis\/cluster\/8\.8\.0$/);
   });
 
   test.each([
