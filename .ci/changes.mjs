@@ -7,6 +7,7 @@
 import { spawnSync } from 'node:child_process';
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
+import { followsRenames, renamesIn } from './renames.mjs';
 
 /** About one large submission. Each commit more may bring the tests of another store, and all of those take hours. */
 export const recentCommits = 100;
@@ -42,27 +43,24 @@ function changesSince(root, revision) {
   return { base, isGuess: false, paths: (edited + added).split('\0').filter(Boolean), moved: movedSince(root, base) };
 }
 
-/** The files in which only paths have changed: their own, or those that they name. A wrong path fails the type check or a quick test. */
+/** The files that were only renamed, or only follow the renames of others. */
 function movedSince(root, base) {
-  const listing =
-    git(root, ['diff', '--name-status', '--find-renames=30%', '-l0', '--diff-filter=MR', '-z', base]) ?? '';
-  return Array.from(listing.matchAll(/M\0([^\0]+)\0|R\d+\0([^\0]+)\0([^\0]+)\0/g)).flatMap(match => {
-    const [, edited, before = edited, after = edited] = match;
-    const texts = [git(root, ['show', `${base}:${before}`]) ?? '', readFileSync(join(root, after), 'utf8')];
-    return withoutPaths(texts[0]) === withoutPaths(texts[1]) ? [before, after] : [];
+  const listing = git(root, ['diff', '--raw', '--find-renames=30%', '-l0', '--diff-filter=MR', '-z', base]) ?? '';
+  const entries = listing.matchAll(/:(\d+) (\d+) \S+ \S+ (?:M\0([^\0]+)|R\d+\0([^\0]+)\0([^\0]+))\0/g);
+  const pairs = Array.from(entries, ([, oldMode, mode, edited, before = edited, after = edited]) => {
+    return { before, after, isPlain: oldMode === mode && mode.startsWith('100') };
+  });
+  const renames = renamesIn(pairs);
+  return pairs.flatMap(({ before, after, isPlain }) => {
+    if (!isPlain) return [];
+    const old = { path: before, text: git(root, ['show', `${base}:${before}`], 'latin1') ?? '' };
+    const current = { path: after, text: readFileSync(join(root, after), 'latin1') };
+    return followsRenames(old, current, renames) ? [before, after] : [];
   });
 }
 
-/** A longer path also makes the formatter break its line, and sort the imports anew. */
-function withoutPaths(text) {
-  const bare = text
-    .replaceAll(/^import [^;]* from '\.[^']*';\n|^.* @covers .*\n/gm, '')
-    .replaceAll(/(\.\.\/|\bsrc\/|compiledFile\(')([\w.-]+\/)*/g, '');
-  return /^\/\*\*/.test(text) ? bare.replaceAll(/,(?=\s*[}\])])|\n\s*|(?<=\W) | (?=\W)/g, '') : bare;
-}
-
 /** The clone may belong to another user. */
-function git(cwd, words) {
-  const { status, stdout } = spawnSync('git', ['-c', 'safe.directory=*', ...words], { cwd, encoding: 'utf8' });
+function git(cwd, words, encoding = 'utf8') {
+  const { status, stdout } = spawnSync('git', ['-c', 'safe.directory=*', ...words], { cwd, encoding });
   return status === 0 ? stdout : null;
 }

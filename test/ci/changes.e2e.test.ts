@@ -50,20 +50,24 @@ test.each([
   expect([changes?.paths, changes?.isGuess]).toEqual([paths, isGuess]);
 });
 
+const follow = "git mv src/old src/new; sed -i 's|/old/|/new/|' src/a.ts";
+
 test.each([
   ['a move', 'git mv src/a.ts src/b.ts', true],
-  ['another import', "sed -i 's|./old/|../new/|' src/a.ts", true],
-  [
-    'another folder of an image, on a line of its own',
-    "sed -i \"s|('src/old/image')|(\\n  'src/new/image',\\n)|\" src/a.ts",
-    true,
-  ],
-  ['another image', "sed -i 's|old/image|old/other|' src/a.ts", false],
-  ['a move with an edit', "git mv src/a.ts src/b.ts; sed -i 's|1|2|' src/b.ts", false],
-  ['another package', "sed -i 's|./old/x.ts|x|' src/a.ts", false],
-])('whether %s only changes paths', (_, edit, isMoved) => {
-  const source = "/** A. */\nimport { x } from './old/x.ts';\nconst count = 1;\npackageFile('src/old/image');";
-  using place = repository(`echo "${source}" > src/a.ts; commit; ${edit}`);
+  ['a move to another folder', "mkdir src/b; git mv src/a.ts src/b; sed -i 's|[.]/old|../old|' src/b/a.ts", true],
+  ['following a moved folder', follow, true],
+  ['and breaking the line', `${follow}; sed -i "s|('src/new/image')|(\\n  'src/new/image',\\n)|" src/a.ts`, true],
+  ['an import of a file that has not moved', "sed -i 's|[.]/old/|./other/|' src/a.ts", false],
+  ['the image of another store', "sed -i 's|old/image|other/image|' src/a.ts", false],
+  ['a move with an edit', `${follow}; sed -i 's|1|2|' src/a.ts`, false],
+  ['a space in a text', `${follow}; sed -i 's|ERR |ERR|' src/a.ts`, false],
+  ['a mode', 'chmod +x src/a.ts', false],
+  ['a link to nothing', 'rm src/a.ts; ln -s nothing src/a.ts; commit; ln -sf other src/a.ts', false],
+])('whether %s only follows renames', (_, edit, isMoved) => {
+  const source = "import { x } from './old/x.ts';\nconst some = [1, 'ERR '];\npackageFile('src/old/image');";
+  const files =
+    'for s in old other; do mkdir -p src/$s/image; echo $s >src/$s/x.ts; echo $s$s >src/$s/image/file; done';
+  using place = repository(`${files}; echo "${source}" > src/a.ts; commit; ${edit}`);
   const { paths, moved } = changesIn(place.out, 'HEAD');
   expect(paths).toContain('src/a.ts');
   expect(moved.includes('src/a.ts')).toBe(isMoved);
