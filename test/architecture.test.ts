@@ -354,6 +354,13 @@ describe('a part is entered only at its entry point:', () => {
     for (const name of names) expect(entriesOf(`stores/${name}`, catalogue)).toEqual([`stores/${name}/parts.ts`]);
   });
 
+  test('other stores', () => {
+    const storeOf = (path: string) => /^stores\/([^/]+)\//.exec(path)?.[1];
+    const pairs = files.flatMap(({ path, imports }) => imports.map(({ target }) => [storeOf(path), storeOf(target)]));
+    const uses = pairs.filter(([user, used]) => user && used && user !== used).map(pair => pair.join(' uses '));
+    expect(new Set(uses)).toEqual(new Set(['ferretdb uses mongodb', 'galera uses mariadb', 'services uses rabbitmq']));
+  });
+
   test('the checker library', () => {
     // Workloads build their checkers from these, and reports read their results.
     const shared = /^checker\/([^/]+$|(anomalies|consistency|convergence|verified)\/)/;

@@ -1,5 +1,5 @@
 // The data folders. With one, a file is named by its path in that folder. With several, it is named by its whole path,
-// without the first slash. The holder mounts them in the same way; see ../../pod/volumes.ts.
+// without the first slash. The holder mounts them in the same way; see src/runtime/docker/pod/volumes.ts.
 #include "wrapper.h"
 
 struct folder folders[MOST_FOLDERS];

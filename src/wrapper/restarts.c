@@ -2,7 +2,7 @@
 // recovery from crash states, which needs no filter either.
 //
 // The harness writes `s` to the pipe `restart` to stop all processes, reads the answer from the pipe `stopped`, and
-// writes `g` when it has replaced the data; see ../recorder.ts.
+// writes `g` when it has replaced the data; see src/runtime/docker/points/recorder.ts.
 #include "wrapper.h"
 #include <dirent.h>
 #include <mntent.h>

@@ -183,7 +183,6 @@ consistency: sequential
       'settings: {reads: local}\n',
       startingWith('UNKNOWN_SETTING:', '"reads"', 'mine.yaml:1:12', '(key settings.reads)'),
     ],
-    ['system: stor\nsettings: {a: 1}\n', startingWith('UNKNOWN_SYSTEM:', '"stor"', 'mine.yaml:1:9', '(key system)')],
     ['network: overlay\n', startingWith('CONFLICTING_FLAGS:', 'mine.yaml:1:10', '(key network)')],
     [
       'workload: g-counter\nconsistency: sequential\n',
@@ -192,6 +191,13 @@ consistency: sequential
     ['system: store\nbug: stale-read\n', startingWith('CONFLICTING_FLAGS:', 'mine.yaml:2:6', '(key bug)')],
   ])('%j has no plan, and the place is told', (text, expected) => {
     expect(withSnapshot(complaint(() => makePlan(read(text).request, stores)))).toEqual(expected);
+  });
+
+  // It has no snapshot, because the hint lists every store.
+  test('with an unknown system has no plan, and the place is told', () => {
+    expect(complaint(() => makePlan(read('system: stor\nsettings: {a: 1}\n').request, stores))).toEqual(
+      startingWith('UNKNOWN_SYSTEM:', '"stor"', 'mine.yaml:1:9', '(key system)', 'toy, etcd'),
+    );
   });
 });
 

@@ -1,7 +1,7 @@
 /**
  * Real stores, run through the command line: each starts, is subjected to faults, and keeps its promises.
  *
- * @covers src/system src/client src/run src/fault src/config/described src/config/compose src/runtime/docker/* src/stores
+ * @covers src/system src/client src/run src/fault src/config/described src/config/compose src/runtime/docker/* src/stores src/config/systems.ts
  * @covers src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes src/runtime/docker/network nemesis
  * @covers examples/compose-store examples/grpc-store examples/couchdb examples/clients
  */

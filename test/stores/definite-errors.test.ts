@@ -2,6 +2,7 @@
  * Which responses of each store may be recorded as `fail`. The lists are stated here a second time, and every other code in the range
  * of a protocol must leave the outcome unknown. So a client cannot call one more error definite unless this file says so too.
  */
+import { existsSync, readdirSync, readFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';
 import * as amqp from '../../src/stores/rabbitmq/client/errors.ts';
 import * as cassandra from '../../src/stores/cassandra/client/errors.ts';
@@ -52,6 +53,12 @@ function expectOnly(holds, accepted, others) {
 
 /** A text that a store quotes or extends says nothing about this request. */
 const around = texts => texts.flatMap(text => [`while retrying: ${text}`, `X${text}`]);
+
+test('this file has the errors of every store', () => {
+  const tables = readdirSync('src/stores').map(store => `src/stores/${store}/client/errors.ts`);
+  const text = readFileSync(import.meta.filename, 'utf8');
+  expect(tables.filter(path => existsSync(path) && !text.includes(path))).toEqual([]);
+});
 
 test('AMQP', () => expectOnly(amqp.isDefinite, [312, 403, 404], [undefined, ...range(200, 600)]));
 

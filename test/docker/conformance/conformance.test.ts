@@ -5,7 +5,7 @@
  *
  * The variable also takes clients, profiles or cells: `etcd,kafka/tiny,mysql/tiny/g-set`. Runs are kept in `.ordeal/conformance`.
  *
- * @covers src/client src/system src/workloads src/stores
+ * @covers src/client src/system src/workloads src/stores src/config/systems.ts
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import { groupBy } from '../../../src/base/group-by.ts';

@@ -42,7 +42,7 @@ class TestNode {
   private asked = 0;
 
   constructor(program: string, flags: readonly string[]) {
-    this.process = spawn(process.execPath, [compiledFile(`system/toy/${program}/${program}.js`), ...flags]);
+    this.process = spawn(process.execPath, [compiledFile(`stores/toy/${program}/${program}.js`), ...flags]);
     this.ended = once(this.process, 'exit').then(([code]) => code as number | null);
     this.process.stdin.on('error', () => undefined);
     this.process.stderr.setEncoding('utf8').on('data', (text: string) => (this.stderr += text));
