@@ -34,3 +34,8 @@ export function withCues<F extends Cued>(fault: F, change: (cue: Cue) => Cue): F
   const { beginsOn, endsOn } = fault;
   return { ...fault, ...(beginsOn && { beginsOn: change(beginsOn) }), ...(endsOn && { endsOn: change(endsOn) }) };
 }
+
+/** Limits how long these faults wait for an election. */
+export function electingWithin<F extends Cued>(schedule: readonly F[], withinMs: number): readonly F[] {
+  return schedule.map(fault => withCues(fault, cue => (cue.election ? { ...cue, withinMs } : cue)));
+}

@@ -97,6 +97,14 @@ test.each(['etcd', 'nats', 'postgres'])(
   },
 );
 
+test.each([['clock', 'strobe'], ['pause'], ['disk']])(
+  'an audit that is limited to %s seldom runs without faults',
+  async (...faults) => {
+    const turns = turnsWithin(await spaceOf({ system: 'etcd' }, { faults }), { omitted: ['crash-states'] });
+    expect(turns.filter(({ moves }) => moves.length === 0).length).toBeLessThan(0.15 * turns.length);
+  },
+);
+
 test('any part of the search can be omitted, and a wrong name is rejected', () => {
   for (const name of sourceNames)
     expect(turnsWithin(etcd, { omitted: omittedIn({ ORDEAL_OMIT: name }) }).map(({ source }) => source)).not.toContain(

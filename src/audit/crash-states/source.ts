@@ -30,7 +30,6 @@ export class CrashStates implements Source {
 
   /** A small remainder would not be worth its own recording. */
   get usualMs(): number {
-    if (this.share.isAlone) return Infinity;
     const leftMs = this.share.budgetMs - this.usedMs;
     const wantedMs = Math.max(firstTurnMs * this.subject.slower, this.usedMs);
     return leftMs < 1.5 * wantedMs ? leftMs : wantedMs;

@@ -4,7 +4,6 @@
  */
 import { present } from '../../base/assert.ts';
 import type { Random } from '../../base/random.ts';
-import { withCues } from '../../fault/cue.ts';
 import { scaled } from '../../fault/fault.ts';
 import { usualRounds } from '../../fault/rounds/rounds.ts';
 import { dealer, scheduleRounds } from '../../fault/rounds/schedule.ts';
@@ -99,11 +98,6 @@ export class Elections implements Source {
       tuning: turn === 0 ? {} : randomTuning(space, random.fork('tuning')),
     };
   }
-}
-
-/** Limits how long the faults of these episodes wait for an election. */
-export function electingWithin(schedule: Episode['schedule'], withinMs: number): Episode['schedule'] {
-  return schedule.map(fault => withCues(fault, cue => (cue.election ? { ...cue, withinMs } : cue)));
 }
 
 /** A variant that shows that the step is selected, available and claimed. The faults of other nemeses stand only for themselves. */

@@ -31,6 +31,8 @@ export interface Space {
   readonly spacing: Spacing;
   /** Whether faults must keep the lengths and distances of a nemesis, which only swarms can. */
   readonly followsNemesis?: boolean;
+  /** Whether the user has selected faults, and so wants the time spent on them. */
+  readonly isNarrowed?: boolean;
 }
 
 export type Load = 'usual' | 'crowded' | 'busy' | 'saturated';

@@ -32,7 +32,7 @@ export function workloadSingles(space: Space): readonly Recipe[] {
       setup,
       isAlone,
     };
-    if (peersOf(workload, space).length > 0) return [calm];
+    if (peersOf(workload, space).length > 0) return isAlone && space.isNarrowed ? [] : [calm];
     const moves = commonFaults(workload, space);
     const layout = { atOnce: space.spacing.atOnce };
     const storm = { name: `${name} under common faults`, rank: rank + 0.1, workload: name, moves, layout };
