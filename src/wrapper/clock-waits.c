@@ -7,6 +7,7 @@
 #include <linux/futex.h>
 #include <stddef.h>
 #include <sys/time.h>
+#include <sys/timex.h>
 #include <sys/user.h>
 
 // These results are internal to the kernel, but a tracer sees them. The first repeats the call unless a signal handler
@@ -111,8 +112,11 @@ static bool translate(struct wait *wait, struct user_regs_struct *registers, lon
   long *value = is_timer(call) ? words + 2 : words;
   moment time = decode(value, call->unit), interval = decode(words, call->unit);
   if (!is_among(clock, clock_page->clocks) || time <= 0 || interval < 0) return false;
-  if (is_timer(call)) encode(true_span(&setting, interval), call->unit, words);
-  if (call->number == SYS_timerfd_settime) note_timerfd(wait->thread, registers->rdi);
+  // Only a timerfd can be moved when the rate changes. Any other timer would keep a scaled interval for good.
+  if (call->number == SYS_timerfd_settime) {
+    encode(true_span(&setting, interval), call->unit, words);
+    note_timerfd(wait->thread, registers->rdi);
+  }
   if (is_absolute(call, registers)) time = true_deadline(&setting, clock, time);
   else if (is_timer(call)) time = true_span(&setting, time);
   else {
@@ -171,6 +175,29 @@ static void end_wait(struct wait *wait) {
   else wait->thread = 0;
 }
 
+// The kernel skips a call with the number -1.
+static void answer_call(pid_t thread, struct user_regs_struct *registers, long result) {
+  registers->orig_rax = -1;
+  registers->rax = result;
+  ptrace(PTRACE_SETREGS, thread, 0, registers);
+}
+
+static bool is_adjustment(long number) { return number == SYS_adjtimex || number == SYS_clock_adjtime; }
+
+// Without modes, this call only reads the time and its error bounds. Any other use is left to the kernel.
+static void answer_adjustment(pid_t thread, struct user_regs_struct *registers) {
+  bool has_clock = registers->orig_rax == SYS_clock_adjtime;
+  uintptr_t where = has_clock ? registers->rsi : registers->rdi;
+  struct timex state;
+  if (has_clock && (clockid_t)registers->rdi != CLOCK_REALTIME) return;
+  if (!peek(thread, where, &state, sizeof state) || state.modes) return;
+  int result = adjtimex(&state);
+  struct timespec now;
+  read_node_clock(clock_page, clock_gettime, CLOCK_REALTIME, &now);
+  state.time = (struct timeval){now.tv_sec, now.tv_nsec / (state.status & STA_NANO ? TIMESPEC : TIMEVAL)};
+  if (result >= 0 && poke(thread, where, &state, sizeof state)) answer_call(thread, registers, result);
+}
+
 static void answer_reading(pid_t thread, struct user_regs_struct *registers) {
   long number = registers->orig_rax;
   bool has_clock = number == SYS_clock_gettime;
@@ -181,10 +208,7 @@ static void answer_reading(pid_t thread, struct user_regs_struct *registers) {
   if (number == SYS_gettimeofday) now.tv_nsec /= TIMEVAL;
   if (out && !poke(thread, out, &now, number == SYS_time ? sizeof now.tv_sec : sizeof now)) return;
   if (number == SYS_gettimeofday && registers->rsi) poke(thread, registers->rsi, &(long){0}, sizeof(struct timezone));
-  // The kernel skips a call of this number.
-  registers->orig_rax = -1;
-  registers->rax = number == SYS_time ? now.tv_sec : 0;
-  ptrace(PTRACE_SETREGS, thread, 0, registers);
+  answer_call(thread, registers, number == SYS_time ? now.tv_sec : 0);
 }
 
 // Returns whether the call is about time. The thread then runs again.
@@ -193,13 +217,15 @@ static bool enter_call(pid_t thread) {
   if (ptrace(PTRACE_GETREGS, thread, 0, &registers)) return false;
   long number = registers.orig_rax;
   const struct timed_call *call = timed_call(number);
-  if (!call && number != SYS_clock_gettime && number != SYS_gettimeofday && number != SYS_time) return false;
+  bool is_reading = number == SYS_clock_gettime || number == SYS_gettimeofday || number == SYS_time;
+  if (!call && !is_reading && !is_adjustment(number)) return false;
   struct hook_links links;
   bool has_hook = peek(thread, LINKS_ADDRESS, &links, sizeof links) && links.read_true_clock;
   if (!has_hook && errno != ESRCH) clock_page->missed++;
   // Without a fast clock source, the vDSO makes a system call for the hook, which wants the true time.
-  if (has_hook && !call && (registers.rip < links.vdso || registers.rip >= links.vdso_end))
+  if (has_hook && is_reading && (registers.rip < links.vdso || registers.rip >= links.vdso_end))
     answer_reading(thread, &registers);
+  if (has_hook && is_adjustment(number)) answer_adjustment(thread, &registers);
   bool is_changed = has_hook && call && begin_wait(thread, call, &registers);
   if (!is_changed) forget_wait(thread);
   ptrace(is_changed ? PTRACE_SYSCALL : PTRACE_CONT, thread, 0, 0);

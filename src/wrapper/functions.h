@@ -1,6 +1,7 @@
 // Function coverage and holds. The wrapper traces its program with ptrace, and puts a breakpoint on each function.
 //
-// The other side is src/runtime/docker/points/functions.ts. It gives orders through the link `function-orders`, and reads `function-log`.
+// The other side is src/runtime/docker/points/functions.ts. It gives orders through the link `function-orders`, and
+// reads `function-log`.
 #include "wrapper.h"
 
 #define BREAKPOINT 0xcc

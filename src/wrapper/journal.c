@@ -1,4 +1,5 @@
-// What the wrapper tells the harness: JSON lines in the file `journal` of the control volume, read by src/runtime/docker/points/channel.ts.
+// What the wrapper tells the harness: JSON lines in the file `journal` of the control volume, read by
+// src/runtime/docker/points/channel.ts.
 #include "wrapper.h"
 
 // A point is reported at its 1st, 2nd, 4th, 8th and 16th call within a phase, once per process.

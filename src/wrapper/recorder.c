@@ -1,6 +1,7 @@
 // Follows a program that is being recorded, and lets its calls on the data folder run one after the other.
 //
-// The harness orders a recording with the file `record`, and steers it with two signals; see src/runtime/docker/points/recorder.ts.
+// The harness orders a recording with the file `record`, and steers it with two signals; see
+// src/runtime/docker/points/recorder.ts.
 #include "recording.h"
 #include "tracing.h"
 

@@ -1,8 +1,8 @@
 // Answers the intercepted calls according to the harness's orders.
 //
-// The orders are the target of the symbolic link `orders`, written by src/runtime/docker/points/channel.ts. A link is replaced atomically and
-// survives a restart of the node. The harness then changes the file `revision`, which is mapped here, so that unchanged
-// orders cost no system call.
+// The orders are the target of the symbolic link `orders`, written by src/runtime/docker/points/channel.ts. A link is
+// replaced atomically and survives a restart of the node. The harness then changes the file `revision`, which is mapped
+// here, so that unchanged orders cost no system call.
 #include "wrapper.h"
 #include <fnmatch.h>
 #include <sys/mman.h>

@@ -56,7 +56,7 @@ async function expectShifted({ clocks, run }, offsetMs) {
   const output = await run(everyProbe);
   const isOff = ([, seconds]) =>
     !(1000 * seconds - offsetMs > before - 1_010 && 1000 * seconds - offsetMs < Date.now() + 1_000);
-  expect(rowsOf(output, 'wall')).toHaveLength(14);
+  expect(rowsOf(output, 'wall')).toHaveLength(18);
   expect(rowsOf(output, 'wall').filter(isOff)).toEqual([]);
   expect(rowsOf(output, 'wait')).toHaveLength(22);
   expect(rowsOf(output, 'wait').filter(([, shownMs]) => shownMs < 199.9)).toEqual([]);
@@ -95,6 +95,11 @@ test('jumps reach every program of a node without root', async () => {
     new Set([0, 365]),
   );
 
+  await clocks.skew('n1', -dayMs);
+  await node.cluster.processes.kill('n1');
+  await node.cluster.processes.start('n1');
+  expect(Math.round((1000 * Number(await run('date +%s')) - Date.now()) / dayMs)).toBe(-1);
+
   // A command from outside the store proves nothing.
   await clocks.skew('n1', dayMs);
   await node.inside('n1', 'system', 'date');
@@ -110,6 +115,9 @@ test('drift changes the length of every wait, and no change makes the monotonic 
   const slow = rowsOf(await run(everyProbe), 'wait');
   expect(slow).toHaveLength(22);
   expect(slow.filter(([, shownMs, trueMs]) => shownMs < 199.9 || trueMs < 385)).toEqual([]);
+
+  // The interval of a signal could not be set right at the end of the fault.
+  expect(await run('/probe-static interval 60000')).toBe('60');
 
   await clocks.skew('n1', 0, { rate: 3_600 });
   const hour = rowsOf(await run('/probe-static wait 3600000'), 'wait');

@@ -4,6 +4,7 @@
 //   probe wall MS      makes only those that end at a time of day
 //   probe read         reads the wall clock in every way
 //   probe steady MS    counts how often the monotonic clock steps back
+//   probe interval MS  arms a periodic signal, and prints its true interval in seconds
 //   probe cost         prints the nanoseconds that a reading takes
 #define _GNU_SOURCE
 #include <errno.h>
@@ -16,11 +17,13 @@
 #include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
+#include <sys/prctl.h>
 #include <sys/select.h>
 #include <sys/syscall.h>
 #include <sys/time.h>
 #include <sys/timerfd.h>
 #include <sys/times.h>
+#include <sys/timex.h>
 #include <sys/wait.h>
 #include <time.h>
 #include <unistd.h>
@@ -126,6 +129,19 @@ static void read_wall_clock(void) {
   printf("wall raw-clock_gettime %ld\n", fine.tv_sec);
   syscall(SYS_gettimeofday, &coarse, NULL);
   printf("wall raw-gettimeofday %ld\n", coarse.tv_sec);
+  struct timex state = {0};
+  adjtimex(&state);
+  printf("wall adjtimex %ld\n", state.time.tv_sec);
+  state = (struct timex){0};
+  syscall(SYS_adjtimex, &state);
+  printf("wall raw-adjtimex %ld\n", state.time.tv_sec);
+}
+
+static void print_interval(void) {
+  struct itimerval timer = {{span.tv_sec, 0}, {span.tv_sec, 0}};
+  setitimer(ITIMER_REAL, &timer, NULL);
+  getitimer(ITIMER_REAL, &timer);
+  printf("%ld\n", timer.it_interval.tv_sec);
 }
 
 static void count_steps_back(void) {
@@ -156,6 +172,9 @@ int main(int count, char **words) {
   span_ms = count > 2 ? atol(words[2]) : 0;
   span = (struct timespec){span_ms / 1000, span_ms % 1000 * 1000000};
   signal(SIGALRM, ignore);
+  // A store does this to keep its keys out of core dumps.
+  prctl(PR_SET_DUMPABLE, 0);
+  if (!strcmp(mode, "interval")) print_interval();
   if (!strcmp(mode, "read")) read_wall_clock();
   if (!strcmp(mode, "steady")) count_steps_back();
   if (!strcmp(mode, "cost")) print_cost();
