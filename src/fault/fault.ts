@@ -38,7 +38,7 @@ export interface FaultKind extends Importable {
   /** Whether its targets may stay damaged. Then, over the whole run, faults destroy data only on a minority. @default false */
   readonly leavesDamage?: boolean;
   /** By how much a timer that a node sets during the fault may fire late afterwards. For a clock fault, this needs `claims.expiry`. @default 0 */
-  readonly delaysTimersMs?: (parameters: Parameters) => number;
+  readonly delaysTimersMs?: (parameters: Parameters, forMs?: number) => number;
   /** Whether it lets a spare join. Its target is then the next spare, and the cluster is founded without that. @default false */
   readonly addsMember?: boolean;
   /** For a fault that discards data on purpose: the checker that expects this. Workloads without it are rejected. */

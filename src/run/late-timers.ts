@@ -22,9 +22,9 @@ export function clockClaims({ plan, system }: Pick<PlannedRun, 'plan' | 'system'
 /** Call it when the faults have been healed. */
 export function graceForLateTimers(run: Pick<PlannedRun, 'plan' | 'faults' | 'system'>, clock: Clock): GraceMs {
   const followsWallClock = clockClaims(run).expiry === 'wall-clock';
-  const delays = run.plan.schedule.map(({ kind, parameters }) => {
+  const delays = run.plan.schedule.map(({ kind, parameters, beginMs, endMs }) => {
     const { holds, delaysTimersMs } = faultKind(kind, run.faults);
-    return holds !== 'clock' || followsWallClock ? (delaysTimersMs?.(parameters) ?? 0) : 0;
+    return holds !== 'clock' || followsWallClock ? (delaysTimersMs?.(parameters, endMs - beginMs) ?? 0) : 0;
   });
   const delayMs = delays.reduce((most, delay) => Math.max(most, delay), 0);
   const dueAt = clock.now() + Math.min(longestMs, delayMs) * nanosPerMs;

@@ -12,7 +12,6 @@ import { clockFault } from './clock-fault.ts';
 const usualDrift = 0.0005;
 /** An hour then passes in a second. */
 const mostRate = 3_600;
-const typicalMs = 10_000;
 
 const schema = z.strictObject({
   rate: z
@@ -44,7 +43,7 @@ export const drift: FaultKind = {
   contradiction: ({ parameters: { rate, direction } }) =>
     rate !== undefined && direction !== undefined ? 'a rate already has a direction' : null,
   // A wall clock that ran fast jumps back at the end.
-  delaysTimersMs: parameters => Math.max(0, (schema.parse(parameters).rate ?? 1) - 1) * typicalMs,
+  delaysTimersMs: (parameters, forMs = 0) => Math.max(0, (schema.parse(parameters).rate ?? 1) - 1) * forMs,
   prepare(context, parameters) {
     const bound = context.claims?.drift ?? usualDrift;
     const { direction, rate = direction === 'slow' ? 1 - bound : 1 + bound } = schema.parse(parameters);
