@@ -43,6 +43,8 @@ export interface FaultStep {
   readonly when?: AwaitedState;
   /** What the fault waits for before it ends. */
   readonly until?: 'failover';
+  /** Whether the run goes on without it if the cluster turns out to lack it. */
+  readonly isOptional?: boolean;
   /** Named as in the plan (`delayMs`). */
   readonly parameters: Readonly<Record<string, string | boolean | Range>>;
   readonly place?: Place;
@@ -210,6 +212,7 @@ function draftFault(step: FaultStep, { random, timeLimitMs, first, beginMs, ownK
     ...(group !== undefined && { group }),
     parameters,
     ...(when && { when }),
+    ...(step.isOptional && { ifUnavailable: 'omit' as const }),
     ...(step.until && { failoverWithinMs: usualFailoverLimitMs }),
   };
 }

@@ -79,6 +79,7 @@ export async function survey(subject: Subject, options: SurveyOptions): Promise<
       clusters.map(planned => [planned.plan.nodes.length, replicasOf(planned, rounds?.group)]),
     ),
     rounds,
+    isNarrowed: options.faults !== undefined && moves.length > 0,
     // Others depend on a shared store, so it gets only the configured load.
     loads: request.rate === undefined && !isShared(subject.base.system) ? ['usual', 'busy', 'saturated'] : ['usual'],
     // Long faults outlast failure detectors, and short ones end in the middle of a failover.
@@ -149,10 +150,9 @@ async function surveyFaults(
     return isPossible ? whyTooShort(faultKind(move.kind, usual.faults), options) : whyImpossible(move, usual);
   };
   const wanted = all.filter(move => whyExcluded(move) === null);
-  const traces = wanted.some(({ kind, aim }) =>
-    faultKind(kind, usual.faults).needs(aim.parameters).includes('functions'),
-  );
-  const direct = await capabilitiesOf(usual, { traces });
+  const needs = wanted.flatMap(({ kind, aim }) => faultKind(kind, usual.faults).needs(aim.parameters));
+  const asked = { traces: needs.includes('functions'), shiftsClocks: needs.includes('clock') };
+  const direct = await capabilitiesOf(usual, asked);
   const overlaid = { ...usual, plan: { ...usual.plan, network: 'overlay' as const } };
   const gains = (available: Available | null): readonly Move[] =>
     all.filter(

@@ -57,7 +57,11 @@ function kindsOf(own: readonly FaultKind[] = []): readonly Kind[] {
 function stepsOfFamily(name: string, kinds: readonly Kind[]): readonly FaultStep[] {
   return kinds
     .filter(kind => kind.audit?.after === undefined && kind.judgedBy === undefined && !kind.isOptIn)
-    .flatMap(kind => stepsOf(kind, parameters => name === allFaults || familyOf(kind, parameters) === name));
+    .flatMap(kind => {
+      const steps = stepsOf(kind, parameters => name === allFaults || familyOf(kind, parameters) === name);
+      // Only the start of the nodes shows whether their clocks can be shifted.
+      return name === allFaults && kind.holds === 'clock' ? steps.map(step => ({ ...step, isOptional: true })) : steps;
+    });
 }
 
 /** Without variants that wait for a state of the system, which only a second fault would cause. */

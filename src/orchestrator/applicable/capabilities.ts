@@ -7,6 +7,7 @@ import { systemClock, withDeadline } from '../../base/time.ts';
 import { askedOperations } from '../../run/carried-out.ts';
 import type { PlannedRun } from '../../run/plan.ts';
 import { runDirectory } from '../../run/run-directory.ts';
+import type { Capability } from '../../runtime/cluster.ts';
 import type { OpenOptions } from '../../system/system.ts';
 
 export type Available = Parameters<NonNullable<OpenOptions['onCapabilities']>>[0];
@@ -14,7 +15,11 @@ export type Available = Parameters<NonNullable<OpenOptions['onCapabilities']>>[0
 export interface Asked {
   /** Whether the capability `functions` matters. The nodes then start, because only running programs show whether they can be traced. */
   readonly traces?: boolean;
+  /** The same for the capability `clock`. */
+  readonly shiftsClocks?: boolean;
 }
+
+const traced: readonly Capability[] = ['functions', 'clock', 'strobe', 'drift'];
 
 /** Null if the system cannot tell without starting. Throws if it rejects the plan. */
 export function bestCapabilities({ plan, system, workload }: PlannedRun): Available | null {
@@ -25,12 +30,14 @@ export function bestCapabilities({ plan, system, workload }: PlannedRun): Availa
 export async function hostCapabilities(
   planned: PlannedRun,
   options: Pick<OpenOptions, 'directory' | 'signal' | 'onProgress'>,
-  { traces = false }: Asked = {},
+  { traces = false, shiftsClocks = false }: Asked = {},
 ): Promise<Available> {
   const { plan, system, workload } = planned;
   const clock = systemClock();
   const needs = new Set(bestCapabilities(planned)?.capabilities);
   if (!traces) needs.delete('functions');
+  const mustStart = ({ capabilities }: Available): boolean =>
+    (traces && capabilities.has('functions')) || (shiftsClocks && capabilities.has('clock'));
   let reported: Available | undefined;
   mkdirSync(runDirectory(options.directory).logs, { recursive: true });
   const limit = {
@@ -51,7 +58,7 @@ export async function hostCapabilities(
         needs,
         onCapabilities(available) {
           reported = available;
-          if (traces && available.capabilities.has('functions')) return;
+          if (mustStart(available)) return;
           throw new Error('only the capabilities were needed');
         },
       });
@@ -59,15 +66,17 @@ export async function hostCapabilities(
     });
   } catch (error) {
     if (!reported) throw error;
-    return traces && reported.capabilities.has('functions') ? withoutTracing(reported, error) : reported;
+    return mustStart(reported) ? withoutTracing(reported, error) : reported;
   }
 }
 
 function withoutTracing(available: Available, error: unknown): Available {
   const [cause] = (error as Error).message.split('\n');
+  const lost = traced.filter(each => available.capabilities.has(each));
+  const reasons = lost.map(each => [each, `the nodes did not start while they were traced: ${cause}`] as const);
   return {
     ...available,
-    capabilities: new Set([...available.capabilities].filter(each => each !== 'functions')),
-    missing: new Map(available.missing).set('functions', `the nodes did not start while they were traced: ${cause}`),
+    capabilities: new Set([...available.capabilities].filter(each => !lost.includes(each))),
+    missing: new Map([...(available.missing ?? []), ...reasons]),
   };
 }

@@ -41,10 +41,28 @@ export interface LaunchedCluster {
 const onRealDisk: readonly Capability[] = ['stall', 'power'];
 const noNode: KernelCapabilities = { available: [], missing: new Map() };
 
-/** `start` makes a running cluster of the parts, and owns them once it has resolved. */
-export async function launch<Started>(
+/** Makes a running cluster of the parts, and owns them once it has resolved. */
+type Start<Started> = (launched: LaunchedCluster, signal: AbortSignal) => Promise<Started>;
+
+const wrapperLimits =
+  'clock faults put the nodes under a wrapper, where they are not process 1 and cannot gain privileges';
+
+/** Nodes that are wrapped only for their clocks get a second try without the wrapper. They then have libfaketime, or no clock faults. */
+export async function launch<Started>(options: ClusterOptions<Started>, start: Start<Started>): Promise<Started> {
+  try {
+    return await launchOnce(options, start);
+  } catch (error) {
+    const { needs, attach: project } = options;
+    if (!isNodeError(error) || !needs?.has('clock') || needs.has('points') || project !== undefined) throw error;
+    const noClockWrapper = `the nodes did not start under it: ${(error as Error).message.split('\n')[0]}`;
+    return await launchOnce(options, start, noClockWrapper).catch(() => throwWithNotes([wrapperLimits], error));
+  }
+}
+
+async function launchOnce<Started>(
   options: ClusterOptions<Started>,
-  start: (launched: LaunchedCluster, signal: AbortSignal) => Promise<Started>,
+  start: Start<Started>,
+  noClockWrapper?: string,
 ): Promise<Started> {
   options.signal?.throwIfAborted();
   const engine = await connectEngine(options.clock);
@@ -69,7 +87,7 @@ export async function launch<Started>(
     const noWrapper = wantsWrapper ? await whyNoWrapper(common) : undefined;
     const wantsClocks = options.needs?.has('clock') && options.attach === undefined;
     const drifts = options.needs?.has('drift') ?? false;
-    const clocks = wantsClocks ? { drifts, noWrapper: await whyNoWrapper(common, 'clocks') } : null;
+    const clocks = wantsClocks ? { drifts, noWrapper: noClockWrapper ?? (await whyNoWrapper(common, 'clocks')) } : null;
     const wishes = { overlay: options.network === 'overlay', limitsBackoff: tried?.limitsBackoff ?? false };
     const parts =
       options.attach === undefined
