@@ -10,6 +10,7 @@ const folders = {
   wrapper: 'src/wrapper',
   'offset-reader': 'src/runtime/docker/pod/offset-reader',
   ...(process.argv.some(name => name.endsWith('canaries')) && { 'race-store': 'test/docker/race-store' }),
+  ...(process.argv.includes('clock_probes') && { 'test-clock': 'test/docker/clock' }),
 };
 const { docker } = await connectEngine(systemClock());
 const options = { docker, onProgress: console.error, signal: new AbortController().signal };
