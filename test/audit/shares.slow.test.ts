@@ -63,6 +63,19 @@ test.each(['etcd', 'nats', 'zookeeper'])('%s begins with elections, which get ha
   expect(timeOf(turns, 'elections')).toBeGreaterThan(285_000);
 });
 
+test('however long the opening without faults takes, a recipe follows the first elections', () => {
+  fc.assert(
+    fc.property(fc.integer({ min: 1_000, max: 200_000 }), calmMs => {
+      const planner = new Planner(etcd, Random.fromSeed(1));
+      planner.beginsCalmly = true;
+      planner.settle(planner.next(), calmMs);
+      planner.settle(planner.next(), 40_000);
+      expect(planner.next().source).toBe('recipes');
+    }),
+    { numRuns: 5 },
+  );
+});
+
 test('a single node spends most of its time on crash states, and begins with its storage', async () => {
   const turns = turnsWithin(await spaceOf({ system: 'postgres' }));
   expect(timeOf(turns, 'crash-states')).toBeGreaterThan(300_000);

@@ -47,6 +47,8 @@ export class Planner {
   private readonly sources: Readonly<Record<SourceName, Source | undefined>>;
   private readonly spentMs = new Map<string, number>();
   private last: Episode | null = null;
+  /** The opening episode without faults costs no source anything, or a slow start would starve the recipes. */
+  private calm: Chosen | null = null;
   private drawn = 0;
 
   constructor(space: Space, random: Random, options: PlannerOptions = {}) {
@@ -70,12 +72,12 @@ export class Planner {
     const random = this.random.fork(this.drawn++);
     const avoidsTriggers = this.trouble.avoidsTriggers(random.fork('avoid'));
     const turn = this.draw(random, avoidsTriggers) ?? (avoidsTriggers ? this.draw(random, false) : null);
-    if (turn) this.spend(turn.source, this.estimateMs(turn));
+    if (turn && turn !== this.calm) this.spend(turn.source, this.estimateMs(turn));
     return turn;
   }
 
   settle(turn: Chosen, measuredMs: number): void {
-    this.spend(turn.source, measuredMs - this.estimateMs(turn));
+    if (turn !== this.calm) this.spend(turn.source, measuredMs - this.estimateMs(turn));
   }
 
   /** Continues after these runs of an earlier planner. */
@@ -96,9 +98,8 @@ export class Planner {
 
   /** About how long one job needs until every workload and fault kind has had a turn. */
   firstPassMs(): number {
-    return (
-      this.recipes.firstPassMs(this.contextFor(this.random.fork('estimate'), false)) / shareOf('recipes', this.space)
-    );
+    const context = this.contextFor(this.random.fork('estimate'), false);
+    return this.recipes.firstPassMs(context) / shareOf('recipes', this.space);
   }
 
   /** `features` describe what the system did; see `behaviour.ts`. */
@@ -113,7 +114,7 @@ export class Planner {
     if (context.space.workloads.length === 0 || (avoidsTriggers && context.space.moves.length === 0)) return null;
     const calm = this.beginsCalmly ? this.recipes.calm(context) : null;
     this.beginsCalmly = false;
-    if (calm) return this.finish({ ...calm, source: 'recipes' }, context);
+    if (calm) return (this.calm = this.finish({ ...calm, source: 'recipes' }, context));
     for (const source of this.dueSources()) {
       const turn = this.sources[source]?.next(context);
       if (turn) return isEpisode(turn) ? this.finish({ ...turn, source }, context) : { ...turn, source };
