@@ -78,7 +78,7 @@ async function check(
     },
   });
   await using started = await start({ ...options, clock }, recording);
-  // The recording has had the control, the cold data and the faults.
+  // The recording has had the rehearsal, the cold data and the faults.
   const run = { ...started, plan: { ...started.plan, schedule: [], coldKeys: 0, dataKinds: [] } };
   copyPrefix(prefix, run.recorder, time => (copiedTime = time));
   const fault = faultOf(started, prepared);
@@ -87,8 +87,8 @@ async function check(
   copiedTime = null;
 
   const workload = workloadAfter(run, events);
-  const control = { hasWritten: false, writes: [], nextProcess: workload.nextProcess };
-  const data = await loadData(run, control);
+  const rehearsal = { hasWritten: false, writes: [], nextProcess: workload.nextProcess };
+  const data = await loadData(run, rehearsal);
   const restart = 'state' in prepared ? restartOf(run, prepared) : null;
   const notReady = restart && (await restartFrom(restart));
   run.recorder.fault('end', fault);
@@ -101,7 +101,7 @@ async function check(
   }
   using budget = new WaitBudget(run, healed.graceMs);
   const reads = await finalReads(run, { data, workload, healed, settled, budget });
-  const liveness = await checkLiveness(run, { control, workload, healed, reads, budget });
+  const liveness = await checkLiveness(run, { rehearsal, workload, healed, reads, budget });
   const phases = [started, healed, reads, liveness, factsOf(prepared)];
   onStopped(await stop(run, { faults, healed, phases }));
   run.misconfiguration.signal.throwIfAborted();
