@@ -3,7 +3,7 @@
  *
  *     node bench/checker/release.mjs CHECKOUT [--rounds 5] [--only TEXT]
  *
- * The two run in alternating pairs, and each ratio is that of one pair. Different verdicts end the benchmark.
+ * The two run in pairs and take turns to go first, and each ratio is that of one pair. Different verdicts end the benchmark.
  */
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
@@ -33,7 +33,8 @@ console.log(`${machine()}\n`);
 console.log(table(['History', 'Operations', 'This (ms)', 'Other (ms)', 'Median ratio', 'Range'], rows));
 
 function compare(spec) {
-  const pair = () => programs.map(program => once([...program, 'check', file, ...(spec.flags ?? [])], 120));
+  const check = program => once([...program, 'check', file, ...(spec.flags ?? [])], 120);
+  const pair = (_, round = 0) => (round % 2 ? programs.toReversed().map(check).toReversed() : programs.map(check));
   // A short history of the same kind fills the code caches.
   writeForeignHistory({ ...spec, operations: 10_000 }, file);
   pair();

@@ -2,6 +2,7 @@
  * Where the user named no model or checker, the type of the data and its initial state are guesses. A violation then stands only if
  * no other type or initial state explains the history, and if the reads have something to do with the writes.
  */
+import { sum } from '../../base/sum.ts';
 import { showValue } from '../../base/text.ts';
 import { columnsOf, outcomeCodes } from '../../history/columns/columns.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
@@ -112,16 +113,18 @@ function isMisfit(history: History, { initial }: JudgeTask, { type }: Guess): bo
   const stored = [...storedValues(history), ...(initial === undefined ? [] : [initial])];
   const written = new Set(stored.map(valueKey));
   const forms = new Set(stored.map(formOf));
-  const found = readValues(history)
-    .filter(output => !isEmpty(output))
-    .map((output): readonly unknown[] => (type !== 'register' && Array.isArray(output) ? output : [output]));
-  const strange = found.filter(items => !items.some(item => written.has(valueKey(item))));
-  if (stored.length === 0 || strange.length < 2 || strange.length < nearlyAll * found.length) return false;
-  const items = strange.flat();
+  const itemsOf = (output: unknown): readonly unknown[] =>
+    type !== 'register' && Array.isArray(output) ? output : [output];
+  const found = [...readCounts(history)].filter(([output]) => !isEmpty(output));
+  const strange = found.filter(([output]) => !itemsOf(output).some(item => written.has(valueKey(item))));
+  const strangeReads = sum(strange.map(([, count]) => count));
+  const reads = sum(found.map(([, count]) => count));
+  if (stored.length === 0 || strangeReads < 2 || strangeReads < nearlyAll * reads) return false;
+  const items = strange.flatMap(([output]) => itemsOf(output));
   return items.every(item => !forms.has(formOf(item))) || new Set(items.map(valueKey)).size >= leastStrangeValues;
 }
 
-/** This and `readValues` use the columns, because an object for each operation would take as long as the check. */
+/** This and `readCounts` use the columns, because an object for each operation would take as long as the check. */
 function storedValues({ operations }: History): readonly unknown[] {
   const { f, input, functions, values } = columnsOf(operations);
   const stored = new Set<unknown>();
@@ -132,12 +135,16 @@ function storedValues({ operations }: History): readonly unknown[] {
   return [...stored].filter(value => value !== null);
 }
 
-function readValues({ operations }: History): readonly unknown[] {
+/** How often each value was read. */
+function readCounts({ operations }: History): ReadonlyMap<unknown, number> {
   const { f, output, outcome, functions, values } = columnsOf(operations);
-  const read: unknown[] = [];
-  for (let id = 0; id < f.length; id++)
-    if (functions[f[id]!] === 'read' && outcome[id] === outcomeCodes.ok) read.push(values[output[id]!] ?? null);
-  return read;
+  const counts = new Map<unknown, number>();
+  for (let id = 0; id < f.length; id++) {
+    if (functions[f[id]!] !== 'read' || outcome[id] !== outcomeCodes.ok) continue;
+    const value = values[output[id]!] ?? null;
+    counts.set(value, (counts.get(value) ?? 0) + 1);
+  }
+  return counts;
 }
 
 /** Clients return these for an absent key, so they fit any type. */
