@@ -90,31 +90,35 @@ test('ten minutes reach the random search', () => {
   expect(sources).toEqual(new Set(sourceNames.filter(name => name !== 'discoveries')));
 });
 
-test.each(['etcd', 'nats', 'postgres'])(
-  'six nights of ten minutes reach every workload and fault kind of %s',
-  async system => {
-    const space = await spaceOf({ system });
-    for (const first of [1, 11, 21]) {
-      const nights = { jobs: [] };
-      const episodes = [];
-      for (let night = 0; night < 6; night++) {
-        const turns = turnsWithin(space, { seed: first + night, triedBefore: recipesTried(nights, system) });
-        const whole = turns.filter(({ atMs, ms, moves }) => moves && atMs + ms <= 600_000);
-        episodes.push(...whole);
-        nights.jobs.push({ recipes: recipesIn(whole.map(({ recipe }) => ({ recipe, result: { name: system } }))) });
-      }
-      expect(new Set(episodes.flatMap(kindsOf))).toEqual(new Set(kindsOf(space)));
-      const names = workloads => new Set(workloads.map(({ name }) => name));
-      expect(names(episodes.flatMap(each => [each.workload, ...each.alongside]))).toEqual(names(space.workloads));
+// The last number is what an episode of the store took beyond 1.3 times its plan, in audits on two cores.
+test.each([
+  [6, 'etcd', 12_000],
+  [7, 'nats', 16_000],
+  [6, 'postgres', 9_000],
+])('%i nights of ten minutes reach every workload and fault kind of %s', async (count, system, overheadMs) => {
+  const costOf = ({ timeLimitMs }) => 1.3 * timeLimitMs + overheadMs;
+  const space = await spaceOf({ system });
+  for (const first of [1, 11, 21]) {
+    const nights = { jobs: [] };
+    const episodes = [];
+    for (let night = 0; night < count; night++) {
+      const turns = turnsWithin(space, { costOf, seed: first + night, triedBefore: recipesTried(nights, system) });
+      const whole = turns.filter(({ atMs, ms, moves }) => moves && atMs + ms <= 600_000);
+      episodes.push(...whole);
+      nights.jobs.push({ recipes: recipesIn(whole.map(({ recipe }) => ({ recipe, result: { name: system } }))) });
     }
-  },
-);
+    expect(new Set(episodes.flatMap(kindsOf))).toEqual(new Set(kindsOf(space)));
+    const names = workloads => new Set(workloads.map(({ name }) => name));
+    expect(names(episodes.flatMap(each => [each.workload, ...each.alongside]))).toEqual(names(space.workloads));
+  }
+});
 
 test.each([['clock', 'strobe'], ['pause'], ['disk']])(
-  'an audit that is limited to %s seldom runs without faults',
+  'an audit that is limited to %s tries its workloads without faults only once',
   async (...faults) => {
     const turns = turnsWithin(await spaceOf({ system: 'etcd' }, { faults }), { omitted: ['crash-states'] });
-    expect(turns.filter(({ moves }) => moves.length === 0).length).toBeLessThan(0.15 * turns.length);
+    const calm = turns.filter(({ moves, extreme }) => moves.length === 0 && !extreme);
+    expect(new Set(calm.map(({ recipe }) => recipe)).size).toBe(1);
   },
 );
 

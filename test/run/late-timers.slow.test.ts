@@ -1,9 +1,20 @@
 /** Recovery after a clock fault, in simulated time. */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
+import { graceForLateTimers } from '../../src/run/late-timers.ts';
 import { runStore } from '../broken-stores/run-store.ts';
 import { except, unavailable } from '../broken-stores/stores.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
+
+test('the grace for drift is what the wall clock has gained', () => {
+  const system = { expiry: 'wall-clock' };
+  fc.assert(
+    fc.property(fc.integer({ min: 2, max: 3 }), fc.integer({ min: 1, max: 60_000 }), (rate, forMs) => {
+      const plan = { schedule: [{ kind: 'drift', parameters: { rate }, beginMs: 500, endMs: 500 + forMs }] };
+      expect(graceForLateTimers({ plan, system }, { now: () => 0 })()).toBe((rate - 1) * forMs);
+    }),
+  );
+});
 
 const isLagging = ({ node, writes }) => node === 'n3' && !writes;
 /** What the store does until its timer fires. */
