@@ -273,11 +273,18 @@ function copyTypes() {
     });
     mkdirSync(dirname(targetOf(file)), { recursive: true });
     // The inferred types of schemas are nested so deeply that most of their bytes are indentation.
-    writeFileSync(
-      targetOf(file),
-      text.replaceAll(/^(?: {4}){2,}/gm, spaces => '\t'.repeat(spaces.length / 4)),
-    );
+    writeFileSync(targetOf(file), withShortImports(text).replaceAll(/^(?: {4}){2,}/gm, '\t'));
   }
+}
+
+/** Inferred types spell out the path of a module at each use, which can be a thousand times in one file. */
+function withShortImports(text) {
+  const paths = [];
+  const short = text.replaceAll(/(?<!typeof )import\(("[^"]+")\)\./g, (_, path) => {
+    if (!paths.includes(path)) paths.push(path);
+    return `m${paths.indexOf(path)}.`;
+  });
+  return short + paths.map((path, at) => `import type * as m${at} from ${path};\n`).join('');
 }
 
 function writeLicences(folders) {
