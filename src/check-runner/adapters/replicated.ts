@@ -3,6 +3,7 @@
  * form of the data decides: `insert [0, "a"]` adds to a list if reads show `"a"`, and to a set if they show `[0, "a"]`.
  */
 import { isTransaction } from '../../history/access.ts';
+import { columnsOf } from '../../history/columns/columns.ts';
 import type { History } from '../../history/history.ts';
 import { nameIn } from '../../history/synonyms.ts';
 import { valueKey } from '../../model/value.ts';
@@ -42,7 +43,7 @@ export function replicatedTypeOf(given: History): ReplicatedType | null {
 
 /** Whether a read of a register returns a list that nobody wrote, but whose elements were written. */
 export function hasSiblings(history: History): boolean {
-  if (!reads(history, Array.isArray)) return false;
+  if (!columnsOf(history.operations).values.some(Array.isArray)) return false;
   const written = [...history.operations].filter(({ f }) => f === 'write').map(({ input }) => input);
   const keys = new Set(written.map(valueKey));
   const writesLists = written.some(Array.isArray);
