@@ -277,7 +277,7 @@ function copyTypes() {
   }
 }
 
-/** Inferred types spell out the path of a module at each use, which can be a thousand times in one file. */
+/** Inferred types spell out the path of a module at each use. This names each path once. */
 function withShortImports(text) {
   const paths = [];
   const short = text.replaceAll(/(?<!typeof )import\(("[^"]+")\)\./g, (_, path) => {

@@ -33,7 +33,7 @@ export class Feedback {
     const { workload } = execution.result;
     const guess = this.survey.guesses.find(each => each.workload === workload);
     if (isConclusive(execution.result.verdict)) this.workingWorkloads.add(workload);
-    // Its self-test or its control would reject it again.
+    // Its self-test or its rehearsal would reject it again.
     const isWrongGuess = guess && execution.result.exit === exitCode.usage && !this.workingWorkloads.has(workload);
     if (isWrongGuess && !execution.isOptionalSize) this.trouble.avoid({ workload });
     else if (execution.alongside === undefined) this.noteTrouble(execution);

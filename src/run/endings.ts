@@ -16,7 +16,10 @@ export function endingOf(run: Pick<RunOptions, 'workload' | 'checkers' | 'system
   return { ...(accounts && { accounts }), ...needs };
 }
 
-/** Whether one of its checkers expects the same final response from every replica. Such reads consume nothing. */
+/**
+ * Whether one of its checkers expects the same final response from every replica. Such reads consume nothing. A custom checker that
+ * replaces a built-in one still counts as that, since older ones declare no ending.
+ */
 export function comparesReplicas({ checkers, ownCheckers }: RunOptions['workload']): boolean {
   return [...endingsOf(checkers), ...endingsOf(checkers, ownCheckers)].some(ending => ending.comparesReplicas);
 }
