@@ -3,6 +3,7 @@ import { canonicalJson } from '../../base/canonical-json.ts';
 import type { Key } from '../../base/names.ts';
 import type { ProbeCheck } from '../../generator/probe.ts';
 import type { Workload } from '../../generator/workload.ts';
+import { bulkDeletedKeys } from '../../history/bulk-delete.ts';
 import type { Completion, Invocation } from '../../history/event.ts';
 
 /** So many keys with a value are read again, and as many without one, which a replica that missed a delete brings back. */
@@ -13,20 +14,29 @@ type Result = readonly [read: Invocation, value: unknown];
 export class EarlierData {
   private readonly results = new Map<Key | null, Result>();
   private readonly changing = new Set<Key | null>();
+  /** Those of them that may be deleted. */
+  private readonly vanishing = new Set<Key | null>();
 
   seeFinalRead({ f, key, value }: Invocation, completion: Completion): void {
     if (f === 'read' && completion.type === 'ok') this.results.set(key, [{ f, key, value }, completion.value ?? null]);
   }
 
   /** For a request that may take effect after the final reads. */
-  seeLate({ f, key }: Invocation): void {
-    if (f !== 'read') this.changing.add(key);
+  seeLate(invocation: Invocation): void {
+    const { f, value } = invocation;
+    if (f === 'read') return;
+    for (const key of bulkDeletedKeys(invocation) ?? [invocation.key]) {
+      this.changing.add(key);
+      if (f === 'delete' || (f === 'write' && value === null)) this.vanishing.add(key);
+    }
   }
 
   /** One for each key of an even sample. Empty for workloads whose data may vanish legitimately. */
   checks(workload: Pick<Workload, 'functions'>): readonly ProbeCheck[] {
     const results = [...this.results.values()];
-    const present = results.filter(([, value]) => value !== null);
+    // The probe of such a workload deletes a key before it writes it again.
+    const unsure = workload.functions.includes('delete') ? this.changing : this.vanishing;
+    const present = results.filter(([{ key }, value]) => value !== null && !unsure.has(key));
     const absent = results.filter(([{ key }, value]) => value === null && !this.changing.has(key));
     return [...this.sampleOf(present, workload), ...this.sampleOf(absent, workload)];
   }
@@ -36,7 +46,7 @@ export class EarlierData {
     const all = results.flatMap(([read, before]): readonly ProbeCheck[] => {
       if (Array.isArray(before) && hasOnly('read', 'add', 'broadcast'))
         return [async client => includesAll(await client.call(read), before)];
-      if (!hasOnly('read', 'write', 'cas')) return [];
+      if (!hasOnly('read', 'write', 'cas', 'delete')) return [];
       const isKept = (now: unknown): boolean =>
         this.changing.has(read.key) ? now !== null : canonicalJson(now) === canonicalJson(before);
       return [async client => isKept((await client.call(read)) ?? null)];
