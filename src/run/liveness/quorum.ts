@@ -235,7 +235,7 @@ async function probeWithout(
 
 /** Returns null if the data is unchanged, or if its run was stopped meanwhile. */
 async function findChanged(earlier: Earlier, nodes: readonly NodeName[], deadlineMs: number): Promise<Outcome | null> {
-  for (const check of earlier.checks) {
+  for (const check of await unconfirmed(earlier, nodes)) {
     const attempts = await readEarlier({ ...earlier.probing, nodes }, check, deadlineMs);
     const has = (wanted: string): boolean => attempts.some(({ result }) => result === wanted);
     if (earlier.probing.signal?.aborted) break;
@@ -244,11 +244,27 @@ async function findChanged(earlier: Earlier, nodes: readonly NodeName[], deadlin
   return null;
 }
 
+/** The nodes share a first attempt at the checks, because a slow store takes seconds for them. Each stops at its first failure. */
+async function unconfirmed({ probing, checks }: Earlier, nodes: readonly NodeName[]): Promise<readonly ProbeCheck[]> {
+  const attempts = new Attempts(probing);
+  const waiting = [...checks];
+  const tryOn = async (node: NodeName): Promise<readonly ProbeCheck[]> => {
+    for (let check = waiting.shift(); check; check = waiting.shift())
+      if (!(await holdsOn(node, check, attempts))) return [check];
+    return [];
+  };
+  const failed = await Promise.all(nodes.map(tryOn));
+  return [...failed.flat(), ...waiting];
+}
+
+function holdsOn(node: NodeName, check: ProbeCheck, attempts: Attempts): Promise<boolean> {
+  return attempts.make(node, async client => ((await check(client)) ? 'ok' : 'stale'));
+}
+
 async function readEarlier(options: ProbeOptions, check: ProbeCheck, deadlineMs: number): Promise<Outcome['attempts']> {
   const attempts = new Attempts(options);
   await repeat(options, deadlineMs, async () => {
-    for (const node of options.nodes)
-      if (await attempts.make(node, async client => ((await check(client)) ? 'ok' : 'stale'))) return true;
+    for (const node of options.nodes) if (await holdsOn(node, check, attempts)) return true;
     return false;
   });
   return attempts.latest();
