@@ -106,12 +106,16 @@ function startingWith(first: NodeName | null, nodes: readonly NodeName[]): reado
   return nodes.toSorted((a, b) => Number(b === first) - Number(a === first));
 }
 
-/** As long as the final reads wait for a silent node. Replicas that have just missed that deadline get no second write. */
+/**
+ * As long as the final reads wait for a silent node, unless they have just waited in vain for all nodes. Replicas that have missed that
+ * deadline get no second write.
+ */
 function deadlines(context: ProbeContext): Pick<ProbeOptions, 'writeDeadlineMs' | 'checkDeadlinesMs'> {
   const { convergenceDeadlineMs: unitMs } = context.plan;
   const firstMs = context.graceMs() + unitMs;
+  const wasSilent = !context.agreed && context.activity.finalReaders.size === 0;
   return {
-    writeDeadlineMs: firstMs + 2 * unitMs,
+    writeDeadlineMs: wasSilent ? firstMs : firstMs + 2 * unitMs,
     checkDeadlinesMs: context.agreed ? [firstMs, 2 * unitMs] : [firstMs],
   };
 }
