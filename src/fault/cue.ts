@@ -9,7 +9,7 @@
 export interface Cue {
   /** A node has become leader. In a store without leaders, a node that no fault hits has acknowledged a write instead. */
   readonly election?: true;
-  /** So many writes have been acknowledged. */
+  /** So many writes have been acknowledged. Those sent before the wait do not count, since every replica may have them. */
   readonly writes?: number;
   /** As many nodes have served a request as before the first fault. */
   readonly everyNode?: true;
@@ -17,6 +17,8 @@ export interface Cue {
   readonly thenMs?: number;
   /** Whether clients ignore their rate meanwhile. */
   readonly floods?: true;
+  /** Whether clients send only a few operations, until the wait for the next cue starts. */
+  readonly trickles?: true;
   /** How much later than planned the fault begins or ends if the cue does not come. */
   readonly withinMs: number;
 }

@@ -158,6 +158,8 @@ export interface FaultContext {
   readonly clock: Clock;
   /** Lets a fault react to the store. Missing outside a run, as in `ordeal doctor`. */
   readonly store?: StoreView;
+  /** Whether the fault reacts to the store, and so must be in force before its next message arrives. @default false */
+  readonly isUrgent?: boolean;
   readonly claims?: Omit<Claims, 'except'> | undefined;
 }
 

@@ -4,6 +4,8 @@
  *
  *     probe (before) → rules in force → probe: closed → ... → rules removed → probe: open
  *
+ * An urgent fault omits the first probe, and does not wait for its first count. Together they outlast several round trips of a store.
+ *
  * How it can mislead: a counter belongs to a link, not to a fault. When two faults act on the same link, each is credited
  * with the effects of both. And a link on which another fault is still active is not probed at the end.
  */
@@ -17,7 +19,7 @@ import type { Effect, Fault, FaultContext } from './fault.ts';
 import { awaitLinks } from './probe.ts';
 
 export interface NetworkFaultOptions extends Pick<Fault, 'description' | 'targets' | 'groups'> {
-  readonly context: Pick<FaultContext, 'cluster' | 'links' | 'clock'>;
+  readonly context: Pick<FaultContext, 'cluster' | 'links' | 'clock' | 'isUrgent'>;
   /** At most one for each link. */
   readonly rules: readonly LinkRule[];
   /** The counter that shows that the rules had an effect. */
@@ -30,7 +32,7 @@ const openWithinMs = 3_000;
 
 export function networkFault(options: NetworkFaultOptions): Fault {
   const { rules, description, targets, groups } = options;
-  const { cluster, links, clock } = options.context;
+  const { cluster, links, clock, isUrgent } = options.context;
   const { network } = cluster;
   /** Empty where links cannot be probed. */
   const cuts = network.probe ? rules.filter(rule => rule.cut).map(({ from, to }): Link => ({ from, to })) : [];
@@ -50,14 +52,17 @@ export function networkFault(options: NetworkFaultOptions): Fault {
     ...(groups &&
       rules.some(rule => !rules.some(({ from, to }) => from === rule.to && to === rule.from)) && { isOneWay: true }),
     async begin() {
-      const wasOpen = cuts.length > 0 ? await network.probe?.(cuts) : [];
-      stray = cuts.filter((link, index) => wasOpen?.[index] !== true && hasNoRule(link));
-      before = await count();
+      if (cuts.length > 0 && !isUrgent) {
+        const wasOpen = await network.probe?.(cuts);
+        stray = cuts.filter((link, index) => wasOpen?.[index] !== true && hasNoRule(link));
+      }
+      const counting = count();
+      if (!isUrgent || isOver) await counting;
       // A begin that was given up on must not take effect after the end.
       if (isOver) return;
       const since = clock.now();
       toReopen = cuts.filter(link => !stray.includes(link));
-      await links.add(rules);
+      [before] = await Promise.all([counting, links.add(rules)]);
       const open = await awaitLinks({ network, clock, wanted: 'closed', withinMs: closedWithinMs, links: () => cuts });
       if (open) throw new Error(`still open after the cut: ${open}`);
       if (cuts.length > 0) closedAfterMs = Math.round((clock.now() - since) / nanosPerMs);

@@ -24,6 +24,7 @@ export const targetWords = {
   'last-elected':
     'the node that became leader last, even if an earlier leader has not noticed; without leaders, each node in turn',
   followers: 'one follower at the start of the fault; any node when no leader is known',
+  voter: 'one node that is neither `last-elected` nor isolated by another fault',
   all: 'every node',
   random: 'at least one node, but not all of them, chosen by the seed',
 } as const;
@@ -50,11 +51,15 @@ export interface Targets {
 
 /** Whether the target depends on who leads. */
 export function asksPrimaries(target: string): boolean {
-  return aimsAtLeader(target) || target === 'followers';
+  return aimsAtLeader(target) || aimsAtFollower(target);
 }
 
 export function aimsAtLeader(target: string): boolean {
   return target === 'primaries' || target === 'last-elected';
+}
+
+function aimsAtFollower(target: string): boolean {
+  return target === 'followers' || target === 'voter';
 }
 
 /** The nodes that the target stands for now. Throws `UNKNOWN_TARGET`. */
@@ -94,7 +99,7 @@ export function targetSize(target: string, nodeCount: number): number {
   if (!isWord(target)) return splitNames(target).length;
   if (target === 'minority') return Math.max(0, Math.ceil(nodeCount / 2) - 1);
   if (target === 'majority') return Math.floor(nodeCount / 2) + 1;
-  if (target === 'followers') return nodeCount > 1 ? 1 : 0;
+  if (aimsAtFollower(target)) return nodeCount > 1 ? 1 : 0;
   return target === 'all' ? nodeCount : Math.min(1, nodeCount);
 }
 

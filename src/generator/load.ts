@@ -35,6 +35,8 @@ const certainFloods = 5;
 
 /** Limits a burst to 20,000 operations per second, which bounds its history and lets simulated time pass. */
 export const burstGapNanos = 50_000;
+/** About one operation in each round trip of a slow link. */
+export const trickleGapNanos = 125 * nanosPerMs;
 /** Servers buffer by message as well as by size, so a flood needs several hundred writes. */
 export const floodGapNanos = 5_000_000;
 /** Impatient clients give up so soon that the store still works on the request, and has to cancel it. */

@@ -16,6 +16,7 @@ export interface PrepareOptions {
   readonly links?: LinkTable;
   readonly clock?: FakeClock;
   readonly seed?: number;
+  readonly isUrgent?: boolean;
   readonly claims?: FaultContext['claims'];
 }
 
@@ -32,7 +33,7 @@ export function tryPrepare(options: PrepareOptions): Fault | null {
   const { links = new LinkTable(cluster.network), clock = new FakeClock() } = options;
   const random = Random.fromSeed(seed);
   return faultKind(kind).prepare(
-    { cluster, links, target, targets, random, clock, claims: options.claims },
+    { cluster, links, target, targets, random, clock, claims: options.claims, isUrgent: options.isUrgent },
     parameters,
   );
 }

@@ -38,6 +38,26 @@ describe('a cut', () => {
     expect(cluster.broken()).toEqual([]);
   });
 
+  test('that is urgent is in force before any probe or count returns, and is verified all the same', async () => {
+    const { cluster, clock, links } = scene();
+    const { network } = cluster;
+    const wasInForce = [];
+    for (const name of ['probe', 'counters']) {
+      const ask = network[name].bind(network);
+      network[name] = async argument => {
+        await new Promise(resolve => clock.schedule(20, resolve));
+        wasInForce.push(cluster.broken().length > 0);
+        return await ask(argument);
+      };
+    }
+    const fault = prepare({ ...isolate, cluster, clock, links, isUrgent: true });
+    await clock.run(fault.begin());
+    expect(new Set(wasInForce)).toEqual(new Set([true]));
+    expect(await clock.run(fault.effect())).toMatchObject({ tookEffect: false });
+    cluster.everybodyTalks();
+    expect(await clock.run(fault.effect())).toMatchObject({ tookEffect: true });
+  });
+
   test('that leaves links open rejects with their names, and can be undone', async () => {
     const { cluster, clock, links } = scene();
     const fault = prepare({ ...isolate, cluster, clock, links });

@@ -27,7 +27,8 @@ export class Elections implements Source {
   private turn = 0;
 
   constructor(random: Random, longestMs = 90_000) {
-    this.deal = dealer(random);
+    // A slow store may get only one episode, so chance must not decide which rounds that has.
+    this.deal = dealer(random, usualRounds.length);
     this.longestMs = longestMs;
   }
 

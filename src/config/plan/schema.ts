@@ -26,6 +26,7 @@ const cue = z.strictObject({
   writes: z.int().nonnegative().exactOptional(),
   everyNode: z.literal(true).exactOptional(),
   thenMs: milliseconds.exactOptional(),
+  trickles: z.literal(true).exactOptional(),
   floods: z.literal(true).exactOptional(),
   withinMs: milliseconds,
 });

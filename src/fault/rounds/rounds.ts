@@ -25,6 +25,7 @@ export const rounds = {
   'pause-leader': context => failover([cut(leader), pause(leader)], context),
   'kill-leader': context => failover([kill(leader)], context),
   chase,
+  duel,
   'catch-up': catchUp,
   rotation,
   random: randomFaults,
@@ -34,14 +35,15 @@ export const roundNames = Object.keys(rounds) as [RoundName, ...RoundName[]];
 
 /** The rounds of an audit. They are those of `nemesis/elections.yaml`. */
 export const usualRounds: readonly RoundName[] = [
-  ...(['isolate-leader', 'pause-leader', 'kill-leader', 'chase', 'catch-up', 'chase'] as const),
-  ...(['random', 'chase', 'rotation', 'chase', 'random', 'chase'] as const),
+  ...(['isolate-leader', 'pause-leader', 'kill-leader', 'catch-up', 'rotation', 'duel'] as const),
+  ...(['duel', 'chase', 'duel', 'random', 'duel', 'chase', 'duel', 'random', 'chase'] as const),
 ];
 /** The fault kinds that rounds use. */
 export const roundKinds: readonly string[] = ['partition', 'kill', 'pause', 'delay'];
 
 const electionMs = 1_500;
 const leader = 'last-elected';
+const voter = 'voter';
 
 const cut = (target: string, more: Step['parameters'] = {}): Step => ({
   kind: 'partition',
@@ -74,28 +76,59 @@ function failover(steps: readonly Step[], { script, random }: RoundContext): voi
 
 /** Each new leader is ousted at once, after its first acknowledgement or later, and the one before it returns. */
 function chase(context: RoundContext): void {
-  const { script, random, nodes, deal } = context;
+  const { script, random, deal } = context;
   if (deal('slow', [true, true, false])) slowLinks(context);
-  // A majority without a spare node outvotes no mistake.
-  const spares = random.chance(0.5) ? Math.floor((nodes.length - 3) / 2) : 0;
-  for (let count = 0; count < spares; count++) script.begin(cut('followers'));
+  cutSpares(context);
 
-  const laggard = deal('laggard', [null, reset('followers'), oneWay('followers', 'in')]);
-  const lag = laggard && script.begin(laggard);
-  if (lag !== null) script.until({ writes: random.integer(5, 30), withinMs: 0 }, 500);
+  const laggard = deal('laggard', [reset(voter), oneWay(voter, 'in')]);
+  const lag = script.begin(laggard);
+  // Some stores acknowledge nothing until they have given up on the laggard.
+  if (lag !== null) script.until({ writes: random.integer(5, 30), withinMs: 2_000 }, 500);
   let ousted = oust(context);
+  mayRestartVoter(context);
   script.end(lag);
-  for (let left = deal('successors', [1, 2, 3]); left > 0; left--) {
+  for (let left = deal('successors', [1, 1, 2]); left > 0; left--) {
     const moment = deal('moment', [{}, { writes: 1 }, { writes: 1 }, { writes: 1, thenMs: random.integer(50, 400) }]);
     // A leader that wakes up can be stale only if its successor has written.
     script.until(elected(ousted.length > 1 ? { ...moment, writes: 1 } : moment), electionMs);
     const earlier = ousted;
     ousted = oust(context);
+    mayRestartVoter(context);
     letBack(earlier, script);
-    if (deal('restart', [true, false, false])) restart('followers', script);
   }
   script.until(elected({ writes: 1, thenMs: random.integer(0, 200) }), electionMs);
   letBack(ousted, script);
+}
+
+/**
+ * Leaders take turns, and each gets hardly anything done. Under full load, a new leader soon has more entries than the old one has
+ * pending, and tells its followers what is committed. With few writes on slow links, the replicas differ in every way that they can.
+ */
+function duel(context: RoundContext): void {
+  const { script, random, deal } = context;
+  if (!script.allows(reset(leader))) return;
+  slowLinks(context);
+  cutSpares(context);
+  script.wait(300);
+  let ousted = script.begin(reset(leader));
+  const first = deal('first turn', [{}, { writes: 1 }, { writes: 1 }]);
+  const later = Array.from({ length: deal('later turns', [0, 0, 1, 2]) }, () =>
+    deal('later turn', [{}, { writes: 1 }, { thenMs: random.integer(50, 400) }]),
+  );
+  for (const moment of [first, ...later]) {
+    script.until({ ...elected(moment), trickles: true }, electionMs);
+    const earlier = ousted;
+    ousted = script.begin(reset(leader));
+    mayRestartVoter(context);
+    script.end(earlier);
+  }
+  script.until(elected({ writes: 1 }), electionMs);
+}
+
+/** A majority without a spare node outvotes no mistake. */
+function cutSpares({ script, random, nodes }: RoundContext): void {
+  const spares = random.chance(0.5) ? Math.floor((nodes.length - 3) / 2) : 0;
+  for (let count = 0; count < spares; count++) script.begin(cut(voter));
 }
 
 /** Equal delays would always give messages the same order. Slow links also leave time to act between two of them. */
@@ -118,6 +151,11 @@ function letBack([first = null, paused = null]: readonly Begun[], script: Script
     script.wait(400);
   }
   script.end(first);
+}
+
+/** While the leader is away, only its voters know what they promised and acknowledged. */
+function mayRestartVoter({ script, deal }: RoundContext): void {
+  if (deal('restart', [true, false])) restart(voter, script);
 }
 
 function restart(target: string, script: Script): void {

@@ -55,13 +55,14 @@ export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
   return options.overlap ? faults : oneAtATime(faults);
 }
 
-export function dealer(random: Random): RoundContext['deal'] {
+/** The first `inOrder` rounds are not shuffled. */
+export function dealer(random: Random, inOrder = openingRounds): RoundContext['deal'] {
   const decks = new Map<string, number[]>();
   let shuffles = 0;
   return (name, options) => {
     const left = decks.get(name)?.filter(at => at < options.length) ?? [];
     const all = [...options.keys()];
-    const fixed = name === roundDeck && !decks.has(name) ? openingRounds : 0;
+    const fixed = name === roundDeck && !decks.has(name) ? inOrder : 0;
     const fresh = [...all.slice(0, fixed), ...random.fork(shuffles++).shuffle(all.slice(fixed))];
     const deck = left.length > 0 ? left : fresh;
     decks.set(name, deck.slice(1));

@@ -142,7 +142,7 @@ export class Admission {
   /** The nodes are not asked again, because a paused one would delay the fault. Only the roles of the store's own group are watched. */
   private lastElected({ target, group }: ScheduledFault): readonly NodeName[] | null {
     const { store, cluster } = this.options;
-    const node = target === 'last-elected' ? store.lastElected : null;
+    const node = target === 'last-elected' || target === 'voter' ? store.lastElected : null;
     return node !== null && leaderCandidates(cluster, group).includes(node) ? [node] : null;
   }
 
@@ -185,7 +185,8 @@ export class Admission {
     const harmed = changesNodes(kind.holds) ? [...this.active.values()] : [];
     const down = takesDown(kind.holds) ? harmed.filter(({ holds }) => takesDown(holds)) : [];
     const stopped = takesDown(kind.holds) ? members.filter(node => isStoppedByDamage(states.get(node))) : [];
-    const busy = [...harmed.flatMap(({ nodes }) => nodes), ...stopped, ...joining];
+    const away = target === 'voter' ? members.filter(node => store.isCutOff(node)) : [];
+    const busy = [...harmed.flatMap(({ nodes }) => nodes), ...stopped, ...joining, ...away];
     const request = { kind, target, scope };
     const isUnsuited = (node: NodeName): number =>
       Number(busy.includes(node) || primaries.includes(node) !== aimsAtLeader(target));
@@ -215,6 +216,7 @@ export class Admission {
           clock,
           links,
           store,
+          isUrgent: planned.beginsOn?.election === true,
           target,
           targets,
           scope,

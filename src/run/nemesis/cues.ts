@@ -27,6 +27,8 @@ const leastPatienceMs = 2_000;
 export class Cues {
   /** Whether clients should ignore their rate now. */
   floods = false;
+  /** Whether they should stay far below it. */
+  trickles = false;
   private readonly options: CueOptions;
   /** By the id of a fault. Aborted when it is in force, or has been skipped. */
   private readonly begun: ReadonlyMap<number, AbortController>;
@@ -63,6 +65,7 @@ export class Cues {
       this.electionsSeen = store.elections;
       if (!signal.aborted) time.skipTo(atMs);
     }
+    this.trickles = false;
   }
 
   private patienceMs({ withinMs }: Cue): number {
@@ -78,6 +81,7 @@ export class Cues {
       if (beginMs < atMs) await aborted(AbortSignal.any([signal, (this.begun.get(id) ?? limit).signal]));
 
     const since = clock.now();
+    this.trickles = cue.trickles === true;
     if (cue.election) {
       await this.election(signal);
       store.awaitedElections++;
@@ -87,7 +91,7 @@ export class Cues {
     }
     this.floods = cue.floods === true;
     let writes = cue.writes ?? 0;
-    if (writes > 0) await this.served(({ isWrite }) => isWrite && --writes === 0, signal);
+    if (writes > 0) await this.served(({ isWrite, sentAt }) => isWrite && sentAt >= since && --writes === 0, signal);
     this.floods = false;
     const servers = new Set<NodeName>();
     const hasEveryNode = ({ node, sentAt }: Served): boolean =>

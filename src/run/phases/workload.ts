@@ -14,6 +14,7 @@ import {
   impatientTimeoutMs,
   type LoadAt,
   loadWindows,
+  trickleGapNanos,
   withPauses,
 } from '../../generator/load.ts';
 import { around } from '../../generator/step.ts';
@@ -127,7 +128,7 @@ async function runClients(run: StartedRun, { data, faults }: Inputs): Promise<Wo
   await using rehearsal = new QuickRehearsal(run);
   let invocations = 0;
   const { store, cues } = faults.nemesis;
-  const paced = underLoad({ ...run, ...load, isUnthrottled: () => cues.floods }, random.fork('stagger'), main);
+  const paced = underLoad({ ...run, ...load, cues }, random.fork('stagger'), main);
   const limited = timeLimit((plan.timeLimitMs + slackOf(plan)) * nanosPerMs, paced);
   const nextProcess = await askClients(run, {
     ...clientsFor(run, limited, load),
@@ -197,13 +198,14 @@ function loadOf({ plan, workload, system, clock }: StartedRun): Load {
 }
 
 function underLoad(
-  { plan, workload, loadAt, isFlood, isUnthrottled }: Stage & Load & { readonly isUnthrottled: () => boolean },
+  { plan, workload, loadAt, isFlood, cues }: Stage & Load & Pick<RunningNemesis, 'cues'>,
   random: Random,
   main: Generator<Invocation>,
 ): Generator<Invocation> {
   const meanIntervalNanos = plan.rate === 0 ? 0 : nanosPerSecond / plan.rate;
   const burstGapAt = (time: Nanos): Nanos | null => {
-    if (isUnthrottled()) return burstGapNanos;
+    if (cues.floods) return burstGapNanos;
+    if (cues.trickles) return Math.max(meanIntervalNanos, trickleGapNanos);
     if (isFlood(time)) return Math.min(meanIntervalNanos, floodGapNanos);
     return loadAt(time)?.pattern === 'bursts' ? burstGapNanos : null;
   };

@@ -86,6 +86,52 @@ test.each([
   expect(facts.stakes.leaderChanges).toBeGreaterThan(5);
 });
 
+const isolating = (target, more) => ({ kind: 'partition', target, parameters: { shape: 'isolate' }, ...more });
+
+test('a voter is neither the leader nor a node that is isolated', async () => {
+  const property = fc.asyncProperty(
+    fc.nat(),
+    fc.shuffledSubarray(['n2', 'n3'], { minLength: 2 }),
+    async (seed, [away, other]) => {
+      const schedule = [
+        isolating(away, { id: 1, beginMs: 400, endMs: 1_000 }),
+        { id: 2, beginMs: 500, endMs: 900, kind: 'kill', target: 'voter', parameters: {} },
+      ];
+      const { events } = await runElected({}, { seed: `${seed}`, timeLimit: '1500ms' }, { schedule });
+      expect(events.find(({ fault }) => fault?.kind === 'kill').fault.targets).toEqual([other]);
+    },
+  );
+  await fc.assert(property, { numRuns: 8 });
+});
+
+test('writes trickle while a cue says so, and return to their rate afterwards', async () => {
+  const endsOn = { thenMs: 2_000, trickles: true, withinMs: 1_000 };
+  const schedule = [isolating('n3', { id: 1, beginMs: 2_000, endMs: 4_000, endsOn })];
+  const { events } = await runElected({}, { timeLimit: '6s' }, { schedule });
+  const counts = [0];
+  for (const { type, f } of events) {
+    if (type === 'fault') counts.push(0);
+    if (type === 'invoke' && f === 'write') counts[counts.length - 1]++;
+  }
+  const [before, during, after] = counts;
+  expect(during).toBeGreaterThan(0);
+  expect(2 * during).toBeLessThan(Math.min(before, after));
+});
+
+test('a cue counts only the writes that were sent while it waited', async () => {
+  // The writes of n3 wait for the end of the first fault, and are then acknowledged together.
+  const schedule = [
+    isolating('n3', { id: 1, beginMs: 400, endMs: 3_000 }),
+    isolating('n2', { id: 2, beginMs: 3_500, endMs: 4_000, beginsOn: { writes: 3, trickles: true, withinMs: 5_000 } }),
+  ];
+  const { events } = await runElected({}, { timeLimit: '5s', concurrency: '12n' }, { schedule });
+  const [, healed, cut] = events.filter(({ type }) => type === 'fault');
+  const sent = events.filter(
+    ({ type, f, time }) => type === 'invoke' && f === 'write' && time >= healed.time && time <= cut.time,
+  );
+  expect(sent).toHaveLength(3);
+});
+
 test('a store that never fails over is waited for once', async () => {
   const { verdict, mainMs, facts } = await runElected({ electionMs: 600_000 });
   expect([verdict, facts.stakes.leaderChanges]).toEqual(['pass', 0]);
