@@ -3,4 +3,4 @@ hypothesis: >
   its effect. Some clients wait through a failover, and others read each acknowledged write on every node.
 rounds:
   [isolate-leader, pause-leader, kill-leader, catch-up, rotation, duel,
-   duel, chase, duel, random, duel, chase, duel, random, chase]
+   duel, chase, catch-up, duel, random, duel, chase, duel, random, chase]

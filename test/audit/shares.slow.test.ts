@@ -76,6 +76,16 @@ test('however long the opening without faults takes, a recipe follows the first 
   );
 });
 
+test('within two episodes of elections, a follower catches up once with a crash and once without', () => {
+  const property = fc.property(fc.nat(), seed => {
+    const episodes = turnsWithin(etcd, { seed, longestMs: 60_000 }).filter(({ source }) => source === 'elections');
+    const faults = episodes.slice(0, 2).flatMap(({ schedule }) => schedule);
+    const crashes = faults.flatMap(({ endsOn }, at) => (endsOn?.floods ? [faults[at + 1].kind === 'kill'] : []));
+    expect(new Set(crashes)).toEqual(new Set([true, false]));
+  });
+  fc.assert(property, { numRuns: 10 });
+});
+
 test('a single node spends most of its time on crash states, and begins with its storage', async () => {
   const turns = turnsWithin(await spaceOf({ system: 'postgres' }));
   expect(timeOf(turns, 'crash-states')).toBeGreaterThan(300_000);

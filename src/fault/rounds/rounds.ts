@@ -36,7 +36,7 @@ export const roundNames = Object.keys(rounds) as [RoundName, ...RoundName[]];
 /** The rounds of an audit. They are those of `nemesis/elections.yaml`. */
 export const usualRounds: readonly RoundName[] = [
   ...(['isolate-leader', 'pause-leader', 'kill-leader', 'catch-up', 'rotation', 'duel'] as const),
-  ...(['duel', 'chase', 'duel', 'random', 'duel', 'chase', 'duel', 'random', 'chase'] as const),
+  ...(['duel', 'chase', 'catch-up', 'duel', 'random', 'duel', 'chase', 'duel', 'random', 'chase'] as const),
 ];
 /** The fault kinds that rounds use. */
 export const roundKinds: readonly string[] = ['partition', 'kill', 'pause', 'delay'];
@@ -172,6 +172,7 @@ function catchUp(context: RoundContext): void {
   const away = script.begin(step ?? cut(node));
   script.until({ writes: 1_500, floods: true, withinMs: 4_000 }, 3_000);
   script.end(away);
+  // A restart also repairs what is wrong in memory, so every second round has none.
   if (context.deal('crash', [false, true])) {
     script.wait(random.integer(0, 300));
     restart(node, script);
