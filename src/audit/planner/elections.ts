@@ -14,8 +14,8 @@ import { peersOf } from './mixes.ts';
 import type { Context, Source } from './source.ts';
 import { canMix, type Episode, fits, type Move, type Setup, type Space, type WorkloadChoice } from './space.ts';
 
-/** The episodes grow, so that the first result comes early. */
-const firstMs = 25_000;
+/** The episodes grow, so that the first result comes early. The first has two duels, because a hang takes over a minute to prove. */
+const firstMs = 30_000;
 const tailMs = 700;
 /** Further workloads take turns alongside. Each has its clients, its final reads and its checks. */
 const guests = 2;
@@ -44,7 +44,7 @@ export class Elections implements Source {
     const hasDelays = this.turn % 3 !== 0 && !omits('delays');
     const moveFor = (step: Step): Move | undefined =>
       step.kind === 'delay' && !hasDelays ? undefined : moveLike(step, setup, space);
-    const lengthMs = Math.min(this.longestMs, firstMs * space.slower * 3 ** this.turn);
+    const lengthMs = Math.min(this.longestMs, firstMs * space.slower * 2 ** this.turn);
     const drafts = scheduleRounds({
       names,
       nodes,
