@@ -18,6 +18,10 @@ export interface CueOptions {
   readonly failovers: Failovers;
   readonly clock: Clock;
   readonly signal: AbortSignal;
+  /** How long the faults wait for a store that serves nothing although none is active. @default they go on at once */
+  readonly outageLimitMs?: number;
+  /** Called if it still serves nothing then. */
+  readonly onHang: () => void;
 }
 
 /** Once elections have been timed, a cue waits for so many times the slowest of them, but at least for the shorter time. */
@@ -48,7 +52,7 @@ export class Cues {
 
   /** Resolves after the last cue, or when the signal is aborted. */
   async follow(): Promise<void> {
-    const { schedule, time, signal, store } = this.options;
+    const { schedule, time, signal, store, outageLimitMs = 0 } = this.options;
     const steps = schedule
       .flatMap(({ beginMs, endMs, beginsOn, endsOn }) => [
         { atMs: beginMs, cue: beginsOn },
@@ -61,7 +65,11 @@ export class Cues {
       await time.until(fromMs, signal);
       if (signal.aborted || time.nowMs() >= atMs) continue;
       const mostMs = atMs - fromMs + this.patienceMs(cue);
-      await time.holdFor(this.wait(cue, { atMs, mostMs }), mostMs);
+      const servedBefore = store.servedCount;
+      const waiting = this.wait(cue, { atMs, mostMs }).then(async () => {
+        if (cue.everyNode && !store.hasActiveFault && store.servedCount === servedBefore) await this.endOfOutage();
+      });
+      await time.holdFor(waiting, mostMs + 2 * outageLimitMs);
       this.electionsSeen = store.elections;
       if (!signal.aborted) time.skipTo(atMs);
     }
@@ -98,6 +106,15 @@ export class Cues {
       sentAt >= since && servers.add(node).size >= store.usualServers.size;
     if (cue.everyNode) await this.served(hasEveryNode, signal);
     if (cue.thenMs) await sleep(clock, cue.thenMs, signal).catch(() => undefined);
+  }
+
+  /** Another restart or election may repair a cluster that hangs, and the checks after healing would then never see that. */
+  private async endOfOutage(): Promise<void> {
+    const { clock, signal, outageLimitMs, onHang } = this.options;
+    if (outageLimitMs === undefined) return;
+    using limit = signalAfter(clock, outageLimitMs);
+    await this.served(() => true, AbortSignal.any([signal, limit.signal]));
+    if (limit.signal.aborted) onHang();
   }
 
   private giveUp(): void {

@@ -31,7 +31,7 @@ import { showAim } from '../../fault/scope.ts';
 import type { FaultRecord } from '../../history/event.ts';
 import type { SkippedFault } from '../../history/skipped-fault.ts';
 import { Admission, type AdmissionOptions, type AdmittedFault, overBefore } from './admission.ts';
-import { Cues } from './cues.ts';
+import { type CueOptions, Cues } from './cues.ts';
 import { type FailoverOptions, Failovers } from './failovers.ts';
 import { deadlines, endDeadlineMs, healCluster, isHealed, unhealed } from './heal.ts';
 import type { LedgerLine } from './ledger.ts';
@@ -41,6 +41,7 @@ import { StoreWatch } from './store-watch.ts';
 
 export interface NemesisOptions
   extends Omit<AdmissionOptions, 'links' | 'time' | 'store'>,
+    Pick<CueOptions, 'outageLimitMs'>,
     Pick<FailoverOptions, 'leaders'> {
   /** @default it sees no roles and no operations */
   readonly store?: StoreWatch;
@@ -109,7 +110,14 @@ export class RunningNemesis implements AsyncDisposable {
     this.store = options.store ?? new StoreWatch(options);
     const { links, time, signal, store } = this;
     this.admission = new Admission({ ...options, links, time, signal, store });
-    this.cues = new Cues({ ...options, time, signal, store, failovers: this.failovers });
+    this.cues = new Cues({
+      ...options,
+      time,
+      signal,
+      store,
+      failovers: this.failovers,
+      onHang: () => this.finished.abort(),
+    });
     if (options.answered && options.slackMs)
       void time.holdFor(Promise.race([options.answered, once(signal, 'abort')]), holdsMs.alone);
     this.done = this.execute();

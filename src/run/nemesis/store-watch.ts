@@ -39,6 +39,8 @@ export class StoreWatch implements StoreView {
   elections = 0;
   /** How often a cue has waited for one. */
   awaitedElections = 0;
+  /** How many requests have succeeded. */
+  servedCount = 0;
   /** The nodes that served a request before the first fault. */
   readonly usualServers = new Set<NodeName>();
   private readonly counts = { leaderChanges: 0, partitions: 0, contested: 0 };
@@ -54,6 +56,10 @@ export class StoreWatch implements StoreView {
 
   get stakes(): Stakes {
     return { ...this.counts };
+  }
+
+  get hasActiveFault(): boolean {
+    return this.active.size > 0;
   }
 
   async leaders(): Promise<readonly NodeName[]> {
@@ -114,6 +120,7 @@ export class StoreWatch implements StoreView {
 
   served({ node, time: sentAt }: InvokeEvent, isWrite: boolean): void {
     if (node === null) return;
+    this.servedCount++;
     if (!this.hadFault) this.usualServers.add(node);
     for (const { since, writers } of this.active.values()) if (isWrite && sentAt >= since) writers.add(node);
     for (const listener of this.servedListeners) listener({ node, sentAt, isWrite });

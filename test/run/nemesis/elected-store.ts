@@ -7,7 +7,10 @@ import { runInSimulatedTime } from './slow-election.ts';
 
 const disposable = { [Symbol.asyncDispose]: async () => undefined };
 
-/** `bug`: `stale` serves reads from the node's old copy, and `late-ack` acknowledges a write that has waited, but drops it. */
+/**
+ * `bug`: `stale` serves reads from the node's old copy, and `late-ack` acknowledges a write that has waited, but drops it.
+ * `hang`: the leader of that `election` serves nothing `forMs`, or until it is replaced.
+ */
 export function runElected(store, request = {}, changes = {}) {
   const usual = { nemesis: ['elections'], timeLimit: '15s', concurrency: '2n' };
   return runInSimulatedTime((nodes, clock) => open(store, nodes, clock), {
@@ -16,7 +19,7 @@ export function runElected(store, request = {}, changes = {}) {
   });
 }
 
-function open({ electionMs = 1_200, bug, hidesRoles }, nodes, clock) {
+function open({ electionMs = 1_200, bug, hang, hidesRoles }, nodes, clock) {
   const cluster = new FakeCluster(nodes);
   const values = new Map();
   const copies = new Map();
@@ -25,12 +28,14 @@ function open({ electionMs = 1_200, bug, hidesRoles }, nodes, clock) {
   let cuts = [];
   let [leader] = nodes;
   let cancelElection = null;
+  let elections = 0;
+  let isHung = false;
   const reaches = (one, other) =>
     !down.has(one) &&
     !down.has(other) &&
     !cuts.some(({ from, to }) => [from, to].includes(one) && [from, to].includes(other) && one !== other);
   const hasMajority = node => 2 * nodes.filter(other => reaches(node, other)).length > nodes.length;
-  const works = node => hasMajority(leader) && reaches(node, leader);
+  const works = node => !isHung && hasMajority(leader) && reaches(node, leader);
   function update() {
     for (const node of nodes)
       if (works(node)) copies.delete(node);
@@ -42,6 +47,12 @@ function open({ electionMs = 1_200, bug, hidesRoles }, nodes, clock) {
   function elect() {
     cancelElection = null;
     leader = nodes.find(hasMajority) ?? leader;
+    isHung = ++elections === hang?.election;
+    if (isHung) clock.schedule(hang.forMs, endHang);
+    update();
+  }
+  function endHang() {
+    isHung = false;
     update();
   }
   const after = (owner, name, change) => {

@@ -132,6 +132,16 @@ test('a cue counts only the writes that were sent while it waited', async () => 
   expect(sent).toHaveLength(3);
 });
 
+test('no later round repairs a cluster that hangs, and one that is only slow gets the rest of its faults', async () => {
+  const property = fc.asyncProperty(fc.nat(), fc.integer({ min: 1, max: 3 }), async (seed, election) => {
+    const run = forMs => runElected({ hang: { election, forMs } }, { seed: `${seed}`, timeLimit: '25s', rate: 20 });
+    expect((await run(3_600_000)).violations).toContain('no-answer');
+    const slow = await run(20_000);
+    expect([slow.verdict, slow.facts.stakes.leaderChanges > election]).toEqual(['pass', true]);
+  });
+  await fc.assert(property, { numRuns: 3 });
+});
+
 test('a store that never fails over is waited for once', async () => {
   const { verdict, mainMs, facts } = await runElected({ electionMs: 600_000 });
   expect([verdict, facts.stakes.leaderChanges]).toEqual(['pass', 0]);
