@@ -30,7 +30,8 @@ export function timetableOf(faults: readonly ScheduledFault[], { leadMs, tailMs 
 
 /**
  * The faults that are `wanted`, at their own times. A cue waits for the effect of the latest fault, but belongs to whichever step comes
- * next. So it passes to a remaining step if a fault with that target remains, and otherwise no longer waits for an election.
+ * next. So it passes to a remaining step if a fault with that target remains, and otherwise no longer waits for an election. A wait
+ * between two rounds always passes on.
  */
 export function onlyFaults(
   schedule: readonly ScheduledFault[],
@@ -52,7 +53,7 @@ export function onlyFaults(
     const latest = active.toSorted((one, other) => one.beginMs - other.beginMs).at(-1);
     const hasCause = !latest || active.some(fault => kept.has(fault) && fault.target === latest.target);
     if (next === step && !hasCause) heir[next.field] = withoutElection(cue);
-    else if (latest && hasCause) heir[next.field] ??= { ...cue, thenMs: (cue.thenMs ?? 0) + next.atMs - step.atMs };
+    else if (hasCause) heir[next.field] ??= { ...cue, thenMs: (cue.thenMs ?? 0) + next.atMs - step.atMs };
   }
   return [...kept.values()];
 }

@@ -24,7 +24,7 @@ export const targetWords = {
   'last-elected':
     'the node that became leader last, even if an earlier leader has not noticed; without leaders, each node in turn',
   followers: 'one follower at the start of the fault; any node when no leader is known',
-  voter: 'one node that is neither `last-elected` nor isolated by another fault',
+  'last-voter': 'one node that is neither `last-elected` nor isolated by another fault',
   all: 'every node',
   random: 'at least one node, but not all of them, chosen by the seed',
 } as const;
@@ -58,8 +58,13 @@ export function aimsAtLeader(target: string): boolean {
   return target === 'primaries' || target === 'last-elected';
 }
 
+/** Whether the target goes by the last election, instead of the nodes' present claims. */
+export function followsElections(target: string): boolean {
+  return target === 'last-elected' || target === 'last-voter';
+}
+
 function aimsAtFollower(target: string): boolean {
-  return target === 'followers' || target === 'voter';
+  return target === 'followers' || target === 'last-voter';
 }
 
 /** The nodes that the target stands for now. Throws `UNKNOWN_TARGET`. */

@@ -2,13 +2,14 @@
 import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { Random } from '../../src/base/random.ts';
+import { adaptedTo, capabilitiesFor } from '../../src/fault/kinds/catalogue.ts';
 import { onlyFaults } from '../../src/fault/part-of-schedule.ts';
 import { roundKinds, usualRounds } from '../../src/fault/rounds/rounds.ts';
 import { scheduleRounds } from '../../src/fault/rounds/schedule.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 
-function scheduleOf(seed) {
-  const options = { names: usualRounds, nodes: ['a', 'b', 'c'], allows: () => true, overlap: true };
+function scheduleOf(seed, more = {}) {
+  const options = { names: usualRounds, nodes: ['a', 'b', 'c'], allows: () => true, overlap: true, ...more };
   const drafts = scheduleRounds({ ...options, random: Random.fromSeed(String(seed)), timeLimitMs: 60_000 });
   return drafts.map((draft, at) => ({ id: at + 1, ...draft }));
 }
@@ -35,4 +36,29 @@ test('a remaining fault still lasts until its election, and no step waits for th
     expect(ousters(part).filter(ids => ids.length === 0)).toEqual([]);
   });
   fc.assert(property, { numRuns: fuzzRuns(500, 50) });
+});
+
+test('a cluster without delays waits for all the same things', () => {
+  const waitsOf = schedule =>
+    schedule
+      .flatMap(({ beginsOn, endsOn }) => [beginsOn ?? [], endsOn ?? []].flat())
+      .map(cue => JSON.stringify({ ...cue, thenMs: undefined }))
+      .toSorted((one, other) => one.localeCompare(other));
+  const property = fc.property(fc.nat(), seed => {
+    const whole = scheduleOf(seed);
+    const others = whole.filter(({ kind }) => kind !== 'delay');
+    const adapted = adaptedTo({ capabilities: capabilitiesFor(others) }, whole);
+    expect(adapted).toHaveLength(others.length);
+    expect(waitsOf(adapted)).toEqual(waitsOf(whole));
+  });
+  fc.assert(property, { numRuns: fuzzRuns(500, 50) });
+});
+
+test('without overlap, every duel still ousts a leader', () => {
+  const property = fc.property(fc.nat(), fc.constantFrom('abc', 'abcde'), (seed, letters) => {
+    const schedule = scheduleOf(seed, { names: ['duel'], nodes: letters.split(''), overlap: false });
+    const openings = schedule.filter(({ beginsOn }) => beginsOn?.everyNode);
+    expect(new Set(openings.map(({ target }) => target))).toEqual(new Set(['last-elected']));
+  });
+  fc.assert(property, { numRuns: 20 });
 });

@@ -8,6 +8,7 @@ import { exitCode, OrdealError } from '../../base/errors.ts';
 import type { NodeName } from '../../base/names.ts';
 import type { AvailableFaults, Capability, NodeGroup } from '../../runtime/cluster.ts';
 import type { FaultKind, ScheduledFault } from '../fault.ts';
+import { onlyFaults } from '../part-of-schedule.ts';
 import { checkAim, groupsAimedAt, soleGroup } from '../scope.ts';
 import { namesIn } from '../target.ts';
 import { backup, restore } from './backup.ts';
@@ -160,10 +161,11 @@ export function adaptedTo(
   schedule: readonly ScheduledFault[],
   own?: readonly FaultKind[],
 ): readonly ScheduledFault[] {
-  return schedule.flatMap(fault => {
+  const isAvailable = (fault: ScheduledFault): boolean =>
+    [...capabilitiesFor([fault], own)].every(need => capabilities.has(need));
+  return onlyFaults(schedule, fault => fault.ifUnavailable !== 'omit' || isAvailable(fault)).map(fault => {
     const { ifUnavailable } = fault;
-    if (!ifUnavailable || [...capabilitiesFor([fault], own)].every(need => capabilities.has(need))) return fault;
-    return ifUnavailable === 'omit' ? [] : { ...fault, parameters: ifUnavailable };
+    return typeof ifUnavailable === 'object' && !isAvailable(fault) ? { ...fault, parameters: ifUnavailable } : fault;
   });
 }
 

@@ -16,6 +16,8 @@ export interface RoundContext {
   readonly random: Random;
   /** The replicas among which majorities are counted. */
   readonly nodes: readonly NodeName[];
+  /** Whether two faults may be active at once. Otherwise one that lasts for the whole round would displace all others. */
+  readonly overlap: boolean;
   /** Returns each option once, in random order, before it repeats any. The deck of that name lasts for the whole schedule. */
   readonly deal: <T>(deck: string, options: readonly T[]) => T;
 }
@@ -43,7 +45,7 @@ export const roundKinds: readonly string[] = ['partition', 'kill', 'pause', 'del
 
 const electionMs = 1_500;
 const leader = 'last-elected';
-const voter = 'voter';
+const voter = 'last-voter';
 
 const cut = (target: string, more: Step['parameters'] = {}): Step => ({
   kind: 'partition',
@@ -123,16 +125,18 @@ function duel(context: RoundContext): void {
     script.end(earlier);
   }
   script.until(elected({ writes: 1 }), electionMs);
+  script.end(ousted);
 }
 
 /** A majority without a spare node outvotes no mistake. */
-function cutSpares({ script, random, nodes }: RoundContext): void {
-  const spares = random.chance(0.5) ? Math.floor((nodes.length - 3) / 2) : 0;
+function cutSpares({ script, random, nodes, overlap }: RoundContext): void {
+  const spares = overlap && random.chance(0.5) ? Math.floor((nodes.length - 3) / 2) : 0;
   for (let count = 0; count < spares; count++) script.begin(cut(voter));
 }
 
 /** Equal delays would always give messages the same order. Slow links also leave time to act between two of them. */
-function slowLinks({ script, random }: RoundContext): void {
+function slowLinks({ script, random, overlap }: RoundContext): void {
+  if (!overlap) return;
   for (const target of ['all', 'one']) {
     const parameters = { delayMs: random.integer(30, 70), jitterMs: 0 };
     script.begin({ kind: 'delay', target, parameters, ifUnavailable: 'omit' });
@@ -153,9 +157,10 @@ function letBack([first = null, paused = null]: readonly Begun[], script: Script
   script.end(first);
 }
 
-/** While the leader is away, only its voters know what they promised and acknowledged. */
+/** While the leader is away, only its voters know what they promised and acknowledged. The target allows one node to be down. */
 function mayRestartVoter({ script, deal }: RoundContext): void {
-  if (deal('restart', [true, false])) restart(voter, script);
+  const isNodeDown = script.active.some(({ kind }) => kind === 'kill' || kind === 'pause');
+  if (deal('restart', [true, false]) && !isNodeDown) restart(voter, script);
 }
 
 function restart(target: string, script: Script): void {

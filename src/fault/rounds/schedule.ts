@@ -31,7 +31,7 @@ const tailMs = 500;
 const leastShare = 0.6;
 
 export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
-  const { names, nodes, allows, random, timeLimitMs, deal = dealer(random.fork('decks')) } = options;
+  const { names, nodes, allows, overlap, random, timeLimitMs, deal = dealer(random.fork('decks')) } = options;
   const faults: Draft[] = [];
   const usableMs = Math.max(timeLimitMs / 2, timeLimitMs - tailMs);
   let timeMs = 0;
@@ -40,7 +40,7 @@ export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
     const script = new Script(allows);
     if (faults.length === 0) script.wait(leadMs);
     else script.until(recovery, recoveryMs);
-    rounds[deal(roundDeck, names)]({ script, nodes, deal, random: random.fork('round', count) });
+    rounds[deal(roundDeck, names)]({ script, nodes, overlap, deal, random: random.fork('round', count) });
     script.endAll();
     if (script.faults.length === 0) continue;
 
@@ -52,7 +52,7 @@ export function scheduleRounds(options: RoundsOptions): readonly Draft[] {
     }
     timeMs += Math.ceil(fit * script.timeMs);
   }
-  return options.overlap ? faults : oneAtATime(faults);
+  return overlap ? faults : oneAtATime(faults);
 }
 
 /** The first `inOrder` rounds are not shuffled. */

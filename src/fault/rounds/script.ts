@@ -22,6 +22,10 @@ export class Script {
     this.allows = allows;
   }
 
+  get active(): readonly Draft[] {
+    return this.faults.filter(({ endMs }) => endMs === Infinity);
+  }
+
   begin(step: Step): Begun {
     if (!this.allows(step)) return null;
     this.timeMs += stepMs;

@@ -7,7 +7,6 @@ import type { NodeName } from '../../base/names.ts';
 import type { Random } from '../../base/random.ts';
 import type { Recorder } from '../../history/record/recorder.ts';
 import { clockClaims } from '../late-timers.ts';
-import { forTheSilent, watchedForMs } from '../convergence-deadline.ts';
 import { Ledger } from '../nemesis/ledger.ts';
 import { type NemesisOptions, RunningNemesis } from '../nemesis/nemesis.ts';
 import { hasCue } from '../../fault/cue.ts';
@@ -55,8 +54,8 @@ export class SharedFaults {
         schedule: plan.schedule,
         // Cues are awaited to the end. The clients stop after the slack, and the rest of the schedule is then left out.
         slackMs: plan.isElastic && plan.schedule.some(hasCue) ? Infinity : slackOf(plan),
-        // If the store was only slow, an audit goes on with its next episode, but a run has lost the rest of its faults.
-        outageLimitMs: first.isExploratory ? plan.convergenceDeadlineMs : forTheSilent * watchedForMs(plan),
+        // If the store is only slow, an audit goes on with its next episode. A run has no other, so it waits until its end.
+        outageLimitMs: first.isExploratory ? plan.convergenceDeadlineMs : plan.timeLimitMs + slackOf(plan),
         ownKinds: first.faults,
         claims: clockClaims(first),
         cluster: open.cluster,

@@ -13,7 +13,7 @@ import { type Fault, type FaultContext, type FaultKind, lengthOf, type Scheduled
 import { type CompleteFaultKind, faultKind } from '../../fault/kinds/catalogue.ts';
 import type { LinkTable } from '../../fault/link-table.ts';
 import { inspectAll, isStoppedByDamage } from '../../fault/node-state.ts';
-import { aimsAtLeader, asksPrimaries, onlyRunning, resolveTarget } from '../../fault/target.ts';
+import { aimsAtLeader, asksPrimaries, followsElections, onlyRunning, resolveTarget } from '../../fault/target.ts';
 import { upgradeFault } from '../../fault/upgrade-fault.ts';
 import type { Cluster, ProcessState } from '../../runtime/cluster.ts';
 import { amongMembers, type MemberScope } from './among-members.ts';
@@ -126,7 +126,7 @@ export class Admission {
     const ask = asksPrimaries(planned.target) ? this.options.primaries : undefined;
     const claiming = this.lastElected(planned) ?? (ask ? await this.ask(ask, []) : []);
     if (kind.needsKnownPrimary && asksPrimaries(planned.target) && claiming.length === 0) return 'no primary was known';
-    const primaries = claiming.length === 0 && planned.target === 'last-elected' ? this.standIn(planned) : claiming;
+    const primaries = claiming.length === 0 && followsElections(planned.target) ? this.standIn(planned) : claiming;
     const states = changesNodes(kind.holds) ? await this.inspectNodes() : new Map<NodeName, ProcessState>();
     if (typeof states === 'string') return states;
     // Nothing is awaited from here on, so that two faults never choose the same node.
@@ -142,7 +142,7 @@ export class Admission {
   /** The nodes are not asked again, because a paused one would delay the fault. Only the roles of the store's own group are watched. */
   private lastElected({ target, group }: ScheduledFault): readonly NodeName[] | null {
     const { store, cluster } = this.options;
-    const node = target === 'last-elected' || target === 'voter' ? store.lastElected : null;
+    const node = followsElections(target) ? store.lastElected : null;
     return node !== null && leaderCandidates(cluster, group).includes(node) ? [node] : null;
   }
 
@@ -185,7 +185,7 @@ export class Admission {
     const harmed = changesNodes(kind.holds) ? [...this.active.values()] : [];
     const down = takesDown(kind.holds) ? harmed.filter(({ holds }) => takesDown(holds)) : [];
     const stopped = takesDown(kind.holds) ? members.filter(node => isStoppedByDamage(states.get(node))) : [];
-    const away = target === 'voter' ? members.filter(node => store.isCutOff(node)) : [];
+    const away = target === 'last-voter' ? members.filter(node => store.isCutOff(node)) : [];
     const busy = [...harmed.flatMap(({ nodes }) => nodes), ...stopped, ...joining, ...away];
     const request = { kind, target, scope };
     const isUnsuited = (node: NodeName): number =>

@@ -33,6 +33,8 @@ export class Cues {
   floods = false;
   /** Whether they should stay far below it. */
   trickles = false;
+  /** Whether the faults ended while they waited for the store to serve again. */
+  endedInOutage = false;
   private readonly options: CueOptions;
   /** By the id of a fault. Aborted when it is in force, or has been skipped. */
   private readonly begun: ReadonlyMap<number, AbortController>;
@@ -111,9 +113,10 @@ export class Cues {
   /** Another restart or election may repair a cluster that hangs, and the checks after healing would then never see that. */
   private async endOfOutage(): Promise<void> {
     const { clock, signal, outageLimitMs, onHang } = this.options;
-    if (outageLimitMs === undefined) return;
+    if (outageLimitMs === undefined || signal.aborted) return;
     using limit = signalAfter(clock, outageLimitMs);
     await this.served(() => true, AbortSignal.any([signal, limit.signal]));
+    this.endedInOutage = limit.signal.aborted || signal.aborted;
     if (limit.signal.aborted) onHang();
   }
 

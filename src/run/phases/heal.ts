@@ -18,6 +18,7 @@ export interface Healed extends PhaseResult {
 }
 
 const notableBackoffMs = 2_000;
+const outageCaveat = 'the last faults were omitted, because the store served nothing although no fault was active';
 
 type Healing = Required<Pick<RunFacts, 'errors' | 'notReady' | 'skipped' | 'unended'>> & { backoffMs: number };
 
@@ -34,11 +35,20 @@ export async function heal(run: StartedRun, { nemesis }: RunningFaults): Promise
   notes.push(...pointNotes);
   if (backoffMs >= notableBackoffMs) notes.push(`deadlines began after ${formatDurationMs(backoffMs)} of TCP back-off`);
   const held = heldFunctions(run.plan.schedule, nemesis.chosen);
+  const outage = nemesis.cues.endedInOutage && { caveats: [outageCaveat] };
   return {
     isHealed: errors.length === 0 && notReady.length === 0,
     graceMs,
     backoffMs,
-    facts: { errors, notReady, skipped, notes, ...(unended.length > 0 && { unended }), ...(held && { held }) },
+    facts: {
+      errors,
+      notReady,
+      skipped,
+      notes,
+      ...outage,
+      ...(unended.length > 0 && { unended }),
+      ...(held && { held }),
+    },
   };
 }
 

@@ -95,7 +95,7 @@ test('a voter is neither the leader nor a node that is isolated', async () => {
     async (seed, [away, other]) => {
       const schedule = [
         isolating(away, { id: 1, beginMs: 400, endMs: 1_000 }),
-        { id: 2, beginMs: 500, endMs: 900, kind: 'kill', target: 'voter', parameters: {} },
+        { id: 2, beginMs: 500, endMs: 900, kind: 'kill', target: 'last-voter', parameters: {} },
       ];
       const { events } = await runElected({}, { seed: `${seed}`, timeLimit: '1500ms' }, { schedule });
       expect(events.find(({ fault }) => fault?.kind === 'kill').fault.targets).toEqual([other]);
@@ -140,6 +140,11 @@ test('no later round repairs a cluster that hangs, and one that is only slow get
     expect([slow.verdict, slow.facts.stakes.leaderChanges > election]).toEqual(['pass', true]);
   });
   await fc.assert(property, { numRuns: 3 });
+});
+
+test('a run whose store recovers only after the time limit says that it has omitted faults', async () => {
+  const { verdict, facts } = await runElected({ hang: { election: 1, forMs: 55_000 } }, { rate: 20 });
+  expect([verdict, facts.caveats]).toEqual(['pass', [expect.stringContaining('served nothing')]]);
 });
 
 test('a store that never fails over is waited for once', async () => {
