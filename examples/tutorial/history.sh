@@ -13,13 +13,13 @@ commit() {
 
 git init --quiet
 git add Dockerfile .dockerignore compose.yaml
-synced=$(awk '{ print } /log\.write/ { print "    log.flush()\n    os.fsync(log.fileno())" }' store.py | git hash-object -w --stdin)
-git update-index --add --cacheinfo "100644,$synced,store.py"
+correct=$(sed '/no peer responded/{n;s/return .*/raise/;}' store.py | git hash-object -w --stdin)
+git update-index --add --cacheinfo "100644,$correct,store.py"
 commit 'Add the store'
 git tag --no-sign v1
 
 git add store.py
-commit 'Speed up writes'
+commit 'Keep reads available'
 
 printf '%s\n' .ordeal/ node_modules/ >>.gitignore
 git add .gitignore

@@ -26,7 +26,7 @@ function blocks(chapter: string, language: string): readonly string[] {
   );
 }
 
-test('the tutorial leads from a lost write to its commit and its fix', { timeout: 1_800_000 }, async () => {
+test('the tutorial leads from a stale read to its commit and its fix', { timeout: 1_800_000 }, async () => {
   using workplace = new Workplace();
   const project = join(workplace.out, 'kv');
   const follow = async (commands: readonly string[], cwd = project): Promise<string> => {
@@ -53,12 +53,12 @@ test('the tutorial leads from a lost write to its commit and its fix', { timeout
   await follow(blocks('2-describe', 'sh'));
   expect(parse(read(project, 'ordeal.yaml'))).toMatchObject(parse(present(blocks('2-describe', 'yaml')[0])));
 
-  expect(await follow(blocks('3-audit', 'sh'))).toMatch(/crash +✗/);
+  expect(await follow(blocks('3-audit', 'sh'))).toMatch(/partition .*✗/);
 
   const gate = blocks('4-gate', 'sh');
   await follow(gate.slice(0, -1));
   const bugs = () => loadBugs(join(project, 'ordeal-bugs'));
-  expect(bugs()).toMatchObject([{ name: 'lost-log', status: 'open', causes: [{ trigger: ['kill'] }] }]);
+  expect(bugs()).toMatchObject([{ name: 'isolated-read', status: 'open', causes: [{ trigger: ['partition'] }] }]);
 
   // The bisection has its own worktree and output, and mostly waits for containers.
   const [audit, bisect] = blocks('5-nightly', 'sh');
@@ -66,16 +66,15 @@ test('the tutorial leads from a lost write to its commit and its fix', { timeout
   const both = [gateAndNight(), follow([present(bisect)])] as const;
   await Promise.allSettled(both);
   const [outputs, culprit] = await Promise.all(both);
-  for (const output of outputs) expect(output).toMatch(/known .*\s+lost-log/);
+  for (const output of outputs) expect(output).toMatch(/known .*\s+isolated-read/);
   expect(read(project, 'results.xml')).toContain('<testcase');
-  expect(culprit).toMatch(/This commit brought the bug.*\s+.*Speed up writes/);
+  expect(culprit).toMatch(/This commit brought the bug.*\s+.*Keep reads available/);
 
   const commands = blocks('6-fix', 'sh');
   const clues = await follow(commands.slice(0, -1));
-  expect(clues).toMatch(/exit code 137.*recovered 0 keys/s);
-  expect(clues).toMatch(/ 0 .*\blog$/m);
-  const [line, added] = blocks('6-fix', 'python');
-  writeFileSync(join(project, 'store.py'), read(project, 'store.py').replace(present(line), `$&${added}`));
+  expect(clues).toMatch(/no peer responded to a read/);
+  const [broken, fixed] = blocks('6-fix', 'python');
+  writeFileSync(join(project, 'store.py'), read(project, 'store.py').replace(present(broken), present(fixed)));
   await follow(commands.slice(-1));
   expect(bugs()).toMatchObject([{ status: 'fixed' }]);
 });
