@@ -102,7 +102,7 @@ export async function judgeRun(
     };
     const checked = withoutFailedControl(recordOf({ ...judged, results, faultsBefore }, facts, thresholds), facts);
     const overdue =
-      facts.interrupted && !plan.mayDiverge
+      facts.interrupted && !facts.hadRecovered && !plan.mayDiverge
         ? overdueProblems(judged, plan.convergenceDeadlineMs + (plan.stableForMs ?? 0))
         : [];
     const own = {

@@ -28,6 +28,8 @@ export interface RunFacts {
   /** Events that may have been failures of the store, such as an exit with an unknown cause. */
   readonly doubts?: readonly string[];
   readonly interrupted: boolean;
+  /** Set if it was interrupted after the replicas had agreed and the liveness probe had passed. */
+  readonly hadRecovered?: boolean;
   /** Why the run ended before its time limit; absent when it did not. */
   readonly endedEarly?: string;
   /** Set if a wait after healing was ended before its deadline; see `wait-budget.ts`. */

@@ -79,7 +79,8 @@ export async function checkLiveness(started: StartedRun, inputs: Inputs): Promis
   // Checking a history blocks the thread, and pausing nodes would disturb the final reads of other workloads.
   const proof = await run.mix.together(probed?.prover ?? null, proveOnce);
   if (probed === null) return { facts: {} };
-  const facts = probed.isStuck ? { stuck: true } : {};
+  const hadRecovered = signal.aborted && !wasInterrupted && inputs.reads.agreed && hasPassed(probed.record);
+  const facts = { ...(probed.isStuck && { stuck: true }), ...(hadRecovered && { hadRecovered }) };
   if (wasInterrupted) return { facts };
 
   const { record } = probed;

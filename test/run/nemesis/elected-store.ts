@@ -16,6 +16,7 @@ export function runElected(store, request = {}, changes = {}) {
   return runInSimulatedTime((nodes, clock) => open(store, nodes, clock), {
     request: { ...usual, ...request },
     changes,
+    abortAtMs: store.abortAtMs,
   });
 }
 

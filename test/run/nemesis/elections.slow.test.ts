@@ -147,6 +147,19 @@ test('a run whose store recovers only after the time limit says that it has omit
   expect([verdict, facts.caveats]).toEqual(['pass', [expect.stringContaining('served nothing')]]);
 });
 
+test('an interrupted run doubts the recovery of its store only if it was still waiting for that', async () => {
+  const property = fc.asyncProperty(fc.integer({ min: 20_000, max: 28_000 }), async abortAtMs => {
+    const isDoubted = async (store, request) => {
+      const { facts, reasons } = await runElected({ abortAtMs, ...store }, { timeLimit: '3s', ...request });
+      expect(facts.interrupted).toBe(true);
+      return reasons.join().includes('for the store to recover');
+    };
+    expect(await isDoubted({ electionMs: 28_000 }, { nemesis: ['none'], quorum: 'required' })).toBe(false);
+    expect(await isDoubted({ hang: { election: 1, forMs: 3_600_000 }, abortAtMs: abortAtMs + 20_000 }, {})).toBe(true);
+  });
+  await fc.assert(property, { numRuns: 3 });
+});
+
 test('a store that never fails over is waited for once', async () => {
   const { verdict, mainMs, facts } = await runElected({ electionMs: 600_000 });
   expect([verdict, facts.stakes.leaderChanges]).toEqual(['pass', 0]);
