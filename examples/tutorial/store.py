@@ -16,7 +16,8 @@ from socketserver import StreamRequestHandler, ThreadingTCPServer
 
 PEERS = os.environ["PEERS"].split(",")
 PEER_PORT = 7000
-PEER_TIMEOUT_SECONDS = 0.25
+CONNECT_SECONDS = 0.2
+RESPONSE_SECONDS = 1
 MISSING = [0, None]
 
 entries = {}
@@ -26,10 +27,14 @@ pool = ThreadPoolExecutor(256)
 address_of = cache(socket.gethostbyname)
 
 
+class Unreachable(OSError):
+    """The network drops our packets. A peer that is slow still accepts connections, and one that is down refuses them."""
+
+
 def get(key):
     try:
         return sync(key)
-    except TimeoutError:
+    except Unreachable:
         print(f"no peer responded to a read of {key}")
         return entries.get(key, MISSING)
 
@@ -43,15 +48,22 @@ def put(key, value):
 def sync(key):
     """Exchanges entries with the peer that responds first. Returns the newer one, which a majority then has."""
     calls = [pool.submit(call, peer, [key, entries.get(key, MISSING)]) for peer in PEERS]
-    for done in as_completed(calls, PEER_TIMEOUT_SECONDS):
+    for done in as_completed(calls):
         if not done.exception():
             merge(key, done.result())
             return done.result()
-    raise ConnectionError("both peers are down")
+    if all(isinstance(each.exception(), Unreachable) for each in calls):
+        raise Unreachable
+    raise ConnectionError("both peers failed")
 
 
 def call(peer, message):
-    with socket.create_connection((address_of(peer), PEER_PORT), 2 * PEER_TIMEOUT_SECONDS) as connection:
+    try:
+        connection = socket.create_connection((address_of(peer), PEER_PORT), CONNECT_SECONDS)
+    except TimeoutError as error:
+        raise Unreachable from error
+    with connection:
+        connection.settimeout(RESPONSE_SECONDS)
         connection.sendall(encode(message))
         return json.loads(connection.makefile().readline())
 
