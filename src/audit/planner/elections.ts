@@ -14,7 +14,7 @@ import { peersOf } from './mixes.ts';
 import type { Context, Source } from './source.ts';
 import { canMix, type Episode, fits, type Move, type Setup, type Space, type WorkloadChoice } from './space.ts';
 
-/** The episodes grow, so that the first result comes early. The first has two duels, because a hang takes over a minute to prove. */
+/** The episodes grow, so that the first result comes early. The first has room for duels, since a hang is slow to prove. */
 const firstMs = 30_000;
 const tailMs = 700;
 /** Further workloads take turns alongside. Each has its clients, its final reads and its checks. */

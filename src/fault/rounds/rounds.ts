@@ -104,7 +104,7 @@ function chase(context: RoundContext): void {
 
 /**
  * Leaders take turns, and each gets hardly anything done. Under full load, a new leader soon has more entries than the old one has
- * pending, and tells its followers what is committed. With few writes on slow links, the replicas differ in every way that they can.
+ * pending, and tells its followers what is committed. With few writes on slow links, a deposed leader can have the longer log.
  */
 function duel(context: RoundContext): void {
   const { script, random, deal } = context;
@@ -157,8 +157,9 @@ function letBack([first = null, paused = null]: readonly Begun[], script: Script
   script.end(first);
 }
 
-/** While the leader is away, only its voters know what they promised and acknowledged. The target allows one node to be down. */
+/** While the leader is away, only its voters know what they promised and acknowledged. */
 function mayRestartVoter({ script, deal }: RoundContext): void {
+  // The nemesis would skip this kill while another node is down.
   const isNodeDown = script.active.some(({ kind }) => kind === 'kill' || kind === 'pause');
   if (deal('restart', [true, false]) && !isNodeDown) restart(voter, script);
 }

@@ -34,7 +34,7 @@ export class EarlierData {
   /** One for each key of an even sample. Empty for workloads whose data may vanish legitimately. */
   checks(workload: Pick<Workload, 'functions'>): readonly ProbeCheck[] {
     const results = [...this.results.values()];
-    // The probe of such a workload deletes a key before it writes it again.
+    // If the workload has `delete`, its liveness probe may delete a key before it writes it again.
     const unsure = workload.functions.includes('delete') ? this.changing : this.vanishing;
     const present = results.filter(([{ key }, value]) => value !== null && !unsure.has(key));
     const absent = results.filter(([{ key }, value]) => value === null && !this.changing.has(key));
