@@ -1,6 +1,5 @@
 /**
- * `ordeal check` from start to exit, beside AWDIT (https://github.com/lassemoldrup/AWDIT) on the same Plume file. Prints the figures
- * for the section "Weak isolation levels" of `docs/evidence/benchmarks.md`.
+ * `ordeal check` from start to exit, beside AWDIT (https://github.com/lassemoldrup/AWDIT) on the same Plume file.
  *
  *     npm run build && node bench/checker/awdit.mjs PATH_OF_AWDIT [ROUNDS]
  *
