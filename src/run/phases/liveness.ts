@@ -50,6 +50,8 @@ interface Prover {
   readonly earlier: Earlier;
   /** Whether it should make the new writes. Signatures in users' quarantines name that workload, so the rule must not change. */
   readonly isPreferred: boolean;
+  /** Its claims have an exception for pauses, so it would skip the proof that the other workloads need. */
+  readonly isExcused: boolean;
   prove(earlier: readonly Earlier[], shown: Set<NodeName>): Promise<SharedProof>;
 }
 
@@ -180,8 +182,10 @@ function proverOf(run: StartedRun, { record, probing }: ProbedStore): Prover | n
   if (!isWanted || !hasPassed(record)) return null;
   const hasCustomProbe = !allWorkloads.some(each => each.probe === probing.probe);
   const checks = activity.earlier.checks({ functions: workload.functions, hasCustomProbe });
+  const isExcused = excusesPauses(plan);
   return {
-    earlier: { probing, checks: excusesPauses(plan) ? [] : checks },
+    earlier: { probing, checks: isExcused ? [] : checks },
+    isExcused,
     isPreferred: checks.length > 0 && !workload.functions.includes('delete'),
     prove: (earlier, shown) =>
       proveQuorum({ ...run, probing, earlier, leaders, shown, showsEachReplica: showsEachReplica(run) }),
@@ -194,7 +198,8 @@ function proverOf(run: StartedRun, { record, probing }: ProbedStore): Prover | n
  */
 async function proveOnce(all: readonly (Prover | null)[]): Promise<Proof | undefined> {
   const provers = all.filter(each => each !== null);
-  const prover = provers.find(each => each.isPreferred) ?? provers[0];
+  const claiming = provers.filter(each => !each.isExcused);
+  const prover = claiming.find(each => each.isPreferred) ?? claiming[0] ?? provers[0];
   if (prover === undefined) return undefined;
   const shown = new Set<NodeName>();
   try {

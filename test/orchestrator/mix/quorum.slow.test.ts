@@ -43,10 +43,19 @@ test.each([
   await fc.assert(property, { numRuns: 6, examples: [[registers, ['hides', 'none', 'loses']]] });
 });
 
-test('data that the claims give up under pauses is not read', async () => {
-  const claims = { except: [{ guarantees: ['durability'], under: ['pause'], workloads: ['write-once'] }] };
-  const verdicts = await verdictsOf(['lin-kv', 'write-once'], ['none', 'loses'], { quorum: 'auto', claims });
-  expect(verdicts).toEqual(['pass', 'pass']);
+test('an exception for pauses excuses the data of its workloads, and of no others', async () => {
+  const registers = names.slice(0, 3);
+  const [mixes, excepted] = [
+    fc.shuffledSubarray(registers, { minLength: 2 }),
+    fc.subarray(registers, { minLength: 1 }),
+  ];
+  const property = fc.asyncProperty(mixes, excepted, async (mix, workloads) => {
+    const claims = { except: [{ guarantees: ['durability'], under: ['pause'], workloads }] };
+    const verdicts = await verdictsOf(mix, ['loses', 'loses', 'loses'], { quorum: 'auto', claims });
+    expect(verdicts).toEqual(mix.map(name => (workloads.includes(name) ? 'pass' : 'unknown')));
+  });
+  const examples = [['lin-kv'], ['write-once'], registers].map(workloads => [registers, workloads]);
+  await fc.assert(property, { numRuns: 6, examples, endOnFailure: true });
 });
 
 test('a quorum that cannot write fails the workload that the quarantines of 1.3.0 name', async () => {
