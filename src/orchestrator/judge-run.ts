@@ -15,6 +15,7 @@ import { planRun } from '../config/plan/plan-run.ts';
 import { policyOf, savedPolicy } from '../config/policy.ts';
 import type { Judgement } from '../check-runner/judging.ts';
 import { isOwn } from '../check-runner/own.ts';
+import { lateTimersMs } from '../run/late-timers.ts';
 import type { Policy } from '../verdict/policy.ts';
 import { overdueProblems, recordOf } from '../verdict/problems.ts';
 import { withQuarantine } from '../verdict/quarantine.ts';
@@ -103,7 +104,7 @@ export async function judgeRun(
     const checked = withoutFailedControl(recordOf({ ...judged, results, faultsBefore }, facts, thresholds), facts);
     const overdue =
       facts.interrupted && !facts.hadRecovered && !plan.mayDiverge
-        ? overdueProblems(judged, plan.convergenceDeadlineMs + (plan.stableForMs ?? 0))
+        ? overdueProblems(judged, plan.convergenceDeadlineMs + (plan.stableForMs ?? 0), lateTimersMs(planned))
         : [];
     const own = {
       ...checked,

@@ -19,14 +19,19 @@ export function clockClaims({ plan, system }: Pick<PlannedRun, 'plan' | 'system'
   return { ...(system.expiry && { expiry: system.expiry }), ...plan.claims };
 }
 
-/** Call it when the faults have been healed. */
-export function graceForLateTimers(run: Pick<PlannedRun, 'plan' | 'faults' | 'system'>, clock: Clock): GraceMs {
+/** The whole grace, which begins when the faults have been healed. */
+export function lateTimersMs(run: Pick<PlannedRun, 'plan' | 'faults' | 'system'>): number {
   const followsWallClock = clockClaims(run).expiry === 'wall-clock';
   const delays = run.plan.schedule.map(({ kind, parameters, beginMs, endMs }) => {
     const { holds, delaysTimersMs } = faultKind(kind, run.faults);
     return holds !== 'clock' || followsWallClock ? (delaysTimersMs?.(parameters, endMs - beginMs) ?? 0) : 0;
   });
   const delayMs = delays.reduce((most, delay) => Math.max(most, delay), 0);
-  const dueAt = clock.now() + Math.min(longestMs, delayMs) * nanosPerMs;
+  return Math.min(longestMs, delayMs);
+}
+
+/** Call it when the faults have been healed. */
+export function graceForLateTimers(run: Pick<PlannedRun, 'plan' | 'faults' | 'system'>, clock: Clock): GraceMs {
+  const dueAt = clock.now() + lateTimersMs(run) * nanosPerMs;
   return () => Math.max(0, dueAt - clock.now()) / nanosPerMs;
 }

@@ -72,13 +72,18 @@ export function uncheckedRun(error: Error, facts: RunFacts | null, plan: { reado
   return abortedBy(error, { problems: counts ? crashesOf(facts, plan) : [], end: 'aborted' });
 }
 
-/** An interruption tends to hit a store that hangs, before the deadline that would prove it. */
+/** An interruption tends to hit a store that hangs, before the deadline that would prove it. The grace after healing is no wait. */
 export function overdueProblems(
   { phases, duration }: Pick<Judgement, 'phases' | 'duration'>,
   deadlineMs: number,
+  graceMs = 0,
 ): readonly Problem[] {
+  const healed = phases.find(({ name }) => name === 'settle' || name === 'final-reads');
+  const graceEnd = (healed?.time ?? 0) + graceMs * 1e6;
   const waits = phases.flatMap(({ name, time }, at) =>
-    name === 'final-reads' || name === 'liveness' ? [(phases[at + 1]?.time ?? duration) - time] : [],
+    name === 'final-reads' || name === 'liveness'
+      ? [(phases[at + 1]?.time ?? duration) - Math.max(time, graceEnd)]
+      : [],
   );
   const waitedMs = Math.round(Math.max(0, ...waits) / 1e6);
   if (waitedMs <= deadlineMs) return [];

@@ -59,3 +59,34 @@ test.each(Object.keys(stalls))(
     await fc.assert(property, { numRuns: fuzzRuns(12, 5), examples });
   },
 );
+
+test('a run that is stopped during a stall is overdue only after the grace that the store claims', async () => {
+  const inputs = [
+    fc.constantFrom('rejects writes', 'rejects everything', 'has a silent replica'),
+    fc.constantFrom(5_000, 8_000, 12_000),
+    fc.constantFrom('wall-clock', 'monotonic'),
+  ];
+  const property = fc.asyncProperty(...inputs, async (name, stopMs, expiry) => {
+    const stop = new AbortController();
+    const store = except(request => {
+      if (request.nowMs >= stopMs) stop.abort();
+      return request.hit ? stalls[name](request) : undefined;
+    });
+    const { facts, record } = await runStore(store, {
+      workload: 'g-set',
+      offsetMs: 8_000,
+      convergeWithin: '2s',
+      claims: { expiry, except: [] },
+      signal: stop.signal,
+    });
+    fc.pre(facts.interrupted);
+    const isOverdue = record.problems.some(({ code }) => code === 'not-ready');
+    expect(isOverdue).toBe(expiry === 'monotonic' || stopMs === 12_000);
+  });
+  const examples = [
+    ['rejects writes', 5_000, 'wall-clock'],
+    ['rejects writes', 5_000, 'monotonic'],
+    ['rejects writes', 12_000, 'wall-clock'],
+  ];
+  await fc.assert(property, { numRuns: fuzzRuns(18, 6), examples });
+});
