@@ -72,7 +72,7 @@ export function uncheckedRun(error: Error, facts: RunFacts | null, plan: { reado
   return abortedBy(error, { problems: counts ? crashesOf(facts, plan) : [], end: 'aborted' });
 }
 
-/** An interruption tends to hit a store that hangs, before the deadline that would prove it. The grace after healing is no wait. */
+/** An interruption tends to hit a store that hangs, before the deadline that would prove it. Time within the grace does not count. */
 export function overdueProblems(
   { phases, duration }: Pick<Judgement, 'phases' | 'duration'>,
   deadlineMs: number,
