@@ -5,8 +5,8 @@
  */
 import { OrdealError } from './errors.ts';
 
-export const formatVersion = 6;
-export const formatVersions = [1, 2, 3, 4, 5, formatVersion] as const;
+export const formatVersion = 7;
+export const formatVersions = [1, 2, 3, 4, 5, 6, formatVersion] as const;
 export type FormatVersion = (typeof formatVersions)[number];
 
 export function isFormatVersion(version: unknown): version is FormatVersion {
