@@ -151,11 +151,19 @@ const python = (outermost: string): string =>
 const handled = 'ERROR cannot reach n2\njava.net.ConnectException: refused\n\tat org.store.Peer.dial(Peer.java:7)\n';
 
 test.each([
-  ['a dead main thread of the JVM', jvm('main'), Infinity, { hasCrashed: true, seconds: 10 }],
-  ['a dead main thread of Python', python('<module>'), Infinity, { hasCrashed: true, seconds: 10 }],
+  ['a dead main thread of the JVM', jvm('main'), Infinity, { hasCrashed: true, seconds: 60 }],
+  ['a dead main thread of Python', python('<module>'), Infinity, { hasCrashed: true, seconds: 60 }],
   ['another dead thread', jvm('worker'), Infinity, { hasCrashed: true, seconds: 60 }],
   ['another dead thread and a slow start', jvm('worker'), 40_000, { hasCrashed: false, seconds: 40 }],
   ['a launcher that tries again', jvm('main'), 8_000, { hasCrashed: false, seconds: 8 }],
+  ['a launcher that waits long', jvm('main'), 30_000, { hasCrashed: false, seconds: 30 }],
+  ['an error that Python handles in its module', python('<module>'), 14_000, { hasCrashed: false, seconds: 14 }],
+  [
+    'a panic that Rust catches',
+    "thread 'main' panicked at s.rs:2:5:\nEOF\n",
+    59_000,
+    { hasCrashed: false, seconds: 59 },
+  ],
   ['handled errors', handled + python('connect'), Infinity, { hasCrashed: false, seconds: 60 }],
 ])('a restart with %s', async (_, log, readyAfterMs, expected) => {
   const driver = new Driver({});

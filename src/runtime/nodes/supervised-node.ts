@@ -291,12 +291,9 @@ export class SupervisedNode {
     if (missing !== null && life.ending === undefined) {
       if (this.slowestStartMs === null) onLate(`${name} is not ready yet: ${missing}; ${await readiness.describe()}`);
       const isLate = (): boolean => missing !== null && life.ending === undefined && !this.isDamaged;
-      const secondMs = Math.min(lateMs + 3 * (this.slowestStartMs ?? 0), deadlineMs - firstMs);
-      missing = await wait(secondMs);
-      if (isLate()) await this.checkUncaught('main-thread');
-      if (isLate()) missing = await wait(deadlineMs - firstMs - secondMs);
+      missing = await wait(deadlineMs - firstMs);
       if (isLate() && readiness.unblock?.()) missing = await wait(deadlineMs);
-      if (isLate()) await this.checkUncaught('any-thread');
+      if (isLate()) await this.checkUncaught();
     }
     if (life.restartsAfter !== undefined) return await this.restartAfter(life, signal);
     if (missing === null) {
@@ -314,15 +311,15 @@ export class SupervisedNode {
     });
   }
 
-  /** For a node that is not ready. At its first start, an exception is a mistake in the setup. */
-  private async checkUncaught(scope: 'main-thread' | 'any-thread'): Promise<void> {
+  /** For a node that has missed its deadline. At its first start, an exception is a mistake in the setup. */
+  private async checkUncaught(): Promise<void> {
     const { life, driver, supervision } = this;
     const isExcused = this.slowestStartMs === null || life.isKilled || this.excuses.size > 0;
     const uncaught = isExcused ? null : uncaughtIn(driver.output?.lines() ?? []);
-    if (!uncaught || (scope === 'main-thread' && !uncaught.isMainThread)) return;
+    if (!uncaught) return;
     if ((await driver.wasTrapped?.().catch(() => true)) || life.isOver || supervision.closing.aborted) return;
-    life.ending = `${this.name} did not become ready after an uncaught exception: ${lastWordsOf(uncaught.lines)}`;
-    supervision.onCrash(life.ending, { lines: uncaught.lines });
+    life.ending = `${this.name} did not become ready after an uncaught exception: ${lastWordsOf(uncaught)}`;
+    supervision.onCrash(life.ending, { lines: uncaught });
   }
 
   private probe({ probe }: Readiness): Promise<string | null> {
