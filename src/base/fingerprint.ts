@@ -1,6 +1,6 @@
 /**
  * What tells a bug from others with the same symptom. Users commit fingerprints, so they hold no line number, address, node name or
- * value, and a change to how they are derived makes known bugs look new. What later releases learn to read goes into `details`.
+ * value. Releases read a log differently, so a crash is read by the rules of each, and compared by those of the older record.
  *
  * How it can mislead: crashes that print nothing differ only in how they exit, and two bugs that end in one assertion look alike.
  */
@@ -23,7 +23,14 @@ export interface Fingerprint {
   readonly lost?: readonly string[];
   /** The functions at which threads were held. Shrinking narrows them to one. */
   readonly held?: readonly string[];
+  /** The stored format that introduced the rules by which the crash was read. Records before format 7 lack it. */
+  readonly format?: number;
+  /** The same crash as earlier releases would have read it. Bug files omit the list. */
+  readonly earlier?: readonly Reading[];
 }
+
+/** What one release makes of a crash. */
+export type Reading = Omit<Fingerprint, 'lost' | 'held' | 'earlier'>;
 
 type Pair = Record<'known' | 'seen', Fingerprint | undefined>;
 
@@ -34,13 +41,37 @@ type Pair = Record<'known' | 'seen', Fingerprint | undefined>;
 export function matchesFingerprint({ known = {}, seen = {} }: Pair): boolean {
   const hasLost = known.lost?.every(call => seen.lost?.includes(call)) ?? seen.lost === undefined;
   const hasHeld = known.held?.some(name => seen.held?.includes(name)) ?? true;
+  return hasLost && hasHeld && isSameCrash({ known, seen });
+}
+
+/** The only way to compare a stored crash with another. It also holds if neither is a crash. */
+export function isSameCrash({ known = {}, seen = {} }: Pair): boolean {
+  const sightings = readingsOf(seen, { like: known });
+  return readingsOf(known, { like: seen }).some(own => sightings.some(each => readsAlike({ known: own, seen: each })));
+}
+
+/** A crash by the rules of `like`, if those are older. */
+function readingsOf(crash: Fingerprint, { like }: { readonly like: Fingerprint }): readonly Reading[] {
+  // A record of format 6 looks like one of format 5, unless it is weak or has details.
+  const fits = ({ format, weak }: Reading): boolean =>
+    format === formatOf(like) || (format === 6 && !weak && like.format === undefined);
+  const readings = crash.earlier?.filter(fits) ?? [];
+  return readings.length > 0 ? readings : [crash];
+}
+
+/** The oldest format whose rules may have produced it. */
+export function formatOf({ format, details, weak }: Fingerprint = {}): number {
+  return format ?? (details || weak ? 6 : 5);
+}
+
+function readsAlike({ known = {}, seen = {} }: Pair): boolean {
   const isSamePlace = placeOf(known) === placeOf(seen) || isFileOf(known, seen);
   const { details = [] } = seen;
   const hasDetails =
     known.details === undefined ||
     (known.details.length === details.length &&
       known.details.every((each, at) => patternOf(each).test(details[at] ?? '')));
-  return hasLost && hasHeld && isSamePlace && hasDetails && patternOf(known.message).test(seen.message ?? '');
+  return isSamePlace && hasDetails && patternOf(known.message).test(seen.message ?? '');
 }
 
 function placeOf({ exit, frames }: Fingerprint): string | undefined {
@@ -52,13 +83,10 @@ function isFileOf({ frames: [file, next] = [], details }: Fingerprint, seen: Fin
   return !details && !next && seen.details?.some(each => each.split(/[ /]/).at(-1) === file) === true;
 }
 
-/** Whether `known` is from an earlier release, which read less of what may be the same crash. */
+/** Whether `known` is from an earlier release, which read less of the same crash. */
 export function isCoarser({ known = {}, seen = {} }: Pair): boolean {
-  if (known.details || crashKey(known) === '') return false;
-  if (matchesFingerprint({ known, seen })) return Boolean(seen.details?.length);
-  return (
-    !known.frames && known.exit === seen.exit && known.exit?.startsWith('SIG') === true && seen.frames !== undefined
-  );
+  if (!(seen.message ?? seen.frames) || !matchesFingerprint({ known, seen })) return false;
+  return formatOf(known) < formatOf(seen) && !readsAlike({ known: { details: [], ...known }, seen });
 }
 
 /** Whether it describes a crash well enough to recognise it under any fault. */
@@ -105,8 +133,8 @@ function commonMessage({ message = '', frames }: Fingerprint, other = ''): strin
 }
 
 /**
- * The same for two sightings of a crash, and empty if there was none. With a stack trace the exit adds nothing, and it changes with the
- * script or supervisor that starts the store.
+ * Groups the sightings of one release, and is empty without a crash. For stored ones, use `isSameCrash`. With a stack trace the exit
+ * adds nothing, and it changes with the script or supervisor that starts the store.
  */
 export function crashKey({ exit, message, frames, details = [] }: Fingerprint = {}): string {
   const parts = [frames ? undefined : exit, message, ...(frames ?? []), ...details];

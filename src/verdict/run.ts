@@ -6,7 +6,7 @@
  */
 import type { ClaimException } from '../base/claims.ts';
 import { type ExitCode, exitCode } from '../base/errors.ts';
-import { crashKey, type Fingerprint } from '../base/fingerprint.ts';
+import { type Fingerprint, isSameCrash } from '../base/fingerprint.ts';
 import { ambiguities, unclaimedProblems } from './claims.ts';
 import { explainedByHost } from './host-delay.ts';
 import { defaultPolicy, isNamedBy, type Policy } from './policy.ts';
@@ -100,7 +100,7 @@ export function leavesClusterUsable(runs: readonly Decision[]): boolean {
 /** Whether the run showed this finding, in quarantine or not. */
 export function shows({ blocking, waived }: Decision, signature: string, fingerprint?: Fingerprint): boolean {
   return [...blocking, ...waived]
-    .filter(found => !fingerprint || crashKey(found.fingerprint) === crashKey(fingerprint))
+    .filter(found => !fingerprint || isSameCrash({ known: fingerprint, seen: found.fingerprint }))
     .some(found => found.signature === signature || found.aliases.includes(signature));
 }
 

@@ -7,6 +7,7 @@ import { nameFault } from '../../src/history/event.ts';
 import { saveNights } from '../../src/journal/nights/file.ts';
 import { overviewOf } from '../../src/report/overview/overview.ts';
 import { bugLines, bugsHeadline, bugsMarkdown } from '../../src/report/overview/words.ts';
+import { fingerprintOf, readCrash } from '../../src/runtime/crashes/crash.ts';
 import { fuzzRuns } from '../fuzz-runs.ts';
 import { Workplace } from '../promises/ordeal.ts';
 import { lostWrite, staleRead, told } from './many-runs/runs.ts';
@@ -120,6 +121,17 @@ test('another crash is new, and another image tag changes nothing', () => {
     return night('x', day, { about: `store:${day}, lin-kv, kill`, findings: [{ ...found, fingerprint: { message } }] });
   };
   expect(statusesOf(['a', 'a', 'b'].map(crash))).toEqual(['new', 'still failing', 'new and not tested']);
+});
+
+test.each([5, 6])('a crash of format %i keeps its row after an upgrade, and after it is accepted', format => {
+  const death = { code: 134, lines: ['put done'] };
+  const found = { signature: 'node-died:lin-kv', title: 'Died', status: 'violated', checker: 'run', sentences: [] };
+  const { earlier: _, ...accepted } = fingerprintOf(death, []);
+  const jobs = [readCrash(death, [], format), fingerprintOf(death, [])].map((fingerprint, day) =>
+    night('x', day, { findings: [{ ...found, fingerprint }] }),
+  );
+  const filed = { cause: { trigger: [], symptoms: ['node-died'], fingerprint: accepted } };
+  expect(statusesOf([...jobs, night('k', 2, { filed })])).toEqual(['new', 'still failing', 'known']);
 });
 
 test('nights give the same rows one by one, twice each, or all at once, and a failure always has a failing row', () => {

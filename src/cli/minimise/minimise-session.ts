@@ -125,7 +125,8 @@ async function minimiseRun(path: string, flags: MinimiseFlags, limits: Limits): 
     runs,
     out: trials.path,
     signature,
-    fingerprint,
+    // Format 6 omitted an empty list, and a missing one matches any details.
+    fingerprint: fingerprint && planned.plan.version === 6 ? { details: [], ...fingerprint } : fingerprint,
     suspects,
   });
   const { before, after, example, elapsedMs } = minimal;

@@ -50,7 +50,7 @@ function asWritten(changes: BugChanges): Readonly<Record<string, object | string
   const causes = changes.causes?.map(({ trigger, symptoms, fingerprint, rate, extent, reach, operations, plan }) => ({
     trigger: trigger.length === 0 ? none : trigger,
     symptoms,
-    fingerprint: fingerprint ?? none,
+    fingerprint: fingerprint ? { ...fingerprint, earlier: undefined } : none,
     rate: `${rate.failed} of ${rate.runs}`,
     extent,
     reach,

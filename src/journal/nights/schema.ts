@@ -46,6 +46,8 @@ const bug = z.object({
   system: text.describe('empty for a bug on file'),
   symptoms: texts.describe('the most severe first'),
   fingerprint: fingerprintSchema.optional(),
+  /** Set once a later release has seen the crash, because a bug file of that release has this one. */
+  lastFingerprint: fingerprintSchema.optional(),
   trigger: texts,
   isTriggerConfirmed: z.boolean(),
   sentences: texts,

@@ -73,7 +73,7 @@ export function recognisable({ bugs, jobs }: Nights): readonly TrackedBug[] {
 
 /** A bug file takes over the nights before it was accepted. What it does not excuse after that is another bug. */
 function heirsOf(
-  { symptoms: [symptom = ''], fingerprint, seenIn }: TrackedBug,
+  { symptoms: [symptom = ''], fingerprint: first, lastFingerprint: fingerprint = first, seenIn }: TrackedBug,
   bugs: readonly TrackedBug[],
   jobs: readonly NightJob[],
 ): readonly { readonly heir: TrackedBug; readonly since: string | undefined }[] {

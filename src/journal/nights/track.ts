@@ -6,7 +6,7 @@
  */
 import { createHash } from 'node:crypto';
 import { present } from '../../base/assert.ts';
-import { crashKey, identifiesCrash } from '../../base/fingerprint.ts';
+import { crashKey, formatOf, identifiesCrash, isSameCrash } from '../../base/fingerprint.ts';
 import type { BugState, ListedBug } from '../bugs.ts';
 import type { BugResult, Nights, TrackedBug } from './schema.ts';
 import type { FaultNames } from '../../base/claims.ts';
@@ -36,15 +36,15 @@ export interface Seen extends Pick<Traits, 'system' | 'fingerprint'> {
 export function recognise(bugs: readonly TrackedBug[], seen: Seen, needsFault: boolean): readonly TrackedBug[] {
   const isAlike = ({ system, symptoms, fingerprint, seenIn }: TrackedBug): boolean => {
     if (!seenIn || system !== seen.system || !symptoms.some(each => areRelated(each, seen.symptom))) return false;
-    // An earlier release may have tracked it without details.
-    const details = fingerprint?.details ? {} : { details: [] };
-    if (crashKey(fingerprint) !== crashKey({ ...seen.fingerprint, ...details })) return false;
+    if (!isSameCrash({ known: fingerprint, seen: seen.fingerprint })) return false;
     if (identifiesCrash(fingerprint)) return true;
     return seenIn.families.includes('none') ? !needsFault : follows(seen.after, seenIn.families);
   };
   const rankOf = ({ symptoms }: TrackedBug): number =>
     symptoms.includes(seen.symptom) ? symptoms.indexOf(seen.symptom) : symptoms.length + 1;
-  return bugs.filter(isAlike).toSorted((one, other) => rankOf(one) - rankOf(other));
+  return bugs
+    .filter(isAlike)
+    .toSorted((one, other) => rankOf(one) - rankOf(other) || formatOf(other.fingerprint) - formatOf(one.fingerprint));
 }
 
 function follows(faults: readonly FaultNames[], families: readonly string[]): boolean {
@@ -75,6 +75,7 @@ export function trackFinding({ bugs }: Nights, found: Traits, known: TrackedBug 
   };
   known.symptoms = [...new Set([...known.symptoms, ...found.symptoms])];
   known.sentences = found.sentences;
+  if (formatOf(found.fingerprint) > formatOf(known.fingerprint)) known.lastFingerprint = found.fingerprint;
   if (found.isTriggerConfirmed) Object.assign(known, { trigger: found.trigger, isTriggerConfirmed: true });
   return known;
 }

@@ -5,7 +5,7 @@
  * long, which excuses less and never more.
  */
 import { formatDurationMs } from '../../base/duration.ts';
-import { commonFingerprint, crashKey, type Fingerprint } from '../../base/fingerprint.ts';
+import { commonFingerprint, type Fingerprint, formatOf } from '../../base/fingerprint.ts';
 import { countOf } from '../../base/text.ts';
 import { type Cause, type KnownBug, looksLike, triggerInWords, withoutWorkload } from '../../diagnosis/known-bug.ts';
 import { crashState } from '../../fault/kinds/crash-state.ts';
@@ -112,13 +112,17 @@ async function runReseeded(best: Trial, failure: Failure, options: ExperimentOpt
   return outcomes;
 }
 
-/** Without the parts of its fingerprint that vary between these runs. */
+/** As this release reads its crash, and without the parts of its fingerprint that vary between these runs. */
 function commonCause(cause: Cause, outcomes: readonly CaseOutcome[]): Cause {
   if (!cause.fingerprint) return cause;
-  const fingerprint = outcomes
-    .flatMap(violationsIn)
-    .filter(({ symptom }) => cause.symptoms.includes(symptom))
-    .reduce((known, each) => commonFingerprint({ known, seen: each.fingerprint }) ?? known, cause.fingerprint);
+  const seen = outcomes.flatMap(violationsIn).filter(({ symptom }) => cause.symptoms.includes(symptom));
+  const again = seen.find(each => looksLike(cause, each))?.fingerprint;
+  const first =
+    again && formatOf(again) > formatOf(cause.fingerprint) ? underTrigger(again, cause.trigger) : cause.fingerprint;
+  const fingerprint = seen.reduce(
+    (known, each) => commonFingerprint({ known, seen: each.fingerprint }) ?? known,
+    first,
+  );
   return { ...cause, fingerprint };
 }
 
@@ -192,18 +196,19 @@ export function causeOf(
   { violation, planned }: Pick<Failure, 'violation'> & { readonly planned: Pick<PlannedRun, 'plan'> },
   trigger: readonly string[],
 ): Cause {
-  const { held, lost, ...crash }: Fingerprint = violation.fingerprint ?? {};
-  const fingerprint = {
-    ...crash,
-    // Only the files of earlier releases lack the list, and they match any details.
-    ...(crashKey(crash) !== '' && { details: crash.details ?? [] }),
-    ...(lost && trigger.includes(crashState.name) && { lost }),
-    ...(held && trigger.includes('hold') && { held }),
-  };
+  const fingerprint = underTrigger(violation.fingerprint ?? {}, trigger);
   return {
     trigger: trigger.toSorted(),
     symptoms: [withoutWorkload(violation.signature, planned.plan.workload)],
     ...(Object.keys(fingerprint).length > 0 && { fingerprint }),
+  };
+}
+
+function underTrigger({ held, lost, ...crash }: Fingerprint, trigger: readonly string[]): Fingerprint {
+  return {
+    ...crash,
+    ...(lost && trigger.includes(crashState.name) && { lost }),
+    ...(held && trigger.includes('hold') && { held }),
   };
 }
 

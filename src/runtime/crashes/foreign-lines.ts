@@ -6,7 +6,8 @@
  */
 import { opensTrace } from './traces.ts';
 
-const record =
+/** The start of a line that a logger has printed. */
+export const record =
   /^(?:\W?\d{4}[-/.]\d\d[-/.]\d\d[T ]\d\d:|(?:\S+ ){0,4}\W?\d\d:\d\d:\d\d|\{"|(?:time|ts|level)=|\W?(?:TRACE|DEBUG|INFO|WARN|WARNING|ERROR)\b)/;
 const continuation =
   /^(?:\s|$|Caused by: |\[signal |goroutine \d|created by |\S+\(.*\)$|During handling|The above exception|stack backtrace:)/;

@@ -4,12 +4,15 @@
  * How it can mislead: stores also log errors that they survive. If one of those comes just before a silent exit, it is taken for the
  * cause.
  */
-import { assertionIn, errorFieldIn, severityOfLine, withoutPrefix } from './log-line.ts';
+import { newestFormat } from './formats.ts';
+import { assertionIn, errorFieldIn, mayBeError, severityOfLine, withoutPrefix } from './log-line.ts';
 import { causeWords, nativeFrame, redisOpening, type Trace, traceReaders } from './traces.ts';
 
 export interface LastError extends Omit<Trace, 'length' | 'messageAt'> {
   /** The line with the message. */
   readonly at: number;
+  /** Set if nothing but its place at the end of the log makes the line an error. */
+  readonly isLastLine?: boolean;
 }
 
 /** What the runtime of a language prints only when it ends the process. A dump of any length may follow. */
@@ -20,18 +23,20 @@ export const fatalReport =
 const nearEnd = 30;
 const linesOfExit = 3;
 const longestTrace = 1_200;
-/** A last line without a level is taken for an error if it has one of these words. It may otherwise be any request. */
-const mayBeError =
-  /\b(mismatch|missing|not? |unexpected|unknown|torn|truncated|denied|refused|timed out|too \w+|out of|double free|overflow|broken|illegal)/i;
+const shutdown = /\b(clos|flush|stop|shut|drain|releas|clean|exit|bye)/i;
 
 /** `isAbrupt`: a signal ended the process, so an ordinary error before that is not the cause, and a long dump may follow its frames. */
-export function lastErrorIn(lines: readonly string[], { isAbrupt = false } = {}): LastError | null {
-  const reportAt = lastReportIn(lines);
-  const reported = reportAt < 0 ? null : traceAt(lines, reportAt);
-  if (reported?.isRecovered) return afterRecovery(reported, lines.slice(reported.end), isAbrupt);
+export function lastErrorIn(
+  lines: readonly string[],
+  { isAbrupt = false, format = newestFormat } = {},
+): LastError | null {
+  const reportAt = lastReportIn(lines, format);
+  const reported = reportAt < 0 ? null : traceAt(lines, reportAt, format);
+  if (format >= 6 && reported?.isRecovered)
+    return afterRecovery(reported, lines.slice(reported.end), { isAbrupt, format });
   if (reported) return reported;
   if (reportAt >= 0 && reportAt >= lines.length - longestTrace) return errorAt(lines, reportAt);
-  const framesAt = nativeTraceIn(lines, isAbrupt ? longestTrace : nearEnd);
+  const framesAt = nativeTraceIn(lines, isAbrupt && format >= 6 ? longestTrace : nearEnd);
   const from = Math.max(0, (framesAt ?? lines.length) - nearEnd);
   const severities = lines.slice(from, framesAt ?? undefined).map(severityOfLine);
   const last = (severity: string): number | null => {
@@ -42,32 +47,37 @@ export function lastErrorIn(lines: readonly string[], { isAbrupt = false } = {})
   // The signal says what happened, and the lines of its handler differ with the address.
   if (isAbrupt && framesAt !== null) return { ...errorAt(lines, framesAt), message: '', at: Math.max(0, framesAt - 3) };
   if (isAbrupt) return fatal === null ? null : errorAt(lines, fatal);
-  const trace = lastTrace(lines);
+  const trace = lastTrace(lines, format);
   if (trace && trace.end > (fatal ?? -1)) return trace;
   const at = fatal ?? last('error');
   if (at !== null) return errorAt(lines, at);
   const lastWords = severities.at(-1) === 'unknown' ? last('unknown') : null;
   if (lastWords !== null) {
     const error = errorAt(lines, lastWords);
-    return { ...error, isGeneric: error.frames.length === 0 && !mayBeError.test(error.message) };
+    return { ...error, isLastLine: true, isGeneric: error.frames.length === 0 && !mayBeError.test(error.message) };
   }
   return framesAt === null ? null : { ...errorAt(lines, framesAt), message: '' };
 }
 
 /** A program may log a few lines and exit after it has recovered from a panic. If it goes on, the panic explains nothing. */
-function afterRecovery(panic: PlacedTrace, following: readonly string[], isAbrupt: boolean): LastError | null {
-  const later = lastErrorIn(following, { isAbrupt });
-  if (isAbrupt || following.filter(Boolean).length > linesOfExit)
+function afterRecovery(
+  panic: PlacedTrace,
+  following: readonly string[],
+  { isAbrupt, format }: { readonly isAbrupt: boolean; readonly format: number },
+): LastError | null {
+  const later = lastErrorIn(following, { isAbrupt, format });
+  const isEnding = (line: string): boolean => format >= 7 && following.length <= nearEnd && shutdown.test(line);
+  if (isAbrupt || following.filter(line => line && !isEnding(line)).length > linesOfExit)
     return later && { ...later, at: panic.end + later.at };
   // The later error may be the real cause, so it tells crashes apart too.
   return later ? { ...panic, details: [causeWords + later.message, ...(panic.details ?? [])] } : panic;
 }
 
 /** -1 if the store has logged on after it, because it was then about another process. */
-function lastReportIn(lines: readonly string[]): number {
-  const at = lines.findLastIndex(line => fatalReport.test(line) || redisOpening.test(line));
+function lastReportIn(lines: readonly string[], format: number): number {
+  const at = lines.findLastIndex(line => fatalReport.test(line) || (format >= 6 && redisOpening.test(line)));
   // Redis logs its report line by line.
-  const end = redisOpening.test(lines[at] ?? '') ? (traceAt(lines, at)?.end ?? at) : at;
+  const end = redisOpening.test(lines[at] ?? '') ? (traceAt(lines, at, format)?.end ?? at) : at;
   return at < 0 || hasLoggedOn(lines, end) ? -1 : at;
 }
 
@@ -79,25 +89,26 @@ export interface PlacedTrace extends LastError {
   readonly end: number;
 }
 
-export function traceAt(lines: readonly string[], from: number): PlacedTrace | null {
+export function traceAt(lines: readonly string[], from: number, format = newestFormat): PlacedTrace | null {
   const rest = lines.slice(from, from + longestTrace);
   for (const read of traceReaders) {
-    const trace = read(rest);
+    const trace = read(rest, format);
     if (trace) return { ...trace, at: from + (trace.messageAt ?? 0), end: from + trace.length };
   }
   return null;
 }
 
 /** Omits those that were logged as warnings, and the panics with which other threads react to the first. */
-export function lastTrace(lines: readonly string[]): PlacedTrace | null {
+export function lastTrace(lines: readonly string[], format = newestFormat): PlacedTrace | null {
   let last: PlacedTrace | null = null;
   let original: PlacedTrace | null = null;
   for (let at = Math.max(0, lines.length - longestTrace); at < lines.length; at++) {
-    const trace = traceAt(lines, at);
+    const trace = traceAt(lines, at, format);
     if (!trace) continue;
     const isLogged = /^(\w+\.)+[A-Z]/.test(lines[at] ?? '') && /\b(WARN|INFO|DEBUG)/.test(lines[at - 1] ?? '');
     const isReaction: boolean =
-      original !== null && /PoisonError|JoinError|Any \{ \.\. \}|cannot unwind/.test(trace.message);
+      (format >= 6 ? original : last) !== null &&
+      /PoisonError|JoinError|Any \{ \.\. \}|cannot unwind/.test(trace.message);
     if (!isLogged && !isReaction) original = trace;
     if (!isLogged && trace.end >= lines.length - nearEnd) last = original;
     at = trace.end - 1;

@@ -9,9 +9,13 @@ const levelFormats: readonly RegExp[] = [
   new RegExp(`\\b(${levels.toUpperCase()}|LOG)\\b`),
   new RegExp(`(?:^[\\d\\WTZ]*|[[<])(${levels}|information)\\b`, 'i'),
 ];
-const failure = /error|exception|\b(cannot|can't|could not|unable|fail|corrupt|invalid|bad\b|assert)/i;
+export const failure = /error|exception|\b(cannot|can't|could not|unable|fail|corrupt|invalid|bad\b|assert)/i;
+/** A last line without a level is taken for an error if it has one of these words. It may otherwise be any request. */
+export const mayBeError =
+  /\b(mismatch|missing|not? |unexpected|unknown|torn|truncated|denied|refused|timed out|too \w+|out of|double free|overflow|broken|illegal)/i;
 /** Says only that the program ends, which it does after any error. */
-const farewell = /^\W*(exiting|exit status|shutting down|aborting|aborted|terminating|bye)\b(?!.*(:|because|due to))/i;
+export const farewell =
+  /^\W*(exiting|exit status|shutting down|aborting|aborted|terminating|bye)\b(?!.*(:|because|due to))/i;
 
 export function severityOfLine(line: string): Severity {
   if (line.trim() === '' || farewell.test(withoutPrefix(line))) return 'routine';
@@ -47,7 +51,7 @@ export function errorFieldIn(message: string): string | undefined {
 
 const dates =
   /\b(?:(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun),? )?(?:\d+ )?(?:Jan|Feb|Mar|Apr|May|Jun|Jul|Aug|Sep|Oct|Nov|Dec) +\d+/g;
-const longestMessage = 160;
+export const longestMessage = 160;
 
 /** In order. A quoted sentence is an inner error, and any other quoted text is data. */
 const variableParts: readonly RegExp[] = [
@@ -66,12 +70,12 @@ const variableParts: readonly RegExp[] = [
 ];
 
 /** Replaces numbers, addresses, paths, lists, quoted values and these names by `#`. */
-export function stableText(text: string, names: readonly string[]): string {
+export function stableText(text: string, names: readonly string[], longest = longestMessage): string {
   const unnamed = text.replace(/[\w-]+/g, word => (names.includes(word) ? '#' : word));
   const stable = variableParts.reduce((rest, part) => rest.replace(part, '#'), unnamed);
   return stable
     .replace(/[\s\p{Cc}]+/gu, ' ')
-    .slice(0, longestMessage)
+    .slice(0, longest)
     .trim();
 }
 

@@ -22,7 +22,7 @@ export interface Trace {
 }
 
 /** Returns the trace that begins with the first of these lines, if there is one. */
-type Reader = (lines: readonly string[]) => Trace | null;
+type Reader = (lines: readonly string[], format: number) => Trace | null;
 
 export const traceReaders: readonly Reader[] = [
   goTrace,
@@ -122,12 +122,12 @@ function rustTrace(lines: readonly string[]): Trace | null {
   return { message, frames: [posix.basename(file)], details, isGeneric, length };
 }
 
-function pythonTrace(all: readonly string[]): Trace | null {
+function pythonTrace(all: readonly string[], format: number): Trace | null {
   // The members of an exception group are indented.
   const margin = /^( +\| )?Traceback \(most recent call last\):$/.exec(all[0] ?? '');
   if (!margin) return null;
   const lines = all.map(line => line.slice(margin[1]?.length));
-  const messageAt = endOf(lines, 1, /^\s|^$/);
+  const messageAt = endOf(lines, 1, format >= 6 ? /^\s|^$/ : /^\s/);
   const stack = lines.slice(1, messageAt);
   const error = lines[messageAt] ?? '';
   const assertion = error === 'AssertionError' ? captured(stack, /^\s+assert (.*)/).slice(-1) : [];
@@ -136,8 +136,8 @@ function pythonTrace(all: readonly string[]): Trace | null {
   const own = { message: [error, ...assertion].join(': '), frames, details, messageAt, length: messageAt + 1 };
   const nextAt = messageAt + 4;
   const isCause = lines[messageAt + 2]?.startsWith('The above exception was the direct cause');
-  const isContext = lines[messageAt + 2]?.startsWith('During handling of the above');
-  const next = isCause || isContext ? pythonTrace(all.slice(nextAt)) : null;
+  const isContext = format >= 6 && lines[messageAt + 2]?.startsWith('During handling of the above');
+  const next = isCause || isContext ? pythonTrace(all.slice(nextAt), format) : null;
   if (!next) return own;
   if (isContext) {
     const both = [...(next.details ?? []), ...causedBy(own)];
@@ -159,8 +159,8 @@ function pythonFrames(lines: readonly string[]): readonly string[] {
   return captured(own, /^\s+File ".*", line \d+,? in (\S+)/);
 }
 
-function redisReport(lines: readonly string[]): Trace | null {
-  if (!redisOpening.test(lines[0] ?? '')) return null;
+function redisReport(lines: readonly string[], format: number): Trace | null {
+  if (format < 6 || !redisOpening.test(lines[0] ?? '')) return null;
   const length = Math.min(lines.length, endOf(lines, 1, /^(?!=== \w+ BUG REPORT END)/) + 1);
   const report = lines.slice(0, length);
   const messageAt = report.findIndex(line => /==> |Guru Meditation: |crashed by signal/.test(line));
@@ -182,7 +182,7 @@ const exceptionOpening =
 const exceptionFrame = /^\s+at /;
 
 /** The JVM and Node have nearly the same format. */
-function exceptionTrace(lines: readonly string[]): Trace | null {
+function exceptionTrace(lines: readonly string[], format: number): Trace | null {
   const [first = '', second = ''] = lines;
   const isOpening = /^\S/.test(first) && exceptionFrame.test(second);
   const error = exceptionOpening.exec(first)?.[1] ?? (isOpening ? first : undefined);
@@ -198,9 +198,14 @@ function exceptionTrace(lines: readonly string[]): Trace | null {
     withoutPackage(name).replace(/lambda\$|\$\d+/g, ''),
   );
   const length = endOf(lines, from, /^\s+[\w.[]/);
-  const cause = lines[length]?.startsWith('Caused by: ') ? exceptionTrace(lines.slice(length)) : null;
+  const cause = lines[length]?.startsWith('Caused by: ') ? exceptionTrace(lines.slice(length), format) : null;
   if (!cause)
-    return { message: withoutPackage(error), frames, details: nodeDetails(lines.slice(0, length), own), length };
+    return {
+      message: withoutPackage(error),
+      frames,
+      details: nodeDetails(lines.slice(0, length), own, format),
+      length,
+    };
   return {
     message: cause.message,
     frames: [...cause.frames, ...frames],
@@ -209,15 +214,16 @@ function exceptionTrace(lines: readonly string[]): Trace | null {
   };
 }
 
-/** Callbacks have no names, so their file and the property that was missing stand in. `own` has the store's frames. */
-function nodeDetails(trace: readonly string[], own: readonly string[]): readonly string[] {
-  const file = /^\s+at (?:async |Timeout\._onTimeout \()?[^\s(]*?([^\s(/]+):\d+:\d+\)?(?: \{)?$/.exec(
-    own[0] ?? '',
-  )?.[1];
-  const property = file && /\((?:reading|setting) '([A-Za-z_$]+)'\)/.exec(trace[0] ?? '')?.[1];
-  const causeAt = trace.findIndex(line => /^\s+\[cause\]: /.test(line));
-  const inner = trace.slice(causeAt).map((line, at) => (at === 0 ? line.replace(/^\s+\[cause\]: /, '') : line));
-  const cause = causeAt < 0 ? null : exceptionTrace(inner);
+/** Callbacks have no names, so their file stands in. `own` has the store's frames. */
+function nodeDetails(trace: readonly string[], [first = '']: readonly string[], format: number): readonly string[] {
+  const frame = format >= 7 ? first.replace(/\S+\.(?:<anonymous>|_onImmediate) \(/, '') : first;
+  const file = /^\s+at (?:async |Timeout\._onTimeout \()?[^\s(]*?([^\s(/]+):\d+:\d+\)?(?: \{)?$/.exec(frame)?.[1];
+  // Later formats read such names in every language.
+  const property = format === 6 && file && /\((?:reading|setting) '([A-Za-z_$]+)'\)/.exec(trace[0] ?? '')?.[1];
+  const opening = format >= 7 ? /^\s+(?:\[cause\]: |(?=\w*Error: ))/ : /^\s+\[cause\]: /;
+  const causeAt = trace.findIndex(line => opening.test(line));
+  const inner = trace.slice(causeAt).map((line, at) => (at === 0 ? line.replace(opening, '') : line));
+  const cause = causeAt < 0 ? null : exceptionTrace(inner, format);
   return [...(property ? [`of ${property}`] : []), ...(file ? [`at ${file}`] : []), ...(cause ? causedBy(cause) : [])];
 }
 

@@ -10,7 +10,6 @@ import { signaturesOf } from '../../diagnosis/signature.ts';
 import type { Policy } from '../policy.ts';
 import type { Control, ControlRequest, Problem, RunRecord, ViolationProblem } from '../record.ts';
 import {
-  activeBugs,
   controlsFor,
   isActive,
   isFarBeyond,
@@ -81,15 +80,7 @@ function withMark(
   { record, policy }: { readonly record: RunRecord; readonly policy: Policy },
 ): ViolationProblem {
   const bug = markOf(matches, record, policy);
-  const { messages, fingerprint: seen } = violation;
-  if (!bug) {
-    const coarse = activeBugs(policy).find(({ causes }) =>
-      causes.some(({ fingerprint: known }) => isCoarser({ known, seen })),
-    );
-    if (!coarse) return violation;
-    const hint = `the fingerprint of the known bug ${coarse.name} is too vague to excuse this crash; if it is that bug, accept it again`;
-    return { ...violation, messages: [...messages, hint] };
-  }
+  if (!bug) return violation;
   if (bug.state !== 'known') return { ...violation, bug };
   const causes = matches.filter(each => isActive(each.bug, policy)).map(({ cause }) => cause);
   const reach = reachBeyond(causes, violation, record);

@@ -4,7 +4,7 @@ import { expect, test } from 'vitest';
 import { fingerprintSchema } from '../../../src/base/fingerprint-schema.ts';
 import { crashKey, matchesFingerprint } from '../../../src/base/fingerprint.ts';
 import { keepSecret } from '../../../src/base/secrets/secrets.ts';
-import { fingerprintOf, lastWordsOf } from '../../../src/runtime/crashes/crash.ts';
+import { lastWordsOf, readCrash } from '../../../src/runtime/crashes/crash.ts';
 import { RecentOutput } from '../../../src/runtime/crashes/recent-output.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import recorded from './recorded.json' with { type: 'json' };
@@ -16,7 +16,7 @@ function printed(text: string): RecentOutput {
 }
 
 const of = (death: { output: string; code?: number | null; signal?: string | null }) =>
-  fingerprintOf({ code: 1, ...death, lines: printed(death.output).lines() }, ['alpha', 'beta']);
+  readCrash({ code: 1, ...death, lines: printed(death.output).lines() }, ['alpha', 'beta']);
 const crashes = Object.entries(recorded).map(([name, [one, other]]) => ({ name, one: one!, other: other! }));
 
 test('each crash matches itself after a rebuild with moved lines and other data, and no other crash', () => {
@@ -102,7 +102,7 @@ test('a child that its parent replaces has the fingerprint that it has alone', (
   for (const { name, one } of crashes.filter(each => each.name !== 'go fatal')) {
     const notice = one.signal ? `worker 7 was killed by ${one.signal}` : `worker 7 exited with code ${one.code}`;
     const death = printed(`${one.output}${notice}\nready\n`).takeCrash();
-    expect(death && crashKey(fingerprintOf(death, [])), name).toBe(crashKey(of(one)));
+    expect(death && crashKey(readCrash(death, [])), name).toBe(crashKey(of(one)));
   }
 });
 

@@ -10,7 +10,7 @@ import fc from 'fast-check';
 import { expect, test } from 'vitest';
 import { crashKey, isCoarser, matchesFingerprint } from '../../../src/base/fingerprint.ts';
 import { backtraceVariables } from '../../../src/runtime/crashes/backtraces.ts';
-import { fingerprintOf, lastWordsOf } from '../../../src/runtime/crashes/crash.ts';
+import { fingerprintOf, lastWordsOf, readCrash } from '../../../src/runtime/crashes/crash.ts';
 import { RecentOutput } from '../../../src/runtime/crashes/recent-output.ts';
 import { fuzzRuns } from '../../fuzz-runs.ts';
 import released from './pairs/released.json' with { type: 'json' };
@@ -21,6 +21,7 @@ const names = Object.keys(recorded);
 const quiet = names.filter(name => !name.includes('logging'));
 const linesOf = output => output.trimEnd().split('\n');
 const of = ({ output, ...death }) => fingerprintOf({ ...death, lines: linesOf(output) }, []);
+const today = ({ output, ...death }) => readCrash({ ...death, lines: linesOf(output) }, []);
 const fingerprints = Object.fromEntries(names.map(name => [name, recorded[name].map(of)]));
 const keysOf = name => new Set(fingerprints[name].map(crashKey));
 
@@ -41,11 +42,9 @@ test('no crash is excused as the other bug of its pair', () => {
   expect(merged).toEqual([]);
 });
 
-test('a crash keeps its fingerprint over builds and keys, unless it happens in varying places or prints nothing', () => {
+test('a crash keeps its fingerprint over builds and keys, unless it happens in varying places', () => {
   expect(quiet).toHaveLength(70);
-  expect(['go: map-race', 'jvm: oom', 'c: abort']).toEqual(
-    expect.arrayContaining(names.filter(name => keysOf(name).size > 1)),
-  );
+  expect(['go: map-race', 'jvm: oom']).toEqual(expect.arrayContaining(names.filter(name => keysOf(name).size > 1)));
 });
 
 test('a thread that logs during the trace changes nothing', () => {
@@ -74,16 +73,15 @@ test('nor do lines of other formats, between any lines of any trace', () => {
       const lines = linesOf(death.output);
       const from = lines.findIndex(line => /^(panic|Traceback|Exception|thread|\w*Error)/.test(line)) + 2;
       for (const [at, line] of insertions) lines.splice(from + (at % (lines.length - from)), 0, line);
-      expect(of({ ...death, output: ['heartbeat 16 sent', ...lines].join('\n') })).toEqual(of(death));
+      expect(today({ ...death, output: ['heartbeat 16 sent', ...lines].join('\n') })).toEqual(today(death));
     },
   );
   fc.assert(property, { numRuns: fuzzRuns(2_000) });
 });
 
 test('a fingerprint of 1.3.0 still matches its crash, also when Rust now prints a backtrace', () => {
-  // 1.3.0 took the panic of the joining thread for these two, and that says nothing about the bug.
-  const told = Object.entries(released).filter(([, { message }]) => !message?.includes('JoinError'));
-  expect(told).toHaveLength(68);
+  const told = Object.entries(released);
+  expect(told).toHaveLength(70);
   for (const [name, known] of told) {
     const again = [name, name.replace('rust:', 'rust backtrace:')].flatMap(each => recorded[each]?.[0] ?? []);
     for (const death of again) expect(matchesFingerprint({ known, seen: of(death) }), name).toBe(true);
@@ -97,7 +95,7 @@ test('only a crash without a function or a recognised error is weak', () => {
     ...['unwrap', 'asserteq', 'tokio'].flatMap(name => [`rust: ${name}-a`, `rust: ${name}-b`]),
     'c: abort',
   ]);
-  expect(of({ signal: 'SIGSEGV', output: 'ready' })).toEqual({ exit: 'SIGSEGV', weak: true });
+  expect(today({ signal: 'SIGSEGV', output: 'ready' })).toEqual({ exit: 'SIGSEGV', weak: true });
 });
 
 test.each(['SIGSEGV', 'SIGABRT'])('the four crashes of Redis differ when it ends with %s', signal => {
@@ -110,8 +108,11 @@ test.each(['SIGSEGV', 'SIGABRT'])('the four crashes of Redis differ when it ends
     [undefined, 'debugCommand'],
   ]);
   expect(lastWordsOf(linesOf(outputs[0]))).toMatch(/^.*\n.*'1 == 2' is not true/);
-  const old = { known: { exit: signal }, seen: seen[1] };
-  expect([matchesFingerprint(old), isCoarser(old)]).toEqual([false, true]);
+  // 1.3.0 read no such report, so its record stands for all four.
+  const known = readCrash({ signal, lines: linesOf(outputs[0]) }, [], 5);
+  const old = { known, seen: seen[1] };
+  expect([matchesFingerprint(old), isCoarser(old)]).toEqual([true, true]);
+  expect(matchesFingerprint({ known: { exit: signal, details: [] }, seen: seen[1] })).toBe(false);
 });
 
 test('a recovered panic is no crash, and does not explain a later one', () => {
@@ -130,7 +131,14 @@ test('a program that exits or panics again after it has recovered keeps its cras
   const logged = read('reports/go-recovered.txt').toString();
   const outputs = [logged, logged.replace(/^panic: .*/m, 'panic: the other invariant is broken')];
   const again = '\ngoroutine 1 [running]:\nmain.main()\n\t/app/main.go:20 +0x45\n';
-  const endings = ['', 'bye', '2027/01/01 10:00:00 FATAL shutting down', 'cannot open the log', again];
+  const endings = [
+    '',
+    'bye',
+    '2027/01/01 10:00:00 FATAL shutting down',
+    'cannot open the log',
+    again,
+    'closing a file\n'.repeat(5),
+  ];
   for (const ending of endings) {
     const [known, seen] = outputs.map(output => of({ code: 1, output: output + ending }));
     expect([known.weak, matchesFingerprint({ known, seen })], ending).toEqual([undefined, false]);

@@ -1,0 +1,42 @@
+/**
+ * A stored crash keeps its identity. `readings.json` has `digestOf` each recorded crash by format; the code of 1.3.0 and 1.4.0 produced
+ * those of formats 5 and 6. The digests of a released format must never be updated: add a format instead.
+ */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { fingerprintSchema } from '../../../src/base/fingerprint-schema.ts';
+import { crashKey, matchesFingerprint } from '../../../src/base/fingerprint.ts';
+import { recognise } from '../../../src/journal/nights/track.ts';
+import { fingerprintOf, readCrash } from '../../../src/runtime/crashes/crash.ts';
+import { earlierFormats, newestFormat } from '../../../src/runtime/crashes/formats.ts';
+import { shows } from '../../../src/verdict/run.ts';
+import { fuzzRuns } from '../../fuzz-runs.ts';
+import { deaths, digestOf } from './logs.ts';
+import readings from './readings.json' with { type: 'json' };
+
+test.each(Object.keys(deaths))('every format reads %s as it was released', name => {
+  const digests = [...earlierFormats, newestFormat].map(format => [
+    format,
+    digestOf(deaths[name], death => readCrash(death, [], format)),
+  ]);
+  expect(Object.fromEntries(digests)).toEqual(readings[name]);
+});
+
+test('bug files, nights and minimise match a record with the crashes that its release read alike', () => {
+  const all = Object.values(deaths);
+  const sightings = all.map(death => fingerprintSchema.parse(fingerprintOf(death, [])));
+  const property = fc.property(fc.nat(all.length - 2), fc.nat(1), fc.constantFrom(5, 6, 7), (at, step, format) => {
+    const [one, other] = [at, at + step].map(each => readCrash(all[each], [], format));
+    const known = { ...(format > 5 && { details: [] }), ...one, ...(format > 6 && { format }) };
+    const seen = sightings[at + step];
+    // Without the backtrace, which 1.3.0 did not ask for, another crash may read alike too.
+    fc.pre(step === 0 || format > 5 || !all[at + step].lines.includes('stack backtrace:'));
+    const row = { system: 's', symptoms: ['node-died'], fingerprint: known, seenIn: { families: ['none'] } };
+    expect([
+      matchesFingerprint({ known, seen }),
+      recognise([row], { system: 's', symptom: 'node-died', fingerprint: seen, after: [] }, false).length > 0,
+      shows({ blocking: [{ signature: 'died', fingerprint: seen }], waived: [] }, 'died', known),
+    ]).toEqual(Array(3).fill(crashKey(one) === crashKey(other)));
+  });
+  fc.assert(property, { numRuns: fuzzRuns(2_000) });
+});
