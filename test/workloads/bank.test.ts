@@ -211,3 +211,18 @@ test('an impossible balance is shown with the transfers of its account, or with 
     ]
   `);
 });
+
+test.each([
+  [{ 1: 50, 2: 50 }, 'valid'],
+  [{ 0: 0, 1: 50, 2: 50, 3: 0 }, 'valid'],
+  [{ 1: 50, 7: 50 }, 'impossible-balance'],
+  [{ 7: 50, 2: 50 }, 'impossible-balance'],
+  [{ x: 50, y: 50 }, 'impossible-balance'],
+  [{ 1: 50, 2: 50, 7: 5, 8: -5 }, 'impossible-balance'],
+  [{ 1: 50, 2: 50, null: 0 }, 'malformed-answer'],
+])('a read may omit empty accounts, but invent none: %j is %s', (output, verdict) => {
+  const story = new Story('').run(null, 'read', { output: { 0: 50, 1: 50 } });
+  story.run(null, 'transfer', { input: { from: 0, to: 2, amount: 50 } });
+  story.run(null, 'read', { output }).run(null, 'read', { output: { 1: 50, 2: 50 } });
+  expect(shortVerdict(bank, story.foreign())).toBe(verdict);
+});

@@ -88,7 +88,7 @@ export function unaccounted(
     const difference = change - sum(effects(certain));
     differences.set(account, difference);
     if (reachable.allows(account, difference)) continue;
-    const balance = present(snapshot.balances.get(account));
+    const balance = snapshot.balances.get(account) ?? 0;
     const rest =
       own(open).length === 0
         ? 'no other can have happened'
@@ -114,10 +114,15 @@ function reversals({ transfers, opening }: Ledger): readonly Transfer[] {
     .map(transfer => ({ ...transfer, amount: -transfer.amount }));
 }
 
-/** Leaves out accounts whose opening balance is unknown. */
-function changesIn({ opening }: Ledger, { balances }: Snapshot): Balances {
-  const known = [...balances].filter(([account]) => !opening || opening.balances.has(account));
-  return new Map(known.map(([account, balance]) => [account, balance - (opening?.balances.get(account) ?? 0)]));
+/** A read of all accounts may omit those that are empty. One that names its accounts says nothing about the others. */
+function changesIn({ opening }: Ledger, snapshot: Snapshot): Balances {
+  const knows = ({ read, balances }: Snapshot, account: string): boolean =>
+    balances.has(account) || read.input === null;
+  const accounts = [...snapshot.balances.keys(), ...(opening?.balances.keys() ?? [])];
+  const known = accounts.filter(account => knows(snapshot, account) && (!opening || knows(opening, account)));
+  return new Map(
+    known.map(account => [account, (snapshot.balances.get(account) ?? 0) - (opening?.balances.get(account) ?? 0)]),
+  );
 }
 
 function citing(

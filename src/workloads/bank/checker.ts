@@ -4,6 +4,7 @@
  * Any read may be a stale snapshot, so only final reads on which all replicas agree prove a loss. Any other last read that lacks a
  * transfer prevents a pass. If the history does not state accounts and amounts, only totals can be checked, and the summary says so.
  */
+import { isJsonObject } from '../../base/json-object.ts';
 import { sum } from '../../base/sum.ts';
 import { countOf } from '../../base/text.ts';
 import type { Checker } from '../../checker/checker.ts';
@@ -58,8 +59,10 @@ function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conc
   const right = isClosed ? null : firstRight(statements, history);
   const finals = lastAnswers(history, ({ f }) => f === 'read');
   const sound = checkTotals({ statements, right, isFinal: read => finals.some(({ id }) => id === read.id) }, anomalies);
+  const namesAccounts = sound.some(read => isJsonObject(read.output) && balancesOf(read, used));
   const snapshots = sound.flatMap(read => {
-    const balances = balancesOf(read, used);
+    // If one read calls the accounts as the transfers do, the names in all reads count.
+    const balances = balancesOf(read, namesAccounts && isJsonObject(read.output) ? new Set() : used);
     return balances ? [{ read, balances }] : [];
   });
   const opening = beginsEmpty ? null : (snapshots.find(({ read }) => read === right?.read) ?? null);

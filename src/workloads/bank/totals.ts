@@ -108,6 +108,8 @@ function otherAccounts({ read, accounts }: Statement, first: Statement | null): 
       ? null
       : withBalances(read, `, although the request was for ${countOf(asked, 'account')}.`);
   }
+  if (isJsonObject(read.output) && Object.hasOwn(read.output, 'null'))
+    return withBalances(read, ', of which one belongs to no account.');
   if (first === null || first.total !== 0 || accounts >= first.accounts) return null;
   return withBalances(read, `, although ${atNode(first.read)} had found ${countOf(first.accounts, 'account')}.`, first);
 }
