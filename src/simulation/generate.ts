@@ -93,13 +93,14 @@ function episodesWithin(faultMs: number, options: EpisodeOptions): Arbitrary<Epi
       atMs: time,
       forMs: integer({ min: 0, max: Math.ceil(faultMs) }),
     });
+  // A store that backs off may need as long to recover as it was cut off.
+  const waits = { convergeWithinMs: Math.max(lateDeadlineMs, 3 * faultMs), stableForMs: faultMs };
   const defaults = {
-    // A store that backs off may need as long to recover as it was cut off.
-    convergeWithinMs: Math.max(lateDeadlineMs, 3 * faultMs),
-    stableForMs: faultMs,
+    ...waits,
     ...(options.longestFaultMs === undefined && { longestFaultMs: faultMs }),
+    ...(options.stableForMs === undefined && { setsStableForMs: true }),
   };
-  const settings = { ...settingsOf(options), ...(faultMs > usualStableMs && { defaults }) };
+  const settings = { ...(faultMs > usualStableMs && { ...waits, defaults }), ...settingsOf(options) };
   return record({
     beginMs: integer({ min: 0, max: shortEpisodeMs }),
     seed: noShrink(integer({ min: 0 })),

@@ -41,8 +41,9 @@ export async function simulate(episode: Episode, start: (machine: Machine) => Si
 
 /** The phases of a run. The episode scripts the workload, the faults and their healing; the later phases are those of `run/`. */
 async function run(given: Episode, start: (machine: Machine) => SimulatedNode): Promise<History> {
-  const declared = settingsOf(given);
-  const episode = { ...given, ...settingsOf(given.defaults ?? {}), ...declared };
+  const isCopied = given.defaults?.setsStableForMs && given.stableForMs === given.defaults.stableForMs;
+  const mustLast = Boolean(given.stableForMs) && !isCopied;
+  const episode = { ...given, ...settingsOf(given.defaults ?? {}), ...settingsOf(given) };
   const cluster = startCluster(episode, start);
   const clients = new Clients(cluster);
   await runWorkload(cluster, clients, episode);
@@ -51,9 +52,9 @@ async function run(given: Episode, start: (machine: Machine) => SimulatedNode): 
   const answers = declaredAnswers(episode);
   const header = { ...(answers && { answers }), ...(convergeWithinMs !== undefined && { convergeWithinMs }) };
   // A store with expiring data promises no lasting state, so only a test of convergence gets the later reads unasked.
-  const omitted = declared.stableForMs ? undefined : confirmation;
+  const omitted = mustLast ? undefined : confirmation;
   const checked = clients.history(header, omitted);
-  const isUnaskedLength = given.defaults?.longestFaultMs !== undefined && !declared.stableForMs;
+  const isUnaskedLength = given.defaults?.longestFaultMs !== undefined && !mustLast;
   const outlastsData = isUnaskedLength && (await doesDataExpire({ cluster, clients, episode }, checked));
   cluster.stop();
   // An episode that outlasts the data tests nothing, like the one without operations whose place it took.

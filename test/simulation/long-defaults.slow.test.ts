@@ -119,3 +119,9 @@ test('default episodes find a loss that needs a long fault, and print an episode
   expect(pasted).toEqual(counterexample[0]);
   expect(await simulate(pasted, forgetsAfterLongPause)).not.toBeLinearizable('register');
 });
+
+test('a long episode has its waits both as settings and as defaults', () => {
+  const all = episodes({ operation: fc.constant({ f: 'read' }), finalReads: [], longestFaultMs: 30_000 });
+  const waits = { convergeWithinMs: 90_000, stableForMs: 30_000 };
+  expect(fc.sample(all, { seed: 1, numRuns: 1 })).toMatchObject([{ ...waits, defaults: waits }]);
+});
