@@ -32,6 +32,11 @@ export type Parts = Readonly<Record<string, unknown>>;
 
 export const placeholders = ['key', 'value', 'from', 'to'] as const;
 
+/** `{request.id:literal}` is sent as the text `{request.id}`, and allows no retries. */
+export const literalParts: Parts = Object.fromEntries(
+  ['id', 'client', 'sequence'].map(name => [`request.${name}:literal`, `{request.${name}}`]),
+);
+
 function isOfOperation(name: string): boolean {
   return placeholders.some(each => each === name);
 }

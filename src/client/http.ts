@@ -31,8 +31,16 @@ import {
 } from './http-answer.ts';
 import { type HttpAnswer, HttpConnection, type HttpOptions, type HttpRequest } from './http-connection.ts';
 import { type Exchange, exchange, withEffect } from './http-exchange.ts';
-import { contentType, type DeclaredRequest, groupParts, type Parts, partsOf, requestFor } from './http-request.ts';
-import type { Listing } from './key-groups.ts';
+import {
+  contentType,
+  type DeclaredRequest,
+  groupParts,
+  type Parts,
+  literalParts,
+  partsOf,
+  requestFor,
+} from './http-request.ts';
+import type { Listing, scanEnds } from './key-groups.ts';
 import { ownName } from './namespace.ts';
 import { type TlsSpec, tlsAt } from './tls.ts';
 import { authorizationFor } from './http-login.ts';
@@ -67,6 +75,8 @@ export interface HttpStep extends DeclaredRequest {
   readonly onlyReads?: boolean;
   /** The order in which a scan lists its keys. @default none is claimed */
   readonly order?: NonNullable<Listing['order']>;
+  /** The ends of its range that a scan respects. @default those that its requests name */
+  readonly bounds?: (typeof scanEnds)[number];
 }
 
 export interface HttpClientOptions extends HttpOptions, Pick<Exchange, 'redirected'> {
@@ -137,7 +147,7 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
     async invoke(invocation, { signal, request }) {
       const { f } = invocation;
       const declared = declaredFor(invocation, spec);
-      const parts = { ...options.parts, ...declared.parts, [namespacePlaceholder]: ownName(options) };
+      const parts = { ...literalParts, ...options.parts, ...declared.parts, [namespacePlaceholder]: ownName(options) };
       const { completion, isMissing } = await carryOutAll(declared.steps, { f, parts, signal, request });
       if (f === 'scan') return asScanned(completion, invocation.key, askedBy(declared.steps));
       const create = isMissing && (f === 'write' || f === 'put') && spec.functions['create'];
@@ -152,11 +162,26 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
   };
 }
 
-/** A scan is held only to the bounds that its requests name. */
+/** A scan is held only to the bounds that it declares, or else to those that its requests name. */
 function askedBy(steps: readonly HttpStep[]): Pick<Listing, 'bounds' | 'order'> {
-  const requests = JSON.stringify(steps.map(({ path, headers, body }) => [path, headers, body]));
-  const bounds = (['from', 'to', 'prefix'] as const).filter(name => new RegExp(`\\{${name}[:}]`).test(requests));
-  return { bounds, order: steps.at(-1)?.order };
+  const requests = requestTexts(steps).join();
+  const named = (['from', 'to', 'prefix'] as const).filter(name => new RegExp(`\\{${name}[:}]`).test(requests));
+  const both = named.includes('prefix') ? named : (['from', 'to'] as const);
+  const declared = { both, start: ['from'], end: ['to'], none: [] } as const;
+  const { bounds, order } = steps.at(-1) ?? {};
+  return { bounds: bounds ? declared[bounds] : named, order };
+}
+
+/** Whether `{prefix}` may only be where a scan begins: no request calls it a prefix, makes a pattern of it, or has it for both ends. */
+export function mayBeCursor(steps: readonly HttpStep[]): boolean {
+  const selecting =
+    /\b((key.?)?prefix|(starts|begins).?with)\W[^&,]*\{prefix|\{prefix\}(\*|%(25|2A|\W))|\{prefix.*\{prefix/i;
+  if (steps.at(-1)?.bounds || requestTexts(steps).some(text => selecting.test(text))) return false;
+  return askedBy(steps).bounds.join() === 'prefix';
+}
+
+function requestTexts(steps: readonly HttpStep[]): readonly string[] {
+  return steps.map(({ path, headers, body }) => JSON.stringify([path, headers, body]));
 }
 
 function asCreated(completion: Completion): Completion {

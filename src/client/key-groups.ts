@@ -34,6 +34,7 @@ export function secondKey(key: Key | null): number {
 export type Entry = readonly [name: unknown, value: unknown];
 
 export const scanOrders = ['ascending', 'descending'] as const;
+export const scanEnds = ['both', 'start', 'end', 'none'] as const;
 
 /** What a scan returned, and what its request asked for. */
 export interface Listing {

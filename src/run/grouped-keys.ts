@@ -9,7 +9,7 @@
  */
 import { showValue } from '../base/text.ts';
 import { type Client, type InvokeContext, withInvoke } from '../client/client.ts';
-import { type GroupFunction, keysPerScan, secondKey } from '../client/key-groups.ts';
+import { type GroupFunction, keysPerScan, type Listing, secondKey } from '../client/key-groups.ts';
 import { firstGroupKeys, groupOf } from '../generator/shaped-keys.ts';
 import { accepted, notFound, returned, type Trial, unusedNumber } from '../generator/trial.ts';
 import type { Completion, Invocation } from '../history/event.ts';
@@ -21,10 +21,14 @@ import { Scans } from './scans.ts';
 const tombstone = 0;
 
 /** Affects clients that connect from now on. */
-export function groupKeys(open: Pick<OpenSystem, 'connect'>, functions: readonly GroupFunction[]): void {
+export function groupKeys(
+  open: Pick<OpenSystem, 'connect'>,
+  functions: readonly GroupFunction[],
+  bounds?: Listing['bounds'],
+): void {
   if (functions.length === 0) return;
   const connect = open.connect.bind(open);
-  const scans = new Scans();
+  const scans = new Scans(bounds);
   open.connect = async (node, process) => {
     const client = await connect(node, process);
     return withInvoke(client, (invocation, context) => {

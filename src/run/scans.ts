@@ -29,6 +29,13 @@ export class Scans {
   /** The entries that a read has missed. Each client has its own, because another replica may lag. */
   private readonly missed = new WeakMap<Client, Set<string | number>>();
 
+  /** If they were learned, they replace those of the request. */
+  private readonly bounds: Listing['bounds'] | undefined;
+
+  constructor(bounds?: Listing['bounds']) {
+    this.bounds = bounds;
+  }
+
   noteWrite(key: Key | null, value: unknown): void {
     this.known.add(valueKey([key, value]));
   }
@@ -38,7 +45,7 @@ export class Scans {
       const completion: ScanCompletion = await client.invoke({ f: 'scan', key, value: null }, context);
       if (!completion?.listing) return [completion, undefined];
       const { listing, ...plain } = completion;
-      const flaw = flawIn(listing);
+      const flaw = flawIn({ ...listing, bounds: this.bounds ?? listing.bounds });
       return flaw === null ? [plain, listing] : [{ ...plain, value: `scan: ${flaw}` }, undefined];
     };
     const missed = this.missed.get(client) ?? new Set();

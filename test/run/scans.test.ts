@@ -167,3 +167,21 @@ test.each([
 test('only a scan has an order', () => {
   expect(() => configured({ delete: { request: 'DELETE /{key}', ok: 200, order: 'ascending' } })).toThrow(/only/);
 });
+
+test.each([
+  ['both', []],
+  ['start', [9230010]],
+  ['end', [9229999]],
+  ['none', [9229999, 9230010]],
+])('a scan with bounds: %s may also list %j', async (bounds, allowed) => {
+  let other = 0;
+  await using server = createServer((_, response) => response.end(`{"9230000": 5, "${other}": 6}`));
+  await new Promise(resolve => server.listen(0, '127.0.0.1', resolve));
+  const spec = configured({ scan: { request: 'GET /?prefix={prefix}', ok: { status: 200, value: '$' }, bounds } });
+  const endpoint = { host: '127.0.0.1', port: server.address().port };
+  await using client = await httpClient(spec, { endpoint, clock: systemClock() });
+  for (other of [9229999, 9230010]) {
+    const { value } = await new Scans().read(client, 9230000, { signal: new AbortController().signal });
+    expect(value === 5).toBe(allowed.includes(other));
+  }
+});

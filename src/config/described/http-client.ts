@@ -25,7 +25,7 @@ import { hide } from '../../base/secrets/secrets.ts';
 import type { HttpClientSpec, HttpStep } from '../../client/http.ts';
 import { type HttpOutcome, isHttpRead, looksAtBody, statusName } from '../../client/http-answer.ts';
 import { type DeclaredRequest, groupParts, placeholders } from '../../client/http-request.ts';
-import { groupFunctions, scanOrders } from '../../client/key-groups.ts';
+import { groupFunctions, scanEnds, scanOrders } from '../../client/key-groups.ts';
 import { unchanged } from '../../generator/workload.ts';
 import { lifecycleFunctions } from '../../system/described/shared-requests.ts';
 import { workloads } from '../../workloads/catalogue.ts';
@@ -108,6 +108,9 @@ export function functionsIn<R, S>(dialect: Dialect<R, S>) {
     keep: map(source, checkCapture).describe('parts of the response that later steps use as placeholders'),
     'only-reads': boolean.describe('whether this step changes nothing'),
     order: word(scanOrders).describe('the order in which a scan lists its keys (default: any)'),
+    bounds: word(scanEnds).describe(
+      'the ends of its range that a scan respects (default: those that its request names; whether a lone {prefix} only places a cursor is learned before the faults, unless its parameter is called prefix)',
+    ),
   };
   const step = block(keys, { required, nullable: outcomes }).meta({ id: `${name}-step` });
   const ofWorkloads = new Set(workloads.flatMap(workload => workload.functions));
@@ -178,8 +181,9 @@ function stepsOf(steps: readonly WrittenStep[], field: Field, name: string, fini
     if (!isLast && values.some(value => value !== undefined)) {
       throw invalidValue(ok, 'has a value, but only the last step ends the operation', 'keep: {name: $.value}');
     }
-    if (step.order && !(isLast && name === 'scan'))
-      throw invalidKey(memberOf(element, 'order'), 'order applies only to the last step of scan');
+    const ofScan = (['order', 'bounds'] as const).find(key => step[key]);
+    if (ofScan && !(isLast && name === 'scan'))
+      throw invalidKey(memberOf(element, ofScan), `${ofScan} applies only to the last step of scan`);
     if (isLast && step.keep)
       throw invalidValue(memberOf(element, 'keep'), 'captures values for later steps, but this is the last step');
     known = [...known, ...Object.keys(step.keep ?? {})];
@@ -192,8 +196,8 @@ function stepOf(written: WrittenStep, field: Field): HttpStep {
   const given = [...entriesOf(field).keys()].flatMap(key => outcomes.filter(outcome => outcome === key));
   const rules = given.flatMap(outcome => written[outcome] ?? []);
   refuseContradiction(field, rules);
-  const { request, keep, 'only-reads': onlyReads, order } = written;
-  return { ...request, outcomes: rules, ...withoutUndefined({ keep, onlyReads, order }) };
+  const { request, keep, 'only-reads': onlyReads, order, bounds } = written;
+  return { ...request, outcomes: rules, ...withoutUndefined({ keep, onlyReads, order, bounds }) };
 }
 
 /** An answer cannot mean both that the operation took effect and that it did not. */

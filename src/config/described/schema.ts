@@ -3,7 +3,7 @@
  */
 import { z } from 'zod';
 import { faultFamilies } from '../../base/claims.ts';
-import { groupFunctions, scanOrders } from '../../client/key-groups.ts';
+import { groupFunctions, scanEnds, scanOrders } from '../../client/key-groups.ts';
 import type { DescribedSystem } from '../../system/described/described.ts';
 
 const texts = z.record(z.string(), z.string());
@@ -112,6 +112,7 @@ const http = z.strictObject({
         outcomes: z.array(outcome),
         keep: z.record(z.string(), source).exactOptional(),
         onlyReads: z.boolean().exactOptional(),
+        bounds: z.enum(scanEnds).exactOptional(),
         order: z.enum(scanOrders).exactOptional(),
       }),
     ),

@@ -1,5 +1,7 @@
 /** Load data: writes what precedes the workload, and records what earlier runs left on the cluster. */
 import type { Key, ProcessId } from '../../base/names.ts';
+import { mayBeCursor } from '../../client/http.ts';
+import type { Listing } from '../../client/key-groups.ts';
 import type { Invocation } from '../../history/event.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import { readFunctionsOf } from '../../workloads/writes.ts';
@@ -12,6 +14,8 @@ import { padValues } from '../padded-values.ts';
 import { noteServedFunctions } from '../served-functions.ts';
 import { shapeValues } from '../shaped-values.ts';
 import type { Rehearsal } from './rehearsal.ts';
+import { learnBounds } from '../scan-bounds.ts';
+import { takesClients } from '../spares.ts';
 import type { PhaseResult, StartedRun } from './phase.ts';
 
 export interface LoadedData extends PhaseResult {
@@ -25,12 +29,15 @@ export interface LoadedData extends PhaseResult {
 
 export async function loadData(run: StartedRun, rehearsal: Rehearsal): Promise<LoadedData> {
   await run.tests?.first();
-  const clients = clientsOf(run);
-  wrapClients(run);
+  const bounds = await learnedBounds(run);
+  const clients = clientsOf(run, bounds);
+  wrapClients(run, bounds);
   const earlier = run.earlierData?.recall(run, rehearsal.nextProcess, clients);
   const cold = await writeColdData(run, rehearsal.nextProcess);
 
   const notes = usedGroups(run).map(groupNote);
+  if (bounds && !bounds.includes('prefix'))
+    notes.push('scans may list keys beyond {prefix}, as a cursor does; to forbid that, give scan the key bounds: both');
   if (earlier) notes.push(earlier.note);
   if (run.plan.shape?.deletes && !canDelete(run))
     notes.push('no key was deleted, because the client declares no delete');
@@ -44,19 +51,32 @@ export async function loadData(run: StartedRun, rehearsal: Rehearsal): Promise<L
   };
 }
 
-function clientsOf(run: StartedRun): Clients {
+async function learnedBounds(run: StartedRun): Promise<Listing['bounds'] | undefined> {
+  const { plan, open, clock, signal } = run;
+  const client = 'described' in plan.system ? plan.system.described.client : null;
+  const steps = client?.type === 'http' && usedGroups(run).includes('scan') && client.http.functions['scan'];
+  if (!steps || !mayBeCursor(steps)) return undefined;
+  const { operationTimeoutMs } = plan;
+  const nodes = plan.nodes.filter(node => takesClients(run, node));
+  return await learnBounds(
+    { connect: open.connect.bind(open), recorder: null, clock, signal, operationTimeoutMs },
+    nodes,
+  );
+}
+
+function clientsOf(run: StartedRun, bounds?: Listing['bounds']): Clients {
   return {
     bare: run.open.connect.bind(run.open),
     wrap(connect) {
       const open = { ...run.open, connect };
-      wrapClients({ ...run, open });
+      wrapClients({ ...run, open }, bounds);
       return open.connect;
     },
   };
 }
 
 /** From here on, clients pad values and translate the workload's operations. The client check needed them as they are. */
-function wrapClients(run: StartedRun): void {
+function wrapClients(run: StartedRun, bounds?: Listing['bounds']): void {
   const { plan, workload, system, open, touched } = run;
   const { of, carryOut } = askedOperations(workload, system);
   const spoken = (carryOut && workloads.find(({ name }) => name === of)) ?? workload;
@@ -65,5 +85,5 @@ function wrapClients(run: StartedRun): void {
   if (plan.valueBytes !== undefined) padValues(open, plan.valueBytes, plan);
   if (carryOut) carryOutBy(carryOut, open);
   if (plan.shape) shapeValues(run, plan.shape);
-  groupKeys(open, usedGroups(run));
+  groupKeys(open, usedGroups(run), bounds);
 }
