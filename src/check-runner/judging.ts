@@ -102,8 +102,10 @@ export function* judgingHistory(
       if (!othersFor(early).some(({ questions }) => questions.includes(early.validity)))
         task.onDecided?.(resultStep(history, early));
     });
-    const settled = confirmed(task.mayLag ? allowingLag(found) : found, othersFor(found), (other, itsTask, by = name) =>
-      resultOf(checkerByName(by, { ...itsTask, bail: true }), other, itsTask),
+    const lenient = (one: CheckResult): CheckResult =>
+      task.mayLag && found.validity === 'invalid' ? allowingLag(one) : one;
+    const settled = confirmed(lenient(found), othersFor(found), (other, itsTask, by = name) =>
+      lenient(resultOf(checkerByName(by, { ...itsTask, bail: true }), other, itsTask)),
     );
     const result = task.listsVerified ? withVerified(settled, checker, history) : settled;
     results.push(result);

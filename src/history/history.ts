@@ -14,7 +14,7 @@ import type {
   ReplicaEvent,
   RoleEvent,
 } from './event.ts';
-import type { SuspectedField } from './imported.ts';
+import type { ConditionField, SuspectedField } from './imported.ts';
 import type { LineNumbers } from './line-numbers.ts';
 import type { Operation } from './operation.ts';
 import type { RecordedTransaction } from './recorded-transaction.ts';
@@ -65,6 +65,7 @@ export interface History {
   /** The recorded times that contradict the order of the lines, by event index. */
   readonly earlierTimes?: ReadonlyMap<number, number>;
   readonly suspectedFields?: readonly SuspectedField[];
+  readonly conditions?: readonly ConditionField[];
   /** Ids of the transactions that read a value which was both initial and written. They are taken to have read the write. */
   readonly ambiguousReaders?: readonly number[];
   /** Whether events with equal times had to be put in an order that the file does not state. */

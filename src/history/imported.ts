@@ -28,6 +28,28 @@ export interface SuspectedField {
   readonly hint: string;
 }
 
+/** What a conditional write requires of its key. */
+export interface Requirement {
+  /** Null for an absent key. @default any value */
+  readonly value?: unknown;
+  /** Whether the write may be unconditional after all. No violation may depend on it. */
+  readonly isGuess?: boolean;
+}
+
+/** A field that makes writes conditional. It is not stored; its doubt is. */
+export interface ConditionField {
+  readonly name: string;
+  /** The field with the revisions to which it refers. */
+  readonly reportedIn: string | undefined;
+  /** By operation id. */
+  readonly required: ReadonlyMap<number, Requirement>;
+  /** Whether a check of `required` settles the doubt. */
+  readonly isComplete: boolean;
+  readonly doubt: Doubt;
+  /** The flag that ignores it. */
+  readonly flag: string;
+}
+
 export interface Imported {
   readonly doubts?: readonly Doubt[];
   /** Indexes of the events marked `:final?`. */

@@ -1,4 +1,5 @@
 /** Other usual names of operations. One applies if a model has the operation, and has none by the other name. */
+import type { Requirement } from './imported.ts';
 
 /** Each is in lower case, without punctuation. */
 export const synonyms: Readonly<Record<string, readonly string[]>> = {
@@ -38,6 +39,15 @@ export function nameIn(functions: readonly string[], f: string): string {
 export function anyNameOf(...functions: readonly string[]): (f: unknown) => boolean {
   const names = new Set(functions.flatMap(own => [plainOf(own), ...(synonyms[own] ?? [])]));
   return f => typeof f === 'string' && names.has(plainOf(f));
+}
+
+/** What the name of a map's write says about the key. In some stores, `insert` and `update` write in any case. */
+export function impliedCondition(f: string): Requirement | undefined {
+  const plain = plainOf(f);
+  if (/^(create(only|new)?|(put|set|write|create|insert|add)(nx|if(absent|missing|notexists?)))$/.test(plain))
+    return { value: null, isGuess: false };
+  if (plain === 'insert' || plain === 'add') return { value: null, isGuess: true };
+  return plain === 'update' ? { isGuess: true } : undefined;
 }
 
 function plainOf(f: string): string {

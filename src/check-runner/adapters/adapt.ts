@@ -27,7 +27,9 @@ export function adapt(history: History, task: JudgeTask): Prepared {
   try {
     // Phases come from our own recorder, and a user's model gets the operations as they are.
     const prepared =
-      history.phases.length > 0 || task.imports.length > 0 ? { history, task } : translate(history, task);
+      history.phases.length > 0 || task.imports.length > 0
+        ? { history, task }
+        : translate(history, withCas(history, task));
     const checkers =
       prepared.task.checkers?.map(name => (name === 'set-full' && task.imports.length === 0 ? 'set' : name)) ?? null;
     // A violation of serializability needs no real time.
@@ -43,6 +45,12 @@ export function adapt(history: History, task: JudgeTask): Prepared {
   } catch (error) {
     throw error instanceof UnsupportedOperation ? error.in(fileName(task.file), history) : error;
   }
+}
+
+/** Conditions need the model's counterpart that has a cas. */
+function withCas({ conditions, operations }: History, task: JudgeTask): JudgeTask {
+  const isPlain = task.model === 'register' || (task.model === 'kv' && !operations.functions.includes('append'));
+  return conditions && isPlain ? { ...task, model: 'key-value' } : task;
 }
 
 function translate(read: History, requested: JudgeTask): Prepared {

@@ -17,6 +17,7 @@ import {
 import type { JudgeTask, Prepared } from '../task.ts';
 import { ambiguous } from './doubts.ts';
 import { hasSiblings, replicatedTypeOf } from './replicated.ts';
+import { withOpenConditions } from './required-values.ts';
 import { inLowerCase, withoutSynonyms } from './vocabulary.ts';
 
 /** `prepare` chooses the checkers as if no level had been named. */
@@ -46,7 +47,7 @@ export function asEventual(
     // Other levels need the operations as they are.
     if (hasOtherLevels) return prepare(renamed, { ...open, checkers });
     const begun = { ...open, model, initial: undefined, hasFixedInitial: task.initial !== undefined, checkers };
-    const typed = asRegisters(asPlainWrites(renamed, task.initial), begun, { level, isGuess });
+    const typed = asRegisters(asPlainWrites(withOpenConditions(renamed, []), task.initial), begun, { level, isGuess });
     return prepare(typed.history, typed.task);
   }
   const type = isGuess ? replicatedTypeOf(history) : null;

@@ -1,7 +1,8 @@
 /**
  * Where the user named no model or checker, the type of the data and its initial state are guesses. A violation then stands only if
- * no other type or initial state explains the history, and if the reads have something to do with the writes.
+ * no other type, initial state or encoding of the values explains the history.
  */
+import { isJsonObject } from '../../base/json-object.ts';
 import { sum } from '../../base/sum.ts';
 import { showValue } from '../../base/text.ts';
 import { columnsOf, outcomeCodes } from '../../history/columns/columns.ts';
@@ -17,8 +18,6 @@ import { hasSiblings } from './replicated.ts';
 
 type Reading = Omit<OtherReading, 'questions'>;
 
-/** So many different values that nobody wrote are no accident. Fewer are reported as phantoms if they look like written ones. */
-const leastStrangeValues = 5;
 const nearlyAll = 0.9;
 
 /** Each of these may contradict a violation. Finding them takes several passes, so it is done only after one. */
@@ -26,15 +25,7 @@ export function otherTypes(history: History, task: JudgeTask): readonly OtherRea
   const { guess } = task;
   if (!guess) return [];
   const readings = [...otherBeginnings(history, task, guess), ...otherCheckers(history, task, guess)];
-  if (guess.type !== 'counter' && isMisfit(history, task, guess)) {
-    const candidates = '--checker siblings, --checker replicated-list or --checker set';
-    readings.push({
-      history: null,
-      task,
-      message: `read as a ${guess.type}, nearly every read returns something that nobody wrote`,
-      hint: `pass ${guess.flags} if it is one; otherwise name its type, such as ${candidates}, or the field with the value, as in --field output=NAME`,
-    });
-  }
+  if (guess.type !== 'counter') readings.push(...otherEncodings(history, task, guess));
   return readings.map(reading => ({ ...reading, questions: ['invalid'] }));
 }
 
@@ -97,7 +88,7 @@ function* otherCheckers(history: History, task: JudgeTask, { type, flags }: Gues
       hint: `pass --checker siblings, or ${flags}`,
     };
   }
-  if (type === 'register with siblings' && usesOnly(history, 'read', 'write')) {
+  if ((type === 'register with siblings' || hasSiblings(history)) && usesOnly(history, 'read', 'write')) {
     yield {
       ...common,
       history: () => rewritten(history, ({ f }) => (f === 'write' ? { f: 'add' } : {})),
@@ -108,20 +99,42 @@ function* otherCheckers(history: History, task: JudgeTask, { type, flags }: Gues
   }
 }
 
-/** Whether several reads, and nearly all that found something, found nothing that was written. */
-function isMisfit(history: History, { initial }: JudgeTask, { type }: Guess): boolean {
-  const stored = [...storedValues(history), ...(initial === undefined ? [] : [initial])];
+/** If nearly all reads found nothing that was written, they may show it in another form, such as text or a field of an envelope. */
+function* otherEncodings(history: History, task: JudgeTask, { type, flags }: Guess): Generator<Reading> {
+  const stored = [...storedValues(history), ...(task.initial === undefined ? [] : [task.initial])];
   const written = new Set(stored.map(valueKey));
-  const forms = new Set(stored.map(formOf));
-  const itemsOf = (output: unknown): readonly unknown[] =>
-    type !== 'register' && Array.isArray(output) ? output : [output];
+  const isList = (output: unknown): output is readonly unknown[] => type !== 'register' && Array.isArray(output);
+  const itemsOf = (output: unknown): readonly unknown[] => (isList(output) ? output : [output]);
   const found = [...readCounts(history)].filter(([output]) => !isEmpty(output));
   const strange = found.filter(([output]) => !itemsOf(output).some(item => written.has(valueKey(item))));
   const strangeReads = sum(strange.map(([, count]) => count));
-  const reads = sum(found.map(([, count]) => count));
-  if (stored.length === 0 || strangeReads < 2 || strangeReads < nearlyAll * reads) return false;
-  const items = strange.flatMap(([output]) => itemsOf(output));
-  return items.every(item => !forms.has(formOf(item))) || new Set(items.map(valueKey)).size >= leastStrangeValues;
+  if (strangeReads < 2 || strangeReads < nearlyAll * sum(found.map(([, count]) => count))) return;
+  const byText = new Map(stored.flatMap(value => Array.from(formsOf(value).values(), text => [text, value] as const)));
+  for (const [path, text] of formsOf(itemsOf(strange.at(-1)?.[0])[0])) {
+    if (!byText.has(text) || (path.endsWith(':base64') && !written.has(valueKey(text)))) continue;
+    const decoded = (item: unknown): unknown => {
+      const shown = item === null ? '' : (formsOf(item).get(path) ?? (isJsonObject(item) ? '' : JSON.stringify(item)));
+      return byText.get(shown) ?? (shown === 'null' || shown === '' ? null : item);
+    };
+    const decodedRead = ({ f, output }: Operation) =>
+      f === 'read' && output !== undefined ? { output: isList(output) ? output.map(decoded) : decoded(output) } : {};
+    yield {
+      history: () => rewritten(history, decodedRead),
+      task,
+      removesEvidence: true,
+      message: `read as a ${type}, nearly every read returns a written value in another form`,
+      hint: `pass ${flags} if that is wrong; otherwise record both alike, or name the field with the value, as in --field output=NAME`,
+    };
+  }
+}
+
+/** The value and its parts as text, by path. */
+function formsOf(value: unknown, path = '', forms = new Map<string, string>()): ReadonlyMap<string, string> {
+  const text = typeof value === 'string' ? value.trim().replace(/^"(.*)"$/, '$1') : JSON.stringify(value);
+  forms.set(path, text).set(`${path}:base64`, Buffer.from(text).toString('base64'));
+  if (isJsonObject(value) || Array.isArray(value))
+    for (const [name, part] of Object.entries(value)) formsOf(part, `${path}.${name}`, forms);
+  return forms;
 }
 
 /** This and `readCounts` use the columns, because an object for each operation would take as long as the check. */
@@ -150,8 +163,4 @@ function readCounts({ operations }: History): ReadonlyMap<unknown, number> {
 /** Clients return these for an absent key, so they fit any type. */
 function isEmpty(value: unknown): boolean {
   return value === null || value === 0 || value === '' || (Array.isArray(value) && value.length === 0);
-}
-
-function formOf(value: unknown): string {
-  return Array.isArray(value) ? 'list' : typeof value;
 }

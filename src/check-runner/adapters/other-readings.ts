@@ -17,8 +17,7 @@ import { withBlindWrites } from './swaps.ts';
 export interface OtherReading {
   /** The results that it may contradict. */
   readonly questions: readonly CheckResult['validity'][];
-  /** Null if no better reading is known, but the first is too unlikely for its result to stand. */
-  readonly history: (() => History) | null;
+  readonly history: () => History;
   readonly task: JudgeTask;
   /** @default the one that gave the result */
   readonly checker?: string;
@@ -89,7 +88,7 @@ function* otherValues(history: History, task: JudgeTask): Generator<OtherReading
       hint: 'record a history whose writes start at 1',
     };
   }
-  const { guessedSwaps, conditionalWrites } = task;
+  const { guessedSwaps, guessedConditions, conditionalWrites } = task;
   if (guessedSwaps) {
     const { ids, names } = guessedSwaps;
     yield {
@@ -98,6 +97,15 @@ function* otherValues(history: History, task: JudgeTask): Generator<OtherReading
       task,
       message: `the verdict depends on whether ${enumerate(names)} returns the previous value`,
       hint: `pass ${names.map(f => `--rename ${f}=swap`).join(' ')} if it does; otherwise record null as its result`,
+    };
+  }
+  if (guessedConditions?.size) {
+    yield {
+      questions: ['invalid'],
+      history: () => withBlindWrites(history, [...guessedConditions.keys()]),
+      task,
+      message: 'the verdict depends on whether some writes are conditional',
+      hint: [...new Set(guessedConditions.values())].join('; '),
     };
   }
   if (conditionalWrites?.echoes.size) {
@@ -171,7 +179,6 @@ export function confirmed(
 ): CheckResult {
   for (const { questions, history, task, checker, message, hint, settles, removesEvidence } of readings) {
     if (!questions.includes(result.validity)) continue;
-    if (history === null) throw ambiguous(task, message, hint);
     let other: CheckResult;
     try {
       other = check(history(), task, checker);

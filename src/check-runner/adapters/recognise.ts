@@ -2,6 +2,7 @@
 import { packedOf } from '../../history/columns/columns.ts';
 import type { History } from '../../history/history.ts';
 import { models } from '../../model/catalogue.ts';
+import { keyValue } from '../../model/key-value.ts';
 import { workloads } from '../../workloads/catalogue.ts';
 import type { Adapter } from '../../workloads/shared/adapter.ts';
 import type { JudgeTask } from '../task.ts';
@@ -13,6 +14,7 @@ import { etcdReport } from './etcd.ts';
 import { keyValueStore, lock, registers } from './registers.ts';
 import { echo, uniqueIds } from './replies.ts';
 import { list } from './replicated.ts';
+import { withRequiredValues } from './required-values.ts';
 import { withSwapsAsCas } from './swaps.ts';
 import { transactions } from './transactions.ts';
 import { inLowerCase, vocabularies, withoutSynonyms } from './vocabulary.ts';
@@ -45,7 +47,7 @@ interface Wanted extends Pick<JudgeTask, 'model' | 'initial'> {
 export interface Recognised {
   readonly adapter: Adapter | undefined;
   readonly history: History;
-  readonly guesses: Pick<JudgeTask, 'guessedCounts' | 'guessedSwaps' | 'conditionalWrites'>;
+  readonly guesses: Pick<JudgeTask, 'guessedCounts' | 'guessedSwaps' | 'conditionalWrites' | 'guessedConditions'>;
 }
 
 /** Throws `UnsupportedOperation`. */
@@ -54,12 +56,26 @@ export function recognise(read: History, wanted: Wanted): Recognised {
   const lower = inLowerCase(read);
   const isCounterModel = model === 'counter' && names.length === 1;
   const counted = isOpen || isCounterModel ? withReturnedCounts(lower) : { history: lower, guessed: [] };
-  const { adapter, history, guesses } = underSomeNames(counted.history, wanted);
+  const { adapter, history, guesses } = withConditions(underSomeNames(counted.history, wanted), wanted);
   return {
     adapter,
     history: adapter === counter && !isCounterModel ? withChangesAsAdds(history) : history,
     guesses: { ...guesses, guessedCounts: counted.guessed },
   };
+}
+
+/** This comes last, because other workloads have an `insert` or an `add` too. */
+function withConditions(found: Recognised, wanted: Wanted): Recognised {
+  const isMap = allowsCas(wanted) && [undefined, registers, keyValueStore].includes(found.adapter);
+  const translated = isMap ? withRequiredValues(found.history, wanted.initial) : null;
+  if (!translated) return found;
+  const guesses = { ...found.guesses, guessedConditions: translated.guessedConditions };
+  if (wanted.model === 'cas-register') return { ...found, history: translated.history, guesses };
+  return { adapter: keyValueStore, history: withoutSynonyms(translated.history, keyValue.functions), guesses };
+}
+
+function allowsCas({ isOpen, model }: Wanted): boolean {
+  return isOpen || model === 'key-value' || model === 'cas-register';
 }
 
 /** The names of the model come first, or without one those of the file. */
@@ -83,9 +99,9 @@ function checkedFunctions(wanted: Wanted): readonly string[] {
 }
 
 function underNames(original: History, vocabulary: readonly string[], wanted: Wanted): Recognised {
-  const { model, initial, isOpen } = wanted;
+  const { model, initial } = wanted;
   const renamed = withoutSynonyms(original, vocabulary);
-  const hasCas = isOpen || model === 'key-value' || model === 'cas-register';
+  const hasCas = allowsCas(wanted);
   const swapped = hasCas ? withSwapsAsCas(renamed, initial) : { history: renamed, guessed: [] };
   const conditional = hasCas ? withConditionsAsCas(swapped.history, wanted) : null;
   const history = withDeclinedAsFailed(conditional?.history ?? swapped.history, model);

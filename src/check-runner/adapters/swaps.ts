@@ -44,7 +44,9 @@ export function withBlanksAsAbsent(history: History, initial: unknown): History 
 /** Undoes a guess in a history of registers. */
 export function withBlindWrites(history: History, guessed: readonly number[]): History {
   const ids = new Set(guessed);
-  return rewritten(history, one => (ids.has(one.id) ? { f: 'write', input: leftBy(one) } : {}));
+  return rewritten(history, one =>
+    ids.has(one.id) ? { f: 'write', input: one.f === 'cas' ? leftBy(one) : one.input } : {},
+  );
 }
 
 function isRead(f: string): boolean {

@@ -4,7 +4,7 @@ import { withChanges } from '../../history/columns/changes.ts';
 import { rewritten } from '../../history/columns/rewrite.ts';
 import { isRefusal } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
-import { nameIn } from '../../history/synonyms.ts';
+import { impliedCondition, nameIn } from '../../history/synonyms.ts';
 import { models } from '../../model/catalogue.ts';
 import { counter } from '../../model/counter.ts';
 import { withInspections } from '../../model/inspected.ts';
@@ -57,7 +57,9 @@ export function modelHint(functions: readonly string[]): string {
   const mayBeReplicated = functions.includes('append') || (functions.includes('read') && functions.includes('remove'));
   if (fitting.length > 0)
     return `pass ${flags}${mayBeReplicated ? ', or --consistency eventual if reads may be stale' : ''}`;
-  return `name a model (--model) or a checker (--checker) that has ${enumerate(functions)}, or map these to its operations with --rename FROM=TO`;
+  const create = functions.find(f => impliedCondition(f)?.isGuess === false);
+  const example = create ? `, such as --rename ${create}=putIfAbsent` : '';
+  return `name a model (--model) or a checker (--checker) that has ${enumerate(functions)}, or map these to its operations with --rename FROM=TO${example}`;
 }
 
 function hasAll(model: Model, functions: readonly string[]): boolean {

@@ -93,7 +93,7 @@ export class Watch {
       if (this.live === null && !this.begin(task)) return false;
       const { model } = present(this.live);
       // What these responses mean shows only in the whole history.
-      if (task.guessedSwaps || task.conditionalWrites) return false;
+      if (task.guessedSwaps || task.conditionalWrites || task.guessedConditions) return false;
       if (withInspections(model, history.operations.functions) !== model) return false;
       if (history.operations.length !== batch.history.operations.length) return false;
       this.plain.observe(history, { model, isAsRead: isJson && history === batch.history });

@@ -154,8 +154,8 @@ describe('a failure needs more than a guess', () => {
   test.each([
     ['text', 'put', 'get', number => `${number}`, { model: 'key-value' }],
     ['an envelope', 'put', 'get', number => ({ data: number }), { model: 'key-value' }],
-    ['a version', 'write', 'read', number => number + 100, { model: 'cas-register' }],
-    ['rows', 'add', 'read', number => [{ id: number }], { checkers: ['set'] }],
+    ['base64', 'write', 'read', number => btoa(number), { model: 'cas-register' }],
+    ['rows', 'add', 'read', length => Array.from({ length }, (_, id) => ({ id: id + 1 })), { checkers: ['set'] }],
   ])('reads that return %s instead of the value fail only once the type is named', (_, write, read, shown, flags) => {
     const file = recorded(
       ...[1, 2, 3, 4, 5].flatMap(number => [
@@ -168,6 +168,29 @@ describe('a failure needs more than a guess', () => {
       'AMBIGUOUS_HISTORY',
       'fail',
     ]);
+  });
+
+  test.each([
+    ['corrupt numbers', number => number + 256],
+    ['garbage', number => `x${number}`],
+    ['envelopes of corrupt numbers', number => ({ data: -number })],
+    ['stale texts', number => `${Math.min(number, 6)}`],
+  ])('reads that return %s fail, since no other reading explains them', (_, shown) => {
+    const steps = [1, 2, 3, 4, 5, 6, 7].flatMap(number => [
+      [1, 'put', number],
+      [1, 'get', null, shown(number)],
+    ]);
+    expect(checked(recorded(...steps))).toBe('fail');
+  });
+
+  test('rows that lack an element fail, unless the read may be stale', () => {
+    const file = recorded(
+      ...[1, 2, 3].flatMap(id => [
+        [1, 'add', id],
+        [1, 'read', null, [{ id }]],
+      ]),
+    );
+    expect([checked(file), checked(file, eventual)]).toEqual(['fail', 'AMBIGUOUS_HISTORY']);
   });
 
   test('one value that nobody wrote is still a phantom', () => {
@@ -204,10 +227,14 @@ describe('input', () => {
 
   test.each([
     ['vacuous', [false, 'false', 'FALSE', 'no', 'N', 'f', 0, '0', '', null]],
-    ['fail', [true, 'true', 'True', 'yes', 'Y', 1]],
-    ['MALFORMED_HISTORY', ['maybe', 2, [], {}]],
+    ['fail', [true, 'true', 'True', 'yes', 'Y', 1, 'n1', 2, [], {}]],
   ])('the verdict is %s with the marks %j', (verdict, marks) => {
     expect(marks.map(marked)).toEqual(marks.map(() => verdict));
+  });
+
+  test('a label marks a final read, with a note', () => {
+    const { verdict, judgement } = outcomeOf(recorded([1, 'add', 1], [1, 'read', null, [1], { final: 'n1' }]));
+    expect([verdict, judgement?.notes.join()]).toEqual(['pass', expect.stringContaining('"n1" in "final" as true')]);
   });
 
   const events = (call, end, result, more = {}) =>

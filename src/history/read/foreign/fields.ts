@@ -55,6 +55,8 @@ export class Fields {
   readonly isStandard: boolean;
   /** The fields that were found under another name, by that name. */
   readonly renamed = new Map<string, FieldName>();
+  /** By name: a value of a flag that is neither true nor false. */
+  readonly labels = new Map<string, unknown>();
   private readonly ids = new Map(memberNames.map((name, id) => [name, id]));
   private readonly chosen: readonly (readonly [FieldName, string])[];
   readonly ignored: readonly string[];
@@ -148,14 +150,12 @@ export class Fields {
     return this.invocations.includes(plainName(String(type))) && !(others && this.hasCall(raw, others));
   }
 
-  /** Throws `Malformed`. */
+  /** Anything but a word for false sets the flag, since tests also mark a read with a label, such as its node. */
   private flagOf(field: 'final' | 'rewind', value: unknown): boolean {
     const word = (typeof value === 'string' ? value : JSON.stringify(value)).trim().replace(/^:/, '');
-    if (/^(true|t|yes|y|1)$/i.test(word)) return true;
-    if (/^(false|f|no|n|0|null|nil|)$/i.test(word)) return false;
-    const name = this.nameOf(field);
-    const hint = `write true or false, or pass --ignore-field '${name}' if it means something else`;
-    throw new Malformed(`"${name}" is ${JSON.stringify(value)}, which is neither true nor false`, { key: name, hint });
+    if (/^(false|f|no|n|off|0|null|nil|none|)$/i.test(word)) return false;
+    if (!/^(true|t|yes|y|1)$/i.test(word)) this.labels.set(this.nameOf(field), value);
+    return true;
   }
 
   private hasCall({ call }: RawOperation, others: ReadonlyMap<string, unknown>): boolean {

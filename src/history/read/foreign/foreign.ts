@@ -104,6 +104,8 @@ export class ForeignReader {
     if (this.sources.length > 1) yield `merged by time: ${enumerate(this.sources.map(({ file }) => file))}`;
     for (const { source } of this.sources)
       if (source.passedOver) yield `skipped: ${countOf(source.passedOver, 'line')} of the log without an operation`;
+    for (const [name, value] of this.fields.labels)
+      yield `read ${JSON.stringify(value)} in "${name}" as true; if it means something else, pass --ignore-field '${name}'`;
     const renamed = [...this.fields.renamed].filter(
       ([name, field]) => plainName(name) !== field && !name.endsWith('?'),
     );

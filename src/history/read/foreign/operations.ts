@@ -18,6 +18,7 @@ import { Malformed } from '../../malformed.ts';
 import { decodeLine, decodeOperation } from '../../record/codec.ts';
 import { Members } from '../../record/members.ts';
 import { Clock, inField } from './clock.ts';
+import { ConditionFields } from './conditions.ts';
 import { ConflatedValues } from './conflated-values.ts';
 import type { Fields } from './fields.ts';
 import { IgnoredFields } from './ignored-fields.ts';
@@ -33,6 +34,7 @@ export class ForeignOperations {
   private readonly assembly = new HistoryAssembly({ ownsValues: true, isImported: true });
   private readonly ignored = new IgnoredFields();
   private readonly suspected = new SuspectedFields();
+  private readonly conditional = new ConditionFields();
   private readonly conflated = new ConflatedValues();
   readonly doubts = new Map<Doubt['code'], Doubt>();
   private readonly marks = { finals: [] as number[], rewinds: [] as number[] };
@@ -132,7 +134,9 @@ export class ForeignOperations {
     const nodes = this.columns.nodes.values.filter(node => node !== null);
     const history = this.assembly.history(this.header ?? { ...unknownHeader, nodes }, truncated);
     const faults = [...history.faults, ...this.nemesis.windows].toSorted((a, b) => a.begin - b.begin);
-    const notes = [...this.named.renumber(history.operations), ...this.notes()];
+    const conditions = this.conditional.conditions(history.operations, this.ignored.names);
+    const read = conditions.flatMap(({ name, reportedIn }) => [name, reportedIn ?? name]);
+    const notes = [...this.named.renumber(history.operations), ...this.notes(read)];
     if (detachOpenOperations(history.operations)) {
       const message = 'a process continues after "info", so the open operation was given its own process';
       notes.push(message);
@@ -141,12 +145,13 @@ export class ForeignOperations {
     const stated = this.isTimed === true ? 'time' : 'unstated';
     const suspicions = [
       ...this.ignored.suspicions(),
-      ...this.suspected.suspicions(history.operations, this.trustsLines ? 'lines' : stated),
+      ...this.suspected.suspicions(history.operations, this.trustsLines ? 'lines' : stated, read),
     ];
     const suspectedFields = suspicions.flatMap(({ field }) => field ?? []);
     const doubts = [
       ...this.doubts.values(),
       ...suspicions.flatMap(({ doubt }) => doubt ?? []),
+      ...conditions.map(({ doubt }) => doubt),
       ...this.conflated.doubts(history.operations),
     ];
     const found = Object.entries({ ...this.marks, doubts }).filter(([, list]) => list.length > 0);
@@ -159,6 +164,7 @@ export class ForeignOperations {
       lines: this.lineNumbers,
       notes,
       ...(suspectedFields.length > 0 && { suspectedFields }),
+      ...(conditions.length > 0 && { conditions }),
     };
   }
 
@@ -211,13 +217,14 @@ export class ForeignOperations {
     return this.latest;
   }
 
-  private notes(): readonly string[] {
-    const { nemesisLines, nemesis, ignored } = this;
+  private notes(read: readonly string[]): readonly string[] {
+    const { nemesisLines, nemesis } = this;
+    const ignored = this.ignored.names.filter(name => !read.includes(name));
     const stepsBack = this.earlierTimes.size;
     const faults = countOf(nemesis.windows.length, 'fault');
     const { unit } = this.clock;
     return [
-      ...(ignored.names.length === 0 ? [] : [`ignored fields: ${enumerate(ignored.names)}`]),
+      ...(ignored.length === 0 ? [] : [`ignored fields: ${enumerate(ignored)}`]),
       ...(nemesisLines === 0 ? [] : [`skipped: ${countOf(nemesisLines, 'line')} of the nemesis, which show ${faults}`]),
       ...(unit ? [`the first time looks like a date, so times are read as ${unit} since 1970`] : []),
       ...(stepsBack === 0 ? [] : [`time goes back ${times(stepsBack)}`]),
@@ -288,6 +295,7 @@ export class ForeignOperations {
     if (raw.others) {
       this.ignored.observe(raw, { f, isOrdered: this.isOrdered });
       this.suspected.observe(raw, f);
+      this.conditional.observe(raw);
     }
     if (typeof raw.node === 'number') raw.node = String(raw.node);
     if (raw.echo === true) raw.value = undefined;

@@ -84,9 +84,10 @@ export class SuspectedFields {
   *suspicions(
     operations: Operations,
     order: StatedOrder,
+    explained: readonly string[],
   ): Generator<{ readonly doubt?: Doubt; readonly field?: SuspectedField }> {
     for (const [name, track] of this.tracks) {
-      if (track === null) continue;
+      if (track === null || explained.includes(name)) continue;
       const suspicion = (role: SuspectedField['role'], values: ReadonlyMap<number, unknown> | null) => {
         const hint = `pass --field ${role}=${name} if it is, or --ignore-field ${track.root}`;
         const doubt: Doubt = { code: 'field', message: `the ignored field "${name}" may be the ${role}; ${hint}` };

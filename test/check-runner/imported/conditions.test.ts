@@ -1,0 +1,148 @@
+/** The condition of a write is checked, or prevents a pass. */
+import fc from 'fast-check';
+import { expect, test } from 'vitest';
+import { checked, edn, jsonl, outcomeOf } from './checked.ts';
+
+/** Each step is `[f, value, more fields]`. */
+const intervals = (...steps) =>
+  jsonl(
+    steps.map(([op, value, more], at) => ({
+      client: 1,
+      op,
+      key: 'k',
+      value,
+      start: 2 * at + 1,
+      end: 2 * at + 2,
+      ...more,
+    })),
+  );
+const events = (...steps) =>
+  jsonl(
+    steps.flatMap(([f, value, { revision, version, etag, ...condition } = {}]) => [
+      { process: 1, type: 'invoke', f, value: f === 'get' ? null : value, ...condition },
+      { process: 1, type: 'ok', f, value, revision, version, etag },
+    ]),
+  );
+
+test.each([
+  ['revision', at => ({ expected_revision: at })],
+  ['revision', at => ({ prevRev: at })],
+  ['revision', at => ({ condition: { mod_revision: at } })],
+  ['version', at => ({ ifVersion: at })],
+  ['etag', at => ({ headers: { 'If-Match': `"${at}"` } })],
+  ['revision', at => ({ if_match: at })],
+  ['revision', at => ({ prev_value: `v${at}` })],
+  ['revision', at => ({ expected: { value: `v${at}` } })],
+])('a history fails exactly if a write succeeded on an old %s (%#)', (reported, conditionOn) => {
+  const lags = fc.array(fc.constantFrom(0, 0, 0, 1), { minLength: 1, maxLength: 6 });
+  const flags = fc.constantFrom({}, ...['key-value', 'kv', 'register', 'cas-register'].map(model => ({ model })));
+  fc.assert(
+    fc.property(
+      lags,
+      fc.constantFrom('put', 'SET', 'update', 'cas'),
+      fc.constantFrom(intervals, events),
+      flags,
+      (all, f, layout, given) => {
+        const step = (name, at, more?) => [name, `v${at}`, { [reported]: at, ...more }];
+        const writes = all.map((lag, at) => step(f, at + 3, conditionOn(at + 2 - lag)));
+        const file = layout(step('put', 1), step('put', 2), ...writes, step('get', all.length + 2));
+        expect(checked(file, given)).toBe(all.includes(1) ? 'fail' : 'pass');
+      },
+    ),
+    { seed: 1, numRuns: 20 },
+  );
+});
+
+const first = ['put', 'a', { revision: 7 }];
+const on = (revision, more?) => ({ expected_revision: revision, ...more });
+
+test.each([
+  ['only reports revisions', 'pass', [first, ['put', 'b', { revision: 9 }]]],
+  ['has a full cas', 'pass', [first, ['cas', ['a', 'b'], on(3)]]],
+  ['refuses the second write', 'pass', [first, ['put', 'b', on(7)], ['put', 'c', on(7, { status: 'fail' })]]],
+  ['has a refused cas of one value', 'pass', [first, ['cas', 'b', on(7)], ['cas', 'c', on(7, { status: 'fail' })]]],
+  ['returns false', 'pass', [first, ['put', 'b', on(7, { output: true })], ['put', 'c', on(7, { output: false })]]],
+  ['applies a late write', 'fail', [first, ['put', 'c', on(7)], ['put', 'b', on(7, { status: 'timeout', client: 2 })]]],
+  ['names an unreported revision', 'unknown', [first, ['put', 'b', on(5)]]],
+  ['has an expression', 'unknown', [first, ['put', 'b', { condition: 'v < 3' }]]],
+  [
+    'reuses a revision of a repeated value',
+    'unknown',
+    [first, ['put', 'a', on(7, { revision: 8 })], ['put', 'b', on(7, { revision: 9 })]],
+  ],
+  ['repeats a value', 'pass', [first, ['put', 'a', on(7, { revision: 8 })], ['put', 'b', on(8, { revision: 9 })]]],
+  ['creates with revision 0', 'pass', [['put', 'b', on(0)]]],
+  ['overwrites with revision 0', 'AMBIGUOUS_HISTORY', [first, ['put', 'b', on(0)]]],
+  [
+    'has null for no condition',
+    'pass',
+    [
+      ['put', 'a', on(null)],
+      ['put', 'b', on(null)],
+    ],
+  ],
+  ['overwrites what must be absent', 'fail', [first, ['put', 'b', { if_none_match: '*' }]]],
+  ['replaces what is absent', 'fail', [['put', 'b', { xx: true }]]],
+  ['deletes the current revision', 'pass', [first, ['delete', null, on(7)], ['put', 'b']]],
+  ['deletes an old revision', 'fail', [first, ['put', 'c'], ['delete', null, on(7)], ['put', 'b']]],
+  ['deletes twice', 'AMBIGUOUS_HISTORY', [first, ['delete', null, on(7)], ['delete', null, on(7)], ['put', 'b']]],
+  ['reads an absent key as ""', 'pass', [['get', ''], first, ['put', 'b', on(7)]]],
+])('a history that %s: %s', (_, verdict, steps) => {
+  expect(checked(intervals(...steps, ['get', 'b']))).toBe(verdict);
+});
+
+test('a condition can be ignored, and a stale replica may accept any', () => {
+  const file = intervals(first, ['put', 'b', on(5)], ['get', 'b']);
+  const reading = { ignoredFields: ['expected_revision'] };
+  expect(outcomeOf(file).advice).toContain('--ignore-field expected_revision');
+  expect(checked(file, { reading })).toBe('pass');
+  expect(outcomeOf(file, { consistency: 'eventual' }).advice).toBe('');
+});
+
+test.each(['sequential', 'causal'])('conditions that held pass as %s', consistency => {
+  expect(checked(intervals(first, ['put', 'b', on(7)], ['get', 'b']), { consistency })).toBe('pass');
+});
+
+test.each(['create', 'Create', 'SETNX', 'put_if_not_exists', 'insertIfAbsent'])('%s needs an absent key', f => {
+  const verdict = (...steps) => checked(intervals([f, 'a'], ...steps));
+  expect(verdict([f, 'b'], ['get', 'b'])).toBe('fail');
+  expect(verdict(['delete'], [f, 'b'], ['update', 'c'], ['get', 'c'])).toBe('pass');
+  for (const refusal of [{ output: false }, { output: 0 }, { status: 'fail' }])
+    expect(['a', 'b'].map(read => verdict([f, 'b', refusal], ['get', read]))).toEqual(['pass', 'fail']);
+});
+
+test.each([
+  [
+    'insert',
+    'putIfAbsent',
+    [
+      ['put', 'a'],
+      ['insert', 'b'],
+    ],
+  ],
+  ['update', 'replace', [['update', 'b']]],
+])('%s may write in any case, so the user is asked', (f, name, steps) => {
+  const file = intervals(...steps, ['get', 'b']);
+  expect(outcomeOf(file)).toMatchObject({
+    verdict: 'AMBIGUOUS_HISTORY',
+    advice: expect.stringContaining(`${f}=${name}`),
+  });
+  expect([name, 'put'].map(to => checked(file, { reading: { renames: { [f]: to } } }))).toEqual(['fail', 'pass']);
+  expect(checked(intervals(...steps, ['get', null]))).toBe('fail');
+});
+
+test('a set keeps its insert', () => {
+  expect(checked(edn('0 insert 1', '0 insert 2', '0 read nil -> [1 2]'))).toBe('pass');
+});
+
+test.each([
+  edn('0 set 1', '0 add 1', '0 get nil -> 2'),
+  edn('0 create {:a 1}', '0 update {:b 2}', '0 get nil -> {:a 1, :b 2}'),
+  edn('0 create nil', '0 create nil', '0 get nil'),
+])('other data types get no verdict as maps: %#', file => {
+  expect(outcomeOf(file).advice).toContain('--rename');
+});
+
+test('a create that is refused on an absent key fails', () => {
+  expect(checked(edn('0 create 1 -> false', '0 put 2', '0 get nil -> 2'))).toBe('fail');
+});
