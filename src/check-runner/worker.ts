@@ -16,17 +16,21 @@ const port = present(parentPort);
 const send = (message: WorkerMessage): void => port.postMessage(message);
 const onDecided = (step: JudgingStep): void => send({ kind: 'decided', step });
 
-try {
-  for (;;) {
-    const [{ task, isLast }] = (await once(port, 'message')) as [WorkerOrder];
-    await carryOut(task);
-    if (isLast) break;
-    send({ kind: 'idle' });
+export const finished: Promise<void> = serve();
+
+async function serve(): Promise<void> {
+  try {
+    for (;;) {
+      const [{ task, isLast }] = (await once(port, 'message')) as [WorkerOrder];
+      await carryOut(task);
+      if (isLast) break;
+      send({ kind: 'idle' });
+    }
+  } catch (error) {
+    if (!(error instanceof OrdealError)) throw error;
+    const { message, code, hint, place, exit } = error;
+    send({ kind: 'refused', error: [message, { code, hint, place, exit }] });
   }
-} catch (error) {
-  if (!(error instanceof OrdealError)) throw error;
-  const { message, code, hint, place, exit } = error;
-  send({ kind: 'refused', error: [message, { code, hint, place, exit }] });
 }
 
 async function carryOut(task: JudgeTask): Promise<void> {

@@ -8,35 +8,55 @@
  * Node's modules are not imported, because an import also loads their lazy parts.
  */
 import type { Script } from 'node:vm';
+import { ifStillRunning } from '../base/time.ts';
 
 const fs = process.getBuiltinModule('node:fs');
 const path = process.getBuiltinModule('node:path');
 
 interface Cache {
-  /** The exit codes of the runs that made it. A failure runs more functions, which are then added. */
+  /** The exit codes of the runs that made it, or `stillRunning`. A failure runs more functions, which are then added. */
   readonly statuses: readonly number[];
   readonly code: Buffer;
 }
 
-/** The value of the script; see `scripts/build.mjs`. */
-type Start = (require: (name: string) => unknown, load: (name: string) => Promise<unknown>, url: string) => void;
+/** What a script exports; see `scripts/bundle/script.mjs`. */
+type Start = (require: (name: string) => unknown, load: (name: string) => Promise<unknown>, url: string) => unknown;
 
-const mostFiles = 24;
+const mostFiles = 40;
+const stillRunning = -1;
+/** A long command does not wait for its exit, because V8 discards bytecode that has not run for a while, such as that of the start. */
+const savedAfterMs = 1_000;
+
+export function runCached(url: URL, usage: string): void {
+  compileCached(url, usage)(builtIn, name => import(new URL(name, url).href), url.href);
+}
+
+/** The command's name, and the flags with which it ends early. */
+export function commandUsage(): string {
+  const [command = '', ...words] = process.argv.slice(2);
+  return [command, ...words.filter(word => /^(-h|--help(-all)?|--dry-run)$/.test(word))].join(' ');
+}
 
 /** The script is ASCII, and its first line is a comment with its hash. V8 caches only the functions that ran, so each `usage` has its own file. */
-export function runCached(url: URL, usage: string): void {
+export function compileCached(url: URL, usage: string): Start {
   const source = fs.readFileSync(url, 'latin1');
   const file = cacheFile(
     `${source.slice('// '.length, source.indexOf('\n'))}-${checksumOf(Buffer.from(usage)).toString('hex')}`,
   );
   const cache = file === null ? null : readCache(file);
   const vm = process.getBuiltinModule('node:vm');
-  const script = new vm.Script(source, { filename: url.href, ...(cache && { cachedData: cache.code }) });
-  const statuses = cache && !script.cachedDataRejected ? cache.statuses : [];
-  process.on('exit', status => {
-    if (file !== null && !statuses.includes(status)) writeCache(file, script, [...statuses, status]);
+  const script = new vm.Script(`(function (module) {${source}return module.exports; })({})`, {
+    filename: url.href,
+    ...(cache && { cachedData: cache.code }),
   });
-  (script.runInThisContext() as Start)(builtIn, name => import(new URL(name, url).href), url.href);
+  const statuses = cache && !script.cachedDataRejected ? cache.statuses : [];
+  const save = (status: number): void => {
+    process.off('exit', save);
+    if (file !== null && !statuses.includes(status)) writeCache(file, script, [...statuses, status]);
+  };
+  process.on('exit', save);
+  ifStillRunning(savedAfterMs, () => save(stillRunning));
+  return script.runInThisContext() as Start;
 }
 
 /** Modules that few checks need are loaded on first use. */

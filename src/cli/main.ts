@@ -112,4 +112,4 @@ async function main([name, ...flags]: readonly string[]): Promise<void> {
   }
 }
 
-await runProgram(() => main(process.argv.slice(2)));
+void runProgram(() => main(process.argv.slice(2)));

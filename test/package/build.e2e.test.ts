@@ -13,7 +13,8 @@ test('npx does not build a clone again', async () => {
   using workplace = new Workplace();
   // It has no source, so a build would fail.
   const clone = join(workplace.out, 'clone');
-  for (const file of ['package.json', 'scripts/build.mjs', 'scripts/declarations.mjs']) cpSync(file, join(clone, file));
+  for (const file of ['package.json', 'scripts/build.mjs', 'scripts/bundle', 'scripts/declarations.mjs'])
+    cpSync(file, join(clone, file), { recursive: true });
   for (const folder of ['dist', 'node_modules']) mkdirSync(join(clone, folder));
   symlinkSync(resolve('node_modules/esbuild'), join(clone, 'node_modules/esbuild'));
   writeFileSync(join(clone, 'dist/package.json'), '{}');

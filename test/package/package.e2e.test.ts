@@ -56,7 +56,7 @@ describe('the published package', () => {
     const installed = join(folder, 'node_modules/ordeal');
     const files = readdirSync(installed, { recursive: true, encoding: 'utf8' });
     const pages = files
-      .filter(path => path.endsWith('.js'))
+      .filter(path => /\.c?js$/.test(path))
       .flatMap(
         path => readFileSync(join(installed, path), 'utf8').match(/(?<![\w/])docs\/[\w/.-]+\.(md|json)\b/g) ?? [],
       );
@@ -64,7 +64,7 @@ describe('the published package', () => {
     expect(pages.filter(path => !files.includes(path))).toEqual([]);
   });
 
-  test('has every file that its code opens or prints the path of, within 12 MiB of disk, also when the whole clone is packed', () => {
+  test('has every file that its code opens or prints the path of, within 10 MB, also when the whole clone is packed', () => {
     const clone = join(folder, 'clone');
     for (const part of ['dist', 'docs', 'examples', 'nemesis'])
       cpSync(join(repository, part), join(clone, part), { recursive: true });
@@ -72,7 +72,7 @@ describe('the published package', () => {
     writeFileSync(join(clone, 'package.json'), JSON.stringify({ name, version, files }));
     const [listed] = JSON.parse(run('npm', 'pack', clone, '--json', '--offline'));
     run('tar', 'xf', listed.filename);
-    expect(Number.parseInt(run('du', '-sk', 'package'))).toBeLessThan(12 * 1024);
+    expect(listed.unpackedSize).toBeLessThan(10e6);
     expect(run('node', 'package/dist/ordeal.cjs', 'list', 'nemeses')).toContain('kill-one');
     const chunks = join(clone, 'dist/chunks');
     // The bundler breaks long lines, also within strings.
@@ -125,6 +125,19 @@ describe('the published package', () => {
       console.log(check(events, modelByName('queue')).stats.algorithm);`,
     );
     expect(run('node', 'judge.js')).toBe('queue-order\n');
+  });
+
+  test('shares one copy of the library between the command and the modules that it imports', () => {
+    write(
+      'shared.js',
+      `import assert from 'node:assert/strict';
+      import { modelByName, workloadByName } from 'ordeal';
+      import * as models from 'ordeal/models';
+      assert.equal(modelByName('queue'), models.modelByName('queue'));
+      workloadByName('echo').generator = () => workloadByName('changed-by-the-module');
+      export default { nodes: 1, nemesis: 'none', workload: 'echo', 'time-limit': '1s' };`,
+    );
+    expect(ordeal('run', 'shared.js').output).toContain('changed-by-the-module');
   });
 });
 

@@ -6,8 +6,13 @@ import { json } from 'node:stream/consumers';
 import type { DescribedChoice } from '../../system/described/stored.ts';
 
 for (const signal of ['SIGINT', 'SIGTERM', 'SIGHUP'] as const) process.on(signal, () => undefined);
-const choice = (await json(process.stdin)) as DescribedChoice;
-// Loaded late, because most reapers are never needed.
-const { reap } = await import('./recovery.ts');
-await reap(process.argv[2] ?? '', choice);
-process.exit(0);
+
+export const finished: Promise<void> = reapAfterInput();
+
+async function reapAfterInput(): Promise<void> {
+  const choice = (await json(process.stdin)) as DescribedChoice;
+  // Loaded late, because most reapers are never needed.
+  const { reap } = await import('./recovery.ts');
+  await reap(process.argv[2] ?? '', choice);
+  process.exit(0);
+}
