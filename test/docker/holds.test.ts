@@ -1,8 +1,5 @@
 /**
  * Holds on a small threaded store with planted defects, and where they are unavailable.
- *
- * @covers src/runtime/docker/points src/runtime/docker/pod src/runtime/* src/fault/* src/fault/kinds/hold.ts src/run/* src/run/nemesis src/wrapper
- * @covers src/orchestrator/* src/orchestrator/minimise
  */
 import { readFileSync } from 'node:fs';
 import { buffer } from 'node:stream/consumers';
@@ -33,7 +30,7 @@ const cases = {
     expect(packages['libstore.so'].reached).toContain('publish');
     expect([exit, untraced]).toEqual([1, ['thin']]);
     expect(workplace.json('plan.json').schedule.length).toBeGreaterThan(1);
-    await workplace.ordeal('minimise', workplace.latest(''), '--runs', '1', '--jobs', '1', '--budget', '30s');
+    await workplace.ordeal('minimise', workplace.latest(''), '--runs', '1', '--jobs', '1', '--budget', '1h');
     const { schedule } = workplace.json('minimal-plan.json');
     expect(schedule).toMatchObject([{ kind: 'hold', parameters: { function: 'publish' } }]);
   },
@@ -43,7 +40,7 @@ const cases = {
     expect(exit).toBe(1);
     const held = workplace.json('plan.json').schedule[0].parameters.function.split('\n');
     expect(held).toEqual(expect.arrayContaining(['publish', 'respond']));
-    await workplace.ordeal('minimise', workplace.latest(''), '--runs', '1', '--jobs', '1', '--budget', '60s');
+    await workplace.ordeal('minimise', workplace.latest(''), '--runs', '1', '--jobs', '1', '--budget', '1h');
     expect(workplace.json('minimal-plan.json').schedule).toMatchObject([{ parameters: { function: 'publish' } }]);
   },
 

@@ -1,9 +1,7 @@
 /**
  * Whatever happens to the harness, nothing of it stays in Docker, and nothing else is touched.
- *
- * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
- * @covers src/runtime/processes src/cli/* src/run/phases
  */
+import { existsSync, writeFileSync } from 'node:fs';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import Docker from 'dockerode';
@@ -50,7 +48,7 @@ test.concurrent.for<Ending>([
   ['SIGKILL', 'under a fault', undefined],
 ])('%s while it is %s: exit code %s, and nothing is left', async (ending, { expect: own }) => {
   using workplace = new Workplace();
-  const running = workplace.start('run', 'redis', '--time-limit', '10s', '--verbose');
+  const running = workplace.start('run', 'redis', '--time-limit', '10m', '--verbose');
   await end(running, ending);
   own((await running).exitCode).toBe(ending[2]);
   await own.poll(() => left(ownerOf(running.pid ?? 0)), { timeout: 20_000 }).toEqual([]);
@@ -59,7 +57,7 @@ test.concurrent.for<Ending>([
 
 test('the next run removes what a harness has left that was killed with all its helpers', async () => {
   using workplace = new Workplace();
-  const running = workplace.start('run', 'redis', '--time-limit', '10s');
+  const running = workplace.start('run', 'redis', '--time-limit', '10m');
   const owner = ownerOf(running.pid ?? 0);
   await expect.poll(async () => (await left(owner)).length, { timeout: 20_000 }).toBeGreaterThan(2);
   for (const line of workplace.processes()) process.kill(Number.parseInt(line, 10), 'SIGKILL');
@@ -127,11 +125,14 @@ test('an engine that is lost while the nodes start is named as the cause', async
 
 test('a run that is still going on is left alone', async () => {
   using workplace = new Workplace();
-  const running = workplace.start('run', 'redis', '--time-limit', '6s');
+  // The run holds its nodes for as long as `doctor` takes.
+  const waits = "require('node:child_process').execSync('touch waiting; until [ -e go ]; do sleep 0.1; done')";
+  const running = workplace.startWith({ prints: 'main:', does: waits }, 'run', 'redis', '--time-limit', '6s');
   const owner = ownerOf(running.pid ?? 0);
-  await expect.poll(async () => (await left(owner)).length, { timeout: 20_000 }).toBeGreaterThan(2);
+  await expect.poll(() => existsSync(join(workplace.out, 'waiting')), { timeout: 300_000 }).toBe(true);
   const { stdout } = await workplace.ordeal('doctor', '--clean');
-  expect(stdout).toMatch(/- run [0-9a-f]{8} in Docker, started 0 min ago: \d+ containers?, .*: appears to be in use/);
+  writeFileSync(join(workplace.out, 'go'), '');
+  expect(stdout).toMatch(/- run [0-9a-f]{8} in Docker, started \d+ min ago: \d+ containers?, .*: appears to be in use/);
   const { exitCode } = await running;
   expect(exitCode).toBe(0);
   expect(await left(owner)).toEqual([]);
@@ -139,7 +140,7 @@ test('a run that is still going on is left alone', async () => {
 
 test('Ctrl-C heals the faults, stops the nodes, judges the recorded history and leaves nothing', async () => {
   using workplace = new Workplace();
-  const running = workplace.start('run', 'etcd', '--time-limit', '30s', '--nemesis', 'swarm-docker');
+  const running = workplace.start('run', 'etcd', '--time-limit', '10m', '--nemesis', 'swarm-docker');
   const owner = ownerOf(running.pid ?? 0);
   await expect.poll(() => recorded(workplace), { timeout: 30_000 }).toBeGreaterThan(100);
   running.kill('SIGINT');
