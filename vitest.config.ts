@@ -7,6 +7,19 @@ import { LongFilesFirst } from './test/long-files-first.ts';
 const source = fileURLToPath(new URL('src', import.meta.url));
 const ownProjects = ['test/canaries/**', 'test/promises/**', 'test/docker/**', 'test/page/**'];
 
+/** The tests of what decides a verdict. */
+const deciding = [
+  'test/{broken-stores,bugs,check-catalogue,check-runner,checker,client,diagnosis,history,model,run,verdict,workloads}/**/*.test.ts',
+  'test/smoke.test.ts',
+];
+
+const unit = {
+  env: { ORDEAL_COMPOSE: 'builtin' },
+  testTimeout: isLong ? 600_000 : 60_000,
+  exclude: ['**/*.{e2e,slow}.test.ts', ...ownProjects],
+  sequence: { groupOrder: 0 },
+};
+
 /** A time limit only ends a test that hangs. A shared host can be three times slower than usual. */
 const hangMs = 420_000;
 
@@ -38,14 +51,11 @@ export default defineConfig({
       {
         extends: true,
         // `npm test`: quick, and needs only Node.
-        test: {
-          name: 'unit',
-          env: { ORDEAL_COMPOSE: 'builtin' },
-          testTimeout: isLong ? 600_000 : 60_000,
-          include: ['test/**/*.test.ts'],
-          exclude: ['**/*.{e2e,slow}.test.ts', ...ownProjects],
-          sequence: { groupOrder: 0 },
-        },
+        test: { ...unit, name: 'quick', include: deciding },
+      },
+      {
+        extends: true,
+        test: { ...unit, name: 'unit', include: ['test/**/*.test.ts'], exclude: [...unit.exclude, ...deciding] },
       },
       {
         extends: true,

@@ -1,4 +1,4 @@
-/** `ORDEAL_LONG_TESTS=1` gives property tests their full number of cases, as in CI. */
+/** `ORDEAL_LONG_TESTS=1` gives property tests their full number of cases, as in the full tier. */
 export const isLong = process.env['ORDEAL_LONG_TESTS'] === '1';
 
 /**

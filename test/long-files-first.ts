@@ -5,17 +5,19 @@
 import { BaseSequencer, type TestSpecification } from 'vitest/node';
 
 const longFiles = [
-  'broken-stores/operation-kinds.e2e',
+  'broken-stores/operation-kinds.slow',
   'compat/programs.e2e',
   'audit/audit.e2e',
-  'stores/toy/episodes.e2e',
-  'broken-stores/matrix.e2e',
+  'stores/toy/episodes.slow',
+  'broken-stores/matrix.slow',
   'audit/gate.e2e',
   'audit/evidence.e2e',
   'package/package.e2e',
   'bugs/other-bugs.e2e',
   'client/conformance/conformance.e2e',
   'bisect/repositories.e2e',
+  'canaries/audits',
+  'canaries/crash-state',
   'promises/reports',
   'promises/bisect',
   'promises/bad-input',
@@ -48,13 +50,6 @@ export class LongFilesFirst extends BaseSequencer {
   override async sort(files: TestSpecification[]): Promise<TestSpecification[]> {
     // oxlint-disable-next-line unicorn/no-array-sort -- not an array
     return longFirst(await super.sort(files));
-  }
-
-  /** Deals the files out in turn, so that the long ones are in different shards. The order must be the same on every machine. */
-  override async shard(files: TestSpecification[]): Promise<TestSpecification[]> {
-    const { index, count } = this.ctx.config.shard;
-    const byPath = files.toSorted((left, right) => (left.moduleId < right.moduleId ? -1 : 1));
-    return longFirst(byPath).filter((_, at) => at % count === index - 1);
   }
 }
 

@@ -1,4 +1,4 @@
-# Runs every test, of which ci.yml runs those that a change affects: once a week, on request, and for a release.
+# Runs the full tier: once a week, on request, and for a release. Freezing a release needs the artifacts in .ordeal/full-tier.
 name: all-tests
 on:
   schedule:
@@ -8,20 +8,36 @@ on:
 permissions:
   contents: read
 jobs:
+  shards:
+    runs-on: ubuntu-latest
+    outputs:
+      names: ${{ steps.list.outputs.names }}
+    steps:
+      - uses: actions/checkout@v5.0.0
+      - id: list
+        run: echo "names=$(node .ci/tiers.mjs shards | jq -Rnc '[inputs]')" >>"$GITHUB_OUTPUT"
   test:
+    needs: shards
     strategy:
       fail-fast: false
       matrix:
-        shard: [1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16]
+        shard: ${{ fromJSON(needs.shards.outputs.names) }}
     runs-on: ubuntu-latest
-    # The limit of hosted runners. A shard may build the image of every store.
-    timeout-minutes: 360
+    timeout-minutes: 60
     steps:
       - uses: actions/checkout@v5.0.0
+        with:
+          # The last release is built from its commit.
+          fetch-depth: 0
       - uses: actions/setup-node@v5.0.0
         with:
           node-version: '24'
       - uses: mamba-org/setup-micromamba@v2
-      - run: sudo env "PATH=$PATH" CI=true ORDEAL_TESTS=all bash .ci/run "$SHARD"
+      - run: sudo env "PATH=$PATH" CI=true bash .ci/run --full "$SHARD"
         env:
-          SHARD: ${{ matrix.shard }}/${{ strategy.job-total }}
+          SHARD: ${{ matrix.shard }}
+      - uses: actions/upload-artifact@v6
+        with:
+          name: full-tier-${{ matrix.shard }}
+          path: .ordeal/full-tier
+          include-hidden-files: true

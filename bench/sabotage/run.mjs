@@ -1,10 +1,10 @@
 /**
- * Applies each change of `sabotages.yaml` to a copy of the last commit, and runs the tests that CI selects for it until one fails.
+ * Applies each change of `sabotages.yaml` to a copy of the last commit, and runs the tests of the landing tier until one fails.
  * A failure counts only if the same test passes without the sabotage. Needs what `.ci/run` needs.
  *
  *     node bench/sabotage/run.mjs [NAME...]
  *
- * `first` in the list names the tests to begin with. It saves time, and adds none to the selection.
+ * `first` in the list names the tests to begin with. It saves time, and adds none to the tier.
  */
 import assert from 'node:assert/strict';
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
@@ -12,7 +12,7 @@ import { tmpdir } from 'node:os';
 import { join, relative } from 'node:path';
 import { execa } from 'execa';
 import { parse } from 'yaml';
-import { checksIn, select } from '../../.ci/selection.mjs';
+import { landing } from '../../.ci/tiers.mjs';
 
 const root = join(import.meta.dirname, '../..');
 const names = process.argv.slice(2);
@@ -58,7 +58,7 @@ async function failureWith({ name, file, from, to, first = [] }) {
   );
   try {
     await inCopy`npm run build`;
-    const left = new Set(select(checksIn(copy), [file]).selected.map(check => check.path));
+    const left = new Set(landing);
     for (const prefix of [...first, 'test/']) {
       const tests = [...left].filter(test => test.startsWith(prefix));
       for (const test of tests) left.delete(test);

@@ -1,4 +1,4 @@
-# One-line changes, each of which makes ordeal miss bugs. `run.mjs` checks that the tests which CI selects catch them.
+# One-line changes, each of which makes ordeal miss bugs. `run.mjs` checks that the landing tier catches them.
 
 # Faults
 - name: crash-states-lose-nothing
@@ -71,3 +71,37 @@
   file: src/cli/audit/audit.ts
   from: 'process.exitCode = await auditSession('
   to: 'await auditSession('
+
+# Retries, scans and known bugs
+- name: refused-repetitions-agree
+  first: [test/client/retries]
+  file: src/client/retries.ts
+  from: "return type === 'fail' && value !== undefined;"
+  to: 'return false;'
+- name: scans-may-swap-their-first-keys
+  first: [test/run/scans]
+  file: src/run/scans.ts
+  from: 'index > 0 && each > own[index - 1]'
+  to: 'index > 1 && each > own[index - 1]'
+- name: known-bugs-excuse-older-losses
+  first: [test/bugs/reach-limits]
+  file: src/verdict/bugs/reach.ts
+  from: 'isFar && isOld : isFar || isOld'
+  to: 'isFar && isOld : isFar'
+
+# Waits and proofs
+- name: brief-agreement-counts-as-lasting
+  first: [test/run/endings]
+  file: src/run/convergence-deadline.ts
+  from: 'ending.mustLast ||'
+  to: '(ending.mustLast && hasLagged) ||'
+- name: monotonic-stores-get-the-clock-grace
+  first: [test/run/late-timers]
+  file: src/run/late-timers.ts
+  from: "expiry === 'wall-clock'"
+  to: 'expiry !== undefined'
+- name: quorum-proof-drops-other-workloads
+  first: [test/orchestrator/mix/quorum]
+  file: src/run/liveness/quorum.ts
+  from: 'failures.get(own) ?? passed'
+  to: '(own === writer && failures.get(own)) || passed'

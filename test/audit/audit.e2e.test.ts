@@ -1,8 +1,5 @@
 /**
  * `ordeal audit` from the command line, on a real process that keeps a set in memory.
- *
- * @covers src/audit src/survey src/journal src/orchestrator src/verdict src/config src/cli/* src/cli/audit src/cli/run
- * @covers src/report/audit src/report/call src/run/* src/workloads
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,9 +1,6 @@
 /**
  * An audit says only what it observed, on a real process: what did not work is not taken for what does not apply, and nothing that was
  * found is forgotten.
- *
- * @covers src/audit src/survey src/journal src/orchestrator src/verdict src/config src/cli/* src/cli/audit src/cli/run
- * @covers src/report/audit src/report/call src/run/* src/workloads
  */
 import { existsSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,5 @@
 /**
  * An audit as a gate, on real processes: what its survey sees and what its faults fail to do reaches the exit code and `ordeal report`.
- *
- * @covers src/audit src/survey src/journal src/orchestrator src/verdict src/config src/cli/* src/cli/audit src/cli/run
- * @covers src/report/audit src/report/call src/run/* src/workloads
  */
 import { once } from 'node:events';
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';

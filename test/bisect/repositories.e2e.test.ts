@@ -1,7 +1,5 @@
 /**
  * `ordeal bisect` in repositories that are not plain. In each, the commit "culprit" brings the bug.
- *
- * @covers src/cli/bisect src/runtime/git test/bisect
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

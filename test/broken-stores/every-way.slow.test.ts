@@ -1,7 +1,5 @@
 /**
  * One store gets one verdict, whether it is run, simulated, or recorded by another tool.
- *
- * @covers src/run src/simulation src/check-runner src/workloads src/checker
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

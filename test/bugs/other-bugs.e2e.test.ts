@@ -1,7 +1,5 @@
 /**
  * Bugs that must not pass behind an accepted one, or without a word, through the command line.
- *
- * @covers src/verdict/bugs src/diagnosis src/runtime/crashes src/orchestrator/bugs test/bugs
  */
 import { copyFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

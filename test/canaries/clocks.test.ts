@@ -1,7 +1,5 @@
 /**
  * Clock faults fail a static Go store that orders writes by the wall clock, and pass correct stores.
- *
- * @covers src/runtime/docker src/fault/kinds test/canaries/clock-stores src/wrapper
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -7,17 +7,13 @@ import { Workplace } from '../promises/ordeal.ts';
 
 const ci = join(import.meta.dirname, '../../.ci');
 const textOf = name => readFileSync(join(ci, name), 'utf8');
-/** `.ci/run` cannot be sourced, because it would run. */
-const steps = textOf('run')
-  .match(/^(unused_cores|step|in_background|finished)\(\) \{$.*?^\}$/gms)
-  .join('\n');
 
 /** Runs `commands` as `.ci/run` would. They can start `./script`, which begins like the other scripts. Returns the summary. */
 function summaryOf(script, commands = 'step name ./script') {
   using place = new Workplace();
   const start = `#!/usr/bin/env bash\nset -euo pipefail\n. ${ci}/expect.sh\n. ${ci}/namespaces.sh`;
   writeFileSync(join(place.out, 'script'), `${start}\n${script}\n`, { mode: 0o755 });
-  const run = `set -uo pipefail; declare -A queues; passed=0 failed=0 times=; touch failures\n${steps}\n${commands}`;
+  const run = `set -uo pipefail; touch failures\n. ${ci}/steps.sh\n${commands}`;
   const { stdout } = spawnSync('bash', ['-c', `${run}\necho "$passed passed, $failed failed"`], {
     cwd: place.out,
     env: { ...process.env, scratch: place.out },

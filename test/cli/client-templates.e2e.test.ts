@@ -1,7 +1,5 @@
 /**
  * Each template runs as it is written, and keeps the rules of the protocol once its calls are filled in.
- *
- * @covers src/cli/init src/client/* src/client/conformance examples/client-templates
  */
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';

@@ -1,6 +1,7 @@
 /**
  * Freezes a release: `node test/compat/record.mjs BUILT_CHECKOUT [NAME]` writes `NAME/recorded/` by running that release on
- * `inputs/`. The name defaults to the version. Run it once for each release, and never edit its output.
+ * `inputs/`. The name defaults to the version. Run it once for each release, and never edit its output. The full tier must
+ * have passed on that checkout's source; its summary is kept with the release.
  */
 import assert from 'node:assert/strict';
 import { spawn, spawnSync } from 'node:child_process';
@@ -19,12 +20,14 @@ import {
 import { tmpdir } from 'node:os';
 import { dirname, join, relative, resolve } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
+import { greenSummary } from '../../.ci/summary.mjs';
 import { storesOf } from './containers.mjs';
 import { reportsOf } from './endings.mjs';
 import { namesOf, readJson } from './names.mjs';
 import { signaturesOf } from './signatures.mjs';
 
 const root = resolve(process.argv[2]);
+const fullTier = greenSummary(root);
 const { version, bin } = readJson(root, 'package.json');
 const target = join(import.meta.dirname, process.argv[3] ?? version, 'recorded');
 const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'ordeal-record-')));
@@ -115,6 +118,7 @@ function recordKnownBugs() {
   save('nights.json', readFileSync(join(cwd, 'nights.json'), 'utf8'));
 }
 
+saveTable('full-tier.json', fullTier);
 const names = namesOf(root);
 saveTable('names.json', names);
 saveTable('signatures.json', signaturesOf(root));

@@ -1,9 +1,6 @@
 /**
  * A cluster that runs already, as `docker compose` has started it: faults hit only what its owner has labelled, and afterwards
  * everything is as it was.
- *
- * @covers src/runtime/docker/* src/runtime/docker/attach src/runtime/docker/network src/system/docker src/system/described
- * @covers src/system/own-keys.ts
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

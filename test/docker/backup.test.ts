@@ -1,7 +1,5 @@
 /**
  * A restore has nothing but the backup. The pair t31 of `test/toggles` shows one that works.
- *
- * @covers src/runtime/docker/pod src/fault/kinds/backup.ts src/workloads/restored-set
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

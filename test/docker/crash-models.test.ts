@@ -1,7 +1,5 @@
 /**
  * The rules of crash states against real power losses. Like the fault `power-loss`, this needs root and loop devices.
- *
- * @covers src/run/crash-states src/runtime/docker/points src/runtime/docker/pod src/wrapper
  */
 import { join } from 'node:path';
 import { execa } from 'execa';

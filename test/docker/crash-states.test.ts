@@ -1,8 +1,5 @@
 /**
  * Crash states of a store with several data folders, files outside them, or asynchronous I/O. `test/canaries` has the planted bugs.
- *
- * @covers src/run/crash-states src/audit/* src/audit/crash-states src/orchestrator/* src/runtime/* src/runtime/docker/points src/runtime/docker/pod src/wrapper
- * @covers src/runtime/docker/storage src/fault/kinds/crash-state.ts
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

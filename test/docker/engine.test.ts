@@ -1,7 +1,5 @@
 /**
  * The engine is reached in every way that the Docker command line supports, and images are built and pulled through it.
- *
- * @covers src/runtime/docker/* src/runtime/docker/engine src/runtime/docker/container src/runtime/docker/network
  */
 import { randomBytes } from 'node:crypto';
 import {
@@ -33,7 +31,6 @@ import { holderImage } from '../../src/runtime/docker/pod/holder-image.ts';
 import { mentioning } from '../messages.ts';
 import { ownAddress, Ways } from './engine-ways.ts';
 import { FakeRegistry } from './fake-registry.ts';
-import { affectedRows } from '../requested.ts';
 import { textCluster } from './text-cluster.ts';
 
 const clock = systemClock();
@@ -138,7 +135,7 @@ describe('a cluster runs on an engine that is reached', () => {
     },
   };
 
-  test.each(affectedRows(Object.entries(setUps), () => ['src/runtime/docker/engine/']))('%s', async (_, setUp) => {
+  test.each(Object.entries(setUps))('%s', async (_, setUp) => {
     await setUp();
     await live();
   });

@@ -1,7 +1,5 @@
 /**
  * Episodes of a real store share their cluster.
- *
- * @covers src/orchestrator src/system/docker
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,5 @@
 /**
  * What faults do to nodes in Docker, measured on the nodes themselves: by their kernel, their clock and their disk.
- *
- * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
- * @covers src/runtime/docker/network src/runtime/docker/storage src/fault
  */
 import { text } from 'node:stream/consumers';
 import { once } from 'node:events';

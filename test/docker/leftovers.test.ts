@@ -1,7 +1,5 @@
 /**
  * A run removes everything that it has created, and touches nothing else.
- *
- * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
  */
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';

@@ -1,7 +1,5 @@
 /**
  * Link rules in a real kernel: behind published ports, in bursts, and in a routed network with a Service.
- *
- * @covers src/runtime/docker/network src/runtime/link
  */
 import { once } from 'node:events';
 import { connect } from 'node:net';

@@ -1,7 +1,5 @@
 /**
  * Maintenance on real stores. `ORDEAL_MAINTENANCE=all` adds the slower cases.
- *
- * @covers src/fault src/system src/run/crossings.ts src/stores src/config/systems.ts
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,9 +1,6 @@
 /**
  * A run gets copies of the folders and files of the host that its containers may write to. So it neither changes what belongs
  * to the user, nor finds what an earlier run has written.
- *
- * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
- * @covers src/config/compose
  */
 import {
   chmodSync,

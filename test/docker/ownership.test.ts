@@ -1,8 +1,5 @@
 /**
  * Guards against harming what is not the run's. Every target is a decoy that the test makes, and host commands are logging stubs.
- *
- * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
- * @covers src/runtime/docker/storage src/runtime/docker/engine src/runtime/docker/trials
  */
 import { execFileSync } from 'node:child_process';
 import { createHash, randomBytes } from 'node:crypto';

@@ -1,7 +1,5 @@
 /**
  * `examples/ordeal-beanstalkd`, installed from its tarball.
- *
- * @covers src/* src/config scripts examples/ordeal-beanstalkd
  */
 import { mkdirSync, readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

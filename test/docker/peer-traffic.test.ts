@@ -1,8 +1,5 @@
 /**
  * What the programs of nodes notice of faults: on every way between them, after a healing, and in a power loss.
- *
- * @covers src/runtime/docker/network src/runtime/docker/pod src/runtime/docker/* src/runtime/docker/points src/fault src/wrapper
- * @covers src/run/tcp-backoff.ts src/run/phases test/docker/backup-store
  */
 import { existsSync, readFileSync } from 'node:fs';
 import { connect } from 'node:net';

@@ -1,7 +1,5 @@
 /**
  * The seccomp wrapper, on a scripted program whose entry script changes the user, and on etcd.
- *
- * @covers src/runtime/docker/points src/runtime/docker/pod src/runtime/* src/fault src/wrapper
  */
 import { mkdtempSync, readFileSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

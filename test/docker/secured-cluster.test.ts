@@ -1,7 +1,5 @@
 /**
  * The example cluster with TLS and a password, through the command line. `ORDEAL_CONNECTIONS=all` adds the mistakes.
- *
- * @covers src/client src/config/described examples/secured-cluster src/stores
  */
 import { cpSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { tmpdir } from 'node:os';

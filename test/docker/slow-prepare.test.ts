@@ -1,7 +1,5 @@
 /**
  * The setup request of an HTTP client, such as CREATE TABLE, may be slow and fail when it is repeated.
- *
- * @covers src/system/docker src/system/described
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * Damaged files and torn writes on real volumes. `ORDEAL_TORN_ROUNDS` sets the number of power losses.
- *
- * @covers src/runtime/docker/storage src/runtime/docker/pod src/runtime/* src/fault
  */
 import { expect, test } from 'vitest';
 import { Random } from '../../src/base/random.ts';

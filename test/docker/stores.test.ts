@@ -1,24 +1,17 @@
 /**
- * Stores of the catalogue keep the contract of a store. `ORDEAL_STORES=all`, or names such as `etcd,nats`, takes these instead of those that
- * were changed.
- *
- * @covers src/system src/client src/workloads src/stores
+ * Stores of the catalogue keep the contract of a store. `ORDEAL_STORES=all`, or names such as `etcd,nats`, takes these instead of Redis.
  */
 import { expect, test } from 'vitest';
 import { planRun, runAndJudge } from '../../src/index.ts';
 import { descriptionOf, listSystems } from '../../src/config/systems.ts';
-import { requested } from '../requested.ts';
-import { clusterFolderOf } from '../stores/folder-of.ts';
-import { chosen, isCompiled, sourceOf } from './changed-stores.ts';
+import { chosen, requested } from '../requested.ts';
 import { storeContract } from './store-contract.ts';
 
 const stores = listSystems().flatMap(({ name }) => descriptionOf({ name, bugs: [] }) ?? []);
-const named = requested('ORDEAL_STORES');
-const candidates = stores.map(store => ({
-  name: store.name,
-  source: isCompiled(store) ? [clusterFolderOf(store.name)] : sourceOf(store.name),
-}));
-const taken = chosen(candidates, { usual: 'redis', named });
+const taken = chosen(
+  stores.map(({ name }) => name),
+  requested('ORDEAL_STORES') ?? 'redis',
+);
 for (const store of stores) if (taken.includes(store.name)) storeContract(store);
 
 /** Settings that an audit tries, and that change what the client sends. */

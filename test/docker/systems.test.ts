@@ -1,9 +1,5 @@
 /**
  * Real stores, run through the command line: each starts, is subjected to faults, and keeps its promises.
- *
- * @covers src/system src/client src/run src/fault src/config/described src/config/compose src/runtime/docker/* src/stores src/config/systems.ts
- * @covers src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes src/runtime/docker/network nemesis
- * @covers examples/compose-store examples/grpc-store examples/couchdb examples/clients
  */
 import { cpSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -11,8 +7,6 @@ import { fileURLToPath } from 'node:url';
 import { expect, test, vi } from 'vitest';
 import { mentioning } from '../messages.ts';
 import { Workplace } from '../promises/ordeal.ts';
-import { affectedRows } from '../requested.ts';
-import { sourceOf } from './changed-stores.ts';
 
 const here = (file: string): string => fileURLToPath(new URL(file, import.meta.url));
 
@@ -35,10 +29,7 @@ const stores = [
   ['redis-sentinel', ['--nemesis', 'partition-follower', '--set', 'down-after=10000']],
 ] as const;
 
-const networks = 'src/runtime/docker/network/';
-const affectedStores = affectedRows(stores, ([system]) => [...sourceOf(system), networks]);
-
-test.each(affectedStores)('%s keeps its promises under %j', async (system, flags) => {
+test.each(stores)('%s keeps its promises under %j', async (system, flags) => {
   using workplace = new Workplace();
   const { exit, stdout, stderr } = await workplace.ordeal('run', system, '--time-limit', '8s', ...flags);
   expect(exit, stdout + stderr).toBe(0);
@@ -56,13 +47,7 @@ const described = [
   ['late-join/ordeal.yaml', []],
 ] as const;
 
-const affectedExamples = affectedRows(described, ([file]) => [
-  join('test/docker', file, '..'),
-  'src/client/grpc/',
-  'src/system/described/',
-]);
-
-test.each(affectedExamples)('the store that %s describes passes under faults', async (file, flags) => {
+test.each(described)('the store that %s describes passes under faults', async (file, flags) => {
   using workplace = new Workplace();
   const { exit, stdout, stderr } = await workplace.ordeal('run', here(file), ...flags);
   expect(exit, stdout + stderr).toBe(0);

@@ -1,7 +1,5 @@
 /**
  * What an engine can do is tried. Weaker engines are the real one, with single requests or responses changed.
- *
- * @covers src/runtime/docker/* src/runtime/docker/trials src/runtime/docker/engine
  */
 import { randomBytes } from 'node:crypto';
 import Docker from 'dockerode';

@@ -3,8 +3,6 @@
  * It starts at chapter 2: `.ci/run` has the two runs of chapter 1.
  *
  * By default the build is linked. With `ORDEAL_TUTORIAL` set to a tarball or a Git URL, that is installed, and chapter 1 runs too.
- *
- * @covers src/cli src/audit src/journal src/verdict src/diagnosis src/orchestrator docs/getting-started examples/tutorial
  */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * The `watch` and `lease` clients against single real servers. `bench/pairs` has the runs with faults.
- *
- * @covers src/client src/workloads/watch src/workloads/lease src/stores
  */
 import { expect, test } from 'vitest';
 import { planRun, runAndJudge } from '../../src/index.ts';

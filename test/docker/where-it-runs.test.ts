@@ -1,7 +1,5 @@
 /**
  * Private registries, other platforms, and ordeal inside a container.
- *
- * @covers src/runtime/docker/* src/runtime/docker/engine
  */
 import { randomUUID } from 'node:crypto';
 import { writeFileSync } from 'node:fs';

@@ -1,7 +1,5 @@
 /**
  * An audit's episode ends when one of its workloads has proved a new violation.
- *
- * @covers src/orchestrator/episode-watch.ts src/orchestrator/supervision.ts src/orchestrator/mix src/run
  */
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';

@@ -1,7 +1,5 @@
 /**
  * The first `npx ordeal` in a clone links the clone into the cache of npm, and npm then runs the script `prepare`.
- *
- * @covers src/* scripts
  */
 import { cpSync, mkdirSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * The package as a user installs it: packed from `dist/`, installed without a network, used from a folder of its own.
- *
- * @covers src/* src/legacy src/cli/* scripts docs examples README.md
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { cpSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSync } from 'node:fs';
@@ -134,7 +132,7 @@ describe('the published package', () => {
       import { modelByName, workloadByName } from 'ordeal';
       import * as models from 'ordeal/models';
       assert.equal(modelByName('queue'), models.modelByName('queue'));
-      workloadByName('echo').generator = () => workloadByName('changed-by-the-module');
+      workloadByName('echo').main = () => workloadByName('changed-by-the-module');
       export default { nodes: 1, nemesis: 'none', workload: 'echo', 'time-limit': '1s' };`,
     );
     expect(ordeal('run', 'shared.js').output).toContain('changed-by-the-module');

@@ -1,7 +1,5 @@
 /**
  * From a night with a new bug to its commit, through the command line.
- *
- * @covers src/cli/bisect src/cli/bugs src/cli/run src/orchestrator src/runtime/git src/journal src/report/overview test/bugs
  */
 import { copyFileSync, existsSync, mkdirSync, readdirSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * A bundle reproduces its failure on its own; and the small commands around a report.
- *
- * @covers src/cli/* src/cli/run src/orchestrator src/config src/report src/viewer
  */
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, rmSync, statSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -2,10 +2,6 @@
  * A harness must find bugs: every planted bug is caught, and the correct stores pass.
  *
  * These runs mostly wait, so several of them share the machine: `maxConcurrency` in `vitest.config.ts`.
- *
- * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
- * @covers src/check-catalogue src/check-runner src/model src/fault src/stores/toy src/runtime/stdio src/runtime/link
- * @covers src/runtime/nodes nemesis
  */
 import { describe, expect, test } from 'vitest';
 import type { CheckResult } from '../../src/checker/checker.ts';

@@ -1,8 +1,5 @@
 /**
  * However a run on an existing store ends, its faults are undone, its data is removed, and other data is unchanged.
- *
- * @covers src/system/* src/system/endpoints src/system/shared src/system/external src/client/* src/runtime/processes src/run/* src/config/systems.ts
- * @covers src/run/phases src/cli/* src/cli/doctor
  */
 import { readFileSync, rmSync, writeFileSync } from 'node:fs';
 import { fileURLToPath } from 'node:url';

@@ -1,7 +1,5 @@
 /**
  * A client that names the run only in a header works if the store honours the header, and deletes nothing if it does not.
- *
- * @covers src/system/endpoints src/system/shared src/system/described src/client/* src/config/described
  */
 import { once } from 'node:events';
 import { readFileSync, writeFileSync } from 'node:fs';

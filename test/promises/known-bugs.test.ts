@@ -1,7 +1,5 @@
 /**
  * A team's life with known bugs, through the command line.
- *
- * @covers src/cli/bugs src/cli/run src/config/bugs src/orchestrator src/verdict src/journal src/diagnosis test/bugs
  */
 import { mkdirSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
 import { describe, expect, test } from 'vitest';

@@ -1,7 +1,5 @@
 /**
  * Whatever happens to the harness, the history can be read, no node survives, and the next run starts clean.
- *
- * @covers src/cli/* src/cli/run src/runtime/processes src/runtime/stdio src/run src/orchestrator src/history/record
  */
 import { existsSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * Oversized input is refused with its limit, within 2 GB of memory, and foreign text cannot control the terminal.
- *
- * @covers src/cli src/history src/config src/check-runner src/runtime/stdio src/report/terminal
  */
 import { readdirSync, statSync, truncateSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

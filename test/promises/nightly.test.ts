@@ -1,7 +1,5 @@
 /**
  * A night from the command line: episodes find a bug, its plan is kept and made smaller, a node is replayed, and shards are merged.
- *
- * @covers src/cli src/orchestrator src/journal src/verdict src/report src/runtime/stdio src/stores/toy src/viewer
  */
 import { readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * `ordeal record` does not hide how the tests of the application ended.
- *
- * @covers src/cli/* src/pg-recorder src/checker/application src/runtime/processes
  */
 import { once } from 'node:events';
 import { readdirSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';

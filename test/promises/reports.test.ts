@@ -1,7 +1,5 @@
 /**
  * Every run has a report. It never changes the verdict, and it can be made again from the run directory.
- *
- * @covers src/cli/* src/cli/run src/report src/orchestrator src/journal src/viewer
  */
 import { cpSync, existsSync, mkdirSync, readdirSync, readFileSync, rmSync, utimesSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

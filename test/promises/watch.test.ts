@@ -1,7 +1,5 @@
 /**
  * With --watch, the command runs again when the configuration changes, and what failed comes first.
- *
- * @covers src/cli/* src/cli/run src/config src/orchestrator
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

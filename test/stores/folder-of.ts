@@ -6,7 +6,3 @@ export function folderOf(store: string): string {
   const own = `src/stores/${store}/`;
   return existsSync(new URL(`../../${own}`, import.meta.url)) ? own : `src/stores/${store.replace(/-.*/, '')}/`;
 }
-
-export function clusterFolderOf(store: string): string {
-  return `${folderOf(store)}cluster/`;
-}

@@ -1,7 +1,5 @@
 /**
  * The scripts with which the nightly templates keep the history of nights, against stand-ins for the services.
- *
- * @covers examples/nightly
  */
 import { once } from 'node:events';
 import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,5 @@
 /**
  * How the wrapper names files and undoes unsynced writes, under sanitizers.
- *
- * @covers src/wrapper
  */
 import { execFileSync } from 'node:child_process';
 import { join } from 'node:path';

@@ -1,8 +1,6 @@
 /**
  * The wrapper's readers of ELF symbols and Go line tables, under sanitizers. The wrapper is the first process of a node, so its crash
  * on an odd executable would be blamed on the store.
- *
- * @covers src/wrapper
  */
 import { execFileSync, spawnSync } from 'node:child_process';
 import { readFileSync, statSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,5 @@
 /**
  * Replicas that agree and are wrong must fail `ordeal run`, and their correct twins must pass.
- *
- * @covers src/checker/replicated src/workloads src/run src/fault
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * The race of the example `booking` is found while its own tests are green, and is gone when it is fixed.
- *
- * @covers src/pg-recorder src/checker/application src/cli/record.ts examples/booking
  */
 import { cpSync, readFileSync, symlinkSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

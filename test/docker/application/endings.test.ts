@@ -1,7 +1,5 @@
 /**
  * A transaction may end while the server says that one is open, and may be undecided while it says that none is.
- *
- * @covers src/pg-recorder src/checker/application src/cli/record.ts
  */
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';
 import { recordClients } from '../../../src/pg-recorder/pg/clients.ts';

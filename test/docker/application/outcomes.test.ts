@@ -1,7 +1,5 @@
 /**
  * What a transaction wrote counts only if it took effect, and the server decides that.
- *
- * @covers src/pg-recorder src/checker/application src/cli/record.ts
  */
 import type { EventEmitter } from 'node:events';
 import { afterAll, beforeAll, beforeEach, expect, test } from 'vitest';

@@ -2,8 +2,6 @@
  * An application sees the same with and without the recording: rows, fields, counts, commands and errors, however it asks.
  *
  * Each statement runs twice and is undone, once through the driver as it is, and once through one whose transactions are recorded.
- *
- * @covers src/pg-recorder src/checker/application src/cli/record.ts
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { recordClients } from '../../../src/pg-recorder/pg/clients.ts';

@@ -1,7 +1,5 @@
 /**
  * A row is known by the schema of its table too, however the schema is chosen: many services have one for each customer.
- *
- * @covers src/pg-recorder src/checker/application src/cli/record.ts
  */
 import { afterAll, beforeAll, expect, test } from 'vitest';
 import { recordClients } from '../../../src/pg-recorder/pg/clients.ts';

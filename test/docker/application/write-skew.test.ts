@@ -2,8 +2,6 @@
  * Write skew as it is in textbooks is found in every usual way to write it, on a server with its usual settings.
  *
  * Two connections read, then both write, then both commit.
- *
- * @covers src/pg-recorder src/checker/application src/cli/record.ts
  */
 import { afterAll, beforeAll, beforeEach, describe, expect, test } from 'vitest';
 import { recordClients } from '../../../src/pg-recorder/pg/clients.ts';

@@ -1,7 +1,5 @@
 /**
  * Clock faults, as the processes of a store see them. The node runs each command that it receives on a port.
- *
- * @covers src/runtime/docker/pod src/runtime/docker/points src/runtime/docker/trials src/fault/kinds/clock.ts src/wrapper
  */
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';

@@ -1,7 +1,5 @@
 /**
  * Images that cannot run under the wrapper keep every other fault.
- *
- * @covers src/runtime/docker/* src/orchestrator/applicable src/config/nemesis
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,8 +1,5 @@
 /**
  * Health conditions and restart policies, on nodes that are shell scripts.
- *
- * @covers src/runtime/docker/* src/runtime/docker/container src/runtime/docker/pod src/runtime/* src/runtime/nodes
- * @covers src/config/compose src/system/described
  */
 import { execa } from 'execa';
 import { expect, test } from 'vitest';

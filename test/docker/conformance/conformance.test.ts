@@ -4,8 +4,6 @@
  *     ORDEAL_CONFORMANCE=all npm run test:docker -- conformance
  *
  * The variable also takes clients, profiles or cells: `etcd,kafka/tiny,mysql/tiny/g-set`. Runs are kept in `.ordeal/conformance`.
- *
- * @covers src/client src/system src/workloads src/stores src/config/systems.ts
  */
 import { afterAll, describe, expect, test } from 'vitest';
 import { groupBy } from '../../../src/base/group-by.ts';
@@ -14,8 +12,7 @@ import type { HistoryEvent } from '../../../src/history/event.ts';
 import { planRun, type RunRequest, runAndJudge } from '../../../src/index.ts';
 import { WarmCluster } from '../../../src/orchestrator/pool/warm-cluster.ts';
 import { workloadByName } from '../../../src/workloads/catalogue.ts';
-import { affectedRows, requested } from '../../requested.ts';
-import { folderOf } from '../../stores/folder-of.ts';
+import { requested } from '../../requested.ts';
 import { problemsBesides } from '../known-bugs.ts';
 import { type Cell, cells } from './matrix.ts';
 
@@ -23,9 +20,7 @@ const quick =
   'etcd/quota,nats/defaults/g-set,postgres/defaults/cas-counter,postgres/defaults/range-txn,etcd/defaults/range-txn,mysql/tiny/g-set';
 const out = '.ordeal/conformance';
 
-const storeOf = (cell: string) => cells.find(({ name }) => name.startsWith(cell))!.server.store.name;
-const affected = affectedRows(quick.split(','), cell => [`${folderOf(storeOf(cell))}client/`, 'src/client/sql/']);
-const selected = (requested('ORDEAL_CONFORMANCE')?.split(',') ?? affected).flatMap(prefix => {
+const selected = (requested('ORDEAL_CONFORMANCE') ?? quick).split(',').flatMap(prefix => {
   const found = cells.filter(({ name }) => prefix === 'all' || `${name}/`.startsWith(`${prefix}/`));
   if (found.length === 0) throw new Error(`ORDEAL_CONFORMANCE: no cell matches "${prefix}"`);
   return found;

@@ -5,8 +5,6 @@
  *
  * The variable also takes clients or cells: `etcd,redis/mutual`. Each cell starts one server. A run with the right settings must
  * pass, and one with any single mistake must end with `LOGIN_REJECTED`.
- *
- * @covers src/client src/system/docker src/config/described src/stores
  */
 import { readdirSync } from 'node:fs';
 import { afterAll, describe, expect, test } from 'vitest';

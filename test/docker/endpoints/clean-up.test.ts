@@ -4,8 +4,6 @@
  *     ORDEAL_ENDPOINTS=all npm run test:docker -- endpoints
  *
  * The variable also takes clients: `etcd,kafka`. Without it, only Redis is tested.
- *
- * @covers src/system/endpoints src/system/shared src/system/external src/client src/stores
  */
 import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';

@@ -1,8 +1,6 @@
 /**
  * Runs on stores that are deployed unlike the built-in ones: with replicas that are not listed or must not be written, nearly full,
  * or with temporary credentials. `ORDEAL_ENDPOINTS` selects the clients, as in `clean-up.test.ts`.
- *
- * @covers src/system/endpoints src/system/shared src/system/external src/client src/stores
  */
 import { once } from 'node:events';
 import { type AddressInfo, connect, createServer } from 'node:net';

@@ -1,7 +1,5 @@
 /**
  * Runs examples/endpoints. The container only supplies PostgreSQL's programs; ordeal sees two servers on loopback.
- *
- * @covers src/system/endpoints src/system/shared src/system/external src/stores/postgres/client src/client/sql examples/endpoints
  */
 import { once } from 'node:events';
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';

@@ -1,7 +1,5 @@
 /**
  * Runs on a PostgreSQL that other applications use: through PgBouncer, and next to a logical subscriber.
- *
- * @covers src/system/endpoints src/system/shared src/system/external src/stores/postgres/client src/client/sql
  */
 import { fileURLToPath } from 'node:url';
 import { afterAll, beforeAll, describe, expect, test, vi } from 'vitest';

@@ -1,7 +1,5 @@
 /**
  * What a failed run in Docker leaves: evidence, a running cluster on request, and a bundle that fails again elsewhere.
- *
- * @covers src/runtime/docker/evidence src/runtime/* src/orchestrator/evidence src/orchestrator/bundle src/cli/bundle.ts
  */
 import { cpSync, readdirSync, readFileSync, rmSync, statSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,13 +1,11 @@
 /**
  * The ZeroMQ and Tarantool examples, and with `ORDEAL_GROUPS=all` the Patroni example: one setting decides the verdict.
- *
- * @covers src/system/described src/config/described src/client/* examples/zeromq examples/tarantool examples/patroni
  */
 import { fileURLToPath } from 'node:url';
 import { afterEach, expect, test, vi } from 'vitest';
 import type { RunRecord } from '../../../src/verdict/record.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { affectedRows, requested } from '../../requested.ts';
+import { requested } from '../../requested.ts';
 
 afterEach(() => void vi.unstubAllEnvs());
 
@@ -25,9 +23,7 @@ const patroni = [
   ['patroni', 'SYNCHRONOUS', 'false', [], ['lost-write']],
 ] as const;
 
-const examples = affectedRows([zeromq, tarantool], ([[name]]) => [`examples/${name}/`, 'src/system/described/']);
-
-test.each([...examples.flat(), ...(requested('ORDEAL_GROUPS') === 'all' ? patroni : [])])(
+test.each([...zeromq, ...tarantool, ...(requested('ORDEAL_GROUPS') === 'all' ? patroni : [])])(
   '%s with %s=%s',
   { timeout: 600_000 },
   async (example, variable, value, flags, findings) => {

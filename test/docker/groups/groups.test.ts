@@ -2,8 +2,6 @@
  * Real clusters with node groups. By default only the first case runs.
  *
  *     ORDEAL_GROUPS=all npm run test:docker -- groups
- *
- * @covers src/system/described src/system/docker src/config/described src/fault/* src/run/nemesis
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * The standbys of a user's PostgreSQL cluster are compared with the primary, even if clients never read them.
- *
- * @covers src/stores/postgres/client
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * What a failed `init` has guessed never becomes a finding, and `init` goes on from the corrected file.
- *
- * @covers src/cli/init src/survey src/audit/survey src/stores/minio/client test/docker/init/plain-s3.py
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

@@ -2,8 +2,6 @@
  * A real server is recognised by its answer alone. By default only etcd is started.
  *
  *     ORDEAL_GREETINGS=all npm run test:docker -- greetings
- *
- * @covers src/cli/init src/client src/stores
  */
 import { mkdirSync } from 'node:fs';
 import { join } from 'node:path';

@@ -1,7 +1,5 @@
 /**
  * `ordeal init --observe` finds what the compose file does not reveal, and reports a configuration that does not work.
- *
- * @covers src/cli/init src/config/compose src/survey
  */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
@@ -9,7 +7,7 @@ import { expect, test, vi } from 'vitest';
 import { parse, stringify } from 'yaml';
 import { packageFile } from '../../../src/base/package-files.ts';
 import { Workplace } from '../../promises/ordeal.ts';
-import { isChanged, requested, runsEverything } from '../../requested.ts';
+import { requested, runsEverything } from '../../requested.ts';
 
 const build = packageFile('src/stores/redis/cluster/image');
 /** Neither the program nor its port can be read from this. */
@@ -50,7 +48,7 @@ test('a node that crashes fails the self-test instead of being left out', async 
 });
 
 // Each of its starts outlasts the usual deadline of a minute.
-if (runsEverything() || isChanged(['src/cli/init/start-watch.ts']))
+if (runsEverything())
   test('it waits for a slow starter with progress, and writes its deadline', { timeout: 600_000 }, async () => {
     const entrypoint = ['sh', '-c', 'sleep 65; exec redis-server --protected-mode no'];
     const { exit, stderr, system } = await observed({ a: { build, entrypoint, expose: [6379] } });

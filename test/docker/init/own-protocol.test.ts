@@ -1,7 +1,5 @@
 /**
  * A store with a protocol of its own, in which two of three nodes redirect to the leader.
- *
- * @covers src/cli/init src/client/* src/survey examples/client-templates
  */
 import { existsSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

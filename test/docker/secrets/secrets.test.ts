@@ -1,8 +1,6 @@
 /**
  * No secret leaves: a store logs its password, and repeats the token of its clients, in several spellings. Neither is in any
  * file of the run, however it is packed, nor on the terminal.
- *
- * @covers src/config src/orchestrator/bundle src/report src/runtime/docker/container src/runtime/docker/evidence src/viewer
  */
 import { readdirSync, readFileSync } from 'node:fs';
 import { join, relative } from 'node:path';

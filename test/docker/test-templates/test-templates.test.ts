@@ -1,8 +1,6 @@
 /**
  * Folders that were prepared for Antithesis run as they are: with commands of all kinds, and with a workload that runs by itself.
  * With a planted bug, the assertion that it breaks is the title.
- *
- * @covers src/system/own-tests src/run/own-tests.ts src/run/phases src/checker/properties src/config src/runtime/docker/*
  */
 import { cpSync, readdirSync, readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';

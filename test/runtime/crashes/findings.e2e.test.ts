@@ -1,7 +1,5 @@
 /**
  * Crashes from the command line to the reports.
- *
- * @covers src/runtime/crashes src/runtime/nodes src/journal src/report/many-runs
  */
 import { writeFileSync } from 'node:fs';
 import { join } from 'node:path';

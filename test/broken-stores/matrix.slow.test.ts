@@ -1,8 +1,5 @@
 /**
  * Every workload of the catalogue against every kind of broken store, and against healthy controls.
- *
- * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
- * @covers src/check-catalogue src/check-runner src/model
  */
 import { describe, expect, test } from 'vitest';
 import type { BuiltInWorkload } from '../../src/workloads/built-in.ts';

@@ -1,7 +1,5 @@
 /**
  * Each rare bug shows when the events that it needs happen in their order, and the correct store passes the same episodes.
- *
- * @covers src/stores/toy src/simulation src/* src/runtime/stdio src/checker src/workloads
  */
 import { expect, test } from 'vitest';
 import { checkerByName } from '../../../src/check-catalogue/catalogue.ts';

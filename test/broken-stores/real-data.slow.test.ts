@@ -1,8 +1,5 @@
 /**
  * Stores that work for a few small integers at an even rate, and nothing else.
- *
- * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
- * @covers src/check-catalogue src/check-runner src/model
  */
 import { expect, test } from 'vitest';
 import { bulkDeletedKeys } from '../../src/history/bulk-delete.ts';

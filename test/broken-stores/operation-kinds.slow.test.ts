@@ -1,15 +1,12 @@
 /**
  * Every kind of operation of every workload, broken in each way while the others work. In CI, the commit chooses one defect
  * for each kind. `ORDEAL_MATRIX_SEEDS` sets the number of seeds.
- *
- * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
- * @covers src/check-catalogue src/check-runner src/model
  */
 import { describe, expect, test } from 'vitest';
 import { decisiveIn } from '../../src/checker/anomalies.ts';
 import type { BuiltInWorkload } from '../../src/workloads/built-in.ts';
 import { workloads } from '../../src/workloads/catalogue.ts';
-import { isChanged, isEdited, runsEverything } from '../requested.ts';
+import { runsEverything } from '../requested.ts';
 import { afterFault, defects, kindsOf, underLoad } from './operation-kinds.ts';
 import { runStore } from './run-store.ts';
 
@@ -44,9 +41,8 @@ const rows = workloads.flatMap(workload => kindsOf(workload).map(kind => ({ work
 
 describe.each(rows)('$workload.name: $kind', row => {
   const { workload, kind } = row;
-  // The rows take the columns in turn, and a changed workload gets all of them.
-  const isWhole = runsEverything() || isEdited() || isChanged([`src/workloads/${workload.name}/`]);
-  for (const column of isWhole ? columns : [columns[rows.indexOf(row) % columns.length]]) {
+  // The rows take the columns in turn. The full tier runs every cell.
+  for (const column of runsEverything() ? columns : [columns[rows.indexOf(row) % columns.length]]) {
     const { defect, store, when } = column;
     const reason = exemption({ ...row, ...column });
     const title = `${defect} ${when === afterFault ? 'after a fault' : 'under load'}`;

@@ -1,7 +1,5 @@
 /**
  * The toy stores in many simulated episodes: the correct ones pass them all, and each bug is found and made small.
- *
- * @covers src/stores/toy src/simulation src/* src/runtime/stdio src/checker src/workloads
  */
 import fc from 'fast-check';
 import { describe, expect, test } from 'vitest';

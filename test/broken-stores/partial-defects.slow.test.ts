@@ -1,8 +1,5 @@
 /**
  * Defects that affect only some requests of one kind, and correct stores that resemble them.
- *
- * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
- * @covers src/check-catalogue src/check-runner src/model
  */
 import { expect, test } from 'vitest';
 import { decisiveIn } from '../../src/checker/anomalies.ts';

@@ -1,8 +1,5 @@
 /**
  * What checkers verify: a store that forgets everything gives no evidence of durability, whatever it is checked against.
- *
- * @covers src/run src/workloads src/generator src/verdict src/diagnosis src/history/* src/history/record src/checker
- * @covers src/check-catalogue src/check-runner src/model
  */
 import fc from 'fast-check';
 import { expect, test } from 'vitest';

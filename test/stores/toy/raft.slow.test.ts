@@ -1,7 +1,5 @@
 /**
  * What a Raft cluster promises beside right answers: it is available when a majority can talk, and says what it does.
- *
- * @covers src/stores/toy src/simulation src/* src/runtime/stdio src/checker src/workloads
  */
 import { describe, expect, test } from 'vitest';
 import { type Episode, type Machine, type PlannedFault, simulate } from '../../../src/fast-check.ts';

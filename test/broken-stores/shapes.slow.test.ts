@@ -1,7 +1,5 @@
 /**
  * Stores that work for small values on young keys, and nothing else.
- *
- * @covers src/run/* src/run/phases src/generator src/workloads/rw-kv src/workloads/recreate src/workloads/conflicts
  */
 import { expect, test } from 'vitest';
 import { runStore } from './run-store.ts';

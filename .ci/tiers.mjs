@@ -1,0 +1,99 @@
+/**
+ * What each tier of CI runs. Both are the same for every commit.
+ *
+ *     node .ci/tiers.mjs shards [SHARD...]
+ *     node .ci/tiers.mjs files|scripts|variables SHARD
+ */
+import { readdirSync } from 'node:fs';
+import { join } from 'node:path';
+
+const testFolder = join(import.meta.dirname, '../test');
+
+export const testFiles = readdirSync(testFolder, { recursive: true, encoding: 'utf8' })
+  .filter(path => path.endsWith('.test.ts'))
+  .map(path => `test/${path}`)
+  .toSorted();
+
+const inVirtualTime = testFiles.filter(path => !/\.e2e\.test\.ts$|^test\/(canaries|docker|page|promises)\//.test(path));
+
+/** It must catch every change in `bench/sabotage`, and end within 30 minutes on two cores. */
+export const landing = [
+  ...inVirtualTime,
+  ...beginningWith('canaries/', 'checker/replicated/canaries'),
+  ...beginningWith('compat/endings', 'compat/programs', 'compat/signatures'),
+  ...beginningWith('client/', 'check-runner/', 'history/', 'audit/gate', 'bugs/').filter(
+    path => !inVirtualTime.includes(path),
+  ),
+  ...beginningWith('promises/never-passes-vacuously'),
+  ...beginningWith('docker/faults', 'docker/storage-faults', 'docker/ownership'),
+  ...beginningWith('page/finding'),
+];
+
+const taken = new Set();
+const toggles = readdirSync(join(testFolder, 'toggles')).toSorted();
+const togglesTest = take(beginningWith('docker/toggles'));
+
+/**
+ * The full tier, in shards for an hour each. A file belongs to the first shard that takes it, and runs there with all its rows
+ * and cases. `scripts` are functions of `.ci/run`, which run before the files.
+ *
+ * @type {Record<string, { files?: string[], scripts?: string[], variables?: string[] }>}
+ */
+export const shards = {
+  landing: { files: landing },
+  checkers: { files: take(inVirtualTime.filter(path => path.startsWith('test/checker/'))) },
+  units: { files: take(inVirtualTime) },
+  releases: { files: take(beginningWith('compat/', 'package/')), scripts: ['release'] },
+  pages: { files: take(beginningWith('page/')) },
+  'whole-runs': { files: take(beginningWith('promises/')) },
+  canaries: withDocker('canaries/'),
+  stores: withDocker('docker/stores', 'docker/maintenance'),
+  conformance: withDocker('docker/conformance/'),
+  connections: withDocker('docker/connections/', 'docker/secured-cluster'),
+  endpoints: withDocker('docker/endpoints/', 'docker/application/'),
+  'toggles-1': thirdOfToggles(0),
+  'toggles-2': thirdOfToggles(1),
+  'toggles-3': thirdOfToggles(2),
+  examples: withDocker('docker/systems', 'docker/groups/', 'docker/package-example', 'docker/test-templates/'),
+  init: withDocker('docker/init/', 'docker/compose/', 'docker/tutorial'),
+  wrapper: withDocker('docker/clock/', 'docker/crash-', 'docker/holds', 'docker/points', 'wrapper/'),
+  docker: { files: take(beginningWith('docker/')), scripts: ['compiled_stores', 'doctor'] },
+  e2e: { files: take(testFiles) },
+  installations: { scripts: ['compiled_stores', 'smoke', 'workflows', 'swarm'] },
+  hosts: { scripts: ['compiled_stores', 'hosts'] },
+  kubernetes: { scripts: ['compiled_stores', 'kubernetes'] },
+};
+
+function beginningWith(...prefixes) {
+  return prefixes.flatMap(prefix => {
+    const found = testFiles.filter(path => path.startsWith(`test/${prefix}`));
+    if (found.length === 0) throw new Error(`no test file begins with test/${prefix}`);
+    return found;
+  });
+}
+
+function take(files) {
+  const free = files.filter(path => !taken.has(path));
+  for (const path of free) taken.add(path);
+  return free;
+}
+
+function withDocker(...prefixes) {
+  return { files: take(beginningWith(...prefixes)), scripts: ['compiled_stores'] };
+}
+
+function thirdOfToggles(third) {
+  return { files: togglesTest, variables: [`ORDEAL_TOGGLES=${toggles.filter((_, at) => at % 3 === third).join()}`] };
+}
+
+if (process.argv[1] === import.meta.filename) {
+  const [list, ...names] = process.argv.slice(2);
+  const all = Object.keys(shards);
+  const unknown = names.find(name => !all.includes(name));
+  if (unknown !== undefined) {
+    console.error(`There is no shard "${unknown}". Choose from: ${all.join(', ')}`);
+    process.exit(64);
+  }
+  const chosen = all.filter(name => names.length === 0 || names.includes(name));
+  for (const line of list === 'shards' ? chosen : chosen.flatMap(name => shards[name][list] ?? [])) console.log(line);
+}

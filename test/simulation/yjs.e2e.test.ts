@@ -1,2 +1,0 @@
-/** @covers src/simulation src/checker/replicated examples/yjs */
-import '../../examples/yjs/list.test.js';
