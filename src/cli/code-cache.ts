@@ -27,8 +27,16 @@ const stillRunning = -1;
 /** A long command does not wait for its exit, because V8 discards bytecode that has not run for a while, such as that of the start. */
 const savedAfterMs = 1_000;
 
+/** For the small scripts. */
 export function runCached(url: URL, usage: string): void {
-  compileCached(url, usage)(builtIn, name => import(new URL(name, url).href), url.href);
+  compile(url, usage).start(builtIn, name => import(new URL(name, url).href), url.href);
+}
+
+/** For the main script, which the entry points of the bundle start themselves. */
+export function compileCached(url: URL, usage: string): Start {
+  const { start, save } = compile(url, usage);
+  ifStillRunning(savedAfterMs, () => save(stillRunning));
+  return start;
 }
 
 /** The command's name, and the flags with which it ends early. */
@@ -38,7 +46,7 @@ export function commandUsage(): string {
 }
 
 /** The script is ASCII, and its first line is a comment with its hash. V8 caches only the functions that ran, so each `usage` has its own file. */
-export function compileCached(url: URL, usage: string): Start {
+function compile(url: URL, usage: string): { readonly start: Start; readonly save: (status: number) => void } {
   const source = fs.readFileSync(url, 'latin1');
   const file = cacheFile(
     `${source.slice('// '.length, source.indexOf('\n'))}-${checksumOf(Buffer.from(usage)).toString('hex')}`,
@@ -55,8 +63,7 @@ export function compileCached(url: URL, usage: string): Start {
     if (file !== null && !statuses.includes(status)) writeCache(file, script, [...statuses, status]);
   };
   process.on('exit', save);
-  ifStillRunning(savedAfterMs, () => save(stillRunning));
-  return script.runInThisContext() as Start;
+  return { start: script.runInThisContext() as Start, save };
 }
 
 /** Modules that few checks need are loaded on first use. */

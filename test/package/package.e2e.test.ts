@@ -129,10 +129,11 @@ describe('the published package', () => {
     write(
       'shared.js',
       `import assert from 'node:assert/strict';
-      import { modelByName, workloadByName } from 'ordeal';
+      import { modelByName, planRun } from 'ordeal';
       import * as models from 'ordeal/models';
       assert.equal(modelByName('queue'), models.modelByName('queue'));
-      workloadByName('echo').main = () => workloadByName('changed-by-the-module');
+      const { workload } = await planRun({ workload: 'echo' });
+      workload.main = () => modelByName('changed-by-the-module');
       export default { nodes: 1, nemesis: 'none', workload: 'echo', 'time-limit': '1s' };`,
     );
     expect(ordeal('run', 'shared.js').output).toContain('changed-by-the-module');
