@@ -47,7 +47,8 @@ moment true_span(const struct clock_setting *setting, moment span) {
   return (span * RATE_ONE + rate - 1) / rate;
 }
 
-// Returns when the node's clock first reaches the deadline, by the machine's clock of the same id.
+// Returns when the node's clock first reaches the deadline, by the machine's clock of the same id. A past deadline
+// stays in the past, because a periodic timer counts its ticks from there.
 moment true_deadline(const struct clock_setting *setting, clockid_t clock, moment deadline) {
   const struct clock_line *line = &setting->lines[clock];
   moment due = line->since_ns + true_span(setting, deadline - moment_of(line->shift) - line->since_ns);
@@ -57,9 +58,11 @@ moment true_deadline(const struct clock_setting *setting, clockid_t clock, momen
     moment shifted = MAX(now, due), right = MAX(now, deadline);
     if (shifted / strobe % 2) shifted += strobe - shifted % strobe;
     if (right / strobe % 2 == 0) right += strobe - right % strobe;
-    due = MIN(shifted, right);
+    if (MIN(shifted, right) > now) due = MIN(shifted, right);
+    else if (right == now) due = deadline;
   }
-  return MIN(MAX(due, now), INT64_MAX);
+  // A time of 0 would disarm a timer.
+  return MIN(MAX(due, 1), INT64_MAX);
 }
 
 // The steady clocks go on from where they are. The wall clocks start again at the offset.

@@ -56,7 +56,7 @@ static bool move_timerfd(int own, const struct clock_setting *from, const struct
   if (!is_among(clock, clock_page->clocks)) return true;
   moment now = true_now(clock), armed_for = MIN(now + moment_of(timer.it_value), INT64_MAX);
   moment due = true_deadline(to, clock, shown_at(from, clock, armed_for));
-  timer.it_value = timespec_of(flags & TFD_TIMER_ABSTIME ? due : due - now + 1);
+  timer.it_value = timespec_of(flags & TFD_TIMER_ABSTIME ? due : MAX(due - now, 0) + 1);
   timer.it_interval = timespec_of(true_span(to, moment_of(timer.it_interval) * (RATE_ONE + from->excess) / RATE_ONE));
   // Setting a timer discards the expirations that were not read yet.
   if (!timerfd_settime(own, flags, &timer, NULL) && ticks) ioctl(own, SET_TICKS, &ticks);

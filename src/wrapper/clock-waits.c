@@ -10,11 +10,6 @@
 #include <sys/timex.h>
 #include <sys/user.h>
 
-// These results are internal to the kernel, but a tracer sees them. The first repeats the call unless a signal handler
-// runs. The second goes on with the old deadline instead.
-#define ERESTARTNOHAND 514
-#define ERESTART_RESTARTBLOCK 516
-
 // Each wait uses the slot of the same index. A free one has the thread 0.
 static struct wait {
   pid_t thread;
@@ -228,7 +223,7 @@ static bool enter_call(pid_t thread) {
   if (has_hook && is_adjustment(number)) answer_adjustment(thread, &registers);
   bool is_changed = has_hook && call && begin_wait(thread, call, &registers);
   if (!is_changed) forget_wait(thread);
-  ptrace(is_changed ? PTRACE_SYSCALL : PTRACE_CONT, thread, 0, 0);
+  resume_call(thread, is_changed);
   return true;
 }
 

@@ -12,7 +12,6 @@
 #define ARMING_EVERY_US 1000
 #define MOST_HELD 8
 #define MOST_PIDS (4 << 20)
-#define BIT(signal) (1UL << ((signal) - 1))
 // The kernel resets the handler of such a signal if it is raised while it is blocked.
 #define SYNCHRONOUS_SIGNALS (BIT(SIGTRAP) | BIT(SIGSEGV) | BIT(SIGBUS) | BIT(SIGILL) | BIT(SIGFPE))
 

@@ -43,7 +43,7 @@ static void enter_call(pid_t thread) {
     call.number = info.seccomp.nr;
     memcpy(call.arguments, info.seccomp.args, sizeof call.arguments);
   }
-  if (!is_known || !concerns_log(&call)) return (void)ptrace(PTRACE_CONT, thread, 0, 0);
+  if (!is_known || !concerns_log(&call)) return resume_call(thread, false);
   struct waiting **last = &queue;
   while (*last) last = &(*last)->next;
   if (!(*last = malloc(sizeof **last))) fail("malloc");
@@ -84,7 +84,7 @@ static void start_next_call(void) {
       before_call(&running);
       running_since_ns = now_ns();
     }
-    ptrace(running.thread ? PTRACE_SYSCALL : PTRACE_CONT, waiting->call.thread, 0, 0);
+    resume_call(waiting->call.thread, running.thread);
     free(waiting);
   }
 }

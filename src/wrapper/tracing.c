@@ -26,11 +26,18 @@ void end_following(int code) { ending = code; }
 bool is_ending(void) { return ending >= 0; }
 
 static void handle_stop(pid_t thread, int status) {
+  if (follow_repetition(thread, status)) return;
   EACH_FOLLOWER(each) if (each->on_stop(thread, status)) return;
   int event = status >> 16, signal = WSTOPSIG(status);
   // If the whole process was stopped, it stays so until SIGCONT.
   if (event == PTRACE_EVENT_STOP && signal != SIGTRAP) ptrace(PTRACE_LISTEN, thread, 0, 0);
-  else ptrace(PTRACE_CONT, thread, 0, event || signal == CALL_STOP ? 0 : signal);
+  else if (event || signal == CALL_STOP) resume_call(thread, false);
+  else if (!repeat_call(thread, signal)) ptrace(PTRACE_CONT, thread, 0, signal);
+}
+
+static void handle_end(pid_t thread) {
+  forget_repetition(thread);
+  EACH_FOLLOWER(each) each->on_end(thread);
 }
 
 static void receive_signal(pid_t program, long within_ns) {
@@ -59,7 +66,7 @@ int follow(pid_t program) {
     pid_t thread = waitpid(-1, &status, WNOHANG | __WALL);
     if (thread <= 0) receive_signal(program, MAX(0, idle_ns));
     else if (WIFSTOPPED(status)) handle_stop(thread, status);
-    else EACH_FOLLOWER(each) each->on_end(thread);
+    else handle_end(thread);
     if (thread == program && !WIFSTOPPED(status)) ending = exit_code_of(status);
     // SIGCHLD would always come first, so it is taken before any other signal is looked for.
     for (int turn = 0; turn < 2 && stops % STOPS_PER_SIGNAL == 0; turn++) receive_signal(program, 0);

@@ -6,6 +6,12 @@
 
 // A thread that was resumed with PTRACE_SYSCALL reports this signal when its call ends.
 #define CALL_STOP (SIGTRAP | 0x80)
+#define BIT(signal) (1UL << ((signal)-1))
+
+// These results are internal to the kernel, but a tracer sees them. The first repeats the call unless a signal handler
+// runs. The second goes on with the old deadline instead.
+#define ERESTARTNOHAND 514
+#define ERESTART_RESTARTBLOCK 516
 
 // The last two functions are optional.
 struct follower {
@@ -26,3 +32,10 @@ void add_follower(const struct follower *follower);
 int follow(pid_t program);
 void end_following(int code);
 bool is_ending(void);
+
+// ignored-signals.c
+bool repeat_call(pid_t thread, int signal);
+bool follow_repetition(pid_t thread, int status);
+void forget_repetition(pid_t thread);
+// Followers must use this for a thread that a filter has stopped, or the end of a repeated call would be missed.
+void resume_call(pid_t thread, bool stops_at_end);

@@ -2,7 +2,7 @@
 // file and asks the wrapper what to do with it. A wrapper that records traces these calls instead; see recording.h.
 //
 // The files form layers, and each calls only its own and those before it:
-//   1. The base has process.c, folders.c, open-files.c, journal.c, calls.c and the loop in tracing.c.
+//   1. The base has process.c, folders.c, open-files.c, journal.c, calls.c and the loop (tracing.h).
 //   2. The features do not call each other. They are traps (traps.c, descriptors.c, unsynced.c), restarts.c,
 //      recordings (recording.h), holds (functions.h) and clocks (clocks.h).
 //   3. main.c chooses among them, and starts the program.

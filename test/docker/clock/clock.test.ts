@@ -1,6 +1,7 @@
 /**
  * Clock faults, as the processes of a store see them. The node runs each command that it receives on a port.
  */
+import { constants } from 'node:os';
 import { setTimeout } from 'node:timers/promises';
 import { fileURLToPath } from 'node:url';
 import { expect, test } from 'vitest';
@@ -61,9 +62,22 @@ async function expectShifted({ clocks, run }, offsetMs) {
   expect(await clocks.whyUnfelt('n1')).toBeNull();
 }
 
+/** Signals and timers behave as they do without the wrapper. */
+async function expectUnchanged({ run }) {
+  const { SIGCHLD, SIGWINCH, SIGUSR1 } = constants.signals;
+  const signals = [`${SIGCHLD} default`, `${SIGWINCH} default`, `${SIGUSR1} ignore`, `${SIGCHLD} handle`];
+  for (const call of ['epoll_wait', 'epoll_pwait', 'sigtimedwait', 'read', 'write']) {
+    const outcomes = await run(signals.map(signal => `/unchanged ${call} ${signal}`).join('; '));
+    expect(outcomes.split(/\s+/), call).toEqual(['timeout', 'timeout', 'timeout', 'EINTR']);
+  }
+  const ticks = await run('for periods in 0 1 10 500; do /unchanged ticks 0 $periods; done');
+  expect(ticks.split(/\s+/).map(Number)).toEqual([1, 2, 11, 501]);
+}
+
 test('a node without clock faults runs its store directly', async () => {
   await using node = await nodeNeeding(['kill'], { faketimeLibrary: findFaketime });
   expect(await node.run('cat /proc/1/comm; grep -c -e faketime -e ordeal /proc/self/maps')).toMatch(/^socat\s+0$/);
+  await expectUnchanged(node);
 });
 
 test('jumps reach every program of a node without root', async () => {
@@ -71,6 +85,9 @@ test('jumps reach every program of a node without root', async () => {
   const { clocks, run } = node;
   await expectShifted(node, dayMs);
   await expectShifted(node, -dayMs);
+  await expectUnchanged(node);
+  await clocks.skew('n1', 1_000, { strobeMs: 3 });
+  await expectUnchanged(node);
 
   for (const offsetMs of [1, -40 * yearMs, -100 * yearMs - 250, 250_000 * yearMs, -250_000 * yearMs, 0]) {
     await clocks.skew('n1', offsetMs);
@@ -113,6 +130,7 @@ test('drift changes the length of every wait, and no change makes the monotonic 
   const slow = rowsOf(await run(everyProbe), 'wait');
   expect(slow).toHaveLength(22);
   expect(slow.filter(([, shownMs, trueMs]) => shownMs < 199.9 || trueMs < 385)).toEqual([]);
+  await expectUnchanged(node);
 
   // The interval of a signal could not be set right at the end of the fault.
   expect(await run('/probe-static interval 60000')).toBe('60');
@@ -144,6 +162,7 @@ test.each([
 ])('clocks work beside %s', async (_, needs, options) => {
   await using node = await nodeNeeding(['clock', 'drift', 'points', ...needs], { data: { path: '/data' } }, options);
   await expectShifted(node, dayMs);
+  await expectUnchanged(node);
 });
 
 test('libfaketime stands in for the wrapper with the same proof, and leaves the monotonic clock alone', async () => {
