@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { FaultKind } from '../fault.ts';
 import { clockFault } from './clock-fault.ts';
 
-/** Linux lets NTP change the frequency of a clock by up to 500 parts per million. */
+/** ntpd slews a clock by up to 500 parts per million. By default, chrony allows 83,333. */
 const usualDrift = 0.0005;
 /** An hour then passes in a second. */
 const mostRate = 3_600;
