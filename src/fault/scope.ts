@@ -7,7 +7,7 @@ import { OrdealError, type Place } from '../base/errors.ts';
 import type { NodeName } from '../base/names.ts';
 import type { Cluster, ClusterGroup, NodeGroup } from '../runtime/cluster.ts';
 import type { FaultContext, FaultKind, FaultRequest } from './fault.ts';
-import { checkTarget, namesIn, targetSize } from './target.ts';
+import { checkTarget, isWord, namesIn, targetSize } from './target.ts';
 
 /** A target, and the group to which it is restricted. */
 export interface Aim {
@@ -29,8 +29,9 @@ export function scopeOf({ scope, cluster }: FaultContext): readonly (readonly No
   return scope ?? [cluster.nodes.map(({ name }) => name)];
 }
 
-/** Reads `minority` or `etcd:minority`. */
+/** Reads `minority`, `last:elected` or `etcd:minority`. */
 export function parseAim(text: string): Aim {
+  if (isWord(text)) return { target: text };
   const [, group, target = text] = /^([^:]+):\s*(.*)$/.exec(text) ?? [];
   return { target, ...(group !== undefined && { group: group.trim() }) };
 }

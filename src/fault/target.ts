@@ -154,6 +154,6 @@ function splitNames(target: string): NodeName[] {
   return [...new Set(names.filter(name => name !== ''))];
 }
 
-function isWord(target: string): target is TargetWord {
+export function isWord(target: string): target is TargetWord {
   return Object.hasOwn(targetWords, target);
 }

@@ -1,13 +1,54 @@
 /** How the schedule of the faults follows from what a user asks for. */
-import { describe, expect, test } from 'vitest';
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join, relative } from 'node:path';
+import { afterAll, describe, expect, test } from 'vitest';
+import { temporaryFolder } from '../../src/cli/temporary-folder.ts';
+import { streamLabel } from '../../src/config/nemesis/nemesis.ts';
 import { parseNemesis } from '../../src/config/nemesis/parse.ts';
 import { makePlan } from '../../src/config/plan/plan.ts';
 import { planSchema } from '../../src/config/plan/schema.ts';
 import { parseRunFile } from '../../src/config/run-file.ts';
+import { targetWords } from '../../src/fault/target.ts';
 import type { DockerDescription } from '../../src/system/docker/description.ts';
 import { etcd } from '../../src/stores/etcd/cluster/etcd.ts';
 
 const asked = { nemesis: ['swarm', 'kill-one'], seed: '7' };
+
+describe('a nemesis file', () => {
+  const folder = temporaryFolder('nemesis');
+  afterAll(() => folder[Symbol.dispose]());
+  const scheduleOf = (...nemesis: string[]) => makePlan({ nemesis, seed: '7' }).schedule;
+
+  function fileIn(name: string, target = 'one'): string {
+    const file = join(folder.path, name, 'kill.yaml');
+    mkdirSync(join(folder.path, name), { recursive: true });
+    writeFileSync(file, `hypothesis: It holds.\nsteps: [{wait: 1s..2s}, {fault: kill, target: "${target}", for: 1s}]`);
+    return file;
+  }
+
+  test.each(Object.keys(targetWords))('takes the target %s, with or without a group', target => {
+    for (const written of [target, `nodes:${target}`]) expect(scheduleOf(fileIn('a', written))[0]?.target).toBe(target);
+  });
+
+  test.each(['', '@nodes'])('has the schedule of its plain name wherever it is: kill.yaml%s', group => {
+    const file = fileIn('a');
+    for (const path of [
+      relative('.', file),
+      `./${relative('.', file)}`,
+      file.replace('/a/', '/a/../a//'),
+      fileIn('b'),
+    ]) {
+      expect(scheduleOf(path + group)).toEqual(scheduleOf(file + group));
+      expect(streamLabel(path + group, [path + group])).toBe(`kill.yaml${group}`);
+    }
+  });
+
+  test('does not act in step with another file of its name', () => {
+    const times = scheduleOf(fileIn('a'), fileIn('b')).map(({ beginMs }) => beginMs);
+    expect(times).toEqual(expect.arrayContaining(scheduleOf(fileIn('a')).map(({ beginMs }) => beginMs)));
+    expect(new Set(times).size).toBe(times.length);
+  });
+});
 
 describe('the schedule of the faults', () => {
   test('is the same one, stretched, for a slower system; and so is the default time limit', () => {

@@ -2,7 +2,7 @@
  * Nemeses by name or path: those of the package are in `nemesis/`, and users write their own files in the same format.
  */
 import { readdirSync, readFileSync } from 'node:fs';
-import { basename, join } from 'node:path';
+import { basename, join, resolve } from 'node:path';
 import { nearest } from '../../base/by-name.ts';
 import { faultFamilies } from '../../base/claims.ts';
 import { OrdealError } from '../../base/errors.ts';
@@ -54,6 +54,15 @@ export function nemesisByName(
 export function isNemesis(name: string, declared: readonly DescribedFault[] = []): boolean {
   const whole = /\.ya?ml$/i.test(name) ? name : name.replace(/@[^@/]+$/, '');
   return /\.ya?ml$/i.test(whole) || commandNemesis(name, declared) !== null || nemesisNames().includes(whole);
+}
+
+/** Names the random stream of one of these nemeses. A file goes by its name alone; further files of that name are numbered. */
+export function streamLabel(nameOrPath: string, all: readonly string[]): string {
+  if (!/\.ya?ml(@[^@/]+)?$/i.test(nameOrPath)) return nameOrPath;
+  const name = basename(nameOrPath);
+  const namesakes = all.map(each => resolve(each)).filter(path => basename(path) === name);
+  const position = namesakes.indexOf(resolve(nameOrPath));
+  return position === 0 ? name : `${name}/${position}`;
 }
 
 interface OwnFaults {

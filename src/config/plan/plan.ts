@@ -34,7 +34,7 @@ import { holdingOf } from '../../model/transactional.ts';
 import { checkClaims } from '../claims.ts';
 import { consistencyOf } from '../consistency.ts';
 import { storePromises } from '../store-promises.ts';
-import { nemesisByName } from '../nemesis/nemesis.ts';
+import { nemesisByName, streamLabel } from '../nemesis/nemesis.ts';
 import { atPlace, type RunRequest } from '../request.ts';
 import { type ChosenSystem, chooseSystem } from './choose-system.ts';
 import { dataAndLoad } from './data-and-load.ts';
@@ -254,7 +254,7 @@ function schedule(options: ScheduleOptions): readonly ScheduledFault[] {
     .flatMap(name => {
       const nemesis = nemesisByName(name, ownKinds, options.declared, options.available);
       const chosen = overlap === undefined ? nemesis : { ...nemesis, overlap };
-      return scheduleOf(chosen, { ...options, timeLimitMs, random: random.fork(name) });
+      return scheduleOf(chosen, { ...options, timeLimitMs, random: random.fork(streamLabel(name, options.nemesis)) });
     })
     .toSorted((left, right) => left.beginMs - right.beginMs)
     .map((fault, index) => ({ ...scaled(fault, timeMs => timeMs * slower), id: index + 1 }));
