@@ -42,7 +42,8 @@ export async function startTunnel({ network, address }: TunnelPlace, options: Tr
   );
   await container.start();
   const script = readFileSync(packageFile('src/runtime/docker/network/tunnel/tunnel.pl'), 'utf8');
-  const Cmd = withHarnessLock(['perl', '-e', script]);
+  // Each connection takes a descriptor, and an engine's soft limit may be 1,024.
+  const Cmd = withHarnessLock(['sh', '-c', 'ulimit -n "$(ulimit -Hn)"; exec perl -e "$0"', script]);
   const exec = await container.exec({ Cmd, AttachStdin: true, AttachStdout: true });
   const stream = (await exec.start({ hijack: true, stdin: true })) as Socket;
   stream.setNoDelay(true);
