@@ -17,6 +17,7 @@
     ports: [1, {target: 2, protocol: tcp}]
     volumes: ['./a:/a', {type: bind, source: ./b, target: /b, read_only: true}]
     tmpfs: /c
+    sysctls: {net.core.somaxconn: 99}
     ulimits: {nofile: {soft: 1, hard: 2}, core: 0}
     user: a
     init: true

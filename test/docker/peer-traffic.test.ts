@@ -1,7 +1,7 @@
 /**
  * What the programs of nodes notice of faults: on every way between them, after a healing, and in a power loss.
  */
-import { existsSync, readFileSync } from 'node:fs';
+import { readFileSync } from 'node:fs';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { text } from 'node:stream/consumers';
@@ -136,14 +136,12 @@ describe.each(['direct', 'overlay'] as const)('in the %s network', network => {
     );
   }
 
-  test('connections that a cut has stopped are known, back off for at most a second, and resume', async () => {
+  test('connections that a cut has stopped are known, and resume', async () => {
     const { cluster } = fixture;
     await keepConnections('until test -e /tmp/stop; do echo x; sleep 0.1; done');
     await cluster.network.apply([{ ...n1n2, cut: true }]);
     const attempts = async () => (await cluster.retransmissions()).filter(name => /:1B59 0{7}[3-9]/.test(name));
     await expect.poll(attempts, patience).toHaveLength(3);
-    const waitsMs = (await inN1('ss -Htni state established dport = :7001')).match(/(?<= rto:)\d+/g)!.map(Number);
-    expect(Math.max(...waitsMs) <= 1_000).toBe(existsSync('/proc/sys/net/ipv4/tcp_rto_max_ms'));
     await cluster.network.apply([]);
     await expect.poll(() => cluster.retransmissions(), patience).toEqual([]);
     expect(await established()).toBe(3);
@@ -190,7 +188,7 @@ test('a crash state begins without the sockets, children and shared memory of th
   }
 });
 
-test('a run waits for a back-off that the kernel does not limit, and records it', async () => {
+test("a run waits for TCP's back-off, and records it", async () => {
   using workplace = new Workplace();
   // TCP repeats a segment after about 6.5 s and 13 s, so the connection is silent for the last 5 s.
   const cut = { fault: 'partition', shape: 'isolate', target: 'n2', for: '8s' };

@@ -57,6 +57,7 @@ export const containerKeys = {
   ulimits: map(either(limit, [isJsonObject, block(limitKeys, { required: { soft: '', hard: '' } })])).describe(
     'resource limits, as in Compose',
   ),
+  sysctls: pairs.describe('kernel parameters, as in Compose; only those under net. that the engine accepts apply'),
   user: textOrNumber.describe('user that runs the command'),
   init: boolean.describe('whether to run an init process'),
   cap_add: list(text).describe('additional Linux capabilities; ALL is rejected'),

@@ -208,7 +208,21 @@ function withoutEffectIn(members: Members): readonly WithoutEffect[] {
     const parts = Object.keys(field.value ?? {}).filter(part => !['replicas', 'mode', 'restart_policy'].includes(part));
     return parts.map(part => ({ key: `deploy.${part}`, why }));
   });
-  return [...ofBuild, ...ofService];
+  const ofSysctls = sysctlsIn(members)
+    .filter(sysctl => !isOfNetwork(sysctl))
+    .map(([name]) => ({ key: `sysctls.${name}`, why: 'only net.* sysctls are set' }));
+  return [...ofBuild, ...ofService, ...ofSysctls];
+}
+
+type Sysctl = readonly [name: string, value: string];
+
+function sysctlsIn(members: Members): readonly Sysctl[] {
+  const field = members.get('sysctls');
+  return field ? Object.entries(pairsOf(field, () => undefined)) : [];
+}
+
+function isOfNetwork([name]: Sysctl): boolean {
+  return /^net[./]/.test(name);
 }
 
 function postStartOf(field: Field, { lookup }: ServiceContext): PostStart {
@@ -249,6 +263,7 @@ export function containerOf(
     return field && wordsOf(field, { inCompose: context.service !== undefined });
   };
   const ulimits = members.get('ulimits');
+  const sysctls = sysctlsIn(members).filter(isOfNetwork);
   const container: ContainerSpec = {
     image: { ...imageOf(members, owner, context), ...withoutUndefined({ platform: plain.platform }) },
     ...withoutUndefined({
@@ -261,6 +276,7 @@ export function containerOf(
       capAdd: plain.cap_add?.map(name => name.toUpperCase().replace(/^CAP_/, '')),
       tmpfs: Object.keys(allTmpfs).length > 0 ? allTmpfs : undefined,
       ulimits: ulimits && ulimitsOf(ulimits),
+      sysctls: sysctls.length > 0 ? Object.fromEntries(sysctls) : undefined,
       hostname: plain.hostname,
     }),
   };

@@ -22,7 +22,7 @@ export const serviceKeysWithoutEffect = reasons(
   'mem_limit mem_reservation mem_swappiness memswap_limit: only faults limit a node',
   'oom_kill_disable oom_score_adj pids_limit storage_opt deploy: only faults limit a node',
   'privileged devices device_cgroup_rules gpus runtime cgroup cgroup_parent: containers get no privileges on the host',
-  'ipc isolation pid userns_mode uts sysctls credential_spec use_api_socket: containers get no privileges on the host',
+  'ipc isolation pid userns_mode uts credential_spec use_api_socket: containers get no privileges on the host',
   'cap_drop security_opt read_only group_add: containers have the default privileges',
   'domainname mac_address dns dns_opt dns_search external_links: the run assigns names and addresses',
   'pull_policy: an image is pulled when it is missing',

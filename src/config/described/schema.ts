@@ -43,6 +43,7 @@ const container = {
   tmpfs: texts.exactOptional(),
   volumes: words.exactOptional(),
   ulimits: z.array(z.strictObject({ name: z.string(), soft: z.int(), hard: z.int() })).exactOptional(),
+  sysctls: texts.exactOptional(),
   hostname: z.string().exactOptional(),
   aliases: words.exactOptional(),
   publishedPorts: ports.exactOptional(),

@@ -37,6 +37,7 @@ import { createVolumes, handOver, otherVolumes, type Volume } from './pod/volume
 import { installWrapper, type WrapperJobs, wrapped } from './points/wrap.ts';
 import type { ContainerSpec, ImageSpec, NetworkWishes, NodeAddress, PodSpec, SupportSpec } from './spec.ts';
 import { createSupport, type SupportContainer } from './support.ts';
+import { type SysctlsOf, trySysctls } from './trials/sysctls.ts';
 
 export interface AssemblyOptions extends NetworkWishes {
   readonly engine: Engine;
@@ -45,8 +46,6 @@ export interface AssemblyOptions extends NetworkWishes {
   readonly pod: (node: NodeAddress, nodes: readonly NodeAddress[]) => PodSpec;
   readonly support?: SupportSpec;
   readonly overlay: boolean;
-  /** Whether the kernel can limit TCP's back-off; see `network/direct/backoff.ts`. */
-  readonly limitsBackoff: boolean;
   /** Whether each node needs a disk of its own, which can be stalled or lose its power. */
   readonly realDisks: boolean;
   /** Collects those disks. */
@@ -119,7 +118,8 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
   }
   const disks = await createOwnDisks(described, options);
   const planned = await withVolumes(described, disks, options);
-  const held = await startHolders(planned, { ...options, network, image: holderNamed });
+  const sysctlsOf = await trySysctls(containers, options);
+  const held = await startHolders(planned, { ...options, network, sysctlsOf, image: holderNamed });
   const direct = await isInReach(present(addresses[0]).address, { ...options, gateway });
   const copies = await copyForRun(containers, { ...options, docker, inside: engine.inside, image: holderNamed });
   const upgradeTo = options.upgrades ? specs.flatMap(spec => spec.upgradeTo ?? []) : [];
@@ -133,6 +133,7 @@ export async function assemble(options: AssemblyOptions): Promise<Parts> {
     supporting.map(([name, spec]) =>
       createSupport({
         ...common,
+        sysctls: sysctlsOf([spec]),
         name,
         spec,
         image: imageIn(images, spec.image),
@@ -212,7 +213,7 @@ type HeldNode = PlannedNode & { readonly holder: Holder };
 
 async function startHolders(
   planned: readonly PlannedNode[],
-  options: AssemblyOptions & { readonly network: RunNetwork; readonly image: string },
+  options: AssemblyOptions & { readonly network: RunNetwork; readonly image: string; readonly sysctlsOf: SysctlsOf },
 ): Promise<readonly HeldNode[]> {
   const overlay = options.overlay ? planned.map(({ node }) => node) : null;
   const { name: network, hasIpv6 } = options.network;

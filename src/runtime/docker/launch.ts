@@ -88,10 +88,9 @@ async function launchOnce<Started>(
     const wantsClocks = options.needs?.has('clock') && options.attach === undefined;
     const drifts = options.needs?.has('drift') ?? false;
     const clocks = wantsClocks ? { drifts, noWrapper: noClockWrapper ?? (await whyNoWrapper(common, 'clocks')) } : null;
-    const wishes = { overlay: options.network === 'overlay', limitsBackoff: tried?.limitsBackoff ?? false };
     const parts =
       options.attach === undefined
-        ? await assemble({ ...common, ...wishes, wraps: noWrapper === null, clocks })
+        ? await assemble({ ...common, overlay: options.network === 'overlay', wraps: noWrapper === null, clocks })
         : await attach(options.attach, common);
     if (options.network === 'overlay') overlay = await startOverlay(parts, options);
     if (parts.tunnelAt) tunnel = await startTunnel(parts.tunnelAt, common);

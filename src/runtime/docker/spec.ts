@@ -69,6 +69,8 @@ export interface ContainerSpec {
    */
   readonly volumes?: readonly string[];
   readonly ulimits?: readonly { readonly name: string; readonly soft: number; readonly hard: number }[];
+  /** Kernel parameters of its network namespace, such as `net.ipv4.tcp_retries2`. */
+  readonly sysctls?: Readonly<Record<string, string>>;
   /** @default its name in the cluster */
   readonly hostname?: string;
   /** Further names under which other containers find this one. */

@@ -19,6 +19,8 @@ import type { Startable } from './start-order.ts';
 
 export interface SupportOptions extends Pick<ContainerOptions, 'docker' | 'name' | 'image' | 'copies' | 'inOwnGroup'> {
   readonly spec: SupportContainerSpec;
+  /** Those of the specification that the engine accepts. */
+  readonly sysctls: SupportContainerSpec['sysctls'];
   readonly clock: Clock;
   readonly run: string;
   /** The name of the Docker network. */
@@ -47,18 +49,15 @@ export interface SupportContainer extends Startable {
 }
 
 export async function createSupport(options: SupportOptions): Promise<SupportContainer> {
-  const { clock, signal, docker, run, network, name, image, spec, copies, inOwnGroup, address } = options;
+  const { clock, signal, run, network, name, spec, address } = options;
   const container = await createContainer({
-    docker,
+    ...options,
     name: `ordeal-${run}-${name}`,
-    image,
-    spec,
-    copies,
-    inOwnGroup,
     belonging: { run, role: 'support', node: name },
     network: {
       mode: network,
       extraHosts: spec.extraHosts ?? [],
+      sysctls: options.sysctls,
       Hostname: spec.hostname ?? name,
       NetworkingConfig: connectionTo(network, { address, names: [name, ...(spec.aliases ?? [])] }),
     },

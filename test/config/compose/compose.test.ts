@@ -369,6 +369,15 @@ secrets: {password: {file: password.txt}, token: {environment: TOKEN}}
     expect(services.get('app')?.container).toEqual({ image: { name: 'b' }, dependsOn: { db: 'started' } });
   });
 
+  test.each(['{net.ipv4.tcp_retries2: 5, vm.swappiness: 1}', '[net.ipv4.tcp_retries2=5, vm.swappiness=1]'])(
+    'keeps the network sysctls of %s, and reports the others',
+    sysctls => {
+      const { container, withoutEffect } = load(`services: {db: {image: a, sysctls: ${sysctls}}}`).services.get('db')!;
+      expect(container.sysctls).toEqual({ 'net.ipv4.tcp_retries2': '5' });
+      expect(withoutEffect.map(({ key }) => key)).toEqual(['sysctls.vm.swappiness']);
+    },
+  );
+
   test('has a node for each replica, found by its own name and by that of the service', () => {
     const { services, replicas } = load(`
 services:

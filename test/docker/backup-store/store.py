@@ -1,7 +1,4 @@
-"""A correct primary, n1, which streams its writes to a backup over one TCP connection.
-
-That connection backs off as on a kernel that cannot limit it.
-"""
+"""A correct primary, n1, which streams its writes to a backup over one TCP connection."""
 import contextlib
 import json
 import os
@@ -12,15 +9,12 @@ import time
 import urllib.request
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
-TCP_RTO_MAX_MS = 44
 is_primary = os.environ["NODE"] == "n1"
 values, lock, changes = {}, threading.Lock(), queue.Queue()
 
 
 def ship():
     link = socket.socket()
-    with contextlib.suppress(OSError):
-        link.setsockopt(socket.IPPROTO_TCP, TCP_RTO_MAX_MS, 120_000)
     address = None
     while address is None or link.connect_ex(address):
         time.sleep(0.1)

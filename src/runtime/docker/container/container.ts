@@ -20,6 +20,7 @@ export interface ContainerOptions {
     readonly mode: string;
     /** A container in the network of another one has the names that this one knows. */
     readonly extraHosts?: readonly string[];
+    readonly sysctls?: ContainerSpec['sysctls'];
   };
   /** Whether it gets a control group of its own; see `cgroup.ts`. */
   readonly inOwnGroup: boolean;
@@ -36,7 +37,7 @@ export interface ContainerOptions {
 /** The container is not started. */
 export async function createContainer(options: ContainerOptions): Promise<OwnContainer> {
   const { docker, spec, belonging, volumesFrom, binds = [] } = options;
-  const { mode, extraHosts, ...network } = options.network;
+  const { mode, extraHosts, sysctls, ...network } = options.network;
   const environment = { ...spec.environment, ...options.environment };
   const volumes = volumesFrom ? [] : (spec.volumes ?? []).map(volume => bindOf(volume, options));
   const container = await createOwnContainer(docker, belonging, {
@@ -56,6 +57,7 @@ export async function createContainer(options: ContainerOptions): Promise<OwnCon
       VolumesFrom: volumesFrom && [volumesFrom.id],
       ...(options.inOwnGroup && { CgroupParent: `/${options.name}` }),
       ExtraHosts: extraHosts && [...extraHosts],
+      Sysctls: sysctls,
       Init: spec.init,
       CapAdd: spec.capAdd && [...spec.capAdd],
       Devices: spec.devices?.map(path => ({ PathOnHost: path, PathInContainer: path, CgroupPermissions: 'rw' })),

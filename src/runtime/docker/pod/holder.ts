@@ -11,9 +11,9 @@ import type Docker from 'dockerode';
 import { present } from '../../../base/assert.ts';
 import type { Clock } from '../../../base/time.ts';
 import { labelsOf } from '../labels.ts';
-import { limitedBackoff } from '../network/direct/backoff.ts';
 import type { Peer } from '../network/direct/rules.ts';
 import { dataPaths, type NodeAddress, type PodSpec } from '../spec.ts';
+import type { SysctlsOf } from '../trials/sysctls.ts';
 import { HolderShell } from './holder-shell.ts';
 
 export interface HolderOptions {
@@ -29,7 +29,7 @@ export interface HolderOptions {
   /** All nodes, if they are to find each other in the overlay; null without an overlay. */
   readonly overlay: readonly NodeAddress[] | null;
   readonly hasIpv6: boolean;
-  readonly limitsBackoff: boolean;
+  readonly sysctlsOf: SysctlsOf;
 }
 
 export interface Holder extends Disposable {
@@ -57,10 +57,13 @@ export async function startHolder(options: HolderOptions): Promise<Holder> {
   const container = await docker.createContainer(holderConfig(options));
   await container.start();
   const [inspection, shell] = await Promise.all([container.inspect(), HolderShell.open({ container, name, clock })]);
+  const peer = present(peerIn(network, name, inspection), `${name} is not in its network`);
+  // The engine reports an address even if a sysctl has disabled IPv6.
+  const hasAddress6 = peer.address6 !== null && (await shell.run('ip -6 address show scope global')) !== '';
   return {
     container,
     shell,
-    peer: present(peerIn(network, name, inspection), `${name} is not in its network`),
+    peer: hasAddress6 ? peer : { ...peer, address6: null },
     [Symbol.dispose]: () => shell[Symbol.dispose](),
   };
 }
@@ -74,6 +77,8 @@ export function peerIn(network: string, name: string, inspection: Docker.Contain
 
 /** The engine enables IPv6 only on its own device, and the overlay needs it too. */
 const ipv6OnNewDevices = { 'net.ipv6.conf.default.disable_ipv6': '0' };
+/** The overlay probes its links with them. */
+const answersEchoes = { 'net.ipv4.icmp_echo_ignore_all': '0' };
 const mostProcesses = 200;
 const ownBytes = 128 * 1024 * 1024;
 
@@ -90,7 +95,11 @@ function holderConfig(options: HolderOptions): Docker.ContainerCreateOptions {
       CapDrop: ['ALL'],
       // Beside the rules: to empty and refill the data folder of a store that runs as another user.
       CapAdd: ['NET_ADMIN', 'DAC_OVERRIDE', 'FOWNER', 'CHOWN'],
-      Sysctls: { ...(options.limitsBackoff && limitedBackoff), ...(overlay && options.hasIpv6 && ipv6OnNewDevices) },
+      Sysctls: {
+        ...options.sysctlsOf([spec, ...Object.values(spec.beside ?? {})]),
+        ...(overlay && answersEchoes),
+        ...(overlay && options.hasIpv6 && ipv6OnNewDevices),
+      },
       PidsLimit: mostProcesses,
       // What fills the disk of the node counts as memory of the holder.
       Memory: ownBytes + Math.max(1, dataPaths(spec).length) * (spec.data?.sizeBytes ?? defaultDataBytes),

@@ -6,7 +6,6 @@ import type Docker from 'dockerode';
 import type { Clock } from '../../../base/time.ts';
 import { type Engine, lossOf, messageOfEngine, statusOf } from '../engine/engine.ts';
 import { ensureImage } from '../engine/image.ts';
-import { findBackoffLimit } from '../network/direct/backoff.ts';
 import { createOwnContainer, type OwnContainer } from '../ownership.ts';
 import { holderImage } from '../pod/holder-image.ts';
 import { HolderShell } from '../pod/holder-shell.ts';
@@ -29,7 +28,6 @@ export interface EngineTrials {
   readonly memory: string | null;
   /** `O_DIRECT` on a volume in memory. */
   readonly directIo: string | null;
-  readonly limitsBackoff: boolean;
 }
 
 const limitBytes = 64 * 1024 * 1024;
@@ -47,7 +45,7 @@ export function tryEngine(options: TrialOptions): Promise<EngineTrials> {
     ...options,
     name: 'containers',
     attempt: () => withTrialContainer(settings, options, container => tryOn(container, options)),
-    isFinal: ({ cpu, memory, limitsBackoff }) => cpu === null && memory === null && limitsBackoff !== undefined,
+    isFinal: ({ cpu, memory }) => cpu === null && memory === null,
   });
 }
 
@@ -61,7 +59,6 @@ async function tryOn(container: OwnContainer, { engine, clock }: TrialOptions): 
   };
   return {
     directIo: refusal === '' ? null : `data volumes in memory reject O_DIRECT on this kernel; ${cures.directIo}`,
-    limitsBackoff: (await shell.run(findBackoffLimit)) !== '',
     memory: await whyNot(limitMemory(), cures.memory),
     cpu: await whyNot(setLimits(container, { cpus: 1 }, engine), cures.cpu),
   };

@@ -1,27 +1,14 @@
 /**
  * TCP doubles its wait after each lost packet, up to two minutes. So a connection can stay silent after a cut for as long
- * as the cut lasted, which is no fault of the store. Since Linux 6.15 the wait can be limited. Elsewhere, and for sockets
- * with a limit of their own, a run waits for the pending retransmissions before its deadlines begin.
+ * as the cut lasted, which is no fault of the store. A run waits for the pending retransmissions before its deadlines begin.
+ *
+ * Do not shorten the wait with `tcp_rto_max_ms`. Linux also derives from it when to abort a connection: after twice that time
+ * if the peer has withdrawn its window.
  */
 import type { HolderShell } from '../../pod/holder-shell.ts';
 import { printSockets } from '../../pod/open-ports.ts';
 import { addressBytes } from '../overlay/packet/packet.ts';
 import type { Peer } from './rules.ts';
-
-/** Prints nothing if the kernel cannot limit the wait. */
-export const findBackoffLimit = 'ls /proc/sys/net/ipv4 | grep -x tcp_rto_max_ms || true';
-
-/**
- * The limit is the lowest that the kernel accepts. TCP gives up after a number of attempts, so these are raised until it
- * takes about as long as by default. Only an established connection gives up sooner: after 4 minutes instead of 15.
- */
-export const limitedBackoff: Readonly<Record<string, string>> = {
-  'net.ipv4.tcp_rto_max_ms': '1000',
-  'net.ipv4.tcp_retries2': '255',
-  'net.ipv4.tcp_orphan_retries': '100',
-  'net.ipv4.tcp_syn_retries': '127',
-  'net.ipv4.tcp_synack_retries': '60',
-};
 
 /** Names each by its two ends and the number of attempts so far. `aliases` are further addresses of the members. */
 export async function retransmissions(
