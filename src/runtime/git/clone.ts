@@ -1,8 +1,8 @@
 /**
- * A temporary repository that borrows the objects of the user's. It has its own settings, refs and bisection, so that neither git nor a
+ * A temporary repository with links to the objects of the user's. It has its own settings, refs and bisection, so that neither git nor a
  * build can change those of the user.
  */
-import { cpSync, existsSync, mkdirSync, realpathSync, statSync, writeFileSync } from 'node:fs';
+import { cpSync, existsSync, linkSync, mkdirSync, readdirSync, realpathSync, statSync } from 'node:fs';
 import { homedir } from 'node:os';
 import { basename, dirname, join, resolve } from 'node:path';
 import { OrdealError } from '../../base/errors.ts';
@@ -77,21 +77,36 @@ export class Clone {
 
 type Borrowed = Readonly<Record<'source' | 'path', string>>;
 
-/** `git clone --shared` would copy a shallow repository, and omit the commits that no branch has. */
+/** `git clone` would copy a shallow repository, and omit the commits that no branch has. */
 function borrow({ source, path }: Borrowed): void {
   mkdirSync(path, { recursive: true });
   const format = required(source, ['rev-parse', '--show-object-format']);
   required(path, ['init', '--quiet', '--template=', `--object-format=${format}`]);
-  mkdirSync(join(path, '.git/objects/info'), { recursive: true });
-  writeFileSync(join(path, '.git/objects/info/alternates'), `${gitPath(source, 'objects')}\n`);
+  const counted = required(source, ['-c', 'core.quotePath=false', 'count-objects', '--verbose']);
+  for (const folder of [gitPath(source, 'objects'), ...(counted.match(/(?<=^alternate: ).*/gm) ?? [])])
+    linkObjects({ source: folder, path: join(path, '.git/objects') });
   if (existsSync(gitPath(source, 'shallow'))) cpSync(gitPath(source, 'shallow'), join(path, '.git/shallow'));
   const settings = git(source, ['config', '--local', '--includes', '-z', '--get-regexp', copiedSettings]).output;
   for (const setting of settings.split('\0').filter(Boolean)) {
     const [key = '', ...value] = setting.split('\n');
-    required(path, ['config', '--add', key, value.join('\n') || 'true']);
+    required(path, ['config', '--add', key, value.length > 0 ? value.join('\n') : 'true']);
   }
   // A build may take its version from `git describe`.
   git(path, ['fetch', '--quiet', '--no-recurse-submodules', source, '+refs/tags/*:refs/tags/*']);
+}
+
+/** A path in `alternates` would lead nowhere inside a Docker build. Across file systems, the objects are copied. */
+function linkObjects({ source, path }: Borrowed): void {
+  for (const file of readdirSync(source, { recursive: true, encoding: 'utf8' })) {
+    const [from, to] = [join(source, file), join(path, file)];
+    if (!/^(\w\w|pack)[/\\](?!multi-pack-index|\.?tmp)/.test(file) || existsSync(to)) continue;
+    mkdirSync(dirname(to), { recursive: true });
+    try {
+      linkSync(from, to);
+    } catch {
+      cpSync(from, to);
+    }
+  }
 }
 
 /** Submodules come from the user's checkout, because their remotes may be slow, private or gone. */
