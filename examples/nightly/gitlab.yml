@@ -3,7 +3,7 @@
 #     - local: .gitlab/ordeal-nightly.yml
 #       inputs: {shards: 8}
 # The job "ordeal-report" keeps the whole reports. It fails when a shard found something or did not come back.
-# The project's package registry carries the history of nights, and the cache stands in for it. Several runners need a shared cache.
+# The project's package registry and the cache both carry the history of nights. Several runners need a shared cache.
 # ordeal must be in the devDependencies of your project (docs/getting-started/installation.md).
 spec:
   inputs:
@@ -20,14 +20,17 @@ ordeal-shard:
     - if: $CI_PIPELINE_SOURCE == "schedule"
   parallel: $[[ inputs.shards ]]
   timeout: 3h
-  # GitLab passes on only the artifacts of the last attempt, so a retry takes over the runs of the earlier ones.
   cache:
-    key: ordeal-shard-$CI_COMMIT_REF_SLUG-$CI_NODE_INDEX
-    paths: [night/$CI_PIPELINE_ID/]
-    when: always
+    # GitLab passes on only the artifacts of the last attempt, so a retry takes over the runs of the earlier ones.
+    - key: ordeal-shard-$CI_COMMIT_REF_SLUG-$CI_NODE_INDEX
+      paths: [night/$CI_PIPELINE_ID/]
+      when: always
+    - key: ordeal-nights-$CI_COMMIT_REF_SLUG
+      paths: [night/nights.json]
+      policy: pull
   script:
     - npm ci --include=dev
-    - node_modules/.bin/ordeal audit --commit "$CI_COMMIT_SHA" --seed "$CI_PIPELINE_ID" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --out "night/$CI_PIPELINE_ID/shard-${CI_NODE_INDEX:-1}" $[[ inputs.audit ]]
+    - node_modules/.bin/ordeal audit --commit "$CI_COMMIT_SHA" --seed "$CI_PIPELINE_ID" --shard "${CI_NODE_INDEX:-1}/$CI_NODE_TOTAL" --out "night/$CI_PIPELINE_ID/shard-${CI_NODE_INDEX:-1}" --nights night/nights.json $[[ inputs.audit ]]
   artifacts:
     when: always
     paths: [night/$CI_PIPELINE_ID/]
@@ -49,9 +52,20 @@ ordeal-report:
         curl --silent --max-time 120 --retry 3 --header "JOB-TOKEN: $CI_JOB_TOKEN" "$@" \
           "$CI_API_V4_URL/projects/$CI_PROJECT_ID/packages/generic/ordeal-nights/0.0.1/$CI_COMMIT_REF_SLUG.json"
       }
+      # Either copy may lack nights: the registry after a failed upload, and the cache on another runner.
+      merge() {
+        node -e '
+          const byTime = (a, b) => (a?.at ?? "").localeCompare(b?.at ?? "");
+          const copies = [require("./stored.json"), require("./night/nights.json")];
+          const [older, newer] = copies.sort((a, b) => byTime(a.jobs.at(-1), b.jobs.at(-1)));
+          const jobs = new Map([...older.jobs, ...newer.jobs].map(job => [job.id, job]));
+          const bugs = new Map(older.bugs.map(bug => [bug.id, bug]));
+          for (const bug of newer.bugs) bugs.set(bug.id, { ...bug, results: { ...bugs.get(bug.id)?.results, ...bug.results } });
+          fs.writeFileSync("night/nights.json", JSON.stringify({ ...newer, jobs: [...jobs.values()].sort(byTime), bugs: [...bugs.values()] }));'
+      }
       mkdir -p night
       status=$(registry --location --output stored.json --write-out '%{http_code}') || status=failed
-      [ "$status" != 200 ] || mv stored.json night/nights.json
+      [ "$status" != 200 ] || { [ -f night/nights.json ] && merge; } || mv stored.json night/nights.json
       code=0
       node_modules/.bin/ordeal report night --nights night/nights.json --exit-code || code=$?
       # A history that could not be read must not be replaced by a short one.

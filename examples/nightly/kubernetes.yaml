@@ -70,7 +70,7 @@ spec:
                   read -r shards seconds <<<"$job"
                   [ "$shard" -le "$shards" ] || exec ordeal report "/nights/$name" --nights /nights/nights.json --exit-code
                   exec timeout --foreground --kill-after 120 "$seconds" \
-                    ordeal audit --seed "$name" --shard "$shard/$shards" --out "/nights/$name/shard-$shard" $ORDEAL_AUDIT
+                    ordeal audit --seed "$name" --shard "$shard/$shards" --out "/nights/$name/shard-$shard" --nights /nights/nights.json $ORDEAL_AUDIT
               resources:
                 requests: {cpu: '2', memory: 2Gi}
               volumeMounts:

@@ -57,3 +57,26 @@ test.each([
   const { exitCode, stdout } = await execa('bash', ['-ec', run], { env, reject: false });
   expect([exitCode, stdout]).toEqual([exit, downloaded]);
 });
+
+test.each([
+  ['1', '123'],
+  ['123', '1'],
+  ['13', '12'],
+])('GitLab loses no night if its registry has %s and its cache %s', async (registry, cache) => {
+  const history = (nights: string) => ({
+    jobs: nights.split('').map(id => ({ id, at: `2027-01-0${id}` })),
+    bugs: [
+      { id: 'bug', title: nights.at(-1), results: Object.fromEntries(nights.split('').map(id => [id, { seen: 1 }])) },
+    ],
+  });
+  using place = new Workplace();
+  const file = join(place.out, 'night/nights.json');
+  mkdirSync(join(place.out, 'night'));
+  writeFileSync(file, JSON.stringify(history(cache)));
+  await using server = createServer((_, response) => void response.end(JSON.stringify(history(registry))));
+  await once(server.listen(0, '127.0.0.1'), 'listening');
+  program(join(place.out, 'node_modules/.bin'), 'ordeal', 'true');
+  const env = { CI_API_V4_URL: `http://127.0.0.1:${server.address().port}`, no_proxy: '*' };
+  await execa('bash', ['-ec', template('gitlab.yml')['ordeal-report'].script.at(-1)], { cwd: place.out, env });
+  expect(JSON.parse(readFileSync(file, 'utf8'))).toEqual(history('123'));
+});
