@@ -33,6 +33,8 @@ export interface Product {
   readonly when?: RegExp;
   /** The name of its group, if it serves other nodes instead of clients. */
   readonly backend?: string;
+  /** Whether the protocol's client can use this backend directly. */
+  readonly servesClients?: true;
   /** The client that asks this backend where to connect. The backend's port is that client's second one. */
   readonly discoveryClient?: string;
   /** Settings that keep the client away from replicas, which may lag in a healthy cluster. */
@@ -45,8 +47,8 @@ export interface Product {
   /** The first whose password is set applies; otherwise the last. */
   readonly logins?: readonly Login[];
   readonly database?: readonly Setting[];
-  /** Matches settings with which it requires TLS. */
-  readonly tls?: RegExp;
+  /** Matches settings with which it requires TLS on this port. */
+  readonly tls?: { test(text: string, port?: number): boolean };
 }
 
 interface Login {

@@ -14,9 +14,9 @@ function guessed(services: object, files = {}) {
   using folder = temporaryFolder('guesses');
   for (const [name, text] of Object.entries({ ...files, 'compose.yaml': stringify({ services }) }))
     writeFileSync(join(folder.path, name), text);
-  const { text } = initialFile(folder.path);
+  const { text, todo } = initialFile(folder.path);
   const { request } = parseRunFile(text, join(folder.path, 'ordeal.yaml'), { environment: {}, profile: 'gate' });
-  return { text, request, system: parse(text).system };
+  return { text, todo, request, system: parse(text).system };
 }
 
 const names = (stem: string, length = 2) => Array.from({ length }, (_, index) => `${stem}${index + 1}`);
@@ -239,4 +239,64 @@ test('the source of a node needs a program, and then decides its workload', () =
   expect(() => initialFile(folder.path)).toThrow(expect.objectContaining({ code: 'PROGRAM_NOT_BUILT' }));
   writeFileSync(join(folder.path, 'node'), '\0 init_ok type add_ok element delta read_ok', { mode: 0o755 });
   expect(initialFile(folder.path).text).toMatch(/^workload: g-counter .*\nguessed: workload/m);
+});
+
+test.each([
+  [{ image: 'pingcap/pd' }, { image: 'pingcap/tikv', command: '--pd=meta1:2379' }],
+  [
+    { image: 'seaweedfs', command: 'master' },
+    { image: 'seaweedfs', command: 'volume -mserver=meta1:9333' },
+  ],
+  [{ image: 'one/brain' }, { image: 'other/shelf', depends_on: ['meta1'] }],
+])('without a front end, %j only coordinates, and no built-in client fits', (meta, db) => {
+  const { system } = guessed({ ...several('meta', meta, 3), ...several('db', db) });
+  expect((system.groups?.store ?? system).nodes).toEqual(names('db'));
+  expect(system.client.system).toBeUndefined();
+});
+
+test.each(['consul', 'etcd', 'zookeeper'])('a lone %s is for discovery, even if no setting names it', image => {
+  for (const line of ['sleep 9; rabbitmq-server;', 'sleep 9&&rabbitmq-server', 'rabbitmq-server']) {
+    const services = { finder: { image, ports: [1] }, db: { image: 'rabbitmq', command: ['sh', '-c', line] } };
+    expect(guessed(services).system.nodes).toEqual(['db']);
+  }
+});
+
+test.each([
+  [false, { command: '/scripts/setup.sh' }],
+  [false, { entrypoint: 'bash /rs-init.sh', depends_on: ['db1'] }],
+  [false, { command: 'sh /wire.sh', depends_on: names('db') }],
+  [true, { command: 'sh /start.sh', depends_on: names('db') }],
+  [true, { command: '/setup.sh', expose: [1] }],
+  [true, { command: '/setup.sh', volumes: ['./server:/setup.sh'] }],
+])('a service with the image of the store is a node (%s) with %j', (isNode, extra) => {
+  for (const [image, program] of Object.entries({ mongo: 'mongod', redis: 'redis-server', postgres: 'postgres' })) {
+    const { system } = guessed(
+      { ...several('db', { image }), extra: { image, ...extra } },
+      { server: `exec ${program}` },
+    );
+    expect(system.nodes.includes('extra')).toBe(isNode);
+  }
+});
+
+test.each([
+  [true, 'IN://a1:1', 'CONTROLLER:PLAINTEXT,IN:SSL'],
+  [true, 'HOST://localhost:12,IN://a1:1', 'IN:SASL_SSL,HOST:PLAINTEXT'],
+  [true, 'SSL://a1:1', ''],
+  [false, 'IN://a1:1,ADMIN://a1:2', 'IN:PLAINTEXT,ADMIN:SSL'],
+  [false, 'SSL://a1:1', 'SSL:PLAINTEXT'],
+])('the chosen listener has TLS (%s) in %s with %s', (hasTls, listeners, map) => {
+  const environment = { KAFKA_ADVERTISED_LISTENERS: listeners, KAFKA_LISTENER_SECURITY_PROTOCOL_MAP: map };
+  expect(guessed(several('a', { image: 'apache/kafka', environment })).system.connection?.tls !== undefined).toBe(
+    hasTls,
+  );
+});
+
+test.each([
+  [true, 'rabbitmq', 'listeners.ssl.default = 5671'],
+  [true, 'nats', 'tls { cert_file: "a" }'],
+  [true, 'cassandra', 'client_encryption_options: {enabled: true}'],
+  [false, 'postgres', 'ssl = off'],
+])('a note names TLS (%s) for %s with %s', (isNamed, image, content) => {
+  const { todo = '' } = guessed({ db: { image, volumes: ['./a.conf:/a.conf'] } }, { 'a.conf': content });
+  expect(todo.includes('connection.tls')).toBe(isNamed);
 });

@@ -28,3 +28,15 @@ export function looksLikeJob(
   const isOwnProgram = /^\/(?!(usr\/)?bin\/)/.test(words[0] ?? '');
   return !isOwnProgram && others.length > 0 && others.every(word => oneOff.test(word));
 }
+
+/** `text` has the script if it is mounted. */
+export function looksLikeSetupScript(
+  { words, text, ownText }: ServiceSettings,
+  { server, comesLast }: { readonly server: RegExp | undefined; readonly comesLast: boolean },
+): boolean {
+  const script = words.findLast(word => /\.((ba)?sh|js|py)$/.test(word))?.replace(/.*\//, '');
+  if (script === undefined) return false;
+  const commands = text.slice(ownText.length).matchAll(/^\s*(?:exec )?(?:\S*\/)?(\S+)/gm);
+  if ([...commands].some(([, program = '']) => server?.test(program) || program.includes('entrypoint'))) return false;
+  return wordsIn(script).some(word => jobWords.test(word)) || (comesLast && !/start|run|entry|serve/.test(script));
+}

@@ -3,7 +3,7 @@ import { option, type Product, type Signature, settingIn, variable } from '../..
 import { signatures } from '../../stores/catalogue.ts';
 import type { Compose } from '../../config/compose/compose.ts';
 import type { Service } from '../../config/compose/service.ts';
-import { looksLikeJob, looksLikeTool } from './auxiliary.ts';
+import { looksLikeJob, looksLikeSetupScript, looksLikeTool } from './auxiliary.ts';
 import { dataFoldersOf } from './data-folder.ts';
 import { type ServiceSettings, settingsOf, wordsIn } from './service-settings.ts';
 
@@ -43,16 +43,17 @@ export interface Candidate extends ServiceSettings {
 export function candidatesOf({ services }: Compose): readonly Candidate[] {
   const usual = [...services].filter(([, { hasReplicas, onDemand }]) => hasReplicas && !onDemand);
   const all = usual.length > 0 ? usual : [...services];
-  const candidates = all.map(([name, service]): Candidate => {
+  const guesses = all.map(([name, service]): Candidate => {
     const settings = settingsOf(name, service);
     const known = recognise(name, settings);
     const isAwaited = all.some(([, { container }]) => container.dependsOn?.[name] === 'completed');
     // A word in every name, as in demo-db1 and demo-db2, says nothing about one service.
     const ownWords = wordsIn(name).filter(word => !all.every(([other]) => wordsIn(other).includes(word)));
     const isTool = known?.by !== 'command' && looksLikeTool(ownWords, settings);
+    const listener = portOf(settings, known, service);
     return {
       ...settings,
-      ...portOf(settings, known, service),
+      ...listener,
       name,
       service,
       known,
@@ -64,14 +65,26 @@ export function candidatesOf({ services }: Compose): readonly Candidate[] {
       ),
       isAuxiliary: isAwaited || isTool || looksLikeJob(ownWords, settings, known?.by === 'command'),
       isVariant: known?.signature.variant?.settings.test(settings.text) ?? false,
-      tls: known?.product.tls?.test(settings.text) ?? false,
+      tls: known?.product.tls?.test(settings.text, listener.port) ?? false,
     };
   });
+  const candidates = guesses.map(each => ({ ...each, isAuxiliary: each.isAuxiliary || setsUp(each, guesses) }));
   return candidates.map(each =>
     hasOwnPort(each, candidates)
       ? { ...each, port: each.ports[0], portFrom: 'declared' }
       : { ...each, port: each.port ?? proxiedPort(each, candidates) },
   );
+}
+
+/** Nodes start from scripts too, but they have a port, data, a health check or a twin. */
+function setsUp(candidate: Candidate, all: readonly Candidate[]): boolean {
+  const { name, words, ports, data, service, known } = candidate;
+  const others = all.filter(other => other !== candidate && !other.isAuxiliary);
+  const hasTwin = others.some(other => stemOf(other.name) === stemOf(name) || other.words.join() === words.join());
+  if (hasTwin || ports.length > 0 || data.length > 0 || service.healthy || known?.by === 'command') return false;
+  const peers = others.filter(({ image }) => image === candidate.image);
+  const comesLast = peers.filter(peer => service.container.dependsOn?.[peer.name]).length > 1;
+  return peers.length > 0 && looksLikeSetupScript(candidate, { server: known?.product.program, comesLast });
 }
 
 /** A proxy tends to publish the port of the nodes behind it. */

@@ -12,6 +12,9 @@ interface Block {
   readonly todo: readonly string[];
 }
 
+const mentionsTls =
+  /(?<![a-z])(tls|(host)?ssl)(?![\w.-]*[ =:"]+(no|false|off|disable))|keystore|certs?.?(file|dir)|client.encryption|\.(pem|crt)\b/i;
+
 /** For a client that was learned from curl examples. */
 export function exampleConnection(nodes: readonly Candidate[], examples: readonly Example[]): Block {
   const [, user, password] = /^([^:]*):(.*)$/s.exec(examples.find(({ login }) => login)?.login ?? '') ?? [];
@@ -55,6 +58,8 @@ export function connectionBlock(nodes: readonly Candidate[], environment: UserEn
     todo.push(
       'to verify the servers, replace tls.insecure with ca; add cert and key if they require a client certificate',
     );
+  else if (nodes.some(node => node.portFrom !== 'observed') && mentionsTls.test(text))
+    todo.push("the nodes' settings mention TLS; if the client port requires it, set connection.tls");
   const entries = Object.entries(all).filter(([key, value]) => value !== undefined && accepted.includes(key));
   return { line: entries.length > 0 ? `connection: ${inYaml(Object.fromEntries(entries))}` : null, todo };
 }

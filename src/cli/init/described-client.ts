@@ -27,7 +27,8 @@ export function describedClient({
   portDoubt,
   backends = [],
 }: Server): FoundSystem {
-  if (known && !genericSignatures.includes(known.signature)) {
+  const fits = !known?.product.backend || known.product.servesClients || known.by === 'greeting';
+  if (known && fits && !genericSignatures.includes(known.signature)) {
     const { signature, product, by } = known;
     const finder = backends.find(each => each.known?.product.discoveryClient);
     const protocol =

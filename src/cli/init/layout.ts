@@ -119,11 +119,14 @@ function familyOf(candidate: Candidate, all: Family): string {
   return image.build ? JSON.stringify(image) : image.name.replace(/[-:@][^/]*$/, '');
 }
 
+const coordinatorName = /\b(coordinator|discovery|placement|meta(data)?|nacos|eureka)\b/;
+
 function coordinates(lower: Family, upper: Family): boolean {
-  const supports = (family: Family): boolean => family.some(({ known }) => known?.signature.supportsOthers);
+  const supports = (family: Family): boolean =>
+    family.some(({ known, name }) => (known ? known.signature.supportsOthers : coordinatorName.test(stemOf(name))));
   if (lower === upper || !supports(lower)) return false;
   const isKnown = upper.some(({ known }) => known);
-  if (!uses(upper, lower)) return isKnown && !supports(upper) && upper.length > 1;
+  if (!uses(upper, lower)) return isKnown && !supports(upper) && (upper.length > 1 || lower.length === 1);
   // A single unknown service on top of a cluster is more likely its client.
   return isKnown || upper.length > 1 || lower.length === 1;
 }
@@ -144,6 +147,7 @@ function rolesOf(store: Family): readonly Group[] {
       groupBy(store, ({ known }) => known?.product.backend ?? ''),
       ([name, members]) => ({ name, members }),
     );
+    if (roles.every(({ name }) => name !== '')) return usersFirst(roles);
     return roles.toSorted(
       (a, b) => Number(b.name === '') - Number(a.name === '') || b.members.length - a.members.length,
     );
@@ -161,7 +165,11 @@ function rolesOf(store: Family): readonly Group[] {
     members,
   }));
   if (new Set(kinds.map(({ name }) => name || null)).size < kinds.length) return [{ name: '', members: store }];
+  return usersFirst(kinds);
+}
+
+function usersFirst(roles: readonly Group[]): readonly Group[] {
   const users = (role: Group): number =>
-    kinds.filter(other => other !== role && uses(other.members, role.members)).length;
-  return kinds.toSorted((a, b) => users(a) - users(b) || b.members.length - a.members.length);
+    roles.filter(other => other !== role && uses(other.members, role.members)).length;
+  return roles.toSorted((a, b) => users(a) - users(b) || b.members.length - a.members.length);
 }

@@ -59,11 +59,12 @@ export function settingsOf(name: string, service: Service): ServiceSettings {
 
 /** The words that may name a program: not values of options, hosts or folders. */
 function programsIn(words: readonly string[], line: string): readonly string[] {
+  const afterSeparator: readonly string[] = line.match(/(?<=(?:; ?|& |&&))[^\s"';&|()]+/g) ?? [];
   const starts = (word: string, index: number): boolean =>
     index === 0 ||
     /^(-[a-z]*c[a-z]?|--|exec|do|then|.*entrypoint.*|.*hdfs)$/.test(words[index - 1] ?? '') ||
     /bin\/[^/]+$/.test(word) ||
-    [`; ${word} `, `& ${word} `].some(part => `${line} `.includes(part));
+    afterSeparator.includes(word);
   return words.filter(starts).map(word => posix.basename(word));
 }
 

@@ -17,6 +17,7 @@ const broker: Product = {
     variable('KAFKA_(?:CFG_)?ADVERTISED_LISTENERS|KAFKA_PORT'),
   ],
   logins: [{ user: [/^KAFKA_CLIENT_USERS=([^,\n]+)/m], password: [/^KAFKA_CLIENT_PASSWORDS=([^,\n]+)/m] }],
+  tls: { test: isTlsListener },
 };
 
 export const kafkaSignature: Signature = {
@@ -41,3 +42,10 @@ export const kafkaSignature: Signature = {
   // ApiVersions, whose answer repeats the correlation ID.
   greeting: { send: '\0\0\0\x0a\0\x12\0\0ordl\0\0', answer: /^[^]{4}ordl/ },
 };
+
+/** A listener that the map omits is named after its protocol. */
+function isTlsListener(text: string, port?: number): boolean {
+  const name = new RegExp(`listeners *=.*?([\\w-]+)://[^\\s,]*:${port}\\b`, 'i').exec(text)?.[1] ?? '';
+  const mapped = new RegExp(`security.protocol.map *=(?:.*,)? *${name}:(\\w+)`, 'i').exec(text)?.[1];
+  return /^(SASL_)?SSL$/i.test(mapped ?? name);
+}

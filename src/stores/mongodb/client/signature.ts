@@ -6,6 +6,7 @@ const mongod: Product = {
   image: /mongo|ferretdb/,
   program: /^mongo[ds]$/,
   marker: /--replSet\b/,
+  servesClients: true,
   port: 27017,
   portSettings: [option('port'), variable('MONGODB_PORT_NUMBER')],
   logins: [

@@ -41,6 +41,7 @@ export const postgresSignature: Signature = {
       program: /^postgres$/,
       when: /^service=.*worker.*\nimage=.*citus/m,
       backend: 'worker',
+      servesClients: true,
       port: 5432,
     },
     {

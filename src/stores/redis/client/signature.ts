@@ -17,6 +17,7 @@ export const redisSignature: Signature = {
     {
       ...redis,
       backend: 'sentinel',
+      servesClients: true,
       discoveryClient: 'redis-sentinel',
       program: /^(redis|valkey|keydb)-(server|sentinel)$/,
       image: /redis|valkey|keydb|^sentinel/,
