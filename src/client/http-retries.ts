@@ -14,6 +14,28 @@ interface Declared {
   readonly functions: Readonly<Record<string, readonly Step[]>>;
 }
 
+/** The mutating request of an operation. Every attempt sends it unchanged, because reading again could find the operation's own write. */
+interface SentWrite {
+  /** What the steps before it captured. */
+  readonly captured: Parts;
+  /** The attempts that sent it, except those that were directed to another node. */
+  attempts: number;
+}
+
+/** The attempts at an operation use different clients, and share only the identity. */
+const sentWrites = new WeakMap<RequestIdentity, SentWrite>();
+
+export function wasSent(request: RequestIdentity | undefined): boolean {
+  return request !== undefined && (sentWrites.get(request)?.attempts ?? 0) > 0;
+}
+
+export function beginWrite(request: RequestIdentity, captured: Parts): SentWrite {
+  const write = (wasSent(request) && sentWrites.get(request)) || { captured, attempts: 0 };
+  write.attempts++;
+  sentWrites.set(request, write);
+  return write;
+}
+
 const identifying = /\{request\.(id|sequence)(:base64)?\}/;
 
 export function hasIdentity(declared: unknown): boolean {
@@ -29,7 +51,7 @@ export function isReadOnlyStep(step: Step, steps: readonly Step[]): boolean {
   return step.onlyReads ?? (step !== steps.at(-1) && /^(GET|HEAD)$/.test(step.method));
 }
 
-/** A retry begins at the first step again. That is safe only if a single request changes anything, and has the identity. */
+/** A retry is safe only if a single request changes anything, and has the identity. */
 export function retriedOverHttp({ functions, headers }: Declared): readonly string[] {
   const { create } = functions;
   const isSafe = (steps: readonly Step[]): boolean => {

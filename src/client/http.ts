@@ -44,7 +44,7 @@ import type { Listing, scanEnds } from './key-groups.ts';
 import { ownName } from './namespace.ts';
 import { type TlsSpec, tlsAt } from './tls.ts';
 import { authorizationFor } from './http-login.ts';
-import { hasIdentity, identityParts, isReadOnlyStep } from './http-retries.ts';
+import { beginWrite, hasIdentity, identityParts, isReadOnlyStep, wasSent } from './http-retries.ts';
 import type { RequestIdentity } from './request-identity.ts';
 
 /** Stands for the namespace of the run, or for `ordeal` in a store that the run has to itself. */
@@ -121,13 +121,20 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
 
   async function carryOutAll(steps: readonly HttpStep[], operation: Omit<StepContext, 'onlyReads'>): Promise<Ended> {
     const { f, signal, request } = operation;
-    let { parts } = operation;
+    let captured: Parts = {};
     let mayHaveChanged = false;
     for (const step of steps) {
       const isLast = step === steps.at(-1);
       const isUntouched = !mayHaveChanged;
       const onlyReads = isHttpRead(f) || isReadOnlyStep(step, steps);
-      if (isIdentified) parts = { ...parts, ...identityParts(onlyReads ? undefined : request) };
+      if (onlyReads && isUntouched && wasSent(request)) continue;
+      const write = request && !onlyReads ? beginWrite(request, captured) : null;
+      if (write) captured = write.captured;
+      const parts = {
+        ...operation.parts,
+        ...captured,
+        ...(isIdentified && identityParts(write ? request : undefined)),
+      };
       mayHaveChanged ||= !onlyReads;
       const ending = carryOut(step, { f, parts, onlyReads, signal });
       const certain = mayHaveChanged ? ending : withoutEffect(ending);
@@ -135,10 +142,11 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
         throw isUntouched ? error : withEffect(error);
       });
       const { completion, kept } = ended;
+      if (write && completion.errorCode === 'wrong-node') write.attempts--;
       if (completion.type === 'info' && !mayHaveChanged)
         return { ...ended, completion: { ...completion, type: 'fail' } };
       if (isLast || kept === null) return { ...ended, isMissing: ended.isMissing && isUntouched };
-      parts = { ...parts, ...kept };
+      captured = { ...captured, ...kept };
     }
     throw new DefiniteError(`the client declares no request for ${f}`);
   }
