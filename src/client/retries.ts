@@ -4,12 +4,14 @@
  *
  * A slow attempt stays open beside its retries, because a wrong response often comes late. The rejection of a retry says nothing about
  * the other attempts, so the operation fails only if all of them did.
+ *
+ * Writing a value twice in a row leaves no trace. So a few writes are also sent again after a later one, like an attempt that was delayed.
  */
 import { present } from '../base/assert.ts';
 import { canonicalJson } from '../base/canonical-json.ts';
 import type { NodeName } from '../base/names.ts';
 import type { Random } from '../base/random.ts';
-import { type Clock, sleep } from '../base/time.ts';
+import { type Clock, nanosPerMs, sleep } from '../base/time.ts';
 import { isUnchecked } from '../history/error-code.ts';
 import type { Completion, Invocation } from '../history/event.ts';
 import type { Client, InvokeContext } from './client.ts';
@@ -32,6 +34,12 @@ export interface Attempt {
   completion?: Completion;
 }
 
+interface Acknowledged {
+  readonly invocation: Invocation;
+  readonly request: RequestIdentity;
+  readonly begunMs: number;
+}
+
 const mostAttempts = 8;
 /** A silent attempt is followed by another after this time, and one that has ended after the pause. Both double each time. */
 const firstPatienceMs = 300;
@@ -39,8 +47,11 @@ const firstPauseMs = 20;
 const longestWaitMs = 2_000;
 /** This share of the promptly acknowledged writes is sent again, as if the response had been lost. */
 const repeatedShare = 0.05;
+/** Limits on the writes that may be sent again late, because no store keeps ids forever. */
+const longestDelayMs = 1_000;
+const mostDelayed = 16;
 
-const contradiction: Completion = {
+export const contradiction: Completion = {
   type: 'info',
   error: 'it was acknowledged, but got another response when it was repeated with the same request id',
   errorCode: 'repeat-differs',
@@ -48,12 +59,13 @@ const contradiction: Completion = {
 
 /** Connects to the node. Without `functions`, the result is the ordinary client. */
 export async function connectRetrying(options: RetryOptions): Promise<Client> {
-  const { node, functions = [] } = options;
+  const { node, clock, random, functions = [] } = options;
   const own = await options.connect(node);
   if (functions.length === 0) return own;
   const pool = new ClientPool(options, { node, client: own });
   let identity: RequestIdentity | undefined;
   let stop = new AbortController();
+  let recent: readonly Acknowledged[] = [];
   return {
     get ended() {
       return pool.idleAt(node)?.ended ?? pool.idleAt(node) === undefined;
@@ -67,7 +79,17 @@ export async function connectRetrying(options: RetryOptions): Promise<Client> {
       const context = withIdentity(given, identity);
       if (given.retryAt === undefined) return await pool.send(node, invocation, context);
       stop = new AbortController();
-      return await sendUntilKnown({ ...options, pool, stop }, invocation, context);
+      const write = { invocation, request: identity, begunMs: clock.now() / nanosPerMs };
+      const completion = await sendUntilKnown({ ...options, pool, stop }, invocation, context);
+      if (completion.type !== 'ok' || completion.errorCode === 'retried') return completion;
+      const oldestMs = clock.now() / nanosPerMs - longestDelayMs;
+      const earlier = recent.filter(each => each.begunMs >= oldestMs && mayOverwrite(invocation, each.invocation));
+      recent = [write, ...recent].slice(0, mostDelayed);
+      if (earlier.length === 0 || !random.chance(repeatedShare)) return completion;
+      // A store with sessions no longer has the response, so only the effect counts.
+      const late = random.pick(earlier);
+      await awaitBriefly(clock, pool.send(node, late.invocation, withIdentity(given, late.request)));
+      return { ...completion, error: `then an earlier ${late.invocation.f} was sent again with its request id` };
     },
     transcript: () => pool.lastUsed.transcript?.() ?? null,
     async [Symbol.asyncDispose]() {
@@ -75,6 +97,17 @@ export async function connectRetrying(options: RetryOptions): Promise<Client> {
       await pool[Symbol.asyncDispose]();
     },
   };
+}
+
+/** Without a key, one function only accumulates, as `add` and `enqueue` do. A transaction has its keys inside. */
+function mayOverwrite({ f, key }: Invocation, earlier: Invocation): boolean {
+  return key === earlier.key && (key !== null || f !== earlier.f || f === 'txn');
+}
+
+async function awaitBriefly(clock: Clock, response: Promise<unknown>): Promise<void> {
+  const answered = new AbortController();
+  await Promise.race([response, sleep(clock, firstPatienceMs, answered.signal).catch(() => undefined)]);
+  answered.abort();
 }
 
 /** The deadline can stand still for only one start of a program at a time. */
@@ -128,9 +161,7 @@ async function sendUntilKnown(sending: Sending, invocation: Invocation, context:
   stop.abort();
 
   if (attempts.length === 1 && attempts[0]?.completion?.type === 'ok' && random.chance(repeatedShare)) {
-    const answered = new AbortController();
-    await Promise.race([send(node), sleep(clock, firstPatienceMs, answered.signal).catch(() => undefined)]);
-    answered.abort();
+    await awaitBriefly(clock, send(node));
     if (isContradicted(attempts)) return contradiction;
   }
   return outcomeOfAttempts(attempts) ?? unknownOutcome(attempts);

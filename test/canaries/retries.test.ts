@@ -64,7 +64,7 @@ const clients = {
 
 test.for([
   [true, 0],
-  [false, 2],
+  [false, 1],
 ] as const)('a register that remembers request ids: %s', async ([remembers, exit], { expect }) => {
   using place = new Workplace();
   const [values, statuses] = [new Map(), new Map()];

@@ -154,3 +154,37 @@ test.each([
 ])('over HTTP, %j is retried (%#)', (expected, functions, headers = {}) => {
   expect(retriedOverHttp({ functions, headers })).toEqual(expected);
 });
+
+test.each([
+  [true, 0, () => 1],
+  [false, 0, (index: number) => index],
+  [false, 0, () => null],
+  [false, 2000, () => 1],
+])(
+  'a write is sent again after a later one (%s) only if it is recent and overwritten (%#)',
+  async (isLate, gapMs, keyOf) => {
+    const [values, sequences] = [new Map(), []];
+    const connect = async () => ({
+      async invoke({ value }, { request }) {
+        expect(values.get(request.id) ?? value).toBe(value);
+        values.set(request.id, value);
+        sequences.push(request.sequence);
+        return { type: 'ok' };
+      },
+      [Symbol.asyncDispose]: async () => undefined,
+    });
+    const clock = { ...steppedClock(), now: () => values.size * gapMs * 1e6 };
+    await using client = await connectRetrying({
+      node: 'n1',
+      nodes,
+      functions: ['write'],
+      clock,
+      random: Random.fromSeed(1),
+      connect,
+    });
+    for (let value = 0; value < 200; value++)
+      await client.invoke({ f: 'write', key: keyOf(value), value }, { retryAt: 'any-node' });
+    expect(values.size).toBe(200);
+    expect(sequences.some((sequence, at) => sequence < sequences[at - 1])).toBe(isLate);
+  },
+);

@@ -54,7 +54,7 @@ describe('a client of the pool', () => {
       node: 'a',
       nodes: ['a'],
       functions: ['add'],
-      clock: { schedule: () => () => undefined },
+      clock: { now: () => 0, schedule: () => () => undefined },
       random: { shuffle: list => list, chance: () => isChosen },
       connect: async () => client,
     });

@@ -181,3 +181,22 @@ describe('at-most-once', () => {
     `);
   });
 });
+
+test.each([
+  ['retried', 0, 'valid'],
+  ['retried', 2, 'valid'],
+  ['retried', 5, 'unknown'],
+  ['retried', 20, 'valid'],
+  ['repeat-differs', 1, 'invalid'],
+] as const)(
+  'if the first 5 of 20 messages are %s, and the first %i come twice, it is %s',
+  (errorCode, twice, validity) => {
+    const told = story();
+    const repeated = { errorCode, outcome: errorCode === 'retried' ? 'ok' : 'info' } as const;
+    for (let value = 0; value < 20; value++) {
+      told.run('n1', 'enqueue', { input: value, ...(value < 5 && repeated) }).run('n1', 'dequeue', { output: value });
+      if (value < twice) told.run('n2', 'dequeue', { output: value });
+    }
+    expect(verdictOf(atLeastOnce, drained(told)).validity).toBe(validity);
+  },
+);

@@ -5,7 +5,7 @@
  * A message is lost only if the queue was drained, which means that after healing the last answer of every node was that there is
  * nothing; in the history of another tool, the last answer of all.
  * A message that came out several times is only counted: a broker delivers it again when it does not know whether it arrived.
- * `at-most-once` judges that.
+ * `at-most-once` judges that, unless a retry caused it.
  *
  * How it can mislead:
  * - A `dequeue` of unknown outcome may have taken a message that nobody saw. So as many missing messages as there are such
@@ -27,10 +27,12 @@ import { nothingWritten, silentNodes, withAdvice } from '../shared/ending.ts';
 import { type Conclusion, workloadChecker } from '../shared/floor.ts';
 import { findPhantom, type Message, observeQueue, phantomKind, takes } from './observations.ts';
 import { operationTypes } from './operations.ts';
+import { findStoredTwice, isDeliveredAgain } from './stored-twice.ts';
 
 const kinds = {
   'lost-message': { noun: 'lost message', violation: 'lost-write' },
   ...phantomKind,
+  'stored-twice': { noun: 'twice-stored message', violation: 'duplicate' },
 } as const;
 
 export const atLeastOnce: Checker = workloadChecker({
@@ -46,6 +48,7 @@ export const atLeastOnce: Checker = workloadChecker({
 function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conclusion {
   const { messages, unanswered } = observeQueue(history);
   for (const message of messages) findPhantom(message, anomalies);
+  const doubt = findStoredTwice(messages, anomalies);
 
   const { last, missing } = draining(history);
   const promised = messages.flatMap(acknowledgements);
@@ -53,12 +56,13 @@ function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conc
   const lost = unanswered.some(({ f }) => f === 'drain') ? [] : absent.slice(unanswered.length);
   for (const loss of lost) anomalies.add('lost-message', () => lostMessage(loss, last));
 
-  const again = messages.filter(({ attempts, deliveries }) => deliveries.length > Math.max(1, attempts.length)).length;
+  const again = messages.filter(isDeliveredAgain).length;
   const open = `${countOf(absent.length, 'acknowledged message')} went undelivered, but ${countOf(unanswered.length, 'dequeue')} without a response may have taken messages`;
   return {
     stats: { messages: promised.length, 'delivered again': again, 'unanswered dequeues': unanswered.length },
     summary: `${countOf(promised.length, 'acknowledged message')}, all of them delivered${again === 0 ? '' : `, ${again} more than once`}`,
     missing: nothingWritten(promised.length) ?? missing ?? (absent.length > 0 ? open : null),
+    doubt,
   };
 }
 

@@ -37,13 +37,20 @@ const counter: WorkloadOperations<MongodbClientOptions> = {
 export const operations: Operations<MongodbClientOptions> = {
   'g-set': {
     async add(options, { value }, context) {
-      const documents = [{ _id: JSON.stringify(value) }];
-      await write(options, { insert: collectionOf(options), documents, ...retryable(options, context) });
+      const element = { _id: JSON.stringify(value) };
+      // The unique index would reject a second insert, and so hide that the server has forgotten the request.
+      const command =
+        context?.request && context.retryAt
+          ? { update: collectionOf(options), updates: [{ q: element, u: { $inc: { copies: 1 } }, upsert: true }] }
+          : { insert: collectionOf(options), documents: [element] };
+      await write(options, { ...command, ...retryable(options, context) });
       return { type: 'ok' };
     },
     read: async options => ({
       type: 'ok',
-      value: (await find(options)).map(({ _id: element }) => parsed(String(element))),
+      value: (await find(options)).flatMap(({ _id: element, copies = 1 }) =>
+        Array.from({ length: Number(copies) }, () => parsed(String(element))),
+      ),
     }),
   },
   'lin-kv': {

@@ -14,6 +14,8 @@ import { isJsonObject, type JsonObject } from '../../../base/json-object.ts';
 import type { Completion } from '../../../history/event.ts';
 import { DefiniteError, type InvokeContext, messageOf, withoutEffect } from '../../../client/client.ts';
 import type { Connected, Operations, WorkloadOperations } from '../../../client/connected-client.ts';
+import type { RequestIdentity } from '../../../client/request-identity.ts';
+import { contradiction } from '../../../client/retries.ts';
 import { textOf } from '../../../client/stored-bytes.ts';
 import { parsed, storedText } from '../../../client/stored-json.ts';
 import { entryValue } from '../../../client/watch-streams.ts';
@@ -72,12 +74,14 @@ export const operations: Operations<NatsClientOptions> = {
   'g-set': {
     async add({ connection, stream }, { value }, context) {
       const subject = elementSubject(stream, value);
-      answerIn(await connection.ask({ subject, headers: messageIdOf(context), body: storedText(value) }));
-      return { type: 'ok' };
+      // The self-test retries nothing, but may add one element in several operations.
+      const request = context?.request && !context.retryAt ? { ...context.request, id: subject } : context?.request;
+      return await publishOnce(connection, { subject, body: storedText(value) }, { request });
     },
     async read({ connection, stream }) {
-      const subjects = await subjectsOf(connection, stream);
-      return { type: 'ok', value: subjects.map(subject => elementOf(stream, subject)) };
+      const counts = [...(await subjectsOf(connection, stream))];
+      const value = counts.flatMap(([subject, length]) => Array.from({ length }, () => elementOf(stream, subject)));
+      return { type: 'ok', value };
     },
   },
   recreate: registers,
@@ -121,9 +125,20 @@ async function lookUpAnywhere(connection: NatsConnection, { name }: Stream, subj
   return { value: header(operationHeader) === '' ? parsed(body) : null, sequence: 0 };
 }
 
+const storedAt = new WeakMap<RequestIdentity, unknown>();
+
 /** JetStream stores a message once for each id within the stream's duplicate window, which is two minutes. */
-export function messageIdOf(context: InvokeContext | undefined): Readonly<Record<string, string>> {
-  return context?.request ? { 'Nats-Msg-Id': context.request.id } : {};
+export async function publishOnce(
+  connection: NatsConnection,
+  message: Record<'subject' | 'body', string>,
+  { request }: Partial<InvokeContext> = {},
+): Promise<Completion> {
+  const headers = request ? { 'Nats-Msg-Id': request.id } : {};
+  const { seq, duplicate } = answerIn(await connection.ask({ ...message, headers }));
+  // Some releases acknowledge a duplicate with the sequence 0.
+  if (!request || duplicate === true) return { type: 'ok' };
+  if (!storedAt.has(request)) storedAt.set(request, seq);
+  return storedAt.get(request) === seq ? { type: 'ok' } : contradiction;
 }
 
 /** With a sequence number, only if that is still the last one of the subject. */
@@ -167,18 +182,21 @@ async function isConfirmed(connection: NatsConnection, subject: string, held: He
 
 /**
  * Those with one word after the prefix; filler has more. Pages are slices of the sorted subjects. A concurrent add shifts them, so a
- * subject can repeat, but none is skipped.
+ * subject can repeat, but none is skipped. Returns the number of messages of each.
  */
-export async function subjectsOf(connection: NatsConnection, { name, prefix }: Stream): Promise<readonly string[]> {
-  const found = new Set<string>();
+export async function subjectsOf(
+  connection: NatsConnection,
+  { name, prefix }: Stream,
+): Promise<ReadonlyMap<string, number>> {
+  const found = new Map<string, number>();
   for (let offset = 0; ; ) {
     const page = await ask(connection, `STREAM.INFO.${name}`, { subjects_filter: `${prefix}*`, offset });
     const { subjects } = page['state'] as { readonly subjects?: Readonly<Record<string, number>> };
-    const listed = Object.keys(subjects ?? {});
-    for (const subject of listed) found.add(subject);
+    const listed = Object.entries(subjects ?? {});
+    for (const [subject, count] of listed) found.set(subject, count);
     offset += listed.length;
     const total = Number(page['total'] ?? 0);
-    if (offset >= total) return [...found];
+    if (offset >= total) return found;
     if (listed.length === 0) throw new Error(`the server listed only ${offset} of ${total} subjects`);
   }
 }

@@ -8,9 +8,8 @@ import { type Clock, nanosPerMs, sleep, withDeadline } from '../../../base/time.
 import { type Client, withoutEffect } from '../../../client/client.ts';
 import { type Connected, connectedClient, type WorkloadOperations } from '../../../client/connected-client.ts';
 import { parsed } from '../../../client/stored-json.ts';
-import { ask, lookUp, messageIdOf } from './client.ts';
+import { ask, lookUp, publishOnce } from './client.ts';
 import type { NatsConnection } from './connection.ts';
-import { answerIn } from './errors.ts';
 import type { Stream } from './streams.ts';
 
 interface Options extends Connected {
@@ -48,10 +47,7 @@ export function queueClient(connection: NatsConnection, stream: Stream, clock: C
 
 const operations: WorkloadOperations<Options> = {
   async enqueue({ connection, stream }, { value }, context) {
-    answerIn(
-      await connection.ask({ subject: subjectOf(stream), headers: messageIdOf(context), body: JSON.stringify(value) }),
-    );
-    return { type: 'ok' };
+    return await publishOnce(connection, { subject: subjectOf(stream), body: JSON.stringify(value) }, context);
   },
   async dequeue(options) {
     const limit = { clock: options.clock, deadlineMs: dequeueMs, what: 'dequeue' };

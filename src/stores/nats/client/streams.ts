@@ -57,7 +57,9 @@ export function hasHistory({ history = '1' }: StreamSettings): boolean {
 }
 
 /** What the settings change in the configuration. */
-export function policiesOf(workload: string, settings: StreamSettings): JsonObject {
+export function policiesOf(workload: string, settings: StreamSettings & { readonly retries?: string }): JsonObject {
+  // A second copy of an element must not replace the first.
+  if (workload === 'g-set' && settings.retries === 'on') return { max_msgs_per_subject: 2 };
   if (workload === 'queue') return { retention: settings.retention };
   if (workload === 'watch' || workload === 'g-set' || !hasHistory(settings)) return {};
   return { max_msgs_per_subject: Number(settings.history), allow_rollup_hdrs: true, discard: 'new' };

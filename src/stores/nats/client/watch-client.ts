@@ -56,7 +56,7 @@ export function watchClient(connection: NatsConnection, stream: Stream, clock: C
 }
 
 async function list(connection: NatsConnection, directory: Stream): Promise<Listing> {
-  const entries = (await subjectsOf(connection, directory)).map(async subject => {
+  const entries = [...(await subjectsOf(connection, directory))].map(async ([subject]) => {
     const { value, sequence } = await lookUp(connection, directory, subject);
     return value === null ? [] : [[subject.slice(directory.prefix.length), { revision: sequence, value }] as const];
   });

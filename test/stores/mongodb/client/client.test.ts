@@ -132,3 +132,14 @@ test('a primary that is not a node is never contacted', async () => {
   await using server = await scriptedServer({ ok: 1, secondary: true, primary: 'elsewhere.invalid:27017' }, 'close');
   await expect(connect(server, 'lin-kv')).rejects.toMatchObject({ errorCode: 'unresolved-redirect' });
 });
+
+test('with retries, a set lists an element as often as the server applied its add', async () => {
+  await using server = await scriptedServer(primary, found({ _id: '1', copies: 2 }, { _id: '2', copies: 1 }));
+  await using client = await connect(server, 'g-set', { retries: 'on' });
+  await client.invoke(
+    { f: 'add', key: null, value: 1 },
+    { request: { id: 'a', client: 1, sequence: 7 }, retryAt: 'any-node' },
+  );
+  expect(server.heard).toMatchObject([{ txnNumber: 7, updates: [{ q: { _id: '1' }, u: { $inc: { copies: 1 } } }] }]);
+  expect(await outcome(client, { f: 'read' })).toBe('ok [1,1,2]');
+});

@@ -164,3 +164,29 @@ test.each(['maximum subscriptions exceeded', 'Permissions Violation for Subscrip
     await expect.poll(() => outcome(client, watch), { timeout: 10_000 }).toBe(`fail: ${error}`);
   },
 );
+
+test.each([
+  [{ seq: 8, duplicate: true }, undefined],
+  [{ seq: 0, duplicate: true }, undefined],
+  [{ seq: 9 }, 'repeat-differs'],
+])('a message at 8 whose repetition gets %j has the error code %s', async (repeat, errorCode) => {
+  const server = await served(acknowledged, JSON.stringify(repeat));
+  await using client = await connect(natsProtocol, {
+    servers: { 'n1:4222': server },
+    nodes: ['n1'],
+    workload: 'g-set',
+  });
+  const request = { id: 'a', client: 1, sequence: 1 };
+  const add = () => client.invoke({ f: 'add', key: null, value: 1 }, { request, retryAt: 'any-node' });
+  expect([(await add()).type, (await add()).errorCode]).toEqual(['ok', errorCode]);
+});
+
+test('a set lists an element once for each stored copy', async () => {
+  const server = await served(JSON.stringify({ total: 1, state: { subjects: { 'ordeal.set.MQ': 2 } } }));
+  await using client = await connect(natsProtocol, {
+    servers: { 'n1:4222': server },
+    nodes: ['n1'],
+    workload: 'g-set',
+  });
+  expect(await outcome(client, { f: 'read' })).toBe('ok [1,1]');
+});
