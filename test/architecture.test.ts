@@ -258,7 +258,6 @@ describe('the architecture', () => {
       'run/saved-password.ts': 'a password, in a file that only the user can read',
       'runtime/docker/container/freezer.ts': 'the number of a process, to a control group',
       'runtime/docker/engine/go-program.ts': 'the Dockerfile of a program, which has its name and nothing else',
-      'runtime/git/clone.ts': 'it writes only the path of a repository',
       'runtime/log-limit.ts': 'moves text within a log',
       'runtime/node-records.ts': 'times and sizes',
       'runtime/processes/process-log.ts':

@@ -92,7 +92,7 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
   const secured = { ...options, tls: tlsAt(options.endpoint, tls), headers: authorizationFor(options) };
   const connection = await (spec.grpc ? grpcConnection(spec.grpc, secured) : HttpConnection.opened(secured));
   let last: Answering | null = null;
-  const isIdentified = hasIdentity([spec.headers, spec.functions]);
+  const sender = { carryOut, isIdentified: hasIdentity([spec.headers, spec.functions]) };
 
   async function carryOut(step: HttpStep, { f, parts, onlyReads, signal }: StepContext): Promise<Ended> {
     last = null;
@@ -119,48 +119,16 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
     return { completion, kept: goesOn ? keptFrom(keep, answer) : null, isMissing };
   }
 
-  async function carryOutAll(steps: readonly HttpStep[], operation: Omit<StepContext, 'onlyReads'>): Promise<Ended> {
-    const { f, signal, request } = operation;
-    let captured: Parts = {};
-    let mayHaveChanged = false;
-    for (const step of steps) {
-      const isLast = step === steps.at(-1);
-      const isUntouched = !mayHaveChanged;
-      const onlyReads = isHttpRead(f) || isReadOnlyStep(step, steps);
-      if (onlyReads && isUntouched && wasSent(request)) continue;
-      const write = request && !onlyReads ? beginWrite(request, captured) : null;
-      if (write) captured = write.captured;
-      const parts = {
-        ...operation.parts,
-        ...captured,
-        ...(isIdentified && identityParts(write ? request : undefined)),
-      };
-      mayHaveChanged ||= !onlyReads;
-      const ending = carryOut(step, { f, parts, onlyReads, signal });
-      const certain = mayHaveChanged ? ending : withoutEffect(ending);
-      const ended = await certain.catch((error: unknown) => {
-        throw isUntouched ? error : withEffect(error);
-      });
-      const { completion, kept } = ended;
-      if (write && completion.errorCode === 'wrong-node') write.attempts--;
-      if (completion.type === 'info' && !mayHaveChanged)
-        return { ...ended, completion: { ...completion, type: 'fail' } };
-      if (isLast || kept === null) return { ...ended, isMissing: ended.isMissing && isUntouched };
-      captured = { ...captured, ...kept };
-    }
-    throw new DefiniteError(`the client declares no request for ${f}`);
-  }
-
   return {
     async invoke(invocation, { signal, request }) {
       const { f } = invocation;
       const declared = declaredFor(invocation, spec);
       const parts = { ...literalParts, ...options.parts, ...declared.parts, [namespacePlaceholder]: ownName(options) };
-      const { completion, isMissing } = await carryOutAll(declared.steps, { f, parts, signal, request });
+      const { completion, isMissing } = await carryOutAll(sender, declared.steps, { f, parts, signal, request });
       if (f === 'scan') return asScanned(completion, invocation.key, askedBy(declared.steps));
       const create = isMissing && (f === 'write' || f === 'put') && spec.functions['create'];
       if (!create) return declared.steps === spec.functions['create'] ? asCreated(completion) : completion;
-      const created = (await carryOutAll(create, { f, parts, signal })).completion;
+      const created = (await carryOutAll(sender, create, { f, parts, signal })).completion;
       // Another client created the key first. Only a cas is refused; a write just fails.
       const { value: _, ...plain } = created;
       return created.type === 'fail' ? plain : asCreated(created);
@@ -168,6 +136,46 @@ export async function httpClient(spec: HttpClientSpec, options: HttpClientOption
     transcript: () => last && transcriptOf(last, spec),
     [Symbol.asyncDispose]: () => connection[Symbol.asyncDispose](),
   };
+}
+
+interface Sender {
+  readonly carryOut: (step: HttpStep, context: StepContext) => Promise<Ended>;
+  readonly isIdentified: boolean;
+}
+
+async function carryOutAll(
+  { carryOut, isIdentified }: Sender,
+  steps: readonly HttpStep[],
+  operation: Omit<StepContext, 'onlyReads'>,
+): Promise<Ended> {
+  const { f, signal, request } = operation;
+  let captured: Parts = {};
+  let mayHaveChanged = false;
+  for (const step of steps) {
+    const isLast = step === steps.at(-1);
+    const isUntouched = !mayHaveChanged;
+    const onlyReads = isHttpRead(f) || isReadOnlyStep(step, steps);
+    if (onlyReads && isUntouched && wasSent(request)) continue;
+    const write = request && !onlyReads ? beginWrite(request, captured) : null;
+    if (write) captured = write.captured;
+    const parts = {
+      ...operation.parts,
+      ...captured,
+      ...(isIdentified && identityParts(write ? request : undefined)),
+    };
+    mayHaveChanged ||= !onlyReads;
+    const ending = carryOut(step, { f, parts, onlyReads, signal });
+    const certain = mayHaveChanged ? ending : withoutEffect(ending);
+    const ended = await certain.catch((error: unknown) => {
+      throw isUntouched ? error : withEffect(error);
+    });
+    const { completion, kept } = ended;
+    if (write && completion.errorCode === 'wrong-node') write.attempts--;
+    if (completion.type === 'info' && !mayHaveChanged) return { ...ended, completion: { ...completion, type: 'fail' } };
+    if (isLast || kept === null) return { ...ended, isMissing: ended.isMissing && isUntouched };
+    captured = { ...captured, ...kept };
+  }
+  throw new DefiniteError(`the client declares no request for ${f}`);
 }
 
 /** A scan is held only to the bounds that it declares, or else to those that its requests name. */

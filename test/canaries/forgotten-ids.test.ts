@@ -67,7 +67,7 @@ const overGrpc = {
 for (const [workload, way, serve, client] of [
   ['queue', 'HTTP', serveHttp, overHttp],
   ['rw-kv', 'gRPC', serveGrpc, overGrpc],
-]) {
+] as const) {
   test.for([true, false])(`${workload} over ${way} passes if ids are remembered: %s`, async (remembers, { expect }) => {
     using place = new Workplace();
     const system = { endpoints: { a: `127.0.0.1:${await serve(storeThat(remembers))}` }, client, 'keep-data': true };
