@@ -8,12 +8,22 @@
  */
 import { execFileSync } from 'node:child_process';
 import { createHash } from 'node:crypto';
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { shards } from './tiers.mjs';
 
-/** What makes the product. Freezing a release adds tests and edits the changelog, so these are not among them. */
-const sourcePaths = ['src', 'nemesis', 'examples', 'scripts', 'action.yml', 'package*.json', 'tsconfig*.json'];
+/** What makes the product. Tests and docs are not among them, so that fixing one test does not void every shard. */
+const sourcePaths = [
+  'src',
+  'nemesis',
+  'examples',
+  'scripts',
+  'action.yml',
+  '.ci/release',
+  '.npmrc',
+  'package*.json',
+  'tsconfig*.json',
+];
 
 const fileOf = (root, shard) => join(root, '.ordeal/full-tier', `${shard}.json`);
 
@@ -53,7 +63,7 @@ export function isGreen(result, source) {
   return result.source === source && result.passed > 0 && result.failed === 0;
 }
 
-if (process.argv[1] === import.meta.filename) {
+if (realpathSync(process.argv[1] ?? '.') === import.meta.filename) {
   const root = dirname(import.meta.dirname);
   const [action, shard, source, ...counts] = process.argv.slice(2);
   const [passed, failed, seconds] = counts.map(Number);

@@ -4,7 +4,7 @@
  *     node .ci/tiers.mjs shards [SHARD...]
  *     node .ci/tiers.mjs files|scripts|variables SHARD
  */
-import { readdirSync } from 'node:fs';
+import { readdirSync, realpathSync } from 'node:fs';
 import { join } from 'node:path';
 
 const testFolder = join(import.meta.dirname, '../test');
@@ -19,14 +19,12 @@ const inVirtualTime = testFiles.filter(path => !/\.e2e\.test\.ts$|^test\/(canari
 /** It must catch every change in `bench/sabotage`, and end within 30 minutes on two cores. */
 export const landing = [
   ...inVirtualTime,
-  ...beginningWith('canaries/', 'checker/replicated/canaries'),
-  ...beginningWith('compat/endings', 'compat/programs', 'compat/signatures'),
-  ...beginningWith('client/', 'check-runner/', 'history/', 'audit/gate', 'bugs/').filter(
+  ...beginningWith('canaries/', 'compat/endings', 'compat/programs', 'compat/signatures'),
+  ...beginningWith('bugs/', 'check-runner/', 'checker/', 'client/', 'history/').filter(
     path => !inVirtualTime.includes(path),
   ),
-  ...beginningWith('promises/never-passes-vacuously'),
-  ...beginningWith('docker/faults', 'docker/storage-faults', 'docker/ownership'),
-  ...beginningWith('page/finding'),
+  ...beginningWith('audit/gate', 'run/own-copies', 'promises/never-passes-vacuously'),
+  ...beginningWith('docker/faults', 'docker/storage-faults', 'docker/ownership', 'page/finding'),
 ];
 
 const taken = new Set();
@@ -83,10 +81,11 @@ function withDocker(...prefixes) {
 }
 
 function thirdOfToggles(third) {
-  return { files: togglesTest, variables: [`ORDEAL_TOGGLES=${toggles.filter((_, at) => at % 3 === third).join()}`] };
+  const names = toggles.filter((_, at) => at % 3 === third);
+  return { files: togglesTest, scripts: ['compiled_stores'], variables: [`ORDEAL_TOGGLES=${names.join()}`] };
 }
 
-if (process.argv[1] === import.meta.filename) {
+if (realpathSync(process.argv[1] ?? '.') === import.meta.filename) {
   const [list, ...names] = process.argv.slice(2);
   const all = Object.keys(shards);
   const unknown = names.find(name => !all.includes(name));

@@ -23,7 +23,8 @@ jobs:
       matrix:
         shard: ${{ fromJSON(needs.shards.outputs.names) }}
     runs-on: ubuntu-latest
-    timeout-minutes: 60
+    # Twice a shard's budget, so that a slow runner does not block a release.
+    timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5.0.0
         with:

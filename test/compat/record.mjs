@@ -4,7 +4,7 @@
  * have passed on that checkout's source; its summary is kept with the release.
  */
 import assert from 'node:assert/strict';
-import { spawn, spawnSync } from 'node:child_process';
+import { execFileSync, spawn, spawnSync } from 'node:child_process';
 import { once } from 'node:events';
 import {
   cpSync,
@@ -28,6 +28,8 @@ import { signaturesOf } from './signatures.mjs';
 
 const root = resolve(process.argv[2]);
 const fullTier = greenSummary(root);
+// The summary is about the source, and `dist` may be older.
+execFileSync(process.execPath, [join(root, 'scripts/build.mjs')], { stdio: 'inherit' });
 const { version, bin } = readJson(root, 'package.json');
 const target = join(import.meta.dirname, process.argv[3] ?? version, 'recorded');
 const cwd = realpathSync(mkdtempSync(join(tmpdir(), 'ordeal-record-')));
