@@ -46,7 +46,7 @@ export function fingerprintOf(death: Death, nodes: readonly NodeName[]): Fingerp
 /** By the rules of one format. Read `formats.ts` before you change what this returns. */
 export function readCrash(death: Death, nodes: readonly NodeName[], format = newestFormat): Reading {
   const { code = null, signal, lines: printed = [] } = death;
-  const lines = format >= 6 ? untangled(printed) : printed;
+  const lines = format >= 6 ? untangled(printed, format) : printed;
   // Shells and container engines report a signal as 128 plus its number.
   const named = signal ?? Object.entries(constants.signals).find(([, number]) => number + 128 === code)?.[0];
   const exit = named ?? (code === null ? '' : `code ${code}`);

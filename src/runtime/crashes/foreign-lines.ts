@@ -4,6 +4,7 @@
  *
  * How it can mislead: a foreign line without a time or a level is recognised only if the store has printed it before.
  */
+import { newestFormat } from './formats.ts';
 import { opensTrace } from './traces.ts';
 
 /** The start of a line that a logger has printed. */
@@ -16,7 +17,7 @@ const longestGap = 30;
 /** So many kinds of records are looked for inside the lines of a trace. */
 const mostPatterns = 50;
 
-export function untangled(lines: readonly string[]): readonly string[] {
+export function untangled(lines: readonly string[], format = newestFormat): readonly string[] {
   const result: string[] = [];
   // A record may first appear inside a trace, and whole only after it.
   const familiar = new Set(
@@ -28,7 +29,7 @@ export function untangled(lines: readonly string[]): readonly string[] {
   for (let at = 0; at < lines.length; ) {
     const line = lines[at] ?? '';
     if (opensTrace(line) || isSplicedOpening(line, familiar)) {
-      const { own, foreign, end } = traceFrom(lines, at, familiar);
+      const { own, foreign, end } = traceFrom(lines, at, { familiar, format });
       for (const each of [...own, ...foreign]) result.push(each);
       at = end;
       continue;
@@ -53,17 +54,23 @@ interface Untangled extends Record<'own' | 'foreign', readonly string[]> {
   readonly end: number;
 }
 
-function traceFrom(lines: readonly string[], from: number, familiar: ReadonlySet<string>): Untangled {
+function traceFrom(
+  lines: readonly string[],
+  from: number,
+  { familiar, format }: { readonly familiar: ReadonlySet<string>; readonly format: number },
+): Untangled {
   const spliced = splicedRecords(familiar);
   const [own, foreign]: [string[], string[]] = [[], []];
   let [end, keptForeign, fragment] = [from + 1, 0, ''];
   for (let at = from; at < lines.length && at - end < longestGap; at++) {
     const whole = lines[at] ?? '';
-    const rest = spliced ? whole.replace(spliced, '') : whole;
+    // Go indents the further lines of a panic's message, which may quote a record.
+    const isQuoted = format >= 7 && whole.startsWith('\t') && own[0]?.startsWith('panic: ') && !own.includes('');
+    const rest = spliced && !isQuoted ? whole.replace(spliced, '') : whole;
     const isCut = rest !== whole && whole.startsWith(rest);
     // The line break belongs to the record, so the line of the trace goes on in the next one.
     if (isCut) fragment += rest;
-    if (isCut || (at > from && record.test(whole) && rest === whole && !opensTrace(whole))) {
+    if (isCut || (at > from && !isQuoted && record.test(whole) && rest === whole && !opensTrace(whole))) {
       foreign.push(whole.slice(isCut ? rest.length : 0));
       continue;
     }

@@ -9,7 +9,7 @@ const levelFormats: readonly RegExp[] = [
   new RegExp(`\\b(${levels.toUpperCase()}|LOG)\\b`),
   new RegExp(`(?:^[\\d\\WTZ]*|[[<])(${levels}|information)\\b`, 'i'),
 ];
-export const failure = /error|exception|\b(cannot|can't|could not|unable|fail|corrupt|invalid|bad\b|assert)/i;
+const failure = /error|exception|\b(cannot|can't|could not|unable|fail|corrupt|invalid|bad\b|assert)/i;
 /** A last line without a level is taken for an error if it has one of these words. It may otherwise be any request. */
 export const mayBeError =
   /\b(mismatch|missing|not? |unexpected|unknown|torn|truncated|denied|refused|timed out|too \w+|out of|double free|overflow|broken|illegal)/i;

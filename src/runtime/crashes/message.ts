@@ -1,12 +1,13 @@
 /**
  * Which words around an error belong to its bug, in any language. These rules apply from format 7 on.
  *
- * How it can mislead: a line without a level is judged by its words, and by whether the process has survived it before.
+ * How it can mislead: a plain sentence before an abort is ignored even if it is the reason, and one that another thread prints for
+ * the first time inside a trace is taken for part of the message.
  */
 import type { NodeName } from '../../base/names.ts';
 import { record } from './foreign-lines.ts';
 import type { LastError } from './last-error.ts';
-import { failure, longestMessage, mayBeError, severityOfLine, stableText } from './log-line.ts';
+import { longestMessage, severityOfLine, stableText } from './log-line.ts';
 import { causeWords, nativeFrame } from './traces.ts';
 
 interface Log {
@@ -14,34 +15,30 @@ interface Log {
   readonly nodes: readonly NodeName[];
 }
 
-const trouble =
-  /\b(abort|ahead|back(wards?)?\b|behind|bug|crash|damaged|deadlock|detected|died|differ|diverge|duplicate|empty|exceed|exhaust|expected|fatal|full\b|gap|impossible|inconsisten|invariant|killed|lost|must|negative|never|overlap|panic|regress|should|stale|stuck|terminated|twice|underflow|unreachable|unsupported|violat|wrong)|n't\b|!=/i;
-const routine =
-  /^\W*(get|put|post|set|add|cas|del(ete)?|read|write)( \S+){1,2}$|\b(accepted|applied|clos(ed|ing)|connected|done|finished|handled|heartbeat|listening|ok|ready|serv(ed|ing)|started|took)\b/i;
+/** What the runtimes of C and C++ print before they abort. */
+const runtimeNotice = /^(?:\*\*\* .* \*\*\*|\w+\(\): |libc\+\+abi|(?:pure|deleted) virtual method called)/;
+/** A place in the source, or a comparison. */
+const assertion = /^\S+\.(?:c|cc|cpp|h):\d+: |\w (?:[<>]=?|[!=]=) \w|, (?:want|got|expected) /;
 const recentLines = 200;
 
 /** Whether the last line only happened to precede the end. A program that chooses an exit code, or prints frames, usually says why. */
-export function isOrdinary({ isLastLine, message, frames, at }: LastError, log: Log, isSignal: boolean): boolean {
+export function isOrdinary({ isLastLine, frames, at }: LastError, log: Log, isSignal: boolean): boolean {
   if (!isLastLine) return false;
-  const isBareAbort = isSignal && frames.length === 0;
-  const wasSurvived = textsBefore(at, log).has(stableText(log.lines[at] ?? '', log.nodes));
-  if (namesTrouble(message)) return isBareAbort && wasSurvived;
-  return isBareAbort || wasSurvived || routine.test(message);
+  const line = log.lines[at] ?? '';
+  if (textsBefore(at, log).has(stableText(line, log.nodes))) return true;
+  return isSignal && frames.length === 0 && !runtimeNotice.test(line) && !assertion.test(line);
 }
 
 function textsBefore(at: number, { lines, nodes }: Log): ReadonlySet<string> {
   return new Set(lines.slice(Math.max(0, at - recentLines), at).map(line => stableText(line, nodes)));
 }
 
-function namesTrouble(text: string): boolean {
-  return [failure, mayBeError, trouble].some(words => words.test(text));
-}
-
 /** What the message of a fingerprint omits: quoted names, the end of a long line, and further lines. */
 export function detailsOfMessage(error: LastError, log: Log): readonly string[] {
   const end = stableText(error.message, log.nodes, Infinity).slice(longestMessage).slice(-longestMessage).trim();
+  const further = withoutData(furtherLines(error, log), error.message).map(line => stableText(line, log.nodes));
   // Joined errors may come in any number and order.
-  const rest = [...new Set([end, ...furtherLines(error, log)])].filter(text => /\p{L}/u.test(text)).toSorted();
+  const rest = [...new Set([end, ...further])].filter(text => /\p{L}/u.test(text)).toSorted();
   const names = [...new Set(quotedNames(error, log))].map(name => `of ${name}`);
   return rest.length > 0 ? [...names, rest.join(' / ')] : names;
 }
@@ -49,44 +46,60 @@ export function detailsOfMessage(error: LastError, log: Log): readonly string[] 
 const mostLines = 12;
 /** Marks a place in the line above, which is an excerpt of source or data. */
 const caret = /^\s*\^+$/;
-const endOfMessage =
-  /^\s*(?:goroutine \d|\[signal |runtime stack:|stack backtrace:|note: |thread '|Traceback |During handling|The above exception|Node\.js v|Usage\b|\+-)|^\s+at .*(?:\d|\))(?: \{)?$|^\s+left: |^\+ actual|\b(?:exited|killed by|terminated by|core dumped)\b/i;
+const startOfFrames =
+  /^\s*(?:goroutine \d|\[signal |stack backtrace:|note: )|^\s+at .*(?:\d|\))(?: \{)?$|^\s+left: |^\+ actual/;
+/** Another report, or a parent's notice of the exit. */
+const otherOutput =
+  /^\s*(?:thread '|Traceback |During handling|The above exception|Node\.js v|Usage\b|\+-)|^\S.*\b(?:exited with|killed by|terminated by|core dumped)\b/i;
 /** These are followed by the state of the process, or by the values that were compared. */
 const opensDump =
   /^(?:SIG[A-Z]+: |fatal error: |Fatal Python|FATAL ERROR|==\d+==|# )|Assertion (?:.* )?failed|ERR_ASSERTION\]: Expected|==> |Guru Meditation/;
 
-function furtherLines({ at, message, frames, details = [] }: LastError, log: Log): readonly string[] {
+/** The lines that are indented below the error, or enclosed between it and its frames. */
+function furtherLines({ at, message }: LastError, log: Log): readonly string[] {
   const { lines, nodes } = log;
-  const first = lines[at] ?? '';
-  if (opensDump.test(first)) return [];
+  const [previous = '', first = ''] = [lines[at - 1], lines[at]];
   // Rust and C++ print the message on a second line.
-  const isBelow = /panicked at \S+:$|^terminate called after/.test(first);
-  const isTrace = isBelow || frames.length > 0 || details.some(detail => !detail.startsWith(causeWords));
+  const below = lines.slice(at + (/panicked at \S+:$|^terminate called after/.test(first) ? 2 : 1), at + recentLines);
+  if (first.startsWith('panic: ')) {
+    const indented = until(below, line => /^(goroutine \d|$)/.test(line)).filter(line => line.startsWith('\t'));
+    if (indented.length > 0) return indented;
+  } else if (opensDump.test(first)) return [];
+  if (first.startsWith('terminate called without')) return runtimeNotice.test(previous) ? [previous] : [];
   // A program may log the same error before it dies of it.
   const loggedAt = lines.findIndex((line, index) => index === at || line.endsWith(message));
   const survived = textsBefore(loggedAt, log);
+  const isFrame = (line: string): boolean => startOfFrames.test(line) || nativeFrame(line) !== null;
   const isForeign = (line: string): boolean =>
     record.test(line) || severityOfLine(line) === 'routine' || survived.has(stableText(line, nodes));
-  const isEnd = (line: string): boolean =>
-    (endOfMessage.test(line) && !record.test(line)) || nativeFrame(line) !== null;
-  // Other threads log into a trace, but a logger prints its message in one piece.
-  const following = lines
-    .slice(at + (isBelow ? 2 : 1), at + recentLines)
-    .filter(line => line !== '' && (!isTrace || isEnd(line) || caret.test(line) || !isForeign(line)))
-    .slice(0, mostLines);
-  const end = following.findIndex(isEnd);
-  const texts: string[] = [];
-  for (const [index, line] of following.slice(0, end < 0 ? undefined : end).entries()) {
-    // A credential may follow its name on the next line.
-    const previous = following[index - 1] ?? message;
-    if (/[:=]$/.test(previous) && stableText(`${previous} x`, [], Infinity).endsWith('#')) break;
-    if (caret.test(following[index + 1] ?? '')) continue;
-    const mayContinue =
-      /^(\s|Caused by:)/.test(line) || namesTrouble(line) || (isTrace && (end >= 0 || !routine.test(line)));
-    if (mayContinue && !isForeign(line)) texts.push(stableText(line, nodes));
-    else if (!isTrace) break;
-  }
-  return texts;
+  const own = below.filter(line => isFrame(line) || caret.test(line) || !isForeign(line)).slice(0, mostLines);
+  const body = until(own, line => isFrame(line) || otherOutput.test(line));
+  // C++ aborts straight after its message.
+  if (isFrame(own[body.length] ?? '') || first.startsWith('terminate called')) return body;
+  // A logger prints a message in one piece, and the time only on its first line.
+  if (/^\S* ?\d\d:\d\d:\d\d/.test(first)) return until(below, line => line !== '' && !body.includes(line));
+  const lineBreaks = sourceLine(at, lines).split(String.raw`\n`).length - 1;
+  return until(body, (line, index) => index >= lineBreaks && !/^(\s|Caused by:)/.test(line));
+}
+
+function until(lines: readonly string[], isEnd: (line: string, index: number) => boolean): readonly string[] {
+  const end = lines.findIndex(isEnd);
+  return end < 0 ? lines : lines.slice(0, end);
+}
+
+/** Omits excerpts, and a credential that follows its name on the next line. */
+function withoutData(lines: readonly string[], message: string): readonly string[] {
+  const namesCredential = (line: string): boolean =>
+    /[:=]$/.test(line) && stableText(`${line} x`, [], Infinity).endsWith('#');
+  const safe = until(lines, (_, index) => namesCredential(lines[index - 1] ?? message));
+  return safe.filter((_, index) => !caret.test(lines[index + 1] ?? ''));
+}
+
+/** Node and Python print the failing line of source above the error. */
+function sourceLine(at: number, lines: readonly string[]): string {
+  const isSource = (index: number): boolean =>
+    caret.test(lines[index + 1] ?? '') || /^[\s|]+File "/.test(lines[index - 1] ?? '');
+  return lines[[at - 1, at - 2, at - 3].find(isSource) ?? -1] ?? '';
 }
 
 /** Runtimes quote a name from the source after these words. */
@@ -94,11 +107,9 @@ const beforeName =
   /(?:has no attribute|NameError: name|local variable|import name|module named|(?:keyword|positional) argument:?|(?:undefined|call|object) method|Cannot (?:invoke|read field|assign field|destructure property)|ReferenceError: Cannot access|NullPointerException: .* (?:because|value of)) $/;
 const beforeProperty = /(?:\((?:reading|setting)|Cannot (?:read|set|create|assign to read only) property|KeyError:) $/;
 
-/** A property or key may be data. Node and Python print the failing line of source, which shows whether it is. */
+/** A property or key may be data. The source shows whether it is. */
 function quotedNames({ message, details = [], at }: LastError, { lines, nodes }: Log): readonly string[] {
-  const isSource = (index: number): boolean =>
-    caret.test(lines[index + 1] ?? '') || /^[\s|]+File "/.test(lines[index - 1] ?? '');
-  const source = lines[[at - 1, at - 2, at - 3].find(isSource) ?? -1] ?? '';
+  const source = sourceLine(at, lines);
   const literals = Array.from(source.matchAll(/[.'"](#?[\w$]+)/g), match => match[1]);
   const errors = [message, ...details.filter(detail => detail.startsWith(causeWords))].join('\n');
   return [...errors.matchAll(/['"](#?[A-Za-z_$][\w$.]{0,80})['"([]/g)].flatMap(({ 1: name = '', index }) => {

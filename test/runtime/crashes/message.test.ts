@@ -34,18 +34,50 @@ test('further lines hold no credential', () => {
     expect(JSON.stringify(of(1, 'Error: bad settings', ...rest, '    at load (/s.js:1:2)'))).not.toContain('zq');
 });
 
+const vocabulary = 'queue is empty full sync not found lost closed applied exited stale ok missing two leaders'.split(
+  ' ',
+);
+const sentence = fc
+  .array(fc.oneof(words, fc.constantFrom(...vocabulary)), { minLength: 1, maxLength: 4 })
+  .map(all => all.join(' '));
+
 test('a silent end is one bug, whatever was logged last', () => {
-  const property = fc.property(words, fc.constantFrom(1, 3, 134), (line, code) => {
+  const property = fc.property(sentence, fc.constantFrom(1, 3, 134), (line, code) => {
     const silent = readCrash({ code }, []);
-    const logs = [[`${line} done in 3 us`], [`${line} 1`, 'tick', `${line} 2`], [`INFO ${line}`]];
+    const logs = [[`${line} 1`, 'tick', `${line} 2`], [`INFO ${line}`]];
     if (code === 134) logs.push([line], ['k1 not found', line, 'k2 not found']);
     for (const lines of logs) expect(readCrash({ code, lines }, [])).toEqual(silent);
   });
   fc.assert(property, { numRuns: fuzzRuns(200) });
 });
 
-test('last words that may be the reason still tell crashes apart', () => {
-  const reasons = ['term went backwards', 'checksum mismatch', '*** stack smashing detected ***: terminated'];
-  const all = [of(134), ...reasons.map(line => of(134, 'ready', line)), of(1), of(1, 'ready', 'two leaders')];
-  expect(new Set(all.map(crashKey)).size).toBe(all.length);
+test('the place of a line decides whether it counts, whatever its words', () => {
+  const prefix = fc.constantFrom('', 'ERROR: ', 'info ', '12:00:01 ', 'note: ', 'shutting down ');
+  const python = ['Traceback (most recent call last):', '  File "/s.py", line 3, in f', '    g()', 'ValueError: bad'];
+  const go = ['', 'goroutine 1 [running]:', 'main.apply()', '\t/m.go:3 +0x1'];
+  const property = fc.property(sentence, sentence, prefix, (one, other, start) => {
+    const matches = read => isSameCrash({ known: read(one), seen: read(other) });
+    expect(matches(line => of(2, 'panic: Assertion failed', `\t${start}${line}`, ...go))).toBe(one === other);
+    expect(matches(line => of(1, line))).toBe(one === other);
+    for (const error of [python, ['FATAL wal is corrupt']]) {
+      expect(crashKey(of(1, ...error, one))).toBe(crashKey(of(1, ...error)));
+      expect(matches(line => of(1, ...error, `  ${line}`))).toBe(one === other);
+    }
+  });
+  fc.assert(property, { numRuns: fuzzRuns(300) });
+});
+
+test('a level, an assertion or a notice of the runtime tells aborts apart', () => {
+  const terminate = 'terminate called without an active exception';
+  const reasons = [
+    [],
+    ['FATAL term went backwards'],
+    ['commit index 9 > last index 7'],
+    ['checksum 12, want 13'],
+    ['*** stack smashing detected ***: terminated'],
+    ['pure virtual method called'],
+    ['pure virtual method called', terminate],
+    [terminate],
+  ];
+  expect(new Set(reasons.map(lines => crashKey(of(134, 'ready', ...lines)))).size).toBe(reasons.length);
 });
