@@ -262,17 +262,21 @@ test.each(['consul', 'etcd', 'zookeeper'])('a lone %s is for discovery, even if 
 });
 
 test.each([
-  [false, { command: '/scripts/setup.sh' }],
-  [false, { entrypoint: 'bash /rs-init.sh', depends_on: ['db1'] }],
-  [false, { command: 'sh /wire.sh', depends_on: names('db') }],
+  [false, { command: '/scripts/setup.sh', depends_on: names('db') }],
+  [false, { entrypoint: 'bash /rs-init.sh', depends_on: names('db') }],
+  [false, { command: 'sh /wire.sh', volumes: ['./job:/wire.sh'] }],
+  [true, { command: '/setup.sh', depends_on: ['db1'] }],
+  ...['python node.py --id 3', 'python app.py', 'bash /setup-replica.sh', 'sh /join.sh', 'sh /init.sh serve'].map(
+    command => [true, { command, depends_on: names('db') }],
+  ),
   [true, { command: 'sh /start.sh', depends_on: names('db') }],
-  [true, { command: '/setup.sh', expose: [1] }],
-  [true, { command: '/setup.sh', volumes: ['./server:/setup.sh'] }],
+  [true, { command: '/setup.sh', expose: [1], depends_on: names('db') }],
+  [true, { command: '/setup.sh', volumes: ['./server:/setup.sh'], depends_on: names('db') }],
 ])('a service with the image of the store is a node (%s) with %j', (isNode, extra) => {
   for (const [image, program] of Object.entries({ mongo: 'mongod', redis: 'redis-server', postgres: 'postgres' })) {
     const { system } = guessed(
       { ...several('db', { image }), extra: { image, ...extra } },
-      { server: `exec ${program}` },
+      { server: `gosu db ${program}`, job: 'mongosh --host db1 --eval "rs.initiate()"' },
     );
     expect(system.nodes.includes('extra')).toBe(isNode);
   }
