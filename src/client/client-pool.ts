@@ -20,7 +20,8 @@ export class ClientPool implements AsyncDisposable {
   lastUsed: Client;
   private readonly options: PoolOptions;
   private readonly all = new Set<Client>();
-  private readonly idle = new Map<NodeName, Client>();
+  /** Up to two for each node, so that a write which is resent in the background does not cost a new client each time. */
+  private readonly idle = new Map<NodeName, Client[]>();
   private readonly closing = new Set<Promise<unknown>>();
   private isClosed = false;
 
@@ -28,11 +29,11 @@ export class ClientPool implements AsyncDisposable {
     this.options = options;
     this.lastUsed = client;
     this.all.add(client);
-    this.idle.set(node, client);
+    this.idle.set(node, [client]);
   }
 
   idleAt(node: NodeName): Client | undefined {
-    return this.idle.get(node);
+    return this.idle.get(node)?.[0];
   }
 
   /** Connects if the node has no idle client. It rejects only with a failed assertion. */
@@ -46,8 +47,9 @@ export class ClientPool implements AsyncDisposable {
     } catch (error) {
       completion = completionOfError(error);
     }
-    if (client && (completion.type === 'info' || this.isClosed || this.idle.has(node))) this.close(client);
-    else if (client) this.idle.set(node, client);
+    const idle = this.idle.get(node) ?? [];
+    if (client && (completion.type === 'info' || this.isClosed || idle.length > 1)) this.close(client);
+    else if (client) this.idle.set(node, [...idle, client]);
     return completion;
   }
 
@@ -59,8 +61,7 @@ export class ClientPool implements AsyncDisposable {
   }
 
   private take(node: NodeName): Client | undefined {
-    const client = this.idle.get(node);
-    this.idle.delete(node);
+    const client = this.idle.get(node)?.shift();
     if (!client?.ended || client.hasPendingError) return client;
     this.close(client);
     return undefined;

@@ -66,9 +66,10 @@ export async function connectRetrying(options: RetryOptions): Promise<Client> {
   let identity: RequestIdentity | undefined;
   let stop = new AbortController();
   let recent: readonly Acknowledged[] = [];
+  let isResending = false;
   return {
     get ended() {
-      return pool.idleAt(node)?.ended ?? pool.idleAt(node) === undefined;
+      return pool.idleAt(node)?.ended ?? (pool.idleAt(node) === undefined && !isResending);
     },
     get hasPendingError() {
       return pool.idleAt(node)?.hasPendingError ?? false;
@@ -85,10 +86,12 @@ export async function connectRetrying(options: RetryOptions): Promise<Client> {
       const oldestMs = clock.now() / nanosPerMs - longestDelayMs;
       const earlier = recent.filter(each => each.begunMs >= oldestMs && mayOverwrite(invocation, each.invocation));
       recent = [write, ...recent].slice(0, mostDelayed);
-      if (earlier.length === 0 || !random.chance(repeatedShare)) return completion;
-      // A store with sessions no longer has the response, so only the effect counts.
+      if (isResending || earlier.length === 0 || !random.chance(repeatedShare)) return completion;
+      // A store with sessions no longer has the response, and may never respond, so only the effect counts.
       const late = random.pick(earlier);
-      await awaitBriefly(clock, pool.send(node, late.invocation, withIdentity(given, late.request)));
+      isResending = true;
+      const resent = pool.send(node, late.invocation, withIdentity(given, late.request));
+      void Promise.allSettled([resent]).then(() => (isResending = false));
       return { ...completion, error: `then an earlier ${late.invocation.f} was sent again with its request id` };
     },
     transcript: () => pool.lastUsed.transcript?.() ?? null,
@@ -102,12 +105,6 @@ export async function connectRetrying(options: RetryOptions): Promise<Client> {
 /** Without a key, one function only accumulates, as `add` and `enqueue` do. A transaction has its keys inside. */
 function mayOverwrite({ f, key }: Invocation, earlier: Invocation): boolean {
   return key === earlier.key && (key !== null || f !== earlier.f || f === 'txn');
-}
-
-async function awaitBriefly(clock: Clock, response: Promise<unknown>): Promise<void> {
-  const answered = new AbortController();
-  await Promise.race([response, sleep(clock, firstPatienceMs, answered.signal).catch(() => undefined)]);
-  answered.abort();
 }
 
 /** The deadline can stand still for only one start of a program at a time. */
@@ -161,7 +158,9 @@ async function sendUntilKnown(sending: Sending, invocation: Invocation, context:
   stop.abort();
 
   if (attempts.length === 1 && attempts[0]?.completion?.type === 'ok' && random.chance(repeatedShare)) {
-    await awaitBriefly(clock, send(node));
+    const answered = new AbortController();
+    await Promise.race([send(node), sleep(clock, firstPatienceMs, answered.signal).catch(() => undefined)]);
+    answered.abort();
     if (isContradicted(attempts)) return contradiction;
   }
   return outcomeOfAttempts(attempts) ?? unknownOutcome(attempts);

@@ -188,3 +188,23 @@ test.each([
     expect(sequences.some((sequence, at) => sequence < sequences[at - 1])).toBe(isLate);
   },
 );
+
+test('a late resend that gets no response delays no write, and keeps the session', async () => {
+  let [newest, unanswered] = [0, 0];
+  const connect = async () => ({
+    async invoke(_, { request }) {
+      if (request.sequence < newest) await new Promise(() => unanswered++);
+      newest = request.sequence;
+      return { type: 'ok' };
+    },
+    [Symbol.asyncDispose]: async () => undefined,
+  });
+  // The clock stands still, so a write that waited would never end.
+  const [clock, random] = [steppedClock(), Random.fromSeed(1)];
+  await using client = await connectRetrying({ node: 'n1', nodes, functions: ['write'], clock, random, connect });
+  for (let value = 0; value < 200; value++) {
+    const { type } = await client.invoke({ f: 'write', key: 1, value }, { retryAt: 'any-node' });
+    expect([type, client.ended]).toEqual(['ok', false]);
+  }
+  expect(unanswered).toBe(1);
+});
