@@ -100,8 +100,9 @@ async function* runCalls(api) {
     const values = new Map();
     const client = {
       async invoke({ f, key, value }) {
-        if (f === 'read') return { type: 'ok', value: isBroken && key === 0 ? -1 : (values.get(key) ?? null) };
-        values.set(key, value);
+        if (f === 'read') return { type: 'ok', value: values.get(key) ?? null };
+        // The self-test writes greater keys.
+        values.set(key, isBroken && key < 1000 ? -1 : value);
         return { type: 'ok' };
       },
       async [Symbol.asyncDispose]() {},
