@@ -28,21 +28,20 @@ export async function compareHistories({ versions, folder, random, signatures })
   return results;
 }
 
+/** A valid history is checked in every way, and each variant in one. */
 function* wrongResults({ random: parent, recordsOf }) {
-  for (const [workload, { flags = [] }] of Object.entries(workloads)) {
+  for (const [workload, { flags = [], needs }] of Object.entries(workloads)) {
     const random = parent.fork(workload);
-    for (const [variant, operations] of variantsOf(operationsOf(workloads[workload], random), random)) {
-      const written = format => ({
-        name: `${workload}/${variant}`,
-        format,
-        text: formats[format].text(recordsOf(format, workload, operations)),
-      });
-      if (!workload.includes('.')) yield written(native);
-      for (const format of variant === 'valid' ? foreign : [random.pick(foreign)]) {
-        yield written(format);
-        if (flags.length > 0) yield { ...written(format), flags: random.pick(flags) };
+    const groups = [
+      workload.includes('.') ? [] : [{ format: native }],
+      foreign.map(format => ({ format, flags: needs })),
+      flags.map(each => ({ format: random.pick(foreign), flags: each })),
+    ].filter(group => group.length > 0);
+    for (const [variant, operations] of variantsOf(operationsOf(workloads[workload], random), random))
+      for (const way of variant === 'valid' ? groups.flat() : [random.pick(random.pick(groups))]) {
+        const text = formats[way.format].text(recordsOf(way.format, workload, operations));
+        yield { name: `${workload}/${variant}`, ...way, text };
       }
-    }
   }
 }
 

@@ -1,6 +1,6 @@
 /**
  * Correct stores for the documented operations. Each returns `change(n)` and `read(n)`, which execute the nth operation and
- * return it. `flags` are further ways to check its histories.
+ * return it. `flags` are further ways to check its histories, and `needs` is the flag without which imported ones are rejected.
  */
 const op = (f, value, output, key = null) => ({ f, key, value, output: structuredClone(output), type: 'ok' });
 
@@ -67,7 +67,7 @@ const bank =
       read: () =>
         hasMaps ? op('read', null, Object.fromEntries(balances.entries())) : op('read', [0, 1, 2], balances),
       change(n) {
-        const transfer = { from: n < 5 ? 0 : n % 3, to: n < 5 ? 1 + (n % 2) : (n + 1) % 3, amount: n < 5 ? 10 + n : 2 };
+        const transfer = { from: n < 5 ? 0 : n % 3, to: n < 5 ? 1 + (n % 2) : (n + 1) % 3, amount: n < 5 ? 3 + n : 2 };
         balances[transfer.from] -= transfer.amount;
         balances[transfer.to] += transfer.amount;
         if (!hasDetails) return op('transfer', null);
@@ -122,17 +122,23 @@ export const workloads = {
   broadcast: { open: collection({ add: 'broadcast' }) },
   'g-counter': { open: collection({ add: 'add', result: sum }), flags: ['-m counter', '-c counter-bounds'] },
   'cas-counter': { open: casCounter },
-  'or-set': { open: collection({ add: 'add-element', read: 'read-elements', key: 0 }) },
-  'mv-register': { open: collection({ add: 'assign', read: 'read-siblings', key: 0, result: all => all.slice(-1) }) },
-  sequence: { open: collection({ add: 'insert-item', read: 'read-items', key: 0, argument: n => [n, n] }) },
+  'or-set': { needs: '-c replicated-set', open: collection({ add: 'add-element', read: 'read-elements', key: 0 }) },
+  'mv-register': {
+    needs: '-c siblings',
+    open: collection({ add: 'assign', read: 'read-siblings', key: 0, result: all => all.slice(-1) }),
+  },
+  sequence: {
+    needs: '-c replicated-list',
+    open: collection({ add: 'insert-item', read: 'read-items', key: 0, argument: n => [n, n] }),
+  },
   queue: {
     open: collection({ add: 'enqueue', read: 'dequeue', result: all => all.shift() ?? null }),
-    flags: ['-m queue'],
+    needs: '-m queue',
   },
   'queue.drain': { open: collection({ add: 'enqueue', read: 'drain', result: all => all.splice(0) }) },
   'queue.stack': {
     open: collection({ add: 'push', read: 'pop', result: all => all.pop() ?? null }),
-    flags: ['-m stack'],
+    needs: '-m stack',
   },
   'list-append': { open: transactions('append'), model: 'list-append', flags: isolation },
   'range-txn': { open: transactions('append', { hasRanges: true }), model: 'list-append' },
@@ -141,7 +147,7 @@ export const workloads = {
   'bank.even': { open: bank({ initial: [30, 30, 30], hasMaps: true }), flags: bankFlags },
   'bank.uneven': { open: bank({ initial: [90, 0, 0], hasMaps: true }), flags: bankFlags },
   'bank.totals': { open: bank({ initial: [30, 30, 30], hasMaps: true, hasDetails: false }) },
-  kafka: { open: kafka },
+  kafka: { needs: '-c kafka', open: kafka },
   lock: { open: lock, flags: ['-m fenced-mutex'] },
   echo: { open: stateless(n => op('echo', `text ${n}`, `text ${n}`)) },
   'unique-ids': { open: stateless(n => op('generate', null, n)) },
