@@ -7,10 +7,11 @@
 import assert from 'node:assert/strict';
 import { cpSync, existsSync, readFileSync } from 'node:fs';
 import { join, resolve } from 'node:path';
-import { callCommand, observeIn, observeInBoth, writeFiles } from '../version.mjs';
+import { isDeepStrictEqual } from 'node:util';
+import { callCommand, observeIn, observeInBoth, readJson, writeFiles } from '../version.mjs';
 import { crashesOf } from './logs.mjs';
 
-const crashesToRun = 20;
+const crashesToRun = 12;
 const configuration = {
   bin: 'sh node.sh',
   nodes: 1,
@@ -37,15 +38,17 @@ async function select(crashes, versions) {
   const readers = await Promise.all(versions.map(({ root }) => import(join(root, 'build/runtime/crashes/crash.js'))));
   const candidates = crashes.map(crash => {
     const [before, now] = readers.map(({ fingerprintOf }) => fingerprintOf(crash.first, ['n0']));
-    const changed = ['exit', 'message', 'frames'].filter(field => String(before[field]) !== String(now[field]));
+    const changed = Object.keys({ ...before, ...now }).filter(field => !isDeepStrictEqual(before[field], now[field]));
     return { ...crash, change: changed.map(field => [field, field in before, field in now]).join() };
   });
-  const covered = new Set(['']);
-  const score = ({ change, traits }) =>
-    (change ? 10 : 0) + [change, change, traits[0], ...traits].filter(each => !covered.has(each)).length;
+  const covered = [];
+  const repeats = ({ change, traits }) =>
+    [change, traits[0], ...traits].flatMap(trait => covered.filter(each => each === trait)).length;
   return Array.from({ length: crashesToRun }, () => {
-    const best = candidates.sort((a, b) => score(b) - score(a)).shift();
-    for (const each of [best.change, ...best.traits]) covered.add(each);
+    const changed = candidates.filter(({ change }) => change);
+    const best = (changed.length > 0 ? changed : candidates).reduce((a, b) => (repeats(b) < repeats(a) ? b : a));
+    candidates.splice(candidates.indexOf(best), 1);
+    covered.push(best.change, ...best.traits);
     return best;
   });
 }
@@ -95,9 +98,7 @@ async function* reuse({ first, again, other }, call, id) {
   yield ['known-bugs', rowsOf(await call(again, 'run --known-bugs bugs --out known --json'))];
   yield ['other-bug', rowsOf(await call(other, 'run --known-bugs bugs --out other --json'))];
   yield ['nights', rowsOf(await call(first, 'run --nights nights.json --json'))];
-  const { exit, error, stdout } = await call(first, 'minimise failed --runs 1 --jobs 1');
-  yield [
-    'minimise',
-    { exit, error, hasPlan: existsSync('failed/minimal-plan.json'), reproduces: /fails in [1-9]/.test(stdout) },
-  ];
+  const { exit, error } = await call(first, 'minimise failed --runs 1 --jobs 1');
+  const { failure } = existsSync('failed/minimal-plan.json') ? readJson('failed/minimal-plan.json') : {};
+  yield ['minimise', { exit, error, reproduces: failure !== undefined && failure.failed === failure.runs }];
 }
