@@ -27,17 +27,19 @@ const keyless = read => ({
   'clean-up': post('/clean/{run.namespace}'),
 });
 
-const shaped = { shape: 'keys=30,reads=0.5,deletes=0.1' };
+const shaped = { shape: 'keys=300,reads=0.5,deletes=0.1' };
 const keyForms = { plain: '@', prefixed: 'v2/app/k@' };
+// A store may also return keys beyond those that were asked for.
+const starts = { prefix: ['prefix', '{prefix}'], cursor: ['from', '{prefix}'], from: ['from', '{from}'] };
 const scans = {
-  prefix: key => get(`/scan?prefix=${key('{prefix}')}`, '$.map'),
-  range: key => get(`/scan?from=${key('{from}')}&to=${key('{to}')}`, '$.pairs'),
+  ...Object.fromEntries(
+    Object.entries(starts).map(([name, [field, start]]) => [name, key => get(`/scan?${field}=${key(start)}`, '$.map')]),
+  ),
+  range: key => get(`/scan?from=${key('{from}')}&to=${key('{to}')}&order=reverse`, '$.pairs'),
   posted: key => ({
     ...post('/scan', { from: key('{from}'), to: key('{to}') }),
     ok: { status: 200, value: '$.objects' },
   }),
-  // The guide says that order and bounds are not checked.
-  'open-ended': key => get(`/scan?from=${key('{from}')}&order=reverse`, '$.pairs'),
 };
 const scanning = Object.entries(keyForms).flatMap(([keys, pattern]) => {
   const key = placeholder => pattern.replace('@', placeholder);
@@ -84,3 +86,9 @@ export const clients = {
   batch: client({ batch: post('/batch', { entries: { '{key}': '{value}', '{key2}': '{value}' } }) }, shaped),
   ...Object.fromEntries(scanning),
 };
+
+/** Sends a text in a header, to a counter that sometimes applies a request without responding. */
+export function clientWithText(text) {
+  const add = post('/add/{run.namespace}?sometimes=disconnect', { value: '{value}' }, { 'x-note': text });
+  return shared({ functions: { ...keyless('sum'), add }, options: { workload: 'g-counter' } });
+}

@@ -1,9 +1,10 @@
 /** Compares short runs of each HTTP client against a correct store and a broken one. */
 import assert from 'node:assert/strict';
+import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { differencesBetween } from '../differences.mjs';
 import { observeInBoth, writeFiles } from '../version.mjs';
-import { clients } from './clients.mjs';
+import { clients, clientWithText } from './clients.mjs';
 import { startStore } from './store.mjs';
 
 const common = {
@@ -17,10 +18,12 @@ const common = {
 };
 
 export async function compareRuns({ versions, folder }) {
+  const texts = ['{no.placeholder}', ...newPlaceholders(versions)];
+  const all = { ...clients, ...Object.fromEntries(texts.map(text => [`text-${text}`, clientWithText(text)])) };
   const run = (names, timeLimit) =>
-    observeInBoth(versions, { module: import.meta.url, folder, input: { names, timeLimit } });
+    observeInBoth(versions, { module: import.meta.url, folder, input: { all, names, timeLimit } });
   const results = await run(
-    Object.keys(clients).flatMap(name => [`${name}/correct`, `${name}/broken`]),
+    Object.keys(all).flatMap(name => [`${name}/correct`, `${name}/broken`]),
     '400ms',
   );
   // A busy host can leave a short run too few operations, so longer runs decide.
@@ -30,19 +33,23 @@ export async function compareRuns({ versions, folder }) {
   return results.map((each, at) => ({ ...each, ...repeated[at] }));
 }
 
-export async function observe(version, { names, timeLimit }) {
+/** For the old version, these were ordinary text. */
+function newPlaceholders(versions) {
+  const [before, now] = versions.map(({ root }) => readFileSync(join(root, 'docs/guides/http-clients.md'), 'utf8'));
+  return [...new Set(now.match(/\{[a-z][\w.:-]*\}/g))].filter(text => !before.includes(text));
+}
+
+export async function observe(version, { all, names, timeLimit }) {
   const results = {};
-  for (const name of names) results[name] = await runCase(version, { name, timeLimit });
+  for (const name of names) results[name] = await runCase(version, { ...all[name.split('/')[0]], name, timeLimit });
   writeFiles('.', { [`reasons-${timeLimit}.json`]: results });
   return Object.fromEntries(names.map(name => [name, { exit: results[name].exit, error: results[name].error }]));
 }
 
-async function runCase(version, { name, timeLimit }) {
+async function runCase(version, { functions, options, isShared, name, timeLimit }) {
   const { planRun, runAndJudge } = await import(join(version.root, 'build/index.js'));
   const { loadRunFile } = await import(join(version.root, 'build/config/run-file.js'));
-  const [client, store] = name.split('/');
-  const { functions, options, isShared } = clients[client];
-  const server = await startStore({ isBroken: store === 'broken' });
+  const server = await startStore({ isBroken: name.endsWith('/broken') });
   const { address: host, port } = server.address();
   try {
     const system = { endpoints: `${host}:${port}`, client: { functions } };

@@ -11,7 +11,7 @@ import { isDeepStrictEqual } from 'node:util';
 import { callCommand, observeIn, observeInBoth, readJson, writeFiles } from '../version.mjs';
 import { crashesOf } from './logs.mjs';
 
-const crashesToRun = 12;
+const fewestCrashes = 10;
 const configuration = {
   bin: 'sh node.sh',
   nodes: 1,
@@ -33,24 +33,30 @@ export async function compareCrashes({ versions, folder, random }) {
   return await observeInBoth(versions, { module, folder, input: { crashes, stored } });
 }
 
-/** Prefers crashes whose fingerprints changed, and among those the ways of changing and the traits that are not covered yet. */
+/** One crash for each reason to suspect it, and then others. Among equals, it prefers traits that are not covered yet. */
 async function select(crashes, versions) {
   const readers = await Promise.all(versions.map(({ root }) => import(join(root, 'build/runtime/crashes/crash.js'))));
-  const candidates = crashes.map(crash => {
-    const [before, now] = readers.map(({ fingerprintOf }) => fingerprintOf(crash.first, ['n0']));
-    const changed = Object.keys({ ...before, ...now }).filter(field => !isDeepStrictEqual(before[field], now[field]));
-    return { ...crash, change: changed.map(field => [field, field in before, field in now]).join() };
-  });
+  const candidates = crashes.map(crash => ({ ...crash, suspicion: suspicionOf(crash, readers) }));
+  const suspicions = [...new Set(candidates.map(({ suspicion }) => suspicion))];
   const covered = [];
-  const repeats = ({ change, traits }) =>
-    [change, traits[0], ...traits].flatMap(trait => covered.filter(each => each === trait)).length;
-  return Array.from({ length: crashesToRun }, () => {
-    const changed = candidates.filter(({ change }) => change);
-    const best = (changed.length > 0 ? changed : candidates).reduce((a, b) => (repeats(b) < repeats(a) ? b : a));
+  const repeats = ({ traits }) => covered.filter(trait => traits.includes(trait)).length;
+  return Array.from({ length: Math.max(fewestCrashes, suspicions.length) }, (_, at) => {
+    const suspects = candidates.filter(({ suspicion }) => at >= suspicions.length || suspicion === suspicions[at]);
+    const best = suspects.reduce((a, b) => (repeats(b) < repeats(a) ? b : a));
     candidates.splice(candidates.indexOf(best), 1);
-    covered.push(best.change, ...best.traits);
+    covered.push(...best.traits);
     return best;
   });
+}
+
+/** The same for crashes whose fingerprints change in the same way. */
+function suspicionOf({ first, traits: [runtime] }, readers) {
+  const [before, now] = readers.map(({ fingerprintOf }) => fingerprintOf(first, ['n0']));
+  const verbose = first.variable && readers[1].fingerprintOf({ ...first, lines: first.verboseLines }, ['n0']);
+  if (verbose && !isDeepStrictEqual(verbose.frames, now.frames)) return first.variable;
+  if (!isDeepStrictEqual(before.frames, now.frames) && before.frames && now.frames) return runtime;
+  const changed = Object.keys({ ...before, ...now }).filter(field => !isDeepStrictEqual(before[field], now[field]));
+  return changed.map(field => [field, field in before, field in now]).join();
 }
 
 export async function observe(version, { crashes, stored }) {
@@ -63,8 +69,9 @@ export async function observe(version, { crashes, stored }) {
       'node.sh': readFileSync(join(import.meta.dirname, 'node.sh'), 'utf8'),
     });
     process.chdir(join(home, name));
-    const call = ({ code, lines }, command) => {
-      writeFiles('.', { 'crash.code': code, 'crash.log': lines.map(line => `${line}\n`).join('') });
+    const call = ({ code, lines, variable = 'NONE', verboseLines = [] }, command) => {
+      const [log, verboseLog] = [lines, verboseLines].map(all => all.map(line => `${line}\n`).join(''));
+      writeFiles('crash', { code, log, variable, 'verbose-log': verboseLog });
       return callCommand(version, command.split(' '));
     };
     if (!stored) results[name] = await store(crash, call);

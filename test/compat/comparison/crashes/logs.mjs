@@ -79,14 +79,18 @@ const runtimes = {
   ],
   'rust-backtrace': (error, at, n) => [
     101,
-    `thread 'tokio-runtime-worker' panicked at src/log.rs:${n}:9:`,
+    `thread 'tokio-runtime-worker' panicked at src/${at}.rs:${n}:9:`,
     error,
     'stack backtrace:',
     '   0: rust_begin_unwind',
     '   1: core::panicking::panic_fmt',
     `   2: store::log::Log::${at}`,
-    `             at ./src/log.rs:${n}:9`,
+    `             at ./src/${at}.rs:${n}:9`,
     '   3: store::main::{{closure}}',
+    ...Array.from({ length: 20 }, (_, depth) => [
+      `  ${depth + 4}: tokio::runtime::task::poll`,
+      `             at /cargo/registry/src/tokio-1.40.0/src/runtime/task.rs:${depth + 1}:5`,
+    ]).flat(),
   ],
   'rust-result': (error, at) => [1, `Error: cannot ${at}`, '', 'Caused by:', `    ${error}`],
   'c-assert': (_, at, n) => [134, `store: log.c:${n}: ${at}: Assertion \`index <= log->length' failed.`],
@@ -159,9 +163,67 @@ const runtimes = {
   ],
   logfmt: (error, at) => [1, `time=2026-03-04T10:11:12Z level=error msg="cannot ${at}" err=${JSON.stringify(error)}`],
   fatal: (error, _, n) => [1, `2026-03-04 10:11:12.345 UTC [${n}] FATAL:  ${error}`],
+  'go-recovered': (error, at, n) => [
+    1,
+    `panic: ${error}`,
+    `goroutine ${n} [running]:`,
+    'runtime/debug.Stack()',
+    '\t/usr/local/go/src/runtime/debug/stack.go:24 +0x5e',
+    'main.serve.func1()',
+    '\t/src/main.go:27 +0x3c',
+    'panic({0x4a1b20, 0x4e2c30})',
+    '\t/usr/local/go/src/runtime/panic.go:770 +0x132',
+    ...runtimes.go(error, at, n).slice(4),
+  ],
+  'rust-joined': (error, at, n) => [
+    ...runtimes['rust-backtrace'](error, at, n),
+    ...runtimes['rust-backtrace'](`worker failed: JoinError::Panic(Id(${n}), ...)`, 'join', n).slice(1),
+  ],
+  'rust-poisoned': (error, at, n) => [
+    ...runtimes.rust(error, at, n),
+    ...runtimes.rust('lock failed: PoisonError { .. }', 'main', n).slice(1),
+  ],
+  redis: (_, at, n) => [
+    139,
+    '=== REDIS BUG REPORT START: Cut & paste starting from here ===',
+    `${n}:M 04 Mar 2026 10:11:12.345 # === ASSERTION FAILED ===`,
+    `${n}:M 04 Mar 2026 10:11:12.345 # ==> aof.c:${n} 'length > 0' is not true`,
+    '------ STACK TRACE ------',
+    'Backtrace:',
+    `redis-server *:6379(${at}+0x${n})[0x55d0c1a${n}]`,
+    'redis-server *:6379(aeMain+0x1d)[0x55d0c1a0f00]',
+    '=== REDIS BUG REPORT END. Make sure to include from START to END. ===',
+  ],
+  postgres: (_, at, n) => [
+    134,
+    `TRAP: failed Assert("length > 0"), File: "xlog.c", Line: 88, PID: ${n}`,
+    `postgres: walwriter (${at}+0x${n})[0x55d0c1a${n}]`,
+  ],
+  hotspot: (_, at, n) => [
+    134,
+    '# A fatal error has been detected by the Java Runtime Environment:',
+    `#  SIGSEGV (0xb) at pc=0x00007f3a${n}, pid=${n}, tid=${n}`,
+    '# Problematic frame:',
+    `# C  [libstore.so+0x1a2b]  ${at}+0x1b`,
+  ],
   plain: error => [3, error],
   silent: () => [1],
   'silent-signal': () => [139],
+};
+
+/** What a runtime prints instead if its environment has a variable, which ordeal may begin to set. */
+const verbose = {
+  rust: ['RUST_BACKTRACE', runtimes['rust-backtrace']],
+  'silent-signal': [
+    'PYTHONFAULTHANDLER',
+    (_, at, n) => [
+      139,
+      'Fatal Python error: Segmentation fault',
+      '',
+      `Current thread 0x00007f3a${n} (most recent call first):`,
+      `  File "/app/store.py", line ${n} in ${at}`,
+    ],
+  ],
 };
 
 const errors = {
@@ -183,6 +245,7 @@ const ordinary = {
   warning: n => [`2026-03-04 10:11:12 WARN heartbeat failed after ${n} ms, retrying`],
   error: n => [`2026-03-04 10:11:12 ERROR connection ${n} reset by peer`],
   handled: n => [...runtimes.python('bad request', 'parse', n).slice(1), '2026-03-04 10:11:12 INFO request rejected'],
+  several: n => Array.from({ length: 6 }, (_, at) => `2026/03/04 10:11:12 stopped worker ${n + at}`),
   many: n => Array.from({ length: 35 }, (_, at) => `2026-03-04 10:11:12 DEBUG closed session ${n + at}`),
 };
 
@@ -194,8 +257,14 @@ export function* crashesOf(random) {
         const [error, otherError] = random.shuffle(Object.keys(errors));
         const death = (kind, at) => {
           const n = random.integer(1000, 9999);
-          const [code, ...lines] = report(errors[kind](n), at, n);
-          return { code, lines: [...ordinary[before](n), ...lines, ...ordinary[after](n)] };
+          const logOf = print => [
+            ...ordinary[before](n),
+            ...print(errors[kind](n), at, n).slice(1),
+            ...ordinary[after](n),
+          ];
+          const [variable, longReport] = verbose[runtime] ?? [];
+          const [code] = report('', at, n);
+          return { code, lines: logOf(report), ...(variable && { variable, verboseLines: logOf(longReport) }) };
         };
         const other = random.pick([death(otherError, 'apply'), death(error, 'compact')]);
         const traits = [runtime, error, `after-${before}`, `then-${after}`];

@@ -1,7 +1,7 @@
 /** Turns what the API returns into data that two versions can agree on. */
 
-/** Fields that depend on the moment or the release, and statistics of a search. Only their types are compared. */
-const unstable = /^(ordeal|version|stats|seconds|startedAt|createdAt|path|file|root)$/;
+/** Fields that depend on the moment or the release, prose, and statistics of a search. Only their types are compared. */
+const unstable = /^(ordeal|version|stats|seconds|startedAt|createdAt|sentences|reasons|notes|path|file|root)$/;
 const deepest = 9;
 
 /** Sentences may change, so a string with a space is only a string. `onlyTypes` is for results that depend on timing. */

@@ -40,6 +40,11 @@ function* usesOfValue({ type, reference }, { isFirst }) {
   const members = membersOf(reference);
   yield ['read', `(value: ${type}): ${widened(reference)} => value;`];
   if (members.some(isPlain)) yield ['write', `(value: ${members.filter(isPlain).join(' | ')}): ${type} => value;`];
+  if (members.some(({ generic }) => generic === 'Array')) {
+    const others = new Set(members.filter(isPlain).map(widened));
+    const tests = [...others].map(other => (other === 'null' ? 'value === null' : `typeof value === '${other}'`));
+    yield ['iterate', `(value: ${type}) => ${[...tests, 'value.map(item => item)'].join(' || ')};`];
+  }
   if (isFirst && members.length > 1 && members.some(isLiteral) && members.every(isPlain))
     yield ['switch', exhaustiveSwitch(type, 'value', members)];
 }

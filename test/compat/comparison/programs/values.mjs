@@ -8,7 +8,7 @@ import { operationsOf, workloads } from '../histories/workloads.mjs';
 import { importFrom, observeInBoth, writeFiles } from '../version.mjs';
 import { outcomeOf } from './snapshot.mjs';
 
-export async function compareValues({ versions, folder, random }) {
+export async function compareValues({ versions, folder, random, signatures }) {
   const stored = join(versions[0].root, 'histories');
   const files = readdirSync(stored)
     .filter(name => name.endsWith('.jsonl'))
@@ -25,7 +25,11 @@ export async function compareValues({ versions, folder, random }) {
       lists.push({ name: `${workload}/${variant}`, events: formats['events.jsonl'].records(operations) });
     }
   }
-  const results = await observeInBoth(versions, { module: import.meta.url, folder, input: { files, lists } });
+  const results = await observeInBoth(versions, {
+    module: import.meta.url,
+    folder,
+    input: { files, lists, episodeOptions: optionsOf(signatures['#EpisodeOptions']) },
+  });
   const kindOf = name => name.split('/')[0];
   const working = new Set(
     Object.keys(results[0])
@@ -34,6 +38,15 @@ export async function compareValues({ versions, folder, random }) {
   );
   for (const name of Object.keys(results[0])) assert(working.has(kindOf(name)), `no call like ${name} succeeds`);
   return results;
+}
+
+/** Each optional field of a declared type with each of its literals, or with numbers of several magnitudes. */
+function optionsOf({ fields }) {
+  const valuesOf = type =>
+    type === 'number' ? [0, 4, 2_000, 100_000] : /^("|true|false)/.test(type) ? [JSON.parse(type)] : [];
+  return Object.entries(fields).flatMap(([field, { union = [] }]) =>
+    union.flatMap(valuesOf).map(value => ({ [field.replace('?', '')]: value })),
+  );
 }
 
 export async function observe(version, input) {
@@ -79,17 +92,17 @@ function* historyCalls(api, { files, lists }) {
       yield [`check/${model.name}/${name}`, () => api.check(events, model)];
 }
 
-async function* simulationCalls(api) {
+async function* simulationCalls(api, { episodeOptions }) {
   const fc = await import('fast-check');
   const operation = fc.oneof(
     fc.constant({ f: 'read', key: 'x' }),
     fc.nat().map(value => ({ f: 'write', key: 'x', value })),
   );
-  const episodes = fc.sample(api.episodes({ operation, finalReads: [{ f: 'read', key: 'x' }] }), {
-    seed: 1,
-    numRuns: 8,
-  });
-  for (const [at, episode] of episodes.entries()) {
+  const sample = (options, numRuns) =>
+    fc.sample(api.episodes({ operation, finalReads: [{ f: 'read', key: 'x' }], ...options }), { seed: 1, numRuns });
+  for (const options of episodeOptions.filter(({ nodes = 0 }) => nodes < 100))
+    yield [`episodes/${JSON.stringify(options)}`, () => sample(options, 5)];
+  for (const [at, episode] of sample({}, 8).entries()) {
     yield [`episodes/${at}`, () => episode];
     yield [`simulate/${at}`, () => api.simulate(episode, at % 2 ? api.toyStore('lost-write') : api.toyStore())];
   }
