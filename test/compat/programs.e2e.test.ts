@@ -126,7 +126,7 @@ test.each(releasesWith('check-result.json'))('the JSON result of a check has all
 });
 
 // Every release was recorded with the same quarantine file, so the oldest plan and the newest stand for those between them.
-test.each(['1.0.0', 'ebeffef3'])('the quarantine of %s works', release => {
+test.each(['1.0.0', '4e9cb8c3'])('the quarantine of %s works', release => {
   ordeal(workspace(release), 0, 'run --plan runs/lost-element/plan.json --quarantine known.yaml');
 });
 

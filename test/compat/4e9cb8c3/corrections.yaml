@@ -1,0 +1,18 @@
+# Results of this release that were wrong, and that the changelog lists. ../comparison/corrections.mjs describes an entry.
+- changelog: Reads of values that nobody wrote exit with 1 again
+  cases: histories/rw-kv*/every-read-*
+  change: exit 64 -> 1
+  count: 3
+- changelog: marks a final read again
+  cases: histories/field/*.final?=*
+  change: [exit 64 -> 0, exit 64 -> 3]
+  count: 35
+# Without a history of nights, the id of a crash that nothing excuses comes from its fingerprint.
+- changelog: An ordinary log line before a silent abort or exit is no longer part of the fingerprint
+  cases: crashes/*/go-log/*/then-plain
+  change: stored "new" -> "not tested"; others 0 -> 1
+  count: 2
+- changelog: 1.4.0 cannot read format 7
+  cases: types/switch/Plan.version
+  change: compiles true -> false
+  count: 1
