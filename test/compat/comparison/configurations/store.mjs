@@ -15,9 +15,9 @@ export async function startStore({ isBroken }) {
       headers,
       ...body
     } = trouble === 'busy' ? { status: 503 } : (actions[action]?.(given) ?? { done: true });
-    if (trouble === 'disconnect') return void response.destroy();
+    if (trouble === 'disconnect') return response.destroy();
     response.writeHead(trouble === 'error' ? 500 : status, headers);
-    response.end(given.as === 'text' ? String(body.value) : JSON.stringify(body));
+    return response.end(given.as === 'text' ? String(body.value) : JSON.stringify(body));
   };
   const server = createServer((request, response) => void respond(request, response).catch(() => response.destroy()));
   await once(server.listen(0, '127.0.0.1'), 'listening');
@@ -64,8 +64,10 @@ function actionsOf({ isBroken }) {
     batch({ entries }) {
       for (const [key, value] of Object.entries(entries)) put(key, value);
     },
-    scan({ prefix = '', from = '', to = '~', order }) {
-      const pairs = [...values].filter(([key]) => key.startsWith(prefix) && key >= String(from) && key <= String(to));
+    scan({ prefix = '', from, to, order }) {
+      const pairs = [...values].filter(
+        ([key]) => key.startsWith(prefix) && key >= String(from ?? '') && key <= String(to ?? '~'),
+      );
       pairs.sort(([a], [b]) => (a < b === (order !== 'reverse') ? -1 : 1));
       return { pairs, map: Object.fromEntries(pairs), objects: pairs.map(([key, value]) => ({ key, value })) };
     },

@@ -75,7 +75,9 @@ export async function observe(version, { crashes, stored }) {
       return callCommand(version, command.split(' '));
     };
     if (!stored) results[name] = await store(crash, call);
-    else for await (const [use, result] of reuse(crash, call, stored[name])) results[`${use}/${name}`] = result;
+    else
+      for (const [use, result] of Object.entries(await reuse(crash, call, stored[name])))
+        results[`${use}/${name}`] = result;
   }
   return results;
 }
@@ -96,16 +98,17 @@ async function store({ first }, call) {
   return id;
 }
 
-async function* reuse({ first, again, other }, call, id) {
+async function reuse({ first, again, other }, call, id) {
   const rowsOf = ({ exit, stdout }) => {
     const bugs = stdout ? JSON.parse(stdout).overview.bugs : [];
     const isStored = bug => bug.id === id || bug.name === 'stored';
     return { exit, stored: bugs.find(isStored)?.status ?? 'absent', others: bugs.filter(bug => !isStored(bug)).length };
   };
-  yield ['known-bugs', rowsOf(await call(again, 'run --known-bugs bugs --out known --json'))];
-  yield ['other-bug', rowsOf(await call(other, 'run --known-bugs bugs --out other --json'))];
-  yield ['nights', rowsOf(await call(first, 'run --nights nights.json --json'))];
+  const known = rowsOf(await call(again, 'run --known-bugs bugs --out known --json'));
+  const unknown = rowsOf(await call(other, 'run --known-bugs bugs --out other --json'));
+  const nights = rowsOf(await call(first, 'run --nights nights.json --json'));
   const { exit, error } = await call(first, 'minimise failed --runs 1 --jobs 1');
   const { failure } = existsSync('failed/minimal-plan.json') ? readJson('failed/minimal-plan.json') : {};
-  yield ['minimise', { exit, error, reproduces: failure !== undefined && failure.failed === failure.runs }];
+  const minimise = { exit, error, reproduces: failure !== undefined && failure.failed === failure.runs };
+  return { 'known-bugs': known, 'other-bug': unknown, nights, minimise };
 }

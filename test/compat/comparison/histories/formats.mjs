@@ -34,7 +34,7 @@ function nativeText(records) {
   return text + jsonLines([{ events: records.length - 1, digest: createHash('sha256').update(text).digest('hex') }]);
 }
 
-function events(operations) {
+function plainEvents(operations) {
   return byTime(
     operations.flatMap(({ process, f, key, value, type, output = value, call, return: end, isFinal }) => {
       const common = { process, f, ...(key !== null && { key }), ...(isFinal && { 'final?': true }) };
@@ -50,7 +50,7 @@ function jepsenEvents(operations) {
   const nemesis = Object.entries({ start: 310, stop: 610 }).flatMap(([f, time]) =>
     [time, time + 1].map(each => ({ type: 'info', process: 'nemesis', f, value: null, time: each })),
   );
-  return byTime([...events(operations), ...nemesis]).map(({ key, value, ...event }, index) => ({
+  return byTime([...plainEvents(operations), ...nemesis]).map(({ key, value, ...event }, index) => ({
     ...event,
     value: key === undefined ? value : [key, value],
     index,
@@ -92,7 +92,7 @@ function logLine({ process, type, f, value, error }) {
 
 export const formats = {
   'native.jsonl': { records: nativeRecords, text: nativeText },
-  'events.jsonl': { records: events, text: jsonLines },
+  'events.jsonl': { records: plainEvents, text: jsonLines },
   'rows.jsonl': { records: rows, text: jsonLines },
   'rows.csv': { records: rows, text: csv },
   'jepsen.edn': { records: jepsenEvents, text: lines(edn) },

@@ -112,7 +112,7 @@ export async function observe(version, cases) {
 }
 
 const distinct = (list, field) =>
-  [...new Set(list?.map(each => each[field]))].sort((a, b) => a.localeCompare(b)).join();
+  [...new Set(list?.map(each => each[field]))].toSorted((a, b) => a.localeCompare(b)).join();
 
 /** The part of a line of `check --json` that programs may rely on. */
 export function resultOf({ exit, verdict, cause, error, history, diagnosis, results }) {

@@ -159,7 +159,7 @@ export function operationsOf({ open }, random) {
   const kinds = [
     'change',
     'change',
-    ...random.shuffle(Array(5).fill(['change', 'read']).flat()),
+    ...random.shuffle(Array.from({ length: 5 }, () => ['change', 'read']).flat()),
     ...Array(6).fill('read'),
   ];
   return kinds.map((kind, at) => {
