@@ -16,3 +16,21 @@
   cases: types/switch/Plan.version
   change: compiles true -> false
   count: 1
+- changelog: A recovered Go panic identifies the exit that follows it
+  cases: crashes/*/go-recovered/*/then-several
+  change: stored "new" -> "not tested"; others 0 -> 1
+  count: 2
+- changelog: only places a cursor passes again
+  cases: runs/scan-cursor-plain-keys/correct
+  change: exit 1 -> 0
+  count: 1
+- changelog: fails if a message got two different responses for one request id
+  cases: values/*checker*
+  change: [value.at-least-once.anomalies.length 3 -> 4, value.anomalies.length 3 -> 4]
+  count: 2
+- changelog: fails if a message got two different responses for one request id
+  cases: values/*workload*
+  change:
+    - value.queue.ownCheckers.at-least-once.anomalies.length 3 -> 4
+    - value.ownCheckers.at-least-once.anomalies.length 3 -> 4
+  count: 2
