@@ -33,8 +33,8 @@ export interface JudgeTask {
   readonly guess?: Guess;
   /** The writes whose responses were taken for previous values, and what the file calls them. */
   readonly guessedSwaps?: { readonly ids: readonly number[]; readonly names: readonly string[] };
-  /** By id: the writes that may be unconditional after all, each with a hint. */
-  readonly guessedConditions?: ReadonlyMap<number, string>;
+  /** By id: the writes that may be unconditional or refused after all. */
+  readonly guessedConditions?: ReadonlyMap<number, { readonly hint: string; readonly otherwise: OperationChange }>;
   /** Set if the history has conditional writes. `echoes`: what they are if their responses only repeat their arguments. */
   readonly conditionalWrites?: { readonly echoes: ReadonlyMap<number, OperationChange> };
   /** The functions that were taken to return a counter's new value, each with the counter's name for it. */

@@ -188,11 +188,20 @@ function askedBy(steps: readonly HttpStep[]): Pick<Listing, 'bounds' | 'order'> 
   return { bounds: bounds ? declared[bounds] : named, order };
 }
 
-/** Whether `{prefix}` may only be where a scan begins: no request calls it a prefix, makes a pattern of it, or has it for both ends. */
+/**
+ * Whether `{prefix}` may only be where a scan begins. It selects keys if a request calls it a prefix or filter, makes a pattern of it,
+ * or has it for both ends. In a path it names a folder, unless a word of the URL suggests a position.
+ */
 export function mayBeCursor(steps: readonly HttpStep[]): boolean {
   const selecting =
     /\b((key.?)?prefix|(starts|begins).?with)\W[^&,]*\{prefix|\{prefix\}(\*|%(25|2A|\W))|\{prefix.*\{prefix/i;
-  if (steps.at(-1)?.bounds || requestTexts(steps).some(text => selecting.test(text))) return false;
+  const filtering =
+    /\b(p|pre|pfx|match|filter|pattern|like|dir|folder|under)(=|":")[^&,]*\{prefix|\brecurs|prefix\W+true/i;
+  const position =
+    /start|from|after|seek|cursor|begin|since|next|scan|range|iter|page|marker|offset|resume|continu|lower|first|ceil|before|until|upto|\b([gl](te?|e)|at|to|end|min|max|pos(ition)?|tail|walk)\b/i;
+  const isFolder = steps.some(({ path }) => /^[^?]*\{prefix/.test(path) && !position.test(path));
+  const isFilter = requestTexts(steps).some(text => selecting.test(text) || filtering.test(text));
+  if (steps.at(-1)?.bounds || isFolder || isFilter) return false;
   return askedBy(steps).bounds.join() === 'prefix';
 }
 

@@ -66,6 +66,8 @@ export interface History {
   readonly earlierTimes?: ReadonlyMap<number, number>;
   readonly suspectedFields?: readonly SuspectedField[];
   readonly conditions?: readonly ConditionField[];
+  /** Unread fields that may say that a conditional write was refused. */
+  readonly unreadResponses?: readonly string[];
   /** Ids of the transactions that read a value which was both initial and written. They are taken to have read the write. */
   readonly ambiguousReaders?: readonly number[];
   /** Whether events with equal times had to be put in an order that the file does not state. */

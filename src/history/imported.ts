@@ -34,6 +34,8 @@ export interface Requirement {
   readonly value?: unknown;
   /** Whether the write may be unconditional after all. No violation may depend on it. */
   readonly isGuess?: boolean;
+  /** Whether the condition stands for no single value. It is then checked as a plain write. */
+  readonly isUnknown?: boolean;
 }
 
 /** A field that makes writes conditional. It is not stored; its doubt is. */

@@ -13,7 +13,7 @@ const key = unusedNumber + 600_000;
 const before = Array.from({ length: keysPerScan - 1 }, (_, at) => -1 - at);
 const after = before.map((_, at) => keysPerScan + at);
 
-/** Returns no bounds if no node serves the trial. */
+/** If no node serves the trial, the start still holds: a prefix and a forward cursor have it in common. */
 export async function learnBounds(options: AskerOptions, nodes: readonly NodeName[]): Promise<Listing['bounds']> {
   let listed: readonly number[] = [];
   const connect: AskerOptions['connect'] = async (node, process) => {
@@ -38,5 +38,5 @@ export async function learnBounds(options: AskerOptions, nodes: readonly NodeNam
     if (after.every(isListed) && !before.some(isListed)) return ['from'];
     return before.every(isListed) && !after.some(isListed) ? ['to'] : ['prefix'];
   }
-  return [];
+  return ['from'];
 }

@@ -32,6 +32,7 @@ test.each([
   const { signal } = new AbortController();
   const options = { connect, recorder: null, clock: systemClock(), signal, operationTimeoutMs: 60_000 };
   const bounds = await learnBounds(options, ['follower', 'leader']);
+  expect(await learnBounds(options, ['follower'])).toEqual(['from']);
   const { value } = await new Scans(bounds).read(await connect('leader'), 1234, {});
   expect([bounds, value === 1]).toEqual([[bound], isRight]);
 });
@@ -39,7 +40,12 @@ test.each([
 test.each([
   [{ path: '/kv?start={prefix}' }, true],
   [{ path: '/kv?prefix=kv/&after=kv/{prefix}' }, true],
-  [{ path: '/scan/{prefix}' }, true],
+  ...['scan', 'from', 'startAt', 'after', 'seek', 'cursor', 'gte'].flatMap(word => [
+    [{ path: `/kv/${word}/{prefix}` }, true],
+    [{ path: `/list?${word}={prefix}` }, true],
+    [{ path: '/list', body: { [word]: '{prefix}' } }, true],
+  ]),
+  ...['/v1/kv/{prefix}?recurse', '/list/{prefix}', '/kv?p={prefix}'].map(path => [{ path }, false]),
   [{ path: '/scan/{prefix}', bounds: 'both' }, false],
   [{ path: '/kv?prefix=kv/{prefix}' }, false],
   [{ path: '/', body: { keyPrefix: '{prefix:base64}' } }, false],

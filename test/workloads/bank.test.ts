@@ -214,7 +214,8 @@ test('an impossible balance is shown with the transfers of its account, or with 
 
 test.each([
   [{ 1: 50, 2: 50 }, 'valid'],
-  [{ 0: 0, 1: 50, 2: 50, 3: 0 }, 'valid'],
+  [{ 0: 0, 1: 50, 2: 50, 3: 0 }, 'malformed-answer'],
+  [{ 0: 0, 1: 50, 2: 50 }, 'valid'],
   [{ 1: 50, 7: 50 }, 'impossible-balance'],
   [{ 7: 50, 2: 50 }, 'impossible-balance'],
   [{ x: 50, y: 50 }, 'impossible-balance'],
@@ -225,4 +226,10 @@ test.each([
   story.run(null, 'transfer', { input: { from: 0, to: 2, amount: 50 } });
   story.run(null, 'read', { output }).run(null, 'read', { output: { 1: 50, 2: 50 } });
   expect(shortVerdict(bank, story.foreign())).toBe(verdict);
+});
+
+test.each([1, 9])('without the accounts of transfers, only those of the first read pass: %i', account => {
+  const story = new Story('').run(null, 'read', { output: { 0: 50, 1: 50 } }).run(null, 'transfer', { input: null });
+  story.run(null, 'read', { output: { 0: 45, [account]: 55 } });
+  expect(shortVerdict(bank, story.foreign()) === 'valid').toBe(account === 1);
 });

@@ -110,10 +110,11 @@ function* otherEncodings(history: History, task: JudgeTask, { type, flags }: Gue
   const strangeReads = sum(strange.map(([, count]) => count));
   if (strangeReads < 2 || strangeReads < nearlyAll * sum(found.map(([, count]) => count))) return;
   const byText = new Map(stored.flatMap(value => Array.from(formsOf(value).values(), text => [text, value] as const)));
-  for (const [path, text] of formsOf(itemsOf(strange.at(-1)?.[0])[0])) {
+  for (const [path, text] of decodingsOf(itemsOf(strange.at(-1)?.[0])[0])) {
     if (!byText.has(text) || (path.endsWith(':base64') && !written.has(valueKey(text)))) continue;
     const decoded = (item: unknown): unknown => {
-      const shown = item === null ? '' : (formsOf(item).get(path) ?? (isJsonObject(item) ? '' : JSON.stringify(item)));
+      const shown =
+        item === null ? '' : (decodingsOf(item).get(path) ?? (isJsonObject(item) ? '' : JSON.stringify(item)));
       return byText.get(shown) ?? (shown === 'null' || shown === '' ? null : item);
     };
     const decodedRead = ({ f, output }: Operation) =>
@@ -125,6 +126,19 @@ function* otherEncodings(history: History, task: JudgeTask, { type, flags }: Gue
       message: `read as a ${type}, nearly every read returns a written value in another form`,
       hint: `pass ${flags} if that is wrong; otherwise record both alike, or name the field with the value, as in --field output=NAME`,
     };
+  }
+}
+
+/** A text may also be JSON, or a number or bytes in hexadecimal. */
+function decodingsOf(value: unknown): ReadonlyMap<string, string> {
+  const forms = new Map(formsOf(value));
+  if (typeof value !== 'string') return forms;
+  const digits = /^(?:[0\\]x)?([\da-f]+)$/i.exec(value)?.[1];
+  if (digits) forms.set(':hex', `${BigInt(`0x${digits}`)}`).set(':bytes', Buffer.from(digits, 'hex').toString());
+  try {
+    return formsOf(JSON.parse(value), ':json', forms);
+  } catch {
+    return forms;
   }
 }
 

@@ -100,12 +100,13 @@ function* otherValues(history: History, task: JudgeTask): Generator<OtherReading
     };
   }
   if (guessedConditions?.size) {
+    const changes = new Map(Array.from(guessedConditions, ([id, { otherwise }]) => [id, otherwise]));
     yield {
       questions: ['invalid'],
-      history: () => withBlindWrites(history, [...guessedConditions.keys()]),
+      history: () => ({ ...history, operations: withChanges(history.operations, changes) }),
       task,
-      message: 'the verdict depends on whether some writes are conditional',
-      hint: [...new Set(guessedConditions.values())].join('; '),
+      message: 'the verdict depends on whether some writes are conditional, or were refused',
+      hint: [...new Set(Array.from(guessedConditions.values(), ({ hint }) => hint))].join('; '),
     };
   }
   if (conditionalWrites?.echoes.size) {

@@ -21,7 +21,7 @@ const known = [...keyValue.functions, replace];
 
 /** Null unless this is the history of a map with such writes. */
 export function withRequiredValues(given: History, initial: unknown): Translated | null {
-  const { conditions = [], operations } = given;
+  const { conditions = [], unreadResponses = [], operations } = given;
   const others = operations.functions.filter(f => !known.includes(nameIn(known, f)));
   if (conditions.length + others.length === 0 || !others.every(impliedCondition)) return null;
   const history = withBlanksAsAbsent(given, initial);
@@ -37,12 +37,13 @@ export function withRequiredValues(given: History, initial: unknown): Translated
   );
   const open = new Set(conditions.filter(({ isComplete }) => !isComplete));
   const changes = new Map<number, OperationChange>();
-  const guessedConditions = new Map<number, string>();
+  const guessedConditions = new Map<number, { hint: string; otherwise: OperationChange }>();
   for (const one of all) {
     const { id, f, input } = one;
-    const fields = conditions.filter(({ required }) => required.has(id));
-    const required = fields[0]?.required.get(id) ?? impliedCondition(f);
-    if (f === 'cas' && !Array.isArray(input) && (open.size > 0 || one.outcome === 'fail'))
+    const fields = conditions.filter(({ required }) => required.has(id) && !required.get(id)?.isUnknown);
+    const named = fields[0] ?? conditions.find(({ required }) => required.has(id));
+    const required = named?.required.get(id) ?? impliedCondition(f);
+    if (f === 'cas' && !Array.isArray(input) && one.outcome === 'fail')
       changes.set(id, { f: 'write', output: undefined });
     if (!required) continue;
     // A write that returns the previous value is a cas already.
@@ -52,11 +53,16 @@ export function withRequiredValues(given: History, initial: unknown): Translated
     const isDelete = nameIn(known, f) === 'delete';
     const change = asCas(isDelete ? { ...one, input: null } : one, required, acknowledging.has(f));
     if (!change) return null;
-    const isRefused = change.outcome === 'fail' && !fields[0] && !required.isGuess;
+    const isRefused = change.outcome === 'fail' && !named && !required.isGuess;
     changes.set(id, isRefused ? { ...change, output: 'refused' } : change);
     // Some stores acknowledge any delete of an absent key.
     const mayBeAbsent = isDelete && (deletes.get(one.key)?.length ?? 0) > 1;
-    if (required.isGuess || mayBeAbsent) guessedConditions.set(id, hintFor(f, fields[0]));
+    const otherwise = { f: 'write', input: isDelete ? null : input, output: undefined };
+    // A response of 0 or false may repeat the argument, or refuse it.
+    const isUnclear = unreadResponses.length > 0 || (one.output === input && (input === 0 || input === false));
+    if (isUnclear && (change.outcome ?? one.outcome) !== 'fail')
+      guessedConditions.set(id, { hint: refusalHint(unreadResponses), otherwise: { ...otherwise, outcome: 'info' } });
+    else if (required.isGuess || mayBeAbsent) guessedConditions.set(id, { hint: hintFor(f, named), otherwise });
   }
   const names = [...conditions.map(({ name }) => name), ...others];
   const notes = [...history.notes, ...names.map(name => `read "${name}" as a condition on the previous value`)];
@@ -76,7 +82,12 @@ function isMap({ operations, conditions }: History, initial: unknown): boolean {
   const reads = all.filter(({ f, outcome }) => nameIn(known, f) === 'get' && outcome === 'ok');
   const guessed = named.filter(({ f }) => impliedCondition(f)?.isGuess);
   if (reads.length === 0) return conditions !== undefined || guessed.length < named.length;
-  return guessed.length === 0 || reads.every(({ output = null }) => written.has(valueKey(output)));
+  const strange = reads.map(({ output = null }) => output).filter(output => !written.has(valueKey(output)));
+  const mayCombine = (output: unknown): boolean =>
+    typeof output === 'string'
+      ? stored.filter(part => typeof part === 'string' && output.includes(part)).length > 1
+      : typeof output === 'object' || named.every(({ f }) => f === 'update');
+  return guessed.length === 0 || (2 * strange.length <= reads.length && !strange.some(mayCombine));
 }
 
 /** Drops the doubts about all other conditions. */
@@ -91,11 +102,12 @@ export function withOpenConditions({ conditions, ...history }: History, open: re
 /** Null if the response does not say whether the value was stored. Redis says OK or nil, and 1 or 0. */
 function asCas(
   { input, outcome, output = null }: Operation,
-  { value }: Requirement,
+  { value, isUnknown }: Requirement,
   saysOk: boolean,
 ): OperationChange | null {
   const change = {
     ...(value === undefined ? { f: replace, input } : { f: 'cas', input: [value, input] }),
+    ...(isUnknown && { f: 'write' }),
     output: undefined,
   };
   const stored = saysOk ? ['OK'] : [null, true, 1, input];
@@ -107,4 +119,9 @@ function hintFor(f: string, field: ConditionField | undefined): string {
   if (field) return `record them as cas [from, to] if "${field.name}" is their condition, or pass ${field.flag}`;
   const name = impliedCondition(f)?.value === null ? 'putIfAbsent' : replace;
   return `pass --rename ${f}=${name} if they are, or --rename ${f}=put`;
+}
+
+function refusalHint(fields: readonly string[]): string {
+  const flags = new Set(fields.map(name => `--ignore-field ${name}`));
+  return `record refused writes as failed${flags.size > 0 ? `; if none was, pass ${[...flags].join(' ')}` : ''}`;
 }

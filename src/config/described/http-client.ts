@@ -109,7 +109,7 @@ export function functionsIn<R, S>(dialect: Dialect<R, S>) {
     'only-reads': boolean.describe('whether this step changes nothing'),
     order: word(scanOrders).describe('the order in which a scan lists its keys (default: any)'),
     bounds: word(scanEnds).describe(
-      'the ends of its range that a scan respects (default: those that its request names; whether a lone {prefix} only places a cursor is learned before the faults, unless its parameter is called prefix)',
+      'the ends of its range that a scan respects (default: those that its request names; whether a lone {prefix} only places a cursor is learned before the faults, unless the request uses it as a prefix, filter or folder)',
     ),
   };
   const step = block(keys, { required, nullable: outcomes }).meta({ id: `${name}-step` });

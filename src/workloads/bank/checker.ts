@@ -30,7 +30,7 @@ import {
   parseTransfers,
   type Transfer,
 } from './operations.ts';
-import { checkRules, checkTotals, firstRight, statementsIn } from './totals.ts';
+import { checkRules, checkTotals, firstRight, statementsIn, strangeAccounts } from './totals.ts';
 
 const kinds = {
   'wrong-total': { noun: 'wrong total', violation: 'wrong-total' },
@@ -77,6 +77,9 @@ function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conc
         anomalies,
       )
     : [];
+  const strange = beginsEmpty ? [] : strangeAccounts(sound, history);
+  // Money in such an account is an impossible balance already.
+  for (const { balance, details } of strange) if (ledger && balance === 0) anomalies.add('malformed-answer', details);
 
   const [reads, changed] = [statements.length, attempts.filter(({ outcome }) => outcome === 'ok').length];
   const isAsAtFirst = ({ output }: Operation): boolean =>
@@ -92,6 +95,7 @@ function check(history: History, anomalies: Anomalies<keyof typeof kinds>): Conc
       'the last read shows the initial balances, so the transfers may be lost; end the history with a read that is up to date',
     last.some(({ id }) => !sound.some(read => read.id === id)) &&
       'a final read has a wrong total, so lost transfers cannot be found',
+    strange.length > 0 && `account ${strange[0]?.account} may be invented; record from, to and amount of each transfer`,
   ];
   const limit = ledger && !isRestored ? '' : '; only totals were checked, so lost transfers may have gone unnoticed';
   return {

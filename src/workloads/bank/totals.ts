@@ -12,7 +12,7 @@ import { UnsupportedOperation } from '../../checker/unsupported.ts';
 import { isForeign } from '../../history/event.ts';
 import type { History } from '../../history/history.ts';
 import type { Operation } from '../../history/operation.ts';
-import { accountName, balancesIn } from './operations.ts';
+import { accountName, balancesIn, parseTransfers } from './operations.ts';
 
 export interface Statement {
   readonly read: Operation;
@@ -88,6 +88,33 @@ export function firstRight(statements: readonly Statement[], { operations }: His
   const undisturbed = statements.filter(({ read }) => read.return < begin);
   const byTotal = groupBy(undisturbed.length > 0 ? undisturbed : statements, ({ total }) => total);
   return [...byTotal.values()].toSorted((one, other) => other.length - one.length)[0]?.[0] ?? null;
+}
+
+/** The reads with an account that neither the opening reads nor any transfer names, even one that failed. */
+export function strangeAccounts(
+  reads: readonly Operation[],
+  { operations }: History,
+): readonly { readonly account: string; readonly balance: unknown; readonly details: () => AnomalyDetails }[] {
+  const transfers = [...operations].filter(({ f }) => f === 'transfer');
+  const entriesOf = ({ input, output }: Operation) =>
+    input === null && isJsonObject(output) ? Object.entries(output) : [];
+  const opening = reads
+    .filter(({ call }, at) => at === 0 || call < (transfers[0]?.call ?? Infinity))
+    .flatMap(entriesOf);
+  const named = transfers.flatMap(one => parseTransfers([one]) ?? []).flatMap(({ from, to }) => [from, to]);
+  const known = new Set([...opening.map(([account]) => account), ...named]);
+  return reads.flatMap(read =>
+    entriesOf(read)
+      .filter(([account]) => opening.length > 0 && !known.has(account))
+      .map(([account, balance]) => ({
+        account,
+        balance,
+        details: () => ({
+          ...withBalances(read, `, but nothing opened account ${showKey(account)}.`),
+          operations: [...reads.slice(0, 1), ...transfers.slice(0, 1), read].map(({ id }) => id),
+        }),
+      })),
+  );
 }
 
 function unreadable({ id, output, return: event }: Operation): UnsupportedOperation {

@@ -58,6 +58,24 @@ const on = (revision, more?) => ({ expected_revision: revision, ...more });
 
 test.each([
   ['only reports revisions', 'pass', [first, ['put', 'b', { revision: 9 }]]],
+  [
+    'deletes a key if it exists',
+    'pass',
+    [
+      ['delete', null, { if_exists: true }],
+      ['put', 'b'],
+    ],
+  ],
+  ['expects an old object', 'AMBIGUOUS_HISTORY', [['put', { n: 1 }], first, ['put', 'b', { expected: { n: 1 } }]]],
+  [
+    'reads what nobody inserted',
+    'fail',
+    [
+      ['insert', 'a'],
+      ['get', 'a'],
+    ],
+  ],
+  ['replaces one revision twice', 'unknown', ['a', 'b'].map(value => ['put', value, { prev_revision: 7 }])],
   ['has a full cas', 'pass', [first, ['cas', ['a', 'b'], on(3)]]],
   ['refuses the second write', 'pass', [first, ['put', 'b', on(7)], ['put', 'c', on(7, { status: 'fail' })]]],
   ['has a refused cas of one value', 'pass', [first, ['cas', 'b', on(7)], ['cas', 'c', on(7, { status: 'fail' })]]],
@@ -146,3 +164,10 @@ test.each([
 test('a create that is refused on an absent key fails', () => {
   expect(checked(edn('0 create 1 -> false', '0 put 2', '0 get nil -> 2'))).toBe('fail');
 });
+
+test.each([{ prev_index: 3 }, { prev_revision: 8 }, { prev: { value: 'a', version: 1 } }, { current_revision: 9 }])(
+  'a write that only reports %j passes',
+  report => {
+    expect(checked(intervals(first, ['put', 'b', { revision: 9, ...report }], ['get', 'b']))).toBe('pass');
+  },
+);

@@ -154,6 +154,8 @@ describe('a failure needs more than a guess', () => {
   test.each([
     ['text', 'put', 'get', number => `${number}`, { model: 'key-value' }],
     ['an envelope', 'put', 'get', number => ({ data: number }), { model: 'key-value' }],
+    ['hex', 'write', 'read', number => `0x${number}`, { model: 'cas-register' }],
+    ['JSON', 'write', 'read', number => JSON.stringify({ number }), { model: 'cas-register' }],
     ['base64', 'write', 'read', number => btoa(number), { model: 'cas-register' }],
     ['rows', 'add', 'read', length => Array.from({ length }, (_, id) => ({ id: id + 1 })), { checkers: ['set'] }],
   ])('reads that return %s instead of the value fail only once the type is named', (_, write, read, shown, flags) => {

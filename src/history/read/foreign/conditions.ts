@@ -1,6 +1,7 @@
 /**
  * Reads the fields that make a write conditional, such as `expected_revision`, and finds the value that each requires. A revision
- * stands for the value with which an operation reported it. A condition that cannot be translated prevents a pass.
+ * stands for the value with which an operation reported it. A field whose name demands something prevents a pass unless
+ * it can be checked. Any other may be a mere report, and matters only where the history contradicts it.
  *
  * How it can mislead: only its name tells a condition from a remark.
  */
@@ -12,18 +13,20 @@ import type { ConditionField, Requirement } from '../../imported.ts';
 import type { Operation } from '../../operation.ts';
 import { anyNameOf, impliedCondition } from '../../synonyms.ts';
 import { isCas, isRead, type RawOperation } from './raw-operation.ts';
+import { resolveRevisions, type Versioned } from './revisions.ts';
+import { isDescriptive } from './suspected-fields.ts';
 
 const revision = '(mod|modify|modified|resource|row)?(rev|revision|ver|version|etag|generation|seq|seqno|sequence)';
 const demand = '(if|onlyif|ifmatch|match|expect|expected|required?|compare|cmp|cas|cond|conditions?|preconditions?)';
-const earlier = '(prev|previous|prior|old|base|parent|from)';
+const earlier = '(prev|previous|prior|old|from)';
 
 /** The first that matches applies. A `report` is the revision that an operation found or left. */
 const kinds = Object.entries({
   report: `(new|next)?${revision}|modif(y|ied)index`,
   absent: '(only)?if(notexists?|absent|missing|nonematch)|nx|createonly|mustnotexist',
   present: '(only)?if(exists?|present)|xx|mustexist|prevexists?',
-  value: `(${demand}|${earlier})+val(ue)?|ifeq(uals)?`,
-  revision: `(${demand}|${earlier})+(last)?(${revision}|index)(match)?|${revision}(expected|match)|ifmatch|cas(id|token|unique)?`,
+  value: `(${demand}|${earlier}|when|where|base|parent)+val(ue)?|ifeq(uals)?`,
+  revision: `(${demand}|${earlier}|when|where)+(last)?(${revision}|index)(match(es)?|eq(uals)?|is)?|${revision}(expected|match)|ifmatch|cas(id|token|unique)?`,
   either: `${demand}|prev|previous|old|guard|unless|ifunmodifiedsince|(pre)?condition.+`,
 }).map(([kind, names]) => ({ kind, pattern: new RegExp(`^(${names})$`) }));
 
@@ -35,35 +38,52 @@ interface Track {
 }
 
 export class ConditionFields {
-  /** By path. Null for any other field. */
+  /** By path. Null for a field that says nothing about conditions or outcomes. */
   private readonly tracks = new Map<string, Track | null>();
 
-  observe({ others, index }: RawOperation): void {
+  observe({ others, index, type }: RawOperation, f: unknown): void {
     const visit = (name: string, value: unknown): void => {
-      if (isJsonObject(value) && !/val(ue)?$/i.test(name)) {
-        for (const inner in value) visit(`${name}.${inner}`, value[inner]);
-        return;
-      }
-      if (!this.tracks.has(name)) this.tracks.set(name, trackFor(name));
-      this.tracks.get(name)?.values.set(index as number, value);
+      const track = this.trackOf(name);
+      const parts = isJsonObject(value) && track?.kind !== 'value' ? Object.entries(value) : [];
+      const isData =
+        track?.kind === 'either' && !parts.some(([inner]) => isCondition(this.trackOf(`${name}.${inner}`)));
+      if (parts.length > 0 && !isData) for (const [inner, part] of parts) visit(`${name}.${inner}`, part);
+      else if (track?.kind !== 'unread' || (type === 'ok' && !isRead(f))) track?.values.set(index as number, value);
     };
     for (const [name, value] of others ?? []) visit(name, value);
+  }
+
+  private trackOf(name: string): Track | null {
+    if (!this.tracks.has(name)) this.tracks.set(name, trackFor(name));
+    return this.tracks.get(name) ?? null;
+  }
+
+  /** The unread fields in which acknowledged writes differ. Any of them may tell a refusal from a success. */
+  responses(operations: Operations, roots: readonly string[]): readonly string[] {
+    const tracks = [...this.tracks.values()].filter(track => track !== null);
+    const unread = tracks.filter(({ kind }) => kind === 'unread');
+    if (unread.length === 0 || !(tracks.some(isCondition) || operations.functions.some(impliedCondition))) return [];
+    const writes = [...operations].filter(({ f, outcome }) => outcome === 'ok' && !isRead(f));
+    return unread
+      .filter(({ values }) => new Set(writes.map(one => textOf(values.get(one.return)))).size > 1)
+      .map(({ name }) => rootOf(name, roots));
   }
 
   /** `roots` are the outermost fields, which `--ignore-field` takes. */
   conditions(operations: Operations, roots: readonly string[]): readonly ConditionField[] {
     const tracks = [...this.tracks.values()].filter(track => track !== null);
-    const reports = tracks.filter(({ kind }) => kind === 'report');
-    const all = reports.length < tracks.length ? [...operations].filter(({ outcome }) => outcome !== 'fail') : [];
-    return tracks.flatMap(track => {
+    const reports = tracks.filter(({ kind }) => kind === 'report' || kind === 'related');
+    const all = tracks.some(isCondition) ? [...operations].filter(({ outcome }) => outcome !== 'fail') : [];
+    return tracks.filter(isCondition).flatMap(track => {
       const { name, kind } = track;
-      const writes = kind === 'report' ? [] : conditionalWrites(track, all);
+      const writes = conditionalWrites(track, all);
       if (writes.length === 0) return [];
-      const sources = kind === 'revision' || kind === 'either' ? [undefined, ...reports] : [undefined];
-      const best = sources
+      const sources = ['revision', 'related', 'either'].includes(kind) ? reports.filter(one => one !== track) : [];
+      const { fit, ...best } = [...sources, undefined]
         .map(report => translated(writes, { track, report, all }))
-        .reduce((one, other) => (other.required.size > one.required.size ? other : one));
-      const flag = `--ignore-field ${roots.find(root => `${name}.`.startsWith(`${root}.`))}`;
+        .reduce((one, other) => (other.fit > one.fit ? other : one));
+      if (fit === 0 && best.isComplete && mayBeReport(track)) return [];
+      const flag = `--ignore-field ${rootOf(name, roots)}`;
       const message = `the condition in "${name}" could not be checked; record such writes as cas [from, to], or pass ${flag}`;
       return { ...best, name, flag, doubt: { code: 'field', message } };
     });
@@ -80,23 +100,39 @@ function trackFor(name: string): Track | null {
       .replaceAll(/[^a-z]/g, ''),
   );
   const [found] = endings.flatMap(ending => kinds.filter(({ pattern }) => pattern.test(ending)));
-  return found ? { name, kind: found.kind, values: new Map() } : null;
+  const isRelated = /revision|version|etag|generation|(?<!p)rev$/.test(endings[0] ?? '');
+  if (!found && isDescriptive(name) && !/(code|status|msg|message|note|exception)$/i.test(name)) return null;
+  return { name, kind: found?.kind ?? (isRelated ? 'related' : 'unread'), values: new Map() };
+}
+
+function rootOf(name: string, roots: readonly string[]): string {
+  return roots.find(root => `${name}.`.startsWith(`${root}.`)) ?? name;
+}
+
+function isCondition(track: Track | null): boolean {
+  return track !== null && track.kind !== 'report' && track.kind !== 'unread';
+}
+
+function mayBeReport({ kind, name }: Track): boolean {
+  return (kind === 'related' || new RegExp(earlier, 'i').test(name)) && !/^(if|expect)/i.test(name);
 }
 
 function conditionalWrites(track: Track, all: readonly Operation[]): readonly Operation[] {
   // Go records zero values on every operation, and some stores report a revision as `cas`.
   const onReads = all.filter(({ f }) => isRead(f)).map(one => givenBy(one, track));
   if (onReads.some(given => given !== undefined) && ![...track.values.values()].some(Boolean)) return [];
-  if (onReads.some(Boolean) && /cas$/i.test(track.name)) return [];
+  if (onReads.some(Boolean) && (track.kind === 'related' || /cas$/i.test(track.name))) return [];
   // Other data types report their previous state under such names.
-  const mayBeReport = new RegExp(earlier, 'i').test(track.name) || track.kind === 'either';
-  const writes = all.filter(one => !isRead(one.f) && !isFullCas(one) && (!mayBeReport || setsValue(one.f)));
+  const isVague = mayBeReport(track) || track.kind === 'either';
+  const writes = all.filter(one => !isRead(one.f) && !isFullCas(one) && (!isVague || setsValue(one.f)));
   const isOptional =
     onReads.every(given => given === undefined) && writes.some(one => givenBy(one, track) === undefined);
   return writes.filter(one => {
     const given = givenBy(one, track);
+    if (track.kind === 'present' && isDelete(one.f)) return false;
+    if (/^expect(ed)?$/.test(track.name) && (given === 'ok' || given === 'success')) return false;
     if (given === null || given === '') return isOptional;
-    if (track.kind === 'absent' || track.kind === 'present') return Boolean(given) || (given === false && mayBeReport);
+    if (track.kind === 'absent' || track.kind === 'present') return Boolean(given) || (given === false && isVague);
     return given !== undefined && (track.kind === 'value' || (given !== -1 && given !== false));
   });
 }
@@ -108,52 +144,56 @@ interface Evidence {
   readonly all: readonly Operation[];
 }
 
+/** `fit` is the number of conditions that the evidence explains. */
 function translated(
   writes: readonly Operation[],
-  evidence: Evidence,
-): Pick<ConditionField, 'required' | 'isComplete' | 'reportedIn'> {
-  const { track, report, all } = evidence;
-  const labelOf = (one: Operation): unknown => (report ? report.values.get(one.return) : valueAfter(one));
-  const isReport = (one: Operation): boolean => one.outcome === 'ok' && labelOf(one) !== givenBy(one, track);
-  const labelled = all.filter(one => (report ? isReport(one) : track.kind !== 'revision'));
-  const labels = groupBy(labelled, one => textOf(one, labelOf(one)));
-  const values = new Map(Array.from(labels, ([text, own]) => [text, onlyValueOf(own)]));
-  // A store may have versions of keys as well as revisions of its own.
-  const noun = /(?<!p)rev|ver|gen|seq|index/i.exec(track.name)?.[0] ?? '';
-  const isGuess = track.kind === 'either' || (report !== undefined && !new RegExp(noun, 'i').test(report.name));
+  { track, report, all }: Evidence,
+): Pick<ConditionField, 'required' | 'isComplete' | 'reportedIn'> & { readonly fit: number } {
+  const { kind, name } = track;
+  const stored = new Map(report ? [] : all.map(one => [textOf(valueAfter(one)), valueAfter(one)]));
   const required = new Map<number, Requirement>();
+  const expected = new Map<number, string | undefined>();
   for (const one of writes) {
     const given = givenBy(one, track);
-    const value = values.get(textOf(one, given));
-    if (track.kind === 'absent' || track.kind === 'present' || given === '*') {
-      if (!/^(true|false|1|\*)$/.test(String(given))) continue;
-      required.set(one.id, track.kind === 'absent' || given === false ? { value: null } : {});
-    } else if (given && value !== undefined) required.set(one.id, { value, isGuess });
-    else if (!given || given === '0')
-      required.set(one.id, { value: given === 0 || given === false ? (value ?? null) : null, isGuess: true });
-    else if (track.kind === 'value') required.set(one.id, { value: given, isGuess: true });
+    const value = kind === 'value' || kind === 'either' ? stored.get(textOf(given)) : undefined;
+    if ((kind === 'absent' || kind === 'present' || given === '*') && /^(true|false|1|\*)$/.test(String(given)))
+      required.set(one.id, kind === 'absent' || given === false ? { value: null } : {});
+    else if (given && value !== undefined) required.set(one.id, { value, isGuess: kind === 'either' });
+    else if (given && given !== '0' && kind !== 'value') expected.set(one.id, textOf(given));
+    else required.set(one.id, { value: given && given !== '0' ? given : (value ?? null), isGuess: true });
   }
-  const isComplete = required.size === writes.length && !mayHideOldRevision(required, evidence);
-  return { required, isComplete, reportedIn: report?.name };
-}
-
-/** A value that is written twice has two revisions. A write that requires it must therefore name that of the write before. */
-function mayHideOldRevision(required: ConditionField['required'], { track, report, all }: Evidence): boolean {
-  if (!report) return false;
-  const revisionOf = (one: Operation | undefined): unknown => one && report.values.get(one.return);
-  const writes = all.filter(({ f }) => !isRead(f));
-  const writers = groupBy(writes, one => textOf(one, valueAfter(one)));
-  const ordered = writes
-    .filter(({ outcome }) => outcome === 'ok')
-    .toSorted((one, other) => Number(revisionOf(one)) - Number(revisionOf(other)) || one.return - other.return);
-  const latest = new Map<Operation['key'], Operation>();
-  for (const one of ordered) {
-    const value = required.get(one.id)?.value ?? null;
-    const isRepeated = value !== null && (writers.get(textOf(one, value))?.length ?? 0) > 1;
-    if (isRepeated && textOf(one, revisionOf(latest.get(one.key))) !== textOf(one, givenBy(one, track))) return true;
-    latest.set(one.key, one);
-  }
-  return false;
+  const versioned = (one: Operation): Versioned => {
+    const [own, reported] = [expected.get(one.id), textOf(report?.values.get(one.return))];
+    const isReport = one.outcome === 'ok' && (reported !== own || mayBeReport(track));
+    return {
+      ...one,
+      isWrite: !isRead(one.f),
+      value: valueAfter(one),
+      expected: own,
+      reported: isReport ? reported : undefined,
+    };
+  };
+  const isConditional = ({ id, f }: Operation): unknown => expected.has(id) || required.has(id) || impliedCondition(f);
+  const applied = all.filter(one => !(isDeclined(one) && isConditional(one)));
+  const keys = Array.from(groupBy(applied, ({ key }) => key).values(), own => own.map(versioned));
+  const resolved = keys.flatMap(own => [...resolveRevisions(own)]);
+  // A store may have versions of keys as well as revisions of its own.
+  const noun = /(?<!p)rev|ver|gen|seq|index/i.exec(name)?.[0] ?? '';
+  const isAlike = new RegExp(noun, 'i').test(report?.name ?? '');
+  const known = resolved.filter(({ isReported }) => isReported);
+  const isReused = kind === 'revision' && resolved.some(one => one.isReused);
+  const isOwn = keys.flat().some(one => one.expected !== undefined && one.expected === one.reported);
+  const isUnrelated =
+    !isAlike && (name.includes('.') || resolved.filter(one => !one.isReported && !one.follows).length > known.length);
+  if (mayBeReport(track) && kind !== 'value' && (isOwn || isUnrelated || (kind === 'related' && known.length === 0)))
+    return { required: new Map(), isComplete: isOwn || !isReused, reportedIn: undefined, fit: 0 };
+  const fit = required.size + known.length;
+  for (const { id, value } of known)
+    if (value !== undefined) required.set(id, { value, isGuess: kind !== 'revision' || !isAlike });
+  const isComplete = (mayBeReport(track) && !isReused ? known : resolved).every(({ follows }) => follows && report);
+  // Every conditional write is listed, because its response may be a refusal.
+  for (const id of expected.keys()) if (!required.has(id)) required.set(id, { isUnknown: true });
+  return { required, isComplete, reportedIn: report?.name, fit };
 }
 
 const isDelete = anyNameOf('delete');
@@ -177,13 +217,12 @@ function valueAfter(one: Operation): unknown {
   return isDelete(one.f) ? null : one.input;
 }
 
-/** Undefined if they differ, as when versions begin again after a delete. */
-function onlyValueOf(operations: readonly Operation[]): unknown {
-  const values = operations.map(valueAfter);
-  return new Set(values.map(value => canonicalJson(value))).size === 1 ? values[0] : undefined;
+function isDeclined({ input, output }: Operation): boolean {
+  return (output === false || output === 0) && output !== input;
 }
 
 /** A header has as text, and in quotes, what a body has as a number. */
-function textOf({ key }: Operation, label: unknown = null): string {
-  return canonicalJson([key, typeof label === 'string' ? label.replace(/^"(.*)"$/, '$1') : canonicalJson(label)]);
+function textOf(label: unknown = null): string | undefined {
+  if (label === null) return undefined;
+  return typeof label === 'string' ? label.replace(/^"(.*)"$/, '$1') : canonicalJson(label);
 }

@@ -135,6 +135,7 @@ export class ForeignOperations {
     const history = this.assembly.history(this.header ?? { ...unknownHeader, nodes }, truncated);
     const faults = [...history.faults, ...this.nemesis.windows].toSorted((a, b) => a.begin - b.begin);
     const conditions = this.conditional.conditions(history.operations, this.ignored.names);
+    const unreadResponses = this.conditional.responses(history.operations, this.ignored.names);
     const read = conditions.flatMap(({ name, reportedIn }) => [name, reportedIn ?? name]);
     const notes = [...this.named.renumber(history.operations), ...this.notes(read)];
     if (detachOpenOperations(history.operations)) {
@@ -165,6 +166,7 @@ export class ForeignOperations {
       notes,
       ...(suspectedFields.length > 0 && { suspectedFields }),
       ...(conditions.length > 0 && { conditions }),
+      ...(unreadResponses.length > 0 && { unreadResponses }),
     };
   }
 
@@ -295,7 +297,7 @@ export class ForeignOperations {
     if (raw.others) {
       this.ignored.observe(raw, { f, isOrdered: this.isOrdered });
       this.suspected.observe(raw, f);
-      this.conditional.observe(raw);
+      this.conditional.observe(raw, f);
     }
     if (typeof raw.node === 'number') raw.node = String(raw.node);
     if (raw.echo === true) raw.value = undefined;
