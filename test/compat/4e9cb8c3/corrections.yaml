@@ -9,7 +9,7 @@
   count: 35
 # Without a history of nights, the id of a crash that nothing excuses comes from its fingerprint.
 - changelog: An ordinary log line before a silent abort or exit is no longer part of the fingerprint
-  cases: crashes/*/go-log/*/then-plain
+  cases: crashes/*/silent/*/then-access
   change: stored "new" -> "not tested"; others 0 -> 1
   count: 2
 - changelog: 1.4.0 cannot read format 7
@@ -21,9 +21,9 @@
   change: stored "new" -> "not tested"; others 0 -> 1
   count: 2
 - changelog: only places a cursor passes again
-  cases: runs/scan-cursor-plain-keys/correct
+  cases: runs/scan-cursor-*/correct
   change: exit 1 -> 0
-  count: 1
+  count: 2
 - changelog: fails if a message got two different responses for one request id
   cases: values/*checker*
   change: [value.at-least-once.anomalies.length 3 -> 4, value.anomalies.length 3 -> 4]

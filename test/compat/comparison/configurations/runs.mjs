@@ -28,6 +28,8 @@ export async function compareRuns({ versions, folder }) {
   );
   // A busy host can leave a short run too few operations, so longer runs decide.
   const doubtful = new Set(['json/correct', 'json/broken', ...differencesBetween(...results).map(({ name }) => name)]);
+  // A scan meets keys beyond its range only after many writes.
+  for (const name of Object.keys(all)) if (name.startsWith('scan-cursor')) doubtful.add(`${name}/correct`);
   const repeated = await run([...doubtful], '3s');
   assert.deepEqual([repeated[0]['json/correct'].exit, repeated[0]['json/broken'].exit], [0, 1]);
   return results.map((each, at) => ({ ...each, ...repeated[at] }));
