@@ -171,3 +171,56 @@ test.each([{ prev_index: 3 }, { prev_revision: 8 }, { prev: { value: 'a', versio
     expect(checked(intervals(first, ['put', 'b', { revision: 9, ...report }], ['get', 'b']))).toBe('pass');
   },
 );
+
+test('a condition on a field of any name is checked against that field', () => {
+  const nouns = fc.oneof(fc.constantFrom('epoch', 'hash', 'lsn', 'token'), fc.stringMatching(/^z[g-z]{2,6}$/));
+  const spellings = fc.constantFrom(
+    noun => `expected_${noun}`,
+    noun => `if-${noun}`,
+    noun => `If${noun[0].toUpperCase()}${noun.slice(1)}Match`,
+  );
+  const property = fc.property(nouns, spellings, fc.boolean(), (noun, spell, isStale) => {
+    const put = (value, from, to) => ['put', value, { [spell(noun)]: from, [noun]: to }];
+    const steps = [put('a', undefined, 7), put('b', 7, 8), put('c', isStale ? 7 : 8, 9), ['get', 'c']];
+    const { verdict, advice } = outcomeOf(intervals(...steps));
+    expect(verdict).toBe(isStale ? 'AMBIGUOUS_HISTORY' : 'pass');
+    if (isStale) expect(advice).toContain(`--ignore-field ${spell(noun)}`);
+  });
+  fc.assert(property, { seed: 1, numRuns: 30 });
+});
+
+test.each([
+  ['unknown', { if_owner: 'x' }],
+  ['fail', { overwrite: false }],
+  ['pass', { overwrite: true }],
+  ['fail', { mode: 'NX' }],
+  ['pass', { mode: 'XX' }],
+  ['pass', { iface: 'eth0', expected_status: 200, expectedLatencyMs: 5, expected_result: 'ok' }],
+])('the verdict is %s if a key is overwritten with %j', (verdict, fields) => {
+  expect(checked(intervals(first, ['put', 'b', fields], ['get', 'b']))).toBe(verdict);
+});
+
+test.each([
+  ['AMBIGUOUS_HISTORY', [undefined, 7, 7]],
+  ['pass', [undefined, 7, 8]],
+  ['pass', [0, 0, 8]],
+  ['pass', [7, 8, 9]],
+])('the verdict is %s if writes send the versions %j, and get 7, 8 and 9', (verdict, sent) => {
+  const writes = sent.flatMap((resourceVersion, at) => [
+    { process: 1, type: 'invoke', f: 'put', value: at, resourceVersion },
+    { process: 1, type: 'ok', f: 'put', value: at, resourceVersion: 7 + at },
+  ]);
+  const read = [
+    { process: 1, type: 'invoke', f: 'get', value: null },
+    { process: 1, type: 'ok', f: 'get', value: 2, resourceVersion: 9 },
+  ];
+  expect(checked(jsonl([...writes, ...read]))).toBe(verdict);
+});
+
+test.each([
+  ['AMBIGUOUS_HISTORY', 7],
+  ['pass', 8],
+])("the verdict is %s if CouchDB's _rev is %i after revision 8", (verdict, _rev) => {
+  const writes = [{ rev: 7 }, { _rev: 7, rev: 8 }, { _rev, rev: 9 }].map((fields, at) => ['put', `v${at}`, fields]);
+  expect(checked(intervals(...writes, ['get', 'v2']))).toBe(verdict);
+});

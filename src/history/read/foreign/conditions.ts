@@ -23,7 +23,7 @@ const earlier = '(prev|previous|prior|old|from)';
 /** The first that matches applies. A `report` is the revision that an operation found or left. */
 const kinds = Object.entries({
   report: `(new|next)?${revision}|modif(y|ied)index`,
-  absent: '(only)?if(notexists?|absent|missing|nonematch)|nx|createonly|mustnotexist',
+  absent: '(only)?if(notexists?|absent|missing|nonematch)|nx|(no|forbid)overwrite|createonly|mustnotexist',
   present: '(only)?if(exists?|present)|xx|mustexist|prevexists?',
   value: `(${demand}|${earlier}|when|where|base|parent)+val(ue)?|ifeq(uals)?`,
   revision: `(${demand}|${earlier}|when|where)+(last)?(${revision}|index)(match(es)?|eq(uals)?|is)?|${revision}(expected|match)|ifmatch|cas(id|token|unique)?`,
@@ -43,6 +43,9 @@ export class ConditionFields {
 
   observe({ others, index, type }: RawOperation, f: unknown): void {
     const visit = (name: string, value: unknown): void => {
+      if (/(mode|flags?|options?)$/i.test(name) && /^[nx]x$/i.test(String(value)))
+        return visit(`${name}.${String(value)}`, true);
+      if (/(^|\.)(allow_?)?overwrite$/i.test(name) && value === false) return visit(`${name}.noOverwrite`, true);
       const track = this.trackOf(name);
       const parts = isJsonObject(value) && track?.kind !== 'value' ? Object.entries(value) : [];
       const isData =
@@ -61,7 +64,8 @@ export class ConditionFields {
   /** The unread fields in which acknowledged writes differ. Any of them may tell a refusal from a success. */
   responses(operations: Operations, roots: readonly string[]): readonly string[] {
     const tracks = [...this.tracks.values()].filter(track => track !== null);
-    const unread = tracks.filter(({ kind }) => kind === 'unread');
+    const demanded = new Set(tracks.map(({ name }) => demandedBy(name)));
+    const unread = tracks.filter(({ kind, name }) => kind === 'unread' && !demanded.has(wordsOf(name)));
     if (unread.length === 0 || !(tracks.some(isCondition) || operations.functions.some(impliedCondition))) return [];
     const writes = [...operations].filter(({ f, outcome }) => outcome === 'ok' && !isRead(f));
     return unread
@@ -73,13 +77,16 @@ export class ConditionFields {
   conditions(operations: Operations, roots: readonly string[]): readonly ConditionField[] {
     const tracks = [...this.tracks.values()].filter(track => track !== null);
     const reports = tracks.filter(({ kind }) => kind === 'report' || kind === 'related');
-    const all = tracks.some(isCondition) ? [...operations].filter(({ outcome }) => outcome !== 'fail') : [];
-    return tracks.filter(isCondition).flatMap(track => {
+    const mayHaveAny = reports.length > 0 || tracks.some(isCondition);
+    const all = mayHaveAny ? [...operations].filter(({ outcome }) => outcome !== 'fail') : [];
+    const sent = tracks.flatMap(track => (track.kind === 'report' ? sentRevisions(track, all) : []));
+    return [...tracks.filter(isCondition), ...sent].flatMap(track => {
       const { name, kind } = track;
       const writes = conditionalWrites(track, all);
       if (writes.length === 0) return [];
       const sources = ['revision', 'related', 'either'].includes(kind) ? reports.filter(one => one !== track) : [];
-      const { fit, ...best } = [...sources, undefined]
+      const demanded = tracks.filter(one => wordsOf(one.name) === demandedBy(name));
+      const { fit, ...best } = [...sources, ...(kind === 'either' ? demanded : []), undefined]
         .map(report => translated(writes, { track, report, all }))
         .reduce((one, other) => (other.fit > one.fit ? other : one));
       if (fit === 0 && best.isComplete && mayBeReport(track)) return [];
@@ -100,9 +107,33 @@ function trackFor(name: string): Track | null {
       .replaceAll(/[^a-z]/g, ''),
   );
   const [found] = endings.flatMap(ending => kinds.filter(({ pattern }) => pattern.test(ending)));
+  if (!found && demandedBy(name) !== undefined) return { name, kind: 'either', values: new Map() };
+  // CouchDB takes a condition under the name with which it reports a revision.
+  if (parts.at(-1) === '_rev') return { name, kind: 'related', values: new Map() };
   const isRelated = /revision|version|etag|generation|(?<!p)rev$/.test(endings[0] ?? '');
   if (!found && isDescriptive(name) && !/(code|status|msg|message|note|exception)$/i.test(name)) return null;
   return { name, kind: found?.kind ?? (isRelated ? 'related' : 'unread'), values: new Map() };
+}
+
+/** The field that a name such as `expected_epoch` or `ifHashMatch` is about. A test may also note the response that it expects. */
+function demandedBy(name: string): string | undefined {
+  const noun = /^(?:only )?(?:if|expect|expected) (.+?)(?: match(?:es)?| equals?| is)?$/.exec(wordsOf(name))?.[1];
+  const isResponse = /^(status|code|result|outcome|output|response|error|ok|success|fail|latency|duration)/;
+  return noun === undefined || isResponse.test(noun) ? undefined : noun;
+}
+
+function wordsOf(name: string): string {
+  const words = name.replace(/^.*\./, '').match(/[A-Z]?[a-z]+|[A-Z]+(?![a-z])/g) ?? [];
+  return words.join(' ').toLowerCase();
+}
+
+/** A write may send one revision and get another in the same field, as with the `resourceVersion` of Kubernetes. */
+function sentRevisions({ name, values }: Track, all: readonly Operation[]): readonly Track[] {
+  const writes = all.filter(({ f, call }) => !isRead(f) && Boolean(values.get(call)));
+  const differs = writes.some(one => values.has(one.return) && values.get(one.return) !== values.get(one.call));
+  return differs
+    ? [{ name, kind: 'related', values: new Map(writes.map(({ call }) => [call, values.get(call)])) }]
+    : [];
 }
 
 function rootOf(name: string, roots: readonly string[]): string {
