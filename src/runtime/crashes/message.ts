@@ -16,9 +16,11 @@ interface Log {
 }
 
 /** What the runtimes of C and C++ print before they abort. */
-const runtimeNotice = /^(?:\*\*\* .* \*\*\*|\w+\(\): |libc\+\+abi|(?:pure|deleted) virtual method called)/;
-/** A place in the source, or a comparison. */
-const assertion = /^\S+\.(?:c|cc|cpp|h):\d+: |\w (?:[<>]=?|[!=]=) \w|, (?:want|got|expected) /;
+const runtimeNotice =
+  /^(?:\*\*\* .* \*\*\*|\w*(?:alloc|free|_chunk)\w*\(\): |libc\+\+abi|(?:pure|deleted) virtual method called)/;
+/** A place in the source marks an assertion, unless the store begins its ordinary lines with one. */
+const places = [/^\S+\.(?:c|cc|cpp|h):\d+: /, /^\w+\(\): /];
+const comparison = /\w (?:[<>]=?|[!=]=) \w|, (?:want|got|expected) /;
 const recentLines = 200;
 
 /** Whether the last line only happened to precede the end. A program that chooses an exit code, or prints frames, usually says why. */
@@ -26,7 +28,9 @@ export function isOrdinary({ isLastLine, frames, at }: LastError, log: Log, isSi
   if (!isLastLine) return false;
   const line = log.lines[at] ?? '';
   if (textsBefore(at, log).has(stableText(line, log.nodes))) return true;
-  return isSignal && frames.length === 0 && !runtimeNotice.test(line) && !assertion.test(line);
+  const before = log.lines.slice(Math.max(0, at - recentLines), at);
+  const isPlaced = places.some(place => place.test(line) && !before.some(each => place.test(each)));
+  return isSignal && frames.length === 0 && !isPlaced && !runtimeNotice.test(line) && !comparison.test(line);
 }
 
 function textsBefore(at: number, { lines, nodes }: Log): ReadonlySet<string> {
@@ -105,7 +109,8 @@ function sourceLine(at: number, lines: readonly string[]): string {
 /** Runtimes quote a name from the source after these words. */
 const beforeName =
   /(?:has no attribute|NameError: name|local variable|import name|module named|(?:keyword|positional) argument:?|(?:undefined|call|object) method|Cannot (?:invoke|read field|assign field|destructure property)|ReferenceError: Cannot access|NullPointerException: .* (?:because|value of)) $/;
-const beforeProperty = /(?:\((?:reading|setting)|Cannot (?:read|set|create|assign to read only) property|KeyError:) $/;
+const beforeProperty =
+  /(?:\((?:reading|setting)|Cannot (?:read|set|create|delete|assign to read only) property|operator to search for|KeyError:) $/;
 
 /** A property or key may be data. The source shows whether it is. */
 function quotedNames({ message, details = [], at }: LastError, { lines, nodes }: Log): readonly string[] {

@@ -81,3 +81,29 @@ test('a level, an assertion or a notice of the runtime tells aborts apart', () =
   ];
   expect(new Set(reasons.map(lines => crashKey(of(134, 'ready', ...lines)))).size).toBe(reasons.length);
 });
+
+test.each([
+  name => `TypeError: Cannot use 'in' operator to search for '${name}' in undefined`,
+  name => `TypeError: Cannot delete property '${name}' of #<Object>`,
+])('a property tells errors of Node apart: %#', message => {
+  const [known, seen] = ['term', 'votes'].map(name => of(1, message(name), '    at /s.js:1:2'));
+  expect([known, seen].map(each => isSameCrash({ known, seen: each }))).toEqual([true, false]);
+});
+
+test('a place in the source is no assertion if the other lines of the log have one too', () => {
+  const prefix = fc.constantFrom(
+    name => `${name}.c:12: `,
+    name => `${name}(): `,
+  );
+  const property = fc.property(prefix, sentence, (start, line) => {
+    const last = start('apply') + line;
+    const silent = readCrash({ code: 134 }, []);
+    expect(readCrash({ code: 134, lines: [`${start('main')}listening`, last] }, [])).toEqual(silent);
+    for (const lines of [
+      ['listening', last],
+      [`${start('main')}listening`, 'free(): invalid pointer'],
+    ])
+      expect(readCrash({ code: 134, lines }, [])).not.toEqual(silent);
+  });
+  fc.assert(property, { numRuns: fuzzRuns(200) });
+});
